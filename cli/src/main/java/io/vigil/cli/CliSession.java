@@ -111,7 +111,8 @@ final class CliSession {
     }
     return switch (options.address()) {
       case Address.Tcp tcp when tls != null -> RedisConnection.open(tcp, tls);
-      case Address.Unix _ when tls != null -> throw new IOException("no TLS over a unix socket");
+      case Address.Unix unused when tls != null ->
+          throw new IOException("no TLS over a unix socket");
       case Address address -> RedisConnection.open(address);
     };
   }

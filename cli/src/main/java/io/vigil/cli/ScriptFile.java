@@ -19,7 +19,7 @@ final class ScriptFile {
     byte[] script;
     try {
       script = Files.readAllBytes(Path.of(options.file));
-    } catch (NoSuchFileException _) {
+    } catch (NoSuchFileException ignored) {
       throw new CliExit(1, "Can't open file '" + options.file + "': No such file or directory");
     } catch (IOException e) {
       throw new CliExit(1, "Can't open file '" + options.file + "': " + CliSession.reason(e));

@@ -80,7 +80,7 @@ final class Life {
    * @throws VigilException when it has ended instead; nothing of it is left then
    */
   void awaitReady() {
-    ready.handle((_, _) -> null).join();
+    ready.handle((unusedResult, unusedFailure) -> null).join();
     if (ready.isCompletedExceptionally()) {
       awaitEnd();
       Throwable problem = ready.exceptionNow();
@@ -93,7 +93,7 @@ final class Life {
   private String reason(Throwable problem) {
     return switch (problem) {
       case ConfigError error -> error.problem();
-      case Ended _ -> log.lastWarnings();
+      case Ended unused -> log.lastWarnings();
       default -> problem.toString();
     };
   }
@@ -252,7 +252,7 @@ final class Life {
     over.join();
     try {
       thread.join();
-    } catch (InterruptedException _) {
+    } catch (InterruptedException ignored) {
       Thread.currentThread().interrupt(); // All that is left to it is to go.
     }
   }
@@ -280,7 +280,7 @@ final class Life {
           goesOn.join();
         });
     suspension = goesOn;
-    stands.handle((_, _) -> null).join();
+    stands.handle((unusedResult, unusedFailure) -> null).join();
   }
 
   synchronized boolean isSuspended() {
@@ -331,7 +331,7 @@ final class Life {
   private void submit(CompletableFuture<?> answer, Consumer<Parts> task) {
     Runnable refusal = () -> answer.completeExceptionally(gone());
     refusals.add(refusal);
-    answer.whenComplete((_, _) -> refusals.remove(refusal));
+    answer.whenComplete((unusedResult, unusedFailure) -> refusals.remove(refusal));
     Parts now = parts;
     if (now != null) {
       now.transport().execute(() -> task.accept(now));

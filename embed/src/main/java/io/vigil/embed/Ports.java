@@ -69,7 +69,7 @@ final class Ports {
       socket.setReuseAddress(true);
       socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 1);
       return true;
-    } catch (IOException _) {
+    } catch (IOException ignored) {
       return false;
     }
   }

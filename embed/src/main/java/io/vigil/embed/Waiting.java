@@ -35,7 +35,7 @@ final class Waiting {
     try {
       get(CompletableFuture.allOf(awaited.toArray(CompletableFuture[]::new)), atMost);
       return true;
-    } catch (TimeoutException _) {
+    } catch (TimeoutException ignored) {
       return false;
     } finally {
       awaited.forEach(each -> each.cancel(false)); // Nobody looks for them any more.

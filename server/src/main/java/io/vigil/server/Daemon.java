@@ -103,7 +103,7 @@ final class Daemon {
   static void ready() {
     try (FileOutputStream out = new FileOutputStream(FileDescriptor.out)) {
       out.write(READY);
-    } catch (IOException _) {
+    } catch (IOException ignored) {
       // The first JVM was killed meanwhile; nobody waits.
     }
     System.err.close();

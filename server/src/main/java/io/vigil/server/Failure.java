@@ -49,6 +49,6 @@ final class Failure {
 
   /** Makes every thread report through {@code log} what it did not handle. */
   static void watchAllThreads(Log log) {
-    Thread.setDefaultUncaughtExceptionHandler((_, failure) -> stop(log, failure));
+    Thread.setDefaultUncaughtExceptionHandler((unused, failure) -> stop(log, failure));
   }
 }

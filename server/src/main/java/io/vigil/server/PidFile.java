@@ -32,7 +32,7 @@ final class PidFile {
     }
     try {
       Files.writeString(configuration.resolve(path), ProcessHandle.current().pid() + "\n");
-    } catch (IOException _) {
+    } catch (IOException ignored) {
       // Redis too serves on without: a read-only /var/run must not keep a server from starting.
     }
   }

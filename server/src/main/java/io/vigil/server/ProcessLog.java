@@ -135,7 +135,7 @@ final class ProcessLog implements Log {
     }
     try (OutputStream out = new FileOutputStream(file, true)) {
       out.write(line);
-    } catch (IOException _) {
+    } catch (IOException ignored) {
       // As Redis: a full disk or a removed folder must not stop the server, and there is nowhere
       // left to say so.
     }
@@ -144,7 +144,7 @@ final class ProcessLog implements Log {
   private static void writeTo(OutputStream out, byte[] line) {
     try {
       out.write(line);
-    } catch (IOException _) {
+    } catch (IOException ignored) {
       // The reader of our standard output is gone; the server serves on.
     }
   }

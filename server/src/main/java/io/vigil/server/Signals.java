@@ -20,9 +20,9 @@ final class Signals {
    * hangs.
    */
   static void install(OnShutdown onShutdown, Runnable onAbort) {
-    Signal.handle(new Signal("ABRT"), _ -> onAbort.run());
-    Signal.handle(new Signal("TERM"), _ -> onShutdown.requested(false));
-    Signal.handle(new Signal("INT"), _ -> onShutdown.requested(true));
+    Signal.handle(new Signal("ABRT"), unused -> onAbort.run());
+    Signal.handle(new Signal("TERM"), unused -> onShutdown.requested(false));
+    Signal.handle(new Signal("INT"), unused -> onShutdown.requested(true));
     Signal.handle(new Signal("HUP"), SignalHandler.SIG_IGN);
     Signal.handle(new Signal("ALRM"), SignalHandler.SIG_IGN); // would end the process
   }

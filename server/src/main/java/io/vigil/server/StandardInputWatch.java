@@ -34,7 +34,7 @@ final class StandardInputWatch {
       while (System.in.read(ignored) >= 0) {
         continue;
       }
-    } catch (IOException _) {
+    } catch (IOException closed) {
       // As good as an end: whoever held the other side is gone.
     }
     long deadline = System.nanoTime() + PATIENCE_NANOS;

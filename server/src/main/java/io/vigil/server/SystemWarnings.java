@@ -41,7 +41,7 @@ final class SystemWarnings {
   private static String read(String path) {
     try (InputStream in = new FileInputStream(path)) {
       return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1).strip();
-    } catch (IOException _) {
+    } catch (IOException ignored) {
       return ""; // Not Linux, or hidden in this container: nothing to warn of.
     }
   }

@@ -70,7 +70,7 @@ final class Addresses {
     }
     try {
       return InetAddress.ofLiteral(host);
-    } catch (IllegalArgumentException _) {
+    } catch (IllegalArgumentException ignored) {
       return null;
     }
   }

@@ -115,7 +115,7 @@ final class HeapWatch {
     collecting = true;
     try {
       beside.execute(this::collect);
-    } catch (RejectedExecutionException _) {
+    } catch (RejectedExecutionException ignored) {
       collecting = false; // A later look tries again.
     }
   }

@@ -44,7 +44,7 @@ final class OffloadPool implements Offload {
   private Thread newThread(Runnable body) {
     Thread thread = new Thread(body, "vigil-offload-" + threadNumber++);
     thread.setDaemon(true);
-    thread.setUncaughtExceptionHandler((_, failure) -> onFailure.accept(failure));
+    thread.setUncaughtExceptionHandler((unused, failure) -> onFailure.accept(failure));
     return thread;
   }
 
@@ -73,7 +73,7 @@ final class OffloadPool implements Offload {
     Runnable task = () -> run(name, lane, job);
     try {
       threads.execute(task);
-    } catch (OutOfMemoryError _) { // of threads, the JDK means
+    } catch (OutOfMemoryError ignored) { // of threads, the JDK means
       threads.getQueue().add(task);
     }
   }
@@ -106,7 +106,7 @@ final class OffloadPool implements Offload {
     threads.shutdownNow();
     try {
       threads.awaitTermination(END_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException _) {
+    } catch (InterruptedException ignored) {
       Thread.currentThread().interrupt();
     }
   }

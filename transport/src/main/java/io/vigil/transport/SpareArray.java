@@ -40,7 +40,7 @@ final class SpareArray {
   private void startMaker() {
     try {
       maker.start();
-    } catch (OutOfMemoryError _) {
+    } catch (OutOfMemoryError ignored) {
       // The system lets no more threads be started: all arrays are made on the spot.
     }
   }
@@ -57,7 +57,7 @@ final class SpareArray {
   private static byte[] madeIfThereIsRoom(int bytes) {
     try {
       return new byte[bytes];
-    } catch (OutOfMemoryError _) {
+    } catch (OutOfMemoryError ignored) {
       return null; // Nobody has asked for it yet. Who does tries again, and answers for a failure.
     }
   }

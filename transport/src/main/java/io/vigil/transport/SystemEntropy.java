@@ -17,7 +17,7 @@ final class SystemEntropy implements Entropy {
       if (device.readNBytes(target, 0, target.length) == target.length) {
         return;
       }
-    } catch (IOException _) {
+    } catch (IOException ignored) {
       // No such device here: the JDK's own source is as good, only slower to load.
     }
     new SecureRandom().nextBytes(target);

@@ -17,11 +17,11 @@ final class SystemErrors {
 
   static String reason(IOException error) {
     return switch (error) {
-      case NoSuchFileException _ -> "No such file or directory";
-      case AccessDeniedException _ -> "Permission denied";
-      case FileAlreadyExistsException _ -> "File exists";
-      case DirectoryNotEmptyException _ -> "Directory not empty";
-      case NotDirectoryException _ -> "Not a directory";
+      case NoSuchFileException unused -> "No such file or directory";
+      case AccessDeniedException unused -> "Permission denied";
+      case FileAlreadyExistsException unused -> "File exists";
+      case DirectoryNotEmptyException unused -> "Directory not empty";
+      case NotDirectoryException unused -> "Not a directory";
       case FileSystemException e when e.getReason() != null -> e.getReason();
       default -> error.getMessage() == null ? error.toString() : error.getMessage();
     };

@@ -180,7 +180,7 @@ public final class SystemHost implements Host {
   private static String read(String path) {
     try (InputStream in = new FileInputStream(path)) {
       return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
-    } catch (IOException _) {
+    } catch (IOException ignored) {
       return "";
     }
   }

@@ -55,7 +55,7 @@ final class SystemProcesses implements Processes {
     Process process;
     try {
       process = builder.start();
-    } catch (IOException _) {
+    } catch (IOException ignored) {
       loop.execute(() -> ended.ended(-1, 0, false));
       return 0;
     }

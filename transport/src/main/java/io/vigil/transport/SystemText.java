@@ -29,7 +29,7 @@ public final class SystemText {
     byte[] encoded = bytes.getBytes(StandardCharsets.ISO_8859_1);
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(encoded)).toString();
-    } catch (CharacterCodingException _) {
+    } catch (CharacterCodingException ignored) {
       return bytes;
     }
   }
@@ -77,7 +77,7 @@ public final class SystemText {
     try {
       List<byte[]> all = commandLine();
       return all.subList(all.size() - arguments.length, all.size());
-    } catch (IOException _) {
+    } catch (IOException ignored) {
       return decoded; // not Linux: they are the best there is
     }
   }

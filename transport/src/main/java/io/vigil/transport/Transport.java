@@ -122,7 +122,7 @@ public final class Transport {
     while (thread.isAlive()) {
       try {
         thread.join();
-      } catch (InterruptedException _) {
+      } catch (InterruptedException ignored) {
         interrupted = true;
       }
     }

@@ -71,7 +71,7 @@ final class Agreement {
     for (Node node : nodes) {
       for (NodeLine line : lines(node)) {
         if (line.isOutOfReach()) {
-          askersByAddress.computeIfAbsent(line.address(), _ -> new ArrayList<>()).add(node);
+          askersByAddress.computeIfAbsent(line.address(), unused -> new ArrayList<>()).add(node);
         }
       }
     }

@@ -47,8 +47,8 @@ final class AntiAffinity {
       Node master = masterByReplica.get(node);
       Group group =
           byHost
-              .computeIfAbsent(node.given.host(), _ -> new LinkedHashMap<>())
-              .computeIfAbsent(master == null ? node : master, _ -> new Group());
+              .computeIfAbsent(node.given.host(), unused -> new LinkedHashMap<>())
+              .computeIfAbsent(master == null ? node : master, unused -> new Group());
       if (master == null) {
         group.hasMaster = true;
       } else {

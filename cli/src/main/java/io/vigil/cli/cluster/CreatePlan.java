@@ -54,7 +54,7 @@ record CreatePlan(List<Share> shares, List<Pair> replicas, List<Pair> extra) {
   private static List<Node> byTurns(List<Node> nodes) {
     Map<String, List<Node>> byHost = new LinkedHashMap<>();
     for (Node node : nodes) {
-      byHost.computeIfAbsent(node.given.host(), _ -> new ArrayList<>()).add(node);
+      byHost.computeIfAbsent(node.given.host(), unused -> new ArrayList<>()).add(node);
     }
     List<Node> mixed = new ArrayList<>();
     for (int turn = 0; mixed.size() < nodes.size(); turn++) {

@@ -143,7 +143,7 @@ final class Selector {
 
   /** Allows {@code command} when its first word is {@code word}. */
   void firstWord(Command command, String word) {
-    List<String> words = firstWords.computeIfAbsent(command.id(), _ -> new ArrayList<>(1));
+    List<String> words = firstWords.computeIfAbsent(command.id(), unused -> new ArrayList<>(1));
     if (words.stream().noneMatch(word::equalsIgnoreCase)) {
       words.add(word);
     }

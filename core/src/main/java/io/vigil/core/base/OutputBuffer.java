@@ -150,7 +150,7 @@ public final class OutputBuffer {
     if (pendingBytes < bound.mostPendingBytes()) {
       try {
         return pool.takeLarge();
-      } catch (OutOfMemoryError _) {
+      } catch (OutOfMemoryError ignored) {
         // What others hold has taken the room meanwhile.
       }
     }

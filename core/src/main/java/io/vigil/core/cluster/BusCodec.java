@@ -88,11 +88,11 @@ final class BusCodec {
     return switch (body) {
       case Greeting greeting ->
           greeting.rumours().size() * RUMOUR_BYTES + extensionBytes(greeting.extensions());
-      case Failure _ -> ClusterNode.ID_LENGTH;
+      case Failure unused -> ClusterNode.ID_LENGTH;
       case Publication publication ->
           2 * Integer.BYTES + publication.channel().length + publication.message().length;
-      case Claim _ -> Long.BYTES + ClusterNode.ID_LENGTH + SLOT_BYTES;
-      case Plain _ -> 0;
+      case Claim unused -> Long.BYTES + ClusterNode.ID_LENGTH + SLOT_BYTES;
+      case Plain unused -> 0;
     };
   }
 
@@ -113,7 +113,7 @@ final class BusCodec {
         putText(out, claim.id(), ClusterNode.ID_LENGTH);
         putSlots(out, claim.slots());
       }
-      case Plain _ -> {}
+      case Plain unused -> {}
     }
   }
 

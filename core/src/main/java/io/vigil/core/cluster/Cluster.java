@@ -447,8 +447,8 @@ public final class Cluster {
         case BusMessage.Publication publication ->
             server.deliver(
                 publication.channel(), publication.message(), message.type() == Type.PUBLISH_SHARD);
-        case BusMessage.Greeting _ -> {} // Taken elsewhere.
-        case Plain _ -> takePlain(link, sender, message);
+        case BusMessage.Greeting unused -> {} // Taken elsewhere.
+        case Plain unused -> takePlain(link, sender, message);
       }
     }
 

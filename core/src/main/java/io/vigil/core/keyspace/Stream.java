@@ -39,7 +39,7 @@ public final class Stream extends Structure {
   /** An entry's fields and values have at most so many bytes. */
   public static final long MAX_ENTRY_BYTES = 1L << 30;
 
-  private static final Predicate<StreamId> ANY = _ -> true;
+  private static final Predicate<StreamId> ANY = unused -> true;
 
   private static final int MAX_INLINE = Allocator.MAX_BLOCK_BYTES - IdRow.HEADER_BYTES;
 

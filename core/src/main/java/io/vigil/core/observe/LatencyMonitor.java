@@ -54,7 +54,7 @@ public final class LatencyMonitor {
    */
   public void add(String event, long latencyMs, long thresholdMs, long seconds) {
     if (thresholdMs > 0 && latencyMs >= thresholdMs) {
-      events.computeIfAbsent(event, _ -> new Series()).add(seconds, latencyMs);
+      events.computeIfAbsent(event, unused -> new Series()).add(seconds, latencyMs);
     }
   }
 

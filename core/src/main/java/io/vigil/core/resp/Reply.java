@@ -85,8 +85,7 @@ public sealed interface Reply {
       case Big big -> big.digits();
       case Verbatim verbatim -> verbatim.text();
       case Bool bool -> Boolean.toString(bool.value());
-      case Array _, MapReply _, SetReply _, PushReply _, Nil _ ->
-          throw new IllegalStateException("not a single text: " + this);
+      default -> throw new IllegalStateException("not a single text: " + this);
     };
   }
 }

@@ -227,7 +227,7 @@ final class ScriptRun implements LongCommands.Work {
       LuaRun.State state;
       try {
         state = run.isOver() ? run.state() : run.advance(STEPS);
-      } catch (OutOfMemoryError _) {
+      } catch (OutOfMemoryError ignored) {
         // What the commands it called have done is whole; one that was cut off has ended the node.
         giveUp(in.reply(), NOT_ENOUGH_MEMORY);
         return true;

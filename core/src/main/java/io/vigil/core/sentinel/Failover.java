@@ -252,7 +252,10 @@ final class Failover {
     sentinel.events().warning("+try-failover", primary, "");
     long standingIn = epoch;
     sentinel.vote(
-        primary, epoch, sentinel.myId(), (leader, _) -> ownVoteSaved(standingIn, leader != null));
+        primary,
+        epoch,
+        sentinel.myId(),
+        (leader, unused) -> ownVoteSaved(standingIn, leader != null));
   }
 
   /**

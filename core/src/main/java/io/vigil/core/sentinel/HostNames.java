@@ -48,7 +48,7 @@ final class HostNames {
       return true;
     }
     if (allowed.getAsBoolean() && underWay.add(key(host))) {
-      dns.resolve(host, (address, _) -> answered(host, address));
+      dns.resolve(host, (address, unused) -> answered(host, address));
     }
     return numeric.containsKey(key(host)); // an answer may come at once
   }

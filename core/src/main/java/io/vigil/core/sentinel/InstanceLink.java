@@ -247,7 +247,7 @@ final class InstanceLink {
       introduce(subscription, opener, "pubsub");
       subscription.send(this::subscribed, opener.command("SUBSCRIBE"), HelloMessage.CHANNEL);
       // Whoever may not listen to this learns of an end as it does of a crash.
-      subscription.send(_ -> {}, opener.command("SUBSCRIBE"), LeavingMessage.CHANNEL);
+      subscription.send(unused -> {}, opener.command("SUBSCRIBE"), LeavingMessage.CHANNEL);
       stepUsers();
     }
 

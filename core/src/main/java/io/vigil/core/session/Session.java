@@ -104,7 +104,7 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
     }
     try {
       parser.feed(buffer, offset, length);
-    } catch (OutOfMemoryError _) {
+    } catch (OutOfMemoryError ignored) {
       sessions.inputFindsNoRoom(this);
       return;
     }
@@ -194,7 +194,7 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
     if (!isDirty() && !transaction().failed()) {
       try {
         transaction().add(command, arguments);
-      } catch (OutOfMemoryError _) {
+      } catch (OutOfMemoryError ignored) {
         sessions.inputFindsNoRoom(this);
       }
     }
@@ -394,7 +394,7 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
     block(BlockedReason.POSTPONED, 0, null);
     try {
       postponed = command.retain();
-    } catch (OutOfMemoryError _) {
+    } catch (OutOfMemoryError ignored) {
       sessions.inputFindsNoRoom(this);
     }
   }

@@ -57,7 +57,7 @@ public final class Sessions {
 
   private CommandRunner runner;
   private Identity defaultIdentity = Identity.ANYTHING;
-  private ReplyWriter.ErrorListener errorListener = _ -> {};
+  private ReplyWriter.ErrorListener errorListener = unused -> {};
   private Session first;
   private Session last;
   private int count;

@@ -427,7 +427,7 @@ public final class DataInvocation extends Invocation {
   public <T> T beside(Supplier<T> made) {
     try {
       return made.get();
-    } catch (OutOfMemoryError _) {
+    } catch (OutOfMemoryError ignored) {
       throw OUT_OF_MEMORY;
     }
   }

@@ -51,7 +51,7 @@ public final class ConfigFile {
       lines.add("# ??? " + line);
       return;
     }
-    places.computeIfAbsent(key(option), _ -> new ArrayDeque<>()).add(lines.size());
+    places.computeIfAbsent(key(option), unused -> new ArrayDeque<>()).add(lines.size());
     lines.add(line);
   }
 

@@ -9,7 +9,7 @@ import java.util.function.UnaryOperator;
 public final class TextDirective extends Directive {
   private final String initial;
   private String value;
-  private UnaryOperator<String> check = _ -> null;
+  private UnaryOperator<String> check = unused -> null;
 
   /**
    * {@code initial} null: the directive is unset at first, and set to nothing it is unset again.

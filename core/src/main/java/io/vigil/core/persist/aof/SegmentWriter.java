@@ -141,7 +141,7 @@ final class SegmentWriter implements AofSink {
         .submit(
             LANE,
             job,
-            (_, failure) -> {
+            (unused, failure) -> {
               if (failure != null) {
                 env.log().warning("Fail to fsync or close the AOF file: " + failure.getMessage());
               } else {
@@ -376,7 +376,7 @@ final class SegmentWriter implements AofSink {
               behind.sync();
               return null;
             },
-            (_, failure) -> {
+            (unused, failure) -> {
               pendingSyncs--;
               if (behind == file) {
                 syncEnded(end, failure);

@@ -83,7 +83,7 @@ final class Increment implements AofSink {
         .submit(
             LANE,
             job,
-            (_, failed) -> {
+            (unused, failed) -> {
               if (failure == null) {
                 failure = failed;
               }

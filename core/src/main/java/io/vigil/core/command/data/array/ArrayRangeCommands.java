@@ -90,7 +90,7 @@ public final class ArrayRangeCommands {
       limit = Arrays.limit(call, 5);
     }
     long record = Arrays.lookup(call);
-    Arrays.replyFound(call, record, range, new Arrays.Found(limit, true), _ -> true);
+    Arrays.replyFound(call, record, range, new Arrays.Found(limit, true), unused -> true);
   }
 
   // ---- Aggregates ----

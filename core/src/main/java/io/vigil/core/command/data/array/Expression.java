@@ -144,10 +144,10 @@ final class Expression {
       }
       metAt[step] = place;
       switch (steps[step]) {
-        case Found _ -> {
+        case Found unused -> {
           return true;
         }
-        case Bytes _ -> waiting[waitingCount++] = step;
+        case Bytes unused -> waiting[waitingCount++] = step;
         case Either either -> {
           pending[count++] = either.other;
           pending[count++] = either.one;

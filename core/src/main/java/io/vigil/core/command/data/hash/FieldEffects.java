@@ -117,7 +117,7 @@ final class FieldEffects {
       long deadlineMs = call.database().hashes().deadlineMs(record, call.arguments(), i);
       if (deadlineMs >= 0) {
         byDeadline
-            .computeIfAbsent(deadlineMs, _ -> new ArrayList<>())
+            .computeIfAbsent(deadlineMs, unused -> new ArrayList<>())
             .add(call.arguments().copy(i));
       }
     }

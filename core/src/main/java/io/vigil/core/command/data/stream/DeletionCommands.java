@@ -182,7 +182,7 @@ public final class DeletionCommands {
     boolean acknowledge(StreamGroup group, StreamId id) {
       boolean wasPending = group.acknowledge(id);
       if (wasPending) {
-        acknowledged.computeIfAbsent(group, _ -> new ArrayList<>()).add(id);
+        acknowledged.computeIfAbsent(group, unused -> new ArrayList<>()).add(id);
       }
       return wasPending;
     }

@@ -128,7 +128,7 @@ final class ReferenceTrim {
     }
     for (StreamGroup group : stream.groups()) {
       if (group.isPending(id)) {
-        keep(pending.computeIfAbsent(group, _ -> new ArrayList<>()), id);
+        keep(pending.computeIfAbsent(group, unused -> new ArrayList<>()), id);
       }
     }
     return true;

@@ -194,9 +194,9 @@ final class RangeQuery {
   private boolean reachesInto(ZsetValues zsets, long record) {
     boolean[] within = new boolean[2];
     long last = zsets.count(record) - 1;
-    zsets.range(record, 0, 1, false, (member, _) -> within[0] = highest.isAfter(0, member));
+    zsets.range(record, 0, 1, false, (member, unused) -> within[0] = highest.isAfter(0, member));
     zsets.range(
-        record, last, last + 1, false, (member, _) -> within[1] = !lowest.isAfter(0, member));
+        record, last, last + 1, false, (member, unused) -> within[1] = !lowest.isAfter(0, member));
     return within[0] && within[1];
   }
 
