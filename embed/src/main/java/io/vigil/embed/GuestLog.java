@@ -70,7 +70,7 @@ final class GuestLog implements Log {
     } catch (RuntimeException e) {
       lines = null;
       System.getLogger(LOGGER)
-          .log(System.Logger.Level.ERROR, "Who takes the log of node " + port + " has failed", e);
+          .log(System.Logger.Level.ERROR, "The log callback of node " + port + " failed", e);
     }
   }
 

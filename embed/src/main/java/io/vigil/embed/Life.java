@@ -85,7 +85,7 @@ final class Life {
       awaitEnd();
       Throwable problem = ready.exceptionNow();
       throw new VigilException(
-          "node " + blueprint.address() + " has not started: " + reason(problem),
+          "node " + blueprint.address() + " failed to start: " + reason(problem),
           failure == null ? problem : failure);
     }
   }
@@ -178,7 +178,7 @@ final class Life {
   private void exited(int status) {
     if (status != 0 && ready.isDone()) { // Otherwise whoever starts it is told.
       String reason = log.lastWarnings();
-      report("Node " + blueprint.address() + " has ended: " + reason, new VigilException(reason));
+      report("Node " + blueprint.address() + " stopped: " + reason, new VigilException(reason));
     }
     kill(transport);
   }
@@ -186,7 +186,8 @@ final class Life {
   /** A bug: nobody knows what state the node is in, so it ends. Its program goes on. */
   private void failed(Throwable bug) {
     kill(transport);
-    String text = "Node " + blueprint.address() + " has ended by a bug in Vigil: please report it";
+    String text =
+        "Node " + blueprint.address() + " stopped because of a bug in Vigil: please report it";
     log.warning(text + ": " + bug);
     report(text, bug);
   }
@@ -232,10 +233,7 @@ final class Life {
     awaitEnd();
     if (unsaved) {
       throw new VigilException(
-          "the data of node "
-              + blueprint.address()
-              + " have not been saved: "
-              + log.lastWarnings());
+          "the data of node " + blueprint.address() + " could not be saved: " + log.lastWarnings());
     }
   }
 
@@ -259,7 +257,7 @@ final class Life {
 
   private void checkCaller() {
     if (Thread.currentThread() == thread) {
-      throw new IllegalStateException("who takes the log of a node cannot wait for its end");
+      throw new IllegalStateException("cannot stop a node from its log callback");
     }
   }
 
@@ -342,6 +340,6 @@ final class Life {
   }
 
   private VigilException gone() {
-    return new VigilException("node " + blueprint.address() + " does not run");
+    return new VigilException("node " + blueprint.address() + " is not running");
   }
 }

@@ -16,8 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * A Redis Cluster in this process, in memory: some primaries that share the slots of keys, each
- * with replicas.
+ * An in-process, in-memory Redis Cluster: primaries that share the hash slots, each with replicas.
  *
  * <pre>{@code
  * try (VigilCluster cluster = VigilCluster.start()) {
@@ -27,8 +26,8 @@ import java.util.function.Predicate;
  * }
  * }</pre>
  *
- * <p>Any thread may call any method. A primary and its replicas are known by the first of the slots
- * that they began with: who moves that one elsewhere has to find them by other means.
+ * <p>Thread-safe. A shard is identified by the first slot it was created with; if you migrate that
+ * slot, these methods no longer find the shard.
  */
 public final class VigilCluster implements AutoCloseable {
   private static final Duration LONGEST_START = Duration.ofSeconds(30);
@@ -61,7 +60,7 @@ public final class VigilCluster implements AutoCloseable {
     return builder().start();
   }
 
-  /** For a cluster that is not as {@link #start()} makes it. */
+  /** Returns a builder for a cluster with custom settings. */
   public static Builder builder() {
     return new Builder();
   }
@@ -94,19 +93,19 @@ public final class VigilCluster implements AutoCloseable {
     return shards.stream().flatMap(shard -> shard.servers().stream()).toList();
   }
 
-  /** {@code host:port} of each node, as client libraries want them. */
+  /** The {@code host:port} of each node, for use as a client's seed nodes. */
   public Set<String> addresses() {
     Set<String> addresses = new LinkedHashSet<>();
     servers().forEach(server -> addresses.add(server.address()));
     return addresses;
   }
 
-  /** Those that serve slots, in the order of these. */
+  /** The current primaries, in slot order. */
   public List<VigilServer> primaries() {
     return shards.stream().map(shard -> ownerOf(shard.firstSlot())).toList();
   }
 
-  /** The server to which a key belongs. */
+  /** The primary that owns the key's hash slot. */
   public VigilServer primaryOf(String key) {
     byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
     return ownerOf(KeySlot.of(bytes, 0, bytes.length));
@@ -141,23 +140,23 @@ public final class VigilCluster implements AutoCloseable {
     return shards.stream()
         .filter(shard -> shard.servers().contains(server))
         .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException(server + " is none of this cluster"));
+        .orElseThrow(() -> new IllegalArgumentException(server + " is not in this cluster"));
   }
 
   // ---- what happens to it
 
   /**
-   * Waits until a replica of {@code former} serves its slots, and all nodes that run know it.
-   * Returns at once where that has happened already.
+   * Waits until a replica of {@code former} has been promoted and all running nodes agree. Returns
+   * immediately if that has already happened.
    *
-   * @throws VigilException when it has not happened in time
+   * @throws VigilException on timeout
    */
   public VigilServer awaitFailover(VigilServer former, Duration atMost) {
     Deadline deadline = new Deadline(atMost);
     int slot = shardOf(former).firstSlot();
     Predicate<Node> switched =
         node -> node.cluster().isOk() && node.cluster().ownerPort(slot) != former.port();
-    awaitAll(switched, deadline, "another primary than " + former);
+    awaitAll(switched, deadline, "a failover from " + former);
     return ownerOf(slot);
   }
 
@@ -170,10 +169,10 @@ public final class VigilCluster implements AutoCloseable {
   }
 
   /**
-   * Makes the cluster whole: what was killed runs again, what was suspended goes on, and all
-   * replicas are in step. A primary that is down is replaced by a replica first, if one is left.
+   * Restarts killed nodes, resumes suspended ones and waits until all replicas are in sync. A
+   * failed primary is first replaced by a replica, if one is left.
    *
-   * @throws VigilException when that has not come about in time
+   * @throws VigilException on timeout
    */
   public void heal(Duration atMost) {
     Deadline deadline = new Deadline(atMost);
@@ -198,7 +197,7 @@ public final class VigilCluster implements AutoCloseable {
         return primary;
       }
     }
-    throw new VigilException("out of time while waiting for the nodes of the cluster to agree");
+    throw new VigilException("timed out waiting for the nodes of the cluster to agree");
   }
 
   /** By order, since there may be too few primaries for a vote. */
@@ -217,10 +216,10 @@ public final class VigilCluster implements AutoCloseable {
     awaitAll(
         node -> node.cluster().ownerPort(shard.firstSlot()) == next.port(),
         deadline,
-        next + " in the place of its primary");
+        next + " to be promoted");
   }
 
-  /** Deletes all keys, functions and scripts, on the replicas too when it returns. */
+  /** Deletes all keys, functions and scripts, and waits for the replicas to catch up. */
   public void clear() {
     for (Shard shard : shards) {
       VigilServer primary = ownerOf(shard.firstSlot());
@@ -228,7 +227,7 @@ public final class VigilCluster implements AutoCloseable {
     }
   }
 
-  /** Ends all nodes for good; there is nothing to save. A second call does nothing. */
+  /** Stops all nodes and discards their data. Idempotent. */
   @Override
   public void close() {
     servers().forEach(VigilNode::discard);
@@ -240,7 +239,7 @@ public final class VigilCluster implements AutoCloseable {
     return servers().toString();
   }
 
-  /** Says what cluster to start. Use it in one thread at a time. */
+  /** Configures and starts a cluster. Not thread-safe. */
   public static final class Builder {
     private static final int LEAST_PRIMARIES = 3;
     private static final Map<String, String> OWN_METHODS =
@@ -248,11 +247,11 @@ public final class VigilCluster implements AutoCloseable {
             "port", "each node has a free port",
             "cluster-port", "each node has a free port",
             "bind", "a cluster listens on loopback",
-            "dir", "a cluster lies in memory",
+            "dir", "a cluster keeps its files in memory",
             "requirepass", "use password(...)",
             "masterauth", "use password(...)",
-            "cluster-enabled", "it always is",
-            "cluster-config-file", "a cluster lies in memory",
+            "cluster-enabled", "cluster mode is always enabled",
+            "cluster-config-file", "a cluster keeps its files in memory",
             "cluster-node-timeout", "use nodeTimeoutMs(...)");
 
     private final Directives directives = new Directives();
@@ -265,7 +264,7 @@ public final class VigilCluster implements AutoCloseable {
 
     private Builder() {}
 
-    /** So many primaries, from 3 on, as fewer cannot agree that one is down; 3 without it. */
+    /** Sets the number of primaries. The default, 3, is also the minimum for automatic failover. */
     public Builder primaries(int count) {
       if (count < LEAST_PRIMARIES) {
         throw new IllegalArgumentException("primaries " + count + ": must be 3 or more");
@@ -274,7 +273,7 @@ public final class VigilCluster implements AutoCloseable {
       return this;
     }
 
-    /** So many replicas of each primary, from 0 on; 1 without it. */
+    /** Sets the number of replicas per primary: 0 or more, default 1. */
     public Builder replicas(int count) {
       if (count < 0) {
         throw new IllegalArgumentException("replicas " + count + ": must be 0 or more");
@@ -283,7 +282,7 @@ public final class VigilCluster implements AutoCloseable {
       return this;
     }
 
-    /** The silence of a node after which it counts as down; two seconds without it. */
+    /** Sets {@code cluster-node-timeout}; default 2000. */
     public Builder nodeTimeoutMs(int value) {
       if (value < 1) {
         throw new IllegalArgumentException("nodeTimeoutMs " + value + ": must be 1 or more");
@@ -292,7 +291,7 @@ public final class VigilCluster implements AutoCloseable {
       return this;
     }
 
-    /** All nodes ask for this password. */
+    /** Sets the password that all nodes require. */
     public Builder password(String value) {
       password = Objects.requireNonNull(value);
       return this;
@@ -304,23 +303,23 @@ public final class VigilCluster implements AutoCloseable {
       return this;
     }
 
-    /** {@code maxmemory} of each node; without it, all together may take a quarter of the heap. */
+    /** Sets each node's {@code maxmemory}. By default the nodes share a quarter of the heap. */
     public Builder maxMemoryBytes(long bytes) {
       maxMemoryBytes = bytes;
       return this;
     }
 
-    /** Hands the lines of all logs to {@code lines}, which several threads call at once. */
+    /** Sends all nodes' log lines to {@code lines}, which must be thread-safe. */
     public Builder log(Consumer<String> lines) {
       log = Objects.requireNonNull(lines);
       return this;
     }
 
     /**
-     * Starts the cluster. When it returns, all slots are served, all nodes know each other, and the
-     * replicas are in step.
+     * Starts the cluster and waits until all slots are served, all nodes know each other and the
+     * replicas are in sync.
      *
-     * @throws VigilException when that has not come about; nothing of the cluster is left then
+     * @throws VigilException if startup fails; all resources are released
      */
     public VigilCluster start() {
       int nodes = primaries * (1 + replicas);

@@ -1,8 +1,8 @@
 package io.vigil.embed;
 
 /**
- * A node, group or cluster cannot do what was asked of it. The message says which and why: for a
- * wrong setting it names the directive and the value.
+ * Thrown when an operation on a node, group or cluster fails. For an invalid setting, the message
+ * names the directive and its value.
  */
 public final class VigilException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * A primary with replicas, and the Sentinels that replace it when it fails, all in this process and
- * in memory.
+ * An in-process, in-memory replication group: a primary, its replicas, and Sentinels for automatic
+ * failover.
  *
  * <pre>{@code
  * try (VigilGroup group = VigilGroup.start()) {
@@ -27,7 +27,7 @@ import java.util.function.Predicate;
  * }
  * }</pre>
  *
- * <p>Any thread may call any method.
+ * <p>Thread-safe.
  */
 public final class VigilGroup implements AutoCloseable {
   private static final Duration LONGEST_START = Duration.ofSeconds(30);
@@ -51,7 +51,7 @@ public final class VigilGroup implements AutoCloseable {
     return builder().start();
   }
 
-  /** For a group that is not as {@link #start()} makes it. */
+  /** Returns a builder for a group with custom settings. */
   public static Builder builder() {
     return new Builder();
   }
@@ -76,12 +76,12 @@ public final class VigilGroup implements AutoCloseable {
 
   // ---- who is there
 
-  /** The name by which Sentinels and their clients know the group. */
+  /** The master name that Sentinel clients use. */
   public String name() {
     return name;
   }
 
-  /** {@code host:port} of each Sentinel, as client libraries want them. */
+  /** The {@code host:port} of each Sentinel, for configuring a client. */
   public Set<String> sentinelAddresses() {
     Set<String> addresses = new LinkedHashSet<>();
     sentinels.forEach(sentinel -> addresses.add(sentinel.address()));
@@ -99,8 +99,8 @@ public final class VigilGroup implements AutoCloseable {
   }
 
   /**
-   * The server that the Sentinels name as the primary, most of them should they differ. It need not
-   * run: until they have replaced it, it stays the primary.
+   * The primary according to most Sentinels. A failed primary is returned until the failover
+   * completes.
    */
   public VigilServer primary() {
     Map<String, Integer> votes = new HashMap<>();
@@ -116,7 +116,7 @@ public final class VigilGroup implements AutoCloseable {
         return server;
       }
     }
-    throw new VigilException("the Sentinels of " + name + " name no server of it: " + most);
+    throw new VigilException("the Sentinels of " + name + " report an unknown primary: " + most);
   }
 
   /** All servers but {@link #primary}. */
@@ -132,7 +132,7 @@ public final class VigilGroup implements AutoCloseable {
     List<VigilSentinel> found =
         sentinels.stream().filter(each -> each.isRunning() && !each.life().isSuspended()).toList();
     if (found.isEmpty()) {
-      throw new VigilException("no Sentinel of " + name + " runs");
+      throw new VigilException("no Sentinel of " + name + " is running");
     }
     return found;
   }
@@ -140,15 +140,15 @@ public final class VigilGroup implements AutoCloseable {
   // ---- what happens to it
 
   /**
-   * Waits until another server is the primary in the place of {@code former}: all Sentinels that
-   * run name it, and it takes writes. Returns at once where that has happened already.
+   * Waits until {@code former} has been replaced: all running Sentinels report the new primary, and
+   * it accepts writes. Returns immediately if that has already happened.
    *
-   * @throws VigilException when it has not happened in time
+   * @throws VigilException on timeout
    */
   public VigilServer awaitFailover(VigilServer former, Duration atMost) {
     Deadline deadline = new Deadline(atMost);
     String old = former.address();
-    String what = "another primary of " + name + " than " + old;
+    String what = "a failover of " + name + " from " + old;
     List<CompletableFuture<Void>> switched = new ArrayList<>();
     for (VigilSentinel sentinel : responsive()) {
       switched.add(sentinel.when(view -> !view.primary().equals(old)));
@@ -160,8 +160,8 @@ public final class VigilGroup implements AutoCloseable {
   }
 
   /**
-   * Has a replica take the place of a primary that works, by order of a Sentinel, and returns it.
-   * The primary hands over: no write that it acknowledged is lost.
+   * Runs a planned failover ({@code SENTINEL FAILOVER}) and returns the new primary. No
+   * acknowledged write is lost.
    */
   public VigilServer failover() {
     Deadline deadline = new Deadline(LONGEST_START);
@@ -176,11 +176,10 @@ public final class VigilGroup implements AutoCloseable {
   }
 
   /**
-   * Makes the group whole: what was killed runs again, what was suspended goes on, and everybody is
-   * in step with the primary. That stays who it is; one that is down is replaced first, if a
-   * replica is left.
+   * Restarts killed nodes, resumes suspended ones and waits until all replicas are in sync. A
+   * running primary keeps its role; a failed one is first replaced by a replica, if one is left.
    *
-   * @throws VigilException when that has not come about in time
+   * @throws VigilException on timeout
    */
   public void heal(Duration atMost) {
     Deadline deadline = new Deadline(atMost);
@@ -218,13 +217,13 @@ public final class VigilGroup implements AutoCloseable {
         && !view.changing();
   }
 
-  /** Deletes all keys, functions and scripts, on the replicas too when it returns. */
+  /** Deletes all keys, functions and scripts, and waits for the replicas to catch up. */
   public void clear() {
     VigilServer primary = primary();
     primary.clear(others(primary));
   }
 
-  /** Ends all nodes for good; there is nothing to save. A second call does nothing. */
+  /** Stops all nodes and discards their data. Idempotent. */
   @Override
   public void close() {
     sentinels.forEach(VigilNode::discard);
@@ -236,13 +235,13 @@ public final class VigilGroup implements AutoCloseable {
     return name + " " + servers;
   }
 
-  /** Says what group to start. Use it in one thread at a time. */
+  /** Configures and starts a group. Not thread-safe. */
   public static final class Builder {
     private static final Map<String, String> OWN_METHODS =
         Map.of(
             "port", "each server has a free port",
             "bind", "a group listens on loopback",
-            "dir", "a group lies in memory",
+            "dir", "a group keeps its files in memory",
             "requirepass", "use password(...)",
             "masterauth", "use password(...)",
             "replicaof", "use replicas(...)",
@@ -260,25 +259,25 @@ public final class VigilGroup implements AutoCloseable {
 
     private Builder() {}
 
-    /** The name of the group; {@code mymaster} without it. */
+    /** Sets the master name; default {@code mymaster}. */
     public Builder name(String value) {
       name = Objects.requireNonNull(value);
       return this;
     }
 
-    /** So many replicas, from 1 on; 2 without it. */
+    /** Sets the number of replicas: at least 1, default 2. */
     public Builder replicas(int count) {
       replicas = positive("replicas", count);
       return this;
     }
 
-    /** So many Sentinels, from 1 on; 3 without it. */
+    /** Sets the number of Sentinels: at least 1, default 3. */
     public Builder sentinels(int count) {
       sentinels = positive("sentinels", count);
       return this;
     }
 
-    /** The silence of a server after which it counts as down; a second without it. */
+    /** Sets {@code down-after-milliseconds}; default 1000. */
     public Builder downAfterMs(int value) {
       downAfterMs = positive("downAfterMs", value);
       return this;
@@ -291,7 +290,7 @@ public final class VigilGroup implements AutoCloseable {
       return value;
     }
 
-    /** The servers ask for this password; the Sentinels know it, and ask for none. */
+    /** Sets the password that the servers require. The Sentinels themselves require none. */
     public Builder password(String value) {
       password = Objects.requireNonNull(value);
       return this;
@@ -305,25 +304,23 @@ public final class VigilGroup implements AutoCloseable {
       return this;
     }
 
-    /**
-     * {@code maxmemory} of each server; without it, all together may take a quarter of the heap.
-     */
+    /** Sets each server's {@code maxmemory}. By default the servers share a quarter of the heap. */
     public Builder maxMemoryBytes(long bytes) {
       maxMemoryBytes = bytes;
       return this;
     }
 
-    /** Hands the lines of all logs to {@code lines}, which several threads call at once. */
+    /** Sends all nodes' log lines to {@code lines}, which must be thread-safe. */
     public Builder log(Consumer<String> lines) {
       log = Objects.requireNonNull(lines);
       return this;
     }
 
     /**
-     * Starts the group. When it returns, the replicas are in step and the Sentinels know everybody:
-     * a primary that is killed right then is replaced.
+     * Starts the group and waits until it can fail over: the replicas are in sync and the Sentinels
+     * have discovered every node.
      *
-     * @throws VigilException when that has not come about; nothing of the group is left then
+     * @throws VigilException if startup fails; all resources are released
      */
     public VigilGroup start() {
       return Ports.startAtFree(1 + replicas + sentinels, ports -> new VigilGroup(plan(ports)));

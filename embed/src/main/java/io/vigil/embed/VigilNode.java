@@ -4,11 +4,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A server or a Sentinel in this process, on a socket of its own. It can be killed, suspended and
- * started again as a process can.
+ * An in-process server or Sentinel with its own listening socket. Like a process, it can be killed,
+ * suspended and restarted.
  *
- * <p>Any thread may call any method. A node runs in threads of its own; the log that it is given
- * may be called by them, and must not wait for the node.
+ * <p>Thread-safe. The log callback runs on the node's own threads and must not block on the node.
  */
 public abstract sealed class VigilNode implements AutoCloseable permits VigilServer, VigilSentinel {
   private final Blueprint blueprint;
@@ -38,24 +37,21 @@ public abstract sealed class VigilNode implements AutoCloseable permits VigilSer
   }
 
   /**
-   * False once the node was killed or closed, has been ended by SHUTDOWN of a client, or by {@link
-   * #failure}. A suspended node runs.
+   * Returns false after a kill, a close, a client's SHUTDOWN or a {@link #failure}. A suspended
+   * node counts as running.
    */
   public boolean isRunning() {
     return !life.isOver();
   }
 
-  /**
-   * What has ended the node, where nobody wanted its end: a bug in Vigil, or trouble such as a full
-   * disk. It is logged too.
-   */
+  /** The cause of an unexpected stop, such as a full disk or a bug in Vigil. It is also logged. */
   public Optional<Throwable> failure() {
     return Optional.ofNullable(life.failure());
   }
 
   /**
-   * Ends the node as a crash does: nothing is saved, nobody is told, and connections break. What
-   * its files hold is there for {@link #restart}. No effect on a node that does not run.
+   * Simulates a crash: connections drop and nothing is saved. Existing files are kept for {@link
+   * #restart}. Does nothing if the node is not running.
    */
   public void kill() {
     synchronized (changes) {
@@ -64,10 +60,10 @@ public abstract sealed class VigilNode implements AutoCloseable permits VigilSer
   }
 
   /**
-   * Starts the node again, at the same address, with the configuration and files that it has left,
-   * and waits until it serves. One that runs is ended in order first.
+   * Restarts the node with the same address, configuration and files, and waits until it is ready.
+   * A running node is shut down gracefully first.
    *
-   * @throws VigilException when it cannot start
+   * @throws VigilException if startup fails
    */
   public void restart() {
     synchronized (changes) {
@@ -93,23 +89,23 @@ public abstract sealed class VigilNode implements AutoCloseable permits VigilSer
   }
 
   /**
-   * Makes the node stand still, as SIGSTOP does: it accepts connections and answers nothing. No
-   * effect on one that does not run.
+   * Pauses the node like SIGSTOP: clients can connect but get no replies. Does nothing if the node
+   * is not running.
    */
   public void suspend() {
     life.suspend();
   }
 
-  /** Lets a suspended node go on. */
+  /** Resumes a suspended node. */
   public void resume() {
     life.resume();
   }
 
   /**
-   * Ends the node for good. What its configuration wants saved is saved. No thread, socket or page
-   * is left. A second call does nothing.
+   * Shuts the node down, saving if it is configured to, and releases its threads, sockets and
+   * memory. Idempotent.
    *
-   * @throws VigilException when the data could not be saved; the node is closed all the same
+   * @throws VigilException if the save fails; the node is still closed
    */
   @Override
   public void close() {

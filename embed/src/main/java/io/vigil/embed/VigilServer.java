@@ -17,7 +17,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * A server in this process, on a real socket, for any client of Redis.
+ * An in-process server that any Redis client can reach over TCP.
  *
  * <pre>{@code
  * try (VigilServer server = VigilServer.start()) {
@@ -30,12 +30,12 @@ public final class VigilServer extends VigilNode {
     super(blueprint, life);
   }
 
-  /** Starts an empty server on a free port of loopback, which writes nothing to any disk. */
+  /** Starts an empty server on a free loopback port, without persistence. */
   public static VigilServer start() {
     return builder().start();
   }
 
-  /** For a server that is not as {@link #start()} makes it. */
+  /** Returns a builder for a server with custom settings. */
   public static Builder builder() {
     return new Builder();
   }
@@ -46,9 +46,9 @@ public final class VigilServer extends VigilNode {
   }
 
   /**
-   * Deletes all keys and functions, and forgets all scripts; settings stay as they are.
+   * Deletes all keys, functions and cached scripts. The configuration is unchanged.
    *
-   * @throws VigilException when the server refuses, such as a replica
+   * @throws VigilException if the server refuses, as a read-only replica does
    */
   public void clear() {
     tell(
@@ -114,7 +114,7 @@ public final class VigilServer extends VigilNode {
     return life().when(served -> condition.test(((ServedNode) served).node()));
   }
 
-  /** Says what server to start. One builder may start several; use it in one thread at a time. */
+  /** Configures and starts servers. Reusable, but not thread-safe. */
   public static final class Builder {
     private static final Map<String, String> OWN_METHODS =
         Map.of("port", "use port(...)", "dir", "use directory(...)", "bind", "use bind(...)");
@@ -128,7 +128,7 @@ public final class VigilServer extends VigilNode {
 
     private Builder() {}
 
-    /** Listens on this port, not on any that is free. */
+    /** Sets the port; by default a free one is chosen. */
     public Builder port(int value) {
       if (value < 1 || value > 65_535) {
         throw new IllegalArgumentException("port " + value + ": must be from 1 to 65535");
@@ -138,8 +138,7 @@ public final class VigilServer extends VigilNode {
     }
 
     /**
-     * Listens on this numeric address of the machine, not on loopback; {@code 0.0.0.0} stands for
-     * all.
+     * Sets the IP address to listen on, or {@code 0.0.0.0} for all interfaces; default loopback.
      */
     public Builder bind(String address) {
       bind = Objects.requireNonNull(address);
@@ -147,8 +146,8 @@ public final class VigilServer extends VigilNode {
     }
 
     /**
-     * Keeps its files in this directory, which is made if it is not there: it loads what is in it,
-     * and saves as {@code redis.conf} says, at the end too. Without one everything is in memory.
+     * Sets the data directory, creating it if needed. The server loads its files at startup and
+     * persists as configured, including at shutdown. By default nothing is written to disk.
      */
     public Builder directory(Path path) {
       directory = Objects.requireNonNull(path);
@@ -156,10 +155,11 @@ public final class VigilServer extends VigilNode {
     }
 
     /**
-     * Sets any directive of {@code redis.conf}, such as {@code set("appendonly", "yes")}; several
-     * values are several words.
+     * Sets a {@code redis.conf} directive, such as {@code set("appendonly", "yes")}. Each value is
+     * one argument.
      *
-     * @throws IllegalArgumentException for what has a method here, or no meaning in your process
+     * @throws IllegalArgumentException if the directive has its own builder method or does not
+     *     apply to an embedded server
      */
     public Builder set(String directive, String... values) {
       directives.add(directive, values, OWN_METHODS);
@@ -167,27 +167,24 @@ public final class VigilServer extends VigilNode {
     }
 
     /**
-     * The most that data, clients and history may take together: {@code maxmemory}. Without it, an
-     * eighth of the heap, but 32 MiB at least.
+     * Sets {@code maxmemory}, which covers data, client buffers and the replication backlog. The
+     * default is an eighth of the heap, and at least 32 MiB.
      */
     public Builder maxMemoryBytes(long bytes) {
       maxMemoryBytes = bytes;
       return this;
     }
 
-    /**
-     * Hands the lines of the server's log to {@code lines}, in threads of the server; without it,
-     * they are dropped.
-     */
+    /** Sends log lines to {@code lines}, on the server's threads. By default they are discarded. */
     public Builder log(Consumer<String> lines) {
       log = Objects.requireNonNull(lines);
       return this;
     }
 
     /**
-     * Starts the server and waits until it serves.
+     * Starts the server and waits until it is ready.
      *
-     * @throws VigilException when it cannot; nothing of it is left then
+     * @throws VigilException if startup fails; all resources are released
      */
     public VigilServer start() {
       return port == 0 ? Ports.startAtFree(1, free -> startAt(free.getFirst())) : startAt(port);
@@ -216,7 +213,7 @@ public final class VigilServer extends VigilNode {
       try {
         return Files.createDirectories(directory).toAbsolutePath();
       } catch (IOException e) {
-        throw new VigilException("the directory " + directory + " cannot be made: " + e, e);
+        throw new VigilException("the directory " + directory + " cannot be created: " + e, e);
       }
     }
 

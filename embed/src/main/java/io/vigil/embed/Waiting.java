@@ -19,14 +19,14 @@ final class Waiting {
       return get(answer, LONGEST_ANSWER);
     } catch (TimeoutException e) {
       throw new VigilException(
-          "a node has not answered for " + LONGEST_ANSWER.toSeconds() + " s", e);
+          "a node did not respond within " + LONGEST_ANSWER.toSeconds() + " s", e);
     }
   }
 
   /** Waits for all of them, which are {@code what} the message names if time runs out. */
   static void all(List<CompletableFuture<Void>> awaited, Deadline deadline, String what) {
     if (!allWithin(awaited, deadline.left())) {
-      throw new VigilException("out of time while waiting for " + what);
+      throw new VigilException("timed out waiting for " + what);
     }
   }
 

@@ -1,5 +1,5 @@
 /**
- * Vigil inside of another Java program: a server, a group with Sentinels or a cluster, on real
- * sockets. Nothing of the process around it is changed, and nothing is left after {@code close()}.
+ * Embeds a Vigil server, Sentinel group or cluster in a Java program, on real sockets. No
+ * process-wide state is changed, and {@code close()} releases all resources.
  */
 package io.vigil.embed;

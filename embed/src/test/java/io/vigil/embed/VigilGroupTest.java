@@ -65,9 +65,7 @@ class VigilGroupTest {
       VigilServer primary = group.primary();
       assertThatThrownBy(() -> group.awaitFailover(primary, Duration.ofMillis(10)))
           .isInstanceOf(VigilException.class)
-          .hasMessage(
-              "out of time while waiting for another primary of mymaster than "
-                  + primary.address());
+          .hasMessage("timed out waiting for a failover of mymaster from " + primary.address());
     }
   }
 }

@@ -75,7 +75,7 @@ class VigilServerTest {
     Files.delete(data);
     assertThatThrownBy(server::close)
         .isInstanceOf(VigilException.class)
-        .hasMessageContaining("the data of node " + server.address() + " have not been saved");
+        .hasMessageContaining("the data of node " + server.address() + " could not be saved");
     assertThat(server.isRunning()).isFalse();
     server.close();
   }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Starts a server, a group or a cluster for the tests of a class.
+ * A JUnit extension that starts a server, Sentinel group or cluster for a test class.
  *
  * <pre>{@code
  * @RegisterExtension static final VigilExtension<VigilServer> vigil = VigilExtension.server();
@@ -24,11 +24,11 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * }
  * }</pre>
  *
- * <p>In a static field it lives as long as the tests of the class, nested ones included; before
- * each test it is made whole, should one have killed a node, and emptied. In a field of an instance
- * each test has one of its own. Tests that run at the same time share what a static field holds.
+ * <p>In a static field, one instance is shared by all tests of the class, including nested and
+ * parallel ones; it is healed and cleared before each test. In an instance field, each test gets
+ * its own.
  *
- * @param <T> what is started
+ * @param <T> the type of server, group or cluster
  */
 public final class VigilExtension<T extends AutoCloseable>
     implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
@@ -46,32 +46,32 @@ public final class VigilExtension<T extends AutoCloseable>
     this.renewal = renewal;
   }
 
-  /** A server as {@link VigilServer#start()} makes it. */
+  /** Provides a server with the defaults of {@link VigilServer#start()}. */
   public static VigilExtension<VigilServer> server() {
     return server(VigilServer.builder());
   }
 
-  /** A server as {@code builder} makes it. */
+  /** Provides a server configured by {@code builder}. */
   public static VigilExtension<VigilServer> server(VigilServer.Builder builder) {
     return new VigilExtension<>(builder::start, VigilExtension::renew);
   }
 
-  /** A group as {@link VigilGroup#start()} makes it. */
+  /** Provides a group with the defaults of {@link VigilGroup#start()}. */
   public static VigilExtension<VigilGroup> group() {
     return group(VigilGroup.builder());
   }
 
-  /** A group as {@code builder} makes it. */
+  /** Provides a group configured by {@code builder}. */
   public static VigilExtension<VigilGroup> group(VigilGroup.Builder builder) {
     return new VigilExtension<>(builder::start, VigilExtension::renew);
   }
 
-  /** A cluster as {@link VigilCluster#start()} makes it. */
+  /** Provides a cluster with the defaults of {@link VigilCluster#start()}. */
   public static VigilExtension<VigilCluster> cluster() {
     return cluster(VigilCluster.builder());
   }
 
-  /** A cluster as {@code builder} makes it. */
+  /** Provides a cluster configured by {@code builder}. */
   public static VigilExtension<VigilCluster> cluster(VigilCluster.Builder builder) {
     return new VigilExtension<>(builder::start, VigilExtension::renew);
   }
@@ -94,9 +94,9 @@ public final class VigilExtension<T extends AutoCloseable>
     cluster.clear();
   }
 
-  /** What runs; between the first test of the class and the last. */
+  /** Returns the running instance. Available only while the class's tests run. */
   public synchronized T get() {
-    return Objects.requireNonNull(running, "it runs only while there are tests");
+    return Objects.requireNonNull(running, "get() is available only while tests are running");
   }
 
   @Override

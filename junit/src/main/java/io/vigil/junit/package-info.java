@@ -1,2 +1,2 @@
-/** An extension of JUnit that starts what {@code io.vigil.embed} has, for tests. */
+/** A JUnit extension that manages embedded Vigil servers, Sentinel groups and clusters. */
 package io.vigil.junit;
