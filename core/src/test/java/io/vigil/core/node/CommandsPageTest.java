@@ -24,10 +24,11 @@ class CommandsPageTest {
       """
       # Commands
 
-      Every command of Redis 7.2, of Redis 8.10 (what is built in, without the modules it comes with)
-      and of Valkey 9.1, and whether it is here. This page is made from the declarations; do not edit
-      it: `VIGIL_WRITE_PAGES=yes dev/quick test core CommandsPage`. What else differs on purpose is in
-      [differences.md](differences.md).
+      Vigil's support for each command of Redis 7.2, Redis 8.10 (without its bundled modules) and
+      Valkey 9.1. An empty cell means that the server in that column lacks the command. See also
+      [Differences](differences.md).
+
+      <!-- Generated: VIGIL_WRITE_PAGES=yes dev/quick test core PageTest -->
 
       | | Redis 7.2 | Redis 8 | Valkey 9 |
       |---|---|---|---|
@@ -43,7 +44,7 @@ class CommandsPageTest {
   private record Known(String servers, String differsFrom, String difference) {
     static Known of(String servers, String difference) {
       return difference != null && difference.startsWith("8: ")
-          ? new Known(servers, "8", "of Redis 8, " + difference.substring(3))
+          ? new Known(servers, "8", "compared with Redis 8, " + difference.substring(3))
           : new Known(servers, difference == null ? "" : servers, difference);
     }
 
@@ -107,7 +108,7 @@ class CommandsPageTest {
           rows.append('\n');
         });
     page.append(HEAD);
-    page.append("| here, of all |");
+    page.append("| Supported |");
     for (int i = 0; i < 3; i++) {
       page.append(' ').append(here[i]).append(" of ").append(all[i]).append(" |");
     }
@@ -120,7 +121,7 @@ class CommandsPageTest {
           }
         });
     declared.removeAll(known.keySet());
-    page.append("\n## Only here\n\n");
+    page.append("\n## Only in Vigil\n\n");
     declared.forEach(
         name -> page.append("- `").append(name.toUpperCase(java.util.Locale.ROOT)).append("`\n"));
     if (declared.isEmpty()) {

@@ -58,6 +58,11 @@ public final class ChoiceDirective extends Directive {
   }
 
   @Override
+  String allowedValues() {
+    return String.join(", ", choices);
+  }
+
+  @Override
   String assign(List<String> words) {
     Set<String> chosen = new LinkedHashSet<>();
     for (String word : words) {

@@ -85,6 +85,11 @@ public abstract sealed class Directive
   /** The value as CONFIG GET shows it. */
   public abstract String text();
 
+  /** The accepted values, for the configuration reference. */
+  String allowedValues() {
+    return has(Rule.MULTIPLE) ? "list" : "text";
+  }
+
   /** Takes a value of one word or, with {@link Rule#MULTIPLE}, several; returns what is wrong. */
   abstract String assign(List<String> words);
 

@@ -28,6 +28,11 @@ public final class FlagDirective extends Directive {
   }
 
   @Override
+  String allowedValues() {
+    return "yes, no";
+  }
+
+  @Override
   String assign(List<String> words) {
     boolean yes = words.getFirst().equalsIgnoreCase("yes");
     if (!yes && !words.getFirst().equalsIgnoreCase("no")) {

@@ -67,6 +67,21 @@ public final class NumberDirective extends Directive {
   }
 
   @Override
+  String allowedValues() {
+    if (form == Form.MEMORY_OR_PERCENT) {
+      return "size or percentage";
+    }
+    long top = Math.min(unsigned && high < 0 ? Long.MAX_VALUE : high, most);
+    return readable(Math.max(low, least))
+        + (top == Long.MAX_VALUE ? " or more" : " to " + readable(top));
+  }
+
+  /** Formats a value as a configuration file would, with a unit where one fits. */
+  String readable(long number) {
+    return form == Form.MEMORY ? inUnits(number) : bound(number);
+  }
+
+  @Override
   String assign(List<String> words) {
     OptionalLong parsed = parse(words.getFirst());
     if (parsed.isEmpty()) {

@@ -21,7 +21,7 @@ import java.util.List;
  * <p>Some directives steer what this version does not have. Their initial values are taken, and so
  * is any value that changes nothing; a value that asks for the missing thing is refused (see {@link
  * #refuseWhatIsMissing}). Some have no meaning on a Java virtual machine (the defragmenter,
- * jemalloc, transparent huge pages); they are kept and shown, and docs/differences.md lists them.
+ * jemalloc, transparent huge pages); they are kept and shown, and docs/configuration.md lists them.
  *
  * <p>One instance per node, read and changed inside the core only.
  */
@@ -381,23 +381,60 @@ public final class Settings {
   public final TextDirective tlsCiphers = text("tls-ciphers", null);
   public final TextDirective tlsCiphersuites = text("tls-ciphersuites", null);
 
-  // ---- of Vigil alone; docs/differences.md says what they do
+  // ---- Vigil's own; each field's Javadoc is its description in docs/configuration.md
 
+  /** Port for Prometheus metrics and health checks over HTTP. 0 disables it. */
   public final NumberDirective vigilHttpPort = number("vigil-http-port", 0, 65_535, 0);
+
+  /**
+   * Number of files to keep of the unreplicated writes that a demoted primary saves. 0 disables
+   * saving them.
+   */
   public final NumberDirective vigilTailFiles = number("vigil-tail-files", 0, 1000, 8);
+
+  /**
+   * Whether a primary fails over to a replica before it shuts down, under Sentinel or in a cluster.
+   */
   public final FlagDirective vigilHandOverAtShutdown = flag("vigil-hand-over-at-shutdown", false);
+
+  /**
+   * Replicas that must acknowledge a write before the client gets its reply. 0 replies immediately.
+   */
   public final NumberDirective vigilMinReplicasToAnswer =
       number("vigil-min-replicas-to-answer", 0, INT_MAX, 0);
+
+  /**
+   * Sentinels that must grant a primary a lease before it accepts writes. A majority prevents split
+   * brain; 0 disables leases. Not allowed in cluster mode.
+   */
   public final NumberDirective vigilMinSentinelsToWrite =
       number("vigil-min-sentinels-to-write", 0, 1000, 0);
+
+  /**
+   * Memory that a snapshot may use for old versions of changed records, as a percentage of the
+   * data, before writers are throttled. 0 means no limit.
+   */
   public final NumberDirective vigilSnapshotMemoryPercent =
       number("vigil-snapshot-memory-percent", 0, 100, 10);
+
+  /**
+   * Memory limit for Lua values, capped at a quarter of the space for data. Above it, a script
+   * fails with {@code not enough memory}.
+   */
   public final NumberDirective vigilScriptMemoryBytes =
       bytes("vigil-script-memory", 1L << 20, LONG_MAX, 256L << 20);
+
+  /** Maximum size of each file of unreplicated writes. */
   public final NumberDirective vigilTailBytes = bytes("vigil-tail-size", 1, 1L << 30, 64L << 20);
 
+  /** Backlog kept in memory for replicas during a full sync. The rest spills to disk. */
   public final NumberDirective vigilBacklogMemoryBytes =
       bytes("vigil-backlog-memory", 1L << 20, LONG_MAX, 64L << 20);
+
+  /**
+   * Total backlog kept for replicas during a full sync. Writers are throttled from half of it; at
+   * the limit, the slowest replica is disconnected.
+   */
   public final NumberDirective vigilBacklogLimitBytes =
       bytes("vigil-backlog-limit", 1L << 20, LONG_MAX, 4L << 30);
 
