@@ -167,6 +167,13 @@ final class SimDisk implements Disk {
     durableNames = new TreeMap<>(names);
   }
 
+  /** A backup: a new disk with the current content of every file, all of it durable. */
+  SimDisk copy() {
+    SimDisk copy = new SimDisk();
+    names.keySet().forEach(name -> copy.install(name, contentOf(name)));
+    return copy;
+  }
+
   /** The whole of a file as a reader sees it now; null when there is none. */
   byte[] contentOf(String path) {
     Content content = names.get(normal(path));

@@ -1,5 +1,6 @@
 package io.vigil.sim;
 
+import io.vigil.core.base.NumericAddress;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.base.Rng;
 import io.vigil.core.env.Connection;
@@ -22,6 +23,9 @@ import java.util.Set;
  * bytes wait, as TCP would send them again, and new connections time out), reset (a process that
  * dies takes its connections along; the other side hears of it unless the way is cut, and then only
  * after it is healed), names (a machine resolves none for a while).
+ *
+ * <p>A machine is identified by its first address for good: partitions and DNS names refer to the
+ * machine and follow it when it {@linkplain #move moves} to another address.
  */
 final class SimNetwork {
   private static final long BASE_DELAY_NANOS = 100_000;
@@ -39,6 +43,8 @@ final class SimNetwork {
   private final List<Direction> directions = new ArrayList<>();
   private final Map<String, String> names = new LinkedHashMap<>();
   private final Set<String> nameless = new LinkedHashSet<>();
+  private final Map<String, String> addressOfMachine = new LinkedHashMap<>();
+  private final Map<String, String> lastMachineAt = new LinkedHashMap<>();
   private long unresolved;
   private int nextPort = 40_000;
 
@@ -101,9 +107,34 @@ final class SimNetwork {
     slowNanos.computeIfPresent(way, (_, sum) -> sum == extraNanos ? null : sum - extraNanos);
   }
 
-  /** Gives {@code address} a name. */
-  void name(String name, String address) {
-    names.put(name, address);
+  /** Adds a DNS name that resolves to the current address of {@code machine}. */
+  void name(String name, String machine) {
+    names.put(name, machine);
+  }
+
+  /** Removes a DNS name. */
+  void removeName(String name) {
+    names.remove(name);
+  }
+
+  /**
+   * Gives a stopped machine another address, taking it from any machine that has it. Connections to
+   * the old address time out until another machine moves there.
+   */
+  void move(String machine, String address) {
+    addressOfMachine.put(machine, address);
+    lastMachineAt.put(address, machine);
+  }
+
+  String addressOf(String machine) {
+    return addressOfMachine.getOrDefault(machine, machine);
+  }
+
+  /** The machine that an address or a DNS name leads to; null for a vacated address. */
+  String machineAt(String host) {
+    String address = names.containsKey(host) ? addressOf(names.get(host)) : host;
+    String machine = lastMachineAt.getOrDefault(address, address);
+    return addressOf(machine).equals(address) ? machine : null;
   }
 
   /** From now on no name is resolved on {@code machine}. */
@@ -118,15 +149,14 @@ final class SimNetwork {
 
   /** The address of a name, or null while names fail there; an address is its own name. */
   String resolve(String machine, String host) {
-    String address = names.get(host);
-    if (address == null) {
+    if (NumericAddress.isValid(host)) {
       return host;
     }
-    if (nameless.contains(machine)) {
+    if (nameless.contains(machine) || !names.containsKey(host)) {
       unresolved++;
       return null;
     }
-    return address;
+    return addressOf(names.get(host));
   }
 
   /** How often a name was not resolved. */
@@ -154,13 +184,13 @@ final class SimNetwork {
   }
 
   private boolean isCut(String from, String to) {
-    return cuts.containsKey(new Way(from, to));
+    return !cuts.isEmpty() && cuts.containsKey(new Way(from, to));
   }
 
   private long delayNanos(String from, String to) {
     return BASE_DELAY_NANOS
         + rng.nextLong(CHANCE_DELAY_NANOS)
-        + slowNanos.getOrDefault(new Way(from, to), 0L);
+        + (slowNanos.isEmpty() ? 0 : slowNanos.getOrDefault(new Way(from, to), 0L));
   }
 
   boolean listen(SimProcess process, int port, Acceptor acceptor) {
@@ -180,27 +210,30 @@ final class SimNetwork {
   Connection connect(SimProcess from, ConnectTarget target, ConnectionEvents events) {
     String to = resolve(from.machine(), target.host());
     SimConnection near =
-        new SimConnection(from, from.machine() + ":" + nextPort++, to + ":" + target.port());
+        new SimConnection(
+            from, addressOf(from.machine()) + ":" + nextPort++, to + ":" + target.port());
     near.events = events;
     from.owns(near);
     if (to == null) {
       scheduler.after(rng.nextLong(1_000_000_000L), () -> near.fail(UNRESOLVED));
       return near;
     }
-    if (isCut(from.machine(), to) || isCut(to, from.machine())) {
+    String machine = machineAt(to);
+    if (machine == null || isCut(from.machine(), machine) || isCut(machine, from.machine())) {
       scheduler.after(target.timeoutMs() * 1_000_000, () -> near.fail("Connection timed out"));
       return near;
     }
-    scheduler.after(delayNanos(from.machine(), to), () -> arrive(near, to + ":" + target.port()));
+    scheduler.after(delayNanos(from.machine(), machine), () -> arrive(near, to, target.port()));
     return near;
   }
 
-  private void arrive(SimConnection near, String address) {
-    Listening listening = listeners.get(address);
+  private void arrive(SimConnection near, String host, int port) {
+    String address = host + ":" + port;
+    String machine = machineAt(host);
+    Listening listening = machine == null ? null : listeners.get(machine + ":" + port);
     if (listening == null) {
       scheduler.after(
-          delayNanos(near.remoteMachine(), near.process.machine()),
-          () -> near.fail("Connection refused"));
+          delayNanos(machine, near.process.machine()), () -> near.fail("Connection refused"));
       return;
     }
     if (near.closed) {
@@ -208,7 +241,7 @@ final class SimNetwork {
     }
     SimProcess server = listening.process();
     if (server.isStalled()) {
-      scheduler.after(server.stalledNanos(), () -> arrive(near, address));
+      server.afterStall(() -> arrive(near, host, port));
       return;
     }
     SimConnection far = new SimConnection(server, address, near.localAddress());
@@ -316,10 +349,6 @@ final class SimNetwork {
       far.peer = this;
       outgoing = new Direction(this, far);
       far.outgoing = new Direction(far, this);
-    }
-
-    private String remoteMachine() {
-      return remote.substring(0, remote.lastIndexOf(':'));
     }
 
     private void opened() {

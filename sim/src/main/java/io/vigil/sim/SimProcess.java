@@ -42,6 +42,7 @@ final class SimProcess {
   private long stalledUntilNanos;
   private final Set<SimNetwork.SimConnection> connections = new LinkedHashSet<>();
   private final Map<String, List<Runnable>> lanes = new LinkedHashMap<>();
+  private final Set<Runnable> deferred = new LinkedHashSet<>();
   private Runnable gate = () -> {};
   private boolean alive = true;
   private Integer exitStatus;
@@ -130,9 +131,23 @@ final class SimProcess {
     return scheduler.nowNanos() < stalledUntilNanos;
   }
 
-  /** For how long it goes on doing nothing. */
-  long stalledNanos() {
-    return Math.max(0, stalledUntilNanos - scheduler.nowNanos());
+  /** Runs the action when the current pause ends. */
+  void afterStall(Runnable action) {
+    deferred.add(action);
+    scheduler.after(stalledUntilNanos - scheduler.nowNanos(), () -> runDeferred(action));
+  }
+
+  private void runDeferred(Runnable action) {
+    if (deferred.remove(action)) {
+      action.run();
+    }
+  }
+
+  /** Ends a pause early. */
+  void resume() {
+    stalledUntilNanos = 0;
+    network.resume();
+    deferred.forEach(action -> scheduler.after(0, () -> runDeferred(action)));
   }
 
   /** Somebody sets the wall clock, forwards or backwards. */
@@ -143,7 +158,7 @@ final class SimProcess {
   /** Runs something in the core of this process, if it lives. */
   void run(Runnable action) {
     if (alive && isStalled()) {
-      scheduler.after(stalledNanos(), () -> run(action));
+      afterStall(() -> run(action));
       return;
     }
     if (alive) {

@@ -1,5 +1,6 @@
 package io.vigil.core.node;
 
+import io.vigil.core.base.PlantedBug;
 import io.vigil.core.cluster.Cluster;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Network.Acceptor;
@@ -19,8 +20,13 @@ public final class ServedNode implements Served {
    * @throws ConfigError when something is wrong: the process must not start
    */
   public ServedNode(Env env, StartedFrom from) throws ConfigError {
+    this(env, from, PlantedBug.NONE);
+  }
+
+  /** The same with a planted bug, for the simulator. */
+  public ServedNode(Env env, StartedFrom from, PlantedBug bug) throws ConfigError {
     this.from = from;
-    this.node = new Node(env, from.registry());
+    this.node = new Node(env, from.registry(), bug);
     rename();
     node.loadUsers();
     if (node.cluster() != null) {

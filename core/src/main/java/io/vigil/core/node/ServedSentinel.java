@@ -1,5 +1,6 @@
 package io.vigil.core.node;
 
+import io.vigil.core.base.PlantedBug;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Network.Acceptor;
 import io.vigil.core.observe.config.ConfigError;
@@ -23,12 +24,17 @@ public final class ServedSentinel implements Served {
    * @throws ConfigError when something is wrong: the process must not start
    */
   public ServedSentinel(Env env, StartedFrom from) throws ConfigError, IOException {
+    this(env, from, PlantedBug.NONE);
+  }
+
+  /** The same with a planted bug, for the simulator. */
+  public ServedSentinel(Env env, StartedFrom from, PlantedBug bug) throws ConfigError, IOException {
     this.from = from;
     // With what the command line has changed: the next start may be without it.
     ConfigRewriter rewriter =
         new ConfigRewriter(from.registry(), env.disk(), env.entropy(), from.file(), true);
     List<String> lines = rewriter.content().lines().toList();
-    node = new SentinelNode(env, from.registry(), from.file(), lines);
+    node = new SentinelNode(env, from.registry(), from.file(), lines, bug);
     node.observed().rewriter(rewriter);
     node.observed().executable = from.executable();
     node.loadUsers();

@@ -1,0 +1,87 @@
+package io.vigil.sim;
+
+import io.vigil.core.resp.Reply;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * A write that is safe to retry, with read commands that tell whether a server has its effect. No
+ * operation undoes another, so an acknowledged one can be looked for at any later time.
+ */
+record Operation(Type type, String tag, long id) {
+  /** Commands and probes. In the templates, {@code @} is the hash tag and {@code #} the id. */
+  enum Type {
+    STRING("SET @string:# # NX", "STRLEN @string:#"),
+    TTL("SET @short:# # PX 300;SET @long:# # EX 86400", "TTL @long:#"),
+    HASH("HSET @hash # #", "HEXISTS @hash #"),
+    FIELD_TTL("HSET @fields # # short 1;HPEXPIRE @fields 300 FIELDS 1 short", "HEXISTS @fields #"),
+    LIST("RPUSH @list #", "EVAL_RO return(redis.call('LPOS',KEYS[1],ARGV[1])and(1)) 1 @list #"),
+    SET("SADD @set #", "SISMEMBER @set #"),
+    SORTED_SET("ZADD @zset # #", "ZSCORE @zset #"),
+    STREAM("XADD @stream:# * field #", "XLEN @stream:#"),
+    ARRAY("ARSET @array # #", "ARGET @array #"),
+    BITMAP("SETBIT @bits # 1", "GETBIT @bits #"),
+    HYPERLOGLOG("PFADD @hll:# #", "EXISTS @hll:#"),
+    GEO("GEOADD @geo 13.4 52.5 #", "ZSCORE @geo #"),
+    TRANSACTION("MULTI;SADD @set #;HSET @hash # #;EXEC", "SISMEMBER @set #;HEXISTS @hash #"),
+    SCRIPT(
+        "EVAL redis.call('SADD',KEYS[1],ARGV[1])redis.call('ZADD',KEYS[2],1,ARGV[1]) 2 @set @zset"
+            + " #",
+        "SISMEMBER @set #;ZSCORE @zset #"),
+    /** Pushes a job at most once, however often it is retried. */
+    ENQUEUE(
+        "EVAL return(redis.call('SADD',KEYS[1],ARGV[1])>0)and(redis.call('RPUSH',KEYS[2],ARGV[1]))"
+            + " 2 @jobs @queue #",
+        "SISMEMBER @jobs #"),
+    /** Its id is the job that it popped, which must be known and no longer queued. */
+    BLOCKING_POP(
+        "BLPOP @queue 1",
+        "EVAL_RO return(not(redis.call('LPOS',KEYS[2],ARGV[1])))"
+            + "and(redis.call('SISMEMBER',KEYS[1],ARGV[1])) 2 @jobs @queue #");
+
+    private final String commands;
+    private final String probes;
+
+    Type(String commands, String probes) {
+      this.commands = commands;
+      this.probes = probes;
+    }
+  }
+
+  List<String[]> commands() {
+    return expand(type.commands);
+  }
+
+  /** Read-only commands for {@link #isApplied}. */
+  List<String[]> probes() {
+    return expand(type.probes);
+  }
+
+  private List<String[]> expand(String template) {
+    String text = template.replace("@", "{" + tag + "}").replace("#", Long.toString(id));
+    return Arrays.stream(text.split(";")).map(command -> command.split(" ")).toList();
+  }
+
+  /**
+   * Whether the server that answers the probes has this write.
+   *
+   * @throws Violation if it has only part of a transaction or script
+   */
+  boolean isApplied(Function<String[], Reply> server) {
+    List<Boolean> found = probes().stream().map(server).map(this::isPresent).toList();
+    if (found.contains(true) && found.contains(false)) {
+      throw new Violation(this + " was applied in part");
+    }
+    return found.getFirst();
+  }
+
+  private boolean isPresent(Reply reply) {
+    return switch (reply) {
+      case Reply.Int number -> number.value() > 0;
+      case Reply.Bulk _ -> true;
+      case Reply.Nil _ -> false;
+      default -> throw new Violation("The probe for " + this + " returned " + reply);
+    };
+  }
+}

@@ -1,0 +1,171 @@
+package io.vigil.sim;
+
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.base.Rng;
+import io.vigil.core.env.Env;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Servers and Sentinels in simulated time, driven step by step. Time passes only in {@link #run},
+ * {@link #await} and calls that wait for a reply; these must not be used inside a callback.
+ *
+ * <pre>
+ *   Scenario scenario = new Scenario(1);
+ *   SentinelGroup group = SentinelGroup.start(scenario, 2, "appendonly yes", "");
+ *   group.server(0).call("SET", "key", "value");
+ *   group.server(0).kill();
+ *   scenario.await("a failover", 5_000, () -> group.primary() == group.server(1));
+ * </pre>
+ *
+ * <p>Set the environment variable {@code SIM_LOG} to print every log line.
+ */
+final class Scenario {
+  /** The machine that all clients run on. */
+  static final String CLIENT = "10.0.2.1";
+
+  private static final long MS = 1_000_000;
+
+  final Scheduler scheduler = new Scheduler();
+  final Trace trace = new Trace();
+  final GroupTotals totals = new GroupTotals();
+  final SimNetwork network;
+  final PlantedBug bug;
+
+  /** The environment of the client machine. */
+  final Env clients;
+
+  private final long seed;
+  private final Map<String, SimMachine> machines = new LinkedHashMap<>();
+  private final List<BiConsumer<SimMachine, String>> logListeners = new ArrayList<>();
+  private final boolean loud;
+  private long processes;
+
+  Scenario(long seed) {
+    this(seed, PlantedBug.NONE, false);
+  }
+
+  Scenario(long seed, PlantedBug bug, boolean loud) {
+    this.seed = seed;
+    this.bug = bug;
+    this.loud = loud || System.getenv("SIM_LOG") != null;
+    network = new SimNetwork(scheduler, rng("network"), trace);
+    clients = newProcess(CLIENT, new SimDisk()).env();
+  }
+
+  /** A random stream that depends only on the seed and on {@code purpose}. */
+  Rng rng(String purpose) {
+    return Rng.stream(seed, purpose);
+  }
+
+  /** Starts a server on port 6379 of a new machine, with these lines in its config file. */
+  SimMachine server(String address, String... config) {
+    return add(new SimMachine(this, address, false, String.join("\n", config)));
+  }
+
+  /** Starts a Sentinel on port 26379 of a new machine, with these lines in its config file. */
+  SimMachine sentinel(String address, String... config) {
+    return add(new SimMachine(this, address, true, String.join("\n", config)));
+  }
+
+  private SimMachine add(SimMachine machine) {
+    if (machines.putIfAbsent(machine.id(), machine) != null) {
+      throw new IllegalArgumentException(machine + " is taken: start elsewhere and move there");
+    }
+    return machine.start();
+  }
+
+  List<SimMachine> machines() {
+    return List.copyOf(machines.values());
+  }
+
+  /** The machine that an address or DNS name leads to now, or null. */
+  SimMachine machineAt(String host) {
+    return machines.get(network.machineAt(host));
+  }
+
+  SimProcess newProcess(String machine, SimDisk disk) {
+    Rng rng = rng(machine + "/" + processes++);
+    return new SimProcess(
+        machine, scheduler, network, disk, trace, rng, totals, (_, line) -> log(machine, line));
+  }
+
+  /** Drops all traffic between the two sides for a while. Clients still reach both. */
+  void partition(List<SimMachine> one, List<SimMachine> other, long durationMs) {
+    network.cut(ways(one, other), durationMs);
+  }
+
+  /** Adds latency in both directions between the two sides for a while. */
+  void delay(List<SimMachine> one, List<SimMachine> other, long latencyMs, long durationMs) {
+    network.slow(ways(one, other), latencyMs * MS, durationMs);
+  }
+
+  private static List<SimNetwork.Way> ways(List<SimMachine> one, List<SimMachine> other) {
+    List<String> ids = other.stream().map(SimMachine::id).toList();
+    return one.stream()
+        .flatMap(machine -> SimNetwork.ways(machine.id(), ids, true, true).stream())
+        .toList();
+  }
+
+  long nowMs() {
+    return scheduler.nowNanos() / MS;
+  }
+
+  void after(long delayMs, Runnable action) {
+    scheduler.after(delayMs * MS, action);
+  }
+
+  void run(long durationMs) {
+    scheduler.runUntil(scheduler.nowNanos() + durationMs * MS);
+  }
+
+  /** Runs until the condition holds; false if it still does not after the timeout. */
+  boolean runUntil(long timeoutMs, BooleanSupplier condition) {
+    long startMs = nowMs();
+    while (!condition.getAsBoolean()) {
+      long elapsedMs = nowMs() - startMs;
+      if (elapsedMs >= timeoutMs) {
+        return false;
+      }
+      // Short waits stay exact, and long ones cheap.
+      run(Math.min(1 + elapsedMs / 100, timeoutMs - elapsedMs));
+    }
+    return true;
+  }
+
+  /** Runs until the condition holds, and fails after the timeout. */
+  void await(String what, long timeoutMs, BooleanSupplier condition) {
+    awaitNoProblem(timeoutMs, () -> condition.getAsBoolean() ? null : "still waiting for " + what);
+  }
+
+  /** Runs until {@code problem} returns null, and fails with its text after the timeout. */
+  void awaitNoProblem(long timeoutMs, Supplier<String> problem) {
+    if (!runUntil(timeoutMs, () -> problem.get() == null)) {
+      throw new Violation("After " + timeoutMs + " ms: " + problem.get());
+    }
+  }
+
+  /** Calls the listener for every log line, from inside the process that logs it. */
+  void onLog(BiConsumer<SimMachine, String> listener) {
+    logListeners.add(listener);
+  }
+
+  private void log(String id, String line) {
+    print(id, line);
+    SimMachine machine = machines.get(id);
+    machine.log().add(line);
+    logListeners.forEach(listener -> listener.accept(machine, line));
+  }
+
+  /** Adds a line to the printed log. */
+  void print(String source, Object text) {
+    if (loud) {
+      System.out.printf("%9.3f %-8s %s%n", scheduler.nowNanos() / 1e9, source, text);
+    }
+  }
+}

@@ -1,0 +1,212 @@
+package io.vigil.sim;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.vigil.core.base.Rng;
+import io.vigil.core.env.Env;
+import io.vigil.core.env.Network.Acceptor;
+import io.vigil.core.env.Network.ListenAddress;
+import io.vigil.core.node.Node;
+import io.vigil.core.node.SentinelNode;
+import io.vigil.core.node.Served;
+import io.vigil.core.node.ServedNode;
+import io.vigil.core.node.ServedSentinel;
+import io.vigil.core.node.ShutdownSequence;
+import io.vigil.core.node.StartedFrom;
+import io.vigil.core.observe.config.ConfigError;
+import io.vigil.core.observe.config.ConfigLoader;
+import io.vigil.core.observe.config.ConfigRegistry;
+import io.vigil.core.observe.config.Settings;
+import io.vigil.core.resp.Reply;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A machine of a {@link Scenario}: a disk, an address and one restartable server or Sentinel. */
+final class SimMachine {
+  static final int SERVER_PORT = 6379;
+  static final int SENTINEL_PORT = 26379;
+  private static final String CONFIG_FILE = "/vigil.conf";
+
+  private final Scenario scenario;
+  private final String id;
+  private final boolean sentinel;
+  private final Rng rng;
+  private final List<String> log = new ArrayList<>();
+  private SimDisk disk = new SimDisk();
+  private SimProcess process;
+  private Served served;
+
+  SimMachine(Scenario scenario, String id, boolean sentinel, String config) {
+    this.scenario = scenario;
+    this.id = id;
+    this.sentinel = sentinel;
+    this.rng = scenario.rng("disk of " + id);
+    config("port " + port() + "\nprotected-mode no\n" + config + "\n");
+  }
+
+  /** Starts the process from the config file and the data on the disk. */
+  SimMachine start() {
+    requireStopped();
+    scenario.print(id, "-- start at " + address());
+    process = scenario.newProcess(id, disk);
+    Env env = process.env();
+    ConfigRegistry registry = new ConfigRegistry(new Settings(env.host()));
+    ConfigLoader loader = new ConfigLoader(registry, disk, env.host(), env.log(), sentinel);
+    try {
+      loader.load(CONFIG_FILE, null, "");
+      StartedFrom from = new StartedFrom(registry, loader, CONFIG_FILE, "vigil", null);
+      served =
+          sentinel
+              ? new ServedSentinel(env, from, scenario.bug)
+              : new ServedNode(env, from, scenario.bug);
+      listen(env, port(), served.acceptor());
+      if (served.bus() != null) {
+        listen(env, served.bus().port(), served.bus().acceptor());
+      }
+    } catch (ConfigError | IOException e) {
+      throw new Violation(id + " does not start: " + e.getMessage(), e);
+    }
+    Runnable stopListening = () -> scenario.network.forget(process);
+    served.start(new ShutdownSequence(env, served.owner(stopListening)), () -> {});
+    return this;
+  }
+
+  private void listen(Env env, int port, Acceptor acceptor) throws IOException {
+    env.network().listen(new ListenAddress(address(), port, 511, null, 0), acceptor);
+  }
+
+  /** SIGKILL: the disk keeps everything that was written. */
+  SimMachine kill() {
+    scenario.print(id, "-- kill");
+    process.kill();
+    return this;
+  }
+
+  /** Power loss: what was not fsynced may be lost or torn. */
+  SimMachine powerOff() {
+    kill();
+    disk.crash(rng);
+    return this;
+  }
+
+  /** SIGSTOP, and SIGCONT after the duration. */
+  void pause(long durationMs) {
+    scenario.print(id, "-- pause");
+    process.stall(durationMs);
+  }
+
+  /** Ends a pause early. */
+  void resume() {
+    scenario.print(id, "-- resume");
+    process.resume();
+  }
+
+  /** Replaces all files but the config file with a backup made by {@code disk().copy()}. */
+  SimMachine restore(SimDisk backup) {
+    requireStopped();
+    String config = config();
+    disk = backup.copy();
+    return config(config);
+  }
+
+  /** Deletes all files but the config file. */
+  SimMachine wipe() {
+    return restore(new SimDisk());
+  }
+
+  /** Changes the address, as when a pod is rescheduled. DNS names follow. */
+  SimMachine moveTo(String address) {
+    requireStopped();
+    scenario.network.move(id, address);
+    return this;
+  }
+
+  private void requireStopped() {
+    if (isAlive()) {
+      throw new IllegalStateException(id + " is running");
+    }
+  }
+
+  /** The current content of the config file. */
+  String config() {
+    return new String(disk.contentOf(CONFIG_FILE), ISO_8859_1);
+  }
+
+  /** Replaces the config file. */
+  SimMachine config(String text) {
+    disk.install(CONFIG_FILE, text.getBytes(ISO_8859_1));
+    return this;
+  }
+
+  SimClient connect() {
+    return new SimClient(scenario, address(), port());
+  }
+
+  /** Runs one command on a new connection; see {@link SimClient#call}. */
+  String call(String... command) {
+    return SimClient.text(reply(command));
+  }
+
+  /** Like {@link #call}, with the reply's structure. */
+  Reply reply(String... command) {
+    try (SimClient client = connect()) {
+      return client.send(command).read();
+    }
+  }
+
+  /** The value of an INFO field, or null. */
+  String info(String field) {
+    return call("INFO", "everything")
+        .lines()
+        .filter(line -> line.startsWith(field + ":"))
+        .map(line -> line.substring(field.length() + 1))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** The first address, which identifies the machine wherever it moves. */
+  String id() {
+    return id;
+  }
+
+  String address() {
+    return scenario.network.addressOf(id);
+  }
+
+  int port() {
+    return sentinel ? SENTINEL_PORT : SERVER_PORT;
+  }
+
+  SimDisk disk() {
+    return disk;
+  }
+
+  /** The log lines of all processes that have run here. */
+  List<String> log() {
+    return log;
+  }
+
+  boolean isAlive() {
+    return process != null && process.isAlive();
+  }
+
+  boolean isPrimary() {
+    return isAlive() && served.role() == 'M';
+  }
+
+  /** The server that runs here, or ran last. */
+  Node node() {
+    return ((ServedNode) served).node();
+  }
+
+  /** The Sentinel that runs here, or ran last. */
+  SentinelNode sentinelNode() {
+    return ((ServedSentinel) served).node();
+  }
+
+  @Override
+  public String toString() {
+    return id;
+  }
+}
