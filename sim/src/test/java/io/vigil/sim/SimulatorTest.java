@@ -57,7 +57,7 @@ final class SimulatorTest {
   @ParameterizedTest
   @EnumSource(
       value = PlantedBug.class,
-      names = {"NONE", "CLUSTER_VOTE_NOT_SAVED", "VOTE_NOT_PERSISTED"},
+      names = {"NONE", "NO_OP_WRITE_NOT_HELD", "CLUSTER_VOTE_NOT_SAVED", "VOTE_NOT_PERSISTED"},
       mode = EnumSource.Mode.EXCLUDE)
   void aPlantedBugIsFoundWithinTheSeeds(PlantedBug bug) {
     for (long seed = 1; seed <= SEEDS; seed++) {

@@ -66,7 +66,6 @@ final class StreamConnection implements Connection, EventLoop.Ready {
   private boolean writeBlocked;
   private boolean dirty;
   private boolean urgent;
-  private boolean outputHeld;
   private String closeReason;
   private Runnable onClosed;
 
@@ -360,8 +359,8 @@ final class StreamConnection implements Connection, EventLoop.Ready {
       ended(closeReason);
       return true;
     }
-    long pending = output.pendingBytes();
-    boolean ready = (state == State.OPEN || state == State.DRAINING) && !outputHeld;
+    long pending = output.sendableBytes();
+    boolean ready = state == State.OPEN || state == State.DRAINING;
     if (pending == 0 || writeBlocked || !ready || tls != null && !tls.isEstablished()) {
       return true;
     }
@@ -411,7 +410,10 @@ final class StreamConnection implements Connection, EventLoop.Ready {
       owesDrained = tls != null;
       updateInterest();
     } else if (!output.isEmpty()) {
-      if (!writeBlocked && !outputHeld && state != State.CONNECTING && !isShakingHands()) {
+      if (!writeBlocked
+          && output.sendableBytes() > 0
+          && state != State.CONNECTING
+          && !isShakingHands()) {
         queue();
       }
     } else if (state == State.DRAINING) {
@@ -479,14 +481,6 @@ final class StreamConnection implements Connection, EventLoop.Ready {
   /** Inside the core: whether this is written to before others. */
   boolean isUrgent() {
     return urgent;
-  }
-
-  @Override
-  public void holdOutput(boolean hold) {
-    outputHeld = hold;
-    if (!hold && !output.isEmpty()) {
-      flush();
-    }
   }
 
   @Override

@@ -41,6 +41,7 @@ public final class OutputBuffer {
   private long pendingBytes;
   private long heldBytes;
   private long consumedBytes;
+  private long heldFrom = Long.MAX_VALUE;
 
   /** Part of an array. A block cut in two by a gap belongs to its last slice. */
   private static final class Slice {
@@ -271,6 +272,24 @@ public final class OutputBuffer {
     return pendingBytes;
   }
 
+  /** Keeps bytes from being sent, from {@code position} (as {@link #writtenBytes} counts) on. */
+  public void holdFrom(long position) {
+    heldFrom = position;
+  }
+
+  public void releaseHold() {
+    heldFrom = Long.MAX_VALUE;
+  }
+
+  public boolean isHeld() {
+    return heldFrom != Long.MAX_VALUE;
+  }
+
+  /** Pending bytes before the hold: all that a transport may send. */
+  public long sendableBytes() {
+    return Math.min(pendingBytes, heldFrom - consumedBytes);
+  }
+
   /** Bytes written so far, consumed or not. */
   public long writtenBytes() {
     return consumedBytes + pendingBytes;
@@ -335,12 +354,14 @@ public final class OutputBuffer {
     return done;
   }
 
-  /** Copies pending bytes, from the first on, until {@code target} is full; consumes nothing. */
+  /** Copies sendable bytes, from the first on, until {@code target} is full; consumes nothing. */
   public void copyTo(ByteBuffer target) {
-    for (Slice slice = head; slice != null && target.hasRemaining(); slice = slice.next) {
-      int part = Math.min(target.remaining(), slice.limit - slice.position);
+    int left = (int) Math.min(target.remaining(), sendableBytes());
+    for (Slice slice = head; slice != null && left > 0; slice = slice.next) {
+      int part = Math.min(left, slice.limit - slice.position);
       if (part > 0) {
         target.put(slice.array, slice.position, part);
+        left -= part;
       }
     }
   }

@@ -15,6 +15,8 @@ public enum PlantedBug {
   WRITE_LENT_TOO_LONG,
   /** A partial resynchronisation starts one byte late. */
   BACKLOG_OFF_BY_ONE,
+  /** A write that changes nothing, such as a retry, is acknowledged without waiting. */
+  NO_OP_WRITE_NOT_HELD,
   /** A node of a cluster sends its vote before that is on disk. */
   CLUSTER_VOTE_NOT_SAVED
 }

@@ -4,7 +4,7 @@ import io.vigil.core.base.OutputBuffer;
 
 /**
  * One byte stream. The core appends to {@link #output} and says {@link #flush}; the transport
- * writes after the burst.
+ * writes the {@link OutputBuffer#sendableBytes} after the burst.
  */
 public interface Connection {
   /** Where the core appends what is to be sent. */
@@ -29,8 +29,8 @@ public interface Connection {
    */
   default void writeFirst() {}
 
-  /** Keeps all output back until it is told otherwise; {@link #close} does not wait for that. */
-  void holdOutput(boolean hold);
+  /** For a transport that can only hold all output, not a part of it. */
+  default void holdOutput(boolean hold) {}
 
   /**
    * Closes now; output not yet written is lost. {@link ConnectionEvents#closed} follows, not from

@@ -6,6 +6,7 @@ import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.observe.StepTimes;
 import io.vigil.core.persist.store.SaveState;
 import io.vigil.core.propagation.Propagation;
+import io.vigil.core.replication.ReplyGate;
 import io.vigil.core.spec.AfterCommand;
 import io.vigil.core.spec.CommandClock;
 import io.vigil.core.spec.CommandContext;
@@ -28,7 +29,7 @@ final class Aftermath implements AfterCommand {
   private final StepTimes times;
   private long commands;
   private long preImagesSeen;
-  private long changes;
+  private ReplyGate gate;
 
   Aftermath(
       Monitors monitors,
@@ -52,7 +53,7 @@ final class Aftermath implements AfterCommand {
     DataInvocation invocation = (DataInvocation) context;
     commands++;
     saves.changes += invocation.dirtyCount();
-    changes += invocation.dirtyCount();
+    gate.executed(invocation);
     if (invocation.origin() == Origin.LOADING) {
       return;
     }
@@ -84,9 +85,9 @@ final class Aftermath implements AfterCommand {
         || invocation.spec().group() == CommandGroup.SCRIPTING;
   }
 
-  /** Changes of the data by commands since the start. */
-  long changes() {
-    return changes;
+  /** Binds the reply gate; once, before anything runs. */
+  void gate(ReplyGate value) {
+    gate = value;
   }
 
   /** Commands run since the start. */

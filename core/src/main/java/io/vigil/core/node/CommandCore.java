@@ -6,7 +6,7 @@ import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.LongCommands;
 import io.vigil.core.keyspace.ExpiryMode;
 import io.vigil.core.keyspace.Keyspace;
-import io.vigil.core.replication.SafeAnswers;
+import io.vigil.core.replication.ReplyGate;
 import io.vigil.core.resp.RequestParser;
 import io.vigil.core.resp.UpcomingKeys;
 import io.vigil.core.session.BlockedReason;
@@ -31,7 +31,7 @@ final class CommandCore implements CommandRunner, LongCommands.Surroundings {
   private final Tracking tracking;
   private final Exclusive exclusive;
   private final UpcomingKeys upcoming = new UpcomingKeys();
-  private SafeAnswers answers;
+  private ReplyGate gate;
   private LongConsumer timeWatch;
   private long fetched;
   private ExpiryMode clientExpiry = ExpiryMode.DELETE;
@@ -54,9 +54,9 @@ final class CommandCore implements CommandRunner, LongCommands.Surroundings {
     pause.onEnd(this::serveBetweenCommands);
   }
 
-  /** Says who keeps answers back; once, before anything runs. */
-  void answers(SafeAnswers keeper) {
-    answers = keeper;
+  /** Binds the reply gate; once, before anything runs. */
+  void gate(ReplyGate value) {
+    gate = value;
   }
 
   /** Sets who hears of the monotonic time, in milliseconds, before commands run. */
@@ -89,7 +89,6 @@ final class CommandCore implements CommandRunner, LongCommands.Surroundings {
   public long beginBurst() {
     dispatcher.beginBurst();
     clock.advance(dispatcher.boundaryNanos());
-    answers.beginBurst();
     long nowMs = dispatcher.boundaryNanos() / 1_000_000;
     if (timeWatch != null) {
       timeWatch.accept(nowMs);
@@ -106,6 +105,7 @@ final class CommandCore implements CommandRunner, LongCommands.Surroundings {
     boolean keeps = importing && session.isImportSource();
     keyspace.setExpiryMode(keeps ? ExpiryMode.KEEP : expiryFor(origin));
     keyspace.countUses(!session.isNoTouch());
+    gate.begin(session);
     tracking.begins(session);
     dispatcher.dispatch(invocation);
     if (session.isAsking() && !session.isBlocked()) {
@@ -116,6 +116,7 @@ final class CommandCore implements CommandRunner, LongCommands.Surroundings {
     } else {
       tracking.ends();
     }
+    gate.end();
     if (origin != Origin.LOADING) {
       serveBlocked();
     }
@@ -182,17 +183,20 @@ final class CommandCore implements CommandRunner, LongCommands.Surroundings {
     keyspace.setWallMs(clock.wallMs());
     keyspace.setExpiryMode(expiryMode);
     keyspace.countUses(!session.isNoTouch());
+    gate.begin(session);
     tracking.resumes(session);
   }
 
   @Override
   public void rest() {
     tracking.suspends();
+    gate.end();
   }
 
   @Override
   public void leave() {
     tracking.ends();
+    gate.end();
     tracking.burstEnds();
     clock.refresh();
     keyspace.setWallMs(clock.wallMs());
@@ -224,6 +228,5 @@ final class CommandCore implements CommandRunner, LongCommands.Surroundings {
   public void endBurst(Session session) {
     // Everything is propagated after each command; only news of prefixes is gathered.
     tracking.burstEnds();
-    answers.endBurst(session);
   }
 }

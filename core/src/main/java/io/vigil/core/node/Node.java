@@ -63,6 +63,7 @@ import io.vigil.core.replication.ReplicationCommands;
 import io.vigil.core.replication.ReplicationCounters;
 import io.vigil.core.replication.ReplicationInfo;
 import io.vigil.core.replication.ReplicationSettings;
+import io.vigil.core.replication.ReplyGate;
 import io.vigil.core.replication.WriteLease;
 import io.vigil.core.script.Scripting;
 import io.vigil.core.session.BlockedReason;
@@ -194,7 +195,8 @@ public final class Node implements ServerRole {
             persistence,
             replica);
     this.failover = new Failover(env, primary, replica, sessions.pause());
-    this.lease = new WriteLease(env.clock(), services.runId(), this::silenceWriters);
+    this.lease = new WriteLease(env.clock(), services.runId());
+    bindGate();
     this.cluster = settings.clusterEnabled.get() ? newCluster() : null;
     this.migrate = newMigrate();
     this.nodeSettings =
@@ -298,6 +300,7 @@ public final class Node implements ServerRole {
   private MigrateCommand newMigrate() {
     return new MigrateCommand(
         env,
+        primary.gate(),
         keyspace,
         effects,
         persistence.state(),
@@ -341,15 +344,10 @@ public final class Node implements ServerRole {
           invocation.databaseIndex(), invocation.propagatedWords(), invocation.recipients());
     }
     propagation.flushOutsideUnit();
-    if (replicationSettings.minReplicasToAnswer > 0) {
-      primary.answers().hold(invocation.session());
-    }
   }
 
   /** Tells the parts of each other, once all are made. */
   private void bind(ConfigRegistry config) {
-    primary.answers().changes(aftermath::changes);
-    core.answers(primary.answers());
     sessions.runner(core);
     sessions.onError(observed.errors::count);
     sessions.onCutShort(statistics::cutShort);
@@ -401,14 +399,19 @@ public final class Node implements ServerRole {
     observed.onReset(access.log()::forgetCounts);
   }
 
+  private void bindGate() {
+    ReplyGate gate =
+        new ReplyGate(
+            env, primary, propagation, replicationSettings, lease, appendOnlyFile::beforeOutput);
+    primary.gate(gate);
+    core.gate(gate);
+    aftermath.gate(gate);
+    effects.gate(gate);
+    pubSub.beforeMessage(gate::beforeMessage);
+    env.network().beforeOutput(gate::beforeOutput);
+  }
+
   private void followAppendOnly(ConfigRegistry config) {
-    env.network()
-        .beforeOutput(
-            () -> {
-              appendOnlyFile.beforeOutput();
-              primary.beforeOutput();
-              lease.release();
-            });
     appendOnlyFile.onSynced(primary::moreSaved);
     replica.savedOffset(appendOnlyFile::syncedOffset);
     replica.appendOnly(appendOnlyFile::isEnabled);
@@ -756,7 +759,7 @@ public final class Node implements ServerRole {
   private void roleChanged() {
     applyRole();
     lease.roleChanged();
-    primary.answers().roleChanged();
+    primary.gate().abandon("the role changed before its writes were acknowledged");
     migrate.roleChanged();
     outOfMemoryScore.apply();
     effects.localDeadlines().clear();
@@ -764,18 +767,6 @@ public final class Node implements ServerRole {
     if (replica.isReplica()) {
       sessions.forEach(this::endWaitAtReplica);
     }
-  }
-
-  /**
-   * Something was written that another primary may never see: whoever is about to hear of this
-   * node, of that write or of what it has made of the data, loses the connection instead.
-   */
-  private void silenceWriters() {
-    env.log()
-        .warning(
-            "The right to write ended before a write was answered: closing the connections that"
-                + " wait for an answer.");
-    sessions.closeUnanswered("the right to write has ended");
   }
 
   /** Whoever watches a key that is there hears that it changes. */

@@ -195,7 +195,7 @@ final class NodeConditions implements Conditions {
     if (!primary.hasEnoughReplicas()) {
       return TOO_FEW_REPLICAS;
     }
-    return replica.isReplica() || lease.admitsWrite() ? null : NOT_LENT;
+    return replica.isReplica() || lease.isHeld() ? null : NOT_LENT;
   }
 
   @Override

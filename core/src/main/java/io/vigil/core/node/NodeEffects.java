@@ -11,6 +11,7 @@ import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.keyspace.NotifyClass;
 import io.vigil.core.propagation.KeyspaceEvents;
 import io.vigil.core.propagation.Propagation;
+import io.vigil.core.replication.ReplyGate;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Watches;
 import io.vigil.core.tracking.Tracking;
@@ -32,6 +33,7 @@ final class NodeEffects implements EffectSink, Effects {
   private boolean lazyExpiry;
   private boolean lazyEviction;
   private boolean alone;
+  private ReplyGate gate;
   private ObjLongConsumer<DataInvocation> served = (invocation, nanos) -> {};
   private BooleanSupplier flushOfEverything = () -> false;
 
@@ -132,6 +134,11 @@ final class NodeEffects implements EffectSink, Effects {
     return record != 0 && keys.isExpired(record);
   }
 
+  /** Binds the reply gate; once, before anything runs. */
+  void gate(ReplyGate value) {
+    gate = value;
+  }
+
   /** Binds what becomes of the effects of commands that waited. */
   void onServed(ObjLongConsumer<DataInvocation> action) {
     served = action;
@@ -139,12 +146,14 @@ final class NodeEffects implements EffectSink, Effects {
 
   @Override
   public void retries(Session client) {
+    gate.begin(client);
     tracking.begins(client);
   }
 
   @Override
   public void servedBlocked(DataInvocation invocation, long nanos) {
     served.accept(invocation, nanos);
+    gate.executed(invocation);
   }
 
   @Override
@@ -155,6 +164,7 @@ final class NodeEffects implements EffectSink, Effects {
   @Override
   public void retried() {
     tracking.ends();
+    gate.end();
   }
 
   /** Binds what FLUSHALL does to the data file, and says whether it is empty now. */

@@ -102,6 +102,10 @@ public final class Propagation {
     primary = value;
   }
 
+  public boolean isPrimary() {
+    return primary;
+  }
+
   /** True when somebody records effects. */
   public boolean isActive() {
     return (primary && stream.isActive()) || file != null || listener != null;

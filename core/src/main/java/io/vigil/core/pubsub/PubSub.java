@@ -29,6 +29,7 @@ public final class PubSub {
   private final Map<ByteString, Set<Session>> shardChannels = new LinkedHashMap<>();
 
   private Function<Session, ReplyWriter> lateWriters = receiver -> null;
+  private Consumer<Session> beforeMessage = receiver -> {};
 
   /** Null where this node is in no cluster. */
   private Relay relay;
@@ -60,6 +61,11 @@ public final class PubSub {
    */
   public void lateWriters(Function<Session, ReplyWriter> value) {
     lateWriters = value;
+  }
+
+  /** Sets the listener that is called before each message is written to a subscriber. */
+  public void beforeMessage(Consumer<Session> listener) {
+    beforeMessage = listener;
   }
 
   /** Says who carries messages to other nodes; once. */
@@ -240,6 +246,7 @@ public final class PubSub {
     // A copy, since a client cut at its output limit leaves the set.
     List<Session> receivers = new ArrayList<>(sessions);
     for (Session session : receivers) {
+      beforeMessage.accept(session);
       ReplyWriter late = lateWriters.apply(session);
       if (late == null) {
         message.accept(session.pushWriter());

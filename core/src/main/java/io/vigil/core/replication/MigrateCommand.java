@@ -42,6 +42,7 @@ public final class MigrateCommand {
   private static final long DEFAULT_TIMEOUT_MS = 1000;
 
   final Env env;
+  final ReplyGate gate;
   final Keyspace keyspace;
   final EffectSink effects;
   final SaveState saveState;
@@ -61,6 +62,7 @@ public final class MigrateCommand {
    */
   public MigrateCommand(
       Env env,
+      ReplyGate gate,
       Keyspace keyspace,
       EffectSink effects,
       SaveState saveState,
@@ -69,6 +71,7 @@ public final class MigrateCommand {
       BooleanSupplier encrypted,
       boolean clustered) {
     this.env = env;
+    this.gate = gate;
     this.keyspace = keyspace;
     this.effects = effects;
     this.saveState = saveState;

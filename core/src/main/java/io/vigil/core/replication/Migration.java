@@ -188,6 +188,8 @@ final class Migration implements RespLink.Events {
   private void end() {
     over = true;
     timer.cancel();
+    command.gate.begin(reply.session());
+    command.gate.wrote();
     if (!request.copy() && !moved.isEmpty()) {
       if (command.roleChanges == roleChangesAtStart) {
         deleteMoved();
@@ -204,6 +206,7 @@ final class Migration implements RespLink.Events {
             out.error(error);
           }
         });
+    command.gate.end();
   }
 
   private void deleteMoved() {

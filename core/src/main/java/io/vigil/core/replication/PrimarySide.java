@@ -55,7 +55,7 @@ public final class PrimarySide {
   private final Map<Session, Replica> replicas = new LinkedHashMap<>();
   private long noReplicasSinceMs;
   private long loops;
-  private final SafeAnswers answers;
+  private ReplyGate gate;
   private boolean flushScheduled;
   private boolean acknowledgementsWanted;
   private Runnable acknowledgementHook = () -> {};
@@ -95,7 +95,6 @@ public final class PrimarySide {
     this.upstream = upstream;
     this.fullSync = new FullSync(env, this, settings, persistence);
     this.waiting = new WaitingClients(this);
-    this.answers = new SafeAnswers(this, settings);
     this.spill = new BacklogSpill(env, stream, settings);
     this.noReplicasSinceMs = nowMs();
     stream.onAppend(this::appended);
@@ -245,7 +244,7 @@ public final class PrimarySide {
       scheduleFlush();
     }
     waiting.acknowledged();
-    answers.acknowledged();
+    gate.release();
     acknowledgementHook.run();
   }
 
@@ -758,9 +757,13 @@ public final class PrimarySide {
         || (byLag ? goodReplicas() : countOnline(any -> true)) >= least;
   }
 
-  /** Who keeps answers back until replicas have what was written. */
-  public SafeAnswers answers() {
-    return answers;
+  /** Binds the reply gate; once, before anything runs. */
+  public void gate(ReplyGate value) {
+    gate = value;
+  }
+
+  public ReplyGate gate() {
+    return gate;
   }
 
   /** True when every replica has acknowledged all of the stream, or there is none. */

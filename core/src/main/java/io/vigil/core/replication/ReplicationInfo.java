@@ -79,11 +79,11 @@ public final class ReplicationInfo {
     if (lease.needed() > 0) {
       out.field("vigil_min_sentinels_to_write", lease.needed());
       out.field("vigil_lending_sentinels", lease.lenders());
-      out.field("vigil_outlived_leases", lease.lostReplies());
+      out.field("vigil_outlived_leases", primary.gate().expiredLeases());
     }
     if (settings.minReplicasToAnswer > 0) {
-      out.field("vigil_held_answers", primary.answers().heldCount());
-      out.field("vigil_unanswered_writes", primary.answers().unansweredCount());
+      out.field("vigil_held_answers", primary.gate().heldCount());
+      out.field("vigil_unanswered_writes", primary.gate().timeouts());
     }
     out.field("vigil_stream_failures", counters.streamFailures);
     out.field("vigil_backlog_spilled_bytes", primary.stream().spilledBytes());

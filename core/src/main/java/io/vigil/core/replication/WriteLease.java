@@ -22,15 +22,14 @@ import java.util.Map;
  * Time that the machine has slept counts too, as the wall clock tells it. Only clocks that all
  * stand still can deceive it: those of a virtual machine that is frozen from outside.
  *
- * <p>What is written is released by {@link #release} before anybody hears of it: a process that was
- * stopped in between learns there that its lease is over.
+ * <p>The {@link ReplyGate} checks the lease again before it releases the reply to a write: a
+ * process that was stopped in between learns there that its lease is over.
  */
 public final class WriteLease {
   private static final long NEVER = Long.MIN_VALUE / 2;
 
   private final Clock clock;
   private final String runId;
-  private final Runnable lost;
 
   /** How far the wall clock was ahead of the monotonic one when this began. */
   private final long aheadMs;
@@ -44,8 +43,6 @@ public final class WriteLease {
   private int needed;
   private long startedMs = NEVER;
   private long endsMs = NEVER;
-  private boolean unreleased;
-  private long lostReplies;
 
   /**
    * What one Sentinel has lent.
@@ -57,12 +54,10 @@ public final class WriteLease {
 
   /**
    * @param runId of this life of the node: the moments that it names mean nothing to another
-   * @param lost called when something was written whose writer must not hear of it
    */
-  public WriteLease(Clock clock, String runId, Runnable lost) {
+  public WriteLease(Clock clock, String runId) {
     this.clock = clock;
     this.runId = runId;
-    this.lost = lost;
     this.aheadMs = clock.wallMs() - clock.monotonicMs();
   }
 
@@ -87,39 +82,9 @@ public final class WriteLease {
     return monotonicMs + sleptMs;
   }
 
-  /** True while a primary may take writes; notes that it does. */
-  public boolean admitsWrite() {
-    if (needed == 0) {
-      return true;
-    }
-    boolean held = isHeld();
-    unreleased |= held;
-    return held;
-  }
-
   /** True while enough Sentinels have lent it, or none is needed. */
   public boolean isHeld() {
     return needed == 0 || nowMs() < endsMs;
-  }
-
-  /**
-   * To be called before any output is handed on: whoever wrote something hears of it only while the
-   * lease lasts.
-   */
-  public void release() {
-    if (!unreleased) {
-      return;
-    }
-    unreleased = false;
-    if (!isHeld()) {
-      lostReplies++;
-      lost.run();
-    }
-  }
-
-  /** How often clients were cut off because a write of theirs outlived the lease. */
-  long lostReplies() {
-    return lostReplies;
   }
 
   /** How many Sentinels lend it now. */

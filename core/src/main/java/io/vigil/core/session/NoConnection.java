@@ -19,9 +19,6 @@ public final class NoConnection implements Connection {
   public void flush() {}
 
   @Override
-  public void holdOutput(boolean hold) {}
-
-  @Override
   public void close(String reason) {}
 
   @Override

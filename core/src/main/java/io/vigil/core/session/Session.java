@@ -717,6 +717,10 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
     dialog = value;
   }
 
+  public boolean hasDialog() {
+    return dialog != null;
+  }
+
   /** True for the link to our primary. */
   public boolean isPrimary() {
     return origin == Origin.PRIMARY_LINK;

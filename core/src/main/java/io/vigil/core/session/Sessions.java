@@ -233,17 +233,6 @@ public final class Sessions {
     }
   }
 
-  /** Closes every client that is about to hear something; what it was is lost. */
-  public void closeUnanswered(String reason) {
-    forEach(
-        session -> {
-          boolean waits = session.connection().written().pendingBytes() > 0;
-          if (waits && session.type().isClient()) {
-            session.close(reason);
-          }
-        });
-  }
-
   /** The client with this id, or null. */
   public Session byId(long id) {
     for (Session session = first; session != null; session = session.next) {
@@ -383,6 +372,7 @@ public final class Sessions {
     if (limits.idleTimeoutSeconds > 0
         && idleMs / 1000 > limits.idleTimeoutSeconds
         && session.type() == ClientType.NORMAL
+        && !session.connection().written().isHeld()
         && !session.isBlocked()) {
       log.verbose("Closing idle client");
       session.close("idle");

@@ -64,6 +64,38 @@ class LeasedPrimaryTest {
   }
 
   @Test
+  void anExpiredLeaseClosesOnlyUnansweredWritersAndIsCountedOnce() {
+    lend("first");
+    lend("second");
+    assertThat(tester.text("SET", "a", "1")).isEqualTo("+OK\r\n");
+    TestClient writer = tester.connect();
+    writer.arrives(TestClient.encode("DEL", "missing"));
+    tester.world().passMs(1000);
+    assertThat(tester.text("EVAL", "return 1", "0")).isEqualTo(":1\r\n");
+    assertThat(writer.isClosed()).isTrue();
+    assertThat(writer.takeText()).isEmpty();
+    assertThat(tester.text("SET", "a", "2")).isEqualTo(REFUSED);
+    assertThat(tester.text("INFO", "replication")).contains("vigil_outlived_leases:1\r\n");
+  }
+
+  @Test
+  void aScriptThatOutlivesTheLeaseIsNotAnswered() {
+    lend("first");
+    lend("second");
+    TestClient writer = tester.connect();
+    tester.world().eachLookTakes(1_000_000);
+    writer.arrives(
+        TestClient.encode("EVAL", "redis.call('SET','a',1) for i=1,3e6 do end return 1", "0"));
+    tester.world().eachLookTakes(0);
+    assertThat(tester.node().sessions().exclusive().isActive()).isTrue();
+    tester.node().primary().gate().beforeOutput();
+    tester.world().passMs(1000);
+    tester.world().runTurns();
+    assertThat(writer.isClosed()).isTrue();
+    assertThat(writer.takeText()).isEmpty();
+  }
+
+  @Test
   void aSentinelTakesItBack() {
     lend("first");
     lend("second");

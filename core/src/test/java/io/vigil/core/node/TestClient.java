@@ -19,7 +19,7 @@ public final class TestClient implements Connection {
   private String closedBecause;
   private boolean stopsReading;
   private boolean readingPaused;
-  private boolean outputHeld;
+  private String closesBecause;
   private int keepAliveSeconds;
   private boolean writtenFirst;
 
@@ -132,17 +132,20 @@ public final class TestClient implements Connection {
   }
 
   private void drain() {
-    if (stopsReading || outputHeld) {
+    if (stopsReading) {
       return;
     }
     boolean any = false;
-    while (!output.isEmpty()) {
-      int length = output.headLength();
+    while (output.sendableBytes() > 0) {
+      int length = (int) Math.min(output.headLength(), output.sendableBytes());
       written.write(output.headArray(), output.headOffset(), length);
       output.consume(length);
       any = true;
     }
-    if (any && events != null && closedBecause == null) {
+    if (closesBecause != null && !output.isHeld()) {
+      end(closesBecause);
+    }
+    if (any && output.isEmpty() && events != null && closedBecause == null) {
       events.drained();
     }
   }
@@ -184,11 +187,6 @@ public final class TestClient implements Connection {
   }
 
   @Override
-  public void holdOutput(boolean hold) {
-    outputHeld = hold;
-  }
-
-  @Override
   public void close(String reason) {
     end(reason);
   }
@@ -196,7 +194,11 @@ public final class TestClient implements Connection {
   @Override
   public void closeAfterFlush(String reason) {
     drain();
-    end(reason);
+    if (output.isHeld()) {
+      closesBecause = reason;
+    } else {
+      end(reason);
+    }
   }
 
   private void end(String reason) {

@@ -11,8 +11,7 @@ class WriteLeaseTest {
   private static final int FOR_MS = 900;
 
   private final ManualEnv world = new ManualEnv();
-  private int silenced;
-  private final WriteLease lease = new WriteLease(world, RUN, () -> silenced++);
+  private final WriteLease lease = new WriteLease(world, RUN);
 
   WriteLeaseTest() {
     lease.needed(2);
@@ -110,28 +109,10 @@ class WriteLeaseTest {
   }
 
   @Test
-  void aWriteThatOutlivesItIsNotToBeHeardOf() {
-    lend("a");
-    lend("b");
-    assertThat(lease.admitsWrite()).isTrue();
-    lease.release();
-    assertThat(silenced).isZero();
-    assertThat(lease.admitsWrite()).isTrue();
-    world.advanceMs(FOR_MS);
-    lease.release();
-    lease.release();
-    assertThat(silenced).isEqualTo(1);
-    assertThat(lease.admitsWrite()).isFalse();
-    lease.release();
-    assertThat(silenced).isEqualTo(1);
-  }
-
-  @Test
   void nobodyIsAskedUnlessSomebodyMustBe() {
     lease.needed(0);
-    assertThat(lease.admitsWrite()).isTrue();
+    assertThat(lease.isHeld()).isTrue();
     world.advanceMs(FOR_MS);
-    lease.release();
-    assertThat(silenced).isZero();
+    assertThat(lease.isHeld()).isTrue();
   }
 }

@@ -26,6 +26,10 @@ public final class Deferred implements Waiter {
     return deferred;
   }
 
+  public Session session() {
+    return session;
+  }
+
   /** Writes the reply and lets the client go on; only once. */
   public void complete(Consumer<ReplyWriter> writer) {
     if (forgotten) {
