@@ -228,7 +228,7 @@ final class Pem {
 
   private static int contentAt(byte[] der, int at) throws IOException {
     if (at + 2 > der.length) {
-      throw new IOException("the key is cut off");
+      throw new IOException("the key is truncated");
     }
     int first = der[at + 1] & 0xff;
     return at + 2 + (first < 0x80 ? 0 : first & 0x7f);
@@ -244,7 +244,7 @@ final class Pem {
       }
     }
     if (length < 0 || length > der.length - content) {
-      throw new IOException("the key is cut off");
+      throw new IOException("the key is truncated");
     }
     return length;
   }

@@ -201,7 +201,7 @@ final class SocketListener implements Listener, EventLoop.Ready {
     if (leaving.size() < MOST_LEAVING) {
       leaving.add(connection);
     } else {
-      connection.close("too many are being turned away");
+      connection.close("too many connections are being rejected");
     }
   }
 
@@ -213,7 +213,7 @@ final class SocketListener implements Listener, EventLoop.Ready {
 
   private static void cutHandshake(StreamConnection connection) {
     if (connection.isShakingHands()) {
-      connection.close("the TLS handshake took too long");
+      connection.close("the TLS handshake timed out");
     }
   }
 

@@ -83,7 +83,7 @@ record TlsFiles(Function<String, Path> locate) {
     }
     String signature = certificate.getSigAlgName();
     if (WEAK_SIGNATURE.matcher(signature).matches() && !AuthorityTrust.isSelfSigned(certificate)) {
-      String advice = ", have it signed anew with SHA-256";
+      String advice = ", reissue it with SHA-256";
       throw new IOException("ca md too weak: " + subject + " is signed with " + signature + advice);
     }
   }

@@ -24,7 +24,7 @@ public interface Network {
    * @throws IOException where a file cannot be used; the message names it
    */
   default void secure(TlsOptions options) throws IOException {
-    throw new IOException("there is no TLS here");
+    throw new IOException("TLS is not available");
   }
 
   /**

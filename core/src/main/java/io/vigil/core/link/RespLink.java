@@ -157,7 +157,7 @@ public final class RespLink implements ConnectionEvents {
     if (message != null) {
       events.message(text(message.get(1)), text(message.get(2)));
     } else if (expected.isEmpty()) {
-      fail("Protocol error: a reply that nobody asked for");
+      fail("Protocol error: unexpected reply");
     } else {
       expected.poll().reply(reply);
     }

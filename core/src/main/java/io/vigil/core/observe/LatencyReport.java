@@ -137,18 +137,18 @@ public final class LatencyReport {
                   + thresholdMs * 1000
                   + "'.");
         }
-        advice.add("Look into the slow log (SLOWLOG GET) for the commands that take long.");
+        advice.add("Check SLOWLOG GET for slow commands.");
         advice.add("Deleting very large values takes time: UNLINK them, or cut them into parts.");
       }
       case "fast-command" ->
           advice.add(
-              "Even commands without much to do were slow, so the process did not get the processor"
-                  + " or was stopped by the garbage collector: lower the load of the machine, look"
-                  + " for noisy neighbours, and measure with 'redis-cli --intrinsic-latency 100'.");
+              "Even O(1) commands were slow, which suggests CPU contention or garbage"
+                  + " collection pauses: reduce the machine's load, look for noisy neighbours, and"
+                  + " measure with 'redis-cli --intrinsic-latency 100'.");
       case "expire-cycle" ->
-          advice.add("Many keys expire at once: spread their deadlines, or raise 'hz'.");
+          advice.add("Many keys expire at once: add jitter to their TTLs, or raise 'hz'.");
       case "rdb-unlink-temp-file" ->
-          advice.add("The disk is slow to answer: use a local one, and keep others off it.");
+          advice.add("The disk is slow: use a local disk that other processes do not share.");
       default -> {}
     }
   }

@@ -77,7 +77,7 @@ final class EvalCommands {
         .flags(MAY_REPLICATE)
         .keys(writtenKeys())
         .flagFinder(this::flagsOfDigest)
-        .summary("Runs a Lua script that is in the cache, named by its digest.")
+        .summary("Runs a cached Lua script by its SHA-1 digest.")
         .handler((DataInvocation in) -> evalDigest(in, false));
   }
 
@@ -86,7 +86,7 @@ final class EvalCommands {
         .flags(READONLY)
         .keys(readKeys().notes(ANY_USE + "RO and ACCESS"))
         .flagFinder(this::flagsOfSource)
-        .summary("Runs a Lua script that does not write.")
+        .summary("Runs a read-only Lua script.")
         .handler((DataInvocation in) -> evalSource(in, true));
   }
 
@@ -95,7 +95,7 @@ final class EvalCommands {
         .flags(READONLY)
         .keys(readKeys())
         .flagFinder(this::flagsOfDigest)
-        .summary("Runs a Lua script that is in the cache and does not write.")
+        .summary("Runs a cached read-only Lua script by its SHA-1 digest.")
         .handler((DataInvocation in) -> evalDigest(in, true));
   }
 

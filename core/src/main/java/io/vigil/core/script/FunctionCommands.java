@@ -55,7 +55,7 @@ final class FunctionCommands {
         call("fcall_ro")
             .flags(READONLY)
             .keys(EvalCommands.readKeys().notes(ANY_USE + "RO and ACCESS"))
-            .summary("Calls a function that does not write.")
+            .summary("Calls a read-only function.")
             .handler((DataInvocation in) -> call(in, true)),
         function());
   }
@@ -101,7 +101,7 @@ final class FunctionCommands {
         .group(CommandGroup.SCRIPTING)
         .since("7.0.0")
         .arity(-2)
-        .summary("A container for commands on functions.")
+        .summary("Manages function libraries.")
         .complexity("Depends on subcommand.")
         .container(delete(), dump(), flush(), help(), kill(), list(), load(), restore(), stats());
   }
@@ -185,7 +185,7 @@ final class FunctionCommands {
   private CommandSpec dump() {
     return sub("dump", 2)
         .flags(NOSCRIPT)
-        .summary("Returns all functions as one binary value.")
+        .summary("Serializes all function libraries.")
         .complexity("O(N) where N is the number of functions")
         .handler((DataInvocation in) -> in.reply().bulk(payload.of(functions.current().sources())));
   }
@@ -201,7 +201,7 @@ final class FunctionCommands {
                     flag("append", "APPEND"),
                     flag("replace", "REPLACE"))
                 .optional())
-        .summary("Loads functions from a binary value.")
+        .summary("Restores function libraries from a FUNCTION DUMP payload.")
         .complexity("O(N) where N is the number of functions in the value")
         .handler((DataInvocation in) -> restore(in));
   }
@@ -234,7 +234,7 @@ final class FunctionCommands {
     return sub("kill", 2)
         .flags(NOSCRIPT, ALLOW_BUSY)
         .tips("request_policy:all_shards", "response_policy:one_succeeded")
-        .summary("Ends the function that runs.")
+        .summary("Kills the running function unless it has written data.")
         .complexity("O(1)")
         .handler(
             (DataInvocation in) -> {
@@ -247,7 +247,7 @@ final class FunctionCommands {
     return sub("stats", 2)
         .flags(NOSCRIPT, ALLOW_BUSY)
         .tips("nondeterministic_output", "request_policy:all_shards", "response_policy:special")
-        .summary("Tells of the function that runs, and how many there are.")
+        .summary("Returns the running function and engine statistics.")
         .complexity("O(1)")
         .handler((DataInvocation in) -> stats(in));
   }

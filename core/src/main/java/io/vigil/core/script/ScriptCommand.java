@@ -31,7 +31,7 @@ final class ScriptCommand {
         .group(CommandGroup.SCRIPTING)
         .since("2.6.0")
         .arity(-2)
-        .summary("A container for commands on scripts.")
+        .summary("Manages Lua scripts.")
         .complexity("Depends on subcommand.")
         .container(debug(), exists(), flush(), help(), kill(), load(), show());
   }
@@ -53,7 +53,7 @@ final class ScriptCommand {
         .flags(NOSCRIPT)
         .categories(AclCategory.SCRIPTING)
         .arguments(oneOf("mode", flag("yes", "YES"), flag("sync", "SYNC"), flag("no", "NO")))
-        .summary("Lets the client see its next script run line by line.")
+        .summary("Sets the Lua debugger mode for this connection.")
         .complexity("O(1)")
         .handler((Invocation in) -> debug(in));
   }
@@ -79,7 +79,7 @@ final class ScriptCommand {
         .flags(STALE)
         .tips("request_policy:all_nodes", "response_policy:all_succeeded")
         .arguments(arg("script", STRING))
-        .summary("Puts a script into the cache without running it.")
+        .summary("Loads a script into the cache without running it.")
         .complexity("O(N) where N is the length of the script in bytes")
         .handler((Invocation in) -> load(in));
   }
@@ -99,7 +99,7 @@ final class ScriptCommand {
     return sub("exists", -3)
         .tips("request_policy:all_shards", "response_policy:agg_logical_and")
         .arguments(arg("sha1", STRING).multiple())
-        .summary("Tells which scripts are in the cache.")
+        .summary("Checks which scripts are cached.")
         .complexity("O(N) where N is the number of scripts asked about")
         .handler((Invocation in) -> exists(in));
   }
@@ -116,7 +116,7 @@ final class ScriptCommand {
         .since("8.0.0")
         .flags(STALE)
         .arguments(arg("sha1", STRING))
-        .summary("Shows the source of a script in the cache.")
+        .summary("Returns the source of a script in the cache.")
         .complexity("O(1)")
         .handler((Invocation in) -> show(in));
   }
@@ -132,10 +132,10 @@ final class ScriptCommand {
   private CommandSpec flush() {
     return sub("flush", -2)
         .tips("request_policy:all_nodes", "response_policy:all_succeeded")
-        .history("6.2.0", "Takes ASYNC and SYNC.")
+        .history("6.2.0", "Accepts ASYNC and SYNC.")
         .arguments(
             oneOf("async", flag("async", "ASYNC"), flag("sync", "SYNC")).since("6.2.0").optional())
-        .summary("Empties the cache of scripts.")
+        .summary("Clears the script cache.")
         .complexity("O(N) where N is the number of scripts in the cache")
         .handler((Invocation in) -> flush(in));
   }
@@ -153,7 +153,7 @@ final class ScriptCommand {
     return sub("kill", 2)
         .flags(ALLOW_BUSY)
         .tips("request_policy:all_shards", "response_policy:one_succeeded")
-        .summary("Ends the script that runs.")
+        .summary("Kills the running script unless it has written data.")
         .complexity("O(1)")
         .handler(
             (Invocation in) -> {

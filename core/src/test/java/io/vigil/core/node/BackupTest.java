@@ -131,10 +131,10 @@ class BackupTest {
     answers("*0\r\n", "BACKUP LIST");
     started();
     answers("-ERR A backup is in progress already\r\n", "BACKUP START");
-    answers("-ERR A backup is in progress, which BACKUP ABORT ends\r\n", "BACKUP CLEANUP");
+    answers("-ERR A backup is in progress; cancel it with BACKUP ABORT\r\n", "BACKUP CLEANUP");
     answers("+OK\r\n", "BACKUP SEAL");
     answers("-ERR There is no backup to abort: its state is sealed\r\n", "BACKUP ABORT");
-    answers("-ERR There is a sealed backup, which BACKUP CLEANUP removes\r\n", "BACKUP START");
+    answers("-ERR A sealed backup exists; remove it with BACKUP CLEANUP\r\n", "BACKUP START");
     answers("+OK\r\n", "BACKUP CLEANUP");
     assertThat(state()).isEqualTo("idle");
     assertThat(node.disk().bytes(base)).isNull();

@@ -51,7 +51,7 @@ class MemoryCommandsTest {
   void theDoctorHasAnOpinion() {
     assertThat(tester.text("MEMORY", "DOCTOR")).contains("less than 5 MB");
     fill(12_000);
-    assertThat(tester.text("MEMORY", "DOCTOR")).contains("Nothing odd");
+    assertThat(tester.text("MEMORY", "DOCTOR")).contains("No memory problems");
     tester.run("FLUSHALL");
     fill(6000);
     assertThat(tester.text("MEMORY", "DOCTOR")).contains("Peak memory");

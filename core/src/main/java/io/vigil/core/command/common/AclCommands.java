@@ -72,10 +72,10 @@ public final class AclCommands {
   private static final CommandSpec SETUSER =
       admin("setuser", -3)
           .flags(BARRIER)
-          .history("6.2.0", "Takes patterns of channels.")
-          .history("7.0.0", "Takes selectors and patterns of keys to read or to write.")
+          .history("6.2.0", "Accepts channel patterns.")
+          .history("7.0.0", "Accepts selectors and read or write key patterns.")
           .arguments(arg("username", STRING), arg("rule", STRING).optional().multiple())
-          .summary("Makes a user, or changes what it may do.")
+          .summary("Creates an ACL user or changes its rules.")
           .complexity("O(N) where N is the number of rules given")
           .handler(AclCommands::setUser);
 
@@ -108,10 +108,11 @@ public final class AclCommands {
 
   private static final CommandSpec GETUSER =
       admin("getuser", 3)
-          .history("6.2.0", "Shows patterns of channels.")
-          .history("7.0.0", "Shows selectors, and keys and channels as the rules that allow them.")
+          .history("6.2.0", "Returns patterns of channels.")
+          .history(
+              "7.0.0", "Returns selectors, and keys and channels as the rules that allow them.")
           .arguments(arg("username", STRING))
-          .summary("Shows the rules of a user.")
+          .summary("Returns the rules of a user.")
           .complexity("O(N) where N is the number of the user's passwords and rules")
           .handler(AclCommands::getUser);
 
@@ -150,7 +151,7 @@ public final class AclCommands {
 
   private static final CommandSpec LIST =
       admin("list", 2)
-          .summary("Shows all users with their rules, as files have them.")
+          .summary("Lists all users and their rules in ACL file format.")
           .complexity("O(N) where N is the number of users")
           .handler(AclCommands::list);
 
@@ -162,7 +163,7 @@ public final class AclCommands {
 
   private static final CommandSpec USERS =
       admin("users", 2)
-          .summary("Names all users.")
+          .summary("Lists all user names.")
           .complexity("O(N) where N is the number of users")
           .handler(AclCommands::users);
 
@@ -174,7 +175,7 @@ public final class AclCommands {
 
   private static final CommandSpec WHOAMI =
       sub("whoami", 2)
-          .summary("Tells the user of this connection.")
+          .summary("Returns the user that this connection is authenticated as.")
           .complexity("O(1)")
           .handler((Invocation in) -> in.reply().bulk(in.session().identity().name()));
 
@@ -183,7 +184,7 @@ public final class AclCommands {
   private static final CommandSpec CAT =
       sub("cat", -2)
           .arguments(arg("categoryname", STRING).optional())
-          .summary("Names the categories, or the commands of one.")
+          .summary("Lists the ACL categories, or the commands in one.")
           .complexity("O(1), as the number of commands does not change")
           .handler(AclCommands::categories);
 
@@ -219,7 +220,7 @@ public final class AclCommands {
               arg("username", STRING),
               arg("command", STRING),
               arg("arg", STRING).optional().multiple())
-          .summary("Tells whether a user may run a command, without running it.")
+          .summary("Checks whether a user may run a command, without running it.")
           .complexity("O(1)")
           .handler(AclCommands::dryRun);
 
@@ -261,7 +262,7 @@ public final class AclCommands {
   private static final CommandSpec GENPASS =
       sub("genpass", -2)
           .arguments(arg("bits", INTEGER).optional())
-          .summary("Makes a password that nobody can guess.")
+          .summary("Generates a secure random password.")
           .complexity("O(1)")
           .handler(AclCommands::generatePassword);
 
@@ -287,7 +288,7 @@ public final class AclCommands {
   private static final CommandSpec LOG =
       admin("log", -2)
           .arguments(oneOf("operation", arg("count", INTEGER), flag("reset", "RESET")).optional())
-          .summary("Shows what was denied lately.")
+          .summary("Lists recent ACL denials and authentication failures.")
           .complexity("O(N) where N is the number of entries shown")
           .handler(AclCommands::log);
 
@@ -346,7 +347,7 @@ public final class AclCommands {
   private static final CommandSpec LOAD =
       admin("load", 2)
           .flags(BARRIER)
-          .summary("Replaces all users by those of the ACL file.")
+          .summary("Reloads all users from the ACL file.")
           .complexity("O(N) where N is the number of users")
           .handler(AclCommands::load);
 
@@ -361,7 +362,7 @@ public final class AclCommands {
 
   private static final CommandSpec SAVE =
       admin("save", 2)
-          .summary("Writes all users into the ACL file.")
+          .summary("Saves all users to the ACL file.")
           .complexity("O(N) where N is the number of users")
           .handler(AclCommands::save);
 
@@ -427,7 +428,7 @@ public final class AclCommands {
           .since("6.0.0")
           .arity(-2)
           .flags(SENTINEL)
-          .summary("Looks at users and what they may do, and changes it.")
+          .summary("Manages users and permissions.")
           .complexity("Depends on the subcommand.")
           .container(
               CAT, DELUSER, DRYRUN, GENPASS, GETUSER, HELP, LIST, LOAD, LOG, SAVE, SETUSER, USERS,

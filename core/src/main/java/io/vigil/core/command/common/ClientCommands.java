@@ -55,14 +55,14 @@ public final class ClientCommands {
 
   private static final CommandSpec ID =
       sub("id", "5.0.0", 2)
-          .summary("Tells the number of this connection.")
+          .summary("Returns this connection's client ID.")
           .complexity("O(1)")
           .handler((Invocation in) -> in.reply().integer(in.session().id()));
 
   private static final CommandSpec INFO =
       sub("info", "6.2.0", 2)
           .tips("nondeterministic_output")
-          .summary("Describes this connection in a line.")
+          .summary("Returns this connection's properties and statistics.")
           .complexity("O(1)")
           .handler((Invocation in) -> in.reply().verbatim("txt", line(in, in.session()) + "\n"));
 
@@ -72,7 +72,7 @@ public final class ClientCommands {
 
   private static final CommandSpec GETNAME =
       sub("getname", "2.6.9", 2)
-          .summary("Tells the name of this connection.")
+          .summary("Returns the name of this connection.")
           .complexity("O(1)")
           .handler(ClientCommands::getName);
 
@@ -87,7 +87,7 @@ public final class ClientCommands {
   private static final CommandSpec SETNAME =
       sub("setname", "2.6.9", 3)
           .arguments(arg("connection-name", STRING))
-          .summary("Names this connection.")
+          .summary("Sets the name of this connection.")
           .complexity("O(1)")
           .handler(ClientCommands::setName);
 
@@ -101,7 +101,7 @@ public final class ClientCommands {
           .flags(BARRIER)
           .arguments(
               oneOf("on_off_skip", flag("on", "ON"), flag("off", "OFF"), flag("skip", "SKIP")))
-          .summary("Says whether this connection wants replies.")
+          .summary("Enables, disables or skips replies on this connection.")
           .complexity("O(1)")
           .handler(ClientCommands::reply);
 
@@ -138,7 +138,7 @@ public final class ClientCommands {
 
   private static final CommandSpec NO_EVICT =
       toggle(admin("no-evict", "7.0.0", 3))
-          .summary("Protects this connection from being closed to save memory.")
+          .summary("Sets whether this connection is exempt from client eviction.")
           .handler(ClientCommands::noEvict);
 
   private static void noEvict(Invocation in) {
@@ -148,7 +148,7 @@ public final class ClientCommands {
 
   private static final CommandSpec NO_TOUCH =
       toggle(sub("no-touch", "7.2.0", 3))
-          .summary("Says whether keys count as used by what this connection does with them.")
+          .summary("Sets whether this connection's commands update LRU and LFU metadata.")
           .handler(ClientCommands::noTouch);
 
   private static void noTouch(Invocation in) {
@@ -158,7 +158,7 @@ public final class ClientCommands {
 
   private static final CommandSpec IMPORT_SOURCE =
       toggle(sub("import-source", "8.1.0", 3))
-          .summary("Says whether this connection brings data from another server.")
+          .summary("Marks this connection as the source of a data import.")
           .handler(ClientCommands::importSource);
 
   private static void importSource(Invocation in) {
@@ -173,7 +173,7 @@ public final class ClientCommands {
   private static final CommandSpec CAPA =
       sub("capa", "8.0.0", -3)
           .arguments(arg("capability", STRING).multiple())
-          .summary("Says what this client can do: be redirected to the primary.")
+          .summary("Declares client capabilities, such as support for redirects.")
           .complexity("O(1)")
           .handler(ClientCommands::capabilities);
 
@@ -194,7 +194,7 @@ public final class ClientCommands {
                   "attr",
                   arg("libname", STRING).token("LIB-NAME"),
                   arg("libver", STRING).token("LIB-VER")))
-          .summary("Tells which client library this connection uses.")
+          .summary("Sets this connection's client library name or version.")
           .complexity("O(1)")
           .handler(ClientCommands::setInfo);
 
@@ -215,13 +215,13 @@ public final class ClientCommands {
       admin("list", "2.4.0", -2)
           .flags(TELLS_OF_INPUT)
           .tips("nondeterministic_output")
-          .history("2.8.12", "Shows the `id` of each client.")
+          .history("2.8.12", "Returns the `id` of each client.")
           .history("5.0.0", "Takes `TYPE`.")
-          .history("6.0.0", "Shows the `user`.")
-          .history("6.2.0", "Shows `argv-mem`, `tot-mem`, `laddr` and `redir`, and takes `ID`.")
-          .history("7.0.0", "Shows `resp`, `multi-mem`, `rbs` and `rbp`.")
-          .history("7.0.3", "Shows `ssub`.")
-          .history("7.2.0", "Shows `lib-name` and `lib-ver`.")
+          .history("6.0.0", "Returns the `user`.")
+          .history("6.2.0", "Returns `argv-mem`, `tot-mem`, `laddr` and `redir`, and takes `ID`.")
+          .history("7.0.0", "Returns `resp`, `multi-mem`, `rbs` and `rbp`.")
+          .history("7.0.3", "Returns `ssub`.")
+          .history("7.2.0", "Returns `lib-name` and `lib-ver`.")
           .arguments(
               oneOf(
                       "normal_master_replica_pubsub",
@@ -237,7 +237,7 @@ public final class ClientCommands {
                   .since("6.2.0")
                   .optional(),
               ClientFilter.NEWER_WORDS)
-          .summary("Describes the connections, one line each.")
+          .summary("Lists client connections.")
           .complexity("O(N) where N is the number of connections")
           .handler(ClientCommands::list);
 
@@ -252,10 +252,10 @@ public final class ClientCommands {
   private static final CommandSpec KILL =
       admin("kill", "2.4.0", -3)
           .flags(BARRIER)
-          .history("2.8.12", "Takes filters.")
+          .history("2.8.12", "Accepts filters.")
           .history("2.8.12", "Takes `ID`.")
-          .history("3.2.0", "Takes `master` as a `TYPE`.")
-          .history("5.0.0", "Takes `replica` as a `TYPE`; `slave` still works.")
+          .history("3.2.0", "Accepts `master` as a `TYPE`.")
+          .history("5.0.0", "Accepts `replica` as a `TYPE`; `slave` still works.")
           .history("6.2.0", "Takes `LADDR`.")
           .arguments(
               oneOf(
@@ -314,7 +314,7 @@ public final class ClientCommands {
           .arguments(
               arg("client-id", INTEGER),
               oneOf("timeout_error", flag("timeout", "TIMEOUT"), flag("error", "ERROR")).optional())
-          .summary("Ends the wait of a client that is blocked.")
+          .summary("Unblocks a client that is in a blocking command.")
           .complexity("O(N) where N is the number of connections")
           .handler(ClientCommands::unblock);
 
@@ -344,11 +344,11 @@ public final class ClientCommands {
   private static final CommandSpec PAUSE =
       admin("pause", "2.9.50", -3)
           .flags(BARRIER)
-          .history("6.2.0", "Takes a mode; `WRITE` holds back writes only.")
+          .history("6.2.0", "Accepts a mode; `WRITE` pauses only writes.")
           .arguments(
               arg("timeout", INTEGER),
               oneOf("mode", flag("write", "WRITE"), flag("all", "ALL")).since("6.2.0").optional())
-          .summary("Holds all clients back for some time.")
+          .summary("Pauses all client commands, or only writes, until a timeout.")
           .complexity("O(1)")
           .handler(ClientCommands::pause);
 
@@ -376,8 +376,8 @@ public final class ClientCommands {
 
   private static final CommandSpec UNPAUSE =
       admin("unpause", "6.2.0", 2)
-          .summary("Ends a pause of clients.")
-          .complexity("O(N) where N is the number of clients held back")
+          .summary("Resumes paused clients.")
+          .complexity("O(N) where N is the number of paused clients")
           .handler(ClientCommands::unpause);
 
   private static void unpause(Invocation in) {
@@ -428,11 +428,11 @@ public final class ClientCommands {
             "    * ID <client-id> [<client-id> ...]",
             "      Kill connections by their IDs.",
             "    * MAXAGE <seconds>, IDLE <seconds>",
-            "      Kill connections that are at least so old, or idle for so long.",
+            "      Kill connections with at least this age or idle time.",
             "    * NAME, LIB-NAME, LIB-VER, FLAGS, DB, IP <value>",
-            "      Kill connections of which the field in CLIENT LIST has this value.",
+            "      Kill connections with this value in the CLIENT LIST field.",
             "    * NOT-<option> <value>",
-            "      Kill connections for which the option does not hold.",
+            "      Kill connections that do not match the option.",
             "LIST [options ...]",
             "    Return information about client connections. Options:",
             "    * TYPE (NORMAL|MASTER|REPLICA|PUBSUB)",
@@ -445,7 +445,7 @@ public final class ClientCommands {
             "REPLY (ON|OFF|SKIP)",
             "    Control the replies sent to the current connection.",
             "SETINFO (LIB-NAME|LIB-VER) <value>",
-            "    Tell which client library the current connection uses, and its version.",
+            "    Set the client library name or version of the current connection.",
             "SETNAME <name>",
             "    Assign the name <name> to the current connection.",
             "UNBLOCK <clientid> [TIMEOUT|ERROR]",
@@ -458,7 +458,7 @@ public final class ClientCommands {
             "NO-EVICT (ON|OFF)",
             "    Protect current client connection from eviction.",
             "NO-TOUCH (ON|OFF)",
-            "    Do not count keys as used by what the current connection does with them.",
+            "    Do not update LRU/LFU metadata for commands of the current connection.",
             "IMPORT-SOURCE (ON|OFF)",
             "    Mark this connection as an import source if import-mode is enabled."));
   }
@@ -502,7 +502,7 @@ public final class ClientCommands {
         .since("2.4.0")
         .arity(-2)
         .flags(SENTINEL)
-        .summary("Looks at connections and controls them.")
+        .summary("Inspects and manages client connections.")
         .complexity("Depends on the subcommand.")
         .container(subcommands.toArray(CommandSpec[]::new));
   }

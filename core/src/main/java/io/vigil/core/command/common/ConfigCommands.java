@@ -40,7 +40,7 @@ public final class ConfigCommands {
         .group(CommandGroup.SERVER)
         .since("2.0.0")
         .arity(-2)
-        .summary("A container for commands on the configuration.")
+        .summary("Reads and changes the configuration.")
         .complexity("Depends on subcommand.")
         .container(get(), help(), resetStat(), rewrite(), set());
   }
@@ -55,9 +55,9 @@ public final class ConfigCommands {
 
   private CommandSpec get() {
     return sub("get", "2.0.0", -3)
-        .history("7.0.0", "Takes several patterns in one call.")
+        .history("7.0.0", "Accepts several patterns in one call.")
         .arguments(block("parameter", arg("parameter", STRING)).multiple())
-        .summary("Shows settings by name or pattern.")
+        .summary("Returns the configuration parameters that match names or patterns.")
         .complexity("O(N) when N is the number of configuration parameters provided")
         .handler((Invocation in) -> get(in));
   }
@@ -79,10 +79,10 @@ public final class ConfigCommands {
   private CommandSpec set() {
     return sub("set", "2.0.0", -4)
         .tips("request_policy:all_nodes", "response_policy:all_succeeded")
-        .history("7.0.0", "Takes several settings in one call.")
+        .history("7.0.0", "Accepts several settings in one call.")
         .arguments(
             block("parameter_value", arg("parameter", STRING), arg("value", STRING)).multiple())
-        .summary("Changes settings, all or none.")
+        .summary("Sets configuration parameters atomically.")
         .complexity("O(N) when N is the number of configuration parameters provided")
         .handler((Invocation in) -> set(in));
   }
@@ -111,7 +111,7 @@ public final class ConfigCommands {
 
   private CommandSpec rewrite() {
     return sub("rewrite", "2.8.0", 2)
-        .summary("Writes the settings into the configuration file.")
+        .summary("Saves the current settings to the configuration file.")
         .complexity("O(1)")
         .handler((Invocation in) -> rewrite(in));
   }
@@ -132,7 +132,7 @@ public final class ConfigCommands {
 
   private CommandSpec resetStat() {
     return sub("resetstat", "2.0.0", 2)
-        .summary("Zeroes the counters that INFO shows.")
+        .summary("Resets the INFO statistics.")
         .complexity("O(1)")
         .handler(
             (Invocation in) -> {

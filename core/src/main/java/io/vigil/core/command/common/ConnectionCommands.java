@@ -51,9 +51,9 @@ public final class ConnectionCommands {
           .arity(-2)
           .flags(NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, SENTINEL, ALLOW_BUSY, BARRIER)
           .categories(AclCategory.CONNECTION)
-          .history("6.0.0", "Takes a user name before the password.")
+          .history("6.0.0", "Accepts a user name before the password.")
           .arguments(arg("username", STRING).since("6.0.0").optional(), arg("password", STRING))
-          .summary("Makes a user known by a password.")
+          .summary("Authenticates with a password and an optional user name.")
           .complexity("O(N) where N is the number of passwords of the user")
           .handler(ConnectionCommands::auth);
 
@@ -88,7 +88,7 @@ public final class ConnectionCommands {
           .arity(-1)
           .flags(NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, SENTINEL, ALLOW_BUSY, BARRIER)
           .categories(AclCategory.CONNECTION)
-          .history("6.2.0", "The version may be left out; the protocol then stays.")
+          .history("6.2.0", "The protocol version is optional.")
           .arguments(
               block(
                       "arguments",
@@ -98,7 +98,7 @@ public final class ConnectionCommands {
                           .optional(),
                       arg("clientname", STRING).token("SETNAME").optional())
                   .optional())
-          .summary("Chooses the protocol version and tells about the server.")
+          .summary("Negotiates the protocol version and returns server properties.")
           .complexity("O(1)")
           .handler(ConnectionCommands::hello);
 
@@ -197,7 +197,7 @@ public final class ConnectionCommands {
           .categories(AclCategory.CONNECTION)
           .tips("request_policy:all_shards", "response_policy:all_succeeded")
           .arguments(arg("message", STRING).optional())
-          .summary("Answers, to show that the server is alive.")
+          .summary("Returns PONG or the given message, to test the connection.")
           .complexity("O(1)")
           .handler(ConnectionCommands::ping);
 
@@ -228,7 +228,7 @@ public final class ConnectionCommands {
           .flags(LOADING, STALE, FAST)
           .categories(AclCategory.CONNECTION)
           .arguments(arg("message", STRING))
-          .summary("Answers with the words it was given.")
+          .summary("Returns its argument.")
           .complexity("O(1)")
           .handler(ConnectionCommands::echo);
 
@@ -262,12 +262,12 @@ public final class ConnectionCommands {
 
   public static final CommandSpec READONLY =
       ofCluster("readonly")
-          .summary("Lets this connection read from a replica instead of being sent on.")
+          .summary("Allows this connection to read from a replica without redirection.")
           .handler((Invocation in) -> readOnly(in, true));
 
   public static final CommandSpec READWRITE =
       ofCluster("readwrite")
-          .summary("Ends what READONLY began.")
+          .summary("Turns off READONLY mode for this connection.")
           .handler((Invocation in) -> readOnly(in, false));
 
   private static CommandSpec.Builder ofCluster(String name) {
@@ -305,7 +305,7 @@ public final class ConnectionCommands {
               NOT_QUEUED,
               WHILE_SUBSCRIBED)
           .categories(AclCategory.CONNECTION)
-          .summary("Puts the connection back to how it was when it was opened.")
+          .summary("Resets the connection to its initial state.")
           .complexity("O(1)")
           .handler(ConnectionCommands::reset);
 

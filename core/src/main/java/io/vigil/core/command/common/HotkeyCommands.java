@@ -47,7 +47,7 @@ public final class HotkeyCommands {
         .group(CommandGroup.SERVER)
         .since("8.6.0")
         .arity(-2)
-        .summary("A container for commands on the keys that cost most.")
+        .summary("Tracks hot keys.")
         .complexity("Depends on subcommand.")
         .container(get(), help(), reset(), start(), stop());
   }
@@ -82,7 +82,7 @@ public final class HotkeyCommands {
             block("slots", arg("count", INTEGER), arg("slot", INTEGER).multiple())
                 .token("SLOTS")
                 .optional())
-        .summary("Starts to measure what commands cost by key.")
+        .summary("Starts tracking CPU time and network traffic per key.")
         .complexity("O(1)")
         .handler((Invocation in) -> start(in));
   }
@@ -226,7 +226,7 @@ public final class HotkeyCommands {
   private CommandSpec stop() {
     return sub("stop", 2)
         .tips("request_policy:special")
-        .summary("Ends what START began; GET still tells of it.")
+        .summary("Stops tracking hot keys and keeps the results.")
         .complexity("O(1)")
         .handler(
             (Invocation in) -> {
@@ -242,8 +242,8 @@ public final class HotkeyCommands {
   private CommandSpec get() {
     return sub("get", 2)
         .tips("nondeterministic_output", "request_policy:special", "response_policy:special")
-        .summary("Tells which keys cost most since START.")
-        .complexity("O(K) where K is the number of keys told")
+        .summary("Returns the hottest keys since tracking started.")
+        .complexity("O(K) where K is the number of keys returned")
         .handler(
             (Invocation in) -> {
               if (session == null) {
@@ -258,7 +258,7 @@ public final class HotkeyCommands {
   private CommandSpec reset() {
     return sub("reset", 2)
         .tips("request_policy:special")
-        .summary("Forgets what was measured.")
+        .summary("Discards the hot key statistics.")
         .complexity("O(1)")
         .handler(
             (Invocation in) -> {

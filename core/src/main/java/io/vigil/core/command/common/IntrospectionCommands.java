@@ -55,7 +55,7 @@ public final class IntrospectionCommands {
   private static final CommandSpec INFO =
       sub("info", "2.8.13", -2)
           .tips("nondeterministic_output_order")
-          .history("7.0.0", "Without names it tells about all commands.")
+          .history("7.0.0", "Without arguments, returns all commands.")
           .arguments(arg("command-name", STRING).optional().multiple())
           .summary("Describes commands: arity, flags, keys.")
           .complexity("O(N) where N is the number of commands to look up")
@@ -84,7 +84,7 @@ public final class IntrospectionCommands {
       sub("docs", "7.0.0", -2)
           .tips("nondeterministic_output_order")
           .arguments(arg("command-name", STRING).optional().multiple())
-          .summary("Documents commands: summary, history, arguments.")
+          .summary("Returns command documentation: summary, history and arguments.")
           .complexity("O(N) where N is the number of commands to look up")
           .handler(IntrospectionCommands::docs);
 
@@ -119,7 +119,7 @@ public final class IntrospectionCommands {
                       arg("pattern", PATTERN).token("PATTERN"))
                   .token("FILTERBY")
                   .optional())
-          .summary("Names the commands.")
+          .summary("Lists command names.")
           .complexity("O(N) where N is the number of commands")
           .handler(IntrospectionCommands::list);
 
@@ -165,14 +165,14 @@ public final class IntrospectionCommands {
 
   private static final CommandSpec GETKEYS =
       sub("getkeys", "2.8.13", -4)
-          .summary("Finds the keys in a whole command.")
-          .complexity("O(N) where N is the number of words of the command")
+          .summary("Returns the keys of a given command.")
+          .complexity("O(N) where N is the number of arguments")
           .handler((Invocation in) -> keys(in, false));
 
   private static final CommandSpec GETKEYSANDFLAGS =
       sub("getkeysandflags", "7.0.0", -4)
-          .summary("Finds the keys in a whole command, and what it does with them.")
-          .complexity("O(N) where N is the number of words of the command")
+          .summary("Returns the keys of a given command with their access flags.")
+          .complexity("O(N) where N is the number of arguments")
           .handler((Invocation in) -> keys(in, true));
 
   private static void keys(Invocation in, boolean withFlags) {
@@ -255,7 +255,7 @@ public final class IntrospectionCommands {
           .since("1.0.0")
           .arity(1)
           .flags(ADMIN, NOSCRIPT, LOADING, STALE, BARRIER)
-          .summary("Shows every command the server runs to this connection.")
+          .summary("Streams every command that the server executes.")
           .handler(IntrospectionCommands::monitor);
 
   private static void monitor(Invocation in) {
@@ -278,7 +278,7 @@ public final class IntrospectionCommands {
           .arity(1)
           .flags(LOADING, STALE, FAST)
           .tips("nondeterministic_output")
-          .summary("Tells the server's wall time.")
+          .summary("Returns the server's Unix time.")
           .complexity("O(1)")
           .handler(IntrospectionCommands::time);
 

@@ -218,7 +218,7 @@ public class Invocation extends CommandContext {
                     case LOADING ->
                         "== CRITICAL == This server is sending an error to its AOF-loading-client:"
                             + " '-";
-                    case SLOT_SOURCE -> "A command about slots on their way here has failed: '-";
+                    case SLOT_SOURCE -> "A command of a slot import failed: '-";
                     default -> "== CRITICAL == This replica is sending an error to its master: '-";
                   }
                   + text

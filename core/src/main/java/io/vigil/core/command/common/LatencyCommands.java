@@ -38,7 +38,7 @@ public final class LatencyCommands {
         .group(CommandGroup.SERVER)
         .since("2.8.13")
         .arity(-2)
-        .summary("A container for commands on latency.")
+        .summary("Inspects latency.")
         .complexity("Depends on subcommand.")
         .container(doctor(), graph(), help(), histogram(), history(), latest(), reset());
   }
@@ -58,7 +58,7 @@ public final class LatencyCommands {
   private CommandSpec doctor() {
     return sub("doctor", "2.8.13", 2)
         .tips(CHANCE, NODES, SPECIAL)
-        .summary("Explains the spikes in words.")
+        .summary("Returns a readable analysis of latency spikes.")
         .complexity("O(1)")
         .handler(
             (Invocation in) ->
@@ -76,7 +76,7 @@ public final class LatencyCommands {
     return sub("graph", "2.8.13", 3)
         .tips(CHANCE, NODES, SPECIAL)
         .arguments(arg("event", STRING))
-        .summary("Draws the spikes of an event.")
+        .summary("Returns an ASCII graph of an event's latency spikes.")
         .complexity("O(1)")
         .handler((Invocation in) -> graph(in));
   }
@@ -94,7 +94,7 @@ public final class LatencyCommands {
     return sub("history", "2.8.13", 3)
         .tips(CHANCE, NODES, SPECIAL)
         .arguments(arg("event", STRING))
-        .summary("Lists the spikes of an event.")
+        .summary("Lists an event's latency spikes.")
         .complexity("O(1)")
         .handler((Invocation in) -> history(in));
   }
@@ -116,7 +116,7 @@ public final class LatencyCommands {
   private CommandSpec latest() {
     return sub("latest", "2.8.13", 2)
         .tips(CHANCE, NODES, SPECIAL)
-        .summary("Shows the last spike of every event.")
+        .summary("Returns the latest latency spike of each event.")
         .complexity("O(1)")
         .handler((Invocation in) -> latest(in));
   }
@@ -139,7 +139,7 @@ public final class LatencyCommands {
     return sub("reset", "2.8.13", -2)
         .tips(NODES, "response_policy:all_succeeded")
         .arguments(arg("event", STRING).optional().multiple())
-        .summary("Forgets the spikes of some or all events.")
+        .summary("Clears the latency history of some or all events.")
         .complexity("O(1)")
         .handler((Invocation in) -> reset(in));
   }
@@ -160,7 +160,7 @@ public final class LatencyCommands {
     return sub("histogram", "7.0.0", -2)
         .tips(CHANCE, NODES, SPECIAL)
         .arguments(arg("command", STRING).optional().multiple())
-        .summary("Shows how long commands took.")
+        .summary("Returns latency histograms per command.")
         .complexity(
             "O(N) where N is the number of commands with latency information being retrieved.")
         .handler((Invocation in) -> histogram(in));

@@ -104,7 +104,7 @@ public final class LogCommands {
         .group(CommandGroup.SERVER)
         .since("2.2.12")
         .arity(-2)
-        .summary("A container for commands on the slow log.")
+        .summary("Inspects the slow log.")
         .complexity("Depends on subcommand.")
         .container(slowGet(), slowHelp(), slowLength(), slowReset());
   }
@@ -112,9 +112,9 @@ public final class LogCommands {
   private CommandSpec slowGet() {
     return sub("get", "2.2.12", -2)
         .tips(FOR_GET)
-        .history("4.0.0", "Shows the client's address and name.")
+        .history("4.0.0", "Returns the client's address and name.")
         .arguments(arg("count", INTEGER).optional())
-        .summary("Shows the newest entries of the slow log.")
+        .summary("Returns the newest entries of the slow log.")
         .complexity("O(N) where N is the number of entries returned")
         .handler(
             (Invocation in) -> {
@@ -136,7 +136,7 @@ public final class LogCommands {
   private CommandSpec slowReset() {
     return sub("reset", "2.2.12", 2)
         .tips(FOR_RESET)
-        .summary("Empties the slow log.")
+        .summary("Clears the slow log.")
         .complexity("O(N) where N is the number of entries in the slowlog")
         .handler(
             (Invocation in) -> {
@@ -167,7 +167,7 @@ public final class LogCommands {
         .group(CommandGroup.SERVER)
         .since("8.1.0")
         .arity(-2)
-        .summary("A container for commands on the logs of slow and large commands.")
+        .summary("Inspects the logs of slow commands, large requests and large replies.")
         .complexity("Depends on subcommand.")
         .container(get(), logHelp(), length(), reset());
   }
@@ -197,7 +197,7 @@ public final class LogCommands {
     return sub("get", "8.1.0", 4)
         .tips(FOR_GET)
         .arguments(arg("count", INTEGER), type())
-        .summary("Shows the newest entries of a log of commands.")
+        .summary("Returns the newest entries of a command log.")
         .complexity("O(N) where N is the number of entries returned")
         .handler(
             (Invocation in) -> {
@@ -210,7 +210,7 @@ public final class LogCommands {
     return sub("len", "8.1.0", 3)
         .tips(FOR_LENGTH)
         .arguments(type())
-        .summary("Counts the entries of a log of commands.")
+        .summary("Counts the entries of a command log.")
         .complexity("O(1)")
         .handler((Invocation in) -> in.reply().integer(log(in, 2).length()));
   }
@@ -219,7 +219,7 @@ public final class LogCommands {
     return sub("reset", "8.1.0", 3)
         .tips(FOR_RESET)
         .arguments(type())
-        .summary("Empties a log of commands.")
+        .summary("Clears a command log.")
         .complexity("O(N) where N is the number of entries in the commandlog")
         .handler(
             (Invocation in) -> {

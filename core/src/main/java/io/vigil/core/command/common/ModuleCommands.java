@@ -39,7 +39,7 @@ public final class ModuleCommands {
         .group(CommandGroup.SERVER)
         .since("4.0.0")
         .arity(-2)
-        .summary("A container for commands on modules.")
+        .summary("Module commands. Vigil does not support modules.")
         .complexity("Depends on subcommand.")
         .container(help(), list(), load(), loadEx(), unload());
   }
@@ -52,7 +52,7 @@ public final class ModuleCommands {
     return sub("list", "4.0.0", 2)
         .flags(ADMIN, NOSCRIPT)
         .tips("nondeterministic_output_order")
-        .summary("Lists the loaded modules, of which there are none.")
+        .summary("Returns an empty list: modules are not supported.")
         .handler((Invocation in) -> in.reply().emptyArray());
   }
 
@@ -60,7 +60,7 @@ public final class ModuleCommands {
     return sub("load", "4.0.0", -3)
         .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING, PROTECTED)
         .arguments(arg("path", STRING), arg("arg", STRING).optional().multiple())
-        .summary("Always fails: there are no modules.")
+        .summary("Always fails: modules are not supported.")
         .handler(this::refuse);
   }
 
@@ -74,12 +74,12 @@ public final class ModuleCommands {
                 .optional()
                 .multipleToken(),
             block("args", arg("arg", STRING)).token("ARGS").optional().multiple())
-        .summary("Always fails: there are no modules.")
+        .summary("Always fails: modules are not supported.")
         .handler(this::refuse);
   }
 
   private void refuse(Invocation in) {
-    log.warning("Module " + in.text(2) + " is not loaded: there are no modules here.");
+    log.warning("Module " + in.text(2) + " is not loaded: modules are not supported.");
     throw NOT_LOADED;
   }
 
@@ -87,7 +87,7 @@ public final class ModuleCommands {
     return sub("unload", "4.0.0", 3)
         .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING, PROTECTED)
         .arguments(arg("name", STRING))
-        .summary("Always fails: there are no modules.")
+        .summary("Always fails: modules are not supported.")
         .handler(
             (Invocation in) -> {
               throw NOT_THERE;

@@ -26,13 +26,13 @@ public final class ShutdownCommand {
           .since("1.0.0")
           .arity(-1)
           .flags(ADMIN, NOSCRIPT, LOADING, STALE, NO_MULTI, SENTINEL, ALLOW_BUSY)
-          .history("7.0.0", "Takes `NOW`, `FORCE` and `ABORT`.")
+          .history("7.0.0", "Accepts `NOW`, `FORCE` and `ABORT`.")
           .arguments(
               oneOf("nosave_save", flag("nosave", "NOSAVE"), flag("save", "SAVE")).optional(),
               flag("now", "NOW").since("7.0.0").optional(),
               flag("force", "FORCE").since("7.0.0").optional(),
               flag("abort", "ABORT").since("7.0.0").optional())
-          .summary("Saves the data and ends the server.")
+          .summary("Shuts the server down, saving first if configured or requested.")
           .complexity("O(N) when saving, where N is the number of keys, else O(1)")
           .handler(ShutdownCommand::shutdown);
 

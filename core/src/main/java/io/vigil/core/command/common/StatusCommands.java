@@ -41,9 +41,9 @@ public final class StatusCommands {
         .flags(TELLS_OF_INPUT, LOADING, STALE, SENTINEL)
         .categories(AclCategory.DANGEROUS)
         .tips("nondeterministic_output", "request_policy:all_shards", "response_policy:special")
-        .history("7.0.0", "Takes several sections.")
+        .history("7.0.0", "Accepts several sections.")
         .arguments(arg("section", STRING).optional().multiple())
-        .summary("Tells facts and counters of the server.")
+        .summary("Returns server status and statistics.")
         .complexity("O(1)");
   }
 

@@ -39,7 +39,7 @@ final class TrackingCommands {
               flag("optin", "OPTIN").optional(),
               flag("optout", "OPTOUT").optional(),
               flag("noloop", "NOLOOP").optional())
-          .summary("Asks to be told of changes of keys that this connection has read.")
+          .summary("Enables or disables invalidation messages for client-side caching.")
           .complexity("O(1), and O(N) for N prefixes")
           .handler(TrackingCommands::tracking);
 
@@ -150,7 +150,7 @@ final class TrackingCommands {
   static final CommandSpec CACHING =
       ClientCommands.sub("caching", "6.0.0", 3)
           .arguments(oneOf("mode", flag("yes", "YES"), flag("no", "NO")))
-          .summary("Says whether the keys of the next command are to be remembered.")
+          .summary("Sets whether the next command's keys are tracked for client-side caching.")
           .complexity("O(1)")
           .handler(TrackingCommands::caching);
 
@@ -178,7 +178,7 @@ final class TrackingCommands {
 
   static final CommandSpec GETREDIR =
       ClientCommands.sub("getredir", "6.0.0", 2)
-          .summary("Tells which connection is told of changes on behalf of this one.")
+          .summary("Returns the ID of the client that receives this connection's invalidations.")
           .complexity("O(1)")
           .handler((Invocation in) -> in.reply().integer(redirectId(in.session().cacheMode())));
 
@@ -188,7 +188,7 @@ final class TrackingCommands {
 
   static final CommandSpec TRACKINGINFO =
       ClientCommands.sub("trackinginfo", "6.2.0", 2)
-          .summary("Tells what this connection is told of changes.")
+          .summary("Returns this connection's client-side caching settings.")
           .complexity("O(1)")
           .handler(TrackingCommands::trackingInfo);
 

@@ -48,7 +48,7 @@ public final class TransactionCommands {
   public static final CommandSpec MULTI =
       transaction("multi", "1.2.0", 1)
           .flags(FAST, ALLOW_BUSY, BARRIER, NOT_QUEUED)
-          .summary("Starts to queue commands.")
+          .summary("Begins a transaction.")
           .complexity("O(1)")
           .handler(TransactionCommands::multi);
 
@@ -63,7 +63,7 @@ public final class TransactionCommands {
   public static final CommandSpec EXEC =
       transaction("exec", "1.2.0", 1)
           .flags(SKIP_SLOWLOG, NOT_QUEUED, RUNS_QUEUE, NOT_PROPAGATED)
-          .summary("Runs the commands queued since MULTI.")
+          .summary("Executes the queued transaction atomically.")
           .complexity("Depends on the commands queued.")
           .handler(TransactionCommands::exec);
 
@@ -96,7 +96,7 @@ public final class TransactionCommands {
   public static final CommandSpec DISCARD =
       transaction("discard", "2.0.0", 1)
           .flags(FAST, ALLOW_BUSY, NOT_QUEUED)
-          .summary("Forgets the commands queued since MULTI.")
+          .summary("Aborts the queued transaction.")
           .complexity("O(N) where N is the number of commands queued")
           .handler(TransactionCommands::discard);
 
@@ -113,7 +113,7 @@ public final class TransactionCommands {
           .flags(FAST, ALLOW_BUSY, NOT_QUEUED)
           .keys(key(1).range(-1, 1, 0).ro())
           .arguments(keyArg("key").multiple())
-          .summary("Makes the next EXEC run only if some keys stay as they are.")
+          .summary("Watches keys, so that EXEC aborts if any of them changes.")
           .complexity("O(1) for every key")
           .handler(TransactionCommands::watch);
 
@@ -136,7 +136,7 @@ public final class TransactionCommands {
   public static final CommandSpec UNWATCH =
       transaction("unwatch", "2.2.0", 1)
           .flags(FAST, ALLOW_BUSY)
-          .summary("Forgets all watched keys of this connection.")
+          .summary("Stops watching all keys.")
           .complexity("O(1)")
           .handler(TransactionCommands::unwatch);
 

@@ -487,7 +487,7 @@ public final class Settings {
                 : null);
     for (TextDirective list :
         List.of(serverCpulist, bioCpulist, aofRewriteCpulist, bgsaveCpulist)) {
-      missing(list, "binding to processors (taskset does it from outside)");
+      missing(list, "CPU affinity (use taskset instead)");
     }
   }
 

@@ -45,8 +45,7 @@ final class TextRules {
             || source.matches("(?s)aof:(.*/)?[^/]+\\.manifest");
     return valid
         ? null
-        : "preload-file must be rdb: and the path of a data file, or aof: and the path of a"
-            + " manifest";
+        : "preload-file must be rdb:<path of an RDB file> or aof:<path of a manifest>";
   }
 
   static String hostname(String name) {

@@ -25,7 +25,7 @@ public final class RewriteCommand {
         .since("1.0.0")
         .arity(1)
         .flags(NO_ASYNC_LOADING, ADMIN, NOSCRIPT)
-        .summary("Replaces the append-only file by one of the data as they are, in the background.")
+        .summary("Rewrites the AOF in the background.")
         .complexity("O(1)")
         .handler(this::rewrite);
   }

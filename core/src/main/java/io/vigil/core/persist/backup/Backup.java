@@ -93,7 +93,7 @@ public final class Backup {
       throw new CommandError("ERR A backup is in progress already");
     }
     if (state == State.SEALED) {
-      throw new CommandError("ERR There is a sealed backup, which BACKUP CLEANUP removes");
+      throw new CommandError("ERR A sealed backup exists; remove it with BACKUP CLEANUP");
     }
     files = place();
     try {
@@ -141,7 +141,7 @@ public final class Backup {
   /** Also removes what was sealed before this process began. */
   void cleanUp() {
     if (state.isUnderWay()) {
-      throw new CommandError("ERR A backup is in progress, which BACKUP ABORT ends");
+      throw new CommandError("ERR A backup is in progress; cancel it with BACKUP ABORT");
     }
     try {
       files.delete();
@@ -203,7 +203,7 @@ public final class Backup {
     try {
       increment = new Increment(env, files.unfinished(files.increment()));
     } catch (IOException e) {
-      fail("its file can't be made: " + e.getMessage());
+      fail("its file can't be created: " + e.getMessage());
       return;
     }
     state = State.SNAPSHOTTING;

@@ -26,15 +26,15 @@ public final class BackupCommands {
         .group(CommandGroup.SERVER)
         .since("8.10.0")
         .arity(-2)
-        .summary("A container for commands on backups.")
+        .summary("Manages online backups.")
         .complexity("Depends on subcommand.")
         .container(
-            order("abort", "Gives up a backup that is not sealed.", backup::abort),
+            order("abort", "Cancels an unsealed backup.", backup::abort),
             order("cleanup", "Removes a sealed or failed backup.", backup::cleanUp),
             help(),
             list(),
-            order("seal", "Ends a backup: it holds the data as they are now.", backup::seal),
-            order("start", "Starts to write a backup while commands go on.", backup::start),
+            order("seal", "Completes the backup at the current point in time.", backup::seal),
+            order("start", "Starts a backup in the background.", backup::start),
             status());
   }
 
@@ -56,7 +56,7 @@ public final class BackupCommands {
   private CommandSpec list() {
     return sub("list")
         .flags(ADMIN, STALE)
-        .summary("Lists the files of the backup that change no more.")
+        .summary("Lists the backup's immutable files.")
         .handler(
             (Invocation in) -> {
               List<String> files = backup.finishedFiles();
@@ -68,7 +68,7 @@ public final class BackupCommands {
   private CommandSpec status() {
     return sub("status")
         .flags(ADMIN, STALE)
-        .summary("Tells where the backup stands.")
+        .summary("Returns the backup's status.")
         .handler((Invocation in) -> status(in));
   }
 
@@ -95,13 +95,13 @@ public final class BackupCommands {
                     in,
                     List.of(
                         "ABORT",
-                        "    Give up a backup that is not sealed.",
+                        "    Cancel an unsealed backup.",
                         "CLEANUP",
                         "    Remove a sealed or failed backup.",
                         "LIST",
-                        "    Return the paths of the files that change no more.",
+                        "    Return the paths of the backup's immutable files.",
                         "SEAL",
-                        "    End the backup: it holds the data as they are now.",
+                        "    Complete the backup at the current point in time.",
                         "START",
                         "    Start to write a backup to the directory 'backupdirname'.",
                         "STATUS",

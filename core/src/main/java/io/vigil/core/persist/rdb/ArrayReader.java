@@ -59,7 +59,7 @@ final class ArrayReader {
       return 0;
     }
     if (inserted != 1) {
-      throw RdbInput.corrupt(at, "an array that has neither an insertion nor none");
+      throw RdbInput.corrupt(at, "an invalid insertion flag in an array");
     }
     return index(at) + 1;
   }
@@ -84,7 +84,7 @@ final class ArrayReader {
       case ArrayElement.STRING, ArrayElement.SHORT -> {
         input.string();
         if (kind == ArrayElement.SHORT && input.stringLength > ArrayElement.SHORT_BYTES) {
-          throw RdbInput.corrupt(at, "an element of an array that is longer than it may be");
+          throw RdbInput.corrupt(at, "an array element that is too long");
         }
         return null;
       }

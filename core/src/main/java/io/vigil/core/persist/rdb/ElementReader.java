@@ -186,7 +186,7 @@ final class ElementReader {
       long deadlineMs =
           type == RdbFormat.TYPE_HASH_DEADLINES ? earliestDeadlineMs + number - 1 : number;
       if (deadlineMs < 0) {
-        throw RdbInput.corrupt(at, "a deadline of a field that is out of range");
+        throw RdbInput.corrupt(at, "a field expiry time that is out of range");
       }
       visitor.fieldDeadline(deadlineMs);
     }
@@ -236,7 +236,7 @@ final class ElementReader {
         }
         double score = input.starved() ? 0 : Numbers.parseDouble(text, 0, length);
         if (Double.isNaN(score)) {
-          throw RdbInput.corrupt(at, "a score that is no number");
+          throw RdbInput.corrupt(at, "a score that is not a number");
         }
         return score;
       }

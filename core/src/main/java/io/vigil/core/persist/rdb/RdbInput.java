@@ -152,7 +152,7 @@ final class RdbInput {
     long at = offset();
     int first = octet();
     if (first >>> 6 == 3) {
-      throw corrupt(at, "an encoded string stands where a length is due");
+      throw corrupt(at, "an encoded string where a length was expected");
     }
     return plainLength(at, first);
   }
@@ -257,14 +257,14 @@ final class RdbInput {
     long packed = length();
     long plain = length();
     if (packed > Integer.MAX_VALUE - 64 || plain > Integer.MAX_VALUE - 64) {
-      throw corrupt(at, "a packed string of " + packed + " bytes for " + plain);
+      throw corrupt(at, "a compressed string of " + packed + " bytes for " + plain);
     }
     if (!has(packed)) {
       useString(EMPTY);
       return;
     }
     if (plain == 0 || plain > packed * LARGEST_LZF_RATIO) {
-      throw corrupt(at, "a packed string of " + packed + " bytes cannot hold " + plain);
+      throw corrupt(at, "a compressed string of " + packed + " bytes cannot hold " + plain);
     }
     makeString((int) plain);
     if (!Lzf.expand(buffer, position, (int) packed, stringArray, stringOffset, (int) plain)) {

@@ -281,8 +281,7 @@ public final class RdbReader {
     return name == null
         ? RdbInput.corrupt(at, "Unknown RDB encoding type " + type)
         : unsupported(
-            at,
-            "a value of type " + type + " (" + name + "), which does not exist in this server yet");
+            at, "a value of type " + type + " (" + name + "), which Vigil does not support");
   }
 
   private static RdbException unsupported(long at, String what) {

@@ -76,7 +76,7 @@ public final class DumpCommands {
         .keys(key(1).ro().access())
         .arguments(keyArg("key"))
         .tips("nondeterministic_output")
-        .summary("Returns the value of a key in the form that RESTORE takes.")
+        .summary("Serializes a key's value for RESTORE.")
         .complexity(
             "O(1) to find the key and O(N) to serialize it, where N is the size of the value")
         .handler(this::dump);
@@ -120,15 +120,15 @@ public final class DumpCommands {
                 flag("absttl", "ABSTTL").since("5.0.0").optional(),
                 arg("seconds", INTEGER).token("IDLETIME").since("5.0.0").optional(),
                 arg("frequency", INTEGER).token("FREQ").since("5.0.0").optional())
-            .summary("Makes a key of what DUMP returned.")
+            .summary("Creates a key from a DUMP payload.")
             .complexity(
                 "O(1) to make the key and O(N) to read the value, where N is the size of the"
                     + " value");
     if (name.equals("restore")) {
       spec.flags(WRITE, DENYOOM)
-          .history("3.0.0", "Takes the option REPLACE.")
-          .history("5.0.0", "Takes the option ABSTTL.")
-          .history("5.0.0", "Takes the options IDLETIME and FREQ.");
+          .history("3.0.0", "Accepts the option REPLACE.")
+          .history("5.0.0", "Accepts the option ABSTTL.")
+          .history("5.0.0", "Accepts the options IDLETIME and FREQ.");
     } else {
       spec.flags(WRITE, DENYOOM, ASKING).systemCommand();
     }
@@ -219,7 +219,7 @@ public final class DumpCommands {
       in.services()
           .env()
           .log()
-          .warning("The integrity check failed of a value to restore: " + e.getMessage());
+          .warning("A RESTORE payload failed its integrity check: " + e.getMessage());
       throw BAD_FORMAT;
     }
     if (loader.isEmpty()) {

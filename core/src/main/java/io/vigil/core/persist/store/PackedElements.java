@@ -93,7 +93,7 @@ public final class PackedElements {
       int value = Listpack.end(array, entry);
       int deadline = Listpack.end(array, value);
       if (!Listpack.isInteger(array, deadline) || Listpack.integer(array, deadline) < 0) {
-        throw corrupt("a deadline of a field that is no number");
+        throw corrupt("a field expiry time that is not a number");
       }
       if (Listpack.integer(array, deadline) != 0) {
         visitor.fieldDeadline(Listpack.integer(array, deadline));
@@ -137,7 +137,7 @@ public final class PackedElements {
     if (scored && firstTold) {
       double score = Numbers.parseDouble(array, offset, length);
       if (Double.isNaN(score)) {
-        throw corrupt("a score that is no number");
+        throw corrupt("a score that is not a number");
       }
       visitor.score(score);
     } else {

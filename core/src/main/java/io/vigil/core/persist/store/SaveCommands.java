@@ -39,7 +39,7 @@ public final class SaveCommands {
         .since("1.0.0")
         .arity(1)
         .flags(NO_ASYNC_LOADING, ADMIN, NOSCRIPT, NO_MULTI)
-        .summary("Writes the data file and answers when it is written.")
+        .summary("Saves an RDB snapshot synchronously.")
         .complexity("O(N) where N is the number of keys")
         .handler(this::save);
   }
@@ -62,7 +62,7 @@ public final class SaveCommands {
         .flags(NO_ASYNC_LOADING, ADMIN, NOSCRIPT)
         .history("3.2.2", "Takes `SCHEDULE`.")
         .arguments(flag("schedule", "SCHEDULE").since("3.2.2").optional())
-        .summary("Writes the data file while commands go on.")
+        .summary("Saves an RDB snapshot in the background.")
         .complexity("O(1)")
         .handler(this::backgroundSave);
   }
@@ -97,7 +97,7 @@ public final class SaveCommands {
         .flags(LOADING, STALE, FAST)
         .categories(AclCategory.ADMIN, AclCategory.DANGEROUS)
         .tips("nondeterministic_output")
-        .summary("Tells when the data were last saved, in seconds since the Unix epoch.")
+        .summary("Returns the Unix time of the last successful save.")
         .complexity("O(1)")
         .handler((Invocation in) -> in.reply().integer(persistence.state().lastSaveSeconds));
   }

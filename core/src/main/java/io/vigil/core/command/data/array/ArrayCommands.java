@@ -40,7 +40,7 @@ public final class ArrayCommands {
           .keys(key(1).rw().update())
           .arguments(
               keyArg("key"), arg("index", Type.INTEGER), arg("value", Type.STRING).multiple())
-          .summary("Puts values at an index of an array and at those behind it.")
+          .summary("Sets consecutive array elements, starting at an index.")
           .complexity("O(N) where N is the number of values.")
           .handler((DataInvocation call) -> set(call));
 
@@ -71,7 +71,7 @@ public final class ArrayCommands {
           .arguments(
               keyArg("key"),
               block("data", arg("index", Type.INTEGER), arg("value", Type.STRING)).multiple())
-          .summary("Puts values at any indices of an array.")
+          .summary("Sets array elements at the given indices.")
           .complexity("O(N) where N is the number of values.")
           .handler((DataInvocation call) -> setMany(call));
 
@@ -137,7 +137,7 @@ public final class ArrayCommands {
           .categories(AclCategory.ARRAY)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("index", Type.INTEGER).multiple())
-          .summary("Returns the values at some indices of an array.")
+          .summary("Returns the values at the given indices of an array.")
           .complexity("O(N) where N is the number of indices.")
           .handler((DataInvocation call) -> getMany(call));
 
@@ -168,7 +168,7 @@ public final class ArrayCommands {
           .categories(AclCategory.ARRAY)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"))
-          .summary("Returns one more than the greatest index of an array that has a value.")
+          .summary("Returns an array's length: its highest used index plus one.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> length(call));
 
@@ -186,7 +186,7 @@ public final class ArrayCommands {
           .categories(AclCategory.ARRAY)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"))
-          .summary("Returns how many indices of an array have a value.")
+          .summary("Counts the non-empty elements of an array.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> count(call));
 
@@ -206,7 +206,7 @@ public final class ArrayCommands {
           .categories(AclCategory.ARRAY)
           .keys(key(1).rw().delete())
           .arguments(keyArg("key"), arg("index", Type.INTEGER).multiple())
-          .summary("Removes the values at some indices of an array; without any it is deleted.")
+          .summary("Deletes array elements by index, and the key if none remain.")
           .complexity("O(N) where N is the number of indices.")
           .handler((DataInvocation call) -> delete(call));
 
@@ -229,7 +229,7 @@ public final class ArrayCommands {
           .arguments(
               keyArg("key"),
               block("range", arg("start", Type.INTEGER), arg("end", Type.INTEGER)).multiple())
-          .summary("Removes the values of ranges of an array; without any it is deleted.")
+          .summary("Deletes ranges of array elements, and the key if none remain.")
           .complexity("O(N) where N is the number of values in the ranges.")
           .handler((DataInvocation call) -> deleteRanges(call));
 

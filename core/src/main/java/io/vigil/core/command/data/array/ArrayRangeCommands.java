@@ -117,7 +117,7 @@ public final class ArrayRangeCommands {
                   flag("xor", "XOR"),
                   block("match", flag("match", "MATCH"), arg("value", Type.STRING)),
                   flag("used", "USED")))
-          .summary("Computes a number of the values in a range of an array.")
+          .summary("Computes an aggregate over a range of an array.")
           .complexity("O(N) where N is the number of values in the range.")
           .handler((DataInvocation call) -> operate(call));
 
@@ -171,7 +171,7 @@ public final class ArrayRangeCommands {
           .categories(AclCategory.ARRAY)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), flag("full", "FULL").optional())
-          .summary("Returns what there is to know of an array, and how it lies in memory.")
+          .summary("Returns an array's metadata and memory layout.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> info(call));
 

@@ -57,9 +57,8 @@ public final class ArraySearchCommand {
                       flag("nocase", "NOCASE"))
                   .optional()
                   .multiple())
-          .summary(
-              "Returns the indices in a range of an array whose values contain or match texts.")
-          .complexity("O(N*M) for N values in the range, M being the cost of a look at one.")
+          .summary("Searches a range of an array for matching values.")
+          .complexity("O(N*M) for N values in the range, where M is the cost of matching one.")
           .handler((DataInvocation call) -> search(call));
 
   private static ArgumentSpec test(String name, String token, String text) {

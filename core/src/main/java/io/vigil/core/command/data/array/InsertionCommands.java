@@ -39,7 +39,7 @@ public final class InsertionCommands {
           .categories(AclCategory.ARRAY)
           .keys(key(1).rw().update())
           .arguments(keyArg("key"), arg("value", Type.STRING).multiple())
-          .summary("Puts values behind the one that was inserted last into an array.")
+          .summary("Inserts values at an array's insertion cursor.")
           .complexity("O(N) where N is the number of values.")
           .handler((DataInvocation call) -> insert(call));
 
@@ -119,7 +119,7 @@ public final class InsertionCommands {
           .categories(AclCategory.ARRAY)
           .keys(key(1).rw().update())
           .arguments(keyArg("key"), arg("size", Type.INTEGER), arg("value", Type.STRING).multiple())
-          .summary("Inserts values into an array that keeps only so many, the latest ones.")
+          .summary("Inserts values into an array used as a fixed-size ring buffer.")
           .complexity("O(N) for N values; where the size changes, O(N+M) for M that are kept.")
           .handler((DataInvocation call) -> ring(call));
 
@@ -183,7 +183,7 @@ public final class InsertionCommands {
           .categories(AclCategory.ARRAY)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("count", Type.INTEGER), flag("rev", "REV").optional())
-          .summary("Returns the values that were inserted last into an array.")
+          .summary("Returns an array's most recently inserted values.")
           .complexity("O(N) where N is the number of values returned.")
           .handler((DataInvocation call) -> lastItems(call));
 

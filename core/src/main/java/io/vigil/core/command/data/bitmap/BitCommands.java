@@ -41,7 +41,7 @@ public final class BitCommands {
           .categories(AclCategory.BITMAP)
           .keys(key(1).rw().access().update())
           .arguments(keyArg("key"), arg("offset", Type.INTEGER), arg("value", Type.INTEGER))
-          .summary("Sets or clears one bit of a string and returns what it was.")
+          .summary("Sets or clears a bit in a string and returns its previous value.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> setBit(call));
 
@@ -176,7 +176,7 @@ public final class BitCommands {
                                   .optional())
                           .optional())
                   .optional())
-          .summary("Finds the first bit of a value in a string or a part of it.")
+          .summary("Returns the position of the first 0 or 1 bit in a string or range.")
           .complexity("O(N)")
           .handler((DataInvocation call) -> bitPosition(call));
 
@@ -229,9 +229,9 @@ public final class BitCommands {
                   flag("one", "ONE").since("8.2.0")),
               keyArg("destkey"),
               keyArg("key").keySpec(1).multiple())
-          .summary("Joins strings bit by bit and stores the result.")
+          .summary("Applies a bitwise operation to strings and stores the result.")
           .complexity("O(N)")
-          .history("8.2.0", "Takes the operations DIFF, DIFF1, ANDOR and ONE.")
+          .history("8.2.0", "Accepts the operations DIFF, DIFF1, ANDOR and ONE.")
           .handler((DataInvocation call) -> bitOperation(call));
 
   static void bitOperation(DataInvocation call) {

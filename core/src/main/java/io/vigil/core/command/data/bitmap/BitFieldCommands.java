@@ -112,7 +112,7 @@ public final class BitFieldCommands {
                                   arg("increment", Type.INTEGER)))))
                   .optional()
                   .multiple())
-          .summary("Reads, sets and adds to integers of any width within a string.")
+          .summary("Reads, sets or increments integer bit fields in a string.")
           .complexity("O(1) for each subcommand specified")
           .handler((DataInvocation call) -> bitField(call));
 
@@ -125,7 +125,7 @@ public final class BitFieldCommands {
           .categories(AclCategory.BITMAP)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), field("encoding_offset", "GET").optional().multipleToken())
-          .summary("Reads integers of any width within a string.")
+          .summary("Reads integer bit fields in a string.")
           .complexity("O(1) for each subcommand specified")
           .handler((DataInvocation call) -> readBitField(call));
 

@@ -115,7 +115,7 @@ public final class DatabaseCommands {
           .flags(CommandFlag.WRITE, CommandFlag.FAST)
           .categories(AclCategory.KEYSPACE, AclCategory.DANGEROUS)
           .arguments(arg("index1", Type.INTEGER), arg("index2", Type.INTEGER))
-          .summary("Exchanges two databases.")
+          .summary("Swaps the contents of two databases.")
           .complexity(
               "O(N) where N is the count of clients watching or blocking on keys from both"
                   + " databases.")

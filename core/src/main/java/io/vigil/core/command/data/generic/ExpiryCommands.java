@@ -55,7 +55,7 @@ public final class ExpiryCommands {
                   .since("7.0.0")
                   .optional())
           .history("7.0.0", "Added options: `NX`, `XX`, `GT` and `LT`.")
-          .summary("Sets the time to live of a key in seconds.")
+          .summary("Sets the TTL of a key in seconds.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> expire(call));
 
@@ -83,7 +83,7 @@ public final class ExpiryCommands {
                   .since("7.0.0")
                   .optional())
           .history("7.0.0", "Added options: `NX`, `XX`, `GT` and `LT`.")
-          .summary("Sets the time to live of a key in milliseconds.")
+          .summary("Sets the TTL of a key in milliseconds.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> expireMs(call));
 
@@ -111,7 +111,7 @@ public final class ExpiryCommands {
                   .since("7.0.0")
                   .optional())
           .history("7.0.0", "Added options: `NX`, `XX`, `GT` and `LT`.")
-          .summary("Sets the deadline of a key as a Unix time in seconds.")
+          .summary("Sets the expiry time of a key as a Unix time in seconds.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> expireAt(call));
 
@@ -139,7 +139,7 @@ public final class ExpiryCommands {
                   .since("7.0.0")
                   .optional())
           .history("7.0.0", "Added options: `NX`, `XX`, `GT` and `LT`.")
-          .summary("Sets the deadline of a key as a Unix time in milliseconds.")
+          .summary("Sets the expiry time of a key as a Unix time in milliseconds.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> expireAtMs(call));
 
@@ -240,7 +240,7 @@ public final class ExpiryCommands {
           .categories(AclCategory.KEYSPACE)
           .keys(key(1).rw().update())
           .arguments(keyArg("key"))
-          .summary("Removes the deadline of a key.")
+          .summary("Removes a key's TTL.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> persist(call));
 
@@ -267,7 +267,7 @@ public final class ExpiryCommands {
           .arguments(keyArg("key"))
           .history("2.8.0", "Added the -2 reply.")
           .tips("nondeterministic_output")
-          .summary("Returns the time to live of a key in seconds.")
+          .summary("Returns the TTL of a key in seconds.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> timeToLive(call));
 
@@ -286,7 +286,7 @@ public final class ExpiryCommands {
           .arguments(keyArg("key"))
           .history("2.8.0", "Added the -2 reply.")
           .tips("nondeterministic_output")
-          .summary("Returns the time to live of a key in milliseconds.")
+          .summary("Returns the TTL of a key in milliseconds.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> timeToLiveMs(call));
 
@@ -303,7 +303,7 @@ public final class ExpiryCommands {
           .categories(AclCategory.KEYSPACE)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"))
-          .summary("Returns the deadline of a key as a Unix time in seconds.")
+          .summary("Returns the expiry time of a key as a Unix time in seconds.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> deadline(call));
 
@@ -320,7 +320,7 @@ public final class ExpiryCommands {
           .categories(AclCategory.KEYSPACE)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"))
-          .summary("Returns the deadline of a key as a Unix time in milliseconds.")
+          .summary("Returns the expiry time of a key as a Unix time in milliseconds.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> deadlineMs(call));
 

@@ -89,7 +89,7 @@ public final class KeyCommands {
           .arguments(keyArg("key").multiple())
           .history("3.0.3", "Accepts multiple `key` arguments.")
           .tips("request_policy:multi_shard", "response_policy:agg_sum")
-          .summary("Counts which of the keys exist; one named twice counts twice.")
+          .summary("Counts how many of the given keys exist, including repeats.")
           .complexity("O(N) where N is the number of keys to check.")
           .handler((DataInvocation call) -> exists(call));
 
@@ -111,7 +111,7 @@ public final class KeyCommands {
           .keys(key(1).range(-1, 1, 0).ro())
           .arguments(keyArg("key").multiple())
           .tips("request_policy:multi_shard", "response_policy:agg_sum")
-          .summary("Counts which of the keys exist and marks them as used.")
+          .summary("Updates the access time of keys and returns how many exist.")
           .complexity("O(N) where N is the number of keys that will be touched.")
           .handler((DataInvocation call) -> touch(call));
 
@@ -153,7 +153,7 @@ public final class KeyCommands {
           .categories(AclCategory.KEYSPACE)
           .keys(key(1).rw().access().delete(), key(2).ow().update())
           .arguments(keyArg("key"), arg("newkey", Type.KEY).keySpec(1))
-          .summary("Gives a key another name, replacing what was there.")
+          .summary("Renames a key, replacing any existing destination.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> rename(call));
 
@@ -174,7 +174,7 @@ public final class KeyCommands {
               "3.2.0",
               "The command no longer returns an error when source and destination names are the"
                   + " same.")
-          .summary("Gives a key another name if that name is free.")
+          .summary("Renames a key unless the destination exists.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> renameIfFree(call));
 
@@ -227,7 +227,7 @@ public final class KeyCommands {
               arg("destination", Type.KEY).keySpec(1),
               arg("destination-db", Type.INTEGER).token("DB").optional(),
               flag("replace", "REPLACE").optional())
-          .summary("Copies a key, with its deadline, to another key or database.")
+          .summary("Copies a key, including its TTL, to another key or database.")
           .complexity(
               "O(N) worst case for collections, where N is the number of nested items. O(1) for"
                   + " string values.")

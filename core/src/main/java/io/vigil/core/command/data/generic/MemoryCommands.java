@@ -39,7 +39,7 @@ public final class MemoryCommands {
           .flags(CommandFlag.READONLY)
           .keys(key(2).ro())
           .arguments(keyArg("key"), arg("count", INTEGER).token("SAMPLES").optional())
-          .summary("Tells the bytes that a key and its value take.")
+          .summary("Returns the memory used by a key and its value, in bytes.")
           .complexity("O(N) where N is the number of samples.")
           .handler((DataInvocation call) -> usage(call));
 
@@ -64,7 +64,7 @@ public final class MemoryCommands {
         .since("4.0.0")
         .arity(2)
         .tips("nondeterministic_output", "request_policy:all_shards", "response_policy:special")
-        .summary("Tells in detail what memory is used for.")
+        .summary("Returns a breakdown of memory usage.")
         .complexity("O(1)")
         .handler((Invocation in) -> stats(in.reply(), facts.get()));
   }
@@ -123,7 +123,7 @@ public final class MemoryCommands {
         .since("4.0.0")
         .arity(2)
         .tips("nondeterministic_output", "request_policy:all_shards", "response_policy:special")
-        .summary("Tells what is odd about the use of memory.")
+        .summary("Diagnoses memory usage problems.")
         .complexity("O(1)")
         .handler((Invocation in) -> in.reply().verbatim("txt", MemoryDoctor.report(facts.get())));
   }
@@ -134,7 +134,7 @@ public final class MemoryCommands {
           .since("4.0.0")
           .arity(2)
           .tips("nondeterministic_output", "request_policy:all_shards", "response_policy:special")
-          .summary("Tells how the pages of the data set are used.")
+          .summary("Returns statistics of the page allocator.")
           .complexity("O(1)")
           .handler(
               (DataInvocation call) ->
@@ -146,8 +146,8 @@ public final class MemoryCommands {
           .since("4.0.0")
           .arity(2)
           .tips("request_policy:all_shards", "response_policy:all_succeeded")
-          .summary("Moves records out of sparse slabs, so that their pages can be given back.")
-          .complexity("O(1); the moving goes on beside commands")
+          .summary("Starts a defragmentation pass to release memory.")
+          .complexity("O(1); defragmentation runs in the background")
           .handler((DataInvocation call) -> purge(call));
 
   private static void purge(DataInvocation call) {
@@ -186,7 +186,7 @@ public final class MemoryCommands {
         .group(CommandGroup.SERVER)
         .since("4.0.0")
         .arity(-2)
-        .summary("A container for commands on memory.")
+        .summary("Inspects and manages memory.")
         .complexity("Depends on subcommand.")
         .container(doctor(), HELP, MALLOC_STATS, PURGE, stats(), USAGE);
   }

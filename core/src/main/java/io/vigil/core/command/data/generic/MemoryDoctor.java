@@ -14,13 +14,13 @@ final class MemoryDoctor {
 
   static String report(MemoryFacts facts) {
     if (facts.usedBytes() < TOO_LITTLE_BYTES) {
-      return "This instance holds less than 5 MB: too little to judge its use of memory.\n";
+      return "This instance uses less than 5 MB: too little to analyze.\n";
     }
     List<String> findings = findings(facts);
     if (findings.isEmpty()) {
-      return "Nothing odd was found in how this instance uses memory.\n";
+      return "No memory problems were found.\n";
     }
-    StringBuilder text = new StringBuilder("Found in how this instance uses memory:\n\n");
+    StringBuilder text = new StringBuilder("Possible memory problems:\n\n");
     for (String finding : findings) {
       text.append(" * ").append(finding).append("\n\n");
     }
@@ -31,32 +31,31 @@ final class MemoryDoctor {
     List<String> findings = new ArrayList<>();
     if (facts.peakBytes() > facts.usedBytes() + facts.usedBytes() / 2) {
       findings.add(
-          "Peak memory: the most that was ever in use is over 150% of what is in use now. Pages"
-              + " that are empty have been given back to the virtual machine; its heap follows when"
-              + " it is idle.");
+          "Peak memory: peak usage is over 150% of current usage. Empty pages have been"
+              + " released to the JVM, which shrinks its heap when idle.");
     }
     if (facts.pageRatio() > 1.1 && unusedPageBytes(facts) > NOTEWORTHY_BYTES) {
       findings.add(
-          "Holes: the pages of the data set are over 1.1 times the blocks in use. Records are moved"
-              + " out of sparse slabs by themselves; MEMORY PURGE does so sooner, and activedefrag"
-              + " with a lower active-defrag-threshold-lower more thoroughly.");
+          "Fragmentation: data pages take over 1.1 times the memory in use."
+              + " Defragmentation is automatic; run MEMORY PURGE to start it now, or enable"
+              + " activedefrag with a lower active-defrag-threshold-lower.");
     }
     if (facts.processRatio() > 2 && facts.residentBytes() > facts.committedBytes() + (256L << 20)) {
       findings.add(
-          "Process: it is over twice as large as the pages of its data set. Part of it is the"
-              + " virtual machine; see client buffers and peak memory for the rest.");
+          "Process: RSS is over twice the size of the data pages. Part of that is the"
+              + " JVM; check client buffers and peak memory for the rest.");
     }
     if (facts.replicas() > 0
         && facts.replicaBytes() / facts.replicas() > MUCH_FOR_A_REPLICA_BYTES) {
       findings.add(
-          "Replicas: on average over 10 MB wait for each of them. INFO replication and CLIENT LIST"
-              + " TYPE replica tell which one does not keep up.");
+          "Replicas: output buffers average over 10 MB. Use INFO replication and CLIENT"
+              + " LIST TYPE replica to find the lagging replica.");
     }
     if (facts.clients() > 0 && facts.clientBytes() / facts.clients() > MUCH_FOR_A_CLIENT_BYTES) {
       findings.add(
-          "Clients: on average each holds over 200 KB, as those do that subscribe to more than they"
-              + " read, or ask for much in one go. CLIENT LIST tells which; maxmemory-clients and"
-              + " client-output-buffer-limit bound it.");
+          "Clients: buffers average over 200 KB, typically because of slow subscribers"
+              + " or large pipelines. Find them with CLIENT LIST; limit them with"
+              + " maxmemory-clients and client-output-buffer-limit.");
     }
     return findings;
   }

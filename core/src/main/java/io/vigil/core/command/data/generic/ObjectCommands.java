@@ -50,7 +50,7 @@ public final class ObjectCommands {
           .keys(key(2).ro())
           .arguments(keyArg("key"))
           .tips("nondeterministic_output")
-          .summary("Returns how the value at a key is stored.")
+          .summary("Returns the encoding of a key's value.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> encoding(call));
 
@@ -81,7 +81,7 @@ public final class ObjectCommands {
           .keys(key(2).ro())
           .arguments(keyArg("key"))
           .tips("nondeterministic_output")
-          .summary("Returns how often a key was used lately, on a logarithmic scale.")
+          .summary("Returns a key's logarithmic LFU counter.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> frequency(call));
 
@@ -155,7 +155,7 @@ public final class ObjectCommands {
           .arity(2)
           .flags(CommandFlag.LOADING, CommandFlag.STALE)
           .categories(AclCategory.KEYSPACE)
-          .summary("Shows what the subcommands do.")
+          .summary("Lists the subcommands.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> help(call));
 
@@ -171,7 +171,7 @@ public final class ObjectCommands {
           .group(CommandGroup.GENERIC)
           .since("2.2.3")
           .arity(-2)
-          .summary("A container for commands that look inside values.")
+          .summary("Inspects a key's internal metadata.")
           .complexity("Depends on subcommand.")
           .container(OBJECT_ENCODING, OBJECT_FREQ, OBJECT_HELP, OBJECT_IDLETIME, OBJECT_REFCOUNT);
 }

@@ -78,7 +78,7 @@ public final class ScanCommands {
               arg("type", Type.STRING).token("TYPE").since("6.0.0").optional())
           .history("6.0.0", "Added the `TYPE` subcommand.")
           .tips("nondeterministic_output", "request_policy:special")
-          .summary("Walks through the keys of a database step by step.")
+          .summary("Iterates over the keys of a database with a cursor.")
           .complexity(
               "O(1) for every call. O(N) for a complete iteration, including enough command calls"
                   + " for the cursor to return back to 0. N is the number of elements inside the"

@@ -113,7 +113,7 @@ public final class SortCommands {
           .keys(key(1).ro().access(), PATTERNS, TARGET)
           .keyFinder(SortCommands::findKeys)
           .arguments(grammar(keyArg("destination").token("STORE").keySpec(2).optional()))
-          .summary("Sorts the elements of a list, a set or a sorted set, and may store them.")
+          .summary("Sorts a list, set or sorted set, optionally storing the result.")
           .complexity(COMPLEXITY)
           .handler((DataInvocation call) -> sort(call, true));
 

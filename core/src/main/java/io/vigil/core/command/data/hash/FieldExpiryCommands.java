@@ -63,7 +63,7 @@ public final class FieldExpiryCommands {
       setter(
           "hexpire",
           arg("seconds", Type.INTEGER),
-          "Sets the time to live of fields of a hash in seconds.",
+          "Sets the TTL of hash fields in seconds.",
           1000,
           false);
 
@@ -71,7 +71,7 @@ public final class FieldExpiryCommands {
       setter(
           "hpexpire",
           arg("milliseconds", Type.INTEGER),
-          "Sets the time to live of fields of a hash in milliseconds.",
+          "Sets the TTL of hash fields in milliseconds.",
           1,
           false);
 
@@ -79,7 +79,7 @@ public final class FieldExpiryCommands {
       setter(
           "hexpireat",
           arg("unix-time-seconds", Type.UNIX_TIME),
-          "Sets the deadline of fields of a hash as a Unix time in seconds.",
+          "Sets the expiry time of hash fields as a Unix time in seconds.",
           1000,
           true);
 
@@ -87,7 +87,7 @@ public final class FieldExpiryCommands {
       setter(
           "hpexpireat",
           arg("unix-time-milliseconds", Type.UNIX_TIME),
-          "Sets the deadline of fields of a hash as a Unix time in milliseconds.",
+          "Sets the expiry time of hash fields as a Unix time in milliseconds.",
           1,
           true);
 
@@ -204,7 +204,7 @@ public final class FieldExpiryCommands {
           .categories(AclCategory.HASH)
           .keys(key(1).rw().update())
           .arguments(keyArg("key"), FieldArguments.declared())
-          .summary("Removes the deadlines of fields of a hash.")
+          .summary("Removes the TTLs of hash fields.")
           .complexity("O(N) where N is the number of fields.")
           .handler((DataInvocation call) -> persist(call));
 
@@ -250,22 +250,22 @@ public final class FieldExpiryCommands {
   }
 
   static final CommandSpec HTTL =
-      getter("httl", "Returns the time to live of fields of a hash in seconds.", 1000, true);
+      getter("httl", "Returns the TTL of hash fields in seconds.", 1000, true);
 
   static final CommandSpec HPTTL =
-      getter("hpttl", "Returns the time to live of fields of a hash in milliseconds.", 1, true);
+      getter("hpttl", "Returns the TTL of hash fields in milliseconds.", 1, true);
 
   static final CommandSpec HEXPIRETIME =
       getter(
           "hexpiretime",
-          "Returns the deadlines of fields of a hash as Unix times in seconds.",
+          "Returns the expiry times of hash fields as Unix times in seconds.",
           1000,
           false);
 
   static final CommandSpec HPEXPIRETIME =
       getter(
           "hpexpiretime",
-          "Returns the deadlines of fields of a hash as Unix times in milliseconds.",
+          "Returns the expiry times of hash fields as Unix times in milliseconds.",
           1,
           false);
 

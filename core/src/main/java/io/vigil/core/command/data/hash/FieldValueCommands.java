@@ -140,7 +140,7 @@ public final class FieldValueCommands {
           .keys(key(1).rw().access().update())
           .arguments(
               keyArg("key"), expiration(flag("persist", "PERSIST")), FieldArguments.declared())
-          .summary("Returns the values of fields of a hash, and may set their deadlines.")
+          .summary("Returns hash field values, optionally changing their TTLs.")
           .complexity("O(N) where N is the number of fields.")
           .handler((DataInvocation call) -> get(call));
 
@@ -204,7 +204,7 @@ public final class FieldValueCommands {
                       block("data", arg("field", Type.STRING), arg("value", Type.STRING))
                           .multiple())
                   .token("FIELDS"))
-          .summary("Sets fields of a hash, and may set their deadlines.")
+          .summary("Sets hash fields, with optional conditions and TTL.")
           .complexity("O(N) where N is the number of fields being set.")
           .handler((DataInvocation call) -> set(call));
 

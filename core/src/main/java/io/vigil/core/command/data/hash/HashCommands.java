@@ -88,11 +88,11 @@ public final class HashCommands {
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.FAST)
           .categories(AclCategory.HASH)
           .keys(key(1).rw().update())
-          .history("4.0.0", "Takes any number of fields with their values.")
+          .history("4.0.0", "Accepts any number of fields with their values.")
           .arguments(
               keyArg("key"),
               block("field_value", arg("field", Type.STRING), arg("value", Type.STRING)).multiple())
-          .summary("Sets fields of a hash; a missing key becomes one.")
+          .summary("Sets fields of a hash, creating it if needed.")
           .complexity("O(1) for each field, so O(N) for N fields of one call.")
           .handler((DataInvocation call) -> set(call));
 
@@ -131,7 +131,7 @@ public final class HashCommands {
           .arguments(
               keyArg("key"),
               block("field_value", arg("field", Type.STRING), arg("value", Type.STRING)).multiple())
-          .summary("Sets fields of a hash and answers OK.")
+          .summary("Sets multiple hash fields and returns OK.")
           .complexity("O(N) where N is the number of fields being set.")
           .handler((DataInvocation call) -> setMany(call));
 
@@ -149,7 +149,7 @@ public final class HashCommands {
           .categories(AclCategory.HASH)
           .keys(key(1).rw().insert())
           .arguments(keyArg("key"), arg("field", Type.STRING), arg("value", Type.STRING))
-          .summary("Sets a field of a hash unless it is there.")
+          .summary("Sets a hash field unless it exists.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> setNew(call));
 
@@ -176,9 +176,9 @@ public final class HashCommands {
           .flags(CommandFlag.WRITE, CommandFlag.FAST)
           .categories(AclCategory.HASH)
           .keys(key(1).rw().delete())
-          .history("2.4.0", "Takes any number of fields.")
+          .history("2.4.0", "Accepts any number of fields.")
           .arguments(keyArg("key"), arg("field", Type.STRING).multiple())
-          .summary("Removes fields of a hash, and the key with the last one.")
+          .summary("Removes fields of a hash, and the key if none remain.")
           .complexity("O(N) where N is the number of fields to be removed.")
           .handler((DataInvocation call) -> remove(call));
 
@@ -210,7 +210,7 @@ public final class HashCommands {
           .categories(AclCategory.HASH)
           .keys(key(1).rw().access().delete())
           .arguments(keyArg("key"), FieldArguments.declared())
-          .summary("Returns the values of fields of a hash and removes them.")
+          .summary("Returns the values of hash fields and removes them.")
           .complexity("O(N) where N is the number of fields.")
           .handler((DataInvocation call) -> take(call));
 
@@ -257,7 +257,7 @@ public final class HashCommands {
           .categories(AclCategory.HASH)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("field", Type.STRING))
-          .summary("Returns the value of a field of a hash.")
+          .summary("Returns the value of a hash field.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> get(call));
 
@@ -364,7 +364,7 @@ public final class HashCommands {
           .categories(AclCategory.HASH)
           .keys(key(1).ro())
           .arguments(keyArg("key"), arg("field", Type.STRING))
-          .summary("Tells whether a hash has a field.")
+          .summary("Checks whether a hash has a field.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> exists(call));
 
@@ -384,7 +384,7 @@ public final class HashCommands {
           .categories(AclCategory.HASH)
           .keys(key(1).ro())
           .arguments(keyArg("key"))
-          .summary("Returns the number of fields of a hash.")
+          .summary("Returns the number of hash fields.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> length(call));
 
@@ -402,7 +402,7 @@ public final class HashCommands {
           .categories(AclCategory.HASH)
           .keys(key(1).ro())
           .arguments(keyArg("key"), arg("field", Type.STRING))
-          .summary("Returns the length of the value of a field of a hash.")
+          .summary("Returns the length of the value of a hash field.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> valueLength(call));
 

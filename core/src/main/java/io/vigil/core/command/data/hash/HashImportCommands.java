@@ -58,7 +58,7 @@ public final class HashImportCommands {
           .categories(AclCategory.HASH)
           .tips(ALL_SHARDS)
           .arguments(arg("fieldset-name", Type.STRING), arg("field", Type.STRING).multiple())
-          .summary("Names a row of fields for this connection.")
+          .summary("Defines a named fieldset for this connection.")
           .complexity("O(N*log(N)) where N is the number of fields.")
           .handler((DataInvocation call) -> prepare(call));
 
@@ -88,7 +88,7 @@ public final class HashImportCommands {
               keyArg("key"),
               arg("fieldset-name", Type.STRING),
               arg("value", Type.STRING).multiple())
-          .summary("Creates a hash of named fields and the given values, in the place of another.")
+          .summary("Creates or replaces a hash from a fieldset and values.")
           .complexity("O(N) where N is the number of fields.")
           .handler((DataInvocation call) -> set(call));
 
@@ -134,7 +134,7 @@ public final class HashImportCommands {
           .categories(AclCategory.HASH)
           .tips(ALL_SHARDS)
           .arguments(arg("fieldset-name", Type.STRING))
-          .summary("Forgets a named row of fields of this connection.")
+          .summary("Discards one of this connection's fieldsets.")
           .complexity("O(1)")
           .handler(
               (DataInvocation call) -> {
@@ -149,8 +149,8 @@ public final class HashImportCommands {
           .arity(2)
           .categories(AclCategory.HASH)
           .tips(ALL_SHARDS)
-          .summary("Forgets all named rows of fields of this connection.")
-          .complexity("O(N) where N is the number of named rows.")
+          .summary("Discards all of this connection's fieldsets.")
+          .complexity("O(N) where N is the number of fieldsets.")
           .handler(
               (DataInvocation call) -> call.reply().integer(call.session().fieldSets().clear()));
 
@@ -159,7 +159,7 @@ public final class HashImportCommands {
           .group(CommandGroup.HASH)
           .since("8.10.0")
           .arity(-2)
-          .summary("A container for commands that create hashes with the same fields.")
+          .summary("Bulk-loads hashes that share field names.")
           .complexity("Depends on subcommand.")
           .container(PREPARE, SET, DISCARD, DISCARDALL);
 }

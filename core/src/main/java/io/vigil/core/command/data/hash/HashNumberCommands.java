@@ -40,7 +40,7 @@ public final class HashNumberCommands {
           .categories(AclCategory.HASH)
           .keys(key(1).rw().access().update())
           .arguments(keyArg("key"), arg("field", Type.STRING), arg("increment", Type.INTEGER))
-          .summary("Adds a number to the integer in a field of a hash; a missing one counts as 0.")
+          .summary("Increments a hash field by an integer; a missing field counts as 0.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> incrementBy(call));
 
@@ -89,9 +89,7 @@ public final class HashNumberCommands {
           .categories(AclCategory.HASH)
           .keys(key(1).rw().access().update())
           .arguments(keyArg("key"), arg("field", Type.STRING), arg("increment", Type.DOUBLE))
-          .summary(
-              "Adds a decimal number to the number in a field of a hash; a missing one counts as"
-                  + " 0.")
+          .summary("Increments a hash field by a float; a missing field counts as 0.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> incrementByFloat(call));
 

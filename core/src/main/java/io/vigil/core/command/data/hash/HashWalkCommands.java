@@ -51,7 +51,7 @@ public final class HashWalkCommands {
               arg("pattern", Type.PATTERN).token("MATCH").optional(),
               arg("count", Type.INTEGER).token("COUNT").optional(),
               flag("novalues", "NOVALUES").since("7.4.0").optional())
-          .summary("Walks through the fields of a hash, with their values, step by step.")
+          .summary("Iterates over a hash's fields and values with a cursor.")
           .complexity(
               "O(1) for every call. O(N) for a complete iteration, including enough command calls"
                   + " for the cursor to return back to 0. N is the number of elements inside the"
@@ -106,7 +106,7 @@ public final class HashWalkCommands {
                       arg("count", Type.INTEGER),
                       flag("withvalues", "WITHVALUES").optional())
                   .optional())
-          .summary("Returns fields of a hash chosen by chance.")
+          .summary("Returns random fields of a hash.")
           .complexity("O(N) where N is the number of fields returned")
           .handler((DataInvocation call) -> random(call));
 

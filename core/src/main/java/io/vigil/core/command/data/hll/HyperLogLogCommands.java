@@ -68,7 +68,7 @@ public final class HyperLogLogCommands {
           .categories(AclCategory.HYPERLOGLOG)
           .keys(key(1).rw().insert())
           .arguments(keyArg("key"), arg("element", Type.STRING).optional().multiple())
-          .summary("Adds elements to a HyperLogLog, which is created when missing.")
+          .summary("Adds elements to a HyperLogLog, creating it if needed.")
           .complexity("O(1) to add every element.")
           .handler((DataInvocation call) -> add(call));
 
@@ -115,7 +115,7 @@ public final class HyperLogLogCommands {
                       "RW because it may change the internal representation of the key, and"
                           + " propagate to replicas"))
           .arguments(keyArg("key").multiple())
-          .summary("Estimates how many different elements one or several HyperLogLogs have seen.")
+          .summary("Estimates the cardinality of the union of HyperLogLogs.")
           .complexity(
               "O(1) with a very small average constant time when called with a single key. O(N)"
                   + " with N being the number of keys, and much bigger constant times, when called"
@@ -176,7 +176,7 @@ public final class HyperLogLogCommands {
           .categories(AclCategory.HYPERLOGLOG)
           .keys(key(1).rw().access().insert(), key(2).range(-1, 1, 0).ro().access())
           .arguments(keyArg("destkey"), keyArg("sourcekey").keySpec(1).multiple())
-          .summary("Adds all that other HyperLogLogs have seen to one.")
+          .summary("Merges HyperLogLogs into a destination key.")
           .complexity("O(N) to merge N HyperLogLogs, but with high constant times.")
           .handler((DataInvocation call) -> merge(call));
 
@@ -218,7 +218,7 @@ public final class HyperLogLogCommands {
           .keys(key(2).rw().access())
           .systemCommand()
           .arguments(arg("subcommand", Type.STRING), keyArg("key"))
-          .summary("Shows how a HyperLogLog is kept, or makes it dense.")
+          .summary("Inspects or converts a HyperLogLog's encoding. For debugging.")
           .complexity("N/A")
           .handler((DataInvocation call) -> debug(call));
 
@@ -273,7 +273,7 @@ public final class HyperLogLogCommands {
           .flags(CommandFlag.ADMIN)
           .categories(AclCategory.HYPERLOGLOG)
           .systemCommand()
-          .summary("Tests registers and estimates of HyperLogLogs; takes some seconds.")
+          .summary("Runs the HyperLogLog self-test, which takes several seconds.")
           .complexity("N/A")
           .handler((DataInvocation call) -> selfTest(call));
 

@@ -52,9 +52,9 @@ public final class ListCommands {
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.FAST)
           .categories(AclCategory.LIST)
           .keys(key(1).rw().insert())
-          .history("2.4.0", "Takes any number of elements.")
+          .history("2.4.0", "Accepts any number of elements.")
           .arguments(keyArg("key"), arg("element", Type.STRING).multiple())
-          .summary("Adds elements before the first one of a list; a missing key becomes one.")
+          .summary("Pushes elements onto the head of a list, creating it if needed.")
           .complexity("O(1) for each element, so O(N) for N elements of one call.")
           .handler((DataInvocation call) -> push(call, true, false));
 
@@ -85,9 +85,9 @@ public final class ListCommands {
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.FAST)
           .categories(AclCategory.LIST)
           .keys(key(1).rw().insert())
-          .history("2.4.0", "Takes any number of elements.")
+          .history("2.4.0", "Accepts any number of elements.")
           .arguments(keyArg("key"), arg("element", Type.STRING).multiple())
-          .summary("Adds elements after the last one of a list; a missing key becomes one.")
+          .summary("Pushes elements onto the tail of a list, creating it if needed.")
           .complexity("O(1) for each element, so O(N) for N elements of one call.")
           .handler((DataInvocation call) -> push(call, false, false));
 
@@ -99,9 +99,9 @@ public final class ListCommands {
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.FAST)
           .categories(AclCategory.LIST)
           .keys(key(1).rw().insert())
-          .history("4.0.0", "Takes any number of elements.")
+          .history("4.0.0", "Accepts any number of elements.")
           .arguments(keyArg("key"), arg("element", Type.STRING).multiple())
-          .summary("Adds elements before the first one of a list, if there is one.")
+          .summary("Pushes elements onto the head of an existing list.")
           .complexity("O(1) for each element, so O(N) for N elements of one call.")
           .handler((DataInvocation call) -> push(call, true, true));
 
@@ -113,9 +113,9 @@ public final class ListCommands {
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.FAST)
           .categories(AclCategory.LIST)
           .keys(key(1).rw().insert())
-          .history("4.0.0", "Takes any number of elements.")
+          .history("4.0.0", "Accepts any number of elements.")
           .arguments(keyArg("key"), arg("element", Type.STRING).multiple())
-          .summary("Adds elements after the last one of a list, if there is one.")
+          .summary("Pushes elements onto the tail of an existing list.")
           .complexity("O(1) for each element, so O(N) for N elements of one call.")
           .handler((DataInvocation call) -> push(call, false, true));
 
@@ -132,7 +132,7 @@ public final class ListCommands {
               oneOf("where", flag("before", "BEFORE"), flag("after", "AFTER")),
               arg("pivot", Type.STRING),
               arg("element", Type.STRING))
-          .summary("Puts an element before or after another one of a list.")
+          .summary("Inserts an element before or after a pivot in a list.")
           .complexity("O(N) where N is the number of elements before the pivot.")
           .handler((DataInvocation call) -> insert(call));
 
@@ -213,7 +213,7 @@ public final class ListCommands {
           .flags(CommandFlag.WRITE, CommandFlag.FAST)
           .categories(AclCategory.LIST)
           .keys(key(1).rw().access().delete())
-          .history("6.2.0", "Takes the argument `count`.")
+          .history("6.2.0", "Accepts the argument `count`.")
           .arguments(keyArg("key"), arg("count", Type.INTEGER).since("6.2.0").optional())
           .summary("Removes and returns the first elements of a list.")
           .complexity("O(N) where N is the number of elements returned")
@@ -252,7 +252,7 @@ public final class ListCommands {
           .flags(CommandFlag.WRITE, CommandFlag.FAST)
           .categories(AclCategory.LIST)
           .keys(key(1).rw().access().delete())
-          .history("6.2.0", "Takes the argument `count`.")
+          .history("6.2.0", "Accepts the argument `count`.")
           .arguments(keyArg("key"), arg("count", Type.INTEGER).since("6.2.0").optional())
           .summary("Removes and returns the last elements of a list.")
           .complexity("O(N) where N is the number of elements returned")
@@ -267,7 +267,7 @@ public final class ListCommands {
           .categories(AclCategory.LIST)
           .keys(key(1).rw().delete())
           .arguments(keyArg("key"), arg("start", Type.INTEGER), arg("stop", Type.INTEGER))
-          .summary("Removes all elements of a list but those in a range.")
+          .summary("Trims a list to a range.")
           .complexity("O(N) where N is the number of elements to be removed by the operation.")
           .handler((DataInvocation call) -> trim(call));
 
@@ -308,7 +308,7 @@ public final class ListCommands {
           .categories(AclCategory.LIST)
           .keys(key(1).rw().delete())
           .arguments(keyArg("key"), arg("count", Type.INTEGER), arg("element", Type.STRING))
-          .summary("Removes elements of a list that are equal to one.")
+          .summary("Removes occurrences of a value from a list.")
           .complexity(
               "O(N+M) where N is the length of the list and M is the number of elements removed.")
           .handler((DataInvocation call) -> remove(call));

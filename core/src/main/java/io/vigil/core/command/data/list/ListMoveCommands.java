@@ -66,7 +66,7 @@ public final class ListMoveCommands {
           .keys(key(1).rw().access().delete(), key(2).rw().insert())
           .arguments(
               keyArg("source"), keyArg("destination").keySpec(1), end("wherefrom"), end("whereto"))
-          .summary("Moves the element at an end of a list to an end of another one and returns it.")
+          .summary("Pops an element from one list, pushes it onto another and returns it.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> move(call));
 
@@ -119,8 +119,7 @@ public final class ListMoveCommands {
           .keys(key(1).rw().access().delete(), key(2).rw().insert())
           .deprecated("6.2.0", "`LMOVE` with the `RIGHT` and `LEFT` arguments")
           .arguments(keyArg("source"), keyArg("destination").keySpec(1))
-          .summary(
-              "Moves the last element of a list before the first one of another and returns it.")
+          .summary("Moves the tail of one list to the head of another and returns it.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> moveLastToHead(call));
 
@@ -146,9 +145,7 @@ public final class ListMoveCommands {
               end("wherefrom"),
               end("whereto"),
               arg("timeout", Type.DOUBLE))
-          .summary(
-              "Moves an element from list to list as LMOVE does, and waits for one if there is"
-                  + " none.")
+          .summary("Like LMOVE, but blocks while the source is empty.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> moveOrWait(call));
 
@@ -188,12 +185,10 @@ public final class ListMoveCommands {
           .categories(AclCategory.LIST)
           .keys(key(1).rw().access().delete(), key(2).rw().insert())
           .deprecated("6.2.0", "`BLMOVE` with the `RIGHT` and `LEFT` arguments")
-          .history("6.0.0", "The timeout may have a fraction.")
+          .history("6.0.0", "The timeout may be fractional.")
           .arguments(
               keyArg("source"), keyArg("destination").keySpec(1), arg("timeout", Type.DOUBLE))
-          .summary(
-              "Moves an element from list to list as RPOPLPUSH does, and waits for one if there is"
-                  + " none.")
+          .summary("Like RPOPLPUSH, but blocks while the source is empty.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> moveOrWait(call, false, true, call.timeoutMs(3)));
 
@@ -207,11 +202,9 @@ public final class ListMoveCommands {
           .flags(CommandFlag.WRITE, CommandFlag.NOSCRIPT, CommandFlag.BLOCKING)
           .categories(AclCategory.LIST)
           .keys(key(1).range(-2, 1, 0).rw().access().delete())
-          .history("6.0.0", "The timeout may have a fraction.")
+          .history("6.0.0", "The timeout may be fractional.")
           .arguments(keyArg("key").multiple(), arg("timeout", Type.DOUBLE))
-          .summary(
-              "Removes and returns the first element of the first list that has one; waits for it"
-                  + " if none has.")
+          .summary("Pops the head of the first non-empty list, blocking if all are empty.")
           .complexity("O(N) where N is the number of provided keys.")
           .handler((DataInvocation call) -> popOrWait(call, true));
 
@@ -241,11 +234,9 @@ public final class ListMoveCommands {
           .flags(CommandFlag.WRITE, CommandFlag.NOSCRIPT, CommandFlag.BLOCKING)
           .categories(AclCategory.LIST)
           .keys(key(1).range(-2, 1, 0).rw().access().delete())
-          .history("6.0.0", "The timeout may have a fraction.")
+          .history("6.0.0", "The timeout may be fractional.")
           .arguments(keyArg("key").multiple(), arg("timeout", Type.DOUBLE))
-          .summary(
-              "Removes and returns the last element of the first list that has one; waits for it if"
-                  + " none has.")
+          .summary("Pops the tail of the first non-empty list, blocking if all are empty.")
           .complexity("O(N) where N is the number of provided keys.")
           .handler((DataInvocation call) -> popOrWait(call, false));
 
@@ -262,7 +253,7 @@ public final class ListMoveCommands {
               keyArg("key").multiple(),
               end("where"),
               arg("count", Type.INTEGER).token("COUNT").optional())
-          .summary("Removes and returns elements of the first list that has any.")
+          .summary("Pops elements from the first non-empty list.")
           .complexity(
               "O(N+M) where N is the number of provided keys and M is the number of elements"
                   + " returned.")
@@ -332,9 +323,7 @@ public final class ListMoveCommands {
               keyArg("key").multiple(),
               end("where"),
               arg("count", Type.INTEGER).token("COUNT").optional())
-          .summary(
-              "Removes and returns elements of the first list that has any; waits for one if none"
-                  + " has.")
+          .summary("Like LMPOP, but blocks while all lists are empty.")
           .complexity(
               "O(N+M) where N is the number of provided keys and M is the number of elements"
                   + " returned.")

@@ -113,7 +113,7 @@ public final class ListMoveManyCommands {
               ListMoveCommands.end("wherefrom"),
               ListMoveCommands.end("whereto"),
               howMany())
-          .summary("Moves elements at an end of a list to an end of another one and returns them.")
+          .summary("Moves multiple elements between lists and returns them.")
           .complexity("O(N) where N is the number of elements moved.")
           .handler((DataInvocation call) -> moveMany(call));
 
@@ -138,8 +138,7 @@ public final class ListMoveManyCommands {
               ListMoveCommands.end("whereto"),
               arg("timeout", Type.DOUBLE),
               howMany())
-          .summary(
-              "Moves elements from list to list as LMOVEM does, and waits until there are enough.")
+          .summary("Like LMOVEM, but blocks until enough elements are available.")
           .complexity("O(N) where N is the number of elements moved.")
           .handler((DataInvocation call) -> moveManyOrWait(call));
 

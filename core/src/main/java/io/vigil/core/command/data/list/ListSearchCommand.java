@@ -40,8 +40,8 @@ public final class ListSearchCommand {
               arg("rank", Type.INTEGER).token("RANK").optional(),
               arg("num-matches", Type.INTEGER).token("COUNT").optional(),
               arg("len", Type.INTEGER).token("MAXLEN").optional())
-          .summary("Returns the indices of elements of a list that are equal to one.")
-          .complexity("O(N) where N is the number of elements looked at.")
+          .summary("Returns the positions of a value in a list.")
+          .complexity("O(N) where N is the number of elements examined.")
           .handler((DataInvocation call) -> position(call));
 
   /** The options: -1 stands for no count, 0 for no limit of length. */

@@ -35,13 +35,13 @@ public final class DebugCommands {
   private static final List<String> HELP =
       List.of(
           "AOF-FLUSH-SLEEP <microseconds>",
-          "    Wait that long before each write to the append-only file.",
+          "    Sleep before each write to the AOF.",
           "CHANGE-REPL-ID",
-          "    Give the replication stream a new id, so that no replica can continue.",
+          "    Change the replication ID, forcing replicas into a full sync.",
           "CLOSE-CLUSTER-LINK-ON-PACKET-DROP <0|1>",
-          "    With 1, a link over which a message comes that is passed over is closed.",
+          "    With 1, close a cluster link when one of its packets is dropped.",
           "CLUSTERLINK KILL <to|from|all> <node-id>",
-          "    Close the link to the node, the one from it, or both.",
+          "    Close the outbound link to the node, the inbound link, or both.",
           "CONFIG-REWRITE-FORCE-ALL",
           "    As CONFIG REWRITE, with a line for every directive.",
           "DIGEST",
@@ -49,40 +49,41 @@ public final class DebugCommands {
           "DIGEST-VALUE <key> [<key> ...]",
           "    Print the digest of the value of each key.",
           "DROP-CLUSTER-PACKET-FILTER <type>",
-          "    Pass over messages of the cluster bus of that type, a number. -1 for none.",
+          "    Drop cluster bus packets of this numeric type. -1 for none.",
           "ERROR <text>",
-          "    Answer with the text as an error.",
+          "    Return the text as an error reply.",
           "LOADAOF",
-          "    Load the append-only file in place of the data.",
+          "    Reload the dataset from the AOF.",
           "LOG <text>",
           "    Write the text to the log.",
           "OBJECT <key>",
-          "    Print how the value of the key is kept.",
+          "    Show low-level information about the key's value.",
           "PAUSE-CRON <0|1>",
-          "    With 1, nothing is done by the clock.",
+          "    With 1, pause periodic tasks.",
           "POPULATE <count> [<prefix>] [<size>]",
           "    Create <count> strings with keys <prefix>:<number> (key:<number> by default), of",
           "    <size> bytes if given. They are not propagated to replicas.",
           "PROTOCOL <type>",
-          "    Answer with a value of the type: string, integer, double, bignum, null, array, set,",
+          "    Reply with a value of the type: string, integer, double, bignum, null,"
+              + " array, set,",
           "    map, attrib, push, verbatim, true, false.",
           "QUICKLIST-PACKED-THRESHOLD <size>",
-          "    Keep elements of lists that are this long by themselves. 0 for the default, 1gb.",
+          "    Store list elements of this size in plain nodes. 0 for the default, 1gb.",
           "RELOAD [NOSAVE]",
-          "    Save the data file, unless NOSAVE says otherwise, and load it in place of the data.",
-          "REPLICATE <command> [<word> ...]",
+          "    Save the RDB file, unless NOSAVE is given, and reload the dataset from it.",
+          "REPLICATE <command> [<arg> ...]",
           "    Send the command to replicas without running it here.",
           "REPLYBUFFER RESIZING <0|1>",
-          "    For tests of servers that resize reply buffers. Here they come from a pool, in one",
-          "    size, so that there is nothing to turn off.",
+          "    Accepted for compatibility. It has no effect, because reply buffers are pooled",
+          "    and have a fixed size.",
           "SET-ACTIVE-EXPIRE <0|1>",
-          "    With 0, keys whose time has come are deleted only when they are looked at.",
+          "    With 0, expired keys are deleted only when accessed.",
           "SET-DISABLE-DENY-SCRIPTS <0|1>",
-          "    With 1, scripts may call what is not for scripts.",
+          "    With 1, scripts may call commands flagged noscript.",
           "SET-SKIP-CHECKSUM-VALIDATION <0|1>",
-          "    With 1, the checksums of RESTORE and of data files are not looked at.",
+          "    With 1, skip checksum validation of RESTORE payloads and RDB files.",
           "SLEEP <seconds>",
-          "    Stop the server for that long; decimals are allowed.");
+          "    Block the server for this many seconds; decimals are allowed.");
 
   /** What DEBUG asks of the parts of a node that commands do not see. */
   public interface Levers {
@@ -157,7 +158,7 @@ public final class DebugCommands {
             CommandFlag.STALE,
             CommandFlag.PROTECTED)
         .systemCommand()
-        .summary("Looks inside the server and moves levers for tests.")
+        .summary("Provides debugging and test hooks.")
         .complexity("Depends on the subcommand.")
         .handler((DataInvocation call) -> run(call));
   }

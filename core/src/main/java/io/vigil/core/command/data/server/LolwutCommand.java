@@ -39,7 +39,7 @@ public final class LolwutCommand {
           .arity(-1)
           .flags(READONLY, FAST)
           .arguments(arg("version", INTEGER).token("VERSION").optional())
-          .summary("Shows a drawing and the version.")
+          .summary("Returns a drawing and the version.")
           .handler((DataInvocation in) -> lolwut(in));
 
   private static void lolwut(DataInvocation in) {

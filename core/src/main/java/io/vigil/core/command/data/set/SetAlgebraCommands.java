@@ -234,7 +234,7 @@ public final class SetAlgebraCommands {
           .tips("nondeterministic_output_order")
           .keys(key(1).range(-1, 1, 0).ro().access())
           .arguments(keyArg("key").multiple())
-          .summary("Returns the members that all of the sets have.")
+          .summary("Returns the intersection of sets.")
           .complexity(
               "O(N*M) worst case where N is the cardinality of the smallest set and M is the"
                   + " number of sets.")
@@ -249,7 +249,7 @@ public final class SetAlgebraCommands {
           .categories(AclCategory.SET)
           .keys(key(1).rw().update(), key(2).range(-1, 1, 0).ro().access())
           .arguments(keyArg("destination"), keyArg("key").keySpec(1).multiple())
-          .summary("Stores the members that all of the sets have.")
+          .summary("Stores the intersection of sets.")
           .complexity(
               "O(N*M) worst case where N is the cardinality of the smallest set and M is the"
                   + " number of sets.")
@@ -265,7 +265,7 @@ public final class SetAlgebraCommands {
           .tips("nondeterministic_output_order")
           .keys(key(1).range(-1, 1, 0).ro().access())
           .arguments(keyArg("key").multiple())
-          .summary("Returns the members that any of the sets has.")
+          .summary("Returns the union of sets.")
           .complexity("O(N) where N is the total number of elements in all given sets.")
           .handler((DataInvocation call) -> reply(call, Operation.UNION));
 
@@ -278,7 +278,7 @@ public final class SetAlgebraCommands {
           .categories(AclCategory.SET)
           .keys(key(1).ow().update(), key(2).range(-1, 1, 0).ro().access())
           .arguments(keyArg("destination"), keyArg("key").keySpec(1).multiple())
-          .summary("Stores the members that any of the sets has.")
+          .summary("Stores the union of sets.")
           .complexity("O(N) where N is the total number of elements in all given sets.")
           .handler((DataInvocation call) -> store(call, Operation.UNION, "sunionstore"));
 
@@ -292,7 +292,7 @@ public final class SetAlgebraCommands {
           .tips("nondeterministic_output_order")
           .keys(key(1).range(-1, 1, 0).ro().access())
           .arguments(keyArg("key").multiple())
-          .summary("Returns the members of the first set that no other has.")
+          .summary("Returns the difference between the first set and the others.")
           .complexity("O(N) where N is the total number of elements in all given sets.")
           .handler((DataInvocation call) -> reply(call, Operation.DIFFERENCE));
 
@@ -305,7 +305,7 @@ public final class SetAlgebraCommands {
           .categories(AclCategory.SET)
           .keys(key(1).ow().update(), key(2).range(-1, 1, 0).ro().access())
           .arguments(keyArg("destination"), keyArg("key").keySpec(1).multiple())
-          .summary("Stores the members of the first set that no other has.")
+          .summary("Stores the difference between the first set and the others.")
           .complexity("O(N) where N is the total number of elements in all given sets.")
           .handler((DataInvocation call) -> store(call, Operation.DIFFERENCE, "sdiffstore"));
 }

@@ -46,9 +46,9 @@ public final class SetCommands {
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.FAST)
           .categories(AclCategory.SET)
           .keys(key(1).rw().insert())
-          .history("2.4.0", "Takes any number of members.")
+          .history("2.4.0", "Accepts any number of members.")
           .arguments(keyArg("key"), arg("member", Type.STRING).multiple())
-          .summary("Adds members to a set; a missing key becomes one.")
+          .summary("Adds members to a set, creating it if needed.")
           .complexity("O(1) for each member, so O(N) for N members of one call.")
           .handler((DataInvocation call) -> add(call));
 
@@ -79,9 +79,9 @@ public final class SetCommands {
           .flags(CommandFlag.WRITE, CommandFlag.FAST)
           .categories(AclCategory.SET)
           .keys(key(1).rw().delete())
-          .history("2.4.0", "Takes any number of members.")
+          .history("2.4.0", "Accepts any number of members.")
           .arguments(keyArg("key"), arg("member", Type.STRING).multiple())
-          .summary("Removes members of a set, and the key with the last one.")
+          .summary("Removes members of a set, and the key if none remain.")
           .complexity("O(N) where N is the number of members to be removed.")
           .handler((DataInvocation call) -> remove(call));
 
@@ -159,7 +159,7 @@ public final class SetCommands {
           .categories(AclCategory.SET)
           .keys(key(1).ro())
           .arguments(keyArg("key"), arg("member", Type.STRING))
-          .summary("Tells whether a set has a member.")
+          .summary("Checks whether a set has a member.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> isMember(call));
 
@@ -182,7 +182,7 @@ public final class SetCommands {
           .categories(AclCategory.SET)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("member", Type.STRING).multiple())
-          .summary("Tells of each of several members whether a set has it.")
+          .summary("Checks each given value for membership in a set.")
           .complexity("O(N) where N is the number of elements being checked for membership")
           .handler((DataInvocation call) -> areMembers(call));
 
@@ -253,7 +253,7 @@ public final class SetCommands {
               arg("cursor", Type.INTEGER),
               arg("pattern", Type.PATTERN).token("MATCH").optional(),
               arg("count", Type.INTEGER).token("COUNT").optional())
-          .summary("Walks through the members of a set step by step.")
+          .summary("Iterates over the members of a set with a cursor.")
           .complexity(
               "O(1) for every call. O(N) for a complete iteration, including enough command calls"
                   + " for the cursor to return back to 0. N is the number of elements inside the"

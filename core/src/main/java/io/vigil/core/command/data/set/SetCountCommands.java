@@ -90,7 +90,7 @@ public final class SetCountCommands {
               arg("numkeys", Type.INTEGER),
               keyArg("key").multiple(),
               arg("limit", Type.INTEGER).token("LIMIT").optional())
-          .summary("Counts the members that all of the sets have, up to a limit.")
+          .summary("Returns the cardinality of a set intersection, with an optional limit.")
           .complexity(
               "O(N*M) worst case where N is the cardinality of the smallest set and M is the"
                   + " number of sets.")
@@ -113,7 +113,7 @@ public final class SetCountCommands {
               arg("numkeys", Type.INTEGER),
               keyArg("key").multiple(),
               arg("limit", Type.INTEGER).token("LIMIT").optional())
-          .summary("Counts the members of the first set that no other has, up to a limit.")
+          .summary("Returns the cardinality of a set difference, with an optional limit.")
           .complexity("O(N) where N is the total number of elements in all given sets.")
           .handler((DataInvocation call) -> countDifference(call));
 
@@ -152,7 +152,8 @@ public final class SetCountCommands {
               flag("approx", "APPROX").optional(),
               arg("limit", Type.INTEGER).token("LIMIT").optional())
           .summary(
-              "Counts the members that any of the sets has, up to a limit; estimates on demand.")
+              "Returns the exact or approximate cardinality of a set union, with an optional"
+                  + " limit.")
           .complexity("O(N) where N is the total number of elements in all given sets.")
           .handler((DataInvocation call) -> countUnion(call));
 

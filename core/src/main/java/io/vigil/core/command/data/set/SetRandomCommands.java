@@ -52,9 +52,9 @@ public final class SetRandomCommands {
           .categories(AclCategory.SET)
           .tips("nondeterministic_output")
           .keys(key(1).rw().access().delete())
-          .history("3.2.0", "Takes the argument `count`.")
+          .history("3.2.0", "Accepts the argument `count`.")
           .arguments(keyArg("key"), arg("count", Type.INTEGER).since("3.2.0").optional())
-          .summary("Removes and returns members of a set chosen by chance.")
+          .summary("Removes and returns random members of a set.")
           .complexity(
               "Without the count argument O(1), otherwise O(N) where N is the value of the passed"
                   + " count.")
@@ -152,9 +152,9 @@ public final class SetRandomCommands {
           .categories(AclCategory.SET)
           .tips("nondeterministic_output")
           .keys(key(1).ro().access())
-          .history("2.6.0", "Takes the argument `count`.")
+          .history("2.6.0", "Accepts the argument `count`.")
           .arguments(keyArg("key"), arg("count", Type.INTEGER).since("2.6.0").optional())
-          .summary("Returns members of a set chosen by chance.")
+          .summary("Returns random members of a set.")
           .complexity(
               "Without the count argument O(1), otherwise O(N) where N is the absolute value of"
                   + " the passed count.")

@@ -58,7 +58,7 @@ public final class ClaimCommands {
               flag("force", "FORCE").optional(),
               flag("justid", "JUSTID").optional(),
               arg("id", Type.STRING).token("LASTID").optional())
-          .summary("Gives pending entries to a consumer, as if they were delivered to it.")
+          .summary("Transfers ownership of pending entries to a consumer.")
           .complexity("O(log N) for each ID, N being the number of pending entries.")
           .handler((DataInvocation call) -> claim(call));
 
@@ -206,7 +206,9 @@ public final class ClaimCommands {
           .categories(AclCategory.STREAM)
           .tips("nondeterministic_output")
           .keys(key(1).rw().delete())
-          .history("7.0.0", "Tells which entries are no longer pending as they are deleted.")
+          .history(
+              "7.0.0",
+              "Returns the IDs of deleted entries that were removed from the pending list.")
           .arguments(
               keyArg("key"),
               arg("group", Type.STRING),
@@ -215,7 +217,7 @@ public final class ClaimCommands {
               arg("start", Type.STRING),
               arg("count", Type.INTEGER).token("COUNT").optional(),
               flag("justid", "JUSTID").optional())
-          .summary("Gives entries that have been pending for some time to a consumer.")
+          .summary("Scans for idle pending entries and transfers them to a consumer.")
           .complexity("O(1) if COUNT is small.")
           .handler((DataInvocation call) -> claimIdle(call));
 

@@ -44,7 +44,7 @@ public final class DeletionCommands {
   static final CommandSpec XDELEX =
       deletion("xdelex", -5)
           .arguments(keyArg("key"), References.grammar(), ids())
-          .summary("Removes entries of a stream, and what groups know of them as is asked for.")
+          .summary("Deletes stream entries, with control over consumer group references.")
           .handler((DataInvocation call) -> delete(call));
 
   static final CommandSpec XACKDEL =

@@ -41,7 +41,7 @@ public final class PendingCommands {
           .categories(AclCategory.STREAM)
           .keys(key(1).rw().update())
           .arguments(keyArg("key"), arg("group", Type.STRING), arg("id", Type.STRING).multiple())
-          .summary("Says that entries delivered to a group have been dealt with.")
+          .summary("Acknowledges pending entries of a consumer group.")
           .complexity("O(log(N)) for each ID, N being the number of pending entries.")
           .handler((DataInvocation call) -> acknowledge(call));
 
@@ -76,8 +76,7 @@ public final class PendingCommands {
                   .token("IDS"),
               arg("count", Type.INTEGER).token("RETRYCOUNT").optional(),
               flag("force", "FORCE").optional())
-          .summary(
-              "Gives entries back that were delivered to a group, for others to claim at once.")
+          .summary("Releases pending entries so that other consumers can claim them immediately.")
           .complexity("O(log(N)) for each ID, N being the number of pending entries.")
           .handler((DataInvocation call) -> release(call));
 
@@ -201,7 +200,7 @@ public final class PendingCommands {
           .categories(AclCategory.STREAM)
           .tips("nondeterministic_output")
           .keys(key(1).ro().access())
-          .history("6.2.0", "Takes the option `IDLE`, and ends that do not belong to the range.")
+          .history("6.2.0", "Accepts the option `IDLE` and exclusive ranges.")
           .arguments(
               keyArg("key"),
               arg("group", Type.STRING),
@@ -213,10 +212,10 @@ public final class PendingCommands {
                       arg("count", Type.INTEGER),
                       arg("consumer", Type.STRING).optional())
                   .optional())
-          .summary("Tells of entries that were delivered and are not yet acknowledged.")
+          .summary("Lists or summarizes a consumer group's pending entries.")
           .complexity(
-              "O(N) with N being the number of entries returned, or looked at with `IDLE`; the"
-                  + " summary O(M) for M consumers.")
+              "O(N) with N being the number of entries returned, or examined with `IDLE`;"
+                  + " the summary O(M) for M consumers.")
           .handler((DataInvocation call) -> pending(call));
 
   static void pending(DataInvocation call) {

@@ -44,9 +44,7 @@ public final class ProducerCommands {
               keyArg("key"),
               arg("idmp-duration", Type.INTEGER).token("IDMP-DURATION").optional(),
               arg("idmp-maxsize", Type.INTEGER).token("IDMP-MAXSIZE").optional())
-          .summary(
-              "Sets for how many seconds, and how many, messages of a producer of a stream are"
-                  + " known.")
+          .summary("Sets the duration and size of a stream's idempotency history.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> configure(call));
 
@@ -100,8 +98,7 @@ public final class ProducerCommands {
               arg("pid", Type.STRING),
               arg("iid", Type.STRING),
               arg("stream-id", Type.STRING))
-          .summary(
-              "Says which message of a producer an entry of a stream is; for files of Redis 8.")
+          .summary("Records an entry's idempotency ID. Used to load Redis 8 AOFs.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> record(call));
 

@@ -58,10 +58,10 @@ public final class StreamCommands {
                   .rw()
                   .update()
                   .notes("UPDATE instead of INSERT because of the optional trimming feature"))
-          .history("6.2.0", "Takes the options `NOMKSTREAM`, `MINID` and `LIMIT`.")
-          .history("7.0.0", "Takes IDs of the form `<ms>-*`.")
-          .history("8.2.0", "Takes the options `KEEPREF`, `DELREF` and `ACKED`.")
-          .history("8.6.0", "Takes the options `IDMP` and `IDMPAUTO`.")
+          .history("6.2.0", "Accepts the options `NOMKSTREAM`, `MINID` and `LIMIT`.")
+          .history("7.0.0", "Accepts IDs of the form `<ms>-*`.")
+          .history("8.2.0", "Accepts the options `KEEPREF`, `DELREF` and `ACKED`.")
+          .history("8.6.0", "Accepts the options `IDMP` and `IDMPAUTO`.")
           .arguments(
               keyArg("key"),
               flag("nomkstream", "NOMKSTREAM").since("6.2.0").optional(),
@@ -70,7 +70,7 @@ public final class StreamCommands {
               TrimOptions.grammar().optional(),
               oneOf("id_or_auto", flag("auto_id", "*"), arg("id", Type.STRING)),
               block("field_value", arg("field", Type.STRING), arg("value", Type.STRING)).multiple())
-          .summary("Adds an entry to a stream, and trims it if asked to.")
+          .summary("Appends an entry to a stream, with optional trimming.")
           .complexity("O(1), and O(N) for N entries that are trimmed.")
           .handler((DataInvocation call) -> add(call));
 
@@ -207,13 +207,13 @@ public final class StreamCommands {
           .flags(CommandFlag.READONLY)
           .categories(AclCategory.STREAM)
           .keys(key(1).ro().access())
-          .history("6.2.0", "Takes ends that do not belong to the range.")
+          .history("6.2.0", "Accepts exclusive ranges.")
           .arguments(
               keyArg("key"),
               arg("start", Type.STRING),
               arg("end", Type.STRING),
               arg("count", Type.INTEGER).token("COUNT").optional())
-          .summary("Returns the entries of a stream whose IDs lie in a range.")
+          .summary("Returns the stream entries in an ID range.")
           .complexity("O(N) with N being the number of entries returned.")
           .handler((DataInvocation call) -> range(call, false));
 
@@ -225,13 +225,13 @@ public final class StreamCommands {
           .flags(CommandFlag.READONLY)
           .categories(AclCategory.STREAM)
           .keys(key(1).ro().access())
-          .history("6.2.0", "Takes ends that do not belong to the range.")
+          .history("6.2.0", "Accepts exclusive ranges.")
           .arguments(
               keyArg("key"),
               arg("end", Type.STRING),
               arg("start", Type.STRING),
               arg("count", Type.INTEGER).token("COUNT").optional())
-          .summary("Returns the entries of a stream whose IDs lie in a range, the last one first.")
+          .summary("Returns the stream entries in an ID range, newest first.")
           .complexity("O(N) with N being the number of entries returned.")
           .handler((DataInvocation call) -> range(call, true));
 
@@ -298,11 +298,11 @@ public final class StreamCommands {
           .categories(AclCategory.STREAM)
           .tips("nondeterministic_output")
           .keys(key(1).rw().delete())
-          .history("6.2.0", "Takes the options `MINID` and `LIMIT`.")
-          .history("8.2.0", "Takes the options `KEEPREF`, `DELREF` and `ACKED`.")
+          .history("6.2.0", "Accepts the options `MINID` and `LIMIT`.")
+          .history("8.2.0", "Accepts the options `KEEPREF`, `DELREF` and `ACKED`.")
           .arguments(keyArg("key"), TrimOptions.grammar(References.grammar()))
           .summary("Removes the oldest entries of a stream, down to a length or up to an ID.")
-          .complexity("O(N) with N being the number of entries removed; whole nodes go at once.")
+          .complexity("O(N) where N is the number of entries removed.")
           .handler((DataInvocation call) -> trim(call));
 
   static void trim(DataInvocation call) {
@@ -338,7 +338,7 @@ public final class StreamCommands {
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.FAST)
           .categories(AclCategory.STREAM)
           .keys(key(1).rw().update())
-          .history("7.0.0", "Takes the options `ENTRIESADDED` and `MAXDELETEDID`.")
+          .history("7.0.0", "Accepts the options `ENTRIESADDED` and `MAXDELETEDID`.")
           .arguments(
               keyArg("key"),
               arg("last-id", Type.STRING),
@@ -347,7 +347,7 @@ public final class StreamCommands {
                   .token("MAXDELETEDID")
                   .since("7.0.0")
                   .optional())
-          .summary("Sets what a stream knows of its past; for replication.")
+          .summary("Sets a stream's last ID and counters. Used by replication.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> setId(call));
 

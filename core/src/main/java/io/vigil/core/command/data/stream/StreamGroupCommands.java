@@ -121,14 +121,14 @@ public final class StreamGroupCommands {
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM)
           .categories(AclCategory.STREAM)
           .keys(key(2).rw().insert())
-          .history("7.0.0", "Takes the option `ENTRIESREAD`.")
+          .history("7.0.0", "Accepts the option `ENTRIESREAD`.")
           .arguments(
               keyArg("key"),
               arg("groupname", Type.STRING),
               idArgument(),
               flag("mkstream", "MKSTREAM").optional(),
               arg("entries_read", Type.INTEGER).token("ENTRIESREAD").optional())
-          .summary("Makes a group of consumers.")
+          .summary("Creates a consumer group for a stream.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> create(call));
 
@@ -168,13 +168,13 @@ public final class StreamGroupCommands {
           .flags(CommandFlag.WRITE)
           .categories(AclCategory.STREAM)
           .keys(key(2).rw().update())
-          .history("7.0.0", "Takes the option `ENTRIESREAD`.")
+          .history("7.0.0", "Accepts the option `ENTRIESREAD`.")
           .arguments(
               keyArg("key"),
               arg("groupname", Type.STRING),
               idArgument(),
               arg("entries_read", Type.INTEGER).token("ENTRIESREAD").optional())
-          .summary("Says how far a group has read.")
+          .summary("Sets a consumer group's last delivered ID.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> setId(call));
 
@@ -202,7 +202,7 @@ public final class StreamGroupCommands {
           .categories(AclCategory.STREAM)
           .keys(key(2).rw().delete())
           .arguments(keyArg("key"), arg("groupname", Type.STRING))
-          .summary("Removes a group with all that is pending in it.")
+          .summary("Deletes a consumer group and its pending entries list.")
           .complexity("O(N) where N is the number of its pending entries.")
           .handler((DataInvocation call) -> destroy(call));
 
@@ -229,7 +229,7 @@ public final class StreamGroupCommands {
           .categories(AclCategory.STREAM)
           .keys(key(2).rw().insert())
           .arguments(keyArg("key"), arg("groupname", Type.STRING), arg("consumername", Type.STRING))
-          .summary("Makes a consumer of a group.")
+          .summary("Adds a consumer to a group.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> createConsumer(call));
 
@@ -254,7 +254,7 @@ public final class StreamGroupCommands {
           .categories(AclCategory.STREAM)
           .keys(key(2).rw().delete())
           .arguments(keyArg("key"), arg("groupname", Type.STRING), arg("consumername", Type.STRING))
-          .summary("Removes a consumer of a group with all that is pending for it.")
+          .summary("Removes a consumer and its pending entries from a group.")
           .complexity("O(N) where N is the number of its pending entries.")
           .handler((DataInvocation call) -> removeConsumer(call));
 
@@ -278,7 +278,7 @@ public final class StreamGroupCommands {
           .arity(2)
           .flags(CommandFlag.LOADING, CommandFlag.STALE)
           .categories(AclCategory.STREAM)
-          .summary("Shows what the subcommands do.")
+          .summary("Lists the subcommands.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> Help.reply(call, HELP_LINES));
 
@@ -287,7 +287,7 @@ public final class StreamGroupCommands {
           .group(CommandGroup.STREAM)
           .since("5.0.0")
           .arity(-2)
-          .summary("A container for commands on groups of consumers.")
+          .summary("Manages consumer groups.")
           .complexity("Depends on subcommand.")
           .container(CREATE, CREATECONSUMER, DELCONSUMER, DESTROY, HELP, SETID);
 }

@@ -61,19 +61,19 @@ public final class StreamInfoCommands {
           .flags(CommandFlag.READONLY)
           .categories(AclCategory.STREAM)
           .keys(key(2).ro().access())
-          .history("6.0.0", "Takes the option `FULL`.")
+          .history("6.0.0", "Accepts the option `FULL`.")
           .history(
               "7.0.0",
-              "Tells `max-deleted-entry-id`, `entries-added`, `recorded-first-entry-id`,"
+              "Returns `max-deleted-entry-id`, `entries-added`, `recorded-first-entry-id`,"
                   + " `entries-read` and `lag`.")
-          .history("7.2.0", "Tells `active-time` of consumers.")
-          .history("8.6.0", "Tells what is known of producers, if there ever were any.")
+          .history("7.2.0", "Returns `active-time` of consumers.")
+          .history("8.6.0", "Returns idempotency statistics, if the stream has had producers.")
           .arguments(
               keyArg("key"),
               block("full", arg("count", Type.INTEGER).token("COUNT").optional())
                   .token("FULL")
                   .optional())
-          .summary("Tells about a stream.")
+          .summary("Returns a stream's metadata.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> streamInfo(call));
 
@@ -247,9 +247,9 @@ public final class StreamInfoCommands {
           .flags(CommandFlag.READONLY)
           .categories(AclCategory.STREAM)
           .keys(key(2).ro().access())
-          .history("7.0.0", "Tells `entries-read` and `lag`.")
+          .history("7.0.0", "Returns `entries-read` and `lag`.")
           .arguments(keyArg("key"))
-          .summary("Tells about the groups of a stream.")
+          .summary("Lists a stream's consumer groups.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> groups(call));
 
@@ -280,9 +280,9 @@ public final class StreamInfoCommands {
           .categories(AclCategory.STREAM)
           .tips("nondeterministic_output")
           .keys(key(2).ro().access())
-          .history("7.2.0", "Tells `inactive`.")
+          .history("7.2.0", "Returns `inactive`.")
           .arguments(keyArg("key"), arg("groupname", Type.STRING))
-          .summary("Tells about the consumers of a group.")
+          .summary("Lists the consumers in a group.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> consumers(call));
 
@@ -320,7 +320,7 @@ public final class StreamInfoCommands {
           .arity(2)
           .flags(CommandFlag.LOADING, CommandFlag.STALE)
           .categories(AclCategory.STREAM)
-          .summary("Shows what the subcommands do.")
+          .summary("Lists the subcommands.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> Help.reply(call, HELP_LINES));
 
@@ -329,7 +329,7 @@ public final class StreamInfoCommands {
           .group(CommandGroup.STREAM)
           .since("5.0.0")
           .arity(-2)
-          .summary("A container for commands that look inside streams.")
+          .summary("Inspects streams, consumer groups and consumers.")
           .complexity("Depends on subcommand.")
           .container(CONSUMERS, GROUPS, HELP, STREAM);
 }

@@ -91,9 +91,9 @@ public final class StreamReadCommands {
               arg("milliseconds", Type.INTEGER).token("BLOCK").optional(),
               block("streams", keyArg("key").multiple(), arg("id", Type.STRING).multiple())
                   .token("STREAMS"))
-          .history("7.4.0", "Takes `+` for the last entry.")
-          .history("8.10.0", "Takes the options `MAXCOUNT` and `MAXSIZE`.")
-          .summary("Returns entries of streams behind given IDs, and waits for some if asked to.")
+          .history("7.4.0", "Accepts `+` for the last entry.")
+          .history("8.10.0", "Accepts the options `MAXCOUNT` and `MAXSIZE`.")
+          .summary("Reads stream entries after the given IDs, optionally blocking.")
           .complexity(
               "O(N) for each stream with N being the number of entries returned; XADD takes O(M)"
                   + " for M clients that wait.")
@@ -132,11 +132,9 @@ public final class StreamReadCommands {
               flag("noack", "NOACK").optional(),
               block("streams", keyArg("key").multiple(), arg("id", Type.STRING).multiple())
                   .token("STREAMS"))
-          .history("8.4.0", "Takes the option `CLAIM`.")
-          .history("8.10.0", "Takes the options `MAXCOUNT` and `MAXSIZE`.")
-          .summary(
-              "Returns entries that are new to a group, or those that a consumer has yet to"
-                  + " acknowledge; waits if asked to.")
+          .history("8.4.0", "Accepts the option `CLAIM`.")
+          .history("8.10.0", "Accepts the options `MAXCOUNT` and `MAXSIZE`.")
+          .summary("Reads new or pending entries as a consumer in a group, optionally blocking.")
           .complexity(
               "O(N) for each stream with N being the number of entries returned; XADD takes O(M)"
                   + " for M clients that wait.")

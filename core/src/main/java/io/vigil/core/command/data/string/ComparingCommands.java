@@ -58,7 +58,7 @@ public final class ComparingCommands {
                       arg("ifdeq-digest", Type.STRING).token("IFDEQ"),
                       arg("ifdne-digest", Type.STRING).token("IFDNE"))
                   .optional())
-          .summary("Deletes a key, if asked only when its string is a certain one.")
+          .summary("Deletes a key, with an optional condition on its value or digest.")
           .complexity("O(1) for IFEQ and IFNE, O(N) for the others, N being the string's length.")
           .handler((DataInvocation call) -> deleteIf(call));
 
@@ -112,7 +112,7 @@ public final class ComparingCommands {
           .categories(AclCategory.STRING)
           .keys(key(1).rm().access().delete())
           .arguments(keyArg("key"), arg("value", Type.STRING))
-          .summary("Deletes a string if it is the one given: Valkey's word for DELEX with IFEQ.")
+          .summary("Deletes a key if its value matches, like DELEX with IFEQ.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> deleteIfEqual(call));
 
@@ -157,7 +157,7 @@ public final class ComparingCommands {
               oneOf("condition", flag("nx", "NX"), flag("xx", "XX")).optional(),
               expiration(flag("keepttl", "KEEPTTL")))
           .tips("request_policy:multi_shard", "response_policy:agg_min")
-          .summary("Sets several keys and their one deadline, if all or none of them exist.")
+          .summary("Sets multiple keys atomically, with optional conditions and a shared TTL.")
           .complexity("O(N) where N is the number of keys to set.")
           .handler((DataInvocation call) -> setMany(call));
 

@@ -40,7 +40,7 @@ public final class CounterCommands {
           .categories(AclCategory.STRING)
           .keys(key(1).rw().access().update())
           .arguments(keyArg("key"))
-          .summary("Adds one to the integer at a key; a missing key counts as 0.")
+          .summary("Increments an integer by one; a missing key counts as 0.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> increment(call));
 
@@ -57,7 +57,7 @@ public final class CounterCommands {
           .categories(AclCategory.STRING)
           .keys(key(1).rw().access().update())
           .arguments(keyArg("key"))
-          .summary("Subtracts one from the integer at a key; a missing key counts as 0.")
+          .summary("Decrements an integer by one; a missing key counts as 0.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> decrement(call));
 
@@ -74,7 +74,7 @@ public final class CounterCommands {
           .categories(AclCategory.STRING)
           .keys(key(1).rw().access().update())
           .arguments(keyArg("key"), arg("increment", Type.INTEGER))
-          .summary("Adds a number to the integer at a key; a missing key counts as 0.")
+          .summary("Increments an integer by an amount; a missing key counts as 0.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> incrementBy(call));
 
@@ -91,7 +91,7 @@ public final class CounterCommands {
           .categories(AclCategory.STRING)
           .keys(key(1).rw().access().update())
           .arguments(keyArg("key"), arg("decrement", Type.INTEGER))
-          .summary("Subtracts a number from the integer at a key; a missing key counts as 0.")
+          .summary("Decrements an integer by an amount; a missing key counts as 0.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> decrementBy(call));
 
@@ -127,7 +127,7 @@ public final class CounterCommands {
           .categories(AclCategory.STRING)
           .keys(key(1).rw().access().update())
           .arguments(keyArg("key"), arg("increment", Type.DOUBLE))
-          .summary("Adds a decimal number to the number at a key; a missing key counts as 0.")
+          .summary("Increments a number by a float; a missing key counts as 0.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> incrementByFloat(call));
 

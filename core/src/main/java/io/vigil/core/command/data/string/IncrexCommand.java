@@ -60,7 +60,7 @@ public final class IncrexCommand {
               arg("upperbound", Type.STRING).token("UBOUND").optional(),
               expiration(flag("persist", "PERSIST")),
               flag("enx", "ENX").optional())
-          .summary("Adds to the number at a key within bounds, and may set the key's deadline.")
+          .summary("Increments a number, with optional bounds and TTL.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> increment(call));
 

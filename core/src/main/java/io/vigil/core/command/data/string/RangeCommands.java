@@ -52,7 +52,7 @@ public final class RangeCommands {
           .categories(AclCategory.STRING)
           .keys(key(1).rw().insert())
           .arguments(keyArg("key"), arg("value", Type.STRING))
-          .summary("Adds bytes to the end of a string, which is created when missing.")
+          .summary("Appends to a string, creating it if needed.")
           .complexity(
               "O(1). The amortized time complexity is O(1) assuming the appended value is small and"
                   + " the already present value is of any size, since the dynamic string library"
@@ -128,7 +128,7 @@ public final class RangeCommands {
           .categories(AclCategory.STRING)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("start", Type.INTEGER), arg("end", Type.INTEGER))
-          .summary("Returns a part of the string at a key.")
+          .summary("Returns a substring by byte range.")
           .complexity(
               "O(N) where N is the length of the returned string. The complexity is ultimately"
                   + " determined by the returned length, but because creating a substring from an"
@@ -145,7 +145,7 @@ public final class RangeCommands {
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("start", Type.INTEGER), arg("end", Type.INTEGER))
           .deprecated("2.0.0", "`GETRANGE`")
-          .summary("Returns a part of the string at a key.")
+          .summary("Returns a substring by byte range.")
           .complexity(
               "O(N) where N is the length of the returned string. The complexity is ultimately"
                   + " determined by the returned length, but because creating a substring from an"

@@ -130,7 +130,7 @@ public final class StringCommands {
           .history("6.2.0", "Added the `GET`, `EXAT` and `PXAT` option.")
           .history("7.0.0", "Allowed the `NX` and `GET` options to be used together.")
           .history("8.4.0", "Added the `IFEQ`, `IFNE`, `IFDEQ` and `IFDNE` options.")
-          .summary("Sets a string, of any type before, on conditions and with a deadline if asked.")
+          .summary("Sets a key to a string, with optional conditions and TTL.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> set(call));
 
@@ -224,7 +224,7 @@ public final class StringCommands {
           .categories(AclCategory.STRING)
           .keys(key(1).ow().update())
           .arguments(keyArg("key"), arg("seconds", Type.INTEGER), arg("value", Type.STRING))
-          .summary("Sets a string and its time to live in seconds.")
+          .summary("Sets a string and its TTL in seconds.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> setWithSeconds(call));
 
@@ -241,7 +241,7 @@ public final class StringCommands {
           .categories(AclCategory.STRING)
           .keys(key(1).ow().update())
           .arguments(keyArg("key"), arg("milliseconds", Type.INTEGER), arg("value", Type.STRING))
-          .summary("Sets a string and its time to live in milliseconds.")
+          .summary("Sets a string and its TTL in milliseconds.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> setWithMilliseconds(call));
 
@@ -264,7 +264,7 @@ public final class StringCommands {
           .categories(AclCategory.STRING)
           .keys(key(1).rw().access().update().notes("RW and UPDATE because it changes the TTL"))
           .arguments(keyArg("key"), expiration(flag("persist", "PERSIST")))
-          .summary("Returns the string at a key and sets or removes its deadline.")
+          .summary("Returns a string, optionally setting or removing its TTL.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> getAndExpire(call));
 
@@ -385,7 +385,7 @@ public final class StringCommands {
           .keys(key(1).range(-1, 2, 0).ow().update())
           .arguments(block("key_value", keyArg("key"), arg("value", Type.STRING)).multiple())
           .tips("request_policy:multi_shard", "response_policy:all_succeeded")
-          .summary("Sets several keys, all at once.")
+          .summary("Sets multiple keys atomically.")
           .complexity("O(N) where N is the number of keys to set.")
           .handler((DataInvocation call) -> setMany(call));
 
@@ -405,7 +405,7 @@ public final class StringCommands {
           .keys(key(1).range(-1, 2, 0).ow().insert())
           .arguments(block("key_value", keyArg("key"), arg("value", Type.STRING)).multiple())
           .tips("request_policy:multi_shard", "response_policy:agg_min")
-          .summary("Sets several keys, all at once, if none of them exists.")
+          .summary("Sets multiple keys atomically if none of them exists.")
           .complexity("O(N) where N is the number of keys to set.")
           .handler((DataInvocation call) -> setManyIfNoneExists(call));
 

@@ -115,7 +115,7 @@ public final class GeoCommands {
                       arg("latitude", Type.DOUBLE),
                       arg("member", Type.STRING))
                   .multiple())
-          .summary("Adds places to a geospatial index, or moves them.")
+          .summary("Adds or updates members of a geospatial index.")
           .complexity(
               "O(log(N)) for each item added, where N is the number of elements in the sorted set.")
           .handler((DataInvocation call) -> add(call));
@@ -173,7 +173,7 @@ public final class GeoCommands {
           .categories(AclCategory.GEO)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("member", Type.STRING).multiple())
-          .summary("Returns longitude and latitude of places.")
+          .summary("Returns the longitude and latitude of geo members.")
           .complexity("O(N) where N is the number of members requested.")
           .handler((DataInvocation call) -> positions(call));
 
@@ -207,7 +207,7 @@ public final class GeoCommands {
               arg("member1", Type.STRING),
               arg("member2", Type.STRING),
               UNIT.optional())
-          .summary("Returns the distance between two places.")
+          .summary("Returns the distance between two geo members.")
           .complexity("O(log(N))")
           .handler((DataInvocation call) -> distance(call));
 
@@ -237,7 +237,7 @@ public final class GeoCommands {
           .categories(AclCategory.GEO)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("member", Type.STRING).multiple())
-          .summary("Returns the geohash texts of places.")
+          .summary("Returns the geohash strings of geo members.")
           .complexity(
               "O(log(N)) for each member requested, where N is the number of elements in the sorted"
                   + " set.")
@@ -266,7 +266,7 @@ public final class GeoCommands {
           .keys(key(1).ro().access())
           .history("7.0.0", "Added support for uppercase unit names.")
           .arguments(keyArg("key"), FROM, BY, ORDER, COUNT, WITH_COORD, WITH_DIST, WITH_HASH)
-          .summary("Returns the places within a circle, a box or a polygon.")
+          .summary("Returns the geo members within a radius, box or polygon.")
           .complexity(
               "O(N+log(M)) where N is the number of elements in the grid-aligned bounding box area"
                   + " around the shape provided as the filter and M is the number of items inside"
@@ -290,7 +290,7 @@ public final class GeoCommands {
               ORDER,
               COUNT,
               flag("storedist", "STOREDIST").optional())
-          .summary("Stores the places within a circle, a box or a polygon as a sorted set.")
+          .summary("Stores the geo members within a radius, box or polygon.")
           .complexity(
               "O(N+log(M)) where N is the number of elements in the grid-aligned bounding box area"
                   + " around the shape provided as the filter and M is the number of items inside"
@@ -326,7 +326,7 @@ public final class GeoCommands {
               ORDER,
               keyArg("key").keySpec(1).token("STORE").optional(),
               keyArg("key").keySpec(2).token("STOREDIST").optional())
-          .summary("Returns the places within a circle around a point, and stores them if asked.")
+          .summary("Returns or stores the geo members within a radius of a point.")
           .complexity(
               "O(N+log(M)) where N is the number of elements inside the bounding box of the"
                   + " circular area delimited by center and radius and M is the number of items"
@@ -354,7 +354,7 @@ public final class GeoCommands {
               WITH_HASH,
               COUNT_ANY_SINCE_6_2,
               ORDER)
-          .summary("Returns the places within a circle around a point.")
+          .summary("Returns the geo members within a radius of a point.")
           .complexity(
               "O(N+log(M)) where N is the number of elements inside the bounding box of the"
                   + " circular area delimited by center and radius and M is the number of items"
@@ -389,7 +389,7 @@ public final class GeoCommands {
               ORDER,
               keyArg("key").keySpec(1).token("STORE").optional(),
               keyArg("key").keySpec(2).token("STOREDIST").optional())
-          .summary("Returns the places within a circle around a place, and stores them if asked.")
+          .summary("Returns or stores the geo members within a radius of a member.")
           .complexity(
               "O(N+log(M)) where N is the number of elements inside the bounding box of the"
                   + " circular area delimited by center and radius and M is the number of items"
@@ -415,7 +415,7 @@ public final class GeoCommands {
               WITH_HASH,
               COUNT,
               ORDER)
-          .summary("Returns the places within a circle around a place.")
+          .summary("Returns the geo members within a radius of a member.")
           .complexity(
               "O(N+log(M)) where N is the number of elements inside the bounding box of the"
                   + " circular area delimited by center and radius and M is the number of items"

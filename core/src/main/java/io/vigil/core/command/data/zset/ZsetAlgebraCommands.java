@@ -57,7 +57,7 @@ public final class ZsetAlgebraCommands {
               WEIGHTS,
               AGGREGATE,
               WITH_SCORES)
-          .summary("Joins sorted sets.")
+          .summary("Returns the union of sorted sets.")
           .complexity(
               "O(N)+O(M*log(M)) with N being the sum of the sizes of the input sorted sets, and M"
                   + " being the number of elements in the resulting sorted set.")
@@ -78,7 +78,7 @@ public final class ZsetAlgebraCommands {
               WEIGHTS,
               AGGREGATE,
               WITH_SCORES)
-          .summary("Intersects sorted sets.")
+          .summary("Returns the intersection of sorted sets.")
           .complexity(
               "O(N*K)+O(M*log(M)) worst case with N being the smallest input sorted set, K being"
                   + " the number of input sorted sets and M being the number of elements in the"
@@ -94,7 +94,7 @@ public final class ZsetAlgebraCommands {
           .categories(AclCategory.SORTEDSET)
           .keys(key(1).keynum(0, 1, 1).ro().access())
           .arguments(arg("numkeys", Type.INTEGER), keyArg("key").multiple(), WITH_SCORES)
-          .summary("Takes the members of sorted sets away from the first one.")
+          .summary("Returns the difference between the first sorted set and the others.")
           .complexity(
               "O(L + (N-K)log(N)) worst case where L is the total number of elements in all the"
                   + " sets, N is the size of the first set, and K is the size of the result set.")
@@ -131,7 +131,7 @@ public final class ZsetAlgebraCommands {
               keyArg("key").keySpec(1).multiple(),
               WEIGHTS,
               AGGREGATE)
-          .summary("Joins sorted sets and stores the result.")
+          .summary("Stores the union of sorted sets.")
           .complexity(
               "O(N)+O(M log(M)) with N being the sum of the sizes of the input sorted sets, and M"
                   + " being the number of elements in the resulting sorted set.")
@@ -152,7 +152,7 @@ public final class ZsetAlgebraCommands {
               keyArg("key").keySpec(1).multiple(),
               WEIGHTS,
               AGGREGATE)
-          .summary("Intersects sorted sets and stores the result.")
+          .summary("Stores the intersection of sorted sets.")
           .complexity(
               "O(N*K)+O(M*log(M)) worst case with N being the smallest input sorted set, K being"
                   + " the number of input sorted sets and M being the number of elements in the"
@@ -171,8 +171,7 @@ public final class ZsetAlgebraCommands {
               keyArg("destination"),
               arg("numkeys", Type.INTEGER),
               keyArg("key").keySpec(1).multiple())
-          .summary(
-              "Takes the members of sorted sets away from the first one and stores the result.")
+          .summary("Stores the difference between the first sorted set and the others.")
           .complexity(
               "O(L + (N-K)log(N)) worst case where L is the total number of elements in all the"
                   + " sets, N is the size of the first set, and K is the size of the result set.")
@@ -199,7 +198,7 @@ public final class ZsetAlgebraCommands {
               arg("numkeys", Type.INTEGER),
               keyArg("key").multiple(),
               arg("limit", Type.INTEGER).token("LIMIT").optional())
-          .summary("Counts the members that sorted sets have in common.")
+          .summary("Returns the cardinality of the intersection of sorted sets.")
           .complexity(
               "O(N*K) worst case with N being the smallest input sorted set, K being the number of"
                   + " input sorted sets.")

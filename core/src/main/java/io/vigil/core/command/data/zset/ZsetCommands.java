@@ -37,9 +37,9 @@ public final class ZsetCommands {
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.FAST)
           .categories(AclCategory.SORTEDSET)
           .keys(key(1).rw().update())
-          .history("2.4.0", "Takes any number of members.")
-          .history("3.0.2", "Brought the options `XX`, `NX`, `CH` and `INCR`.")
-          .history("6.2.0", "Brought the options `GT` and `LT`.")
+          .history("2.4.0", "Accepts any number of members.")
+          .history("3.0.2", "Added the options `XX`, `NX`, `CH` and `INCR`.")
+          .history("6.2.0", "Added the options `GT` and `LT`.")
           .arguments(
               keyArg("key"),
               oneOf("condition", flag("nx", "NX"), flag("xx", "XX")).since("3.0.2").optional(),
@@ -48,9 +48,7 @@ public final class ZsetCommands {
               flag("increment", "INCR").since("3.0.2").optional(),
               block("score_member", arg("score", Type.DOUBLE), arg("member", Type.STRING))
                   .multiple())
-          .summary(
-              "Adds members with scores to a sorted set, or changes their scores, on conditions if"
-                  + " asked.")
+          .summary("Adds sorted set members or updates their scores, with optional conditions.")
           .complexity(
               "O(log(N)) for each item added, where N is the number of elements in the sorted set.")
           .handler((DataInvocation call) -> add(call));
@@ -69,7 +67,7 @@ public final class ZsetCommands {
           .categories(AclCategory.SORTEDSET)
           .keys(key(1).rw().access().update())
           .arguments(keyArg("key"), arg("increment", Type.INTEGER), arg("member", Type.STRING))
-          .summary("Adds to the score of a member, which is added when missing.")
+          .summary("Increments a member's score, adding the member if needed.")
           .complexity("O(log(N)) where N is the number of elements in the sorted set.")
           .handler((DataInvocation call) -> increment(call));
 
@@ -142,7 +140,7 @@ public final class ZsetCommands {
           .flags(CommandFlag.WRITE, CommandFlag.FAST)
           .categories(AclCategory.SORTEDSET)
           .keys(key(1).rw().delete())
-          .history("2.4.0", "Takes any number of members.")
+          .history("2.4.0", "Accepts any number of members.")
           .arguments(keyArg("key"), arg("member", Type.STRING).multiple())
           .summary("Removes members from a sorted set.")
           .complexity(
@@ -238,12 +236,12 @@ public final class ZsetCommands {
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
           .categories(AclCategory.SORTEDSET)
           .keys(key(1).ro().access())
-          .history("7.2.0", "Brought the option `WITHSCORE`.")
+          .history("7.2.0", "Added the option `WITHSCORE`.")
           .arguments(
               keyArg("key"),
               arg("member", Type.STRING),
               flag("withscore", "WITHSCORE").since("7.2.0").optional())
-          .summary("Returns how many members have a lower place than the one given.")
+          .summary("Returns a member's rank by ascending score.")
           .complexity("O(log(N))")
           .handler((DataInvocation call) -> rank(call, false));
 
@@ -255,12 +253,12 @@ public final class ZsetCommands {
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
           .categories(AclCategory.SORTEDSET)
           .keys(key(1).ro().access())
-          .history("7.2.0", "Brought the option `WITHSCORE`.")
+          .history("7.2.0", "Added the option `WITHSCORE`.")
           .arguments(
               keyArg("key"),
               arg("member", Type.STRING),
               flag("withscore", "WITHSCORE").since("7.2.0").optional())
-          .summary("Returns how many members have a higher place than the one given.")
+          .summary("Returns a member's rank by descending score.")
           .complexity("O(log(N))")
           .handler((DataInvocation call) -> rank(call, true));
 

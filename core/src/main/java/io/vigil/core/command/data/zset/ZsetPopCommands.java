@@ -119,7 +119,7 @@ public final class ZsetPopCommands {
               keyArg("key").multiple(),
               oneOf("where", flag("min", "MIN"), flag("max", "MAX")),
               arg("count", Type.INTEGER).token("COUNT").optional())
-          .summary("Removes and returns members of the first sorted set that has any.")
+          .summary("Pops members from the first non-empty sorted set.")
           .complexity(
               "O(K) + O(M*log(N)) where K is the number of provided keys, N being the number of"
                   + " elements in the sorted set, and M being the number of elements popped.")
@@ -157,9 +157,7 @@ public final class ZsetPopCommands {
               keyArg("key").multiple(),
               oneOf("where", flag("min", "MIN"), flag("max", "MAX")),
               arg("count", Type.INTEGER).token("COUNT").optional())
-          .summary(
-              "Removes and returns members of the first sorted set that has any, waiting for one if"
-                  + " need be.")
+          .summary("Like ZMPOP, but blocks while all sorted sets are empty.")
           .complexity(
               "O(K) + O(M*log(N)) where K is the number of provided keys, N being the number of"
                   + " elements in the sorted set, and M being the number of elements popped.")
@@ -182,10 +180,9 @@ public final class ZsetPopCommands {
           .flags(CommandFlag.WRITE, CommandFlag.NOSCRIPT, CommandFlag.FAST, CommandFlag.BLOCKING)
           .categories(AclCategory.SORTEDSET)
           .keys(key(1).range(-2, 1, 0).rw().access().delete())
-          .history("6.0.0", "`timeout` may have a fraction.")
+          .history("6.0.0", "The timeout may be fractional.")
           .arguments(keyArg("key").multiple(), arg("timeout", Type.DOUBLE))
-          .summary(
-              "Removes and returns the member with the lowest score, waiting for one if need be.")
+          .summary("Pops the member with the lowest score, blocking until one is available.")
           .complexity("O(log(N)) with N being the number of elements in the sorted set.")
           .handler((DataInvocation call) -> popOrWait(call, false));
 
@@ -197,10 +194,9 @@ public final class ZsetPopCommands {
           .flags(CommandFlag.WRITE, CommandFlag.NOSCRIPT, CommandFlag.FAST, CommandFlag.BLOCKING)
           .categories(AclCategory.SORTEDSET)
           .keys(key(1).range(-2, 1, 0).rw().access().delete())
-          .history("6.0.0", "`timeout` may have a fraction.")
+          .history("6.0.0", "The timeout may be fractional.")
           .arguments(keyArg("key").multiple(), arg("timeout", Type.DOUBLE))
-          .summary(
-              "Removes and returns the member with the highest score, waiting for one if need be.")
+          .summary("Pops the member with the highest score, blocking until one is available.")
           .complexity("O(log(N)) with N being the number of elements in the sorted set.")
           .handler((DataInvocation call) -> popOrWait(call, true));
 

@@ -63,7 +63,7 @@ public final class ZsetRangeCommands {
                   .since("6.2.0")
                   .optional(),
               flag("withscores", "WITHSCORES").optional())
-          .summary("Returns the members in a range of ranks, scores or names.")
+          .summary("Returns sorted set members by rank, score or lexicographic range.")
           .complexity(
               "O(log(N)+M) with N being the number of elements in the sorted set and M the number"
                   + " of elements returned.")
@@ -155,7 +155,7 @@ public final class ZsetRangeCommands {
               block("offset_count", arg("offset", Type.INTEGER), arg("count", Type.INTEGER))
                   .token("LIMIT")
                   .optional())
-          .summary("Returns the members in a range of names, all scores being the same.")
+          .summary("Returns the members in a lexicographic range.")
           .complexity(
               "O(log(N)+M) with N being the number of elements in the sorted set and M the number"
                   + " of elements being returned. If M is constant (e.g. always asking for the"
@@ -178,7 +178,7 @@ public final class ZsetRangeCommands {
               block("offset_count", arg("offset", Type.INTEGER), arg("count", Type.INTEGER))
                   .token("LIMIT")
                   .optional())
-          .summary("Returns the members in a range of names, last first.")
+          .summary("Returns the members in a lexicographic range, in reverse order.")
           .complexity(
               "O(log(N)+M) with N being the number of elements in the sorted set and M the number"
                   + " of elements being returned. If M is constant (e.g. always asking for the"
@@ -222,7 +222,7 @@ public final class ZsetRangeCommands {
               block("offset_count", arg("offset", Type.INTEGER), arg("count", Type.INTEGER))
                   .token("LIMIT")
                   .optional())
-          .summary("Stores the members in a range of a sorted set as another one.")
+          .summary("Stores a range of a sorted set in another key.")
           .complexity(
               "O(log(N)+M) with N being the number of elements in the sorted set and M the number"
                   + " of elements stored into the destination key.")
@@ -261,7 +261,7 @@ public final class ZsetRangeCommands {
           .categories(AclCategory.SORTEDSET)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("min", Type.STRING), arg("max", Type.STRING))
-          .summary("Counts the members in a range of names.")
+          .summary("Counts the members in a lexicographic range.")
           .complexity("O(log(N)) with N being the number of elements in the sorted set.")
           .handler((DataInvocation call) -> count(call, By.MEMBER));
 
@@ -310,7 +310,7 @@ public final class ZsetRangeCommands {
           .categories(AclCategory.SORTEDSET)
           .keys(key(1).rw().delete())
           .arguments(keyArg("key"), arg("min", Type.STRING), arg("max", Type.STRING))
-          .summary("Removes the members in a range of names.")
+          .summary("Removes the members in a lexicographic range.")
           .complexity(
               "O(log(N)+M) with N being the number of elements in the sorted set and M the number"
                   + " of elements removed by the operation.")

@@ -50,7 +50,7 @@ public final class ZsetWalkCommands {
               arg("cursor", Type.INTEGER),
               arg("pattern", Type.PATTERN).token("MATCH").optional(),
               arg("count", Type.INTEGER).token("COUNT").optional())
-          .summary("Walks through the members of a sorted set, some at each call.")
+          .summary("Iterates over a sorted set's members and scores with a cursor.")
           .complexity(
               "O(1) for every call. O(N) for a complete iteration, including enough command calls"
                   + " for the cursor to return back to 0. N is the number of elements inside the"
@@ -107,7 +107,7 @@ public final class ZsetWalkCommands {
                       arg("count", Type.INTEGER),
                       flag("withscores", "WITHSCORES").optional())
                   .optional())
-          .summary("Returns members of a sorted set chosen by chance.")
+          .summary("Returns random members of a sorted set.")
           .complexity("O(N) where N is the number of elements returned")
           .handler((DataInvocation call) -> random(call));
 
