@@ -1,43 +1,65 @@
-# The stock peers of our tests; to be sourced by bash.
-#
-# set_up_peers installs what is missing of them on Debian as root, and wherever CI is set, without starting a service; there a
-# peer that cannot be installed ends the run. Elsewhere it installs nothing. It sets missing_peers to what is not there.
+# shellcheck shell=bash
+# Finds or installs what dev/packages lists; to be sourced by bash from the root of the clone.
 
-peer_packages=(redis-server redis-sentinel redis-tools tcl procps lua5.1)
-peer_commands=(redis-server redis-sentinel redis-cli redis-benchmark tclsh ps lua5.1)
+packages=$PWD/.build/packages
+export PATH=$PATH:/usr/sbin:/sbin NODE_PATH=$packages/node_modules
 
-look_for_peers() {
-  local command
-  missing_peers=
-  for command in "${peer_commands[@]}"; do
-    command -v "$command" > /dev/null || missing_peers+=" $command"
+# set_up_packages GROUP: fails if a package of the group is still missing, after saying how to get it.
+set_up_packages() {
+  local rows row source package proof debian=() status=0
+  mapfile -t rows < <(awk -v group="$1" '$1 == group { print $2, $3, $4 }' dev/packages)
+  for row in "${rows[@]}"; do
+    read -r source package proof <<< "$row"
+    if [[ $proof = /* && -e $proof ]] || command -v -- "$proof" > /dev/null; then continue; fi
+    case $source in
+      debian) debian+=("$package") ;;
+      conda)
+        install_locally "$package" \
+          micromamba create -q -y -p "$packages/${package%%=*}" --override-channels -c conda-forge || status=1
+        PATH+=:$packages/${package%%=*}/bin ;;
+      npm) install_locally "$package" npm install --silent --no-audit --no-fund --save-exact --prefix "$packages" || status=1 ;;
+      *) echo "dev/packages: unknown source '$source' for $package" >&2; exit 2 ;;
+    esac
   done
+  if [ ${#debian[@]} -gt 0 ] && ! install_debian "${debian[@]}"; then
+    echo "vigil test: packages are missing; to get them: sudo apt-get install ${debian[*]}" >&2
+    status=1
+  fi
+  return "$status"
 }
 
-set_up_peers() {
-  look_for_peers
-  [ -n "$missing_peers" ] || return 0
-  if [ -z "${CI:-}" ] && ! { [ -e /etc/debian_version ] && [ "$(id -u)" = 0 ]; }; then return 0; fi
-  echo "vigil test: installing ${peer_packages[*]}" >&2
-  install_peers || { echo "vigil test: the peers of the tests could not be installed" >&2; exit 1; }
-  look_for_peers
-  [ -z "$missing_peers" ] || { echo "vigil test: still missing after their installation:$missing_peers" >&2; exit 1; }
+# install_locally PACKAGE INSTALLER...: once per version of the package.
+install_locally() {
+  local package=$1
+  shift
+  if grep -qsxF -- "$package" "$packages/installed"; then return 0; fi
+  mkdir -p "$packages"
+  if command -v "$1" > /dev/null && echo "vigil test: installing $package" >&2 && "$@" "$package" >&2; then
+    echo "$package" >> "$packages/installed"
+  else
+    echo "vigil test: $package is missing; to get it: $* $package" >&2
+    return 1
+  fi
 }
 
 # A policy of the machine's own is left alone; ours is there only while the packages are unpacked.
-install_peers() {
-  local policy=/usr/sbin/policy-rc.d ours=0 status=0 root=()
+install_debian() {
+  [ -n "${CI:-}" ] || { [ -e /etc/debian_version ] && [ "$(id -u)" = 0 ]; } || return 1
+  echo "vigil test: installing $*" >&2
+  local policy=/usr/sbin/policy-rc.d ours=0 status=0 root=() package
   [ "$(id -u)" = 0 ] || root=(sudo -n)
   if [ ! -e "$policy" ]; then
     ours=1
     printf '#!/bin/sh\nexit 101\n' | "${root[@]}" tee "$policy" > /dev/null && "${root[@]}" chmod +x "$policy" || return 1
   fi
   { "${root[@]}" apt-get -qq update &&
-    "${root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends "${peer_packages[@]}"; } >&2 ||
+    "${root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends "$@"; } >&2 ||
     status=1
   if [ "$ours" = 1 ]; then "${root[@]}" rm -f "$policy"; fi
   if [ "$status" = 0 ] && [ -d /run/systemd/system ]; then # or they would start with the machine next time
-    "${root[@]}" systemctl --quiet disable redis-server redis-sentinel >&2 || status=1
+    for package in "$@"; do
+      if [ -e "/lib/systemd/system/$package.service" ]; then "${root[@]}" systemctl --quiet disable "$package" >&2 || status=1; fi
+    done
   fi
   return "$status"
 }

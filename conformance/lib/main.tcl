@@ -7,11 +7,12 @@
 # share its instances, and so do those of the Cluster suite. A second pass runs each pending case alone: one that passes is not pending.
 
 source [file join [file dirname [info script]] cases.tcl]
+source [file join [file dirname [info script]] lists.tcl]
 source [file join [file dirname [info script]] pending.tcl]
 source [file join [file dirname [info script]] suite.tcl]
 
-lassign $argv here work source_folder trees
-set arguments [lrange $argv 4 end]
+lassign $argv here work source_folder trees isolated
+set arguments [lrange $argv 5 end]
 
 proc usage {} {
     puts {usage: conformance/run [option...] [measure|main|sentinel|cluster|FILE...]
@@ -32,6 +33,7 @@ measure (the default) is the list in conformance/files; main, sentinel and clust
   --jobs N            files of the main or the Cluster suite side by side (default: one per processor)
   --baseport N        first of 8,000 ports for the servers of these two (default 21111)
   --keep              keep logs and data of every file, not only of those that failed
+  --check-lists       only check that every upstream file is in conformance/files or conformance/omitted
   --verbose           print the suite's own output}
 }
 
@@ -53,6 +55,7 @@ proc parse {arguments} {
             --whole - --accurate - --large-memory - --keep - --verbose - --tls {set options([string range $argument 2 end]) 1}
             --no-pending-pass {set options(pending_pass) 0}
             --pending-only {set options(main_pass) 0}
+            --check-lists {exit [check_lists]}
             --help {usage; exit 0}
             default {
                 if {[string match -* $argument]} {give_up "unknown option $argument (--help lists them)"}
@@ -88,12 +91,12 @@ proc is_stock {server} {
 
 # The files that the words stand for, each once.
 proc choose_files {chosen} {
-    global here source_folder
+    global source_folder
     if {![llength $chosen]} {set chosen measure}
     set files {}
     foreach word $chosen {
         switch -- $word {
-            measure {lappend files {*}[read_words [file join $here files]]}
+            measure {lappend files {*}[listed_files {fast slow}]}
             main {lappend files {*}[main_files $source_folder]}
             sentinel - cluster {lappend files {*}[shared_files $source_folder $word]}
             default {
@@ -103,16 +106,6 @@ proc choose_files {chosen} {
         }
     }
     return [dict keys [concat {*}[lmap file $files {list $file named}]]]
-}
-
-proc read_words {path} {
-    set channel [open $path]
-    set words {}
-    while {[gets $channel line] >= 0} {
-        lappend words {*}[regsub {#.*} $line {}]
-    }
-    close $channel
-    return $words
 }
 
 proc print_row {file passed failed skipped seconds} {
@@ -141,7 +134,7 @@ proc print_report {results} {
 }
 
 proc main {arguments} {
-    global options here work silence_limit large_silence_limit
+    global options here isolated silence_limit large_silence_limit
     set files [choose_files [parse $arguments]]
     if {$options(large-memory)} {set silence_limit $large_silence_limit}
     set beside [file join [file dirname $here] bin compat]
@@ -158,7 +151,6 @@ proc main {arguments} {
     }
     set options(benchmark) [find_command redis-benchmark]
     if {[is_stock $options(server)]} {set options(whole) 1}
-    file delete -force [file join $work logs]
     if {$options(jobs) == 0} {set options(jobs) [exec getconf _NPROCESSORS_ONLN]}
 
     set pending {}
@@ -167,11 +159,18 @@ proc main {arguments} {
         set pending [pending::checked_list [file join $here pending]]
         set skip [cases::read_list [file join $here skip]]
     }
+    if {!$isolated} {
+        foreach entry [cases::read_list [file join $here skip-without-namespace]] {
+            if {[dict get $entry file] ni $files} continue
+            puts "left out: '[dict get $entry name]' leaves loopback, and no network namespace can be made here"
+            lappend skip $entry
+        }
+    }
     set results {}
     if {$options(main_pass)} {
         set results [run_files $files $pending $skip]
     }
-    if {!$options(whole) && $options(pending_pass)} {
+    if {!$options(whole) && $options(pending_pass) && [llength $pending]} {
         lappend results {*}[pending::pass $files $pending $skip]
     }
     exit [expr {[print_report $results] > 0}]

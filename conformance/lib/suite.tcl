@@ -267,8 +267,9 @@ proc run_shared {suite files cut {limit 0}} {
 }
 
 proc start_shared {suite slot files cut limit} {
-    global options run shared
-    set tree [make_tree $suite-$slot]
+    global options run shared isolated
+    set tree [make_tree [string map {/ -} [lindex $files 0]]]
+    if {$suite eq "sentinel" && !$isolated} {monitor_loopback_only $tree}
     if {$suite eq "cluster"} {set_first_port $tree [expr {$options(baseport) + 500 * $slot}]}
     set command {--dont-clean}
     if {$options(tls)} {lappend command --tls}
@@ -288,6 +289,12 @@ proc set_first_port {tree port} {
     set script [cases::read_script $path]
     if {![regsub {(set ::redis_base_port) \d+} $script "\\1 $port" script]} {error "$path sets no ::redis_base_port"}
     cases::write_script $path $script
+}
+
+# The suite's Sentinels monitor a placeholder at 10.0.0.1, which may be a real host outside a network namespace.
+proc monitor_loopback_only {tree} {
+    set path [file join $tree tests sentinel tests includes sentinel.conf]
+    cases::write_script $path [string map {{10.0.0.1 30000} {127.0.0.1 29999}} [cases::read_script $path]]
 }
 
 # What a case prints stands between its name and its verdict, on as many lines as it likes.

@@ -1,0 +1,98 @@
+"""A job is one process of a test run. This module runs it and reads its result."""
+
+from __future__ import annotations
+
+import os
+import re
+import signal
+import subprocess
+import time
+from contextlib import suppress
+from dataclasses import dataclass, field
+from pathlib import Path
+
+LOGS = Path("target/tests")
+TIME_LIMIT_SECONDS = 30 * 60
+
+# The share of a core that the scheduler reserves for a job.
+COMPUTES = 1.0
+WAITS = 0.5
+ALONE = float("inf")
+
+
+@dataclass(frozen=True)
+class Count:
+    passed: int = 0
+    failed: int = 0
+    skipped: int = 0
+
+    def __add__(self, other: Count) -> Count:
+        return Count(self.passed + other.passed, self.failed + other.failed, self.skipped + other.skipped)
+
+    def __str__(self) -> str:
+        return f"{self.passed} passed, {self.failed} failed, {self.skipped} skipped"
+
+
+def read_count(output: str, status: int) -> Count:
+    """The totals that JUnit or a script printed last. No totals, or a bad exit status, is a failure."""
+    junit = {what: int(number) for number, what in re.findall(r"^\[ +(\d+) (\w+ \w+) +\]$", output, re.M)}
+    totals = re.findall(r"^(\d+) passed, (\d+) failed, (\d+) skipped$", output, re.M)
+    if junit:
+        count = Count(
+            junit["tests successful"],
+            junit["tests failed"] + junit["containers failed"],
+            junit["tests skipped"] + junit["tests aborted"] + junit["containers aborted"],
+        )
+    elif totals:
+        count = Count(*map(int, totals[-1]))
+    else:
+        count = Count(failed=1)
+    return count + Count(failed=1) if status != 0 and not count.failed else count
+
+
+@dataclass
+class Job:
+    kind: str
+    name: str
+    command: list[str]
+    load: float = WAITS
+    folder: str = "."
+    may_retry: bool = False
+    count: Count = field(default=Count(), init=False)
+    seconds: float = field(default=0, init=False)
+
+    @property
+    def log(self) -> Path:
+        return LOGS / (re.sub(r"[^\w.]+", "-", self.name) + ".log")
+
+    def output(self) -> str:
+        return self.log.read_text(errors="replace")
+
+    def start(self) -> None:
+        self._started = time.monotonic()
+        with self.log.open("w") as log:
+            self._process = subprocess.Popen(
+                self.command, cwd=self.folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True
+            )
+
+    def poll(self) -> bool:
+        """Whether the job has ended; `count` is then its result."""
+        self.seconds = time.monotonic() - self._started
+        running = self._process.poll() is None
+        if running and self.seconds < TIME_LIMIT_SECONDS:
+            return False
+        self.stop()
+        if running:
+            with self.log.open("a") as log:
+                log.write(f"\nstopped: still running after {TIME_LIMIT_SECONDS} s\n")
+        self.count = read_count(self.output(), self._process.returncode)
+        return True
+
+    def stop(self) -> None:
+        """Lets the process clean up, then kills whatever is left of its process group."""
+        self._process.terminate()
+        with suppress(subprocess.TimeoutExpired):
+            self._process.wait(10)
+        with suppress(ProcessLookupError):
+            os.killpg(self._process.pid, signal.SIGKILL)
+        self._process.wait()

@@ -1,0 +1,118 @@
+"""Builds Vigil and runs its tests: the fast tier, or with --all every test. Logs go to target/tests."""
+
+import argparse
+import os
+import shutil
+import signal
+import subprocess
+import sys
+import time
+
+import plan
+import scheduler
+from jobs import ALONE, LOGS, Count, Job
+from scheduler import minutes
+
+FAILURE_LINES = 60
+
+
+def parse_options() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="./vigil test", description=__doc__, allow_abbrev=False)
+    add = parser.add_argument
+    add("chosen", nargs="*", metavar="WHAT", help=f"a kind ({', '.join(plan.KINDS)}) or a job that --list names")
+    add("--all", action="store_true", help="include slow tests and those that depend on wall-clock speed")
+    add("--list", action="store_true", help="print the jobs and run nothing")
+    add("--no-build", action="store_true", help="use what the last test run built")
+    add("--without-peers", action="store_true", help="leave out what needs stock Redis or another peer")
+    add("--cores", type=float, default=len(os.sched_getaffinity(0)), metavar="N", help="cores to keep busy (default: all)")
+    add("--missing", action="append", default=[], help=argparse.SUPPRESS)  # groups of dev/packages, from dev/test
+    return parser.parse_intermixed_args()
+
+
+def choose_jobs(options: argparse.Namespace, isolated: bool) -> list[Job]:
+    tiers, excluded_tags = (["fast", "slow", "tls"], []) if options.all else (["fast"], ["slow"])
+    if options.without_peers or "fast" in options.missing:
+        tiers, excluded_tags = [], [*excluded_tags, "peer"]
+    elif "slow" in options.missing:
+        tiers, excluded_tags = ["fast", "slow"], ["slow & peer"]
+    jobs = [*plan.static_jobs(bool(tiers)), *plan.junit_jobs(excluded_tags, isolated), *plan.suite_jobs(tiers, isolated)]
+
+    def is_named(job: Job, word: str) -> bool:
+        return word in (job.kind, job.name, *job.name.split())
+
+    for word in options.chosen:
+        if not any(is_named(job, word) for job in jobs):
+            print(f"vigil test: this tier has no kind or job '{word}'; see --list and --all", file=sys.stderr)
+            sys.exit(2)
+    jobs = [job for job in jobs if not options.chosen or any(is_named(job, word) for word in options.chosen)]
+    # Jobs that compute go first, so that they do not compete with those that have timeouts to meet.
+    return sorted(jobs, key=lambda job: (job.load == ALONE, job.kind != "static", -job.load))
+
+
+def retry_alone(jobs: list[Job]) -> list[str]:
+    """Upstream files outside the fast tier assert on wall-clock time, which a busy neighbour can break."""
+    again = [job for job in jobs if job.count.failed and job.may_retry]
+    for job in again:
+        print(f"will run again, alone: {job.name}", flush=True)
+        job.log.rename(job.log.with_suffix(".first.log"))
+    scheduler.run(again, cores=0)
+    return [f"passed only when run again, alone: {job.name}" for job in again if not job.count.failed]
+
+
+def report(jobs: list[Job], notes: list[str]) -> Count:
+    for job in jobs:
+        lines = [line for line in job.output().splitlines() if not line.startswith("[  ")]
+        notes = notes + [line for line in lines if line.startswith("left out:")]
+        if job.count.failed:
+            print(f"\n==== {job.name} failed; the end of {job.log}:", *lines[-FAILURE_LINES:], sep="\n")
+    print(f"\n{'kind':15} passed failed skipped    time (sum of jobs that overlap)")
+    total = Count()
+    for kind in plan.KINDS:
+        of_kind = [job for job in jobs if job.kind == kind]
+        if of_kind:
+            count = sum((job.count for job in of_kind), Count())
+            if count == Count():
+                notes = [*notes, f"no {kind} test ran"]
+                count = Count(failed=1)
+            total += count
+            seconds = sum(job.seconds for job in of_kind)
+            print(f"{kind:15} {count.passed:6} {count.failed:6} {count.skipped:7} {minutes(seconds):>7}")
+    print(*dict.fromkeys(notes), total, sep="\n")
+    return total
+
+
+def main() -> int:
+    options = parse_options()
+    isolated = subprocess.call([plan.ISOLATE, "true"]) == 0
+    jobs = choose_jobs(options, isolated)
+    if options.list:
+        print(*(f"{job.kind:15} {job.name}" for job in jobs), sep="\n")
+        return 0
+
+    started = time.monotonic()
+    if not options.no_build:
+        print("building, with the static checks of Java", flush=True)
+        if subprocess.call(["dev/build", "--with-tests"]) != 0:
+            print("the build failed", Count(failed=1), sep="\n")
+            return 1
+        jobs = choose_jobs(options, isolated)  # with the class paths of this build
+    built = time.monotonic()
+
+    shutil.rmtree(LOGS, ignore_errors=True)
+    LOGS.mkdir(parents=True)
+    scheduler.run(jobs, options.cores)
+    notes = retry_alone(jobs)
+    if not isolated:
+        notes.append("dev/isolate cannot make a network namespace here, so tests that use ports ran one at a time")
+    if options.without_peers:
+        notes.append("left out: tests that need a peer, as asked")
+    for group in options.missing:
+        notes.append(f"left out: {group} tests that need a peer; the first lines of this run say how to get it")
+    notes.append(f"{minutes(time.monotonic() - started)} in all, {minutes(built - started)} of it for the build")
+    return 1 if report(jobs, notes).failed or options.missing else 0
+
+
+if __name__ == "__main__":
+    for each in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+        signal.signal(each, lambda number, _: sys.exit(128 + number))  # unwinds, so that running jobs are stopped
+    sys.exit(main())

@@ -1,0 +1,82 @@
+"""The jobs of each tier."""
+
+import os
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+from jobs import ALONE, COMPUTES, LOGS, WAITS, Job
+
+SUITES = ["redis-suite", "sentinel-suite", "cluster-suite"]
+KINDS = ["static", "unit", "architecture", "simulator", "clients", "integration", *SUITES]
+
+TEST_CLASS = r".*(Test|Tests|IT)"
+ISOLATE = str(Path("dev/isolate").absolute())
+
+
+def static_jobs(with_peers: bool) -> Iterator[Job]:
+    """Java's own checks (format, Error Prone, warnings) are part of the build."""
+    yield Job("static", "lint", ["dev/lint"])
+    yield Job("unit", "test runner", ["python3", "-B", "dev/testing/test_runner.py"])
+    if with_peers:
+        yield Job("static", "suite lists", ["conformance/run", "--check-lists"])
+
+
+def junit_jobs(excluded_tags: list[str], isolated: bool) -> Iterator[Job]:
+    """One JVM per module, but one per class for integration tests, which mostly wait for other processes."""
+    for sources in sorted(Path().glob("*/src/test/java")):
+        module = sources.parts[0]
+        if module != "it":
+            kind = {"arch": "architecture", "sim": "simulator"}.get(module, "unit")
+            command = junit_command(module, module, "--scan-classpath=target/test-classes", excluded_tags)
+            yield Job(kind, module, [ISOLATE, *command] if isolated else command, COMPUTES, module)
+            continue
+        for source in sorted(sources.rglob("*.java")):
+            class_tags = re.findall(r'^@Tag\("(\w+)"\)', source.read_text(encoding="utf-8"), re.M)
+            if not re.fullmatch(TEST_CLASS, source.stem) or set(class_tags) & set(excluded_tags):
+                continue
+            name = ".".join(source.relative_to(sources).with_suffix("").parts)
+            command = junit_command(module, source.stem, f"--select-class={name}", excluded_tags)
+            own_network = isolated and "registry" not in class_tags
+            yield Job(
+                "clients" if name.endswith("ClientIT") else "integration",
+                f"it/{source.stem}",
+                [ISOLATE, *command] if own_network else command,
+                WAITS if own_network and "alone" not in class_tags else ALONE,
+                module,
+            )
+
+
+def junit_command(module: str, report: str, selector: str, excluded_tags: list[str]) -> list[str]:
+    target = Path(module, "target").absolute()
+    libraries = target / "test.classpath"
+    class_path = [
+        target / "test-classes",
+        target / "classes",
+        libraries.read_text() if libraries.exists() else "",  # --list needs no build
+        Path("target/junit-platform-console-standalone.jar").absolute(),
+    ]
+    # Only these two run long enough to pay for the optimising compiler.
+    compiler = [] if module in ("core", "sim") else ["-XX:TieredStopAtLevel=1"]
+    return [
+        os.environ["JAVA_HOME"] + "/bin/java",
+        *["-ea", "-Xmx2g", "-XX:+UseCompactObjectHeaders", "--enable-native-access=ALL-UNNAMED", *compiler],
+        *["-cp", ":".join(map(str, class_path)), "org.junit.platform.console.ConsoleLauncher", "execute"],
+        *["--disable-banner", "--disable-ansi-colors", "--details=summary", f"--reports-dir={LOGS.absolute() / report}"],
+        *[selector, f"--include-classname={TEST_CLASS}", *(f"--exclude-tag={tag}" for tag in excluded_tags)],
+    ]
+
+
+def suite_jobs(tiers: list[str], isolated: bool) -> Iterator[Job]:
+    """One job per line of conformance/files. conformance/run makes its own network namespace."""
+    for line in Path("conformance/files").read_text().splitlines():
+        tier, *files = line.partition("#")[0].split() or [""]
+        if tier in tiers:
+            suite = files[0].partition("/")[0]
+            yield Job(
+                f"{suite}-suite" if suite in ("sentinel", "cluster") else "redis-suite",
+                " ".join(files),
+                ["conformance/run", "--jobs", "1", *(["--tls"] if tier == "tls" else []), *files],
+                WAITS if isolated else ALONE,
+                may_retry=tier != "fast",
+            )

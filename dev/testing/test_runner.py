@@ -1,0 +1,59 @@
+"""The runner must never report a failure as a success."""
+
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+from unittest.mock import patch
+
+import main
+import plan
+import scheduler
+from jobs import Count, Job, read_count
+
+PASS = "echo 1 passed, 0 failed, 0 skipped"
+
+
+class RunnerTest(unittest.TestCase):
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.folder = folder.name
+        patch("jobs.LOGS", Path(self.folder)).start()
+        self.addCleanup(patch.stopall)
+
+    def job(self, name, script, **more):
+        return Job("unit", name, ["sh", "-c", script], folder=self.folder, **more)
+
+    def test_output_without_totals_fails(self):
+        self.assertEqual(read_count("", 0), Count(0, 1, 0))
+
+    def test_bad_exit_status_fails(self):
+        self.assertEqual(read_count("3 passed, 0 failed, 1 skipped\n", 1), Count(3, 1, 1))
+
+    def test_kind_without_tests_fails(self):
+        jobs = [self.job("empty", "echo 0 passed, 0 failed, 0 skipped")]
+        scheduler.run(jobs, 1)
+        self.assertEqual(main.report(jobs, []).failed, 1)
+
+    def test_hanging_job_fails(self):
+        job = self.job("hangs", f"{PASS}; tail -f /dev/null")
+        with patch("jobs.TIME_LIMIT_SECONDS", 0):
+            scheduler.run([job], 1)
+        self.assertEqual(job.count.failed, 1)
+
+    def test_only_marked_jobs_are_retried(self):
+        jobs = [self.job(name, f"mkdir {name} || {PASS}", may_retry=name == "slow") for name in ("fast", "slow")]
+        scheduler.run(jobs, 1)
+        self.assertEqual(main.retry_alone(jobs), ["passed only when run again, alone: slow"])
+        self.assertEqual([job.count.failed for job in jobs], [1, 0])
+
+    def test_fast_tier_has_no_retries(self):
+        self.assertEqual({job.may_retry for job in plan.suite_jobs(["fast"], True)}, {False})
+
+
+if __name__ == "__main__":
+    result = unittest.main(exit=False, buffer=True).result
+    failed = len(result.failures + result.errors)
+    print(Count(result.testsRun - failed, failed))
+    sys.exit(failed)
