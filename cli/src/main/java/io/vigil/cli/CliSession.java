@@ -112,7 +112,7 @@ final class CliSession {
     return switch (options.address()) {
       case Address.Tcp tcp when tls != null -> RedisConnection.open(tcp, tls);
       case Address.Unix unused when tls != null ->
-          throw new IOException("no TLS over a unix socket");
+          throw new IOException("TLS is not supported over a Unix socket");
       case Address address -> RedisConnection.open(address);
     };
   }
@@ -285,7 +285,7 @@ final class CliSession {
       }
       connectTo(to.host(), to.port());
       if (connection == null) {
-        throw new IOException("the node is not there");
+        throw new IOException("the node is unreachable");
       }
       if (to.ask()) {
         connection.call("ASKING");

@@ -25,7 +25,7 @@ final class KeyPages {
     List<byte[]> keys = new ArrayList<>();
     for (Reply key : answer.get(1).elements()) {
       if (!(key instanceof Reply.Bulk bulk)) {
-        throw new CliExit(1, "SCAN returned a key that is no string");
+        throw new CliExit(1, "SCAN returned a non-string key");
       }
       keys.add(bulk.bytes());
     }

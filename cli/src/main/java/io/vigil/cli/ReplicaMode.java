@@ -46,7 +46,7 @@ final class ReplicaMode {
     configure("capa", "eof");
     configure("rdb-only", "1");
     if (functionsOnly && !configure("rdb-filter-only", "functions")) {
-      throw new CliExit(1, "The server cannot leave out the data.");
+      throw new CliExit(1, "The server does not support a functions-only RDB.");
     }
     String header = sync();
     if (options.file.equals("-")) {

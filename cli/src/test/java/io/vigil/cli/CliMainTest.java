@@ -363,7 +363,7 @@ class CliMainTest {
   void functionsAloneNeedAServerThatKnowsIt(@TempDir Path folder) throws IOException {
     try (FakeServer server = new FakeServer("+OK\r\n", "+OK\r\n", "-ERR unknown\r\n")) {
       Result result = run(server, "", "--functions-rdb", folder.resolve("x").toString());
-      assertThat(result.err).contains("cannot leave out the data");
+      assertThat(result.err).contains("does not support a functions-only RDB");
       assertThat(result.code).isEqualTo(1);
     }
   }

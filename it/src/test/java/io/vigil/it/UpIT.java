@@ -94,9 +94,9 @@ class UpIT {
       Await.until(
           "the replica has it", SOON, () -> Resp.info(port + 3, "db0").startsWith("keys=1,"));
       ProcessHandle.of(rowOf(rows, port).pid()).orElseThrow().destroyForcibly();
-      up.awaitLine("node " + port + " is down, most primaries agree");
+      up.awaitLine("node " + port + " is marked as failed by a majority of primaries");
       up.awaitLine("node +" + (port + 3) + " +is a primary now");
-      up.awaitLine("node +" + port + " +started again");
+      up.awaitLine("node +" + port + " +restarted");
       Await.until("it follows", SOON, () -> Resp.info(port, "master_link_status").equals("up"));
     }
     try (RunningUp up = up("again.log", "--port", Integer.toString(port))) {
@@ -123,7 +123,7 @@ class UpIT {
       awaitReplicas(port);
       setEverywhere(port, "before", "1");
       ProcessHandle.of(rowOf(rows, port).pid()).orElseThrow().destroyForcibly();
-      up.awaitLine("node +" + port + " +died \\(killed by SIGKILL\\), starts again in \\d+ s");
+      up.awaitLine("node +" + port + " +died \\(killed by SIGKILL\\), restarting in \\d+ s");
       up.awaitLine("\\+sdown +primary " + port);
       up.awaitLine("\\+odown +primary " + port + " is down, quorum [23]/2");
       up.awaitLine("\\+vote-for-leader +votes for sentinel \\d{5} in epoch \\d+");
@@ -133,7 +133,7 @@ class UpIT {
       assertThat(Resp.text(primary, "SET", "after", "2")).isEqualTo("OK");
       assertThat(Resp.text(primary, "GET", "before")).isEqualTo("1");
 
-      up.awaitLine("node +" + port + " +started again \\(pid \\d+\\) as replica of " + primary);
+      up.awaitLine("node +" + port + " +restarted \\(pid \\d+\\) as replica of " + primary);
       Await.until(
           port + " is a replica in step",
           SOON,
@@ -171,7 +171,7 @@ class UpIT {
       up.awaitLine("\\+switch-master +\\d+ is the primary now, " + port + " was");
       int primary = primaryPort(port);
       assertThat(Resp.text(primary, "SET", "name", "yingges")).isEqualTo("OK");
-      up.awaitLine("node +" + port + " +started again \\(pid \\d+\\) as replica of " + primary);
+      up.awaitLine("node +" + port + " +restarted \\(pid \\d+\\) as replica of " + primary);
       Await.until(
           port + " has the value", SOON, () -> "yingges".equals(Resp.text(port, "GET", "name")));
     }
@@ -244,7 +244,7 @@ class UpIT {
       ServerProcess.stop(rowOf(rows, port + 1).pid());
       assertThat(Resp.text(port, "SET", "name", "yingges")).isEqualTo("OK");
       up.signal("TERM");
-      up.awaitLine("node +" + (port + 1) + " +has not ended yet");
+      up.awaitLine("node +" + (port + 1) + " +is still saving");
       up.signal("TERM");
       up.awaitEnd();
       assertThat(up.output()).contains("is killed\n").endsWith("stopped\n");
@@ -266,10 +266,10 @@ class UpIT {
       Path elsewhere = directory.resolve("elsewhere");
       Files.move(replica.folder(), elsewhere);
       ServerProcess.signal(replica.pid(), "KILL");
-      up.awaitLine("node +" + (port + 1) + " +did not start \\(.*\\), starts again in 10 s");
+      up.awaitLine("node +" + (port + 1) + " +did not start \\(.*\\), restarting in 10 s");
       assertThat(Resp.text(port, "SET", "name", "yingges")).isEqualTo("OK");
       Files.move(elsewhere, replica.folder());
-      up.awaitLine("node +" + (port + 1) + " +started again");
+      up.awaitLine("node +" + (port + 1) + " +restarted");
     }
   }
 
@@ -344,7 +344,7 @@ class UpIT {
           });
       ProcessHandle.of(rowOf(rows, port).pid()).orElseThrow().destroyForcibly();
       up.awaitLine("\\+switch-master");
-      up.awaitLine("node +" + port + " +started again");
+      up.awaitLine("node +" + port + " +restarted");
     }
   }
 
@@ -352,8 +352,8 @@ class UpIT {
   void badOptionsAreNamed() throws Exception {
     assertRefused("Unknown option '--foo' of vigil up. Options are --cluster,", "--foo");
     assertRefused("The option --port needs a value.", "--port");
-    assertRefused("--port wants a number from 1 to 45535, not 'abc'.", "--port", "abc");
-    assertRefused("--replicas wants a number from 0 to 99, not '-1'.", "--replicas=-1");
+    assertRefused("--port requires a number from 1 to 45535, not 'abc'.", "--port", "abc");
+    assertRefused("--replicas requires a number from 0 to 99, not '-1'.", "--replicas=-1");
   }
 
   @Test

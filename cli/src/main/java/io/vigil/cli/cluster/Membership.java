@@ -130,11 +130,11 @@ final class Membership {
   private void requireNothingLeft(Cluster cluster, Node node) throws IOException {
     if (cluster.nodes.stream().anyMatch(other -> other.hasOpenSlotWith(node))) {
       throw report.failure(
-          "[ERR] A slot is on its way from or to node " + node + "! Fix that and try again.\n");
+          "[ERR] A slot is migrating from or to node " + node + "! Fix that and try again.\n");
     }
     if (!node.isReplica() && links.number(node, "DBSIZE") > 0) {
       throw report.failure(
-          ("[ERR] Node " + node + " has keys of slots that are not its own!")
+          ("[ERR] Node " + node + " has keys in slots that it does not own!")
               + " Fix with --cluster-search-multiple-owners and try again.\n");
     }
   }

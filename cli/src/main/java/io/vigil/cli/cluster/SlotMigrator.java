@@ -64,7 +64,7 @@ final class SlotMigrator {
     }
     if (!field(move, "state").equals("success")) {
       throw new Refusal(
-          source, "The move has " + field(move, "state") + ": " + field(move, "message"));
+          source, "The migration has " + field(move, "state") + ": " + field(move, "message"));
     }
   }
 
@@ -75,7 +75,7 @@ final class SlotMigrator {
         return move.elements();
       }
     }
-    throw new Refusal(source, "It has forgotten the move");
+    throw new Refusal(source, "The node no longer lists the migration");
   }
 
   private static String field(List<Reply> fields, String name) {

@@ -35,16 +35,16 @@ final class ClusterEvents {
     Matcher found = FAILING.matcher(line);
     if (found.find()) {
       String id = found.group(1) != null ? found.group(1) : found.group(2);
-      return failing.add(id) ? node(id) + " is down, most primaries agree" : null;
+      return failing.add(id) ? node(id) + " is marked as failed by a majority of primaries" : null;
     }
     found = CLEARED.matcher(line);
     if (found.find()) {
       String id = found.group(1);
-      return failing.remove(id) ? node(id) + " answers again" : null;
+      return failing.remove(id) ? node(id) + " is reachable again" : null;
     }
     found = ELECTION.matcher(line);
     if (found.find()) {
-      return "asks for votes in epoch " + found.group(1);
+      return "requests votes in epoch " + found.group(1);
     }
     found = VOTE.matcher(line);
     if (found.find()) {
@@ -64,7 +64,7 @@ final class ClusterEvents {
     state = now;
     return now.equals("ok")
         ? "the cluster serves all slots again"
-        : "the cluster has slots that nobody serves";
+        : "the cluster has uncovered slots";
   }
 
   private String node(String id) {

@@ -39,11 +39,7 @@ final class GroupLayout {
     int last = firstPort + UpOptions.SENTINEL_PORT_DISTANCE + Math.max(sentinelCount - 1, 0);
     if (last > 65_535) {
       throw new UpException(
-          "--port "
-              + firstPort
-              + " leaves no room for the Sentinels: the last would listen on "
-              + last
-              + ".");
+          "--port " + firstPort + " is too high: the last Sentinel would listen on " + last + ".");
     }
     for (int i = 0; i < primaries * (1 + replicas); i++) {
       int port = firstPort + i;

@@ -38,7 +38,7 @@ final class LogPump implements Runnable {
       }
       file.close();
     } catch (IOException e) {
-      lines.accept("cannot read what it prints: " + e.getMessage());
+      lines.accept("cannot read its output: " + e.getMessage());
     }
   }
 

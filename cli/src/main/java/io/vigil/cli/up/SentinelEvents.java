@@ -31,23 +31,24 @@ final class SentinelEvents {
           name
               + "  "
               + instance(words)
-              + (name.startsWith("+") ? " does not answer" : " answers again");
+              + (name.startsWith("+") ? " is unreachable" : " is reachable again");
       case "+odown" -> name + "  " + instance(words) + " is down, " + afterHash(details);
-      case "-odown" -> name + "  " + instance(words) + " is no longer agreed to be down";
+      case "-odown" -> name + "  " + instance(words) + " is no longer ODOWN";
       case "+new-epoch" -> name + "  epoch " + details;
-      case "+try-failover" -> name + "  wants to lead a failover of " + instance(words);
+      case "+try-failover" -> name + "  starts an election to fail over " + instance(words);
       case "+vote-for-leader" ->
           name + "  votes for " + voter(words[0]) + " in epoch " + last(words);
       case "+elected-leader" -> name + "  is elected to lead the failover of " + instance(words);
-      case "+selected-slave" -> name + "  " + instance(words) + " is to become the primary";
+      case "+selected-slave" -> name + "  " + instance(words) + " is selected for promotion";
       case "+promoted-slave" -> name + "  " + instance(words) + " is promoted";
       case "+slave-reconf-done" -> name + "  " + instance(words) + " follows the new primary";
-      case "+convert-to-slave" -> name + "  " + instance(words) + " is told to be a replica";
+      case "+convert-to-slave" -> name + "  " + instance(words) + " is demoted to a replica";
       case "-failover-abort-no-good-slave", "-failover-abort-not-elected" -> name + "  " + details;
-      case "-failover-abort-master-is-back" -> name + "  " + instance(words) + " answers again";
-      case "+failover-end", "+failover-end-for-timeout" -> name + "  the failover is over";
+      case "-failover-abort-master-is-back" ->
+          name + "  " + instance(words) + " is reachable again";
+      case "+failover-end", "+failover-end-for-timeout" -> name + "  the failover is complete";
       case "+switch-master" -> switched(name, words);
-      case "+reboot" -> name + "  " + instance(words) + " was started again";
+      case "+reboot" -> name + "  " + instance(words) + " restarted";
       case "+tilt", "-tilt" -> name + "  " + details;
       default -> null;
     };

@@ -300,7 +300,7 @@ final class Supervisor {
     Duration delay = before == null ? RESTART_DELAY : before.multipliedBy(2);
     delay = delay.compareTo(LONGEST_DELAY) > 0 ? LONGEST_DELAY : delay;
     delays.put(member.port(), delay);
-    announcer.say(member, why + ", starts again in " + delay.toSeconds() + " s");
+    announcer.say(member, why + ", restarting in " + delay.toSeconds() + " s");
     restarts.add(new Restart(System.nanoTime() + delay.toNanos(), member, diedNanos, false));
   }
 
@@ -368,7 +368,7 @@ final class Supervisor {
       int primary = folder.replicaOf(member);
       role = primary == 0 ? " as primary" : " as replica of " + primary;
     }
-    announcer.say(member, "started again (pid " + process.pid() + ")" + role);
+    announcer.say(member, "restarted (pid " + process.pid() + ")" + role);
   }
 
   private long receivedBytes(Member node) {
@@ -423,8 +423,7 @@ final class Supervisor {
         lingering = node;
         announcer.say(
             node.member(),
-            "has not ended yet: it saves, or waits for its replicas; another Ctrl-C or SIGTERM"
-                + " kills it");
+            "is still saving or waiting for its replicas; another Ctrl-C or SIGTERM kills it");
       }
       node.terminate();
     }

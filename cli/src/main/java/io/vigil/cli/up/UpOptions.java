@@ -34,14 +34,15 @@ record UpOptions(
   static final String USAGE =
       """
       Usage: vigil up [OPTIONS]
-        Starts a primary, its replicas and Sentinels on this machine, each a process of its own, says what happens, and
-        starts again what dies. Ctrl-C stops everything.
+        Starts a primary, its replicas and Sentinels on this machine, as separate processes. Reports failover events
+        and restarts processes that die. Ctrl-C stops everything.
 
-        --cluster N     N primaries that share the keys (3 to 33), each with its replicas and without Sentinels
+        --cluster N     start a cluster of N primaries (3 to 33) with their replicas, and no Sentinels
         --replicas N    replicas of each primary (0 to 99, default 2, in a cluster 1)
-        --sentinels N   Sentinels (0 to 99, default 3); with fewer than 3 nobody can outvote one that is wrong
+        --sentinels N   Sentinels (0 to 99, default 3); at least 3 are needed to tolerate the loss of one
         --port P        nodes listen on P, P+1, ..., Sentinels on P+20000, ... (default 6379)
-        --dir FOLDER    where data, configuration and logs lie (default: .vigil/P of the clone); a group that is there goes on
+        --dir PATH      directory for data, configuration and logs; an existing group is resumed
+                        (default: .vigil/P, or .vigil/P-cluster-N for a cluster)
         --password X    password of every node and Sentinel
         --help          this help
       """;
@@ -106,7 +107,10 @@ record UpOptions(
         replicas,
         sentinels,
         port,
-        directory != null ? absolute(directory) : defaultDirectory(port < 0 ? DEFAULT_PORT : port),
+        directory != null
+            ? absolute(directory)
+            : DefaultDirectory.choose(
+                home().resolve(".vigil"), port < 0 ? DEFAULT_PORT : port, cluster),
         password,
         words(serverCommand, "vigil-server"),
         words(sentinelCommand, "vigil-sentinel"));
@@ -122,7 +126,7 @@ record UpOptions(
       // said below
     }
     throw new UpException(
-        name + " wants a number from " + min + " to " + max + ", not '" + value + "'.");
+        name + " requires a number from " + min + " to " + max + ", not '" + value + "'.");
   }
 
   private static String nonEmpty(String name, String value) {
@@ -135,10 +139,6 @@ record UpOptions(
   /** A path as the user means it: from the folder the launcher was called in. */
   private static Path absolute(String directory) {
     return Path.of(directory).toAbsolutePath().normalize();
-  }
-
-  private static Path defaultDirectory(int port) {
-    return home().resolve(".vigil").resolve(Integer.toString(port));
   }
 
   /** The clone that the launcher script started us from. */

@@ -50,11 +50,11 @@ class ClusterManagerTest {
     answerAsTwo("");
     nodes.answer("b DBSIZE", ":3\r\n");
     assertThat(run("--cluster del-node a:7000 bbbbbbbb")).isOne();
-    assertThat(nodes.shown()).contains("[ERR] Node b:7000 has keys of slots that are not its own!");
+    assertThat(nodes.shown()).contains("[ERR] Node b:7000 has keys in slots that it does not own!");
     nodes.answer("b DBSIZE", ":0\r\n");
     answerAsTwo(" [7->-bbbbbbbb]");
     assertThat(run("--cluster del-node a:7000 bbbbbbbb")).isOne();
-    assertThat(nodes.shown()).contains("[ERR] A slot is on its way from or to node b:7000!");
+    assertThat(nodes.shown()).contains("[ERR] A slot is migrating from or to node b:7000!");
     assertThat(nodes.commands("a CLUSTER FORGET", "b CLUSTER RESET")).isEmpty();
     answerAsTwo("");
     assertThat(run("--cluster del-node a:7000 bbbbbbbb")).isZero();

@@ -50,7 +50,7 @@ class SlotMigratorTest {
     Cluster cluster = nodes.cluster(2);
     assertThatThrownBy(() -> move(cluster))
         .isInstanceOf(Refusal.class)
-        .hasMessage("The move has failed: no memory");
+        .hasMessage("The migration has failed: no memory");
     assertThat(cluster.nodes.get(1).slots.isEmpty()).isTrue();
   }
 }

@@ -15,21 +15,20 @@ class ClusterEventsTest {
   @Test
   void whatAllNodesFindOutIsSaidOnce() {
     assertThat(said("Marking node aa as failing (quorum reached)."))
-        .isEqualTo("node 7000 is down, most primaries agree");
+        .isEqualTo("node 7000 is marked as failed by a majority of primaries");
     assertThat(said("FAIL message received from bb about aa")).isNull();
-    assertThat(said("Cluster state changed: fail"))
-        .isEqualTo("the cluster has slots that nobody serves");
+    assertThat(said("Cluster state changed: fail")).isEqualTo("the cluster has uncovered slots");
     assertThat(said("Cluster state changed: fail")).isNull();
     assertThat(said("Cluster state changed: ok")).isEqualTo("the cluster serves all slots again");
     assertThat(said("Clear FAIL state for node aa: replica is reachable again."))
-        .isEqualTo("node 7000 answers again");
+        .isEqualTo("node 7000 is reachable again");
     assertThat(said("Clear FAIL state for node aa: replica is reachable again.")).isNull();
   }
 
   @Test
   void anElectionIsToldStepByStep() {
     assertThat(said("Starting a failover election for epoch 4."))
-        .isEqualTo("asks for votes in epoch 4");
+        .isEqualTo("requests votes in epoch 4");
     assertThat(said("Failover auth granted to bb for epoch 4"))
         .isEqualTo("votes for node 7001 in epoch 4");
     assertThat(said("Failover auth granted to cc (shard) for epoch 4"))

@@ -175,12 +175,12 @@ class GroupFolderTest {
     assertThatThrownBy(() -> open("--cluster", "33", "--replicas", "3"))
         .hasMessage("--cluster 33 with --replicas 3 makes more than 100 nodes.");
     assertThatThrownBy(() -> open("--cluster", "2"))
-        .hasMessage("--cluster wants a number from 3 to 33, not '2'.");
+        .hasMessage("--cluster requires a number from 3 to 33, not '2'.");
   }
 
   @Test
   void portsMustFit() {
     assertThatThrownBy(() -> open("--port", "45535", "--sentinels", "2"))
-        .hasMessageContaining("leaves no room for the Sentinels: the last would listen on 65536");
+        .hasMessageContaining("is too high: the last Sentinel would listen on 65536");
   }
 }

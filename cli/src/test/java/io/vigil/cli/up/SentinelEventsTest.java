@@ -10,11 +10,11 @@ class SentinelEventsTest {
   @Test
   void namesMembersByRoleAndPort() {
     assertThat(events.describe("+sdown", "master mymaster 127.0.0.1 6379"))
-        .isEqualTo("+sdown  primary 6379 does not answer");
+        .isEqualTo("+sdown  primary 6379 is unreachable");
     assertThat(
             events.describe(
                 "-sdown", "slave 127.0.0.1:6380 127.0.0.1 6380 @ mymaster 127.0.0.1 6379"))
-        .isEqualTo("-sdown  replica 6380 answers again");
+        .isEqualTo("-sdown  replica 6380 is reachable again");
     assertThat(events.describe("+odown", "master mymaster 127.0.0.1 6379 #quorum 2/2"))
         .isEqualTo("+odown  primary 6379 is down, quorum 2/2");
   }

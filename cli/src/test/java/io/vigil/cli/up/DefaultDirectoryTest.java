@@ -1,0 +1,34 @@
+package io.vigil.cli.up;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DefaultDirectoryTest {
+  @TempDir Path base;
+
+  private void storeByPort(int primaries) throws IOException {
+    Path directory = Files.createDirectory(base.resolve("6379"));
+    Files.writeString(
+        directory.resolve("group.properties"), "port=6379\ncluster=" + primaries + "\n");
+  }
+
+  @Test
+  void aClusterLeavesTheSentinelGroupsDirectoryAlone() throws IOException {
+    assertThat(DefaultDirectory.choose(base, 6379, 3)).hasFileName("6379-cluster-3");
+    storeByPort(1);
+    assertThat(DefaultDirectory.choose(base, 6379, 3)).hasFileName("6379-cluster-3");
+    assertThat(DefaultDirectory.choose(base, 6379, -1)).hasFileName("6379");
+  }
+
+  @Test
+  void aClusterStoredByTheFirstReleaseIsResumed() throws IOException {
+    storeByPort(3);
+    assertThat(DefaultDirectory.choose(base, 6379, 3)).hasFileName("6379");
+    assertThat(DefaultDirectory.choose(base, 6379, 4)).hasFileName("6379-cluster-4");
+  }
+}
