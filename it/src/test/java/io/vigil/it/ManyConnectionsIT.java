@@ -16,10 +16,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** As many clients as the server takes, one more, and one that does not read what it asked for. */
+@Tag("alone")
 class ManyConnectionsIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int MAX_CLIENTS = 10_000;
@@ -87,6 +89,7 @@ class ManyConnectionsIT {
   // ---- the client that never reads
 
   @Test
+  @Tag("slow") // compares latencies
   void aClientThatNeverReadsIsCutAndNobodyElseNotices() throws Exception {
     ExecutorService threads = Executors.newCachedThreadPool();
     try (DataNode server =

@@ -3,6 +3,7 @@ package io.vigil.core.base;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class GlobTest {
   @Test
@@ -59,6 +60,7 @@ class GlobTest {
 
   /** The pattern that keeps a recursive matcher busy for years. */
   @Test
+  @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void hostilePatternTakesLinearSteps() {
     assertThat(Glob.matches("a*".repeat(500) + "b", "a".repeat(2000))).isFalse();
   }

@@ -214,6 +214,7 @@ final class BusCodecTest {
   void damagedMessagesAreRefused() {
     Rng rng = new Rng(2);
     int[] counters = {8, 12, 14, 15, 2214, 2215, 2253, 2256, 2257, 2258, 2259, 2260, 2263};
+    int refused = 0;
     for (int i = 0; i < 20_000; i++) {
       byte[] bytes = BusCodec.encode(message(rng));
       if (rng.nextInt(4) == 0) {
@@ -227,8 +228,49 @@ final class BusCodecTest {
           bytes[at] = (byte) rng.nextLong();
         }
       }
-      isMessage(bytes);
+      boolean accepted = isMessage(bytes);
+      assertThat(accepted).as("message %d", i).isEqualTo(isWellFormed(ByteBuffer.wrap(bytes)));
+      refused += accepted ? 0 : 1;
     }
+    assertThat(refused).as("both verdicts are common").isBetween(2_000, 18_000);
+  }
+
+  /** The bus has no checksum: damage shows only in the version, the type and the lengths. */
+  private static boolean isWellFormed(ByteBuffer in) {
+    if (in.getChar(8) != 1 || in.getChar(12) >= Type.values().length) {
+      return false;
+    }
+    int body = in.limit() - 2256;
+    return switch (Type.values()[in.getChar(12)]) {
+      case PING, PONG, MEET -> gossipFillsMessage(in);
+      case FAIL -> body == 40;
+      case PUBLISH, PUBLISH_SHARD ->
+          body >= 8 && body == 8 + unsigned(in, 2256) + unsigned(in, 2260);
+      case UPDATE -> body == 8 + 40 + 2048;
+      case VOTE_REQUEST, VOTE, HANDOVER -> body == 0;
+      case MODULE -> true;
+    };
+  }
+
+  private static boolean gossipFillsMessage(ByteBuffer in) {
+    long end = 2256 + 104L * in.getChar(14);
+    int extensions = (in.get(2253) & BusMessage.EXTENDED) == 0 ? 0 : in.getChar(2214);
+    for (int i = 0; i < extensions; i++) {
+      if (end + 8 > in.limit()) {
+        return false;
+      }
+      long length = unsigned(in, (int) end);
+      boolean forgottenNode = in.getChar((int) end + 4) == 2;
+      if (length % 8 != 0 || length < (forgottenNode ? 8 + 40 + 8 : 8)) {
+        return false;
+      }
+      end += length;
+    }
+    return end == in.limit();
+  }
+
+  private static long unsigned(ByteBuffer in, int at) {
+    return Integer.toUnsignedLong(in.getInt(at));
   }
 
   /** Mostly a place behind the header. */

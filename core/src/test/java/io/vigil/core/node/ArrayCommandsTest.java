@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.resp.Reply;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * What transcripts cannot show of the commands of arrays: events, great indices, regular
@@ -179,8 +180,9 @@ class ArrayCommandsTest {
 
   /** What takes ages where ways are tried one after the other. */
   @Test
+  @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void noExpressionTakesLong() {
-    tester.run("ARSET", "a", "0", "a".repeat(20_000));
+    tester.run("ARSET", "a", "0", "a".repeat(20_000), "x".repeat(20_000));
     finds("(a*)*(a|aa)+b", "");
     finds("(x+x+)+y", "");
   }

@@ -36,7 +36,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * </ul>
  */
 class CommandPropertiesTest {
-  private static final int CALLS = 9000;
+  private static final int CALLS = 10_000;
+  private static final int EXTRA_CALLS = 500;
   private static final int CALLS_PER_SHADOW_CHECK = 100;
   private static final int CALLS_PER_FLUSH = 300;
   private static final List<String> KEYS = List.of("a", "b", "c", "d", "", "\0", "{t}1", "{t}2");
@@ -44,19 +45,9 @@ class CommandPropertiesTest {
   private static final List<String> VALUES =
       List.of("x", "hello", "3.14", "nan", "inf", "-inf", "*", "[", "(1", "[a", "+", "-", "\u00ff");
 
-  /** Groups of COMMAND DOCS whose commands work on keys. */
-  private static final Set<String> GROUPS =
-      Set.of(
-          "string",
-          "bitmap",
-          "generic",
-          "list",
-          "set",
-          "hash",
-          "sorted-set",
-          "stream",
-          "geo",
-          "hyperloglog");
+  /** Every other group of the command table is tried, so a new data type needs no entry here. */
+  private static final Set<String> GROUPS_WITHOUT_DATA =
+      Set.of("connection", "server", "cluster", "sentinel", "pubsub", "scripting", "transactions");
 
   /** MIGRATE talks to another server and PFSELFTEST takes seconds; both have tests of their own. */
   private static final Set<String> ELSEWHERE = Set.of("migrate", "pfselftest");
@@ -114,7 +105,7 @@ class CommandPropertiesTest {
     tester.configure("proto-max-bulk-len", "1mb");
     Shadow shadow = Shadow.of(tester);
     List<Declared> commands = declared();
-    assertThat(commands).hasSizeGreaterThan(40);
+    assertThat(commands).hasSizeGreaterThan(40).extracting(Declared::name).contains("set", "arset");
     Random random = new Random(seed);
     for (int call = 1; call <= CALLS; call++) {
       Declared command = commands.get(random.nextInt(commands.size()));
@@ -128,9 +119,19 @@ class CommandPropertiesTest {
         }
       }
     }
+    // Chance may have drawn only calls that need no key, such as ARLASTITEMS with a count of 0.
+    for (Declared command : commands) {
+      for (int call = 0; call < EXTRA_CALLS && isOnlyPartlyUsed(command); call++) {
+        check(command, words(command, random));
+      }
+    }
     partlyUsed.removeAll(fullyUsed);
     partlyUsed.removeAll(MOVES);
     assertThat(partlyUsed).as("judged by keys that are never looked up").isEmpty();
+  }
+
+  private boolean isOnlyPartlyUsed(Declared command) {
+    return partlyUsed.contains(command.name) && !fullyUsed.contains(command.name);
   }
 
   /**
@@ -341,7 +342,7 @@ class CommandPropertiesTest {
       Set<String> flags = new LinkedHashSet<>();
       members(fields.get(2)).forEach(flag -> flags.add(flag.asText()));
       Reply docs = observer.call("COMMAND", "DOCS", name);
-      if (GROUPS.contains(textBehind(docs, "group")) && !ELSEWHERE.contains(name)) {
+      if (!GROUPS_WITHOUT_DATA.contains(textBehind(docs, "group")) && !ELSEWHERE.contains(name)) {
         List<String> tokens = new ArrayList<>();
         collectTokens(docs, tokens);
         members(fields.get(9))

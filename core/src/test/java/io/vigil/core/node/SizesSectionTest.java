@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** INFO keysizes; the form is that of Redis 8. {@code verify} of the keyspace holds a recount. */
 class SizesSectionTest {
@@ -84,10 +86,9 @@ class SizesSectionTest {
     assertThat(tester.run("INFO", "all").asText()).contains("\r\n\r\n# Keysizes\r\n");
   }
 
-  @Test
-  void randomCommandsKeepItRight() {
-    long seed = System.nanoTime();
-    System.out.println("SizesSectionTest seed " + seed);
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void randomCommandsKeepItRight(long seed) {
     Random random = new Random(seed);
     String[] commands = {
       "SET k v",

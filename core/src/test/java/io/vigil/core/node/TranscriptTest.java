@@ -6,38 +6,27 @@ import io.vigil.core.base.SplitArguments;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Replays what a stock redis-server answered to random commands, byte for byte; {@code
  * dev/transcript.py} records it.
  */
 class TranscriptTest {
+  static List<String> families() throws IOException {
+    try (Stream<Path> files = Files.list(Path.of("src/test/resources/transcripts"))) {
+      return files.map(file -> file.getFileName().toString().replace(".txt", "")).sorted().toList();
+    }
+  }
+
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "acl",
-        "string",
-        "bit",
-        "generic",
-        "hash",
-        "list",
-        "set",
-        "zset",
-        "geo",
-        "sort",
-        "stream",
-        "group",
-        "transaction",
-        "fields",
-        "condition",
-        "reference",
-        "hotkeys",
-        "array"
-      })
+  @MethodSource("families")
   void answersAsStockDid(String family) throws IOException {
     CommandTester tester = Shadow.original();
     Shadow shadow = Shadow.of(tester);
