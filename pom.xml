@@ -6,6 +6,14 @@
   <version>0.1.0</version>
   <packaging>pom</packaging>
   <name>Vigil</name>
+  <description>A Redis-compatible, highly available in-memory data store</description>
+
+  <licenses>
+    <license>
+      <name>Apache-2.0</name>
+      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
+    </license>
+  </licenses>
 
   <modules>
     <module>lua</module>
@@ -28,7 +36,9 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- Tests that need a stock redis-server, redis-sentinel or redis-cli carry the tag "peer". -->
     <vigil.excludedTags></vigil.excludedTags>
-    <maven.compiler.release>25</maven.compiler.release>
+    <!-- The product runs on Java 21; tests and development tools use 25. -->
+    <vigil.release>21</vigil.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <jline.version>4.4.8</jline.version>
@@ -169,6 +179,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
         <configuration>
+          <release>${vigil.release}</release>
           <parameters>true</parameters>
           <proc>none</proc>
           <annotationProcessorPaths>
@@ -183,7 +194,7 @@
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-Xplugin:ErrorProne @${maven.multiModuleProjectDirectory}/dev/errorprone</arg>
             <!-- What is left out and why stands in dev/quick, which compiles with the same set. -->
-            <arg>-Xlint:all,-serial,-processing,-classfile,-path,-overloads,-this-escape</arg>
+            <arg>-Xlint:all,-serial,-processing,-classfile,-path,-overloads,-this-escape,-options</arg>
             <arg>-Werror</arg>
           </compilerArgs>
         </configuration>
@@ -194,6 +205,9 @@
         <version>3.11.0</version>
         <configuration>
           <java>
+            <includes>
+              <include>src/*/java*/**/*.java</include>
+            </includes>
             <googleJavaFormat>
               <version>${google-java-format.version}</version>
               <reflowLongStrings>true</reflowLongStrings>
@@ -235,4 +249,106 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Optional code that uses Java 25 APIs and is loaded by reflection. Its class files keep version 21,
+         so that class-path scanners on older JVMs can read the whole jar. -->
+    <profile>
+      <id>java25</id>
+      <activation>
+        <file>
+          <exists>src/main/java25</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>java25</id>
+                <goals>
+                  <goal>compile</goal>
+                </goals>
+                <configuration>
+                  <release combine.self="override"/>
+                  <source>21</source>
+                  <target>21</target>
+                  <compileSourceRoots>
+                    <root>${project.basedir}/src/main/java25</root>
+                  </compileSourceRoots>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- For the sources jar and IDEs; after compilation, so that the main code cannot refer to it. -->
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>build-helper-maven-plugin</artifactId>
+            <version>3.6.0</version>
+            <executions>
+              <execution>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>add-source</goal>
+                </goals>
+                <configuration>
+                  <sources>
+                    <source>src/main/java25</source>
+                  </sources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- Sources and Javadoc jars, for ./vigil dist. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.3.1</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.11.2</version>
+            <configuration>
+              <release>25</release>
+              <doclint>none</doclint>
+              <quiet>true</quiet>
+              <use>false</use>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-install-plugin</artifactId>
+            <version>3.1.4</version>
+          </plugin>
+          <plugin>
+            <artifactId>maven-deploy-plugin</artifactId>
+            <version>3.1.4</version>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -7,6 +7,7 @@
     <version>0.1.0</version>
   </parent>
   <artifactId>cli</artifactId>
+  <name>Vigil CLI</name>
   <description>The command line client and the launcher of a whole group</description>
 
   <dependencies>
@@ -17,6 +18,10 @@
     <dependency>
       <groupId>io.vigil</groupId>
       <artifactId>transport</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.vigil</groupId>
+      <artifactId>server</artifactId>
     </dependency>
     <dependency>
       <groupId>org.jline</groupId>

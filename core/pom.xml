@@ -7,6 +7,7 @@
     <version>0.1.0</version>
   </parent>
   <artifactId>core</artifactId>
+  <name>Vigil Core</name>
   <description>The whole system as state machines, on the JDK and our own Lua alone</description>
 
   <dependencies>

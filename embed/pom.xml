@@ -7,6 +7,7 @@
     <version>0.1.0</version>
   </parent>
   <artifactId>embed</artifactId>
+  <name>Vigil Embedded</name>
   <description>Servers, groups with Sentinels and clusters inside of another Java program</description>
 
   <dependencies>

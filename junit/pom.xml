@@ -7,6 +7,7 @@
     <version>0.1.0</version>
   </parent>
   <artifactId>junit</artifactId>
+  <name>Vigil JUnit</name>
   <description>An extension of JUnit that starts servers, groups and clusters for tests</description>
 
   <dependencies>

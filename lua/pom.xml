@@ -7,5 +7,6 @@
     <version>0.1.0</version>
   </parent>
   <artifactId>lua</artifactId>
+  <name>Vigil Lua</name>
   <description>A Lua 5.1 engine that can be interrupted and bounded; needs nothing but the JDK</description>
 </project>

@@ -9,6 +9,10 @@
   <artifactId>micro</artifactId>
   <description>Structures beside those of java.util, by JMH; dev/micro runs them</description>
 
+  <properties>
+    <vigil.release>25</vigil.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.vigil</groupId>

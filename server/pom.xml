@@ -7,14 +7,15 @@
     <version>0.1.0</version>
   </parent>
   <artifactId>server</artifactId>
+  <name>Vigil Server</name>
   <description>The server and Sentinel processes: arguments, configuration files, signals, logs</description>
 
   <properties>
     <!-- Signals of the process are only to be had from sun.misc.Signal (jdk.unsupported), about which javac warns in a way
-         that cannot be silenced as long as it compiles against a release. We only ever compile with JDK 25. -->
-    <maven.compiler.release/>
-    <maven.compiler.source>25</maven.compiler.source>
-    <maven.compiler.target>25</maven.compiler.target>
+         that cannot be silenced as long as it compiles against a release. The install tests check its use of the API. -->
+    <vigil.release/>
+    <maven.compiler.source>21</maven.compiler.source>
+    <maven.compiler.target>21</maven.compiler.target>
   </properties>
 
   <dependencies>

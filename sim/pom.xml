@@ -9,6 +9,10 @@
   <artifactId>sim</artifactId>
   <description>The simulated environment and the world of faults that runs on it</description>
 
+  <properties>
+    <vigil.release>25</vigil.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.vigil</groupId>

@@ -9,6 +9,10 @@
   <artifactId>stress</artifactId>
   <description>The boundary between event loops, by jcstress</description>
 
+  <properties>
+    <vigil.release>25</vigil.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.vigil</groupId>

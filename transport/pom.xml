@@ -7,6 +7,7 @@
     <version>0.1.0</version>
   </parent>
   <artifactId>transport</artifactId>
+  <name>Vigil Transport</name>
   <description>The real environment: event loops, sockets, files, clock, background work</description>
 
   <dependencies>

@@ -82,7 +82,7 @@ class SizeTest {
   private static List<Path> sources(List<String> modules) throws IOException {
     List<Path> sources = new ArrayList<>();
     for (String module : modules) {
-      Path folder = CLONE.resolve(module).resolve("src/main/java");
+      Path folder = CLONE.resolve(module).resolve("src/main");
       if (Files.isDirectory(folder)) {
         try (Stream<Path> files = Files.walk(folder)) {
           files.filter(file -> file.toString().endsWith(".java")).sorted().forEach(sources::add);

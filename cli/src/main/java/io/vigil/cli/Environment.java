@@ -21,13 +21,15 @@ final class Environment {
     return isTerminal(1);
   }
 
+  @SuppressWarnings("SystemConsoleNull") // Java 21 has no Console.isTerminal.
   private static boolean isTerminal(int descriptor) {
     Path link = Path.of("/proc/self/fd/" + descriptor);
     String target;
     try {
       target = Files.readSymbolicLink(link).toString();
     } catch (IOException e) {
-      return System.console() != null && System.console().isTerminal();
+      // Only Java 22 to 24 return a console for redirected streams.
+      return System.console() != null;
     }
     return target.startsWith("/dev/pts/")
         || target.startsWith("/dev/tty")

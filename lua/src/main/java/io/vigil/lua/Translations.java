@@ -20,6 +20,7 @@ final class Translations {
   private static final int HEAT_OF_INTERRUPTION = 50;
 
   private static final int MOST_CLASSES = 500;
+  private static final BytecodeCompiler COMPILER = BytecodeCompiler.forThisJvm();
 
   private final ArrayDeque<WeakReference<FunctionCode>> translated = new ArrayDeque<>();
   private int heat = USUAL_HEAT;
@@ -68,7 +69,7 @@ final class Translations {
 
   private void translate(FunctionCode code) {
     Prototype prototype = code.prototype;
-    background.submit(() -> Translator.translate(prototype), made -> publish(code, made));
+    background.submit(() -> COMPILER.compile(prototype), made -> publish(code, made));
   }
 
   private void publish(FunctionCode code, Translated made) {

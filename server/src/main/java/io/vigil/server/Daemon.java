@@ -1,5 +1,6 @@
 package io.vigil.server;
 
+import io.vigil.transport.Platform;
 import io.vigil.transport.SystemText;
 import java.io.File;
 import java.io.FileDescriptor;
@@ -59,8 +60,7 @@ final class Daemon {
     builder.directory(new File(workingDirectory));
     builder.environment().put(VARIABLE, "1");
     builder.redirectErrorStream(true);
-    builder.redirectInput(
-        standardInput.length > 0 ? Redirect.PIPE : Redirect.from(new File("/dev/null")));
+    builder.redirectInput(standardInput.length > 0 ? Redirect.PIPE : Platform.noInput());
     Process process = builder.start();
     if (standardInput.length > 0) {
       try (OutputStream out = process.getOutputStream()) {

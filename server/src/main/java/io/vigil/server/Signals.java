@@ -1,5 +1,6 @@
 package io.vigil.server;
 
+import io.vigil.transport.Platform;
 import sun.misc.Signal;
 import sun.misc.SignalHandler;
 
@@ -23,7 +24,9 @@ final class Signals {
     Signal.handle(new Signal("ABRT"), unused -> onAbort.run());
     Signal.handle(new Signal("TERM"), unused -> onShutdown.requested(false));
     Signal.handle(new Signal("INT"), unused -> onShutdown.requested(true));
-    Signal.handle(new Signal("HUP"), SignalHandler.SIG_IGN);
-    Signal.handle(new Signal("ALRM"), SignalHandler.SIG_IGN); // would end the process
+    if (Platform.POSIX) {
+      Signal.handle(new Signal("HUP"), SignalHandler.SIG_IGN);
+      Signal.handle(new Signal("ALRM"), SignalHandler.SIG_IGN); // would end the process
+    }
   }
 }

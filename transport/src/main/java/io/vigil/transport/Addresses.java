@@ -3,10 +3,11 @@ package io.vigil.transport;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 
 /** Addresses as Redis prints and reads them. */
 final class Addresses {
-  static final InetAddress ANY_IPV4 = InetAddress.ofLiteral("0.0.0.0");
+  static final InetAddress ANY_IPV4 = literal("0.0.0.0");
 
   private Addresses() {}
 
@@ -65,26 +66,32 @@ final class Addresses {
 
   /** The address that {@code host} spells in digits, or null when it is a name. */
   static InetAddress literal(String host) {
-    if (host.isEmpty() || (host.indexOf(':') < 0 && !isDottedQuad(host))) {
-      return null;
-    }
     try {
-      return InetAddress.ofLiteral(host);
-    } catch (IllegalArgumentException ignored) {
+      if (host.indexOf(':') >= 0) {
+        // In brackets the JDK parses the text and never asks the resolver.
+        return InetAddress.getByName(host.startsWith("[") ? host : "[" + host + "]");
+      }
+      byte[] octets = dottedQuad(host);
+      return octets == null ? null : InetAddress.getByAddress(octets);
+    } catch (UnknownHostException notLiteral) {
       return null;
     }
   }
 
-  private static boolean isDottedQuad(String host) {
-    int dots = 0;
-    for (int i = 0; i < host.length(); i++) {
-      char c = host.charAt(i);
-      if (c == '.') {
-        dots++;
-      } else if (c < '0' || c > '9') {
-        return false;
-      }
+  private static byte[] dottedQuad(String host) {
+    String[] parts = host.split("\\.", -1);
+    if (parts.length != 4) {
+      return null;
     }
-    return dots == 3;
+    byte[] octets = new byte[4];
+    for (int i = 0; i < octets.length; i++) {
+      String part = parts[i];
+      boolean digits = !part.isEmpty() && part.chars().allMatch(c -> c >= '0' && c <= '9');
+      if (!digits || part.length() > 3 || Integer.parseInt(part) > 255) {
+        return null;
+      }
+      octets[i] = (byte) Integer.parseInt(part);
+    }
+    return octets;
   }
 }

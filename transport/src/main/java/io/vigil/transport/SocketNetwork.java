@@ -326,7 +326,7 @@ final class SocketNetwork implements Network {
       connection.close(error);
       return;
     }
-    InetAddress remote = InetAddress.ofLiteral(address);
+    InetAddress remote = Addresses.literal(address);
     try {
       SocketChannel channel =
           sockets.openSocketChannel(

@@ -145,6 +145,9 @@ public final class SystemDisk implements Disk, Closeable {
 
   @Override
   public void syncDirectory(String directory) throws IOException {
+    if (!Platform.POSIX) {
+      return; // Windows cannot open a directory as a file.
+    }
     try (FileChannel channel = FileChannel.open(path(directory), StandardOpenOption.READ)) {
       channel.force(true);
     } catch (IOException e) {

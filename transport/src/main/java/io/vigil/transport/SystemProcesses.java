@@ -3,7 +3,6 @@ package io.vigil.transport;
 import io.vigil.core.env.Host;
 import io.vigil.core.env.Processes;
 import io.vigil.core.env.Timers;
-import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -40,16 +39,14 @@ final class SystemProcesses implements Processes {
     List<String> words = new ArrayList<>();
     command.forEach(word -> words.add(SystemText.decoded(word)));
     // The JDK looks for a name without a slash in PATH; it means a file of the working directory.
-    if (words.getFirst().indexOf('/') < 0) {
-      words.set(0, "./" + words.getFirst());
-    }
+    words.set(0, SystemHost.resolve(host, command.getFirst()).toString());
     ProcessBuilder builder = new ProcessBuilder(words);
     builder.directory(SystemHost.resolve(host, "").toFile());
     // What our own starters tell a server is not meant for its children.
     builder.environment().remove("VIGIL_EXIT_WHEN_STDIN_CLOSES");
     builder.environment().remove("VIGIL_DAEMON");
     restoreLocale(builder.environment());
-    builder.redirectInput(Redirect.from(new File("/dev/null")));
+    builder.redirectInput(Platform.noInput());
     builder.redirectOutput(Redirect.INHERIT);
     builder.redirectError(Redirect.INHERIT);
     Process process;

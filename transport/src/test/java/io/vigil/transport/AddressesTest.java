@@ -38,6 +38,10 @@ class AddressesTest {
     "::1,true",
     "localhost,false",
     "1,false",
+    "1..2.3,false",
+    "host:1,false",
+    "::ffff:1.2.3.4,true",
+    "[::1],true",
     "1.2.3,false",
     "1.2.3.999,false"
   })

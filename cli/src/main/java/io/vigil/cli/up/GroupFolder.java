@@ -1,6 +1,7 @@
 package io.vigil.cli.up;
 
 import io.vigil.cli.Quoting;
+import io.vigil.transport.Platform;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -184,7 +185,9 @@ final class GroupFolder implements Closeable {
         0);
     for (Member member : layout.all()) {
       Files.createDirectories(member.directory());
-      Files.setPosixFilePermissions(member.directory(), FOR_OWNER_ONLY);
+      if (Platform.POSIX) {
+        Files.setPosixFilePermissions(member.directory(), FOR_OWNER_ONLY);
+      }
     }
     if (layout.isCluster()) {
       prepareCluster();
@@ -405,8 +408,11 @@ final class GroupFolder implements Closeable {
   private static void write(Path file, String text) throws IOException {
     Path beside = file.resolveSibling(file.getFileName() + ".new");
     Files.deleteIfExists(beside);
-    Files.createFile(
-        beside, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    if (Platform.POSIX) {
+      Files.createFile(
+          beside,
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    }
     Files.writeString(beside, text);
     Files.move(
         beside,

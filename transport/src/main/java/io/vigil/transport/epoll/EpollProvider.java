@@ -1,37 +1,44 @@
 package io.vigil.transport.epoll;
 
-import java.io.IOException;
-import java.net.ProtocolFamily;
-import java.net.StandardProtocolFamily;
-import java.nio.channels.DatagramChannel;
-import java.nio.channels.Pipe;
 import java.nio.channels.SocketChannel;
 import java.nio.channels.spi.SelectorProvider;
 
 /** Makes selectors and channels over the system calls of Linux. Any thread may use it. */
-public final class EpollProvider extends SelectorProvider {
-  private static final EpollProvider INSTANCE = new EpollProvider();
+public abstract class EpollProvider extends SelectorProvider {
+  /** Null where the platform or the Java version rules it out. */
+  private static final EpollProvider INSTANCE = load();
 
-  private EpollProvider() {}
+  EpollProvider() {}
 
-  /**
-   * This provider where the system is Linux on a processor that it knows, and Java was started with
-   * {@code --enable-native-access} for us; else that of the JDK.
-   */
-  public static SelectorProvider orElseOfJdk() {
+  private static EpollProvider load() {
     String processor = System.getProperty("os.arch");
     boolean known = processor.equals("amd64") || processor.equals("aarch64");
     boolean linux = System.getProperty("os.name").equals("Linux");
-    boolean allowed = EpollProvider.class.getModule().isNativeAccessEnabled();
-    return known && linux && allowed ? INSTANCE : SelectorProvider.provider();
+    if (!known || !linux || Runtime.version().feature() < 25) {
+      return null;
+    }
+    try {
+      return Class.forName("io.vigil.transport.epoll.NativeEpollProvider")
+          .asSubclass(EpollProvider.class)
+          .getDeclaredConstructor()
+          .newInstance();
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("The build lacks its Java 25 classes", e);
+    }
+  }
+
+  /**
+   * This provider on Linux (x86-64 or AArch64) with Java 25 or later and {@code
+   * --enable-native-access}; otherwise the JDK's.
+   */
+  public static SelectorProvider orElseOfJdk() {
+    return INSTANCE != null && INSTANCE.hasNativeAccess() ? INSTANCE : SelectorProvider.provider();
   }
 
   /** Links the system calls beside whatever else a start does, since it takes some 40 ms. */
   public static void prepare() {
     if (orElseOfJdk() == INSTANCE) {
-      Thread thread =
-          new Thread(
-              () -> SystemCalls.rareCall(SystemCalls.CLOSE, -1, 0, 0, 0, 0), "vigil-system-calls");
+      Thread thread = new Thread(INSTANCE::linkSystemCalls, "vigil-system-calls");
       thread.setDaemon(true);
       thread.start();
     }
@@ -44,46 +51,12 @@ public final class EpollProvider extends SelectorProvider {
 
   /** The number that the system knows a connection by, or -1: the JDK does not tell. */
   public static int descriptor(SocketChannel channel) {
-    return channel instanceof EpollSocket socket && socket.isOpen() ? socket.descriptor() : -1;
+    return INSTANCE == null ? -1 : INSTANCE.descriptorOf(channel);
   }
 
-  @Override
-  public EpollSelector openSelector() throws IOException {
-    return new EpollSelector(this);
-  }
+  abstract boolean hasNativeAccess();
 
-  @Override
-  public EpollSocket openSocketChannel() throws IOException {
-    return openSocketChannel(StandardProtocolFamily.INET6);
-  }
+  abstract void linkSystemCalls();
 
-  @Override
-  public EpollSocket openSocketChannel(ProtocolFamily family) throws IOException {
-    return new EpollSocket(this, Descriptors.open(family), Descriptors.family(family), false);
-  }
-
-  @Override
-  public EpollListener openServerSocketChannel() throws IOException {
-    return openServerSocketChannel(StandardProtocolFamily.INET6);
-  }
-
-  @Override
-  public EpollListener openServerSocketChannel(ProtocolFamily family) throws IOException {
-    return new EpollListener(this, Descriptors.open(family), Descriptors.family(family));
-  }
-
-  @Override
-  public DatagramChannel openDatagramChannel() {
-    throw new UnsupportedOperationException("no datagrams here");
-  }
-
-  @Override
-  public DatagramChannel openDatagramChannel(ProtocolFamily family) {
-    return openDatagramChannel();
-  }
-
-  @Override
-  public Pipe openPipe() {
-    throw new UnsupportedOperationException("no pipes here");
-  }
+  abstract int descriptorOf(SocketChannel channel);
 }

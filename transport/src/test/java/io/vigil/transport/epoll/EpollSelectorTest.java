@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Numbers of sockets are used again at once, so that nobody may hold on to one. */
 class EpollSelectorTest {
-  private final EpollProvider provider = (EpollProvider) EpollProvider.orElseOfJdk();
+  private final NativeEpollProvider provider = (NativeEpollProvider) EpollProvider.orElseOfJdk();
   private final EpollSelector selector = open();
   private final List<AutoCloseable> opened = new ArrayList<>();
 
