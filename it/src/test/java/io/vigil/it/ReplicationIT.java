@@ -156,11 +156,13 @@ class ReplicationIT {
   /** As a container does that was started anew: its name is looked up each time. */
   @Test
   void aPrimaryMayMoveToAnotherAddress() throws IOException {
-    Path names = Files.writeString(folder.resolve("hosts"), "127.0.0.2 primary.test\n");
+    Path names =
+        Files.writeString(folder.resolve("hosts"), "127.0.0.1 me.test\n127.0.0.2 primary.test\n");
     List<String> environment = List.of("JAVA_TOOL_OPTIONS=-Djdk.net.hosts.file=" + names);
     try (DataNode primary =
             DataNode.ours(folder, "--protected-mode", "no", "--bind", "127.0.0.1", "127.0.0.2");
-        DataNode replica = DataNode.oursWith(environment, folder)) {
+        // Binding by name is the JVM's first lookup, which fixes its cache policy.
+        DataNode replica = DataNode.oursWith(environment, folder, "--bind", "me.test")) {
       replica.call("REPLICAOF", "primary.test", Integer.toString(primary.port()));
       awaitReplicaAt("127.0.0.2", primary, replica);
       assertThat(primary.call("CONFIG", "SET", "bind", "127.0.0.1 127.0.0.3")).isEqualTo("OK");

@@ -3,7 +3,6 @@ package io.vigil.transport;
 import io.vigil.core.env.Dns;
 import io.vigil.core.env.Offload;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.security.Security;
 
 /**
@@ -20,6 +19,11 @@ final class SystemDns implements Dns {
 
   SystemDns(Offload offload) {
     this.offload = offload;
+    if (Boolean.getBoolean(ASKS_ANEW)) {
+      // The JDK reads these once, at its first lookup, which may be for a bind address.
+      Security.setProperty("networkaddress.cache.ttl", "0");
+      Security.setProperty("networkaddress.cache.negative.ttl", "0");
+    }
   }
 
   @Override
@@ -32,16 +36,7 @@ final class SystemDns implements Dns {
     // A lane per name: one that hangs does not hold up the others.
     offload.submit(
         "dns " + host,
-        () -> Addresses.numeric(lookUp(host)),
+        () -> Addresses.numeric(InetAddress.getByName(host)),
         (address, failure) -> answer.resolved(address, failure == null ? null : Dns.UNKNOWN_HOST));
-  }
-
-  private static InetAddress lookUp(String host) throws UnknownHostException {
-    if (Boolean.getBoolean(ASKS_ANEW)) {
-      // They are read once, at the first name that is looked up.
-      Security.setProperty("networkaddress.cache.ttl", "0");
-      Security.setProperty("networkaddress.cache.negative.ttl", "0");
-    }
-    return InetAddress.getByName(host);
   }
 }
