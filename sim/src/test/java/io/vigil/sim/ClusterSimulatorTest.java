@@ -44,9 +44,28 @@ final class ClusterSimulatorTest {
   /** It knows from its file who there is, and nobody is suspected yet. */
   @Test
   void aPrimaryThatStartsWithoutItsClusterTakesNoWrites() {
-    Outcome<ClusterTotals> outcome =
-        new ClusterWorld(6028, false).run(); // dies while it is cut off
-    assertThat(outcome.violation()).isNull();
+    Fault[] restartWhilePartitioned = {
+      new Fault(Kind.PART_PRIMARY, 1_000, 15_000, 0), new Fault(Kind.KILL_ANY, 1_100, 5_000, 0)
+    };
+    assertFoundOnlyWith(
+        PlantedBug.CLUSTER_UNHEARD_NODES_COUNTED,
+        "after it lost its cluster",
+        restartWhilePartitioned);
+  }
+
+  /** Some seed must show the violation with the bug, and that seed none without it. */
+  private static void assertFoundOnlyWith(PlantedBug bug, String expected, Fault... faults) {
+    ClusterFaults plan = new ClusterFaults(List.of(faults));
+    for (long seed = 1; seed <= 30; seed++) {
+      String violation = new ClusterWorld(seed, false, bug, plan).run().violation();
+      if (violation != null) {
+        System.out.println(bug + " found by seed " + seed + ": " + violation);
+        assertThat(violation).containsPattern(expected);
+        assertThat(new ClusterWorld(seed, false, PlantedBug.NONE, plan).run().violation()).isNull();
+        return;
+      }
+    }
+    throw new AssertionError("no seed finds " + bug);
   }
 
   @Test

@@ -17,6 +17,20 @@ public enum PlantedBug {
   BACKLOG_OFF_BY_ONE,
   /** A write that changes nothing, such as a retry, is acknowledged without waiting. */
   NO_OP_WRITE_NOT_HELD,
+  /** A restarted cluster node counts the nodes in nodes.conf as reachable before they reply. */
+  CLUSTER_UNHEARD_NODES_COUNTED,
+  /** A cluster node never probes hostnames or former addresses for unreachable peers. */
+  CLUSTER_ADDRESSES_NOT_PROBED,
+  /** A cluster replica syncs from whichever server has its primary's address. */
+  CLUSTER_SYNC_SOURCE_NOT_VERIFIED,
+  /** A restarted cluster primary resumes although a replica is ahead of it. */
+  CLUSTER_RESTART_NOT_CHECKED,
+  /** A cluster replica that never completed a sync may be promoted. */
+  CLUSTER_UNSYNCED_REPLICA_PROMOTED,
+  /** A demoted cluster primary fails its blocked clients instead of redirecting them. */
+  CLUSTER_BLOCKED_CLIENTS_NOT_REDIRECTED,
+  /** A cluster replica runs for election without fencing the other replicas of its shard. */
+  CLUSTER_REPLICAS_NOT_FENCED,
   /** A node of a cluster sends its vote before that is on disk. */
   CLUSTER_VOTE_NOT_SAVED
 }

@@ -10,6 +10,8 @@ import java.util.List;
 
 /** The links to all other nodes, and what has gone over them. */
 final class Bus implements BusLink.Events {
+  static final int MIN_CONNECT_TIMEOUT_MS = 1000;
+
   private static final int NO_TYPE = -1;
 
   private final Env env;
@@ -59,7 +61,7 @@ final class Bus implements BusLink.Events {
             node.address.host(),
             node.address.busPort(),
             settings.bindSourceAddr.orNull(),
-            settings.clusterNodeTimeoutMs.get(),
+            Math.max(settings.clusterNodeTimeoutMs.get(), MIN_CONNECT_TIMEOUT_MS),
             settings.tlsCluster.get());
     link.over(env.network().connect(target, link));
   }

@@ -31,6 +31,9 @@ final class BusLink implements ConnectionEvents {
   /** Whose link it is; null while the other side has not said who it is. */
   ClusterNode node;
 
+  /** True once the node that was dialed has replied on this link with the expected id. */
+  boolean verified;
+
   /** What becomes of a link. None is called after it was closed from this side. */
   interface Events {
     /** A link that this node makes is up. */
@@ -69,6 +72,14 @@ final class BusLink implements ConnectionEvents {
 
   Connection connection() {
     return connection;
+  }
+
+  String localHost() {
+    return NodeAddress.hostOf(connection.localAddress());
+  }
+
+  String remoteHost() {
+    return NodeAddress.hostOf(connection.remoteAddress());
   }
 
   /** Bytes that wait to be sent. */

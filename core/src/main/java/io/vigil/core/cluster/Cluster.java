@@ -32,6 +32,7 @@ import java.util.List;
  *                       ClusterMap: nodes, slots, epochs ---- NodesFile
  *                                 ^
  *   Bus --messages--> Greetings --+-- Gossip, FailureDetector   who is there, and who is gone
+ *                     Locator ----+                             where each node is
  *                     SlotClaims -+                             who serves a slot
  *                     Voting -----+-- Candidacy, Handover       who takes the place of a primary
  *                                 |-- ReplicaMigration          who guards which primary
@@ -64,6 +65,7 @@ public final class Cluster {
   final Health health;
   final FailureDetector failures;
   final Gossip gossip;
+  final Locator locator;
   final SlotClaims claims;
   final Candidacy candidacy;
   final Handover handover;
@@ -104,6 +106,7 @@ public final class Cluster {
     this.health = new Health(this);
     this.failures = new FailureDetector(this);
     this.gossip = new Gossip(this, rng);
+    this.locator = new Locator(this);
     this.claims = new SlotClaims(this);
     this.announcement = new Announcement(this);
     this.heartbeat = new Heartbeat(this, rng);
@@ -183,6 +186,7 @@ public final class Cluster {
     health.update();
     started = true;
     lookedMs = nowMs();
+    locator.start();
     adoptKeys();
     cleaner.resume();
     timer = env.timers().schedule(TICK_MS, this::tick);
@@ -232,12 +236,18 @@ public final class Cluster {
     migrations.endAll(State.FAILED, "This node ends");
     if (timer != null) {
       timer.cancel();
+      timer = null;
     }
+    locator.clear();
     for (ClusterNode node : map.nodes()) {
       bus.drop(node.link, "shutdown");
       bus.drop(node.inboundLink, "shutdown");
     }
     bus.closeStrangers();
+  }
+
+  boolean isRunning() {
+    return timer != null;
   }
 
   /** Keeps what others are told of this node in step with its configuration. */
@@ -306,6 +316,11 @@ public final class Cluster {
     return settings.clusterNodeTimeoutMs.get();
   }
 
+  /** The node timeout, with a floor for waits that must outlast a few round trips. */
+  long exchangeTimeoutMs() {
+    return Math.max(timeoutMs(), Bus.MIN_CONNECT_TIMEOUT_MS);
+  }
+
   /** A monotonic time as seconds of the Unix epoch, 0 for never. */
   long wallSeconds(long timeMs) {
     return timeMs == ClusterNode.NEVER ? 0 : (timeMs + env.clock().wallMs() - nowMs()) / 1000;
@@ -323,7 +338,7 @@ public final class Cluster {
    */
   public void noticeTime(long nowMs) {
     long stillMs = nowMs - lookedMs;
-    if (started && stillMs > timeoutMs()) {
+    if (started && stillMs > Math.max(timeoutMs(), 2 * TICK_MS)) {
       log.warning("This node has stood still for " + stillMs + " ms: others may have replaced it.");
       lookedMs = nowMs;
       health.hearAnew();
@@ -338,6 +353,7 @@ public final class Cluster {
     if (server.isOccupied()) {
       return;
     }
+    locator.tick();
     claims.leaveReplica();
     followPrimary();
     handover.tick();
@@ -414,11 +430,17 @@ public final class Cluster {
 
     @Override
     public void received(BusLink link, BusMessage message) {
+      boolean dialedById = !link.isInbound() && !link.node.is(NodeFlag.HANDSHAKE);
+      if (dialedById && !link.node.id.equals(message.header().sender())) {
+        // Nothing else in the message counts: its epochs may be those of another cluster.
+        locator.unexpectedReply(link, message.header());
+        return;
+      }
       ClusterNode sender = senderOf(link, message.header());
       if (sender != null) {
         sender.dataReceivedMs = nowMs();
       }
-      if (sender != null && !sender.is(NodeFlag.HANDSHAKE)) {
+      if (sender != null && sender != map.myself() && !sender.is(NodeFlag.HANDSHAKE)) {
         learnProgress(sender, message.header());
       }
       if (message.type().isGreeting()) {
@@ -434,7 +456,7 @@ public final class Cluster {
         return link.node;
       }
       ClusterNode sender = map.find(header.sender());
-      if (sender != null && link.node == null) {
+      if (sender != null && sender != map.myself() && link.node == null) {
         bus.identify(link, sender);
       }
       return sender;
@@ -691,6 +713,7 @@ public final class Cluster {
         remove(node);
       }
     }
+    locator.clear();
     map.releaseAll(self);
     if (hard) {
       map.currentEpoch = 0;

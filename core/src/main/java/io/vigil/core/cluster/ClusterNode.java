@@ -32,6 +32,15 @@ final class ClusterNode {
 
   NodeAddress address = NodeAddress.NONE;
 
+  /** With {@link NodeFlag#NO_ADDRESS}: where it was until a different node replied there. */
+  NodeAddress lostAddress = NodeAddress.NONE;
+
+  /** True while a DNS lookup of its hostname is pending. */
+  boolean resolving;
+
+  /** In a handshake that the peer began with MEET: the id it must reply with. Otherwise null. */
+  String expectedId;
+
   /** What it wants to be called, for clients; empty for nothing. */
   String hostname = "";
 
@@ -91,6 +100,15 @@ final class ClusterNode {
 
   void set(NodeFlag flag, boolean value) {
     flags = value ? flags | flag.bit() : flags & ~flag.bit();
+  }
+
+  /** False where clients cannot be redirected to it. */
+  boolean hasAddress() {
+    return is(NodeFlag.MYSELF) || !is(NodeFlag.NO_ADDRESS) && !address.host().isEmpty();
+  }
+
+  NodeAddress lastKnownAddress() {
+    return address.host().isEmpty() && !lostAddress.host().isEmpty() ? lostAddress : address;
   }
 
   boolean isPrimary() {

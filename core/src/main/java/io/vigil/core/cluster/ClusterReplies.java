@@ -44,7 +44,7 @@ final class ClusterReplies {
       while (end < KeySlot.COUNT && cluster.map.owner(end) == owner) {
         end++;
       }
-      if (owner != null) {
+      if (owner != null && owner.hasAddress()) {
         range(owner, first, end - 1);
         ranges++;
       }
@@ -55,7 +55,8 @@ final class ClusterReplies {
 
   private void range(ClusterNode owner, int first, int last) {
     List<ClusterNode> replicas = new ArrayList<>(owner.replicas);
-    replicas.removeIf(replica -> replica.is(NodeFlag.FAILED) || offset(replica) == 0);
+    replicas.removeIf(
+        replica -> replica.is(NodeFlag.FAILED) || !replica.hasAddress() || offset(replica) == 0);
     reply.array(3 + replicas.size());
     reply.integer(first);
     reply.integer(last);
@@ -151,7 +152,7 @@ final class ClusterReplies {
   }
 
   private String health(ClusterNode node) {
-    if (node.is(NodeFlag.FAILED)) {
+    if (node.is(NodeFlag.FAILED) || !node.hasAddress()) {
       return "fail";
     }
     return node.isReplica() && offset(node) == 0 ? "loading" : "online";

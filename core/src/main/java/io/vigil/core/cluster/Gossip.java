@@ -97,12 +97,13 @@ final class Gossip {
     List<ClusterNode> fit = new ArrayList<>();
     List<Rumour> rumours = new ArrayList<>();
     for (ClusterNode node : known) {
-      if (node.is(NodeFlag.MYSELF) || node.is(NodeFlag.HANDSHAKE) || node.is(NodeFlag.NO_ADDRESS)) {
+      if (node.is(NodeFlag.MYSELF) || node.is(NodeFlag.HANDSHAKE)) {
         continue;
       }
       if (node.is(NodeFlag.SUSPECTED)) {
         rumours.add(rumour(node));
-      } else if (node.link != null || node.slotCount > 0) {
+      } else if (node.link != null
+          || node.slotCount > 0 && (node.hasAddress() || node.isDoubted())) {
         fit.add(node);
       }
     }
@@ -165,11 +166,10 @@ final class Gossip {
     boolean moved =
         !NodeFlag.NO_ADDRESS.in(rumour.flags())
             && !rumour.address().host().isEmpty()
-            && !node.address.equals(rumour.address());
-    if (node.isDoubted() && moved && !self) {
-      cluster.bus.drop(node.link, "the node has moved");
-      node.address = rumour.address();
-      node.set(NodeFlag.NO_ADDRESS, false);
+            && !node.lastKnownAddress().equals(rumour.address());
+    boolean connected = node.link != null && node.link.verified;
+    if ((node.isDoubted() || !node.hasAddress()) && !connected && moved && !self) {
+      cluster.locator.move(node, rumour.address());
     }
   }
 

@@ -29,16 +29,19 @@ final class Greetings {
     Type type = message.type();
     Header header = message.header();
     if (type != Type.PONG) {
-      learnOwnHost(link, type);
+      cluster.locator.learnOwnHost(link, type == Type.MEET);
       if (sender == null && type == Type.MEET) {
         admit(link, header);
       }
       cluster.gossip.greet(link, Type.PONG);
     }
-    if (!link.isInbound() && !isWhoWasCalled(link, header, sender)) {
+    if (!link.isInbound()
+        && link.node.is(NodeFlag.HANDSHAKE)
+        && !completeHandshake(link, header, sender)) {
       return;
     }
     if (!link.isInbound() && type == Type.PONG) {
+      link.verified = true;
       link.node.pongReceivedMs = cluster.nowMs();
       link.node.pingSentMs = ClusterNode.NEVER;
       cluster.failures.answered(link.node);
@@ -47,7 +50,7 @@ final class Greetings {
       return; // What it says of itself it says again with the next ping.
     }
     sender.set(NodeFlag.NO_FAILOVER, NodeFlag.NO_FAILOVER.in(header.flags()));
-    if (type == Type.PING) {
+    if (type != Type.PONG) {
       updateAddress(sender, link, header);
     }
     learnRole(sender, header);
@@ -57,72 +60,28 @@ final class Greetings {
     learnNames(sender, header, greeting.extensions());
   }
 
-  /** Others use this node's official address to call it: so it learns which that is. */
-  private void learnOwnHost(BusLink link, Type type) {
-    ClusterNode self = map.myself();
-    boolean unknown = self.address.host().isEmpty();
-    if (cluster.settings.clusterAnnounceIp.isSet() || !unknown && type != Type.MEET) {
-      return;
-    }
-    String host = hostOf(link.connection().localAddress());
-    if (!host.equals(self.address.host())) {
-      self.address = self.address.withHost(host);
-      cluster.log.warning("IP address for this node updated to " + host);
-      cluster.changed();
-    }
-  }
-
-  /** The host of {@code ip:port} or {@code [ipv6]:port}. */
-  private static String hostOf(String address) {
-    String host = address.substring(0, Math.max(0, address.lastIndexOf(':')));
-    return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
-  }
-
   /** Somebody wants to be let in: this node calls it back to learn more. */
   private void admit(BusLink link, Header header) {
     ClusterNode node = cluster.newNode(NodeFlag.HANDSHAKE.bit());
-    node.address = addressOf(link, header);
+    node.address = Locator.addressOf(link, header);
+    node.expectedId = header.sender();
     map.add(node);
   }
 
-  private static NodeAddress addressOf(BusLink link, Header header) {
-    NodeAddress said = header.address();
-    return said.host().isEmpty() ? said.withHost(hostOf(link.connection().remoteAddress())) : said;
-  }
-
-  /**
-   * Whether the node at the other end of a link made here is the one that it was made to. The first
-   * answer tells the id of a node that was known by its address only.
-   */
-  private boolean isWhoWasCalled(BusLink link, Header header, ClusterNode sender) {
+  /** The first reply gives the id of a node known only by address; false if it is not admitted. */
+  private boolean completeHandshake(BusLink link, Header header, ClusterNode sender) {
     ClusterNode called = link.node;
-    if (called.is(NodeFlag.HANDSHAKE)) {
-      if (sender != null || !ClusterNode.isId(header.sender())) {
-        alreadyKnown(link, header, sender);
-        return false;
-      }
-      map.rename(called, header.sender());
-      cluster.log.debug("Handshake with node " + called + " completed.");
-      called.set(NodeFlag.HANDSHAKE, false);
-      called.flags |= header.flags() & (NodeFlag.PRIMARY.bit() | NodeFlag.REPLICA.bit());
-      cluster.changed();
-      return true;
+    boolean expected = called.expectedId == null || called.expectedId.equals(header.sender());
+    if (sender != null || !expected || !ClusterNode.isId(header.sender())) {
+      alreadyKnown(link, header, sender);
+      return false;
     }
-    if (called.id.equals(header.sender())) {
-      return true;
-    }
-    cluster.log.debug(
-        "PONG contains mismatching sender ID. About node "
-            + called
-            + " added "
-            + (cluster.nowMs() - called.createdMs)
-            + " ms ago, having flags "
-            + called.flags);
-    called.set(NodeFlag.NO_ADDRESS, true);
-    called.address = NodeAddress.NONE;
-    cluster.bus.drop(link, "another node answers here");
+    map.rename(called, header.sender());
+    cluster.log.debug("Handshake with node " + called + " completed.");
+    called.set(NodeFlag.HANDSHAKE, false);
+    called.flags |= header.flags() & (NodeFlag.PRIMARY.bit() | NodeFlag.REPLICA.bit());
     cluster.changed();
-    return false;
+    return true;
   }
 
   private void alreadyKnown(BusLink link, Header header, ClusterNode sender) {
@@ -135,19 +94,9 @@ final class Greetings {
   }
 
   private void updateAddress(ClusterNode node, BusLink link, Header header) {
-    NodeAddress address = addressOf(link, header);
-    if (link == node.link || address.equals(node.address)) {
-      return;
+    if (link != node.link) {
+      cluster.locator.move(node, Locator.addressOf(link, header));
     }
-    node.address = address;
-    node.set(NodeFlag.NO_ADDRESS, false);
-    cluster.bus.drop(node.link, "the node has moved");
-    cluster.log.warning(
-        "Address updated for node " + node + ", now " + address.host() + ":" + address.port());
-    if (map.myself().primary == node) {
-      cluster.followPrimary();
-    }
-    cluster.changed();
   }
 
   /** Takes over whom a node follows, or that it follows nobody. */

@@ -1,6 +1,7 @@
 package io.vigil.core.cluster;
 
 import io.vigil.core.base.KeySlot;
+import io.vigil.core.base.PlantedBug;
 
 /**
  * Whether the cluster works, as this node sees it: all slots are served, unless {@code
@@ -97,10 +98,11 @@ final class Health {
   private int countReachable() {
     size = 0;
     int reachable = 0;
+    boolean trustsFile = cluster.plantedBug == PlantedBug.CLUSTER_UNHEARD_NODES_COUNTED;
     for (ClusterNode node : cluster.map.nodes()) {
       if (node.isPrimary() && node.slotCount > 0) {
         size++;
-        reachable += canBeReached(node) ? 1 : 0;
+        reachable += canBeReached(node) || trustsFile && !node.isDoubted() ? 1 : 0;
       }
     }
     return reachable;

@@ -18,8 +18,6 @@ final class Heartbeat {
   /** Of so many nodes drawn by chance the one that was silent longest is pinged each second. */
   private static final int DRAWN = 5;
 
-  private static final int LEAST_HANDSHAKE_MS = 1000;
-
   private final Cluster cluster;
   private final Rng rng;
   private long ticks;
@@ -51,9 +49,7 @@ final class Heartbeat {
     }
     boolean suspicion = false;
     for (ClusterNode node : cluster.map.nodes()) {
-      if (!node.is(NodeFlag.MYSELF)
-          && !node.is(NodeFlag.NO_ADDRESS)
-          && !node.is(NodeFlag.HANDSHAKE)) {
+      if (!node.is(NodeFlag.MYSELF) && !node.is(NodeFlag.HANDSHAKE)) {
         suspicion |= watch(node);
       }
     }
@@ -67,10 +63,10 @@ final class Heartbeat {
   }
 
   private void keepLinks() {
-    long handshakeMs = Math.max(cluster.timeoutMs(), LEAST_HANDSHAKE_MS);
+    long handshakeMs = cluster.exchangeTimeoutMs();
     linkBytes = 0;
     for (ClusterNode node : cluster.map.nodes()) {
-      if (node.is(NodeFlag.MYSELF) || node.is(NodeFlag.NO_ADDRESS)) {
+      if (node.is(NodeFlag.MYSELF)) {
         continue;
       }
       cluster.bus.limit(node);
@@ -80,7 +76,9 @@ final class Heartbeat {
       } else if (node.link == null) {
         // Counts as asked: where nobody can be reached, silence must not go unnoticed.
         node.pingSentMs = node.pingSentMs == ClusterNode.NEVER ? cluster.nowMs() : node.pingSentMs;
-        cluster.bus.connect(node);
+        if (node.hasAddress()) {
+          cluster.bus.connect(node);
+        }
       }
     }
   }

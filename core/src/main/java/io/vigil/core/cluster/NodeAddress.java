@@ -21,6 +21,12 @@ record NodeAddress(String host, int port, int plainPort, int busPort) {
     return plain && plainPort != 0 ? plainPort : port;
   }
 
+  /** The host of {@code ip:port} or {@code [ipv6]:port}. */
+  static String hostOf(String address) {
+    String host = address.substring(0, Math.max(0, address.lastIndexOf(':')));
+    return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
+  }
+
   NodeAddress withHost(String other) {
     return new NodeAddress(other, port, plainPort, busPort);
   }

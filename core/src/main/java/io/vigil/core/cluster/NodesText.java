@@ -58,7 +58,10 @@ final class NodesText {
     StringBuilder text = new StringBuilder();
     for (ClusterNode node : map.nodes()) {
       if (!node.is(NodeFlag.HANDSHAKE)) {
-        write(text, node, node.address.port(), extras(node));
+        // A lost address is saved as an ordinary one: the node may be back there after a restart.
+        NodeAddress address = node.lastKnownAddress();
+        int flags = address.host().isEmpty() ? node.flags : node.flags & ~NodeFlag.NO_ADDRESS.bit();
+        write(text, node, endpoint(address, false) + extras(node), flags);
         text.append('\n');
       }
     }
@@ -83,7 +86,7 @@ final class NodesText {
   String line(ClusterNode node, boolean plain) {
     StringBuilder text = new StringBuilder();
     String hostname = node.hostname.isEmpty() ? "" : "," + node.hostname;
-    write(text, node, node.address.portFor(plain), hostname);
+    write(text, node, endpoint(node.address, plain) + hostname, node.flags);
     return text.toString();
   }
 
@@ -100,10 +103,12 @@ final class NodesText {
     return any ? "," + node.hostname + name + shard : "";
   }
 
-  private void write(StringBuilder text, ClusterNode node, int port, String names) {
-    text.append(node.id).append(' ').append(node.address.host()).append(':').append(port);
-    text.append('@').append(node.address.busPort()).append(names);
-    text.append(' ').append(NodeFlag.text(node.flags));
+  private static String endpoint(NodeAddress address, boolean plain) {
+    return address.host() + ":" + address.portFor(plain) + "@" + address.busPort();
+  }
+
+  private void write(StringBuilder text, ClusterNode node, String endpoint, int flags) {
+    text.append(node.id).append(' ').append(endpoint).append(' ').append(NodeFlag.text(flags));
     text.append(' ').append(node.primary == null ? "-" : node.primary.id);
     text.append(' ')
         .append(wallMs(node.pingSentMs))

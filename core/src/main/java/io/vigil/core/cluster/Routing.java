@@ -252,6 +252,9 @@ public final class Routing {
   }
 
   private Refusal sendTo(String how, ClusterNode node, Session session) {
+    if (!node.hasAddress()) {
+      return NOT_SERVED;
+    }
     return Refusal.elsewhere(
         how
             + " "

@@ -4,6 +4,7 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
+import io.vigil.core.env.Dns;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Network;
 import io.vigil.core.node.ManualEnv;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
@@ -32,6 +34,9 @@ final class TestNet {
 
   final ManualEnv world = new ManualEnv();
   final List<Member> members = new ArrayList<>();
+
+  /** Hostname to IP. */
+  final Map<String, String> dns = new TreeMap<>();
 
   /** Pairs of members between which everything is lost, in both orders. */
   private final Set<List<Member>> cut = new LinkedHashSet<>();
@@ -121,7 +126,8 @@ final class TestNet {
               env.entropy(),
               this,
               disk,
-              env.dns(),
+              (name, answer) ->
+                  answer.resolved(dns.get(name), dns.containsKey(name) ? null : Dns.UNKNOWN_HOST),
               env.offload(),
               env.processes(),
               env.host(),
