@@ -32,12 +32,15 @@ final class RunningUp implements AutoCloseable {
 
   /** Starts one; its output goes into a file of the given name in a folder. */
   static RunningUp start(Path directory, String outputName, String... options) throws IOException {
-    // Tests run in the background have SIGINT or SIGHUP ignored, which a child would inherit.
-    List<String> command = new ArrayList<>(List.of("env", "--default-signal=HUP,INT,TERM"));
-    command.addAll(program());
+    List<String> command = new ArrayList<>(program());
     command.addAll(List.of(options));
-    Path output = directory.resolve(outputName);
-    ProcessBuilder builder = new ProcessBuilder(command);
+    return start(new ProcessBuilder(command), directory.resolve(outputName));
+  }
+
+  /** Starts a complete {@code vigil up} command line. */
+  static RunningUp start(ProcessBuilder builder, Path output) throws IOException {
+    // Tests run in the background have SIGINT or SIGHUP ignored, which a child would inherit.
+    builder.command().addAll(0, List.of("env", "--default-signal=HUP,INT,TERM"));
     builder.redirectErrorStream(true).redirectOutput(Redirect.to(output.toFile()));
     return new RunningUp(builder.start(), output);
   }

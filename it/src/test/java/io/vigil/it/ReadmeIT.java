@@ -1,0 +1,107 @@
+package io.vigil.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the README's walkthrough in a terminal and compares the output with the page. No other test
+ * uses the default ports; if something else on the machine does, all ports are shifted.
+ */
+class ReadmeIT {
+  private static final int DEFAULT_PORT = 6379;
+  private static final int PROCESSES = 6;
+  private static final Pattern STEP =
+      Pattern.compile("`(\\./vigil up[^`]*)`.*?```console\n(.*?)```", Pattern.DOTALL);
+  private static final Pattern PORT = Pattern.compile("\\b2?63[78]\\d\\b");
+
+  @TempDir Path clone;
+  private final int firstPort = defaultPortsAreFree() ? DEFAULT_PORT : Ports.block(PROCESSES);
+
+  private static boolean defaultPortsAreFree() {
+    return IntStream.of(DEFAULT_PORT, 16_379, 26_379)
+        .flatMap(first -> IntStream.range(first, first + PROCESSES))
+        .allMatch(Ports::isFree);
+  }
+
+  @Test
+  void theWalkthroughWorksAsWritten() throws Exception {
+    copyLaunchers();
+    String readme = Files.readString(Programs.root().resolve("README.md"));
+    List<MatchResult> steps =
+        STEP.matcher(readme.substring(readme.indexOf("## Watch a failover"))).results().toList();
+    assertThat(steps).as("the Sentinel step and the cluster step").hasSize(2);
+
+    try (RunningUp group = up(steps.getFirst().group(1))) {
+      group.awaitTable(PROCESSES);
+      replay(steps.getFirst().group(2));
+      group.awaitLine("\\+switch-master");
+      group.awaitLine("node +" + firstPort + " +restarted .* as replica");
+      group.signal("INT");
+      group.awaitEnd();
+    }
+    try (RunningUp cluster = up(steps.getLast().group(1))) {
+      for (RunningUp.Row node : cluster.awaitTable(PROCESSES)) {
+        assertThat(node.folder()).startsWith(clone);
+        Await.until(
+            "the cluster is up",
+            Duration.ofSeconds(60),
+            () -> Resp.text(node.port(), "CLUSTER", "INFO").contains("cluster_state:ok"));
+      }
+      replay(steps.getLast().group(2));
+    }
+  }
+
+  /** Shares the build but not {@code .vigil}, which may hold the developer's own data. */
+  private void copyLaunchers() throws IOException {
+    Script.Result result =
+        Script.run(
+            clone,
+            Map.of("root", Programs.root().toString()),
+            "ln -s \"$root/target\" . && cp -a \"$root/vigil\" \"$root/bin\" .");
+    assertThat(result.code()).as(result.output()).isZero();
+  }
+
+  private RunningUp up(String line) throws IOException {
+    List<String> command = new ArrayList<>(List.of(line.split(" ")));
+    if (firstPort != DEFAULT_PORT) {
+      command.addAll(List.of("--port", Integer.toString(firstPort)));
+    }
+    return RunningUp.start(
+        new ProcessBuilder(command).directory(clone.toFile()), clone.resolve("up.out"));
+  }
+
+  private void replay(String transcript) throws IOException {
+    String expected =
+        PORT.matcher(transcript)
+            .replaceAll(
+                port ->
+                    Integer.toString(Integer.parseInt(port.group()) - DEFAULT_PORT + firstPort));
+    Files.writeString(clone.resolve("transcript"), expected);
+    Files.writeString(
+        clone.resolve("replay.sh"),
+        """
+        while IFS= read -r -u 3 line; do
+          if [[ $line == '$ '* ]]; then
+            echo "$line"
+            eval "${line:2}"
+          fi
+        done 3< transcript
+        """);
+    // script(1) provides the terminal, without which vigil-cli prints raw replies.
+    Script.Result result =
+        Script.run(clone, Map.of(), "exec script -qec 'bash replay.sh' /dev/null");
+    assertThat(result.output()).isEqualToNormalizingNewlines(expected);
+  }
+}
