@@ -1,0 +1,56 @@
+package io.vigil.core.fuzz;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.vigil.core.base.SplitArguments;
+import io.vigil.core.node.TestClient;
+import java.util.Arrays;
+import java.util.List;
+
+/** Commands from which the targets generate their seeds. */
+final class Samples {
+  /** Each entry builds one value at the key {@code k}. */
+  static final List<String> VALUES =
+      List.of(
+          "SET k 12345",
+          "SET k " + "abc".repeat(30) + " EX 1000",
+          "PFADD k a b c",
+          "RPUSH k a 1 -5000 70000 12345678901 " + "x".repeat(70),
+          "SADD k 1 2 70000",
+          "SADD k a b 3",
+          "HSET k a 1 b two",
+          "HSET k a 1 b two c 3;HEXPIRE k 1000 FIELDS 2 a c",
+          "ZADD k 1 a 2.5 b inf c -3 4",
+          "ARSET k 0 a 1 2.5;ARSET k 100000 b;ARINSERT k c",
+          "XADD k 1-1 a 1;XADD k 2-1 a 2;XADD k 3-1 b 3 c 4;XDEL k 2-1",
+          "XADD k 1-1 a 1;XADD k 2-1 a 2;XADD k 3-1 a 3;XGROUP CREATE k g 0;XGROUP CREATE k h"
+              + " $;XREADGROUP GROUP g c COUNT 1 STREAMS k >;XREADGROUP GROUP g d COUNT 1 STREAMS k"
+              + " >");
+
+  static final String FUNCTION =
+      "FUNCTION LOAD \"#!lua name=l\\nredis.register_function('f', function() return 1 end)\"";
+
+  private Samples() {}
+
+  /** Encodes inline commands, separated by semicolons, as RESP. */
+  static String resp(String commands) {
+    StringBuilder encoded = new StringBuilder();
+    for (String command : commands.split(";")) {
+      encoded.append(TestClient.encode(SplitArguments.of(command).toArray(String[]::new)));
+    }
+    return encoded.toString();
+  }
+
+  /** An input whose first byte selects what the target does with the rest. */
+  static byte[] input(int mode, String content) {
+    return ((char) mode + content).getBytes(ISO_8859_1);
+  }
+
+  static byte[] input(int mode, byte[] content) {
+    return input(mode, new String(content, ISO_8859_1));
+  }
+
+  static byte[] content(byte[] input) {
+    return Arrays.copyOfRange(input, 1, input.length);
+  }
+}
