@@ -1,6 +1,5 @@
 package io.vigil.core.observe.config;
 
-import io.vigil.core.base.Glob;
 import io.vigil.core.base.SplitArguments;
 import io.vigil.core.base.Version;
 import io.vigil.core.env.Disk;
@@ -91,16 +90,19 @@ public final class ConfigLoader {
   public void load(String file, String standardInput, String options) throws ConfigError {
     StringBuilder text = new StringBuilder();
     if (file != null) {
-      text.append(readAll(file));
+      for (String match : files(file)) {
+        appendLines(text, read(match));
+      }
     }
     long linesOfFile = text.chars().filter(c -> c == '\n').count() + 1;
     if (standardInput != null) {
       log.warning("Reading config from stdin");
-      text.append(standardInput);
+      appendLines(text, standardInput);
     }
     text.append('\n').append(options);
     settings.savePoints.startLoading();
     parse(text.toString(), file, linesOfFile);
+    checkLogFile();
     settings.savePoints.endLoading();
     checkWhole();
   }
@@ -115,52 +117,43 @@ public final class ConfigLoader {
 
   // ---- files
 
-  /** The text of a file, or of all files that a pattern matches. */
-  private String readAll(String path) throws ConfigError {
-    boolean pattern = path.chars().anyMatch(c -> c == '*' || c == '?' || c == '[');
-    StringBuilder text = new StringBuilder();
-    String current = path;
-    try {
-      for (String match : pattern ? matching(path) : List.of(path)) {
-        current = match;
-        text.append(ConfigText.read(disk, match));
-      }
-    } catch (IOException e) {
-      throw new ConfigError(
-          "Fatal error, can't open config file '" + current + "': " + e.getMessage());
+  /** The file itself, or the files that a pattern matches. */
+  private List<String> files(String path) throws ConfigError {
+    if (!FilePattern.hasWildcard(path)) {
+      return List.of(path);
     }
-    return text.toString();
+    try {
+      List<String> files = FilePattern.expand(disk, path);
+      if (files.isEmpty()) {
+        log.warning("No config file matches '" + path + "'");
+      }
+      return files;
+    } catch (IOException e) {
+      throw cannotOpen(path, e);
+    }
   }
 
-  /** Files that match a pattern, in order; a component of the path at a time. */
-  private List<String> matching(String pattern) {
-    List<String> found = List.of(pattern.startsWith("/") ? "/" : "");
-    for (String component : pattern.split("/")) {
-      if (component.isEmpty()) {
-        continue;
-      }
-      List<String> next = new ArrayList<>();
-      for (String parent : found) {
-        for (String name : names(parent.isEmpty() ? "." : parent)) {
-          boolean hidden = name.startsWith(".") && !component.startsWith(".");
-          if (!hidden && Glob.matches(component, name)) {
-            next.add(
-                parent.isEmpty() || parent.endsWith("/") ? parent + name : parent + "/" + name);
-          }
-        }
-      }
-      found = next;
+  private String read(String file) throws ConfigError {
+    try {
+      return ConfigText.read(disk, file);
+    } catch (IOException e) {
+      throw cannotOpen(file, e);
     }
-    return found;
   }
 
-  private List<String> names(String directory) {
-    try {
-      return disk.list(directory);
-    } catch (IOException e) {
-      // A pattern that leads nowhere matches nothing, so that an empty conf.d may be included.
-      return List.of();
+  private static ConfigError cannotOpen(String path, IOException reason) {
+    return new ConfigError(
+        "Fatal error, can't open config file '" + path + "': " + reason.getMessage());
+  }
+
+  /**
+   * Keeps the last line of one source, such as a comment, from swallowing the first of the next.
+   */
+  private static void appendLines(StringBuilder text, String lines) {
+    if (!text.isEmpty() && text.charAt(text.length() - 1) != '\n') {
+      text.append('\n');
     }
+    text.append(lines);
   }
 
   // ---- lines
@@ -180,7 +173,6 @@ public final class ConfigLoader {
         throw fatal(place, e.getMessage());
       }
     }
-    checkLogFile();
   }
 
   /** What to print when the line at {@code place} (null: the whole) cannot be used. */
@@ -268,7 +260,9 @@ public final class ConfigLoader {
               + " files in each other");
     }
     depth++;
-    parse(readAll(path), path, Long.MAX_VALUE);
+    for (String file : files(path)) {
+      parse(read(file), file, Long.MAX_VALUE);
+    }
     depth--;
   }
 
