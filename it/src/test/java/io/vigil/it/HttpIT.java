@@ -1,8 +1,11 @@
 package io.vigil.it;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -11,6 +14,8 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -109,6 +114,57 @@ class HttpIT {
       assertThat(refused.process().onExit().join().exitValue()).isEqualTo(1);
       assertThat(refused.output())
           .contains("Could not listen for HTTP on *:" + taken.port() + ": Address already in use");
+    }
+  }
+
+  @Test
+  void fiveThousandIdleConnectionsDoNotShutOutHealth() throws Exception {
+    DescriptorRoom.need(6000);
+    String request = "GET /health HTTP/1.1\r\nHost: x\r\n";
+    try (DataNode server =
+        DataNode.oursWith(
+            List.of("VIGIL_HEAP=48"),
+            folder,
+            "--save",
+            "",
+            "--maxclients",
+            "100",
+            "--tcp-backlog",
+            "4096")) {
+      for (String sent : List.of("", request, request + "\r\n")) {
+        int port = Ports.block(1);
+        assertThat(server.call("CONFIG", "SET", "vigil-http-port", "" + port)).isEqualTo("OK");
+        List<Socket> idle = new ArrayList<>();
+        try {
+          while (idle.size() < 5000) {
+            idle.add(new Socket(InetAddress.getLoopbackAddress(), port));
+            idle.getLast().getOutputStream().write(sent.getBytes(ISO_8859_1));
+          }
+          assertThat(answer(port, "/health")).as(sent).isEqualTo("200 primary\n");
+        } finally {
+          for (Socket socket : idle) {
+            socket.close();
+          }
+        }
+      }
+    }
+  }
+
+  @Test
+  void anOptionalIpv6AddressIsSkippedWithoutIpv6() throws IOException {
+    int port = Ports.block(1);
+    List<String> noIpv6 = List.of("JAVA_TOOL_OPTIONS=-Djava.net.preferIPv4Stack=true");
+    try (DataNode _ =
+        DataNode.oursWith(
+            noIpv6,
+            folder,
+            "--save",
+            "",
+            "--bind",
+            "127.0.0.1 -::1",
+            "--vigil-http-port",
+            "" + port)) {
+      assertThat(answer(port, "/health")).isEqualTo("200 primary\n");
     }
   }
 }

@@ -2,6 +2,7 @@ package io.vigil.server;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.vigil.core.env.Host;
 import io.vigil.core.env.Log;
 import io.vigil.core.node.Health;
 import io.vigil.core.node.Served;
@@ -12,12 +13,11 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.channels.UnsupportedAddressTypeException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -43,14 +43,26 @@ final class HttpDoor {
   private final Log log;
   private final Served served;
   private final Consumer<Runnable> core;
-  private final Executor threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final HttpWorkers threads = new HttpWorkers();
   private List<HttpServer> servers = List.of();
 
   static {
     // Who sends or reads slowly, or just stays, does not keep others out.
     System.setProperty("sun.net.httpserver.maxReqTime", "10");
     System.setProperty("sun.net.httpserver.maxRspTime", "30");
-    System.setProperty("jdk.httpserver.maxConnections", "200");
+    System.setProperty("sun.net.httpserver.clockTick", "1000");
+    System.setProperty("sun.net.httpserver.maxIdleConnections", "64");
+    System.setProperty("sun.net.httpserver.maxReqHeaderSize", "16384");
+  }
+
+  /**
+   * Lets HTTP use the file descriptors that clients and data files do not need. A connection that
+   * has sent nothing holds no buffer. Must be called before the first listener opens.
+   */
+  static void limitConnections(long openFilesLimit, long maxClients) {
+    long spare = openFilesLimit - maxClients - Host.FILES_BESIDE_CLIENTS;
+    System.setProperty(
+        "jdk.httpserver.maxConnections", Integer.toString(Math.clamp(spare, 200, 8192)));
   }
 
   private record Answer(int status, String type, String text) {}
@@ -87,7 +99,7 @@ final class HttpDoor {
       try {
         opened.add(listen(host, port));
       } catch (IOException e) {
-        if (!optional || !(e instanceof BindException)) {
+        if (!isUnsupportedFamily(e) && !(optional && e instanceof BindException)) {
           log.warning("Could not listen for HTTP on " + host + ":" + port + ": " + e.getMessage());
           close();
           return false;
@@ -95,6 +107,11 @@ final class HttpDoor {
       }
     }
     return true;
+  }
+
+  /** Such an address is skipped, as it is for the client port. */
+  private static boolean isUnsupportedFamily(IOException error) {
+    return error.getCause() instanceof UnsupportedAddressTypeException;
   }
 
   /** The JDK's sockets for all of IPv4 take all of IPv6 too. */
@@ -108,7 +125,7 @@ final class HttpDoor {
         host.equals("*")
             ? new InetSocketAddress(port)
             : new InetSocketAddress(InetAddress.getByName(host), port);
-    HttpServer server = HttpServer.create(address, 0);
+    HttpServer server = HttpServer.create(address, settings.tcpBacklog.getInt());
     server.createContext("/", this::serve);
     server.setExecutor(threads);
     server.start();
@@ -127,7 +144,7 @@ final class HttpDoor {
       boolean head = method.equals("HEAD");
       Answer answer =
           head || method.equals("GET")
-              ? answer(exchange.getRequestURI().getPath())
+              ? threads.respond(() -> answer(exchange.getRequestURI().getPath()))
               : new Answer(405, PLAIN, "only GET and HEAD are answered\n");
       byte[] body = answer.text.getBytes(StandardCharsets.UTF_8);
       exchange.getResponseHeaders().set("Content-Type", answer.type);

@@ -128,6 +128,7 @@ final class ServerProcess {
     log.notice("monotonic clock: POSIX clock_gettime");
     doors = new Doors(configuration.registry, env.network(), log, served);
     shutdown = new ShutdownSequence(env, served.owner(this::stopListening));
+    HttpDoor.limitConnections(host.openFilesLimit(), settings.maxClients.get());
     httpDoor = new HttpDoor(configuration.registry, log, served, transport::execute);
     if (!doors.open() || !httpDoor.open()) {
       return 1;
@@ -137,6 +138,7 @@ final class ServerProcess {
     SystemWarnings.backlog(log, settings.tcpBacklog.getInt());
     if (!sentinel) {
       log.warning("Server initialized");
+      SystemWarnings.smallMemory(log, host.physicalMemoryBytes());
     }
     Signals.install(interrupt -> onSignal(transport, interrupt), () -> Failure.aborted(log));
     // Whoever started us is gone, and our replicas go as we do: nobody is waited for, as what is

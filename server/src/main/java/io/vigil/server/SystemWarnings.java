@@ -8,6 +8,8 @@ import java.nio.charset.StandardCharsets;
 
 /** What Redis says at start about settings of the kernel. */
 final class SystemWarnings {
+  private static final long MIN_MEMORY_MIB = 256;
+
   private SystemWarnings() {}
 
   /** Warns when the kernel would cut the queue of connections that wait to be accepted. */
@@ -35,6 +37,18 @@ final class SystemWarnings {
           "WARNING: You specified a maxmemory value that is less than 1MB (current value is "
               + maxMemoryBytes
               + " bytes). Are you sure this is what you really want?");
+    }
+  }
+
+  /** Warns when the container or machine is too small for the JVM; 0 bytes means unknown. */
+  static void smallMemory(Log log, long memoryBytes) {
+    if (memoryBytes > 0 && memoryBytes < MIN_MEMORY_MIB << 20) {
+      log.warning(
+          "WARNING: Only "
+              + (memoryBytes >> 20)
+              + " MiB of memory are available. Vigil needs at least "
+              + MIN_MEMORY_MIB
+              + " MiB; with less, the kernel may kill it under load.");
     }
   }
 
