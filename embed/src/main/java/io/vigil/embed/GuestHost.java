@@ -52,6 +52,11 @@ final class GuestHost implements Host {
   }
 
   @Override
+  public boolean isOtherProcess(long id) {
+    return process.isOtherProcess(id);
+  }
+
+  @Override
   public long physicalMemoryBytes() {
     return process.physicalMemoryBytes();
   }

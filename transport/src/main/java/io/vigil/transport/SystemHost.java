@@ -53,6 +53,16 @@ public final class SystemHost implements Host {
     return ProcessHandle.current().pid();
   }
 
+  @Override
+  public boolean isOtherProcess(long id) {
+    // Linux also finds zombies, and threads by their ids, which a restarted container reuses.
+    String status = read("/proc/" + id + "/status");
+    boolean isProcess =
+        status.isEmpty()
+            || (numberAfter(status, "\nTgid:") == id && !status.contains("\nState:\tZ"));
+    return id != processId() && isProcess && ProcessHandle.of(id).isPresent();
+  }
+
   /**
    * {@inheritDoc} An eighth of the heap, at least 24 MiB, stays free for buffers of clients and for
    * the collector.

@@ -16,6 +16,11 @@ public interface Host {
   /** Process id. */
   long processId();
 
+  /** Whether a process other than this one is running under {@code id}. */
+  default boolean isOtherProcess(long id) {
+    return false;
+  }
+
   /** Bytes the data set may take in this process: the hard limit of the account. */
   long dataLimitBytes();
 

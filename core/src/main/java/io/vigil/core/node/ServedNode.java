@@ -13,6 +13,7 @@ import java.util.List;
 public final class ServedNode implements Served {
   private final StartedFrom from;
   private final Node node;
+  private final StaleFiles staleFiles;
 
   /**
    * Makes the node, with all that its configuration says.
@@ -27,6 +28,7 @@ public final class ServedNode implements Served {
   public ServedNode(Env env, StartedFrom from, PlantedBug bug) throws ConfigError {
     this.from = from;
     this.node = new Node(env, from.registry(), bug);
+    this.staleFiles = new StaleFiles(env, from.registry().settings());
     rename();
     node.loadUsers();
     if (node.cluster() != null) {
@@ -111,6 +113,7 @@ public final class ServedNode implements Served {
   @Override
   public void start(ShutdownSequence shutdown, Runnable ready) {
     node.shutdownSequence(shutdown);
+    staleFiles.remove();
     node.start(ready);
   }
 }
