@@ -169,6 +169,9 @@ public final class ReplyReader {
     if (lineEnd < 0) {
       return null;
     }
+    if (lineEnd == start) {
+      throw malformed("empty line", "");
+    }
     byte mark = buffer[start];
     String text = new String(buffer, start + 1, lineEnd - start - 1, StandardCharsets.ISO_8859_1);
     start = lineEnd + 2;
