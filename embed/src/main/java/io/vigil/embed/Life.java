@@ -12,6 +12,7 @@ import io.vigil.core.observe.config.ConfigError;
 import io.vigil.core.observe.config.ConfigLoader;
 import io.vigil.core.observe.config.ConfigRegistry;
 import io.vigil.core.observe.config.Settings;
+import io.vigil.transport.HeapReserve;
 import io.vigil.transport.SystemDisk;
 import io.vigil.transport.Transport;
 import java.io.IOException;
@@ -39,6 +40,8 @@ final class Life {
   private record Parts(
       Transport transport, Served served, ShutdownSequence shutdown, Watches watches) {}
 
+  private static final GuestLog.Role NO_ROLE = () -> 'C';
+
   private final Blueprint blueprint;
   private final GuestLog log;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
@@ -48,6 +51,7 @@ final class Life {
   private final Set<Runnable> refusals = ConcurrentHashMap.newKeySet();
 
   private final Thread thread;
+  private final HeapReserve reserve = HeapReserve.forEmbeddedNode();
 
   /** Null before the sockets are open, and after the end. */
   private volatile Parts parts;
@@ -56,6 +60,7 @@ final class Life {
   private volatile boolean killed;
   private volatile boolean unsaved;
   private volatile Throwable failure;
+  private volatile boolean crashed;
 
   /** Completes when a suspended node may go on; null where it is not suspended. */
   private CompletableFuture<Void> suspension;
@@ -107,20 +112,46 @@ final class Life {
 
   private void live() {
     try {
+      serve();
+    } finally {
+      // The node's memory is freed first, since the heap may be full.
+      reserve.release();
+      parts = null;
+      transport = null;
+      log.role(NO_ROLE);
+      announceEnd();
+    }
+  }
+
+  private void serve() {
+    try {
       build();
     } catch (Throwable e) { // Errors too: whoever waits must hear of it.
-      ready.completeExceptionally(e);
+      reserve.release();
       kill(transport);
+      ready.completeExceptionally(e);
     }
     if (transport != null) {
       transport.run();
     }
-    parts = null;
-    transport = null;
-    log.role(() -> 'C');
-    over.complete(null);
-    ready.completeExceptionally(new Ended());
-    refusals.forEach(Runnable::run);
+  }
+
+  private void announceEnd() {
+    try {
+      if (crashed) {
+        String cause =
+            failure instanceof OutOfMemoryError
+                ? "because the JVM ran out of memory"
+                : "by a bug in Vigil: please report it";
+        String text = "Node " + blueprint.address() + " has ended " + cause;
+        log.warning(text + ": " + failure);
+        report(text, failure);
+      }
+    } finally {
+      over.complete(null);
+      ready.completeExceptionally(new Ended());
+      refusals.forEach(Runnable::run);
+    }
   }
 
   private static void kill(Transport loops) {
@@ -185,11 +216,12 @@ final class Life {
 
   /** A bug: nobody knows what state the node is in, so it ends. Its program goes on. */
   private void failed(Throwable bug) {
+    reserve.release();
+    if (!crashed) {
+      failure = bug;
+      crashed = true;
+    }
     kill(transport);
-    String text =
-        "Node " + blueprint.address() + " stopped because of a bug in Vigil: please report it";
-    log.warning(text + ": " + bug);
-    report(text, bug);
   }
 
   private void report(String text, Throwable why) {

@@ -2,6 +2,13 @@ package io.vigil.server;
 
 import io.vigil.core.base.Version;
 import io.vigil.core.env.Log;
+import io.vigil.transport.HeapReserve;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * The end after a bug: an exception that nothing was made to handle leaves a state that nobody
@@ -13,19 +20,66 @@ final class Failure {
 
   private static final String NAME = "Vigil " + Version.VIGIL + " (as Redis " + Version.REDIS + ")";
 
+  private static final long REPORT_TIMEOUT_MS = 2000;
+
+  // Everything on the way to halt() exists in advance: on a full heap even loading a class fails.
+  private static final Runtime RUNTIME = Runtime.getRuntime();
+  private static final HeapReserve RESERVE = HeapReserve.forServer();
+  private static final FileOutputStream STDERR = new FileOutputStream(FileDescriptor.err);
+  private static final byte[] SHORT_REPORT =
+      (NAME + " crashed: java.lang.OutOfMemoryError, with no memory left for a report\n")
+          .getBytes(StandardCharsets.US_ASCII);
+  private static final Thread WATCHDOG = new Thread(Failure::haltAfterTimeout, "vigil-exit");
+
   private Failure() {}
 
   /** Reports {@code failure} through {@code log} and ends the process. Does not return. */
-  static void stop(Log log, Throwable failure) {
+  static synchronized void stop(Log log, Throwable failure) {
+    try {
+      RESERVE.release();
+      WATCHDOG.interrupt();
+      reportFailure(log, failure);
+    } finally {
+      RUNTIME.halt(STATUS);
+    }
+  }
+
+  private static void reportFailure(Log log, Throwable failure) {
+    boolean reported = false;
     try {
       log.warning("=== VIGIL BUG REPORT START: Cut & paste starting from here ===");
       log.warning(NAME + " crashed: " + failure);
+      reported = true;
       for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
         report(log, cause.toString(), cause.getStackTrace());
       }
       log.warning("=== VIGIL BUG REPORT END. Please report it with the lines above ===");
     } finally {
-      Runtime.getRuntime().halt(STATUS); // even when there is no memory left to report
+      if (!reported) { // Another thread took the reserve.
+        writeShortReport(SHORT_REPORT.length);
+      }
+    }
+  }
+
+  private static void writeShortReport(int length) {
+    try {
+      STDERR.write(SHORT_REPORT, 0, length);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Ends the process even if the report blocks, for example on a full pipe. */
+  private static void haltAfterTimeout() {
+    while (!Thread.interrupted()) {
+      LockSupport.park();
+    }
+    try {
+      Thread.sleep(REPORT_TIMEOUT_MS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      RUNTIME.halt(STATUS);
     }
   }
 
@@ -49,6 +103,10 @@ final class Failure {
 
   /** Makes every thread report through {@code log} what it did not handle. */
   static void watchAllThreads(Log log) {
+    RUNTIME.removeShutdownHook(WATCHDOG); // Initializes the JDK classes that halt() needs.
+    writeShortReport(0); // Links the native method.
+    WATCHDOG.setDaemon(true);
+    WATCHDOG.start();
     Thread.setDefaultUncaughtExceptionHandler((unused, failure) -> stop(log, failure));
   }
 }

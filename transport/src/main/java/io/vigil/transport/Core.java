@@ -32,6 +32,12 @@ final class Core<T> {
   private final List<Side<T>> toWake = new ArrayList<>();
   private Side<T> inside;
 
+  /** Created in advance, because the failure may be a full heap. */
+  private final RuntimeException abandonedError =
+      new IllegalStateException("Another event loop has failed");
+
+  private boolean abandoned;
+
   Core(int loops) {
     lock = loops > 1 ? new ReentrantLock() : null;
   }
@@ -94,8 +100,27 @@ final class Core<T> {
   void enter(Side<T> side) {
     if (lock != null) {
       lock.lock();
+      if (abandoned) {
+        throw abandonedError;
+      }
       inside = side;
     }
+  }
+
+  /**
+   * Releases the lock if the calling loop failed while holding it. The node's state is then
+   * unknown, so every later {@link #enter} throws, and its caller must call this too.
+   */
+  void abandon() {
+    while (lock != null && lock.isHeldByCurrentThread()) {
+      abandoned = true;
+      lock.unlock();
+    }
+  }
+
+  /** Whether {@code failure} only results from another loop's failure. */
+  boolean isAbandonment(Throwable failure) {
+    return abandonedError.equals(failure);
   }
 
   void exit() {

@@ -24,6 +24,7 @@ import java.util.function.Consumer;
 public final class Transport {
   private static final long RELEASE_EVERY_MS = 1000;
 
+  private final Core<StreamConnection> core;
   private final EventLoop[] loops;
   private final OffloadPool offload;
   private final Consumer<Throwable> onFailure;
@@ -43,7 +44,7 @@ public final class Transport {
   Transport(
       Host host, Log log, int loops, Consumer<Throwable> onFailure, SelectorProvider sockets) {
     this.onFailure = onFailure;
-    Core<StreamConnection> core = new Core<>(loops);
+    core = new Core<>(loops);
     this.loops = new EventLoop[loops];
     TimerHeap timers = new TimerHeap(() -> this.loops[0].noteWork());
     for (int i = 0; i < loops; i++) {
@@ -92,9 +93,13 @@ public final class Transport {
    */
   public void run() {
     List<Thread> others = new ArrayList<>();
-    for (int i = 1; i < loops.length; i++) {
-      EventLoop loop = loops[i];
-      others.add(start("vigil-loop-" + i, () -> guard(loop)));
+    try {
+      for (int i = 1; i < loops.length; i++) {
+        EventLoop loop = loops[i];
+        others.add(start("vigil-loop-" + i, () -> guard(loop)));
+      }
+    } catch (OutOfMemoryError noThread) {
+      onFailure.accept(noThread);
     }
     guard(loops[0]);
     others.forEach(Transport::awaitEnd);
@@ -135,7 +140,11 @@ public final class Transport {
     try {
       loop.run();
     } catch (Throwable failure) { // Errors too: a loop that ends in silence is a dead server.
-      onFailure.accept(failure);
+      if (!core.isAbandonment(failure)) {
+        onFailure.accept(failure);
+      }
+    } finally {
+      core.abandon();
     }
   }
 
