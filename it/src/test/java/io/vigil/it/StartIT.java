@@ -353,7 +353,7 @@ class StartIT {
   void printsItsUsage(String option) throws Exception {
     try (ServerProcess server = ServerProcess.start(folder, option)) {
       assertThat(server.awaitExit()).isEqualTo(1);
-      assertThat(server.output()).startsWith("Usage: ./redis-server [/path/to/redis.conf]");
+      assertThat(server.output()).startsWith("Usage: vigil-server [/path/to/redis.conf]");
     }
   }
 }

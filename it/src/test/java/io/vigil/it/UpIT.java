@@ -314,7 +314,7 @@ class UpIT {
       first.awaitTable(1);
       try (RunningUp second = up("second.log")) {
         assertThat(second.awaitEnd()).isEqualTo(1);
-        assertThat(second.output()).containsPattern("Another `vigil up` \\(pid \\d+\\) runs on ");
+        assertThat(second.output()).containsPattern("Another `vigil up` \\(pid \\d+\\) is using ");
       }
     }
   }

@@ -6,22 +6,22 @@ import io.vigil.core.base.Version;
 final class Usage {
   private static final String TEXT =
       """
-      Usage: ./redis-server [/path/to/redis.conf] [options] [-]
-             ./redis-server - (read config from stdin)
-             ./redis-server -v or --version
-             ./redis-server -h or --help
+      Usage: vigil-server [/path/to/redis.conf] [options] [-]
+             vigil-server - (read config from stdin)
+             vigil-server -v or --version
+             vigil-server -h or --help
 
       Examples:
-             ./redis-server (run the server with default conf)
-             echo 'maxmemory 128mb' | ./redis-server -
-             ./redis-server /etc/redis/6379.conf
-             ./redis-server --port 7777
-             ./redis-server --port 7777 --replicaof 127.0.0.1 8888
-             ./redis-server /etc/myredis.conf --loglevel verbose -
-             ./redis-server /etc/myredis.conf --loglevel verbose
+             vigil-server (run the server with default conf)
+             echo 'maxmemory 128mb' | vigil-server -
+             vigil-server /etc/redis/6379.conf
+             vigil-server --port 7777
+             vigil-server --port 7777 --replicaof 127.0.0.1 8888
+             vigil-server /etc/myredis.conf --loglevel verbose -
+             vigil-server /etc/myredis.conf --loglevel verbose
 
       Sentinel mode:
-             ./redis-server /etc/sentinel.conf --sentinel
+             vigil-server /etc/sentinel.conf --sentinel
       """;
 
   private Usage() {}

@@ -221,7 +221,7 @@ class LauncherTest {
     Process process = start(scratch, Map.of(), root.resolve("vigil").toString(), "start");
     assertThat(errors(process))
         .containsExactly(
-            "vigil: there is no word 'start'; the words are up, build, test, help and --version");
+            "vigil: unknown command 'start'; the commands are up, build, test, help and --version");
     assertThat(process.exitValue()).isEqualTo(2);
   }
 

@@ -89,7 +89,7 @@ final class GroupFolder implements Closeable {
   private static GroupLayout newLayout(UpOptions options) {
     boolean cluster = options.cluster() > 0;
     if (cluster && options.sentinels() > 0) {
-      throw new UpException("The nodes of a cluster need no Sentinels: leave out --sentinels.");
+      throw new UpException("A cluster does not use Sentinels: omit --sentinels.");
     }
     int usualReplicas = cluster ? 1 : 2;
     int usualSentinels = cluster ? 0 : 3;
@@ -120,9 +120,9 @@ final class GroupFolder implements Closeable {
       throw new UpException(
           "Another `vigil up` (pid "
               + pid
-              + ") runs on "
+              + ") is using "
               + options.directory()
-              + ". Stop it, or choose another folder with --dir.");
+              + ". Stop it, or choose another directory with --dir.");
     }
     try {
       return new GroupFolder(options, lockFile);
@@ -134,6 +134,11 @@ final class GroupFolder implements Closeable {
 
   private void checkSame(UpOptions options, Properties stored) {
     check("port", options.port(), stored);
+    if (options.cluster() > 0 && number(stored, "cluster") == 1) {
+      throw new UpException(
+          directory
+              + " holds a replication group, not a cluster. Choose another directory with --dir.");
+    }
     check("cluster", options.cluster(), stored);
     check("replicas", options.replicas(), stored);
     check("sentinels", options.sentinels(), stored);
@@ -141,14 +146,14 @@ final class GroupFolder implements Closeable {
       throw new UpException(
           "The group in "
               + directory
-              + " has another password. Leave out --password: the group keeps its own.");
+              + " has a different password. Omit --password to use the stored one.");
     }
   }
 
   private void check(String name, int asked, Properties stored) {
     if (asked >= 0 && asked != number(stored, name)) {
       throw new UpException(
-          "The group in %s was made with --%s %s, not %d. Leave out --%s, or choose another folder with --dir."
+          "The group in %s was created with --%s %s, not %d. Omit --%s, or choose another directory with --dir."
               .formatted(directory, name, stored.getProperty(name), asked, name));
     }
   }
@@ -158,7 +163,7 @@ final class GroupFolder implements Closeable {
       return Integer.parseInt(stored.getProperty(name, ""));
     } catch (NumberFormatException e) {
       throw new UpException(
-          "%s: '%s' is not a number but '%s'. Mend it, or remove the folder if its data may go."
+          "%s: '%s' must be a number, not '%s'. Fix it, or delete the directory to discard its data."
               .formatted(directory.resolve("group.properties"), name, stored.getProperty(name)));
     }
   }

@@ -52,6 +52,15 @@ class GroupFolderTest {
   }
 
   @Test
+  void aClusterIsRefusedInTheDirectoryOfASentinelGroup() throws IOException {
+    try (GroupFolder folder = open()) {
+      folder.prepare();
+    }
+    assertThatThrownBy(() -> open("--cluster", "3"))
+        .hasMessageContaining("holds a replication group, not a cluster");
+  }
+
+  @Test
   void aNewSentinelIsToldOfTheReplicasAndTheOthers() throws IOException {
     try (GroupFolder folder = open("--port", "7000")) {
       folder.prepare();
@@ -123,10 +132,11 @@ class GroupFolderTest {
       folder.prepare();
     }
     assertThatThrownBy(() -> open("--replicas", "4"))
-        .hasMessageContaining("was made with --replicas 2, not 4.");
+        .hasMessageContaining("was created with --replicas 2, not 4.");
     assertThatThrownBy(() -> open("--port", "6379"))
-        .hasMessageContaining("was made with --port 7000, not 6379.");
-    assertThatThrownBy(() -> open("--password", "y")).hasMessageContaining("has another password");
+        .hasMessageContaining("was created with --port 7000, not 6379.");
+    assertThatThrownBy(() -> open("--password", "y"))
+        .hasMessageContaining("has a different password");
   }
 
   @Test
@@ -165,13 +175,13 @@ class GroupFolderTest {
     }
     assertThat(file).hasContent(written);
     assertThatThrownBy(() -> open("--cluster", "4"))
-        .hasMessageContaining("was made with --cluster 3, not 4.");
+        .hasMessageContaining("was created with --cluster 3, not 4.");
   }
 
   @Test
   void aClusterHasNoSentinelsAndNotTooManyNodes() {
     assertThatThrownBy(() -> open("--cluster", "3", "--sentinels", "3"))
-        .hasMessage("The nodes of a cluster need no Sentinels: leave out --sentinels.");
+        .hasMessage("A cluster does not use Sentinels: omit --sentinels.");
     assertThatThrownBy(() -> open("--cluster", "33", "--replicas", "3"))
         .hasMessage("--cluster 33 with --replicas 3 makes more than 100 nodes.");
     assertThatThrownBy(() -> open("--cluster", "2"))

@@ -2,6 +2,12 @@ package io.vigil.core.env;
 
 /** Where log lines go. The prefix (pid, role, time, mark) is the receiver's work. */
 public interface Log {
+  /**
+   * Logged where Redis gives the pid of a forked child. Log watchers match those lines, but a
+   * number would invite killing the wrong process.
+   */
+  String NO_CHILD_PID = "none (no fork)";
+
   /** Severity, in Redis's words. */
   enum Level {
     DEBUG,

@@ -1,6 +1,7 @@
 package io.vigil.core.replication;
 
 import io.vigil.core.env.Env;
+import io.vigil.core.env.Log;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.propagation.ReplicationStream;
 import java.io.IOException;
@@ -146,7 +147,7 @@ final class FullSync {
     if (diskless) {
       streaming = new StreamTarget(waiting, Ids.random(env.entropy()));
       persistence.startStream(streaming, allReadFieldDeadlines, this::streamEnded);
-      env.log().notice("Background RDB transfer started by pid " + env.host().processId());
+      env.log().notice("Background RDB transfer started by pid " + Log.NO_CHILD_PID);
     } else {
       startOfDiskSnapshot = here;
       diskSaysFieldDeadlines = persistence.hasFieldDeadlines();

@@ -1,6 +1,7 @@
 package io.vigil.core.persist.store;
 
 import io.vigil.core.env.Env;
+import io.vigil.core.env.Log;
 import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.persist.rdb.RdbFormat;
 import io.vigil.core.persist.rdb.RdbWriter;
@@ -289,7 +290,7 @@ public final class Persistence {
           fileEnded(failure, cancelled);
           then.ended(failure, cancelled);
         });
-    env.log().notice("Background saving started by pid " + env.host().processId());
+    env.log().notice("Background saving started by pid " + Log.NO_CHILD_PID);
   }
 
   private void fileEnded(IOException failure, boolean cancelled) {
