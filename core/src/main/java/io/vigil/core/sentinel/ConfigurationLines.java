@@ -73,6 +73,7 @@ final class ConfigurationLines {
     for (Map.Entry<String, String> renamed : primary.renamedCommands.entrySet()) {
       add("rename-command", name, renamed.getKey(), renamed.getValue());
     }
+    add(GroupState.MARK, GroupState.encode(primary));
   }
 
   private void addOptions(Sentinel sentinel, MonitoredPrimary primary) {
@@ -82,6 +83,9 @@ final class ConfigurationLines {
     }
     if (primary.failoverTimeoutMs != sentinel.timings().defaultFailoverTimeoutMs) {
       add("failover-timeout", name, Long.toString(primary.failoverTimeoutMs));
+    }
+    if (primary.forgetAfterMs != DeadMembers.DEFAULT_FORGET_AFTER_MS) {
+      add("forget-after-milliseconds", name, Long.toString(primary.forgetAfterMs));
     }
     if (primary.parallelSyncs != 1) {
       add("parallel-syncs", name, Integer.toString(primary.parallelSyncs));

@@ -45,6 +45,7 @@ public final class ConfigurationReader {
     usage.put("deny-scripts-reconfig", "yes|no");
     usage.put("down-after-milliseconds", "NAME MILLISECONDS");
     usage.put("failover-timeout", "NAME MILLISECONDS");
+    usage.put("forget-after-milliseconds", "NAME MILLISECONDS");
     usage.put("known-replica", "NAME IP PORT");
     usage.put("known-sentinel", "NAME IP PORT ID");
     usage.put("known-slave", "NAME IP PORT");

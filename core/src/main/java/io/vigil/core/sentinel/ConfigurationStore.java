@@ -10,6 +10,12 @@ public interface ConfigurationStore {
     void saved(String error);
   }
 
+  /** Why saving currently fails; null if it works. */
+  String failure();
+
+  /** The stored {@link GroupState} of each group. */
+  List<String> groupStates();
+
   /**
    * Writes {@code lines} (each the words that follow {@code sentinel}) in place of those that the
    * file has. Saves asked for while one is under way are joined into the next; the outcome comes in

@@ -311,7 +311,7 @@ final class Failover {
       return;
     }
     Tally tally = Tally.of(primary, epoch, sentinel.myId());
-    if (forced || tally.mine() >= primary.votesNeeded()) {
+    if (forced || (tally.mine() >= primary.votesNeeded() && primary.members.elects(epoch))) {
       elected(nowMs);
     } else if (tally.isWonByAnother(primary.votesNeeded())) {
       abort("-failover-abort-not-elected", nowMs);

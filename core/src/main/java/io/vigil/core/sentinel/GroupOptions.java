@@ -1,5 +1,6 @@
 package io.vigil.core.sentinel;
 
+import io.vigil.core.base.Numbers;
 import java.util.List;
 
 /** The options of one group that the configuration file sets. */
@@ -9,6 +10,7 @@ final class GroupOptions {
       List.of(
           "down-after-milliseconds",
           "failover-timeout",
+          "forget-after-milliseconds",
           "parallel-syncs",
           "notification-script",
           "client-reconfig-script",
@@ -30,6 +32,13 @@ final class GroupOptions {
     switch (option) {
       case "down-after-milliseconds" -> primary.downAfterMs = positive(value);
       case "failover-timeout" -> primary.failoverTimeoutMs = positive(value);
+      case "forget-after-milliseconds" -> {
+        primary.forgetAfterMs = Numbers.parseLong(value).orElse(-1);
+        if (primary.forgetAfterMs < 0) {
+          throw new SentinelException(
+              "'" + value + "' is not a number of milliseconds, or 0 for never.");
+        }
+      }
       case "parallel-syncs" -> primary.parallelSyncs = (int) ConfigurationReader.number(value);
       case "notification-script" -> {
         requireExecutable(

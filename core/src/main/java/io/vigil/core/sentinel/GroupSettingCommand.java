@@ -74,6 +74,11 @@ final class GroupSettingCommand {
         primary.failoverTimeoutMs = value > 0 ? value : primary.failoverTimeoutMs;
         yield value > 0 ? accept() : invalid(option);
       }
+      case "forget-after-milliseconds" -> {
+        long value = number(0);
+        primary.forgetAfterMs = value >= 0 ? value : primary.forgetAfterMs;
+        yield value >= 0 ? accept() : invalid(option);
+      }
       case "parallel-syncs" -> {
         long value = number(1);
         primary.parallelSyncs =

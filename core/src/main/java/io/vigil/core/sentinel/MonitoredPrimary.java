@@ -22,6 +22,7 @@ final class MonitoredPrimary extends DataNode {
   String authUser;
   String authPassword;
   long rebootDownAfterMs;
+  long forgetAfterMs = DeadMembers.DEFAULT_FORGET_AFTER_MS;
   final Map<String, String> renamedCommands = new LinkedHashMap<>();
 
   final Map<String, MonitoredReplica> replicas = new LinkedHashMap<>();
@@ -52,6 +53,12 @@ final class MonitoredPrimary extends DataNode {
   /** A node of the group takes writes only while Sentinels let it. */
   boolean lendsWrites;
 
+  /** Identifies the group's data: 40 hex digits, or null while unknown. Persisted. */
+  String groupId;
+
+  final Membership members = new Membership(this);
+  final FormerPrimaries formerPrimaries = new FormerPrimaries(this);
+  final QuorumCheck quorumCheck = new QuorumCheck(this);
   final WriteLoans loans;
   final Failover failover;
   private long watchedSinceMs;
@@ -391,6 +398,8 @@ final class MonitoredPrimary extends DataNode {
     start();
     replicas.values().forEach(Instance::start);
     sentinels.values().forEach(Instance::start);
+    members.start();
+    GroupUpkeep.schedule(this);
   }
 
   /** An earlier life of this Sentinel may have let any of these nodes write until just now. */
@@ -419,6 +428,7 @@ final class MonitoredPrimary extends DataNode {
   @Override
   void release() {
     super.release();
+    formerPrimaries.clear();
     replicas.values().forEach(Instance::release);
     sentinels.values().forEach(Instance::release);
   }

@@ -9,6 +9,7 @@ import java.util.List;
  */
 final class OtherSentinel extends Instance {
   private final MonitoredPrimary primary;
+  final MemberExchange exchange = new MemberExchange(this);
 
   /** It said, lately, that the primary is down. */
   boolean saysPrimaryDown;
@@ -64,6 +65,7 @@ final class OtherSentinel extends Instance {
   void sendPeriodic(long nowMs, Deadline deadline) {
     pingWhenDue(nowMs, deadline);
     publishWhenDue(nowMs, deadline);
+    exchange.sendWhenDue(nowMs, deadline);
   }
 
   @Override
@@ -78,7 +80,7 @@ final class OtherSentinel extends Instance {
   }
 
   boolean isReachable() {
-    return link.isConnected() && !subjectivelyDown;
+    return link.isConnected() && !subjectivelyDown && !exchange.isMisdirected();
   }
 
   /**
@@ -90,6 +92,10 @@ final class OtherSentinel extends Instance {
       return;
     }
     lastAskMs = nowMs;
+    if (standing) {
+      // Replies come in order, so the voter's id and member list are known before its vote counts.
+      exchange.sendNow();
+    }
     link.send(
         this::answered,
         command("SENTINEL"),
@@ -101,7 +107,9 @@ final class OtherSentinel extends Instance {
   }
 
   private void answered(Reply reply) {
-    if (!(reply instanceof Reply.Array array) || array.elements().size() != 3) {
+    if (exchange.isMisdirected()
+        || !(reply instanceof Reply.Array array)
+        || array.elements().size() != 3) {
       return;
     }
     List<Reply> parts = array.elements();

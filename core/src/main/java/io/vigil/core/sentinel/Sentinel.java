@@ -350,6 +350,7 @@ public final class Sentinel {
     if (primary == null) {
       return;
     }
+    primary.members.heardHello(hello.speakerId());
     OtherSentinel speaker = knowSpeaker(primary, hello);
     if (Long.compareUnsigned(hello.currentEpoch(), currentEpoch) > 0) {
       adoptEpoch(hello.currentEpoch(), primary);
@@ -388,9 +389,8 @@ public final class Sentinel {
               hello.speaker().host(),
               hello.speaker().port(),
               hello.speakerId()));
-    } else {
-      forgetPredecessor(primary, hello);
     }
+    vacateAddress(primary, hello, known == null);
     OtherSentinel added = addSentinel(primary, hello.speakerId(), hello.speaker());
     if (known == null) {
       events.notice("+sentinel", added, "");
@@ -400,18 +400,21 @@ public final class Sentinel {
   }
 
   /**
-   * Two ids cannot be at one address: the older one is of a Sentinel that is no more, and would
-   * count in every majority. All groups forget it.
+   * Two ids at one address would count one process twice. A new Sentinel takes the place of the one
+   * that was there. If a known one moved there, the other stays counted, with port 0 until its next
+   * hello. Either way the number of known Sentinels does not shrink.
    */
-  private void forgetPredecessor(MonitoredPrimary primary, HelloMessage hello) {
+  private void vacateAddress(MonitoredPrimary primary, HelloMessage hello, boolean isNew) {
+    boolean replaces = isNew;
     for (OtherSentinel other : List.copyOf(primary.sentinels.values())) {
       if (names.areSame(other.address, hello.speaker())) {
         events.notice("+sentinel-invalid-addr", other, "");
-        for (MonitoredPrimary group : primaries.values()) {
-          OtherSentinel stale = group.sentinels.remove(other.runId);
-          if (stale != null) {
-            stale.release();
-          }
+        primary.sentinels.remove(other.runId).release();
+        if (replaces) {
+          primary.members.displaced(other.runId, hello.speakerId());
+          replaces = false;
+        } else {
+          addSentinel(primary, other.runId, new Address(other.address.host(), 0));
         }
       }
     }
@@ -587,6 +590,8 @@ public final class Sentinel {
     primary.sentinels.values().forEach(Instance::release);
     primary.sentinels.clear();
     primary.restart(primary.currentAddress(), List.of());
+    primary.members.reset();
+    primary.formerPrimaries.clear();
     events.warning("+reset-master", primary, "");
     primary.step();
   }
@@ -594,6 +599,11 @@ public final class Sentinel {
   /** The statements that bring this state back: what follows {@code sentinel} in the file. */
   List<List<String>> configurationLines() {
     return ConfigurationLines.of(this);
+  }
+
+  /** Why the configuration cannot be saved; null if it can. */
+  String saveFailure() {
+    return store.failure();
   }
 
   void saveConfiguration() {

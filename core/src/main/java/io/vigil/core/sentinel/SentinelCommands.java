@@ -263,30 +263,12 @@ final class SentinelCommands {
   }
 
   private void checkQuorum(Invocation call) {
-    MonitoredPrimary primary = group(call);
-    int usable = 1;
-    for (OtherSentinel other : primary.sentinels.values()) {
-      usable += other.subjectivelyDown ? 0 : 1;
+    QuorumCheck.Result result = group(call).quorumCheck.run();
+    if (result.ok()) {
+      call.reply().simple(result.text());
+    } else {
+      call.reply().error(result.text());
     }
-    boolean quorum = usable >= primary.quorum;
-    boolean majority = usable >= (primary.sentinels.size() + 1) / 2 + 1;
-    if (quorum && majority) {
-      call.reply()
-          .simple(
-              "OK "
-                  + usable
-                  + " usable Sentinels. Quorum and failover authorization can be reached");
-      return;
-    }
-    StringBuilder text = new StringBuilder("NOQUORUM " + usable + " usable Sentinels. ");
-    if (!quorum) {
-      text.append("Not enough available Sentinels to reach the specified quorum for this master");
-    }
-    if (!majority) {
-      text.append(quorum ? "" : ". ");
-      text.append("Not enough available Sentinels to reach the majority and authorize a failover");
-    }
-    call.reply().error(text.toString());
   }
 
   private CommandSpec helpDeclaration() {
@@ -348,7 +330,27 @@ final class SentinelCommands {
             ArgumentSpec.arg("ip", Type.STRING),
             ArgumentSpec.arg("port", Type.INTEGER),
             ArgumentSpec.arg("current-epoch", Type.INTEGER),
-            ArgumentSpec.arg("runid", Type.STRING)));
+            ArgumentSpec.arg("runid", Type.STRING)),
+        sub(
+            "sync-members",
+            "7.0.0",
+            4,
+            "Exchanges a group's member list with another Sentinel.",
+            this::syncMembers,
+            groupName(),
+            ArgumentSpec.arg("report", Type.STRING)));
+  }
+
+  private void syncMembers(Invocation call) {
+    Membership members = group(call).members;
+    MemberReport report;
+    try {
+      report = MemberReport.parse(call.text(3));
+    } catch (IllegalArgumentException malformed) {
+      throw new CommandError("ERR Invalid member report");
+    }
+    members.receive(report);
+    call.reply().bulk(members.report().encode());
   }
 
   private void monitor(Invocation call) {

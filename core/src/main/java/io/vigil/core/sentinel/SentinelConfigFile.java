@@ -33,6 +33,7 @@ public final class SentinelConfigFile implements ConfigurationStore {
   private final List<Outcome> waiting = new ArrayList<>();
   private List<List<String>> newest;
   private boolean writing;
+  private String lastError;
 
   /** {@code lines} is the file as it was read at start. */
   public SentinelConfigFile(Env env, String path, List<String> lines) {
@@ -44,6 +45,23 @@ public final class SentinelConfigFile implements ConfigurationStore {
   /** Says which {@code user} lines the file is to have from the next save on. */
   public void users(Supplier<List<String>> lines) {
     users = lines;
+  }
+
+  @Override
+  public String failure() {
+    return lastError;
+  }
+
+  @Override
+  public List<String> groupStates() {
+    return fileLines.stream()
+        .filter(SentinelConfigFile::isGroupState)
+        .map(line -> line.substring(GroupState.MARK.length()))
+        .toList();
+  }
+
+  private static boolean isGroupState(String line) {
+    return line.startsWith(GroupState.MARK + " ");
   }
 
   @Override
@@ -84,6 +102,7 @@ public final class SentinelConfigFile implements ConfigurationStore {
           .warning(
               "WARNING: Sentinel was not able to save the new configuration on disk!!!: " + error);
     }
+    lastError = error;
     writing = false;
     for (Outcome outcome : served) {
       outcome.saved(error);
@@ -143,6 +162,9 @@ public final class SentinelConfigFile implements ConfigurationStore {
 
   /** The option a line sets, or null when it is not a {@code sentinel} line. */
   private static String sentinelOption(String line) {
+    if (isGroupState(line)) {
+      return GroupState.MARK;
+    }
     String[] words = line.strip().split("\\s+", 3);
     boolean isStatement = words.length >= 2 && words[0].equalsIgnoreCase("sentinel");
     return isStatement ? option(words[1]) : null;
@@ -154,6 +176,9 @@ public final class SentinelConfigFile implements ConfigurationStore {
   }
 
   private static String render(List<String> words) {
+    if (words.getFirst().equals(GroupState.MARK)) {
+      return String.join(" ", words);
+    }
     StringBuilder line = new StringBuilder("sentinel");
     for (String word : words) {
       line.append(' ').append(Quote.ifNeeded(word));

@@ -51,7 +51,9 @@ final class SentinelHelp {
           "SET <master-name> <option> <value> [<option> <value> ...]",
           "    Set configuration parameters for certain masters.",
           "SIMULATE-FAILURE [CRASH-AFTER-ELECTION] [CRASH-AFTER-PROMOTION] [HELP]",
-          "    Simulate a Sentinel crash.");
+          "    Simulate a Sentinel crash.",
+          "SYNC-MEMBERS <master-name> <report>",
+          "    Exchange the member list with another Sentinel (internal).");
 
   private SentinelHelp() {}
 }

@@ -22,6 +22,7 @@ import java.util.function.Supplier;
 /** The door to this package: what a node that is a Sentinel needs of it. */
 public final class SentinelService {
   private final Sentinel sentinel;
+  private final ConfigurationStore store;
 
   /** Publishes an event to the clients that subscribed to its name. */
   @FunctionalInterface
@@ -44,6 +45,7 @@ public final class SentinelService {
       int listenPort,
       Links links,
       PlantedBug bug) {
+    this.store = store;
     this.sentinel =
         new Sentinel(
             env,
@@ -69,6 +71,7 @@ public final class SentinelService {
   /** Takes the {@code sentinel} statements of the configuration file, in any order. */
   public void configure(List<Statement> statements) throws Refused {
     new ConfigurationReader(sentinel).read(statements);
+    GroupState.restore(sentinel, store.groupStates());
   }
 
   /** Starts watching. */

@@ -1,0 +1,87 @@
+package io.vigil.core.sentinel;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Whether a group's Sentinels could elect a leader now, for SENTINEL CKQUORUM and the log. */
+final class QuorumCheck {
+  /** Startup and membership changes pass through states that are not worth a warning. */
+  private static final long LOG_AFTER_MS = 5_000;
+
+  /** The verdict, with the text of the CKQUORUM reply. */
+  record Result(boolean ok, String text) {}
+
+  private final MonitoredPrimary group;
+  private long lastOkMs;
+  private String logged;
+
+  QuorumCheck(MonitoredPrimary group) {
+    this.group = group;
+    this.lastOkMs = group.sentinel.nowMs();
+  }
+
+  Result run() {
+    Sentinel sentinel = group.sentinel;
+    Set<String> usable = new HashSet<>();
+    List<String> notes = new ArrayList<>();
+    if (sentinel.saveFailure() == null) {
+      usable.add(sentinel.myId());
+    } else {
+      String reason = sentinel.saveFailure().replaceAll("[\r\n]", " ");
+      notes.add("This Sentinel cannot save its configuration, so it cannot vote: " + reason);
+    }
+    for (OtherSentinel other : group.sentinels.values()) {
+      if (other.subjectivelyDown || other.exchange.isMisdirected()) {
+        continue;
+      }
+      if (group.members.contacts.canSave(other.runId)) {
+        usable.add(other.runId);
+      } else {
+        notes.add("Sentinel " + other.address.joined() + " cannot save its configuration");
+      }
+    }
+    List<String> sentences = obstacles(usable);
+    boolean ok = sentences.isEmpty();
+    if (ok) {
+      sentences.add("Quorum and failover authorization can be reached");
+    }
+    sentences.addFirst((ok ? "OK " : "NOQUORUM ") + usable.size() + " usable Sentinels");
+    sentences.addAll(notes);
+    return new Result(ok, String.join(". ", sentences));
+  }
+
+  private List<String> obstacles(Set<String> usable) {
+    List<String> obstacles = new ArrayList<>();
+    if (usable.size() < group.quorum) {
+      obstacles.add("Not enough available Sentinels to reach the specified quorum for this master");
+    }
+    if (usable.size() <= (group.sentinels.size() + 1) / 2) {
+      obstacles.add(
+          "Not enough available Sentinels to reach the majority and authorize a failover");
+    } else if (!group.members.authorizes(usable::contains)) {
+      obstacles.add(
+          "No majority of the "
+              + group.members.voters().size()
+              + " Sentinels on the member list is available. If the missing ones are gone for"
+              + " good, run SENTINEL RESET");
+    }
+    return obstacles;
+  }
+
+  /** Logs a lasting obstacle once, and its end. */
+  void logChanges(long nowMs) {
+    Result result = run();
+    if (result.ok) {
+      lastOkMs = nowMs;
+      if (logged != null) {
+        logged = null;
+        group.sentinel.env().log().notice("Failover of '" + group.name + "' is possible again");
+      }
+    } else if (nowMs - lastOkMs > LOG_AFTER_MS && !result.text.equals(logged)) {
+      logged = result.text;
+      group.sentinel.env().log().warning("Failover of '" + group.name + "' would fail: " + logged);
+    }
+  }
+}

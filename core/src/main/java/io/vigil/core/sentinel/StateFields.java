@@ -1,0 +1,85 @@
+package io.vigil.core.sentinel;
+
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * The text form of Vigil's own Sentinel state, on disk and on the wire: {@code name=a,b other=c},
+ * with percent-encoded values. Readers skip unknown fields, so later versions can add some.
+ * Malformed input raises {@link IllegalArgumentException}.
+ */
+final class StateFields {
+  private final Map<String, List<String>> fields = new LinkedHashMap<>();
+
+  static StateFields parse(String text) {
+    StateFields parsed = new StateFields();
+    for (String field : text.strip().split(" +", -1)) {
+      int equals = field.indexOf('=');
+      if (equals < 1) {
+        throw new IllegalArgumentException("expected name=value");
+      }
+      parsed.putAll(
+          field.substring(0, equals),
+          Arrays.stream(field.substring(equals + 1).split(",", -1))
+              .map(value -> URLDecoder.decode(value, StandardCharsets.UTF_8))
+              .toList());
+    }
+    return parsed;
+  }
+
+  /** Sets a field; null leaves it out. */
+  void put(String name, Object value) {
+    if (value != null) {
+      fields.put(name, List.of(value.toString()));
+    }
+  }
+
+  void putAll(String name, Collection<String> values) {
+    if (!values.isEmpty()) {
+      fields.put(name, List.copyOf(values));
+    }
+  }
+
+  boolean has(String name) {
+    return fields.containsKey(name);
+  }
+
+  List<String> all(String name) {
+    return fields.getOrDefault(name, List.of());
+  }
+
+  String text(String name) {
+    if (all(name).size() != 1) {
+      throw new IllegalArgumentException("expected one value for '" + name + "'");
+    }
+    return all(name).getFirst();
+  }
+
+  /** A non-negative number that can be incremented without overflow. */
+  long counter(String name) {
+    long value = Long.parseLong(text(name));
+    if (value < 0 || value > Long.MAX_VALUE / 2) {
+      throw new IllegalArgumentException("'" + name + "' is out of range");
+    }
+    return value;
+  }
+
+  String encode() {
+    return fields.entrySet().stream()
+        .map(field -> field.getKey() + "=" + encode(field.getValue()))
+        .collect(Collectors.joining(" "));
+  }
+
+  private static String encode(List<String> values) {
+    return values.stream()
+        .map(value -> URLEncoder.encode(value, StandardCharsets.UTF_8))
+        .collect(Collectors.joining(","));
+  }
+}
