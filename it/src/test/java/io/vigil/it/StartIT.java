@@ -58,7 +58,8 @@ class StartIT {
       String stamp = "\\d\\d [A-Z][a-z]{2} \\d{4} \\d\\d:\\d\\d:\\d\\d\\.\\d{3}";
       String pid = Long.toString(server.pid());
       assertThat(server.output())
-          .containsPattern(pid + ":C " + stamp + " # oO0OoO0OoO0Oo Redis is starting")
+          .containsPattern(
+              pid + ":C " + stamp + " # oO0OoO0OoO0Oo Vigil \\d+\\.\\d+\\S* is starting")
           .containsPattern(pid + ":C " + stamp + " # Configuration loaded")
           .containsPattern(pid + ":M " + stamp + " \\* Running mode=standalone, port=" + port)
           .containsPattern(pid + ":M " + stamp + " # Server initialized")

@@ -145,7 +145,7 @@ final class HttpDoor {
       Answer answer =
           head || method.equals("GET")
               ? threads.respond(() -> answer(exchange.getRequestURI().getPath()))
-              : new Answer(405, PLAIN, "only GET and HEAD are answered\n");
+              : new Answer(405, PLAIN, "only GET and HEAD are allowed\n");
       byte[] body = answer.text.getBytes(StandardCharsets.UTF_8);
       exchange.getResponseHeaders().set("Content-Type", answer.type);
       exchange.sendResponseHeaders(answer.status, head ? -1 : body.length);
@@ -160,7 +160,7 @@ final class HttpDoor {
     core.accept(() -> answer.complete(answerInCore(path)));
     return answer
         .completeOnTimeout(
-            new Answer(503, PLAIN, "no answer within " + PATIENCE_SECONDS + " seconds\n"),
+            new Answer(503, PLAIN, "no response within " + PATIENCE_SECONDS + " seconds\n"),
             PATIENCE_SECONDS,
             TimeUnit.SECONDS)
         .join();

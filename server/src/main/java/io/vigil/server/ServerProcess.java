@@ -151,7 +151,7 @@ final class ServerProcess {
   }
 
   private void announce() {
-    log.warning("oO0OoO0OoO0Oo Redis is starting oO0OoO0OoO0Oo");
+    log.warning("oO0OoO0OoO0Oo Vigil " + Version.VIGIL + " is starting oO0OoO0OoO0Oo");
     log.warning(
         "Redis version="
             + Version.REDIS
@@ -218,7 +218,7 @@ final class ServerProcess {
     try {
       disk.delete(Persistence.temporaryName(host.processId()));
     } catch (IOException e) {
-      log.fromSignalHandler("The unfinished data file stays: " + e.getMessage());
+      log.fromSignalHandler("Could not remove the incomplete RDB file: " + e.getMessage());
     }
   }
 

@@ -72,7 +72,7 @@ final class ClusterScanCommand {
             arg("type", Type.STRING).token("TYPE").optional(),
             arg("slot", Type.INTEGER).token("SLOT").optional())
         .tips("nondeterministic_output", "request_policy:special", "response_policy:special")
-        .summary("Walks through the keys of a cluster step by step.")
+        .summary("Iterates over the keys of the whole cluster with a cursor.")
         .complexity("O(N) where N is the number of keys shown")
         .handler(common.guarded((DataInvocation in) -> scan(in)));
   }

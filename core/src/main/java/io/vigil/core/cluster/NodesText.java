@@ -329,7 +329,7 @@ final class NodesText {
   private static int number(String digits, int most, String word) throws Damaged {
     long number = Numbers.parseLong(digits).orElse(-1);
     if (number < 0 || number > most) {
-      throw new Damaged("'" + digits + "' is no number from 0 to " + most + ": " + word);
+      throw new Damaged("'" + digits + "' is not a number from 0 to " + most + ": " + word);
     }
     return (int) number;
   }

@@ -49,7 +49,7 @@ final class SlotCommands {
   private CommandSpec several(String name, boolean add) {
     return ClusterCommands.change(name, "3.0.0", -3)
         .arguments(arg("slot", INTEGER).multiple())
-        .summary(add ? "Gives slots to this node." : "Takes slots from whoever has them.")
+        .summary(add ? "Assigns slots to this node." : "Marks slots as unassigned.")
         .complexity("O(N) where N is the number of slots named")
         .handler(
             common.guarded(
@@ -70,8 +70,7 @@ final class SlotCommands {
         .arguments(
             block("start-slot_end-slot", arg("start-slot", INTEGER), arg("end-slot", INTEGER))
                 .multiple())
-        .summary(
-            add ? "Gives ranges of slots to this node." : "Takes ranges of slots from their nodes.")
+        .summary(add ? "Assigns slot ranges to this node." : "Marks slot ranges as unassigned.")
         .complexity("O(N) where N is the number of slots in the ranges")
         .handler(common.guarded(in -> changeRanges(in, add)));
   }
@@ -140,7 +139,7 @@ final class SlotCommands {
 
   private CommandSpec flushSlots() {
     return ClusterCommands.change("flushslots", "3.0.0", 2)
-        .summary("Takes all slots from this node, which must be empty.")
+        .summary("Unassigns all slots of this node, which must be empty.")
         .complexity("O(1)")
         .handler(
             common.guarded(
@@ -163,7 +162,7 @@ final class SlotCommands {
                 arg("node-id", STRING).token("MIGRATING"),
                 arg("node-id", STRING).token("NODE"),
                 flag("stable", "STABLE")))
-        .summary("Says that the keys of a slot leave or come, or whose it is.")
+        .summary("Sets a slot's migration state or owner.")
         .complexity("O(1)")
         .handler(common.guarded(this::setSlot));
   }
@@ -281,7 +280,7 @@ final class SlotCommands {
   private CommandSpec keySlot() {
     return ClusterCommands.sub("keyslot", "3.0.0", 3)
         .arguments(arg("key", STRING))
-        .summary("Tells the slot of a key.")
+        .summary("Returns a key's hash slot.")
         .complexity("O(N) where N is the number of bytes of the key")
         .handler(
             common.guarded(
@@ -311,8 +310,8 @@ final class SlotCommands {
     return ClusterCommands.sub("getkeysinslot", "3.0.0", 4)
         .tips(ClusterCommands.CHANCE)
         .arguments(arg("slot", INTEGER), arg("count", INTEGER))
-        .summary("Names some keys that this node has in a slot.")
-        .complexity("O(N) where N is the number of keys asked for")
+        .summary("Lists this node's keys in a slot, up to a count.")
+        .complexity("O(N) where N is the number of keys requested")
         .handler(
             common.guarded(
                 in -> {

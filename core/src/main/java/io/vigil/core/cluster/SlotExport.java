@@ -121,7 +121,7 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
         pauseWhenDue();
       }
       case "REQUEST-FAILOVER" -> grant();
-      default -> end(State.FAILED, "The target says " + word + ", which nobody understands");
+      default -> end(State.FAILED, "The target sent " + word + ", which is not a known message");
     }
   }
 
@@ -182,7 +182,7 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
   void written(Arguments words) {
     State state = record.state();
     if (state == State.PAUSED) {
-      end(State.FAILED, "A write came although writes had been stopped");
+      end(State.FAILED, "A write arrived while writes were paused");
     }
     if (state != State.SNAPSHOTTING && state != State.REPLICATING) {
       return; // Not yet copied.
@@ -193,7 +193,7 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
     }
     long most = cluster.server.mostUnsentBytes();
     if (most > 0 && changes.pendingBytes() + link.unsentBytes() > most) {
-      end(State.FAILED, "The target takes changes more slowly than they are made");
+      end(State.FAILED, "The target cannot keep up with the write rate");
     } else if (state == State.REPLICATING) {
       changes.moveTo(link.output());
       link.flush();
@@ -215,7 +215,7 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
 
   private void grant() {
     if (record.state() != State.PAUSED || !isOwner()) {
-      end(State.FAILED, "The target asks for slots that it cannot have now");
+      end(State.FAILED, "The target requested the slots at an unexpected stage");
       return;
     }
     cluster.server.pauseWrites(Purpose.SLOTS, 2 * silenceMs());
@@ -246,7 +246,7 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
     if (given && record.state() == State.GRANTED) {
       end(State.SUCCESS, "");
     } else {
-      end(State.FAILED, "Somebody else has got one of the slots");
+      end(State.FAILED, "Another node now owns one of the slots");
     }
   }
 
@@ -263,7 +263,7 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
     } else if (state == State.PAUSED && nowMs - stepMs > PAUSE_MS) {
       end(State.FAILED, "The target did not ask for the slots in time");
     } else if (nowMs - heardMs > timeoutMs()) {
-      end(State.FAILED, "The target was silent for too long");
+      end(State.FAILED, "The target timed out");
     } else if (state != State.CONNECTING) {
       if (acknowledge) {
         link.say("ACK");
@@ -284,7 +284,7 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
     if (copying) {
       cluster.server.endCopy();
     }
-    link.close("the move of slots has ended");
+    link.close("the slot migration has ended");
     changes.clear();
     cluster.migrations.ended(this);
   }

@@ -62,7 +62,7 @@ final class SlotImport implements Dialog {
 
   private void awaitEmptySlots(Deferred answer) {
     if (record.isOver() || session.isClosing()) {
-      end(State.FAILED, "The source has gone");
+      end(State.FAILED, "The source disconnected");
     } else if (record.slots.stream().anyMatch(slot -> cluster.server.keysIn(slot) > 0)) {
       cluster.env.timers().schedule(CHECK_MS, () -> awaitEmptySlots(answer));
     } else {
@@ -74,7 +74,7 @@ final class SlotImport implements Dialog {
 
   private void admit(Deferred answer, String error) {
     if (error != null) {
-      finish(State.FAILED, "The marks of the slots could not be saved: " + error);
+      finish(State.FAILED, "The slots' migration state could not be saved: " + error);
     }
     if (record.isOver()) {
       answer.complete(reply -> reply.error("ERR " + record.message()));
@@ -109,9 +109,9 @@ final class SlotImport implements Dialog {
     } else if (!cluster.server.apply(session, record.slots, words)) {
       end(
           State.FAILED,
-          "The source has said "
+          "The source sent "
               + words.text(0)
-              + ", which has failed or is no write to the slots");
+              + ", which failed or is not a write to the migrating slots");
     }
   }
 
@@ -128,7 +128,7 @@ final class SlotImport implements Dialog {
       }
       case "PAUSED" -> whenSafe(cluster.nowMs() + SAFETY_MS, this::ask);
       case "FAILOVER-GRANTED" -> takeSlots();
-      default -> end(State.FAILED, "The source says " + word + ", which nobody understands");
+      default -> end(State.FAILED, "The source sent " + word + ", which is not a known message");
     }
   }
 
@@ -167,7 +167,7 @@ final class SlotImport implements Dialog {
   private void takeSlots() {
     boolean timely = cluster.nowMs() - requestedMs < TAKE_WITHIN_MS;
     if (record.state() != State.REQUESTED || !timely) {
-      end(State.FAILED, "The source has given the slots too late");
+      end(State.FAILED, "The source granted the slots too late");
       return;
     }
     become(State.GRANTED);
@@ -214,7 +214,7 @@ final class SlotImport implements Dialog {
       return;
     }
     if (cluster.nowMs() - heardMs > cluster.settings.replTimeoutSeconds.get() * 1000) {
-      end(State.FAILED, "The source was silent for too long");
+      end(State.FAILED, "The source timed out");
       return;
     }
     if (acknowledge && record.state() != State.WAITING_FOR_ACK) {
@@ -229,7 +229,7 @@ final class SlotImport implements Dialog {
   void end(State state, String message) {
     finish(state, message);
     if (session.origin().mustObey()) {
-      session.close("the move of slots has ended");
+      session.close("the slot migration has ended");
     }
   }
 

@@ -140,7 +140,7 @@ final class SlotLink implements ConnectionEvents {
     if (known) {
       events.said(((Reply.Bulk) words.get(2)).text().toUpperCase(Locale.ROOT));
     } else {
-      fail("It says something that is not about slots");
+      fail("Unexpected message on the slot migration link");
     }
   }
 

@@ -45,8 +45,8 @@ final class SlotMigrationCommands {
                     flag("node-token", "NODE"),
                     arg("node-id", STRING))
                 .multiple())
-        .summary("Moves slots of this node to others, with their keys.")
-        .complexity("O(N) where N is the number of slots in the ranges; the rest follows later")
+        .summary("Starts an atomic migration of slots to other nodes.")
+        .complexity("O(N) where N is the number of slots; the migration runs in the background")
         .handler(common.guarded(this::migrate));
   }
 
@@ -168,8 +168,8 @@ final class SlotMigrationCommands {
 
   private CommandSpec cancel() {
     return ClusterCommands.change("cancelslotmigrations", "9.0.0", 2)
-        .summary("Gives up all moves of slots away from this node.")
-        .complexity("O(N) where N is the number of moves")
+        .summary("Cancels all outgoing slot migrations.")
+        .complexity("O(N) where N is the number of migrations")
         .handler(
             common.guarded(
                 in -> {
@@ -182,8 +182,8 @@ final class SlotMigrationCommands {
 
   private CommandSpec list() {
     return ClusterCommands.change("getslotmigrations", "9.0.0", 2)
-        .summary("Lists the moves of slots that run and the last that have ended.")
-        .complexity("O(N) where N is the number of moves")
+        .summary("Lists active and recent slot migrations.")
+        .complexity("O(N) where N is the number of migrations")
         .handler(common.guarded(this::list));
   }
 
@@ -226,7 +226,7 @@ final class SlotMigrationCommands {
 
   private CommandSpec synchronise() {
     return ClusterCommands.change("syncslots", "9.0.0", -3)
-        .summary("Is said by nodes among which slots move.")
+        .summary("Coordinates a slot migration between nodes. Internal.")
         .complexity("Depends on subcommand.")
         .handler(common.guarded(this::synchronise));
   }
@@ -282,7 +282,7 @@ final class SlotMigrationCommands {
     }
     ClusterNode source = source(in.text(4), slots);
     if (!in.mayBlock()) {
-      throw new CommandError("ERR Slots cannot come in by a transaction or a script");
+      throw new CommandError("ERR Slots cannot be imported inside a transaction or script");
     }
     cluster.migrations.take(name, slots, source, in.session(), in.defer());
   }

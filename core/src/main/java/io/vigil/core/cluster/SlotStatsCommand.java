@@ -76,7 +76,7 @@ final class SlotStatsCommand {
                         arg("limit", INTEGER).token("LIMIT").optional(),
                         oneOf("order", flag("asc", "ASC"), flag("desc", "DESC")).optional())
                     .token("ORDERBY")))
-        .summary("Tells what the slots of this node hold and cost.")
+        .summary("Returns usage statistics for this node's slots.")
         .complexity(
             "O(N) where N is the number of slots, O(N*log(N)) with ORDERBY; with memory-bytes, O(M)"
                 + " where M is the number of their keys")

@@ -75,8 +75,7 @@ final class CopiedData implements DataCopies {
     long bytes = keyspace.memory().usedBytes();
     if (bytes + bytes / 4 > keyspace.memory().limitBytes() - keyspace.memory().committedBytes()) {
       throw new CommandError(
-          "ERR There is no memory for a copy of the data, on which the script could be debugged."
-              + " Try SCRIPT DEBUG SYNC.");
+          "ERR Not enough memory to copy the dataset for debugging. Try SCRIPT DEBUG SYNC.");
     }
     copy = keyspace.beside();
     new Copying(in, task).begin();

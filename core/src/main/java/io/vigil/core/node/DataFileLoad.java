@@ -110,11 +110,7 @@ final class DataFileLoad extends DataFileVisitor {
   private void fail(String reason) {
     env.log()
         .warning(
-            "Error loading the data file "
-                + path
-                + ": "
-                + reason
-                + ". The file was left as it is.");
+            "Error loading the RDB file " + path + ": " + reason + ". The file was left as it is.");
     env.log().warning("Fatal error loading the DB, check server logs. Exiting.");
     env.host().exit(1);
   }

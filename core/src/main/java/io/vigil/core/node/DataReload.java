@@ -37,7 +37,7 @@ final class DataReload {
   void run(DataInvocation call, boolean save) {
     refuseInTransaction(call);
     if (loading.isActive() || persistence.isRunning()) {
-      throw new CommandError("ERR DEBUG RELOAD is not possible while data are saved or loaded");
+      throw new CommandError("ERR DEBUG RELOAD is not possible while saving or loading");
     }
     if (save && !persistence.save()) {
       throw new CommandError("ERR Error trying to save the RDB dump, check server logs.");
@@ -79,7 +79,7 @@ final class DataReload {
   void runAppendOnly(DataInvocation call) {
     refuseInTransaction(call);
     if (loading.isActive()) {
-      throw new CommandError("ERR DEBUG LOADAOF is not possible while data are loaded");
+      throw new CommandError("ERR DEBUG LOADAOF is not possible while loading");
     }
     tellWatchers(call);
     persistence.cancel();

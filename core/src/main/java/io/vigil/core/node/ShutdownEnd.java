@@ -28,7 +28,7 @@ final class ShutdownEnd {
   /** Starts or takes back a shutdown; {@code sequence} is null where none was bound. */
   static void of(ShutdownSequence sequence, ShutdownRequest request, Invocation in) {
     if (sequence == null) {
-      throw new CommandError("ERR SHUTDOWN is not possible: nothing ends this node");
+      throw new CommandError("ERR SHUTDOWN is not available on this node");
     }
     if (request.abort()) {
       if (!sequence.abort()) {

@@ -94,7 +94,7 @@ final class SlotTransfer {
         new CommandsTarget(new Pieces(receiver), NOTHING),
         (failure, cancelled) ->
             receiver.ended(
-                cancelled ? "it was given up" : failure == null ? null : failure.getMessage()));
+                cancelled ? "it was cancelled" : failure == null ? null : failure.getMessage()));
     return true;
   }
 

@@ -125,16 +125,13 @@ final class FullSync {
     boolean without = !allReadFieldDeadlines && persistence.hasFieldDeadlines();
     boolean diskless = (settings.disklessSync || without) && allTakeEndMark;
     if (without && diskless) {
-      env.log()
-          .warning(
-              "Fields of hashes have deadlines, which not every replica that waits can read: they"
-                  + " are sent without them");
+      env.log().warning("A waiting replica cannot read hash field TTLs: the full sync omits them");
     }
     if (!allReadFieldDeadlines && persistence.hasArrays()) {
       env.log()
           .warning(
-              "The data hold arrays, which not every replica that waits can read: one older than"
-                  + " Redis 8.8 refuses them, by the version of the data file");
+              "The dataset contains arrays: replicas older than Redis 8.8 will reject this"
+                  + " RDB version");
     }
     env.log()
         .notice(
@@ -249,7 +246,7 @@ final class FullSync {
     replica.fileSender = null;
     if (problem != null) {
       env.log().warning("SYNC failed. Can't open/stat DB after BGSAVE: " + problem.getMessage());
-      replica.session().close("data file not readable");
+      replica.session().close("RDB file not readable");
       return;
     }
     primary.putOnline(replica, false);

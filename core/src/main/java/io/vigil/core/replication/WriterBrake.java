@@ -55,9 +55,7 @@ final class WriterBrake {
       return;
     }
     if (replica.slowedMs == 0) {
-      env.log()
-          .notice(
-              "Writers are slowed until replica " + replica.name() + " has caught up a little.");
+      env.log().notice("Writers are throttled until replica " + replica.name() + " catches up.");
     }
     replica.slowedMs += HOLD_MS;
     counters.writersSlowedMs += HOLD_MS;

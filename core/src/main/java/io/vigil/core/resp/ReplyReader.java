@@ -229,7 +229,7 @@ public final class ReplyReader {
     return switch (text) {
       case "t" -> new Reply.Bool(true);
       case "f" -> new Reply.Bool(false);
-      default -> throw malformed("no truth value after '#'", text);
+      default -> throw malformed("no boolean after '#'", text);
     };
   }
 
@@ -276,7 +276,7 @@ public final class ReplyReader {
       throw malformed("aggregate length out of range", Long.toString(length));
     }
     if (stack.size() >= MAX_DEPTH) {
-      throw malformed("more than " + MAX_DEPTH + " aggregates in each other", "");
+      throw malformed("more than " + MAX_DEPTH + " nested aggregates", "");
     }
     Frame frame = new Frame(mark, mark == '%' || mark == '|' ? 2 * length : length);
     if (length == 0) {

@@ -114,7 +114,7 @@ final class Lending {
           .log()
           .warning(
               node.describe()
-                  + " asks for the right to write and refuses to be lent it: "
+                  + " requires a write lease but rejected the grant: "
                   + failure.text());
     }
   }
