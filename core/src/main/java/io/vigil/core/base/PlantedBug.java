@@ -13,6 +13,16 @@ public enum PlantedBug {
   VOTE_NOT_PERSISTED,
   /** A Sentinel lets a primary write for longer than it holds itself to that. */
   WRITE_LENT_TOO_LONG,
+  /** A restarted primary overwrites replicas that have more data. */
+  RESTART_NOT_CHECKED,
+  /** A replica that never completed a sync is promoted. */
+  UNSYNCED_PROMOTED,
+  /** A planned failover rewrites no configuration file and closes no client. */
+  HANDOVER_NOT_FINISHED,
+  /** A Sentinel chooses a replica without fencing the replicas first. */
+  REPLICAS_NOT_FENCED,
+  /** Whoever answers at a member's address is taken for that member. */
+  GROUP_NOT_CHECKED,
   /** A partial resynchronisation starts one byte late. */
   BACKLOG_OFF_BY_ONE,
   /** A write that changes nothing, such as a retry, is acknowledged without waiting. */

@@ -31,6 +31,8 @@ final class Aftermath implements AfterCommand {
   private long preImagesSeen;
   private ReplyGate gate;
 
+  private long changes;
+
   Aftermath(
       Monitors monitors,
       Tracking tracking,
@@ -48,11 +50,17 @@ final class Aftermath implements AfterCommand {
     this.times = times;
   }
 
+  /** How many changes commands have made since the start. */
+  long changes() {
+    return changes;
+  }
+
   @Override
   public void after(CommandContext context, long durationNanos) {
     DataInvocation invocation = (DataInvocation) context;
     commands++;
     saves.changes += invocation.dirtyCount();
+    changes += invocation.dirtyCount();
     gate.executed(invocation);
     if (invocation.origin() == Origin.LOADING) {
       return;

@@ -11,6 +11,7 @@ import io.vigil.core.persist.store.DataFileVisitor;
 import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.persist.store.Persistence;
+import io.vigil.core.propagation.Position;
 import io.vigil.core.session.CommandRunner;
 import io.vigil.core.session.Sessions;
 import java.io.IOException;
@@ -68,8 +69,14 @@ final class AofLoad {
    * @param baseBytes length of the base
    * @param totalBytes length of all files
    * @param lastIncrementBytes length of the last increment, to which further commands are appended
+   * @param position where the data stand in replication; null if the files do not say
    */
-  record Result(Manifest manifest, long baseBytes, long totalBytes, long lastIncrementBytes) {}
+  record Result(
+      Manifest manifest,
+      long baseBytes,
+      long totalBytes,
+      long lastIncrementBytes,
+      Position position) {}
 
   /** Who asked for it. */
   interface Owner {
@@ -118,7 +125,7 @@ final class AofLoad {
     }
     segments = manifest.toLoad();
     if (segments.isEmpty()) {
-      owner.loaded(new Result(manifest, 0, 0, 0));
+      owner.loaded(new Result(manifest, 0, 0, 0, null));
       return;
     }
     long totalBytes = 0;
@@ -238,7 +245,13 @@ final class AofLoad {
     }
     state.end();
     log("DB loaded from append only file", startedNanos);
-    owner.loaded(new Result(manifest, baseBytes, doneBytes, isBase ? 0 : segmentBytes));
+    owner.loaded(
+        new Result(
+            manifest,
+            baseBytes,
+            doneBytes,
+            isBase ? 0 : segmentBytes,
+            commands.annotations().position()));
   }
 
   private void log(String what, long sinceNanos) {
@@ -322,6 +335,7 @@ final class AofLoad {
     void end() {
       loading.commit();
       loaded(persistence.state(), 0);
+      commands.annotations().reset(facts().position());
       if (isOldStyle()) {
         env.log().notice("Reading the remaining AOF tail...");
       }

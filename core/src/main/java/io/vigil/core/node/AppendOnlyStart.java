@@ -5,8 +5,10 @@ import io.vigil.core.persist.aof.AofFiles;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.aof.Manifest;
 import io.vigil.core.persist.aof.ManifestException;
+import io.vigil.core.propagation.Position;
 import java.io.IOException;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 
 /** Loads the append-only file, and has it gone on with. What is wrong with it stops the node. */
 final class AppendOnlyStart {
@@ -25,10 +27,12 @@ final class AppendOnlyStart {
   }
 
   /** At the start of the node: {@code then} runs once changes are appended. */
-  void run(Runnable then) {
+  void run(Consumer<Position> then) {
     Manifest manifest = readManifest(file.files());
     if (manifest != null) {
-      loads.apply(file.files(), result -> append(result, then)).start(manifest);
+      loads
+          .apply(file.files(), result -> append(result, () -> then.accept(result.position())))
+          .start(manifest);
     }
   }
 

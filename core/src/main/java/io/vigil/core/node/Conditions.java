@@ -94,6 +94,11 @@ public interface Conditions extends ScriptConditions {
     return false;
   }
 
+  /** This primary restarted with less data than one of its replicas holds. */
+  default boolean isBehindReplica() {
+    return false;
+  }
+
   /** Host and port of the primary whose replica this node is, or null. */
   default String primaryAddress() {
     return null;

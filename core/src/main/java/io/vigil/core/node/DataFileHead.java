@@ -4,6 +4,7 @@ import io.vigil.core.base.Version;
 import io.vigil.core.env.Env;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.persist.store.Persistence.Purpose;
+import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.replication.ReplicaSide;
 import java.util.LinkedHashMap;
@@ -24,6 +25,7 @@ record DataFileHead(Env env, Keyspace keyspace, ReplicationStream stream, Replic
       facts.put("repl-id", stream.id());
       facts.put("repl-offset", Long.toString(stream.offset()));
     }
+    facts.put(Position.RDB_FIELD, replica.lineage().stored().encode());
     facts.put("aof-base", isBase ? "1" : "0");
     return facts;
   }

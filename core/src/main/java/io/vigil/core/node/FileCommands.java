@@ -1,6 +1,7 @@
 package io.vigil.core.node;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.persist.aof.PositionAnnotations;
 import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.resp.RequestParser;
 import io.vigil.core.resp.RequestParser.Outcome;
@@ -26,6 +27,8 @@ final class FileCommands {
   private final CommandRunner runner;
   private final DataSet data;
   private final Arguments arguments = new Arguments();
+  private final PositionAnnotations annotations = new PositionAnnotations();
+
   private String fileName;
   private long readBytes;
   private long wholeBytes;
@@ -67,7 +70,12 @@ final class FileCommands {
       if (first == '*') {
         runOne();
         count++;
-      } else if (first != '#') {
+        if (!session.inTransaction()) {
+          annotations.command();
+        }
+      } else if (first == '#') {
+        annotations.read(arguments.text(0));
+      } else {
         failure = badFormat();
       }
       if (!session.inTransaction()) {
@@ -100,6 +108,11 @@ final class FileCommands {
     return "Bad file format reading the append only file "
         + fileName
         + ": make a backup of your AOF file, then use ./redis-check-aof --fix <filename.manifest>";
+  }
+
+  /** The replication position of what has been run. */
+  PositionAnnotations annotations() {
+    return annotations;
   }
 
   /** Why the file cannot be loaded, or null. */

@@ -53,6 +53,16 @@ final class Guards implements Guard {
   static final Refusal IS_LOADING = Refusal.error("LOADING Redis is loading the dataset in memory");
   static final Refusal IS_REPLICA = Refusal.error("ERR Replica can't interact with the keyspace");
 
+  static final Refusal BEHIND_REPLICA =
+      Refusal.error(
+          "MASTERDOWN This primary restarted with less data than a replica holds and waits for a"
+              + " failover.");
+
+  /** Replies to a Sentinel's PING that make it, stock or not, replace this primary. */
+  private static final Refusal PING_BEHIND = Refusal.error("STALE A replica has newer data.");
+
+  private static final Refusal PING_PAUSED = Refusal.error("PAUSED All clients are paused.");
+
   private final Conditions conditions;
   private final BiFunction<Invocation, CommandSpec, Refusal> protection;
 
@@ -72,6 +82,10 @@ final class Guards implements Guard {
     }
     if (refusal == null && !in.origin().mustObey()) {
       refusal = conditions.misplacement(in, flags);
+    }
+    if (refusal == null
+        && (in.services().sessions().pause().isActive() || conditions.isBehindReplica())) {
+      refusal = roleInDoubt(in, flags);
     }
     if (refusal == null && in.session().canBeRedirected()) {
       refusal = redirection(in, flags);
@@ -136,6 +150,41 @@ final class Guards implements Guard {
         script
             ? "ERR The user executing the script " + denial.kind().sentence()
             : denial.error(in.command()));
+  }
+
+  /** While the role may be about to change, clients wait instead of getting its errors. */
+  private Refusal roleInDoubt(Invocation in, long flags) {
+    ClientPause pause = in.services().sessions().pause();
+    if (in.origin() != Origin.CLIENT || isFed(in.session())) {
+      return null;
+    }
+    if (isSentinelTraffic(in, flags)) {
+      boolean pingsPrimary = in.spec().has(TELLS_OF_DISK) && conditions.primaryAddress() == null;
+      if (pingsPrimary && conditions.isBehindReplica()) {
+        return PING_BEHIND;
+      }
+      return pingsPrimary && pause.mode() == ClientPause.Mode.ALL ? PING_PAUSED : null;
+    }
+    boolean usesKeys = usesKeys(in, flags);
+    boolean switching =
+        pause.isActive(ClientPause.Purpose.ROLE_SWITCH)
+            || (pause.isActive(ClientPause.Purpose.FAILOVER)
+                && conditions.primaryAddress() == null);
+    if ((usesKeys && pause.isActive(ClientPause.Purpose.RESTART))
+        || (switching && has(flags, WRITE))) {
+      return Refusal.POSTPONE;
+    }
+    return usesKeys && conditions.isBehindReplica() ? BEHIND_REPLICA : null;
+  }
+
+  private static boolean usesKeys(Invocation in, long flags) {
+    return has(flags, WRITE) || has(flags, READONLY) || in.spec().has(RUNS_SCRIPT);
+  }
+
+  /** What a Sentinel needs for a failover: a pause must not hold it up. */
+  private static boolean isSentinelTraffic(Invocation in, long flags) {
+    boolean replicates = has(flags, MAY_REPLICATE) && !in.spec().name().equals("publish");
+    return in.session().isSentinel() && !usesKeys(in, flags) && !replicates;
   }
 
   /** A replica sends clients that can be redirected to the primary. */
@@ -241,7 +290,7 @@ final class Guards implements Guard {
 
   private static Refusal pause(Invocation in, long flags) {
     ClientPause pause = in.services().sessions().pause();
-    if (!pause.isActive() || isFed(in.session())) {
+    if (!pause.isActive() || isFed(in.session()) || isSentinelTraffic(in, flags)) {
       return null;
     }
     if (in.origin() == Origin.PRIMARY_LINK && !pause.freezesStream()) {

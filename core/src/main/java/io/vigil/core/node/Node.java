@@ -52,6 +52,7 @@ import io.vigil.core.persist.store.SaveCommands;
 import io.vigil.core.persist.store.SaveState;
 import io.vigil.core.persist.store.SnapshotSource;
 import io.vigil.core.propagation.KeyspaceEvents;
+import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.Propagation;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.pubsub.PubSub;
@@ -373,6 +374,7 @@ public final class Node implements ServerRole {
     loading.onGrown(sessions.awaitingData()::releaseAll);
     loading.onStep(nanos -> observed.steps.add(StepTimes.Kind.LOAD, nanos));
     replica.primarySide(primary);
+    GroupWiring.bind(this, aftermath::changes);
     replica.onRoleChange(this::roleChanged);
     replica.onReplacement(this::allDataChange);
     effects.onServed(this::servedBlocked);
@@ -569,7 +571,7 @@ public final class Node implements ServerRole {
     outOfMemoryScore.apply();
     String preload = settings.preloadFile.get();
     if (settings.appendOnly.get() && preload.isEmpty()) {
-      appendOnlyStart().run(() -> loaded(null, ready));
+      appendOnlyStart().run(position -> loaded(position, ready));
     } else if (appendOnlyStart().findFiles()) {
       if (preload.isEmpty()) {
         loadDataFile(persistence.settings().dataFileName, ready);
@@ -649,7 +651,7 @@ public final class Node implements ServerRole {
 
     @Override
     public void loaded(FileFacts facts) {
-      Node.this.loaded(facts, ready);
+      Node.this.loaded(facts == null ? null : facts.position(), ready);
     }
   }
 
@@ -671,16 +673,8 @@ public final class Node implements ServerRole {
     }
   }
 
-  private void loaded(FileFacts facts, Runnable ready) {
-    if (facts != null && facts.knowsHistory()) {
-      if (replica.isReplica()) {
-        replica.resumeFrom(
-            facts.replicationId(), facts.replicationOffset(), facts.streamDatabase());
-      } else {
-        stream.activate();
-        stream.continueHistory(facts.replicationId(), facts.replicationOffset());
-      }
-    }
+  private void loaded(Position position, Runnable ready) {
+    replica.member().loaded(position, !settings.preloadFile.get().isEmpty());
     housekeeper.start();
     primary.start();
     replica.start();

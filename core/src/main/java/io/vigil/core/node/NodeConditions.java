@@ -204,6 +204,11 @@ final class NodeConditions implements Conditions {
   }
 
   @Override
+  public boolean isBehindReplica() {
+    return replica.member().restart().isBehind();
+  }
+
+  @Override
   public String primaryAddress() {
     return replica.isReplica() ? replica.host() + ":" + replica.port() : null;
   }

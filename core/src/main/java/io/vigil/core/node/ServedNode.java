@@ -74,6 +74,9 @@ public final class ServedNode implements Served {
     if (node.loading().isLoading()) {
       return "it loads its data";
     }
+    if (node.replica().member().restart().isBehind()) {
+      return "it restarted with less data than a replica holds";
+    }
     if (isReplica && !node.replica().isConnected()) {
       return "it has no link to its primary, "
           + node.replica().host()

@@ -24,6 +24,7 @@ public final class Failover implements ReplicaSide.HandshakeObserver {
   private String host;
   private int port;
   private boolean force;
+  private boolean bySentinel;
   private long deadlineMs;
   private Timer timer;
 
@@ -63,7 +64,8 @@ public final class Failover implements ReplicaSide.HandshakeObserver {
   }
 
   /** Begins. {@code host} is null for any replica; {@code timeoutMs} 0 for no limit. */
-  void request(String targetHost, int targetPort, boolean byForce, long timeoutMs) {
+  void request(
+      String targetHost, int targetPort, boolean byForce, long timeoutMs, boolean sentinel) {
     if (isActive()) {
       throw new CommandError("ERR FAILOVER already in progress.");
     }
@@ -92,6 +94,7 @@ public final class Failover implements ReplicaSide.HandshakeObserver {
     host = targetHost;
     port = targetPort;
     force = byForce;
+    bySentinel = sentinel;
     deadlineMs = timeoutMs == 0 ? Long.MAX_VALUE : env.clock().monotonicMs() + timeoutMs;
     state = State.WAITING_FOR_SYNC;
     primary.askReplicasNow();
@@ -151,7 +154,19 @@ public final class Failover implements ReplicaSide.HandshakeObserver {
 
   private void handOver() {
     state = State.HANDING_OVER;
+    if (replica.member().finishesHandOver()) {
+      replica.member().roleSwitch.handOverBegins();
+    }
     replica.follow(host, port);
+  }
+
+  /** A Sentinel has decided on the roles: a hand-over in progress ends where it is. */
+  void overrule() {
+    if (isActive()) {
+      env.log().notice("FAILOVER aborted: a Sentinel has chosen the primary");
+      clear();
+      replica.member().roleSwitch.cancel();
+    }
   }
 
   /** Ends without a change of roles. */
@@ -166,6 +181,7 @@ public final class Failover implements ReplicaSide.HandshakeObserver {
     clear();
     if (handingOver) {
       replica.lead();
+      replica.member().roleSwitch.cancel();
     }
   }
 
@@ -191,6 +207,7 @@ public final class Failover implements ReplicaSide.HandshakeObserver {
     }
     if (accepted) {
       clear();
+      replica.member().roleSwitch.handedOver(bySentinel);
       return true;
     }
     abort("Failover target rejected psync request");

@@ -165,7 +165,7 @@ final class FileLoad {
         over = true;
         outcome.refused();
       } else {
-        side.tail().whenKept(() -> rename(this::commit));
+        side.whenKept(() -> rename(this::commit));
       }
       return;
     }
@@ -221,7 +221,7 @@ final class FileLoad {
             // From here on nobody may begin to save the old data.
             readBytes = 0;
             announce();
-            side.tail().whenKept(() -> rename(this::loadAlone));
+            side.whenKept(() -> rename(this::loadAlone));
           }
         });
     pass.start();

@@ -28,9 +28,9 @@ import java.util.Locale;
  * last one before what is not acknowledged.
  */
 final class LostTail {
-  private static final String PREFIX = "vigil-tail-";
+  static final String PREFIX = "vigil-tail-";
   private static final String SUFFIX = ".resp";
-  private static final String LANE = "tail";
+  static final String LANE = "tail";
   private static final int MARKS = 300;
 
   private final Env env;
@@ -115,6 +115,11 @@ final class LostTail {
     candidate = null;
   }
 
+  /** True if a replica has acknowledged everything that precedes the tail. */
+  boolean isOnlyLoss() {
+    return candidate != null && candidate.acknowledged > 0;
+  }
+
   /** The new primary has another history: what it does not have is written to a file. */
   void discarded() {
     Candidate lost = candidate;
@@ -182,9 +187,14 @@ final class LostTail {
       file.sync();
     }
     disk.syncDirectory(".");
+    keepNewest(disk, SUFFIX, files);
+  }
+
+  /** Deletes all but the newest {@code files} tail files with this suffix. */
+  static void keepNewest(Disk disk, String suffix, int files) throws IOException {
     List<String> kept =
         disk.list(".").stream()
-            .filter(name -> name.startsWith(PREFIX) && name.endsWith(SUFFIX))
+            .filter(name -> name.startsWith(PREFIX) && name.endsWith(suffix))
             .toList();
     for (String old : kept.subList(0, Math.max(0, kept.size() - files))) {
       disk.delete(old);

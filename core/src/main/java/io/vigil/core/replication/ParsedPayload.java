@@ -101,7 +101,7 @@ final class ParsedPayload extends PayloadReceiver {
       return part;
     }
     link.payloadReceived();
-    side.tail().whenKept(() -> side.whenNoScriptRuns(this::swap));
+    side.whenKept(() -> side.whenNoScriptRuns(this::swap));
     return part;
   }
 

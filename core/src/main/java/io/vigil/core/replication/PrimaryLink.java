@@ -39,6 +39,10 @@ final class PrimaryLink implements ConnectionEvents {
   private String id = ReplicationStream.NO_ID;
   private long initialOffset = -1;
   private boolean isOldPrimary;
+
+  /** Null unless the primary is a Vigil node that knows positions. */
+  private SyncOffer offer;
+
   private PayloadReceiver payload;
   private StreamApplier applier;
   private Session session;
@@ -225,6 +229,11 @@ final class PrimaryLink implements ConnectionEvents {
     }
     if (phase == Phase.PAYLOAD_HEADER) {
       payloadHeader(text);
+    } else if (expected.isEmpty()) {
+      log().warning("Unexpected line from MASTER in the handshake: " + text);
+      fail(false);
+    } else if (expected.peek() == Step.PSYNC && text.startsWith(SyncOffer.PREFIX)) {
+      offer = SyncOffer.parse(text);
     } else {
       reply(expected.remove(), text);
     }
@@ -244,7 +253,7 @@ final class PrimaryLink implements ConnectionEvents {
       case IP_ADDRESS -> optional(error, "ip-address", text);
       case CAPABILITIES -> {
         optional(error, "capa", text);
-        sendPsync();
+        side.requestSync(connection.remoteAddress(), this::sendPsync);
       }
       case PSYNC -> psyncAnswered(text);
     }
@@ -282,7 +291,16 @@ final class PrimaryLink implements ConnectionEvents {
       send("REPLCONF", "ip-address", settings.announcedAddress);
     }
     expected.add(Step.CAPABILITIES);
-    send("REPLCONF", "capa", "eof", "capa", "psync2", "capa", PrimarySide.READS_FIELD_DEADLINES);
+    send(
+        "REPLCONF",
+        "capa",
+        "eof",
+        "capa",
+        "psync2",
+        "capa",
+        PrimarySide.READS_FIELD_DEADLINES,
+        "capa",
+        SyncOffer.CAPABILITY + side.claim().encode());
   }
 
   private static byte[] bytes(String text) {
@@ -290,6 +308,9 @@ final class PrimaryLink implements ConnectionEvents {
   }
 
   private void sendPsync() {
+    if (phase != Phase.LINES) {
+      return;
+    }
     expected.add(Step.PSYNC);
     String knownId = "?";
     String from = "-1";
@@ -320,6 +341,7 @@ final class PrimaryLink implements ConnectionEvents {
       partialResynchronization(text);
     } else if (text.startsWith("-NOMASTERLINK") || text.startsWith("-LOADING")) {
       log().notice("Master is currently unable to PSYNC but should be in the future: " + text);
+      side.syncRefused(text.substring(1));
       fail(false);
     } else if (text.startsWith("-ERR")) {
       log().notice("Master does not support PSYNC or is in error state (reply: " + text + ")");
@@ -343,7 +365,7 @@ final class PrimaryLink implements ConnectionEvents {
       initialOffset = Long.parseLong(words[2]);
       id = words[1];
       log().notice("Full resync from master: " + id + ":" + initialOffset);
-      side.fullSyncOffered();
+      side.fullSyncOffered(offer);
       awaitPayload();
     } catch (NumberFormatException e) {
       log().warning("Master replied with wrong +FULLRESYNC syntax.");
@@ -360,6 +382,7 @@ final class PrimaryLink implements ConnectionEvents {
     if (!side.stream.isActive()) {
       side.stream.activate();
     }
+    side.lineage().follows(offer == null ? null : offer.start(), false);
     startStream();
     log().notice("MASTER <-> REPLICA sync: Master accepted a Partial Resynchronization.");
   }
@@ -421,6 +444,7 @@ final class PrimaryLink implements ConnectionEvents {
     side.newHistoryBegins(
         isOldPrimary ? Ids.random(side.env.entropy()) : id, Math.max(0, initialOffset));
     database = Math.max(0, selectedDatabase);
+    side.lineage().follows(offer == null ? null : offer.start(), true);
     if (phase == Phase.LOADING_UNCONNECTED) {
       goOnElsewhere();
       return;
@@ -433,6 +457,16 @@ final class PrimaryLink implements ConnectionEvents {
     if (kept.length > 0) {
       applier.apply(kept, 0, kept.length);
     }
+  }
+
+  /** True while dropping this link would leave the node without any data. */
+  boolean loadsOnlyCopy() {
+    return (phase == Phase.LOADING || phase == Phase.LOADING_UNCONNECTED) && payload.isAllThereIs();
+  }
+
+  /** Closes the connection; the payload is still loaded to its end. */
+  void disconnect(String reason) {
+    connection.close(reason);
   }
 
   /** What follows the payload comes over another link. */

@@ -5,6 +5,7 @@ import io.vigil.core.base.PlantedBug;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.persist.store.Persistence;
+import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.Propagation;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.session.ClientPause;
@@ -165,7 +166,7 @@ public final class PrimarySide {
     return count;
   }
 
-  private Replica of(Session session) {
+  Replica of(Session session) {
     return replicas.computeIfAbsent(
         session,
         absent -> {
@@ -204,6 +205,8 @@ public final class PrimarySide {
       of(session).takesEndMark = true;
     } else if (capability.equalsIgnoreCase("psync2")) {
       of(session).takesNewIds = true;
+    } else if (capability.startsWith(SyncOffer.CAPABILITY)) {
+      of(session).position = Position.parse(capability.substring(SyncOffer.CAPABILITY.length()));
     } else if (capability.equalsIgnoreCase(READS_FIELD_DEADLINES)
         || capability.equalsIgnoreCase(REDIS_8)) {
       of(session).readsFieldDeadlines = true;

@@ -1,5 +1,6 @@
 package io.vigil.core.replication;
 
+import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.session.ClientType;
 import io.vigil.core.session.Peer;
@@ -19,6 +20,10 @@ final class Replica implements Peer {
   State state = State.HANDSHAKE;
   int listeningPort;
   String announcedAddress;
+
+  /** What a Vigil replica says it holds; null for others. */
+  Position position;
+
   boolean takesEndMark;
   boolean takesNewIds;
   boolean onlyDataFile;

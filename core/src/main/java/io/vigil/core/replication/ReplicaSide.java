@@ -7,6 +7,7 @@ import io.vigil.core.persist.rdb.RdbException;
 import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.persist.store.Persistence;
+import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.session.CommandRunner;
 import io.vigil.core.session.Session;
@@ -35,6 +36,11 @@ import java.util.function.LongSupplier;
  */
 public final class ReplicaSide implements PrimarySide.Upstream {
   private static final int RECONNECT_CHECK_MS = 1000;
+
+  /** A restarted primary holds its clients until its replicas are back, so they retry quickly. */
+  private static final int QUICK_RETRY_MS = 100;
+
+  private static final int QUICK_RETRIES_FOR_MS = 5_000;
 
   final Env env;
   final ReplicationStream stream;
@@ -82,6 +88,26 @@ public final class ReplicaSide implements PrimarySide.Upstream {
   private BooleanSupplier appendOnly = () -> false;
   private final Backoff backoff = new Backoff();
   private Timer timer;
+  private Timer retryTimer;
+
+  private final Lineage lineage = new Lineage(this);
+  private final DivergedData diverged = new DivergedData(this);
+  private GroupMember member;
+  private SyncPermit syncPermit;
+  private boolean suspended;
+
+  /** The operator wants the primary's data, whatever they are. */
+  private boolean yields;
+
+  /** This node has been a primary since it last synchronized. */
+  private boolean tookWrites;
+
+  /** Verifies who answers at the primary's address before any data are requested from it. */
+  @FunctionalInterface
+  public interface SyncPermit {
+    /** Runs {@code granted} now, later or never. */
+    void request(String peerAddress, Runnable granted);
+  }
 
   /** States of the link to the primary; ROLE shows Redis's words. */
   public enum LinkState {
@@ -114,6 +140,10 @@ public final class ReplicaSide implements PrimarySide.Upstream {
     NONE("none"),
     /** The primary came back without any data, and with a history unrelated to ours. */
     EMPTY_PRIMARY("empty-primary"),
+    /** The primary restarted with less data than this replica holds. */
+    STALE_PRIMARY("stale-primary"),
+    /** The node at the primary's address holds the data of another group. */
+    OTHER_GROUP("other-group"),
     /** There is no memory for both data sets, or no disk for one of them. */
     NO_ROOM("no-room");
 
@@ -121,6 +151,11 @@ public final class ReplicaSide implements PrimarySide.Upstream {
 
     RefusedSync(String wireName) {
       this.wireName = wireName;
+    }
+
+    /** How a primary's refusal of PSYNC for this reason begins. */
+    String errorPrefix() {
+      return "NOMASTERLINK " + wireName + ": ";
     }
 
     String wireName() {
@@ -209,6 +244,32 @@ public final class ReplicaSide implements PrimarySide.Upstream {
     side.tail(tail);
   }
 
+  /** Binds the rest of the node; once, before the data are loaded. */
+  public void joinGroup(GroupMember.Context context) {
+    member = new GroupMember(this, context);
+  }
+
+  public GroupMember member() {
+    return member;
+  }
+
+  public Lineage lineage() {
+    return lineage;
+  }
+
+  /** With a permit, the group id no longer decides whether the primary is a stranger. */
+  public void syncPermit(SyncPermit permit) {
+    syncPermit = permit;
+  }
+
+  void requestSync(String peerAddress, Runnable granted) {
+    if (syncPermit == null) {
+      granted.run();
+    } else {
+      syncPermit.request(peerAddress, granted);
+    }
+  }
+
   LostTail tail() {
     return tail;
   }
@@ -258,10 +319,7 @@ public final class ReplicaSide implements PrimarySide.Upstream {
   /** Starts the clockwork, and connects when a primary is configured. */
   public void start() {
     timer = env.timers().schedule(RECONNECT_CHECK_MS, this::tick);
-    if (state == LinkState.CONNECT) {
-      env.log().notice("Connecting to MASTER " + host + ":" + port);
-      connect();
-    }
+    connectIfIdle();
   }
 
   /** Stops the clockwork and lets go of the link. */
@@ -269,6 +327,10 @@ public final class ReplicaSide implements PrimarySide.Upstream {
     if (timer != null) {
       timer.cancel();
     }
+    if (retryTimer != null) {
+      retryTimer.cancel();
+    }
+    member.stop();
     dropLink("shutdown");
   }
 
@@ -290,7 +352,7 @@ public final class ReplicaSide implements PrimarySide.Upstream {
    */
   public void resumeFrom(String id, long offset, int selectedDatabase) {
     stream.restoreIds(id, ReplicationStream.NO_ID, -1);
-    stream.resumeAt(offset);
+    stream.restartAt(offset);
     database = selectedDatabase;
     resumable = true;
   }
@@ -313,9 +375,12 @@ public final class ReplicaSide implements PrimarySide.Upstream {
       tail.demoted();
       heardMs = -1;
       resumable = true;
+      tookWrites = true;
       database = 0;
       stream.database(ReplicationStream.NO_DATABASE);
+      member.restart().restoreLoadedId();
     }
+    member.restart().roleChanged();
     roleChange.changed();
     downSinceMs = downSinceMs < 0 ? nowMs() : downSinceMs;
     state = LinkState.CONNECT;
@@ -323,7 +388,36 @@ public final class ReplicaSide implements PrimarySide.Upstream {
     connect();
   }
 
+  /** True if this node is a replica of that address. */
+  boolean follows(String primaryHost, int primaryPort) {
+    return host != null && host.equalsIgnoreCase(primaryHost) && port == primaryPort;
+  }
+
+  /** Stops or resumes following the primary. A role change resumes it too. */
+  public void suspend(boolean value) {
+    suspended = value && isReplica();
+    if (!suspended) {
+      connectIfIdle();
+    } else if (link != null && link.loadsOnlyCopy()) {
+      link.disconnect("fenced");
+    } else {
+      dropLink("fenced");
+    }
+  }
+
+  /** True while the offset cannot move. */
+  public boolean isSuspended() {
+    return suspended && link == null;
+  }
+
+  /** True if the primary restarted with less data than this replica holds. */
+  public boolean isAheadOfPrimary() {
+    return refusedSync == RefusedSync.STALE_PRIMARY;
+  }
+
   private void forgetAttempts() {
+    suspended = false;
+    yields = false;
     backoff.clear();
     heldId = null;
     needsDisk = false;
@@ -334,12 +428,13 @@ public final class ReplicaSide implements PrimarySide.Upstream {
    * An order to follow the node that is followed already. It says that this node's data are wanted,
    * whatever they are.
    */
-  void orderedAgain() {
+  public void orderedAgain() {
     if (isConnected()) {
       return;
     }
     boolean refused = refusedSync != RefusedSync.NONE;
     forgetAttempts();
+    yields = true;
     if (refused && link == null) {
       env.log().notice("Connecting to MASTER " + host + ":" + port);
       connect();
@@ -351,6 +446,11 @@ public final class ReplicaSide implements PrimarySide.Upstream {
    * it.
    */
   public void lead() {
+    lead(0);
+  }
+
+  /** As {@link #lead()}, in an epoch of at least {@code leastEpoch}. */
+  public void lead(long leastEpoch) {
     if (host == null) {
       return;
     }
@@ -359,6 +459,7 @@ public final class ReplicaSide implements PrimarySide.Upstream {
     forgetAttempts();
     resumable = false;
     holdsOtherData = false;
+    lineage.promoted(leastEpoch);
     tail.promoted();
     stream.takeOver(Ids.random(env.entropy()));
     env.log()
@@ -375,7 +476,14 @@ public final class ReplicaSide implements PrimarySide.Upstream {
     stream.database(ReplicationStream.NO_DATABASE);
     primarySide.restartBacklogTtl();
     downSinceMs = -1;
+    member.fence.lift();
     roleChange.changed();
+  }
+
+  /** An election has named this primary again: its replicas reconnect to learn the epoch. */
+  void leadAgain(long leastEpoch) {
+    lineage.promoted(leastEpoch);
+    primarySide.disconnectAll("the epoch has changed");
   }
 
   @Override
@@ -467,6 +575,44 @@ public final class ReplicaSide implements PrimarySide.Upstream {
 
   // ---- the link
 
+  private void connectIfIdle() {
+    if (state == LinkState.CONNECT && !suspended && backoff.mayTry(nowMs())) {
+      env.log().notice("Connecting to MASTER " + host + ":" + port);
+      connect();
+    }
+  }
+
+  /** What this replica tells its primary in the handshake. */
+  Position claim() {
+    boolean isProtected = !yields && lineage.isManaged() && lineage.isSynced();
+    return lineage
+        .announced()
+        .with(Position.PROTECTED, isProtected)
+        .with(Position.VERIFIED, syncPermit != null)
+        .with(Position.CANDIDATE, settings.replicaPriority != 0)
+        .with(Position.EMPTY, dataSet.isEmpty());
+  }
+
+  /** The primary answered PSYNC with {@code error}. */
+  void syncRefused(String error) {
+    for (RefusedSync why : List.of(RefusedSync.STALE_PRIMARY, RefusedSync.OTHER_GROUP)) {
+      if (error.startsWith(why.errorPrefix()) && refusedSync != why) {
+        refusedSync = why;
+        env.log()
+            .warning(
+                "Full synchronization refused ("
+                    + why.wireName()
+                    + "): this replica keeps its "
+                    + dataSet.size()
+                    + " keys. REPLICAOF "
+                    + host
+                    + " "
+                    + port
+                    + " gives them up.");
+      }
+    }
+  }
+
   private void connect() {
     env.log().notice("MASTER <-> REPLICA sync started");
     link = new PrimaryLink(this, database);
@@ -497,6 +643,9 @@ public final class ReplicaSide implements PrimarySide.Upstream {
     heldSecondId = stream.secondId();
     needsDisk = false;
     refusedSync = RefusedSync.NONE;
+    yields = false;
+    tookWrites = false;
+    diverged.reset();
     tail.continued();
   }
 
@@ -520,7 +669,10 @@ public final class ReplicaSide implements PrimarySide.Upstream {
       heardMs = old.lastHeardMs();
       downSinceMs = nowMs();
     }
-    if (host != null && (wasConnected || retry) && backoff.mayTry(nowMs())) {
+    if (host == null || suspended) {
+      return;
+    }
+    if ((wasConnected || retry) && backoff.mayTry(nowMs())) {
       env.log()
           .notice(
               "Reconnecting to MASTER "
@@ -529,6 +681,14 @@ public final class ReplicaSide implements PrimarySide.Upstream {
                   + port
                   + (wasConnected ? "" : " after failure"));
       connect();
+    } else if (lineage.isManaged()
+        && refusedSync == RefusedSync.NONE
+        && downSinceMs >= 0
+        && nowMs() - downSinceMs < QUICK_RETRIES_FOR_MS) {
+      if (retryTimer != null) {
+        retryTimer.cancel();
+      }
+      retryTimer = env.timers().schedule(QUICK_RETRY_MS, this::connectIfIdle);
     }
   }
 
@@ -615,11 +775,21 @@ public final class ReplicaSide implements PrimarySide.Upstream {
   }
 
   /** The primary offers data of another history, in whose place ours have to go. */
-  void fullSyncOffered() {
+  void fullSyncOffered(SyncOffer offer) {
+    boolean inTail = lineage.isSynced() && tail.isOnlyLoss();
+    boolean wanted = yields || holdsOtherData || !lineage.isManaged();
+    if (offer != null && !wanted && !inTail && offer.mayLack(lineage.announced(), tookWrites)) {
+      diverged.save();
+    }
     tail.discarded();
   }
 
-  /** The new data take the place of the old; only once {@link LostTail#whenKept} says so. */
+  /** Runs {@code action} once what a full sync would destroy has been saved. */
+  void whenKept(Runnable action) {
+    tail.whenKept(() -> diverged.whenSaved(action));
+  }
+
+  /** The new data take the place of the old; only once {@link #whenKept} says so. */
   void commit(DataSet.Loading loading) {
     persistence.cancel();
     replacing.run();
@@ -635,6 +805,7 @@ public final class ReplicaSide implements PrimarySide.Upstream {
     persistence.cancel();
     replacing.run();
     dataSet.drop();
+    lineage.synced(false);
     resumable = false;
     heldId = null;
     heardMs = -1;
@@ -659,7 +830,7 @@ public final class ReplicaSide implements PrimarySide.Upstream {
 
   /** True when a payload must go to disk, whatever the configuration prefers. */
   boolean needsDisk() {
-    return needsDisk;
+    return needsDisk || diverged.isSaving();
   }
 
   /** A payload could not be written or loaded. */
@@ -716,10 +887,10 @@ public final class ReplicaSide implements PrimarySide.Upstream {
     if (link != null && link.isSilentFor(settings.timeoutSeconds)) {
       timedOut();
     }
-    if (state == LinkState.CONNECT && backoff.mayTry(nowMs())) {
-      env.log().notice("Connecting to MASTER " + host + ":" + port);
-      connect();
-    } else if (link != null) {
+    lineage.tick();
+    if (link == null) {
+      connectIfIdle();
+    } else {
       link.tick();
     }
   }

@@ -49,6 +49,7 @@ public final class ReplicationCommands {
   private final ReplicaSide replica;
   private final Failover failover;
   private final WriteLease lease;
+  private final SentinelOrders orders;
 
   public ReplicationCommands(
       Env env,
@@ -63,6 +64,7 @@ public final class ReplicationCommands {
     this.replica = replica;
     this.failover = failover;
     this.lease = lease;
+    this.orders = new SentinelOrders(replica, failover);
   }
 
   /** All commands of this file. */
@@ -107,7 +109,9 @@ public final class ReplicationCommands {
                   + in.session().connection().remoteAddress()
                   + " asks for synchronization but with a wrong offset");
     }
+    replica.member().admit(primary.of(in.session()), in.text(1), in.integer(2));
     primary.psync(in.session(), in.text(1), in.integer(2));
+    replica.member().restart().replicaAttached();
   }
 
   /**
@@ -123,7 +127,13 @@ public final class ReplicationCommands {
     if (!id.equalsIgnoreCase(primary.stream().id())) {
       throw new CommandError("ERR PSYNC FAILOVER replid must match my replid.");
     }
+    if (replica.member().fence.isActive()) {
+      throw new CommandError("ERR PSYNC FAILOVER refused: a Sentinel is choosing a primary.");
+    }
     replica.lead();
+    if (replica.member().finishesHandOver()) {
+      replica.member().roleSwitch.switched();
+    }
     env.log().notice("MASTER MODE enabled (failover request from '" + lineOf(in.session()) + "')");
   }
 
@@ -135,7 +145,9 @@ public final class ReplicationCommands {
     if (failover.isActive()) {
       throw new CommandError("NOMASTERLINK Can't SYNC while failing over");
     }
-    if (replica.isReplica() && !replica.isConnected()) {
+    // A fenced replica lets the one that is about to be promoted catch up.
+    boolean fenced = replica.isSuspended() && replica.isResumable();
+    if (replica.isReplica() && !replica.isConnected() && !fenced) {
       throw new CommandError("NOMASTERLINK Can't SYNC while not connected with my master");
     }
     if (in.session().connection().output().pendingBytes() > 0) {
@@ -158,6 +170,7 @@ public final class ReplicationCommands {
       return;
     }
     refuseUnlessServing(in);
+    replica.member().refuseWhileBehind();
     primary.sync(in.session());
   }
 
@@ -181,6 +194,9 @@ public final class ReplicationCommands {
     }
     if (in.count() > 1 && in.is(1, "LEASE")) {
       lease(in);
+      return;
+    }
+    if (in.count() > 1 && orders.replconf(in)) {
       return;
     }
     for (int i = 1; i < in.count(); i += 2) {
@@ -291,12 +307,19 @@ public final class ReplicationCommands {
 
   private void replicaof(Invocation in) {
     in.refuseInCluster("ERR REPLICAOF not allowed in cluster mode.");
-    if (failover.isActive()) {
+    boolean bySentinel = in.session().isSentinel();
+    if (failover.isActive() && !bySentinel) {
       throw new CommandError("ERR REPLICAOF not allowed while failing over.");
     }
     if (in.is(1, "NO") && in.is(2, "ONE")) {
-      if (replica.isReplica()) {
+      boolean wasReplica = replica.isReplica();
+      if (bySentinel) {
+        orders.promote(0);
+      } else {
+        replica.member().restart().acceptLoss();
         replica.lead();
+      }
+      if (wasReplica) {
         env.log().notice("MASTER MODE enabled (user request from '" + lineOf(in.session()) + "')");
       }
       in.reply().ok();
@@ -310,16 +333,14 @@ public final class ReplicationCommands {
     if (port < 0 || port > 65535) {
       throw WRONG_PORT;
     }
-    if (replica.isReplica() && replica.host().equalsIgnoreCase(host) && replica.port() == port) {
+    if (!(bySentinel ? orders.follow(host, (int) port) : follow(host, (int) port))) {
       env.log()
           .notice(
               "REPLICAOF would result into synchronization with the master we are already connected"
                   + " with. No operation performed.");
-      replica.orderedAgain();
       in.reply().simple("OK Already connected to specified master");
       return;
     }
-    replica.follow(host, (int) port);
     env.log()
         .notice(
             "REPLICAOF "
@@ -330,6 +351,19 @@ public final class ReplicationCommands {
                 + lineOf(in.session())
                 + "')");
     in.reply().ok();
+  }
+
+  /**
+   * The operator's REPLICAOF, which gives up this node's data; false if it follows that already.
+   */
+  private boolean follow(String host, int port) {
+    boolean changes = !replica.follows(host, port);
+    if (changes) {
+      replica.follow(host, port);
+    }
+    replica.member().fence.lift();
+    replica.orderedAgain();
+    return changes;
   }
 
   // ---- ROLE
@@ -550,7 +584,7 @@ public final class ReplicationCommands {
         throw CommandError.SYNTAX;
       }
     }
-    failover.request(host, (int) port, force, timeoutMs);
+    failover.request(host, (int) port, force, timeoutMs, in.session().isSentinel());
     in.reply().ok();
   }
 }

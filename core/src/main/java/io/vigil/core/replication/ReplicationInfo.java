@@ -95,6 +95,7 @@ public final class ReplicationInfo {
     if (replica.isReplica()) {
       out.field("vigil_full_sync_refused", replica.refusedSync().wireName());
     }
+    replica.member().writeInfo(out);
   }
 
   private void writeReplica(Fields out) {

@@ -20,6 +20,10 @@ public final class ClientPause {
     MIGRATION,
     /** A slot changes hands. */
     SLOTS,
+    /** A restarted primary waits to learn whether a replica has newer data. Reads wait too. */
+    RESTART,
+    /** Clients wait for the end of a role change; replication goes on. */
+    ROLE_SWITCH,
     /** A replica catches up: the stream may move on its own meanwhile. */
     BACKLOG
   }
@@ -38,6 +42,7 @@ public final class ClientPause {
   private final Map<Purpose, Hold> holds = new EnumMap<>(Purpose.class);
   private final List<Session> waiting = new ArrayList<>();
   private Mode mode = Mode.OFF;
+  private int holdCount;
   private Timers.Timer timer;
   private Runnable afterEnd = () -> {};
 
@@ -71,7 +76,8 @@ public final class ClientPause {
 
   /** True while a pause stands in which neither blocked clients nor our own primary may write. */
   public boolean freezesStream() {
-    return holds.size() > (holds.containsKey(Purpose.BACKLOG) ? 1 : 0);
+    int flowing = (isActive(Purpose.BACKLOG) ? 1 : 0) + (isActive(Purpose.ROLE_SWITCH) ? 1 : 0);
+    return holds.size() > flowing;
   }
 
   /** Milliseconds until the last pause ends; 0 when none stands. */
@@ -110,7 +116,9 @@ public final class ClientPause {
       strictest = hold.mode.compareTo(strictest) > 0 ? hold.mode : strictest;
       nextEndMs = Math.min(nextEndMs, hold.untilMs);
     }
-    boolean weaker = strictest.compareTo(mode) < 0;
+    // Pauses of one mode differ in whom they hold, so the end of any may let somebody go on.
+    boolean weaker = holds.size() < holdCount;
+    holdCount = holds.size();
     mode = strictest;
     if (timer != null) {
       timer.cancel();

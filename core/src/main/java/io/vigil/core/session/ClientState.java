@@ -2,8 +2,10 @@ package io.vigil.core.session;
 
 import io.vigil.core.base.ByteString;
 import io.vigil.core.spec.Identity;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * What commands have made of one client: whom it is known as, what it has set and queued, and what
@@ -14,6 +16,9 @@ import java.util.List;
  */
 public abstract class ClientState extends ClientMemory.Share {
   private static final List<Watches.Watched> NONE_WATCHED = List.of();
+
+  /** How Sentinels, stock ones too, name their connections. */
+  private static final Pattern SENTINEL_NAME = Pattern.compile("sentinel-[0-9a-f]{8}-(cmd|pubsub)");
 
   final Sessions sessions;
 
@@ -28,6 +33,7 @@ public abstract class ClientState extends ClientMemory.Share {
 
   private int database;
   private boolean monitor;
+  private boolean sentinel;
   private boolean noEvict;
   private boolean noTouch;
   private boolean importSource;
@@ -67,6 +73,20 @@ public abstract class ClientState extends ClientMemory.Share {
 
   public final void name(ByteString value) {
     name = value;
+    sentinel =
+        value != null
+            && SENTINEL_NAME
+                .matcher(new String(value.array(), StandardCharsets.ISO_8859_1))
+                .matches();
+  }
+
+  /** True if the client says it is a Sentinel. That grants no access rights. */
+  public final boolean isSentinel() {
+    return sentinel;
+  }
+
+  public final void markSentinel() {
+    sentinel = true;
   }
 
   /** The client library in use, as CLIENT SETINFO told it, or null. */

@@ -603,6 +603,19 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
     connection.closeAfterFlush(reason);
   }
 
+  /** Closes after the replies of executed commands; a command that waits is dropped unanswered. */
+  public void dismiss(String reason) {
+    postponed = null;
+    if (blocked == BlockedReason.KEYS || blocked == BlockedReason.WAIT) {
+      Waiter who = waiter;
+      forgetWait();
+      if (who != null) {
+        who.forget();
+      }
+    }
+    closeAfterReply(reason);
+  }
+
   @Override
   public void closed(String reason) {
     if (!closing) {

@@ -41,7 +41,10 @@ abstract class PlayedPrimary {
     assertThat(link.takeText()).isEqualTo(TestClient.encode("PING"));
     link.sendRaw("+PONG\r\n");
     assertThat(link.takeText())
-        .contains(TestClient.encode("REPLCONF", "capa", "eof", "capa", "psync2", "capa", "rdb12"));
+        .contains(
+            TestClient.encode("REPLCONF", "capa", "eof", "capa", "psync2", "capa", "rdb12", "capa")
+                .replace("*8", "*9"),
+            "vigil-position=");
     link.sendRaw("+OK\r\n+OK\r\n");
     return link.takeText();
   }

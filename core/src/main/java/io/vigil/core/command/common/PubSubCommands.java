@@ -154,7 +154,9 @@ public final class PubSubCommands {
 
   /** Replicas hear of a message by the stream, the nodes of a cluster by its bus. */
   private static void passOn(Invocation in, ByteString channel, boolean toShard) {
-    if (!in.services().pubSub().relay(channel, in.arguments().copy(2), toShard)) {
+    // A Sentinel publishes even during a pause, in which the stream must not move.
+    boolean local = in.session().isSentinel() && in.services().sessions().pause().isActive();
+    if (!in.services().pubSub().relay(channel, in.arguments().copy(2), toShard) && !local) {
       in.forcePropagation();
     }
   }

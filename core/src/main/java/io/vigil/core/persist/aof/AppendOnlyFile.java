@@ -10,10 +10,13 @@ import io.vigil.core.persist.aof.Manifest.Segment;
 import io.vigil.core.persist.store.FileTarget;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.persist.store.SnapshotTarget;
+import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.Propagation;
 import io.vigil.core.propagation.ReplicationStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * The append-only file of a node: all data at one moment, and every change since, in the files that
@@ -97,6 +100,16 @@ public final class AppendOnlyFile {
   public void onSynced(Runnable action) {
     synced = action;
     writer.onSynced(action);
+  }
+
+  /**
+   * Has the replication position written after each batch of commands.
+   *
+   * @param current supplies null while the node takes no part in replication
+   * @param everyOffset whether to write it also when the stream moved but no data changed
+   */
+  public void recordPositions(Supplier<Position> current, BooleanSupplier everyOffset) {
+    writer.recordPositions(current, everyOffset);
   }
 
   // ---- start and end
@@ -216,7 +229,7 @@ public final class AppendOnlyFile {
       return;
     }
     if (rewrite != null) {
-      log().notice("Killing running AOF rewrite child: " + env.host().processId());
+      log().notice("Killing running AOF rewrite child: " + Log.NO_CHILD_PID);
       cancelRewrite();
     }
     stopRecording();
@@ -322,7 +335,7 @@ public final class AppendOnlyFile {
     persistence.startBase(
         baseTarget(name, begun.dataFile),
         (failure, cancelled) -> rewriteEnded(begun, name, failure, cancelled));
-    log().notice("Background append only file rewriting started by pid " + env.host().processId());
+    log().notice("Background append only file rewriting started by pid " + Log.NO_CHILD_PID);
     return true;
   }
 

@@ -6,6 +6,7 @@ import io.vigil.core.env.Env;
 import io.vigil.core.observe.Observations;
 import io.vigil.core.observe.config.Settings;
 import io.vigil.core.propagation.AofSink;
+import io.vigil.core.propagation.Position;
 import io.vigil.core.resp.ReplyWriter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,7 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Writes effects to the last increment and forces them to the device, by {@code appendfsync}.
@@ -49,6 +51,9 @@ final class SegmentWriter implements AofSink {
   private final OutputBuffer buffer = new OutputBuffer();
   private final ReplyWriter out = new ReplyWriter(buffer);
   private Runnable moreSynced = () -> {};
+  private final PositionAnnotations annotations = new PositionAnnotations();
+  private Supplier<Position> position = () -> null;
+  private BooleanSupplier recordsEveryOffset = () -> false;
   private DiskFile file;
   private long fileBytes;
   private int database = NO_DATABASE;
@@ -95,6 +100,12 @@ final class SegmentWriter implements AofSink {
     moreSynced = action;
   }
 
+  /** See {@link AppendOnlyFile#recordPositions}. */
+  void recordPositions(Supplier<Position> current, BooleanSupplier everyOffset) {
+    position = current;
+    recordsEveryOffset = everyOffset;
+  }
+
   /** From now on effects go to {@code next}, which holds {@code bytes}; the old file is closed. */
   void open(DiskFile next, long bytes) {
     close();
@@ -107,6 +118,7 @@ final class SegmentWriter implements AofSink {
   /** Stops to write; what is written so far reaches the device. Waiting effects are forgotten. */
   void close() {
     buffer.clear();
+    annotations.reset(null);
     database = NO_DATABASE;
     postponedSinceMs = -1;
     writeFailure = null;
@@ -164,6 +176,7 @@ final class SegmentWriter implements AofSink {
 
   @Override
   public void begin(int next) {
+    annotations.command();
     if (settings.aofTimestampEnabled.get()) {
       stamp();
     }
@@ -208,14 +221,35 @@ final class SegmentWriter implements AofSink {
     if (file == null) {
       return;
     }
-    if (!buffer.isEmpty()) {
-      if (!force && mustWait() || !writeBuffer()) {
-        return;
-      }
-    } else if (syncedBytes == fileBytes) {
+    boolean hasEffects = !buffer.isEmpty();
+    if (hasEffects && !force && mustWait()) {
       return;
     }
-    syncIfDue();
+    // Losing an annotation alone loses no data, so it is not worth an fsync or a wait for one.
+    boolean staysSynced = !hasEffects && syncedBytes == fileBytes;
+    if (writeFailure == null && (hasEffects || force || pendingSyncs == 0)) {
+      annotate(force);
+    }
+    if (!buffer.isEmpty() && !writeBuffer()) {
+      return;
+    }
+    if (staysSynced) {
+      syncedBytes = fileBytes;
+    } else {
+      syncIfDue();
+    }
+  }
+
+  private void annotate(boolean force) {
+    Position current = position.get();
+    if (current == null
+        || (!force && annotations.hasSameData(current) && !recordsEveryOffset.getAsBoolean())) {
+      return;
+    }
+    String line = annotations.next(current);
+    if (line != null) {
+      buffer.write(line.getBytes(StandardCharsets.ISO_8859_1));
+    }
   }
 
   private boolean syncsAlways() {

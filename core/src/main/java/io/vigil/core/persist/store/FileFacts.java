@@ -1,6 +1,7 @@
 package io.vigil.core.persist.store;
 
 import io.vigil.core.env.Log;
+import io.vigil.core.propagation.Position;
 import java.util.Locale;
 
 /**
@@ -13,6 +14,7 @@ public final class FileFacts {
   private long replicationOffset = -1;
   private int streamDatabase = -1;
   private long keysLoaded;
+  private Position position;
 
   public FileFacts(Log log, long nowMs) {
     this.log = log;
@@ -22,6 +24,7 @@ public final class FileFacts {
   /** Takes one fact; those that mean nothing here are passed over, as the format demands. */
   public void aux(String name, String value) {
     switch (name) {
+      case Position.RDB_FIELD -> position = Position.parse(value);
       case "repl-stream-db" -> streamDatabase = (int) number(value, -1);
       case "repl-id" -> replicationId = value.length() == 40 ? value : null;
       case "repl-offset" -> replicationOffset = number(value, -1);
@@ -70,12 +73,14 @@ public final class FileFacts {
     return replicationId != null && replicationOffset != -1 && streamDatabase != -1;
   }
 
-  public String replicationId() {
-    return replicationId;
-  }
-
-  public long replicationOffset() {
-    return replicationOffset;
+  /** The position of the file's data; for a stock file without group and epoch. Null if unknown. */
+  public Position position() {
+    if (position != null || !knowsHistory()) {
+      return position;
+    }
+    return new Position("", 0, replicationId, replicationOffset, Math.max(0, streamDatabase), "")
+        .with(Position.EXACT, true)
+        .with(Position.SYNCED, true);
   }
 
   /** The database selected in the stream; -1 when the file does not say. */

@@ -1,0 +1,31 @@
+package io.vigil.core.node;
+
+import io.vigil.core.base.ByteString;
+import io.vigil.core.pubsub.PubSub;
+import io.vigil.core.replication.GroupMember;
+import io.vigil.core.replication.ReplicaSide;
+import java.util.function.LongSupplier;
+
+/** Connects a node's group membership to its clients, its configuration file and its AOF. */
+final class GroupWiring {
+  private static final ByteString HELLO_CHANNEL = ByteString.of("__sentinel__:hello");
+
+  private GroupWiring() {}
+
+  static void bind(Node node, LongSupplier changes) {
+    ReplicaSide replica = node.replica();
+    PubSub pubSub = node.services().pubSub();
+    replica.joinGroup(
+        new GroupMember.Context(
+            node.isClustered(),
+            () -> pubSub.subscribers(PubSub.Kind.CHANNEL, HELLO_CHANNEL) > 0,
+            () -> node.mayWrite() && node.primary().hasEnoughReplicas(),
+            changes,
+            node.observed()::rewriter));
+    // Hello messages move the offset; a primary that forgot them would seem to have lost data.
+    node.appendOnlyFile()
+        .recordPositions(
+            () -> node.stream().isActive() ? replica.lineage().stored() : null,
+            () -> !replica.isReplica() && replica.lineage().isManaged());
+  }
+}

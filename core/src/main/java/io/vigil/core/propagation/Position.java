@@ -1,0 +1,105 @@
+package io.vigil.core.propagation;
+
+/**
+ * Which data a node holds: their group, and how far into that group's history they reach. It is
+ * stored in RDB and AOF files and exchanged in the replication handshake, as one token of text.
+ *
+ * @param group the group id, which survives failovers; empty if there is none
+ * @param epoch grows with every promotion
+ * @param replicationId the history that {@code offset} counts in
+ * @param database the database selected in the replication stream at {@code offset}
+ * @param flags one letter for each of the constants that applies; unknown letters are ignored
+ */
+public record Position(
+    String group, long epoch, String replicationId, long offset, int database, String flags) {
+  /** The name of the RDB auxiliary field. */
+  public static final String RDB_FIELD = "vigil-position";
+
+  /** The data end exactly at the offset. Without this the offset is a lower bound. */
+  public static final char EXACT = 'x';
+
+  /** The data are a complete copy of the group's data at some point in time. */
+  public static final char SYNCED = 's';
+
+  /** Sentinels or a cluster manage the group. */
+  public static final char MANAGED = 'm';
+
+  /** Handshake only: the group id is final. */
+  public static final char ESTABLISHED = 'e';
+
+  /** Handshake only: the replica does not give up its data for older data. */
+  public static final char PROTECTED = 'p';
+
+  /** Handshake only: the replica has verified by other means who its primary is. */
+  public static final char VERIFIED = 'v';
+
+  /** Handshake only: the replica may be promoted. */
+  public static final char CANDIDATE = 'c';
+
+  /** Handshake only: the replica holds no keys. */
+  public static final char EMPTY = 'z';
+
+  private static final int FIELDS = 6;
+  private static final int ID_LENGTH = 40;
+
+  /** Leaves room for additions without overflow. */
+  public static final long MAX_NUMBER = Long.MAX_VALUE / 2;
+
+  /** Returns null for malformed text. Fields that a later version appends are ignored. */
+  public static Position parse(String text) {
+    String[] fields = text.split(":", -1);
+    if (fields.length < FIELDS || !isId(fields[2]) || !(fields[0].isEmpty() || isId(fields[0]))) {
+      return null;
+    }
+    long epoch = number(fields[1]);
+    long offset = number(fields[3]);
+    long database = number(fields[4]);
+    if (epoch < 0 || offset < 0 || database < 0 || database > Integer.MAX_VALUE) {
+      return null;
+    }
+    return new Position(fields[0], epoch, fields[2], offset, (int) database, fields[5]);
+  }
+
+  /** A decimal number from 0 to {@link #MAX_NUMBER}, or -1 for anything else. */
+  public static long number(String text) {
+    try {
+      long value = Long.parseLong(text);
+      return value < 0 || value > MAX_NUMBER ? -1 : value;
+    } catch (NumberFormatException malformed) {
+      return -1;
+    }
+  }
+
+  /** True for 40 hexadecimal digits. */
+  public static boolean isId(String text) {
+    return text.length() == ID_LENGTH && text.chars().allMatch(c -> Character.digit(c, 16) >= 0);
+  }
+
+  public String encode() {
+    return group + ":" + epoch + ":" + replicationId + ":" + offset + ":" + database + ":" + flags;
+  }
+
+  public boolean has(char flag) {
+    return flags.indexOf(flag) >= 0;
+  }
+
+  /** A copy with {@code flag} set or cleared. */
+  public Position with(char flag, boolean set) {
+    if (has(flag) == set) {
+      return this;
+    }
+    String changed = set ? flags + flag : flags.replace(String.valueOf(flag), "");
+    return new Position(group, epoch, replicationId, offset, database, changed);
+  }
+
+  /** A copy at another offset of the same history. */
+  public Position at(long otherOffset) {
+    return new Position(group, epoch, replicationId, otherOffset, database, flags);
+  }
+
+  /** True if this position of a group is later than {@code other}. */
+  public boolean isAfter(Position other) {
+    boolean comparable = epoch == other.epoch || replicationId.equals(other.replicationId);
+    return comparable ? offset > other.offset : epoch > other.epoch;
+  }
+}

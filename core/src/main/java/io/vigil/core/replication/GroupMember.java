@@ -1,0 +1,153 @@
+package io.vigil.core.replication;
+
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.observe.config.ConfigRewriter;
+import io.vigil.core.propagation.Position;
+import io.vigil.core.propagation.ReplicationStream;
+import io.vigil.core.replication.ReplicaSide.RefusedSync;
+import io.vigil.core.spec.CommandError;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * A data node's part in the safety of its group: it restores the stored position at start and
+ * decides which replicas may synchronize from it.
+ */
+public final class GroupMember {
+  private final ReplicaSide side;
+  private final RestartCheck restart;
+  final Fence fence;
+  final RoleSwitch roleSwitch;
+
+  /**
+   * What the rest of the node knows.
+   *
+   * @param watched whether a Sentinel is connected
+   * @param writable whether the lease and the number of replicas allow writes
+   * @param changes how many changes commands have made so far
+   * @param rewriter supplies null where there is no configuration file
+   */
+  public record Context(
+      boolean clustered,
+      BooleanSupplier watched,
+      BooleanSupplier writable,
+      LongSupplier changes,
+      Supplier<ConfigRewriter> rewriter) {}
+
+  GroupMember(ReplicaSide side, Context context) {
+    this.side = side;
+    this.restart = new RestartCheck(side, context.changes());
+    this.fence = new Fence(side);
+    this.roleSwitch = new RoleSwitch(side, context.writable(), context.rewriter());
+    side.lineage().managers(context.clustered(), context.watched());
+  }
+
+  public RestartCheck restart() {
+    return restart;
+  }
+
+  /**
+   * The data are loaded.
+   *
+   * @param stored their position, or null if the files name none
+   * @param restored true if the operator chose them on purpose
+   */
+  public void loaded(Position stored, boolean restored) {
+    if (stored != null) {
+      resume(stored);
+    }
+    side.lineage().loaded(stored);
+    if (restored) {
+      side.lineage().makeProvisional();
+    }
+    fence.load();
+    restart.start(stored, restored);
+  }
+
+  private void resume(Position stored) {
+    ReplicationStream stream = side.stream;
+    boolean exact =
+        stored.has(Position.EXACT) && stored.database() < side.persistence.settings().databases;
+    if (exact && side.isReplica()) {
+      side.resumeFrom(stored.replicationId(), stored.offset(), stored.database());
+    } else if (exact) {
+      stream.activate();
+      stream.continueHistory(stored.replicationId(), stored.offset());
+    } else if (stored.has(Position.MANAGED) && !stream.isActive()) {
+      // No partial resync can start here, but elections compare the offset.
+      stream.resumeAt(stored.offset());
+    }
+  }
+
+  void stop() {
+    restart.stop();
+    fence.stop();
+    roleSwitch.stop();
+  }
+
+  /** True if a hand-over has to be finished for Sentinel clients. */
+  boolean finishesHandOver() {
+    return side.lineage().isWatched()
+        && side.settings.plantedBug != PlantedBug.HANDOVER_NOT_FINISHED;
+  }
+
+  /** Refuses a PSYNC that would destroy data; otherwise sends a Vigil replica the epoch. */
+  void admit(Replica replica, String id, long nextOffset) {
+    Lineage lineage = side.lineage();
+    Position theirs = replica.position == null ? ofStockReplica(id, nextOffset) : replica.position;
+    if (isStranger(theirs)) {
+      throw refusal(RefusedSync.OTHER_GROUP, "this node holds the data of another group");
+    }
+    if (!lineage.isStrangerTo(theirs.group()) && restart.protects(theirs, replica.name())) {
+      throw refusal(RefusedSync.STALE_PRIMARY, "this node restarted with less data than you hold");
+    }
+    refuseWhileBehind();
+    if (!side.isReplica()) {
+      lineage.synced(true);
+    }
+    if (replica.position != null) {
+      long epochStart = Math.max(0, side.stream.secondIdLimit() - 1);
+      String position = lineage.announced().at(epochStart).encode();
+      PrimarySide.say(replica, SyncOffer.PREFIX + position + " " + side.stream.secondId());
+    }
+  }
+
+  void refuseWhileBehind() {
+    if (restart.isBehind()) {
+      throw new CommandError("NOMASTERLINK Can't SYNC while a replica has newer data");
+    }
+  }
+
+  private boolean isStranger(Position theirs) {
+    String id = theirs.replicationId();
+    return theirs.has(Position.PROTECTED)
+        && !theirs.has(Position.VERIFIED)
+        && side.lineage().isStrangerTo(theirs.group())
+        && !id.equals(side.stream.id())
+        && !id.equals(side.stream.secondId())
+        && side.settings.plantedBug != PlantedBug.GROUP_NOT_CHECKED;
+  }
+
+  /** A stock replica proves that it is ahead only within the history that this node loaded. */
+  private Position ofStockReplica(String id, long nextOffset) {
+    boolean provable = side.lineage().isManaged() && id.equals(side.stream.secondId());
+    return new Position("", 0, id, nextOffset - 1, 0, "")
+        .with(Position.PROTECTED, provable && side.stream.secondIdLimit() >= 0)
+        .with(Position.CANDIDATE, true);
+  }
+
+  /** With any other error code a stock replica would fall back to SYNC. */
+  private static CommandError refusal(RefusedSync why, String explanation) {
+    return new CommandError(why.errorPrefix() + explanation);
+  }
+
+  void writeInfo(ReplicationInfo.Fields out) {
+    Lineage lineage = side.lineage();
+    out.field("vigil_group_id", lineage.establishedGroup());
+    out.field("vigil_epoch", lineage.epoch());
+    out.field("vigil_synced", lineage.isSynced() ? 1 : 0);
+    out.field("vigil_fence_epoch", fence.isActive() ? fence.epoch() : 0);
+    out.field("vigil_restart_check", restart.wireName());
+  }
+}

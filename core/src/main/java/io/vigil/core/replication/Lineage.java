@@ -1,0 +1,181 @@
+package io.vigil.core.replication;
+
+import io.vigil.core.propagation.Position;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Where this node's data come from: their group and epoch, and whether a failover manager looks
+ * after them.
+ *
+ * <p>An empty node cannot tell a new group from a lost disk, so the group id that it draws is
+ * provisional: a Sentinel or a replica may replace it. The id is established once it was loaded
+ * from disk or a Sentinel confirmed it. Only nodes with different established ids are strangers.
+ */
+public final class Lineage {
+  /** A node stays managed for this long after its last Sentinel left. */
+  private static final long MANAGED_MS = 30_000;
+
+  private final ReplicaSide side;
+  private BooleanSupplier watched = () -> false;
+  private boolean clustered;
+  private boolean everWatched;
+  private long managedUntilMs = Long.MIN_VALUE;
+
+  private String group = "";
+  private boolean established;
+  private boolean synced;
+  private long epoch;
+
+  /** A replica stays in {@link #previousEpoch} until it has applied this offset. */
+  private long epochStart;
+
+  private long previousEpoch;
+
+  Lineage(ReplicaSide side) {
+    this.side = side;
+  }
+
+  void managers(boolean inCluster, BooleanSupplier sentinelConnected) {
+    clustered = inCluster;
+    watched = sentinelConnected;
+  }
+
+  /** True while a Sentinel is connected. */
+  boolean isWatched() {
+    return !clustered && watched.getAsBoolean();
+  }
+
+  /** True if Sentinels or a cluster can replace the primary. */
+  public boolean isManaged() {
+    return clustered || side.nowMs() < managedUntilMs || isWatched();
+  }
+
+  /** Once a second. A partitioned replica must not conclude that its Sentinels are gone. */
+  void tick() {
+    everWatched |= isWatched();
+    if (isWatched() || (everWatched && side.isStale() && isManaged())) {
+      managedUntilMs = side.nowMs() + MANAGED_MS;
+    }
+  }
+
+  /** Takes over what the loaded files say; {@code stored} is null if they name no position. */
+  void loaded(Position stored) {
+    if (stored == null) {
+      synced = !side.dataSet.isEmpty();
+    } else {
+      group = stored.group();
+      established = !group.isEmpty();
+      synced = stored.has(Position.SYNCED);
+      enter(stored.epoch());
+      if (stored.has(Position.MANAGED)) {
+        managedUntilMs = side.nowMs() + MANAGED_MS;
+      }
+    }
+    if (!side.isReplica()) {
+      drawGroup();
+    }
+  }
+
+  private void drawGroup() {
+    if (group.isEmpty()) {
+      group = Ids.random(side.env.entropy());
+    }
+  }
+
+  /** The established group id, or the empty string. */
+  String establishedGroup() {
+    return established ? group : "";
+  }
+
+  boolean isStrangerTo(String otherGroup) {
+    return established && !otherGroup.isEmpty() && !group.equals(otherGroup);
+  }
+
+  /** Joins {@code otherGroup}, unless this node already belongs to a group. */
+  void join(String otherGroup) {
+    if (!established && !otherGroup.isEmpty()) {
+      group = otherGroup;
+      established = true;
+    }
+  }
+
+  /** Makes the provisional id final. */
+  void establish() {
+    join(group);
+  }
+
+  /** Lets a restored backup, wherever it was taken, become the data of this node's group. */
+  void makeProvisional() {
+    established = false;
+  }
+
+  public long epoch() {
+    return side.stream.offset() >= epochStart ? epoch : previousEpoch;
+  }
+
+  /** This node is the primary of a new epoch, which is at least {@code leastEpoch}. */
+  void promoted(long leastEpoch) {
+    enter(Math.max(epoch + 1, leastEpoch));
+    synced = true;
+    drawGroup();
+  }
+
+  private void enter(long next) {
+    epoch = next;
+    epochStart = 0;
+  }
+
+  /**
+   * The data are now a prefix of the primary's.
+   *
+   * @param primary its epoch and the offset at which that began; null for a stock primary
+   * @param replaced true after a full sync
+   */
+  void follows(Position primary, boolean replaced) {
+    synced = true;
+    if (primary == null) {
+      enter(0);
+      if (replaced) {
+        group = "";
+        established = false;
+      }
+      return;
+    }
+    established =
+        primary.has(Position.ESTABLISHED) || (established && group.equals(primary.group()));
+    group = primary.group();
+    previousEpoch = Math.min(epoch(), primary.epoch());
+    epoch = primary.epoch();
+    epochStart = replaced ? 0 : primary.offset();
+  }
+
+  /** True if this node holds a complete copy of its group's data, however old. */
+  public boolean isSynced() {
+    return synced && !side.holdsOtherData();
+  }
+
+  void synced(boolean value) {
+    synced = value;
+  }
+
+  /** The position to store. An empty node's provisional id would make it a stranger next time. */
+  public Position stored() {
+    return position(established || synced || !side.dataSet.isEmpty() ? group : "");
+  }
+
+  /** The position to send in a handshake. */
+  Position announced() {
+    return position(group).with(Position.ESTABLISHED, established);
+  }
+
+  private Position position(String groupId) {
+    boolean isReplica = side.isReplica();
+    int database = isReplica ? side.streamDatabase() : side.stream.database();
+    boolean exact = isReplica ? side.isResumable() && synced : side.stream.isActive();
+    return new Position(
+            groupId, epoch(), side.stream.id(), side.stream.offset(), Math.max(0, database), "")
+        .with(Position.EXACT, exact)
+        .with(Position.SYNCED, isSynced())
+        .with(Position.MANAGED, isManaged());
+  }
+}

@@ -1,0 +1,264 @@
+package io.vigil.core.replication;
+
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.env.Timers.Timer;
+import io.vigil.core.propagation.Position;
+import io.vigil.core.session.ClientPause;
+import java.util.function.LongSupplier;
+
+/**
+ * Keeps a restarted primary of a managed group from overwriting replicas that have more data.
+ *
+ * <pre>
+ *   start, files say "managed" ----------> WAITING --all replicas attached, or timeout--> SERVING
+ *   start, no such files --> UNCHECKED --manager expects replicas--^
+ *   any of them --PSYNC of a replica that is ahead--> BEHIND --demoted, or loss accepted--> DONE
+ * </pre>
+ *
+ * Commands on keys are paused while WAITING, and refused if BEHIND outlasts that pause.
+ */
+public final class RestartCheck {
+  /** Replicas retry at least once a second, so those that are up have attached by then. */
+  private static final long WAIT_ALONE_MS = 2_000;
+
+  private static final long WAIT_MANAGED_MS = 10_000;
+
+  /** When the replicas that are ahead stay away for this long, availability wins. */
+  private static final long BEHIND_MS = 30_000;
+
+  /** For this long after an empty start, a replica's whole data set outweighs the new writes. */
+  private static final long EMPTY_START_MS = 300_000;
+
+  private enum State {
+    LOADING,
+    UNCHECKED,
+    WAITING,
+    BEHIND,
+    SERVING,
+    /** The operator has declared this node's data to be the group's. */
+    RESTORED,
+    DONE
+  }
+
+  private final ReplicaSide side;
+  private final LongSupplier changes;
+  private State state = State.LOADING;
+  private Position loaded;
+  private boolean startedEmpty;
+  private long startedMs;
+  private long changesAtStart;
+  private int expected = -1;
+  private Timer timer;
+
+  RestartCheck(ReplicaSide side, LongSupplier changes) {
+    this.side = side;
+    this.changes = changes;
+  }
+
+  void start(Position stored, boolean restored) {
+    loaded = stored;
+    startedEmpty = side.dataSet.isEmpty() && (stored == null || !stored.has(Position.SYNCED));
+    startedMs = side.nowMs();
+    changesAtStart = changes.getAsLong();
+    if (side.isReplica() || side.settings.plantedBug == PlantedBug.RESTART_NOT_CHECKED) {
+      state = State.DONE;
+    } else if (restored) {
+      state = State.RESTORED;
+    } else if (stored != null && stored.has(Position.MANAGED) && stored.has(Position.SYNCED)) {
+      await(WAIT_ALONE_MS);
+    } else {
+      state = State.UNCHECKED;
+    }
+  }
+
+  boolean isLoading() {
+    return state == State.LOADING;
+  }
+
+  long uptimeMs() {
+    return side.nowMs() - startedMs;
+  }
+
+  /** True while this primary knows that a replica has more data, and waits to be replaced. */
+  public boolean isBehind() {
+    return state == State.BEHIND;
+  }
+
+  /** True while {@link #expect} has an effect. */
+  public boolean isPending() {
+    return state == State.UNCHECKED || state == State.WAITING;
+  }
+
+  /** The value of {@code vigil_restart_check} in INFO. */
+  String wireName() {
+    return switch (state) {
+      case LOADING -> "loading";
+      case UNCHECKED -> "unchecked";
+      case WAITING -> "waiting";
+      case BEHIND -> "behind";
+      case SERVING, RESTORED, DONE -> "done";
+    };
+  }
+
+  /** The manager knows of {@code replicas} live replicas: clients wait until they have attached. */
+  public void expect(int replicas) {
+    if (!isPending()) {
+      return;
+    }
+    boolean first = expected < 0;
+    expected = replicas;
+    if (side.primarySide().replicaCount() >= replicas || uptimeMs() >= WAIT_MANAGED_MS) {
+      finish(State.SERVING);
+    } else if (first) {
+      await(WAIT_MANAGED_MS - uptimeMs());
+    }
+  }
+
+  void replicaAttached() {
+    if (expected >= 0) {
+      expect(expected);
+    }
+  }
+
+  private void await(long timeoutMs) {
+    if (state != State.WAITING) {
+      side.log().notice("Restarted as primary: clients wait until no replica has newer data.");
+    }
+    state = State.WAITING;
+    pauseClients(timeoutMs);
+    serveAfter(timeoutMs, "Not all replicas were checked for newer data in time");
+  }
+
+  private void pauseClients(long forMs) {
+    side.sessions.pause().pause(ClientPause.Purpose.RESTART, ClientPause.Mode.WRITE, forMs);
+  }
+
+  private void serveAfter(long delayMs, String reason) {
+    stop();
+    timer =
+        side.env
+            .timers()
+            .schedule(
+                delayMs,
+                () -> {
+                  side.log().warning(reason + ": serving the data that this node loaded.");
+                  finish(State.SERVING);
+                });
+  }
+
+  void stop() {
+    if (timer != null) {
+      timer.cancel();
+      timer = null;
+    }
+  }
+
+  private void finish(State next) {
+    stop();
+    state = next;
+    side.sessions.pause().resume(ClientPause.Purpose.RESTART);
+  }
+
+  /** A role change settles the question: the manager or the operator has decided. */
+  void roleChanged() {
+    if (state != State.LOADING) {
+      finish(State.DONE);
+    }
+  }
+
+  /** Declares this primary's data to be the group's, whatever its replicas hold. */
+  public void acceptLoss() {
+    if (state == State.WAITING || state == State.BEHIND) {
+      side.log().warning("By operator request, this node's data replace those of its replicas.");
+      finish(State.RESTORED);
+    }
+  }
+
+  /** True if the replica at {@code theirs} holds data that this primary lost and must keep them. */
+  boolean protects(Position theirs, String name) {
+    if (state == State.DONE || !theirs.has(Position.PROTECTED) || !isAhead(theirs)) {
+      return false;
+    }
+    if (state == State.RESTORED) {
+      outrank(theirs);
+      return false;
+    }
+    if (hasMoreToLose()) {
+      return false;
+    }
+    if (!theirs.has(Position.CANDIDATE)) {
+      // It cannot take over, but one that can may be about to connect.
+      return isBehind() || uptimeMs() < WAIT_MANAGED_MS;
+    }
+    if (!isBehind()) {
+      fallBehind(theirs, name);
+    }
+    serveAfter(BEHIND_MS, "The replicas with newer data are gone");
+    return true;
+  }
+
+  private boolean isAhead(Position theirs) {
+    boolean bothEmpty = theirs.has(Position.EMPTY) && (startedEmpty || side.dataSet.isEmpty());
+    if (bothEmpty || theirs.replicationId().equals(side.stream.id())) {
+      return false;
+    }
+    if (startedEmpty || loaded == null) {
+      return startedEmpty;
+    }
+    if (loaded.group().isEmpty()) {
+      // A stock file has no epoch: offsets compare only within one replication id.
+      return theirs.replicationId().equals(loaded.replicationId()) && theirs.isAfter(loaded);
+    }
+    return !loaded.has(Position.SYNCED) || theirs.isAfter(loaded);
+  }
+
+  /** Once clients have written here, either choice loses something. */
+  private boolean hasMoreToLose() {
+    if (state == State.WAITING || isBehind() || changes.getAsLong() == changesAtStart) {
+      return false;
+    }
+    boolean wholeDataSet = startedEmpty || !loaded.has(Position.SYNCED);
+    return !wholeDataSet || uptimeMs() > EMPTY_START_MS;
+  }
+
+  /** Replicas that still hold the replaced data must lose the next election. */
+  private void outrank(Position theirs) {
+    side.lineage().join(theirs.group());
+    if (theirs.epoch() >= side.lineage().epoch()) {
+      side.lineage().promoted(theirs.epoch() + 1);
+      side.primarySide().disconnectAll("the epoch has changed");
+    }
+  }
+
+  private void fallBehind(Position theirs, String name) {
+    state = State.BEHIND;
+    side.lineage().join(theirs.group());
+    if (startedEmpty) {
+      side.lineage().synced(false);
+    }
+    side.log()
+        .warning(
+            "This primary restarted with less data than its replica "
+                + name
+                + " (offset "
+                + (loaded == null ? 0 : loaded.offset())
+                + " against "
+                + theirs.offset()
+                + "). It serves no data until a replica is promoted.");
+    pauseClients(WAIT_ALONE_MS);
+    side.primarySide().disconnectAll("another replica has newer data");
+  }
+
+  /** A restart draws a new replication id. With nothing appended, the stored one still holds. */
+  void restoreLoadedId() {
+    boolean untouched =
+        state != State.DONE
+            && loaded != null
+            && loaded.has(Position.EXACT)
+            && loaded.offset() == side.stream.offset()
+            && loaded.replicationId().equals(side.stream.secondId());
+    if (untouched) {
+      side.resumeFrom(loaded.replicationId(), loaded.offset(), loaded.database());
+    }
+  }
+}

@@ -1,0 +1,173 @@
+package io.vigil.core.replication;
+
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.command.common.Deferred;
+import io.vigil.core.command.common.Invocation;
+import io.vigil.core.propagation.Position;
+import io.vigil.core.session.ClientPause;
+import io.vigil.core.spec.CommandError;
+
+/**
+ * What Sentinels send to a data node besides its lease.
+ *
+ * <pre>
+ *   REPLCONF GROUP id|? [REPLICAS n]        the group, and how many replicas to expect after a restart
+ *   REPLCONF FENCE epoch LEADER id          stop following; -FENCED epoch if another leader came first
+ *   REPLCONF CATCHUP epoch HOST h PORT p    fetch what another fenced replica has
+ *   REPLCONF PROMOTE epoch                  become the primary, if that fence still stands
+ *   REPLCONF UNFENCE epoch                  follow the primary again, unless a later fence stands
+ *   REPLICAOF ...                           as from any client, but the node keeps protecting its data
+ * </pre>
+ */
+final class SentinelOrders {
+  /** By then Sentinels and replicas that know an older group id have had time to name it. */
+  private static final long NEW_GROUP_AFTER_MS = 2_000;
+
+  private final ReplicaSide side;
+  private final Failover failover;
+
+  SentinelOrders(ReplicaSide side, Failover failover) {
+    this.side = side;
+    this.failover = failover;
+  }
+
+  /** Runs a REPLCONF if it is one of these; false otherwise. */
+  boolean replconf(Invocation in) {
+    boolean resolves = in.is(1, "CATCHUP") || in.is(1, "PROMOTE") || in.is(1, "UNFENCE");
+    if (!resolves && !in.is(1, "GROUP") && !in.is(1, "FENCE")) {
+      return false;
+    }
+    in.refuseInCluster("ERR REPLCONF " + in.text(1) + " not allowed in cluster mode.");
+    if (!in.mayBlock()) {
+      throw new CommandError("ERR Command not allowed inside a transaction");
+    }
+    if (side.member().restart().isLoading()) {
+      throw new CommandError("LOADING Redis is loading the dataset in memory");
+    }
+    if (resolves) {
+      resolve(in);
+    } else if (in.is(1, "GROUP")) {
+      group(in);
+    } else {
+      fence(in);
+    }
+    return true;
+  }
+
+  private void group(Invocation in) {
+    String group = in.text(2);
+    boolean unknown = group.equals("?");
+    long replicas = in.count() == 3 ? -1 : number(option(in, 3, "REPLICAS"));
+    if (!unknown && !Position.isId(group)) {
+      throw CommandError.SYNTAX;
+    }
+    if (!unknown && side.lineage().isStrangerTo(group)) {
+      throw new CommandError("ERR This node holds the data of another group");
+    }
+    in.session().markSentinel();
+    RestartCheck restart = side.member().restart();
+    if (!unknown) {
+      side.lineage().join(group);
+    } else if (!side.isReplica() && restart.uptimeMs() >= NEW_GROUP_AFTER_MS) {
+      side.lineage().establish();
+    }
+    if (replicas >= 0) {
+      restart.expect((int) Math.min(replicas, Integer.MAX_VALUE));
+    }
+    in.reply().ok();
+  }
+
+  private void fence(Invocation in) {
+    long epoch = number(in.text(2));
+    String leader = option(in, 3, "LEADER");
+    if (!Position.isId(leader)) {
+      throw CommandError.SYNTAX;
+    }
+    Fence fence = side.member().fence;
+    if (!fence.canGrant(epoch, leader)) {
+      throw superseded();
+    }
+    if (side.isReplica()) {
+      // A paused replica has received writes that it has not applied yet.
+      side.sessions.pause().resume(ClientPause.Purpose.CLIENT_COMMAND);
+    }
+    Deferred later = in.defer();
+    fence.grant(epoch, leader, () -> later.complete(reply -> reply.ok()));
+  }
+
+  private void resolve(Invocation in) {
+    long epoch = number(in.text(2));
+    Fence fence = side.member().fence;
+    if (in.is(1, "UNFENCE") && epoch >= fence.epoch()) {
+      fence.lift();
+    } else if (epoch != fence.epoch() || !fence.isActive()) {
+      throw superseded();
+    } else if (side.sessions.exclusive().isActive()) {
+      throw new CommandError("BUSY A script is running");
+    } else if (in.is(1, "PROMOTE")) {
+      promote(epoch);
+      side.log().notice("MASTER MODE enabled (failover in epoch " + epoch + ")");
+    } else {
+      String host = option(in, 3, "HOST");
+      long port = number(option(in, 5, "PORT"));
+      if (port > 65_535) {
+        throw CommandError.SYNTAX;
+      }
+      failover.overrule();
+      side.member().roleSwitch.closeBlocked();
+      side.follow(host, (int) port);
+    }
+    in.reply().ok();
+  }
+
+  /** Makes this node the primary; {@code epoch} is 0 if the Sentinel did not fence it. */
+  void promote(long epoch) {
+    boolean wasReplica = side.isReplica();
+    if (wasReplica
+        && !side.lineage().isSynced()
+        && side.settings.plantedBug != PlantedBug.UNSYNCED_PROMOTED) {
+      side.log().warning("Promotion refused: this replica has never completed a sync.");
+      throw new CommandError("ERR This replica has never completed a sync");
+    }
+    if (wasReplica) {
+      failover.overrule();
+      side.lead(epoch);
+    } else if (epoch != 0) {
+      side.leadAgain(epoch);
+    }
+    side.member().fence.lift();
+    side.member().roleSwitch.ordered(wasReplica);
+  }
+
+  /** Points this node at a primary; false if it follows that one already. */
+  boolean follow(String host, int port) {
+    boolean changes = !side.follows(host, port);
+    if (changes) {
+      failover.overrule();
+      side.member().roleSwitch.closeBlocked();
+      side.follow(host, port);
+    }
+    side.member().fence.lift();
+    side.member().roleSwitch.ordered(changes);
+    return changes;
+  }
+
+  private CommandError superseded() {
+    return new CommandError("FENCED " + side.member().fence.epoch());
+  }
+
+  private static String option(Invocation in, int index, String name) {
+    if (in.count() <= index + 1 || !in.is(index, name)) {
+      throw CommandError.SYNTAX;
+    }
+    return in.text(index + 1);
+  }
+
+  private static long number(String text) {
+    long value = Position.number(text);
+    if (value < 0) {
+      throw new CommandError("ERR value is not an integer or out of range");
+    }
+    return value;
+  }
+}

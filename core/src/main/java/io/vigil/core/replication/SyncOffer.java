@@ -1,0 +1,39 @@
+package io.vigil.core.replication;
+
+import io.vigil.core.propagation.Position;
+
+/**
+ * What a Vigil primary says about its history before it answers PSYNC. It does so only for a
+ * replica that sent its own position as a capability, which stock primaries ignore.
+ *
+ * @param start the position at which its current replication id began
+ * @param previousId the replication id up to there
+ */
+record SyncOffer(Position start, String previousId) {
+  static final String CAPABILITY = "vigil-position=";
+  static final String PREFIX = "+POSITION ";
+
+  /** Returns null for a malformed line. */
+  static SyncOffer parse(String line) {
+    String[] fields = line.substring(PREFIX.length()).split(" ", -1);
+    Position start = fields.length < 2 ? null : Position.parse(fields[0]);
+    return start == null ? null : new SyncOffer(start, fields[1]);
+  }
+
+  /**
+   * True if the primary may lack writes of the node at {@code own}.
+   *
+   * @param tookWrites whether that node has been a primary since it last synchronized
+   */
+  boolean mayLack(Position own, boolean tookWrites) {
+    if (own.replicationId().equals(start.replicationId())) {
+      return false;
+    }
+    if (own.replicationId().equals(previousId)) {
+      return own.offset() > start.offset();
+    }
+    return tookWrites
+        || !own.has(Position.SYNCED)
+        || (own.has(Position.EXACT) && own.isAfter(start));
+  }
+}
