@@ -80,6 +80,27 @@ public final class GroupMember {
     }
   }
 
+  /** Holds the writers of this new primary briefly, until enough replicas have attached. */
+  public void pauseUntilWritable() {
+    roleSwitch.promoted();
+  }
+
+  /** Closes the clients that a demotion would answer with UNBLOCKED. */
+  public void closeBlocked() {
+    roleSwitch.closeBlocked();
+  }
+
+  /**
+   * This node started as a replica from an outdated configuration, but is the primary. That is a
+   * restart and not a promotion: its replicas may have newer data.
+   */
+  public void resumeAsPrimary() {
+    Position held = side.lineage().stored();
+    side.lead();
+    side.lineage().loaded(held);
+    restart.start(held, false);
+  }
+
   void stop() {
     restart.stop();
     fence.stop();

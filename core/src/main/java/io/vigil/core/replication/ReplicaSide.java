@@ -589,7 +589,7 @@ public final class ReplicaSide implements PrimarySide.Upstream {
         .announced()
         .with(Position.PROTECTED, isProtected)
         .with(Position.VERIFIED, syncPermit != null)
-        .with(Position.CANDIDATE, settings.replicaPriority != 0)
+        .with(Position.CANDIDATE, settings.replicaPriority != 0 || syncPermit != null)
         .with(Position.EMPTY, dataSet.isEmpty());
   }
 

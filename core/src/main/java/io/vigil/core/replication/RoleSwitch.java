@@ -73,9 +73,13 @@ final class RoleSwitch {
     saveRole();
     close(session -> !session.isSentinel());
     if (!side.isReplica()) {
-      cancel();
-      pauseUntilWritable(side.nowMs() + MAX_PAUSE_MS);
+      promoted();
     }
+  }
+
+  void promoted() {
+    cancel();
+    pauseUntilWritable(side.nowMs() + MAX_PAUSE_MS);
   }
 
   /** A new primary gets its lease and its first replica a moment after its first clients. */
