@@ -43,6 +43,7 @@ final class Life {
   private static final GuestLog.Role NO_ROLE = () -> 'C';
 
   private final Blueprint blueprint;
+  private final Faults faults;
   private final GuestLog log;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final CompletableFuture<Void> over = new CompletableFuture<>();
@@ -65,7 +66,8 @@ final class Life {
   /** Completes when a suspended node may go on; null where it is not suspended. */
   private CompletableFuture<Void> suspension;
 
-  private Life(Blueprint blueprint) {
+  private Life(Blueprint blueprint, Faults faults) {
+    this.faults = faults;
     this.blueprint = blueprint;
     this.log = new GuestLog(blueprint.port(), blueprint.log());
     this.thread = new Thread(this::live, "vigil-" + blueprint.port());
@@ -73,10 +75,14 @@ final class Life {
   }
 
   /** Starts a node, and does not wait for it. */
-  static Life begin(Blueprint blueprint) {
-    Life life = new Life(blueprint);
+  static Life begin(Blueprint blueprint, Faults faults) {
+    Life life = new Life(blueprint, faults);
     life.thread.start();
     return life;
+  }
+
+  Faults faults() {
+    return faults;
   }
 
   /**
@@ -191,12 +197,12 @@ final class Life {
     served.start(shutdown, () -> ready.complete(null));
   }
 
-  private static Env environment(Env real, MemoryDisk disk, Watches watches) {
+  private Env environment(Env real, MemoryDisk disk, Watches watches) {
     return new Env(
-        real.clock(),
+        new ShiftedClock(real.clock(), faults),
         real.timers(),
         real.entropy(),
-        new GatedNetwork(real.network(), watches::look),
+        new GatedNetwork(new FaultyNetwork(real, faults, blueprint.port()), watches::look),
         disk == null ? real.disk() : disk,
         real.dns(),
         real.offload(),

@@ -42,6 +42,7 @@ public final class VigilCluster implements AutoCloseable {
     }
   }
 
+  private final Faults faults = new Faults();
   private final List<Shard> shards = new ArrayList<>();
   private final List<Integer> busPorts;
 
@@ -72,7 +73,7 @@ public final class VigilCluster implements AutoCloseable {
     }
     for (int node = 0; node < plan.nodes(); node++) {
       Blueprint blueprint = plan.node(node);
-      VigilServer server = new VigilServer(blueprint, Life.begin(blueprint));
+      VigilServer server = new VigilServer(blueprint, Life.begin(blueprint, faults));
       shards.get(plan.shardOf(node)).servers().add(server);
     }
     for (VigilServer server : servers()) {
@@ -131,9 +132,10 @@ public final class VigilCluster implements AutoCloseable {
   }
 
   private List<VigilServer> responsive() {
-    return servers().stream()
-        .filter(server -> server.isRunning() && !server.life().isSuspended())
-        .toList();
+    return faults.largestSide(
+        servers().stream()
+            .filter(server -> server.isRunning() && !server.life().isSuspended())
+            .toList());
   }
 
   private Shard shardOf(VigilServer server) {
@@ -169,12 +171,39 @@ public final class VigilCluster implements AutoCloseable {
   }
 
   /**
-   * Restarts killed nodes, resumes suspended ones and waits until all replicas are in sync. A
-   * failed primary is first replaced by a replica, if one is left.
+   * Cuts {@code nodes} off from the rest of the cluster until {@link #heal}. They still reach each
+   * other, and clients reach every node. Meanwhile, queries such as {@link #awaitFailover} use the
+   * view of the largest side.
+   *
+   * @throws IllegalArgumentException if there is no node, or one from another cluster
+   */
+  public void partition(VigilNode... nodes) {
+    faults.partition(nodes);
+  }
+
+  /**
+   * Delays traffic between two nodes by {@code oneWay} in each direction, until {@link #heal} or
+   * the next call for the same pair. Client traffic is not delayed.
+   *
+   * @throws IllegalArgumentException if the delay is negative, or a node is from another cluster
+   */
+  public void delay(VigilNode one, VigilNode other, Duration oneWay) {
+    faults.delay(one, other, oneWay);
+  }
+
+  /** Advances the wall clock of all nodes; see {@link VigilServer#advanceClock}. */
+  public void advanceClock(Duration amount) {
+    faults.advanceClock(amount);
+  }
+
+  /**
+   * Ends partitions and delays, restarts killed nodes, resumes suspended ones and waits until all
+   * replicas are in sync. A failed primary is first replaced by a replica, if one is left.
    *
    * @throws VigilException on timeout
    */
   public void heal(Duration atMost) {
+    faults.healNetwork();
     Deadline deadline = new Deadline(atMost);
     servers().forEach(VigilNode::resume);
     shards.forEach(shard -> replaceStopped(shard, deadline));

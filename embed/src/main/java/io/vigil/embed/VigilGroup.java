@@ -33,6 +33,7 @@ public final class VigilGroup implements AutoCloseable {
   private static final Duration LONGEST_START = Duration.ofSeconds(30);
 
   private final String name;
+  private final Faults faults = new Faults();
   private final List<VigilServer> servers = new ArrayList<>();
   private final List<VigilSentinel> sentinels = new ArrayList<>();
 
@@ -60,7 +61,7 @@ public final class VigilGroup implements AutoCloseable {
     Deadline deadline = new Deadline(LONGEST_START);
     for (int i = 0; i <= plan.replicas(); i++) {
       Blueprint blueprint = plan.server(i);
-      servers.add(new VigilServer(blueprint, Life.begin(blueprint)));
+      servers.add(new VigilServer(blueprint, Life.begin(blueprint, faults)));
       if (i == 0) {
         servers.getFirst().life().awaitReady(); // Else the replicas would look for it in vain.
       }
@@ -68,7 +69,7 @@ public final class VigilGroup implements AutoCloseable {
     servers.forEach(server -> server.life().awaitReady());
     servers.getFirst().awaitReplicas(servers.subList(1, servers.size()), deadline);
     for (Blueprint blueprint : plan.sentinelNodes()) {
-      sentinels.add(new VigilSentinel(blueprint, Life.begin(blueprint), name));
+      sentinels.add(new VigilSentinel(blueprint, Life.begin(blueprint, faults), name));
     }
     sentinels.forEach(sentinel -> sentinel.life().awaitReady());
     awaitSentinels(view -> isWhole(view, servers.getFirst()), deadline);
@@ -134,7 +135,7 @@ public final class VigilGroup implements AutoCloseable {
     if (found.isEmpty()) {
       throw new VigilException("no Sentinel of " + name + " is running");
     }
-    return found;
+    return faults.largestSide(found);
   }
 
   // ---- what happens to it
@@ -176,12 +177,40 @@ public final class VigilGroup implements AutoCloseable {
   }
 
   /**
-   * Restarts killed nodes, resumes suspended ones and waits until all replicas are in sync. A
-   * running primary keeps its role; a failed one is first replaced by a replica, if one is left.
+   * Cuts {@code nodes} off from the rest of the group until {@link #heal}. They still reach each
+   * other, and clients reach every node. Meanwhile, queries such as {@link #awaitFailover} use the
+   * view of the largest side.
+   *
+   * @throws IllegalArgumentException if there is no node, or one from another group
+   */
+  public void partition(VigilNode... nodes) {
+    faults.partition(nodes);
+  }
+
+  /**
+   * Delays traffic between two nodes by {@code oneWay} in each direction, until {@link #heal} or
+   * the next call for the same pair. Client traffic is not delayed.
+   *
+   * @throws IllegalArgumentException if the delay is negative, or a node is from another group
+   */
+  public void delay(VigilNode one, VigilNode other, Duration oneWay) {
+    faults.delay(one, other, oneWay);
+  }
+
+  /** Advances the wall clock of all nodes; see {@link VigilServer#advanceClock}. */
+  public void advanceClock(Duration amount) {
+    faults.advanceClock(amount);
+  }
+
+  /**
+   * Ends partitions and delays, restarts killed nodes, resumes suspended ones and waits until all
+   * replicas are in sync. A running primary keeps its role; a failed one is first replaced by a
+   * replica, if one is left.
    *
    * @throws VigilException on timeout
    */
   public void heal(Duration atMost) {
+    faults.healNetwork();
     Deadline deadline = new Deadline(atMost);
     VigilNode.revive(sentinels);
     servers.forEach(VigilNode::resume);

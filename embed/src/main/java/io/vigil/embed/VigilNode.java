@@ -73,7 +73,7 @@ public abstract sealed class VigilNode implements AutoCloseable permits VigilSer
       if (isRunning()) {
         life.end();
       }
-      life = Life.begin(blueprint);
+      life = Life.begin(blueprint, life.faults());
       life.awaitReady();
     }
   }

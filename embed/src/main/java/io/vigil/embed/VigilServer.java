@@ -7,6 +7,7 @@ import io.vigil.embed.Waiting.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +47,19 @@ public final class VigilServer extends VigilNode {
   }
 
   /**
-   * Deletes all keys, functions and cached scripts. The configuration is unchanged.
+   * Advances the wall clock, so that keys and hash fields expire without waiting. TIME, stream IDs
+   * and idle times follow; timeouts and failure detection do not. The nodes of a group or cluster
+   * share one clock. {@link #clear} resets it.
+   *
+   * @throws IllegalArgumentException if {@code amount} is negative
+   */
+  public void advanceClock(Duration amount) {
+    life().faults().advanceClock(amount);
+  }
+
+  /**
+   * Deletes all keys, functions and cached scripts, and resets the clock. The configuration is
+   * unchanged.
    *
    * @throws VigilException if the server refuses, as a read-only replica does
    */
@@ -57,6 +70,7 @@ public final class VigilServer extends VigilNode {
           Calls.run(node, "FUNCTION", "FLUSH", "SYNC");
           Calls.run(node, "SCRIPT", "FLUSH", "SYNC");
         });
+    life().faults().resetClock();
   }
 
   /**
@@ -192,7 +206,7 @@ public final class VigilServer extends VigilNode {
 
     private VigilServer startAt(int chosenPort) {
       Blueprint blueprint = blueprint(chosenPort);
-      Life life = Life.begin(blueprint);
+      Life life = Life.begin(blueprint, new Faults());
       life.awaitReady();
       return new VigilServer(blueprint, life);
     }

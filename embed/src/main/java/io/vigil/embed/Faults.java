@@ -1,0 +1,116 @@
+package io.vigil.embed;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The partitions, delays and clock shift of one server, group or cluster. They outlive restarts. A
+ * node is identified by its client port. Thread-safe.
+ */
+final class Faults {
+  private static final Duration MAX_DURATION = Duration.ofDays(365_000);
+
+  private record Pair(int low, int high) {
+    static Pair of(int one, int other) {
+      return new Pair(Math.min(one, other), Math.max(one, other));
+    }
+  }
+
+  /**
+   * A listening socket.
+   *
+   * @param callers the nodes that have just connected to it, by source address
+   */
+  record Endpoint(int node, Map<String, Integer> callers) {}
+
+  private final Map<Integer, Endpoint> endpoints = new ConcurrentHashMap<>();
+  private final Map<Pair, Long> delaysMs = new ConcurrentHashMap<>();
+  private final List<Set<Integer>> partitions = new CopyOnWriteArrayList<>();
+  private final AtomicLong clockShiftMs = new AtomicLong();
+
+  Endpoint register(int port, int node) {
+    Endpoint endpoint = new Endpoint(node, new ConcurrentHashMap<>());
+    endpoints.put(port, endpoint);
+    return endpoint;
+  }
+
+  /** Null if no member listens on {@code port}. */
+  Endpoint endpoint(int port) {
+    return endpoints.get(port);
+  }
+
+  void partition(VigilNode... side) {
+    if (side.length == 0) {
+      throw new IllegalArgumentException("a partition needs at least one node");
+    }
+    partitions.add(Set.copyOf(Arrays.stream(side).map(this::member).toList()));
+  }
+
+  boolean isPartitioned(int one, int other) {
+    for (Set<Integer> side : partitions) {
+      if (side.contains(one) != side.contains(other)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The largest subset of {@code nodes} whose members can reach each other. */
+  <T extends VigilNode> List<T> largestSide(List<T> nodes) {
+    return nodes.stream()
+        .map(
+            one ->
+                nodes.stream().filter(other -> !isPartitioned(one.port(), other.port())).toList())
+        .max(Comparator.comparingInt(List::size))
+        .orElse(List.of());
+  }
+
+  void delay(VigilNode one, VigilNode other, Duration delay) {
+    if (one == other) {
+      throw new IllegalArgumentException("a delay needs two different nodes");
+    }
+    delaysMs.put(Pair.of(member(one), member(other)), milliseconds(delay));
+  }
+
+  long delayMs(int one, int other) {
+    return delaysMs.getOrDefault(Pair.of(one, other), 0L);
+  }
+
+  void healNetwork() {
+    partitions.clear();
+    delaysMs.clear();
+  }
+
+  void advanceClock(Duration amount) {
+    clockShiftMs.addAndGet(milliseconds(amount));
+  }
+
+  long clockShiftMs() {
+    return clockShiftMs.get();
+  }
+
+  void resetClock() {
+    clockShiftMs.set(0);
+  }
+
+  private int member(VigilNode node) {
+    if (node.life().faults() != this) {
+      throw new IllegalArgumentException("node " + node + " is not in this group or cluster");
+    }
+    return node.port();
+  }
+
+  private static long milliseconds(Duration duration) {
+    if (duration.isNegative() || duration.compareTo(MAX_DURATION) > 0) {
+      throw new IllegalArgumentException(duration + ": must be from zero to 1,000 years");
+    }
+    return duration.toMillis();
+  }
+}
