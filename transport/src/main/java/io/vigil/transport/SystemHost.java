@@ -31,7 +31,7 @@ public final class SystemHost implements Host {
       Boolean.getBoolean(COLLECTS_BESIDE) ? HeapWatch.ofThisProcess() : null;
   private final SpareArray spare = new SpareArray();
   private volatile long physicalMemoryBytes;
-  private volatile String workingDirectory = SystemText.encoded(System.getProperty("user.dir"));
+  private volatile String workingDirectory = Platform.corePath(System.getProperty("user.dir"));
 
   /** {@code exit} ends the process with a status. */
   public SystemHost(IntConsumer exit) {
@@ -160,7 +160,7 @@ public final class SystemHost implements Host {
     if (!Files.isExecutable(target)) {
       throw new IOException("Permission denied");
     }
-    workingDirectory = SystemText.encoded(target.toRealPath().toString());
+    workingDirectory = Platform.corePath(target.toRealPath().toString());
   }
 
   @Override

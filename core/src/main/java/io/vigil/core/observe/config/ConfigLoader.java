@@ -123,7 +123,8 @@ public final class ConfigLoader {
       return List.of(path);
     }
     try {
-      List<String> files = FilePattern.expand(disk, path);
+      List<String> files =
+          FilePattern.expand(disk, ConfigPath.parse(path, host.workingDirectory()));
       if (files.isEmpty()) {
         log.warning("No config file matches '" + path + "'");
       }
@@ -304,17 +305,6 @@ public final class ConfigLoader {
 
   /** The absolute form of a path that is relative to the working directory, dots resolved. */
   public String absolute(String path) {
-    List<String> parts = new ArrayList<>();
-    String whole = path.startsWith("/") ? path : host.workingDirectory() + "/" + path;
-    for (String part : whole.split("/")) {
-      if (part.equals("..")) {
-        if (!parts.isEmpty()) {
-          parts.removeLast();
-        }
-      } else if (!part.isEmpty() && !part.equals(".")) {
-        parts.add(part);
-      }
-    }
-    return "/" + String.join("/", parts);
+    return ConfigPath.absolute(path, host.workingDirectory());
   }
 }

@@ -20,13 +20,10 @@ final class FilePattern {
    * @throws IOException if a directory exists but cannot be listed: skipping it could drop a
    *     password
    */
-  static List<String> expand(Disk disk, String pattern) throws IOException {
-    List<String> found = List.of(pattern.startsWith("/") ? "/" : "");
+  static List<String> expand(Disk disk, ConfigPath pattern) throws IOException {
+    List<String> found = List.of(pattern.root());
     boolean listed = false;
-    for (String component : pattern.split("/")) {
-      if (component.isEmpty()) {
-        continue;
-      }
+    for (String component : pattern.names()) {
       // Literal components are not looked up: listings omit "." and "..", and a parent directory
       // may be searchable without being readable.
       listed = hasWildcard(component) || component.contains("\\");
