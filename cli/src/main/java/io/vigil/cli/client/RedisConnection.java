@@ -63,7 +63,13 @@ public final class RedisConnection implements Closeable {
    * @throws IOException as {@link #open(Address)}, or saying why there was no agreement
    */
   public static RedisConnection open(Address.Tcp address, TlsClient tls) throws IOException {
-    Socket socket = connect(address, 0);
+    return open(address, tls, 0);
+  }
+
+  /** Connects over TLS, with a timeout for connecting and for each read. */
+  public static RedisConnection open(Address.Tcp address, TlsClient tls, int timeoutMs)
+      throws IOException {
+    Socket socket = connect(address, timeoutMs);
     try {
       return over(tls.over(socket));
     } catch (IOException e) {

@@ -1,0 +1,152 @@
+package io.vigil.cli.join;
+
+import io.vigil.cli.client.Address.Tcp;
+import io.vigil.core.cluster.NewCluster;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Gives a running cluster node without slots or a primary its place. Consecutive servers form a
+ * shard. In a new cluster the first of each takes an equal share of the slots; in an existing one
+ * no slot changes its owner. Every step can be repeated after a crash.
+ */
+final class ClusterJoin {
+  /** A line of CLUSTER NODES; {@code primary} is null for a primary. */
+  private record NodeLine(String id, String address, String flags, String primary, BitSet slots) {
+    static NodeLine parse(String line) {
+      String[] fields = line.split(" ");
+      BitSet slots = new BitSet();
+      for (int i = 8; i < fields.length && !fields[i].startsWith("["); i++) {
+        String[] range = fields[i].split("-");
+        slots.set(Integer.parseInt(range[0]), Integer.parseInt(range[range.length - 1]) + 1);
+      }
+      return new NodeLine(
+          fields[0], fields[1], fields[2], fields[3].equals("-") ? null : fields[3], slots);
+    }
+
+    String busPort() {
+      return address.split("[@,]")[1];
+    }
+
+    /** A node whose address a stranger has taken is listed with port 0. */
+    boolean wasAt(Tcp node) {
+      List<String> parts = List.of(address.split(","));
+      return parts.contains(node.host())
+          && (address.contains(":" + node.port() + "@") || flags.contains("noaddr"));
+    }
+  }
+
+  private final JoinOptions options;
+  private final Peers peers;
+  private final Tcp self;
+  private final int shardCount;
+  private final int shardIndex;
+  private final List<Tcp> shard;
+
+  ClusterJoin(JoinOptions options, Peers peers) {
+    this.options = options;
+    this.peers = peers;
+    self = options.self();
+    int size = options.replicas() + 1;
+    shardCount = options.servers().size() / size;
+    shardIndex = options.servers().indexOf(self) / size;
+    shard = options.servers().subList(shardIndex * size, (shardIndex + 1) * size);
+  }
+
+  /**
+   * Returns the node's role, for the log.
+   *
+   * @throws IOException with the reason to wait and try again
+   */
+  String join() throws IOException {
+    List<NodeLine> known = nodes(self);
+    NodeLine me = myself(known);
+    if (me.primary() != null || !me.slots().isEmpty()) {
+      return "a member of its cluster";
+    }
+    Map<Tcp, List<NodeLine>> views = new LinkedHashMap<>();
+    List<String> pending = new ArrayList<>();
+    for (Tcp server : options.others(options.servers())) {
+      try {
+        views.put(server, nodes(server));
+        meet(server, myself(views.get(server)), known);
+      } catch (IOException e) {
+        pending.add(e.getMessage());
+      }
+    }
+    List<NodeLine> mates =
+        shard.stream().filter(views::containsKey).map(mate -> myself(views.get(mate))).toList();
+    for (NodeLine mate : mates) {
+      if (!mate.slots().isEmpty()) {
+        forgetPredecessor(views);
+        return replicate(mate);
+      }
+    }
+    if (!pending.isEmpty()) {
+      throw new IOException(pending.getFirst());
+    }
+    boolean first = shard.getFirst().equals(self);
+    NodeLine leader = first ? me : mates.getFirst();
+    if (mates.stream()
+        .anyMatch(mate -> mate.primary() != null && !mate.primary().equals(leader.id()))) {
+      throw new IOException("this shard has data; a failover must come first");
+    }
+    return first ? takeUnassignedSlots(views.values()) : replicate(leader);
+  }
+
+  private void meet(Tcp server, NodeLine entry, List<NodeLine> known) throws IOException {
+    if (known.stream().noneMatch(node -> node.id().equals(entry.id()))) {
+      String ip = InetAddress.getByName(server.host()).getHostAddress();
+      peers.call(self, "CLUSTER", "MEET", ip, Integer.toString(server.port()), entry.busPort());
+      throw new IOException("meeting " + server);
+    }
+  }
+
+  private String replicate(NodeLine primary) throws IOException {
+    peers.call(self, "CLUSTER", "REPLICATE", primary.id());
+    return "a replica of " + primary.id();
+  }
+
+  private String takeUnassignedSlots(Collection<List<NodeLine>> views) throws IOException {
+    int from = NewCluster.firstSlot(shardIndex, shardCount);
+    int to = NewCluster.firstSlot(shardIndex + 1, shardCount);
+    if (views.stream()
+        .flatMap(List::stream)
+        .anyMatch(node -> !node.slots().get(from, to).isEmpty())) {
+      return "a primary without slots; assign some with vigil-cli --cluster rebalance";
+    }
+    peers.call(self, "CLUSTER", "ADDSLOTSRANGE", Integer.toString(from), Integer.toString(to - 1));
+    return "the primary of slots " + from + "-" + (to - 1);
+  }
+
+  /** A node that lost its volume returns under a new ID; the old one would be listed forever. */
+  private void forgetPredecessor(Map<Tcp, List<NodeLine>> views) throws IOException {
+    Map<Tcp, List<NodeLine>> all = new LinkedHashMap<>(views);
+    all.put(self, nodes(self));
+    Set<String> live = new HashSet<>();
+    all.values().forEach(view -> live.add(myself(view).id()));
+    for (Map.Entry<Tcp, List<NodeLine>> view : all.entrySet()) {
+      for (NodeLine node : view.getValue()) {
+        if (node.wasAt(self) && !live.contains(node.id()) && node.slots().isEmpty()) {
+          peers.call(view.getKey(), "CLUSTER", "FORGET", node.id());
+        }
+      }
+    }
+  }
+
+  private List<NodeLine> nodes(Tcp server) throws IOException {
+    return peers.call(server, "CLUSTER", "NODES").text().lines().map(NodeLine::parse).toList();
+  }
+
+  private static NodeLine myself(List<NodeLine> nodes) {
+    return nodes.stream().filter(node -> node.flags().contains("myself")).findFirst().orElseThrow();
+  }
+}

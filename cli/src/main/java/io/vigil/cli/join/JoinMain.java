@@ -1,0 +1,108 @@
+package io.vigil.cli.join;
+
+import io.vigil.cli.Reasons;
+import io.vigil.cli.client.Address.Tcp;
+import io.vigil.core.env.Log;
+import io.vigil.core.observe.config.ConfigError;
+import io.vigil.server.SentinelMain;
+import io.vigil.server.ServerMain;
+import io.vigil.transport.SystemHost;
+import io.vigil.transport.SystemText;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.security.Security;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/** {@code vigil join}: learns a node's role from its peers, then runs the node in this process. */
+public final class JoinMain {
+  private static final long RETRY_MS = 500;
+
+  private static final Log LOG =
+      new Log() {
+        @Override
+        public boolean isEnabled(Level level) {
+          return true;
+        }
+
+        @Override
+        public void log(Level level, String message) {
+          System.err.println("vigil join: " + message);
+        }
+      };
+
+  private interface Attempt<T> {
+    T run() throws IOException;
+  }
+
+  private JoinMain() {}
+
+  /** Exits with status 2 for bad options and 1 if the node cannot start. */
+  public static void main(String[] arguments) {
+    if (List.of(arguments).contains("--help")) {
+      System.out.print(JoinOptions.USAGE);
+      return;
+    }
+    // Peers get their DNS records, or new addresses, while this node waits for them.
+    Security.setProperty("networkaddress.cache.ttl", "0");
+    Security.setProperty("networkaddress.cache.negative.ttl", "0");
+    try {
+      run(JoinOptions.parse(SystemText.encodedArguments(arguments)));
+    } catch (IllegalArgumentException e) {
+      exit(2, e.getMessage() + "; see --help");
+    } catch (ConfigError e) {
+      exit(1, e.problem());
+    } catch (FileSystemException e) {
+      exit(1, e.getFile() + ": " + Reasons.of(e));
+    } catch (IOException e) {
+      exit(1, e.getMessage());
+    }
+  }
+
+  private static void exit(int status, String message) {
+    LOG.warning(message);
+    System.exit(status);
+  }
+
+  private static void run(JoinOptions options) throws IOException, ConfigError {
+    String password = SystemText.encoded(System.getenv().getOrDefault("VIGIL_PASSWORD", ""));
+    NodeConfiguration configuration =
+        new NodeConfiguration(options, password, new SystemHost(System::exit), LOG);
+    Peers peers = Peers.over(configuration.settings());
+    if (options.mode() == JoinOptions.Mode.CLUSTER) {
+      configuration.write(options.self());
+      ClusterJoin cluster = new ClusterJoin(options, peers);
+      Thread.ofPlatform()
+          .daemon()
+          .name("vigil-join")
+          .start(() -> LOG.notice("this node is " + retry(cluster::join)));
+    } else {
+      Tcp saved = configuration.savedPrimary();
+      Tcp primary = retry(() -> new PrimaryDiscovery(options, peers).find(saved));
+      LOG.notice("the primary is " + primary);
+      configuration.write(primary);
+    }
+    String[] file = {configuration.fileName()};
+    if (options.mode() == JoinOptions.Mode.SENTINEL) {
+      SentinelMain.main(file);
+    } else {
+      ServerMain.main(file);
+    }
+  }
+
+  private static <T> T retry(Attempt<T> attempt) {
+    String reported = "";
+    while (true) {
+      try {
+        return attempt.run();
+      } catch (IOException e) {
+        if (!reported.equals(e.getMessage())) {
+          reported = e.getMessage();
+          LOG.notice("waiting: " + reported);
+        }
+      }
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MS));
+    }
+  }
+}

@@ -1,0 +1,172 @@
+package io.vigil.cli.join;
+
+import io.vigil.cli.client.Address.Tcp;
+import io.vigil.core.base.Quote;
+import io.vigil.core.env.Disk;
+import io.vigil.core.env.Host;
+import io.vigil.core.env.Log;
+import io.vigil.core.observe.config.ConfigError;
+import io.vigil.core.observe.config.ConfigLoader;
+import io.vigil.core.observe.config.ConfigRegistry;
+import io.vigil.core.observe.config.Settings;
+import io.vigil.transport.Platform;
+import io.vigil.transport.SystemDisk;
+import io.vigil.transport.SystemHost;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The writable configuration of a joining node. It is rebuilt at every start from the read-only
+ * file, so that edits there take effect; only the role and a Sentinel's state carry over.
+ */
+final class NodeConfiguration {
+  private static final Pattern STATE =
+      Pattern.compile("#vigil-state |sentinel (myid|(current|config|leader)-epoch|known-\\w+) ");
+  private static final Pattern PRIMARY =
+      Pattern.compile("(?:replicaof|sentinel monitor (\\S+)) \"?([^ \"]+)\"? (\\d{1,5})");
+
+  private final JoinOptions options;
+  private final Path directory;
+  private final Disk disk;
+  private final Settings settings;
+  private final List<String> lines = new ArrayList<>();
+  private final List<String> previous;
+
+  /** {@code password} overrides the file's {@code requirepass} unless it is empty. */
+  NodeConfiguration(JoinOptions options, String password, Host host, Log log)
+      throws IOException, ConfigError {
+    this.options = options;
+    disk = new SystemDisk(host);
+    settings = new Settings(host);
+    directory = SystemHost.resolve(host, "");
+    if (!Files.isWritable(directory)) {
+      throw new IOException(
+          "the data directory "
+              + directory
+              + " is not writable; give this user write access, or start in another");
+    }
+    String passwordLine = password.isEmpty() ? "" : "requirepass " + Quote.ifNeeded(password);
+    new ConfigLoader(
+            new ConfigRegistry(settings),
+            disk,
+            host,
+            log,
+            options.mode() == JoinOptions.Mode.SENTINEL)
+        .load(options.config(), null, passwordLine);
+    if (settings.replicaOf.host() != null
+        || settings.daemonize.get()
+        || !SystemHost.resolve(host, "").equals(directory)) {
+      throw new IOException("remove replicaof, daemonize and dir from " + options.config());
+    }
+    previous = disk.exists(fileName()) ? read(directory.resolve(fileName())) : List.of();
+    lines.add("# Written by `vigil join` at every start. Edits are lost.");
+    if (options.config() != null) {
+      lines.addAll(read(SystemHost.resolve(host, options.config())));
+    }
+    lines.add(passwordLine);
+  }
+
+  private static List<String> read(Path file) throws IOException {
+    return Files.readAllLines(file, StandardCharsets.ISO_8859_1);
+  }
+
+  static boolean usesTls(Settings settings) {
+    return settings.tlsReplication.get() || settings.tlsCluster.get();
+  }
+
+  Settings settings() {
+    return settings;
+  }
+
+  String fileName() {
+    return "join-" + options.mode().name().toLowerCase(Locale.ROOT) + ".conf";
+  }
+
+  /** The primary when the node last ran, or null if it never has. */
+  Tcp savedPrimary() throws IOException {
+    for (String line : previous) {
+      Matcher named = PRIMARY.matcher(line);
+      if (named.lookingAt()) {
+        if (named.group(1) != null && !named.group(1).equals(options.name())) {
+          throw new IOException(
+              fileName() + " belongs to the group " + named.group(1) + "; pass that as --name");
+        }
+        return new Tcp(named.group(2), Integer.parseInt(named.group(3)));
+      }
+    }
+    return previous.isEmpty() || options.mode() == JoinOptions.Mode.SENTINEL
+        ? null
+        : options.self();
+  }
+
+  /** Writes the file. A cluster node has its role in nodes.conf, and passes itself. */
+  void write(Tcp primary) throws IOException {
+    add(usesTls(settings) ? "tls-port" : "port", options.self().port());
+    if (options.mode() == JoinOptions.Mode.SENTINEL) {
+      addSentinel(primary);
+    } else {
+      addServer(primary);
+    }
+    previous.stream().filter(line -> STATE.matcher(line).lookingAt()).forEach(lines::add);
+    Path file = directory.resolve(fileName());
+    if (Platform.POSIX && !Files.exists(file)) {
+      // The file holds the password, and a replacement keeps its mode.
+      Files.createFile(
+          file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    }
+    disk.replace(
+        fileName(),
+        fileName() + ".new",
+        (String.join("\n", lines) + "\n").getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  private void addServer(Tcp primary) {
+    String host = options.self().host();
+    if (settings.requirePass.isSet() && !settings.masterAuth.isSet()) {
+      add("masterauth", settings.requirePass.get());
+    }
+    if (options.mode() == JoinOptions.Mode.CLUSTER) {
+      add("cluster-enabled yes");
+      add("cluster-allow-replica-migration no");
+      add(
+          host.matches("[\\d.]+|.*:.*") ? "cluster-announce-ip" : "cluster-announce-hostname",
+          host);
+    } else {
+      add("replica-announce-ip", host);
+    }
+    if (!primary.equals(options.self())) {
+      add("replicaof", primary.host(), primary.port());
+    }
+  }
+
+  private void addSentinel(Tcp primary) {
+    add("sentinel resolve-hostnames yes");
+    add("sentinel announce-hostnames yes");
+    add("sentinel announce-ip", options.self().host());
+    add("sentinel monitor", options.name(), primary.host(), primary.port(), options.quorum());
+    if (settings.requirePass.isSet()) {
+      add("sentinel auth-pass", options.name(), settings.requirePass.get());
+    }
+    for (Tcp server : options.servers()) {
+      if (!server.equals(primary)) {
+        add("sentinel known-replica", options.name(), server.host(), server.port());
+      }
+    }
+  }
+
+  private void add(String directive, Object... values) {
+    StringBuilder line = new StringBuilder(directive);
+    for (Object value : values) {
+      line.append(' ').append(Quote.ifNeeded(value.toString()));
+    }
+    lines.add(line.toString());
+  }
+}

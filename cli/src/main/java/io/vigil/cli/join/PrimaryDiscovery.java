@@ -1,0 +1,138 @@
+package io.vigil.cli.join;
+
+import io.vigil.cli.client.Address.Tcp;
+import io.vigil.cli.client.Reply;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * One attempt to find the primary of a Sentinel group. Starting as a replica is harmless, since the
+ * Sentinels correct a wrong choice. Starting as the primary could overwrite newer data, so it takes
+ * the agreement of a majority of the Sentinels or of all other servers.
+ */
+final class PrimaryDiscovery {
+  private record View(Tcp primary, long epoch, boolean failingOver) {}
+
+  private final JoinOptions options;
+  private final Peers peers;
+  private final List<String> unreachable = new ArrayList<>();
+
+  PrimaryDiscovery(JoinOptions options, Peers peers) {
+    this.options = options;
+    this.peers = peers;
+  }
+
+  /**
+   * Returns the primary, which may be this node.
+   *
+   * @param saved the primary when this node last ran; null if its directory is new
+   * @throws IOException with the reason to wait and try again
+   */
+  Tcp find(Tcp saved) throws IOException {
+    if (options.mode() != JoinOptions.Mode.SENTINEL) {
+      return forServer(saved);
+    }
+    if (saved != null) {
+      return saved; // It belongs to the saved epoch; hello messages bring any newer one.
+    }
+    return newest(askSentinels())
+        .or(this::runningPrimary)
+        .orElseThrow(
+            () -> new IOException("no single primary is running; unreachable: " + unreachable));
+  }
+
+  private Tcp forServer(Tcp saved) throws IOException {
+    List<View> views = askSentinels();
+    boolean majority = views.size() >= options.quorum();
+    Tcp primary =
+        majority || saved == null
+            ? newest(views).or(this::runningPrimary).orElse(options.servers().getFirst())
+            : saved;
+    if (!primary.equals(options.self())) {
+      return primary;
+    }
+    if (saved != null && majority) {
+      if (views.stream().anyMatch(View::failingOver)) {
+        throw new IOException("a failover is in progress");
+      }
+      return primary;
+    }
+    for (Tcp server : options.others(options.servers())) {
+      Map<String, String> info = info(server);
+      if (!primary.equals(followed(info))) {
+        throw new IOException(server + " does not replicate from this node");
+      }
+      if (saved == null && hasData(info)) {
+        throw new IOException(
+            "this node is new and " + server + " has data; a failover must come first");
+      }
+    }
+    return primary;
+  }
+
+  private static Tcp followed(Map<String, String> info) {
+    String host = info.get("master_host");
+    return host == null ? null : new Tcp(host, Integer.parseInt(info.get("master_port")));
+  }
+
+  private static boolean hasData(Map<String, String> info) {
+    return "1".equals(info.get("loading"))
+        || !info.getOrDefault("number_of_functions", "0").equals("0")
+        || info.keySet().stream().anyMatch(field -> field.matches("db\\d+"));
+  }
+
+  private static Optional<Tcp> newest(List<View> views) {
+    return views.stream().max(Comparator.comparingLong(View::epoch)).map(View::primary);
+  }
+
+  private List<View> askSentinels() {
+    List<View> views = new ArrayList<>();
+    for (Tcp sentinel : options.others(options.sentinels())) {
+      try {
+        List<Reply> reply = peers.call(sentinel, "SENTINEL", "MASTER", options.name()).elements();
+        Map<String, String> fields = new HashMap<>();
+        for (int i = 0; i + 1 < reply.size(); i += 2) {
+          fields.put(reply.get(i).text(), reply.get(i + 1).text());
+        }
+        views.add(
+            new View(
+                new Tcp(fields.get("ip"), Integer.parseInt(fields.get("port"))),
+                Long.parseUnsignedLong(fields.get("config-epoch")),
+                fields.get("flags").contains("failover_in_progress")));
+      } catch (IOException e) {
+        unreachable.add(e.getMessage());
+      }
+    }
+    return views;
+  }
+
+  private Optional<Tcp> runningPrimary() {
+    List<Tcp> primaries = new ArrayList<>();
+    for (Tcp server : options.others(options.servers())) {
+      try {
+        if (followed(info(server)) == null) {
+          primaries.add(server);
+        }
+      } catch (IOException e) {
+        unreachable.add(e.getMessage());
+      }
+    }
+    return primaries.size() == 1 ? Optional.of(primaries.getFirst()) : Optional.empty();
+  }
+
+  private Map<String, String> info(Tcp server) throws IOException {
+    Map<String, String> fields = new HashMap<>();
+    for (String line : peers.call(server, "INFO").text().split("\r\n")) {
+      String[] field = line.split(":", 2);
+      if (field.length == 2) {
+        fields.put(field[0], field[1]);
+      }
+    }
+    return fields;
+  }
+}
