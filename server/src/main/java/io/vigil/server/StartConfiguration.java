@@ -10,6 +10,7 @@ import io.vigil.transport.SystemDisk;
 import io.vigil.transport.SystemHost;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The configuration of a process as it starts: arguments, standard input, file, settings. */
@@ -44,6 +45,10 @@ final class StartConfiguration {
       settings.port.adjust(SENTINEL_PORT);
       settings.protectedMode.adjust(false);
     }
+    if ("no".equals(System.getenv("VIGIL_PROTECTED_MODE"))) {
+      // Set by the container image, which has the same default as the official Redis image.
+      settings.protectedMode.adjust(false);
+    }
     if (commandLine.configFile() != null) {
       file = loader.absolute(commandLine.configFile());
     }
@@ -61,6 +66,22 @@ final class StartConfiguration {
           log.level(settings.logLevel.get());
           return null;
         });
+    warnOfUnwritableDirectory(log);
+  }
+
+  /** Only a warning: as in Redis, a server that cannot save may still serve reads. */
+  private void warnOfUnwritableDirectory(ProcessLog log) {
+    boolean saves =
+        settings.appendOnly.get()
+            || settings.clusterEnabled.get()
+            || !settings.savePoints.get().isEmpty();
+    if (!sentinel && saves && !Files.isWritable(resolve(""))) {
+      log.warning(
+          "The data directory "
+              + host.workingDirectory()
+              + " is not writable, so nothing can be saved. Give this user write access, or choose"
+              + " another with --dir.");
+    }
   }
 
   /** What a node is made from; once everything has been read. */

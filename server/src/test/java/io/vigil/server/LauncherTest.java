@@ -167,25 +167,53 @@ class LauncherTest {
     assertThat(process.exitValue()).isEqualTo(1);
   }
 
-  /** Root may write everywhere, unless it is started without that right. */
   @Test
   void aBuildThatCannotBeReplacedIsStartedThoughASourceIsNewer() throws Exception {
     Path source = root.resolve("core/src/main/java/p3/C3.java");
     Files.setLastModifiedTime(source, FileTime.from(Instant.now().plusSeconds(60)));
     Path target = root.resolve("target");
-    Files.setPosixFilePermissions(target, PosixFilePermissions.fromString("r-xr-xr-x"));
-    List<String> command = new ArrayList<>();
-    if ("root".equals(System.getProperty("user.name"))) {
-      command.addAll(List.of("setpriv", "--bounding-set", "-dac_override"));
-    }
-    command.add(root.resolve("bin/vigil-server").toString());
-    Process process = start(scratch, Map.of(), command.toArray(String[]::new));
+    Process process = startWithReadOnlyTarget();
     assertThat(output(process)).contains("io.vigil.server.ServerMain");
     assertThat(errors(process))
         .singleElement()
         .asString()
         .contains("a source is newer than the build", target + " is not writable");
     Files.setPosixFilePermissions(target, PosixFilePermissions.fromString("rwxr-xr-x"));
+  }
+
+  @Test
+  void aMovedJdkIsNamedToAUserWhoCannotBuild() throws Exception {
+    Files.move(jdk, root.resolve("moved"));
+    assertThat(errors(startWithReadOnlyTarget()))
+        .singleElement()
+        .asString()
+        .contains(jdk + ", is gone", "run ./vigil build");
+  }
+
+  @Test
+  void anInstallationNeverBuilds() throws Exception {
+    Files.delete(root.resolve("pom.xml"));
+    Files.createDirectory(root.resolve("lib"));
+    String server = root.resolve("bin/vigil-server").toString();
+    assertThat(errors(start(scratch, Map.of(), server)))
+        .singleElement()
+        .asString()
+        .contains("reinstall Vigil");
+    Files.move(jdk, root.resolve("runtime"));
+    assertThat(output(start(scratch, Map.of("VIGIL_HEAP", "65536"), server)))
+        .contains("-XX:AOTCache=" + root + "/lib/server-large.aot");
+  }
+
+  /** Root may write everywhere, unless it is started without that right. */
+  private Process startWithReadOnlyTarget() throws IOException {
+    Files.setPosixFilePermissions(
+        root.resolve("target"), PosixFilePermissions.fromString("r-xr-xr-x"));
+    List<String> command = new ArrayList<>();
+    if ("root".equals(System.getProperty("user.name"))) {
+      command.addAll(List.of("setpriv", "--bounding-set", "-dac_override"));
+    }
+    command.add(root.resolve("bin/vigil-server").toString());
+    return start(scratch, Map.of(), command.toArray(String[]::new));
   }
 
   @Test
@@ -221,7 +249,8 @@ class LauncherTest {
     Process process = start(scratch, Map.of(), root.resolve("vigil").toString(), "start");
     assertThat(errors(process))
         .containsExactly(
-            "vigil: unknown command 'start'; the commands are up, build, test, help and --version");
+            "vigil: unknown command 'start'; the commands are up, join, build, dist, test, help and"
+                + " --version");
     assertThat(process.exitValue()).isEqualTo(2);
   }
 

@@ -66,7 +66,12 @@ public final class UpMain {
       err.println("vigil up: " + e.getMessage());
       return FAILURE;
     } catch (FileSystemException e) {
-      err.println("vigil up: " + e.getFile() + ": " + Reasons.of(e));
+      err.println(
+          "vigil up: "
+              + e.getFile()
+              + ": "
+              + Reasons.of(e)
+              + ". Choose a writable directory with --dir.");
       return FAILURE;
     } catch (IOException e) {
       err.println("vigil up: " + Reasons.of(e));

@@ -42,7 +42,7 @@ record UpOptions(
         --sentinels N   Sentinels (0 to 99, default 3); at least 3 are needed to tolerate the loss of one
         --port P        nodes listen on P, P+1, ..., Sentinels on P+20000, ... (default 6379)
         --dir PATH      directory for data, configuration and logs; an existing group is resumed
-                        (default: .vigil/P, or .vigil/P-cluster-N for a cluster)
+                        (default: P or P-cluster-N under ~/.local/state/vigil, or under .vigil of a clone)
         --password X    password of every node and Sentinel
         --help          this help
       """;
@@ -110,10 +110,10 @@ record UpOptions(
         directory != null
             ? absolute(directory)
             : DefaultDirectory.choose(
-                home().resolve(".vigil"), port < 0 ? DEFAULT_PORT : port, cluster),
+                Installation.stateDirectory(), port < 0 ? DEFAULT_PORT : port, cluster),
         password,
-        words(serverCommand, "vigil-server"),
-        words(sentinelCommand, "vigil-sentinel"));
+        words(serverCommand, "server"),
+        words(sentinelCommand, "sentinel"));
   }
 
   private static int number(String name, String value, int min, int max) {
@@ -141,20 +141,8 @@ record UpOptions(
     return Path.of(directory).toAbsolutePath().normalize();
   }
 
-  /** The clone that the launcher script started us from. */
-  private static Path home() {
-    String home = System.getProperty("vigil.home");
-    if (home == null) {
-      throw new UpException(
-          "The system property vigil.home is not set. Start this by the script `vigil`.");
-    }
-    return absolute(home);
-  }
-
-  /** A command given for development may have several words; a program of the clone is one path. */
+  /** A command given for development may have several words. */
   private static List<String> words(String command, String program) {
-    return command == null
-        ? List.of(home().resolve("bin").resolve(program).toString())
-        : List.of(command.trim().split(" +"));
+    return command == null ? Installation.command(program) : List.of(command.trim().split(" +"));
   }
 }

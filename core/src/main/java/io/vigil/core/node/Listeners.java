@@ -63,7 +63,11 @@ public final class Listeners {
       opened.add(network.listen(new ListenAddress(host, port, backlog, null, 0, tls), acceptor));
       return true;
     } catch (IOException e) {
-      log.warning("Warning: " + e.getMessage());
+      String remedy =
+          e.getMessage().endsWith("already in use")
+              ? ". Stop the process that uses the port, or choose another with --port."
+              : "";
+      log.warning("Warning: " + e.getMessage() + remedy);
       return mayBeMissing(e.getMessage(), optional);
     }
   }

@@ -1,0 +1,22 @@
+# Run ./vigil dist first, then: docker build -t vigil:0.1.0 .
+ARG BASE=docker.io/library/debian:bookworm-slim
+FROM ${BASE}
+
+ADD target/dist/vigil-*-linux-*.tar.gz /opt/
+COPY packaging/image/ /usr/local/bin/
+# 999 is the user of the official Redis image, so its volumes stay writable.
+RUN groupadd --system --non-unique --gid 999 redis \
+ && useradd --system --non-unique --uid 999 --gid redis --home-dir /data redis \
+ && install -d -o redis -g root -m 775 /data \
+ && chmod 755 /usr/local/bin/* \
+ && ln -s /opt/vigil-*/bin/vigil* /opt/vigil-*/bin/compat/* /usr/local/bin/
+
+# As in the official image: a container's port is reachable from outside only if it is published.
+ENV VIGIL_PROTECTED_MODE=no
+USER 999:999
+VOLUME /data
+WORKDIR /data
+EXPOSE 6379
+HEALTHCHECK --interval=5s --timeout=5s --start-period=60s CMD ["vigil-healthcheck"]
+ENTRYPOINT ["docker-entrypoint.sh"]
+CMD ["redis-server"]
