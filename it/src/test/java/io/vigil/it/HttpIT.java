@@ -68,7 +68,7 @@ class HttpIT {
       Await.until(
           "the replica misses its primary",
           PATIENCE,
-          () -> answer(ofReplica, "/health").startsWith("503 replica: it has no link to "));
+          () -> answer(ofReplica, "/health").startsWith("503 replica: no link to "));
     }
   }
 

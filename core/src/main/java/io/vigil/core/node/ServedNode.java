@@ -72,18 +72,15 @@ public final class ServedNode implements Served {
 
   private String problem(boolean isReplica) {
     if (node.loading().isLoading()) {
-      return "it loads its data";
+      return "loading the dataset";
     }
     if (node.replica().member().restart().isBehind()) {
       return "it restarted with less data than a replica holds";
     }
     if (isReplica && !node.replica().isConnected()) {
-      return "it has no link to its primary, "
-          + node.replica().host()
-          + ":"
-          + node.replica().port();
+      return "no link to its primary, " + node.replica().host() + ":" + node.replica().port();
     }
-    return isReplica || node.mayWrite() ? null : "too few Sentinels let it write";
+    return isReplica || node.mayWrite() ? null : "no write lease from enough Sentinels";
   }
 
   @Override

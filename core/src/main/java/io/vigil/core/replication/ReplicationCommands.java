@@ -90,7 +90,7 @@ public final class ReplicationCommands {
         .arity(-3)
         .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING, NO_MULTI, BARRIER)
         .arguments(arg("replicationid", STRING), arg("offset", INTEGER))
-        .summary("Asks to go on with a history, or for a full synchronisation. Sent by replicas.")
+        .summary("Requests a partial or full resync. Sent by replicas.")
         .handler(this::psync);
   }
 
@@ -161,7 +161,7 @@ public final class ReplicationCommands {
         .since("1.0.0")
         .arity(1)
         .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING, NO_MULTI, BARRIER)
-        .summary("Asks for a full synchronisation. Sent by old replicas and tools.")
+        .summary("Requests a full sync. Sent by older replicas and tools.")
         .handler(this::sync);
   }
 
@@ -183,7 +183,7 @@ public final class ReplicationCommands {
         .arity(-1)
         .flags(ADMIN, NOSCRIPT, LOADING, STALE, ALLOW_BUSY)
         .systemCommand()
-        .summary("Tells a replication peer about this node. Sent by servers.")
+        .summary("Configures a replication link. Internal.")
         .complexity("O(1)")
         .handler(this::replconf);
   }
@@ -375,7 +375,7 @@ public final class ReplicationCommands {
         .arity(1)
         .flags(TELLS_OF_INPUT, NOSCRIPT, LOADING, STALE, FAST)
         .categories(AclCategory.ADMIN, AclCategory.DANGEROUS)
-        .summary("Returns the role of this node in replication.")
+        .summary("Returns this node's replication role and state.")
         .complexity("O(1)")
         .handler(this::role);
   }
@@ -415,7 +415,7 @@ public final class ReplicationCommands {
         .categories(AclCategory.CONNECTION)
         .arguments(arg("numreplicas", INTEGER), arg("timeout", INTEGER))
         .tips("request_policy:all_shards", "response_policy:agg_min")
-        .summary("Waits until so many replicas have acknowledged the writes of this connection.")
+        .summary("Blocks until a number of replicas have acknowledged earlier writes.")
         .complexity("O(1)")
         .handler(this::waitForReplicas);
   }
@@ -472,9 +472,7 @@ public final class ReplicationCommands {
         .categories(AclCategory.CONNECTION)
         .arguments(arg("numlocal", INTEGER), arg("numreplicas", INTEGER), arg("timeout", INTEGER))
         .tips("request_policy:all_shards", "response_policy:agg_min")
-        .summary(
-            "Waits until the writes of this connection are in the append-only files of this node"
-                + " and of so many replicas.")
+        .summary("Blocks until earlier writes are fsynced to the AOF locally or on replicas.")
         .complexity("O(1)")
         .handler(this::waitForFiles);
   }
@@ -548,7 +546,7 @@ public final class ReplicationCommands {
                 .optional(),
             flag("abort", "ABORT").optional(),
             arg("milliseconds", INTEGER).token("TIMEOUT").optional())
-        .summary("Hands the role of primary over to a replica, with no write lost.")
+        .summary("Swaps roles with a replica in a coordinated failover.")
         .complexity("O(1)")
         .handler(this::failover);
   }

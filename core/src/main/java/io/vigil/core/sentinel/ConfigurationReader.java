@@ -126,8 +126,8 @@ public final class ConfigurationReader {
     return new SentinelException(
         "Unrecognized sentinel configuration statement. "
             + (usage != null
-                ? "Its form is: sentinel " + first + " " + usage
-                : "'" + first + "' is none of: " + String.join(", ", USAGE.keySet())));
+                ? "Usage: sentinel " + first + " " + usage
+                : "'" + first + "' is not one of: " + String.join(", ", USAGE.keySet())));
   }
 
   private MonitoredPrimary group(List<String> words) throws SentinelException {
@@ -218,7 +218,7 @@ public final class ConfigurationReader {
     long port = number(words.get(3));
     if (port < 1 || port > 65_535) {
       throw new SentinelException(
-          "Invalid port number. '" + words.get(3) + "' is not one of 1 to 65535.");
+          "Invalid port number. '" + words.get(3) + "' is not between 1 and 65535.");
     }
     Address address = new Address(words.get(2), (int) port);
     sentinel.checkHost(address.host());
@@ -280,7 +280,7 @@ public final class ConfigurationReader {
     try {
       return Long.parseUnsignedLong(text);
     } catch (NumberFormatException malformed) {
-      throw new SentinelException("Epoch '" + text + "' is not a whole number.");
+      throw new SentinelException("Epoch '" + text + "' is not an integer.");
     }
   }
 }

@@ -49,7 +49,7 @@ final class SentinelCommands {
         .since("2.8.4")
         .arity(-2)
         .flags(CommandFlag.ADMIN, CommandFlag.SENTINEL, CommandFlag.ONLY_SENTINEL)
-        .summary("A container for the commands of a Sentinel.")
+        .summary("Inspects and manages a Sentinel.")
         .complexity("Depends on subcommand.")
         .container(subcommands.toArray(CommandSpec[]::new));
   }
@@ -75,7 +75,7 @@ final class SentinelCommands {
   private static String complexity(String subcommand) {
     return switch (subcommand) {
       case "masters", "replicas", "slaves", "sentinels", "ckquorum", "info-cache", "reset" ->
-          "O(N) where N is the number of instances that are looked at";
+          "O(N) where N is the number of instances examined";
       case "pending-scripts" -> "O(N) where N is the number of scripts";
       default -> "O(1)";
     };
@@ -153,13 +153,13 @@ final class SentinelCommands {
             "pending-scripts",
             "2.8.4",
             2,
-            "Lists the scripts that run or wait.",
+            "Lists running and queued scripts.",
             this::pendingScripts),
         sub(
             "ckquorum",
             "2.8.4",
             3,
-            "Tells whether enough Sentinels can be reached for a failover.",
+            "Checks whether enough Sentinels can be reached for a failover.",
             this::checkQuorum,
             groupName()),
         helpDeclaration());
@@ -278,7 +278,7 @@ final class SentinelCommands {
         .arity(2)
         .flags(
             CommandFlag.LOADING, CommandFlag.STALE, CommandFlag.SENTINEL, CommandFlag.ONLY_SENTINEL)
-        .summary("Shows what the subcommands do.")
+        .summary("Lists the subcommands.")
         .complexity("O(1)")
         .handler((Invocation call) -> Help.reply(call, SentinelHelp.LINES));
   }
@@ -291,13 +291,13 @@ final class SentinelCommands {
             "monitor",
             "2.8.4",
             6,
-            "Starts to watch a group.",
+            "Starts monitoring a primary.",
             this::monitor,
             ArgumentSpec.arg("name", Type.STRING),
             ArgumentSpec.arg("ip", Type.STRING),
             ArgumentSpec.arg("port", Type.INTEGER),
             ArgumentSpec.arg("quorum", Type.INTEGER)),
-        sub("remove", "2.8.4", 3, "Stops watching a group.", this::remove, groupName()),
+        sub("remove", "2.8.4", 3, "Stops monitoring a primary.", this::remove, groupName()),
         sub(
             "set",
             "2.8.4",
@@ -310,7 +310,7 @@ final class SentinelCommands {
             "reset",
             "2.8.4",
             3,
-            "Forgets what was learnt of the groups whose names match.",
+            "Resets the discovered state of the groups that match a pattern.",
             this::reset,
             ArgumentSpec.arg("pattern", Type.PATTERN)),
         sub(
@@ -325,7 +325,7 @@ final class SentinelCommands {
             "is-master-down-by-addr",
             "2.8.4",
             6,
-            "Tells another Sentinel whether a primary is down, and votes.",
+            "Reports whether a primary is down and handles a vote request. Sent by Sentinels.",
             this::isPrimaryDown,
             ArgumentSpec.arg("ip", Type.STRING),
             ArgumentSpec.arg("port", Type.INTEGER),
@@ -425,12 +425,11 @@ final class SentinelCommands {
     if (sentinel.isTilted()) {
       long leftSeconds = (sentinel.tiltEndsMs() - nowMs) / 1000 + 1;
       throw new CommandError(
-          "ERR This Sentinel is in TILT mode and only watches for "
-              + leftSeconds
-              + " seconds: ask another one");
+          "ERR This Sentinel is in TILT mode for " + leftSeconds + " seconds: ask another one");
     }
     if (together && !primary.canHandOver()) {
-      throw new CommandError("ERR The master does not answer and cannot hand over");
+      throw new CommandError(
+          "ERR The master is unreachable, so a coordinated failover is not possible");
     }
     sentinel.env().log().warning("Executing user requested FAILOVER of '" + primary.name + "'");
     primary.failover.order(together, nowMs);
@@ -504,7 +503,7 @@ final class SentinelCommands {
             "debug",
             "7.0.0",
             -2,
-            "Shows or changes the time parameters of this Sentinel.",
+            "Returns or changes the time parameters of this Sentinel.",
             this::debug,
             pairs("parameter_value", "parameter", "value")),
         sub(

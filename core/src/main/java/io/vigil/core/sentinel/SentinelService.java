@@ -174,7 +174,7 @@ public final class SentinelService {
             CommandFlag.FAST,
             CommandFlag.SENTINEL)
         .arguments(arg("channel", Type.STRING), arg("message", Type.STRING))
-        .summary("Takes the hello message of another Sentinel.")
+        .summary("Receives another Sentinel's hello message.")
         .complexity("O(1)")
         .handler(this::receive);
   }
@@ -199,7 +199,7 @@ public final class SentinelService {
             CommandFlag.FAST,
             CommandFlag.SENTINEL)
         .categories(AclCategory.ADMIN, AclCategory.DANGEROUS)
-        .summary("Names the groups this Sentinel watches.")
+        .summary("Returns the sentinel role and the names of the monitored primaries.")
         .complexity("O(N) where N is the number of groups")
         .handler(this::describeRole);
   }

@@ -51,7 +51,7 @@ public final class PubSubCommands {
           .flags(PUBSUB, NOSCRIPT, LOADING, STALE, SENTINEL, BARRIER, WHILE_SUBSCRIBED)
           .channels(ChannelUse.SUBSCRIBE)
           .arguments(arg("channel", STRING).multiple())
-          .summary("Starts to deliver the messages of some channels to this connection.")
+          .summary("Subscribes to channels.")
           .complexity("O(N) where N is the number of channels named")
           .handler((Invocation in) -> subscribe(in, PubSub.Kind.CHANNEL));
 
@@ -63,7 +63,7 @@ public final class PubSubCommands {
           .flags(PUBSUB, NOSCRIPT, LOADING, STALE, SENTINEL, BARRIER, WHILE_SUBSCRIBED)
           .channels(ChannelUse.SUBSCRIBE_PATTERN)
           .arguments(block("pattern", arg("pattern", PATTERN)).multiple())
-          .summary("Starts to deliver the messages of all channels that match some patterns.")
+          .summary("Subscribes to channel patterns.")
           .complexity("O(N) where N is the number of patterns named")
           .handler((Invocation in) -> subscribe(in, PubSub.Kind.PATTERN));
 
@@ -76,7 +76,7 @@ public final class PubSubCommands {
           .keys(key(1).range(-1, 1, 0).notKey())
           .channels(ChannelUse.SUBSCRIBE)
           .arguments(arg("shardchannel", STRING).multiple())
-          .summary("Starts to deliver the messages of some shard channels to this connection.")
+          .summary("Subscribes to shard channels.")
           .complexity("O(N) where N is the number of shard channels named")
           .handler((Invocation in) -> subscribe(in, PubSub.Kind.SHARD_CHANNEL));
 
@@ -93,8 +93,8 @@ public final class PubSubCommands {
           .arity(-1)
           .flags(PUBSUB, NOSCRIPT, LOADING, STALE, SENTINEL, BARRIER, WHILE_SUBSCRIBED)
           .arguments(arg("channel", STRING).optional().multiple())
-          .summary("Ends subscriptions to channels: those named, or all.")
-          .complexity("O(N) where N is the number of channels given up")
+          .summary("Unsubscribes from the given channels, or from all.")
+          .complexity("O(N) where N is the number of channels unsubscribed")
           .handler((Invocation in) -> unsubscribe(in, PubSub.Kind.CHANNEL));
 
   public static final CommandSpec PUNSUBSCRIBE =
@@ -104,8 +104,8 @@ public final class PubSubCommands {
           .arity(-1)
           .flags(PUBSUB, NOSCRIPT, LOADING, STALE, SENTINEL, BARRIER, WHILE_SUBSCRIBED)
           .arguments(arg("pattern", PATTERN).optional().multiple())
-          .summary("Ends subscriptions to patterns: those named, or all.")
-          .complexity("O(N) where N is the number of patterns given up")
+          .summary("Unsubscribes from the given patterns, or from all.")
+          .complexity("O(N) where N is the number of patterns unsubscribed")
           .handler((Invocation in) -> unsubscribe(in, PubSub.Kind.PATTERN));
 
   public static final CommandSpec SUNSUBSCRIBE =
@@ -116,8 +116,8 @@ public final class PubSubCommands {
           .flags(PUBSUB, NOSCRIPT, LOADING, STALE, BARRIER, WHILE_SUBSCRIBED)
           .keys(key(1).range(-1, 1, 0).notKey())
           .arguments(arg("shardchannel", STRING).optional().multiple())
-          .summary("Ends subscriptions to shard channels: those named, or all.")
-          .complexity("O(N) where N is the number of shard channels given up")
+          .summary("Unsubscribes from the given shard channels, or from all.")
+          .complexity("O(N) where N is the number of shard channels unsubscribed")
           .handler((Invocation in) -> unsubscribe(in, PubSub.Kind.SHARD_CHANNEL));
 
   private static void unsubscribe(Invocation in, PubSub.Kind kind) {
@@ -139,7 +139,7 @@ public final class PubSubCommands {
           .flags(PUBSUB, LOADING, STALE, FAST, MAY_REPLICATE, SENTINEL)
           .channels(ChannelUse.PUBLISH)
           .arguments(arg("channel", STRING), arg("message", STRING))
-          .summary("Delivers a message to everybody who listens to a channel.")
+          .summary("Publishes a message to a channel.")
           .complexity("O(N+M) where N is the number of receivers and M of patterns in use")
           .handler(PubSubCommands::publish);
 
@@ -170,7 +170,7 @@ public final class PubSubCommands {
           .keys(key(1).notKey())
           .channels(ChannelUse.PUBLISH)
           .arguments(arg("shardchannel", STRING), arg("message", STRING))
-          .summary("Delivers a message to everybody who listens to a shard channel.")
+          .summary("Publishes a message to a shard channel.")
           .complexity("O(N) where N is the number of receivers")
           .handler(PubSubCommands::publishToShard);
 
@@ -192,7 +192,7 @@ public final class PubSubCommands {
           .arity(-2)
           .flags(PUBSUB, LOADING, STALE)
           .arguments(arg("pattern", PATTERN).optional())
-          .summary("Names the channels that have subscribers.")
+          .summary("Lists the channels that have subscribers.")
           .complexity("O(N) where N is the number of channels in use")
           .handler((Invocation in) -> channels(in, PubSub.Kind.CHANNEL));
 
@@ -203,7 +203,7 @@ public final class PubSubCommands {
           .arity(-2)
           .flags(PUBSUB, LOADING, STALE)
           .arguments(arg("pattern", PATTERN).optional())
-          .summary("Names the shard channels that have subscribers.")
+          .summary("Lists the shard channels that have subscribers.")
           .complexity("O(N) where N is the number of shard channels in use")
           .handler((Invocation in) -> channels(in, PubSub.Kind.SHARD_CHANNEL));
 
@@ -226,7 +226,7 @@ public final class PubSubCommands {
           .arity(-2)
           .flags(PUBSUB, LOADING, STALE)
           .arguments(arg("channel", STRING).optional().multiple())
-          .summary("Counts the subscribers of some channels, without those by pattern.")
+          .summary("Counts each channel's subscribers, excluding pattern subscriptions.")
           .complexity("O(N) where N is the number of channels named")
           .handler((Invocation in) -> subscribers(in, PubSub.Kind.CHANNEL));
 
@@ -237,7 +237,7 @@ public final class PubSubCommands {
           .arity(-2)
           .flags(PUBSUB, LOADING, STALE)
           .arguments(arg("shardchannel", STRING).optional().multiple())
-          .summary("Counts the subscribers of some shard channels.")
+          .summary("Counts each shard channel's subscribers.")
           .complexity("O(N) where N is the number of shard channels named")
           .handler((Invocation in) -> subscribers(in, PubSub.Kind.SHARD_CHANNEL));
 
@@ -257,7 +257,7 @@ public final class PubSubCommands {
           .since("2.8.0")
           .arity(2)
           .flags(PUBSUB, LOADING, STALE)
-          .summary("Counts the different patterns that are subscribed to.")
+          .summary("Counts the distinct subscribed patterns.")
           .complexity("O(1)")
           .handler(
               (Invocation in) ->
@@ -296,7 +296,7 @@ public final class PubSubCommands {
           .group(CommandGroup.PUBSUB)
           .since("2.8.0")
           .arity(-2)
-          .summary("Looks at channels and their subscribers.")
+          .summary("Inspects Pub/Sub channels and subscribers.")
           .complexity("Depends on the subcommand.")
           .container(CHANNELS, NUMPAT, NUMSUB, PUBSUB_HELP, SHARD_CHANNELS, SHARD_NUMSUB);
 }

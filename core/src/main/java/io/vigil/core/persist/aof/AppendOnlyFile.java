@@ -349,7 +349,7 @@ public final class AppendOnlyFile {
     }
     // Only the last increment may have a torn end, whatever a loss of power leaves.
     if (!writer.finish()) {
-      throw new IOException("the last increment cannot be finished");
+      throw new IOException("the last incremental AOF cannot be finished");
     }
     Manifest next = manifest.withNextIncrement(files.fileName());
     String name = next.increments().getLast().name();
