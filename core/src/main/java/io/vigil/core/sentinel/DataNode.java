@@ -4,11 +4,22 @@ import io.vigil.core.resp.Reply;
 
 /** A watched process that holds data: what a primary and a replica have in common. */
 abstract sealed class DataNode extends Instance permits MonitoredPrimary, MonitoredReplica {
+  /** How often INFO is asked of a node that has just started, and for how long. */
+  private static final long STARTING_INFO_PERIOD_MS = 200;
+
+  private static final long STARTING_MS = 10_000;
+
   /** The last INFO text, for SENTINEL INFO-CACHE; null before the first. */
   String info;
 
   /** When {@link #info} came; 0 before the first. */
   long infoRefreshMs;
+
+  /** The fields of {@link #info}. */
+  InfoReport report = new InfoReport();
+
+  NodeIdentity identity;
+  private long connectedMs;
 
   private final Lending lending = new Lending(this);
   private long lastInfoSentMs = Long.MIN_VALUE / 2;
@@ -23,6 +34,25 @@ abstract sealed class DataNode extends Instance permits MonitoredPrimary, Monito
 
   final void connectLink() {
     link = new InstanceLink(sentinel, this, true);
+    identity = new NodeIdentity(this);
+    report = new InfoReport();
+  }
+
+  @Override
+  final void linkOpened() {
+    connectedMs = sentinel.nowMs();
+    identity.connected();
+    requestInfo();
+  }
+
+  @Override
+  boolean isWrong(long nowMs, Deadline deadline) {
+    return identity.isStranger();
+  }
+
+  /** True if the node is connected and known to belong to this group. */
+  final boolean takesOrders() {
+    return link.isConnected() && identity.isMember();
   }
 
   /** The role this Sentinel thinks it has. */
@@ -57,12 +87,18 @@ abstract sealed class DataNode extends Instance permits MonitoredPrimary, Monito
   final void sendPeriodic(long nowMs, Deadline deadline) {
     infoWhenDue(nowMs, deadline);
     pingWhenDue(nowMs, deadline);
-    publishWhenDue(nowMs, deadline);
-    lending.act(nowMs, deadline);
+    if (identity.isMember()) {
+      publishWhenDue(nowMs, deadline);
+      lending.act(nowMs, deadline);
+    }
   }
 
   private void infoWhenDue(long nowMs, Deadline deadline) {
     long periodMs = infoPeriodMs();
+    boolean unnamed = report.knowsPositions() && report.groupId == null && identity.isIntroduced();
+    if (!identity.isChecked() || (unnamed && nowMs - connectedMs < STARTING_MS)) {
+      periodMs = Math.min(periodMs, report.knowsPositions() ? STARTING_INFO_PERIOD_MS : 1000);
+    }
     // An unanswered INFO is not repeated faster than the period, answered or not.
     long dueMs =
         Math.max(infoRefreshMs == 0 ? nowMs : infoRefreshMs + periodMs, lastInfoSentMs + periodMs);
@@ -80,13 +116,26 @@ abstract sealed class DataNode extends Instance permits MonitoredPrimary, Monito
 
   /** Asks for INFO now. */
   final void requestInfo() {
+    requestInfo(() -> {});
+  }
+
+  /** The same; {@code arrived} runs before the reply is acted on. */
+  final void requestInfo(Runnable arrived) {
     if (link.canSend()) {
       lastInfoSentMs = sentinel.nowMs();
-      link.send(this::receivedInfo, command("INFO"));
+      link.send(
+          reply -> {
+            arrived.run();
+            receivedInfo(reply);
+          },
+          command("INFO"));
     }
   }
 
   private void receivedInfo(Reply reply) {
+    if (reply instanceof Reply.Failure failure && !failure.code().equals("BUSY")) {
+      identity.infoDenied();
+    }
     String text = Replies.text(reply);
     if (text == null || isReleased()) {
       return;
@@ -94,8 +143,13 @@ abstract sealed class DataNode extends Instance permits MonitoredPrimary, Monito
     long nowMs = sentinel.nowMs();
     info = text;
     infoRefreshMs = nowMs;
-    InfoReport report = InfoReport.parse(text);
+    report = InfoReport.parse(text);
     takeRunId(report, nowMs);
+    identity.reported(report);
+    if (identity.isStranger()) {
+      step();
+      return;
+    }
     boolean roleChanged = report.roleKnown && report.isPrimary != reportedPrimary;
     if (roleChanged) {
       reportedPrimary = report.isPrimary;
@@ -124,22 +178,14 @@ abstract sealed class DataNode extends Instance permits MonitoredPrimary, Monito
   }
 
   /**
-   * Orders the node to follow {@code target}, or to be a primary when it is null: one transaction
-   * that also saves its configuration and closes its clients, so that they look the address up
-   * again. False when the link is down.
+   * Orders the node to follow {@code target}, or to be a primary when it is null. False when it
+   * {@linkplain #takesOrders takes no orders} now.
    */
   final boolean sendReplicaOf(Address target) {
-    if (!link.isConnected()) {
+    if (!takesOrders()) {
       return false;
     }
-    String host = target == null ? "NO" : target.host();
-    String port = target == null ? "ONE" : Integer.toString(target.port());
-    link.send(ignored -> {}, command("MULTI"));
-    link.send(ignored -> {}, command("SLAVEOF"), host, port);
-    link.send(ignored -> {}, command("CONFIG"), "REWRITE");
-    link.send(ignored -> {}, command("CLIENT"), "KILL", "TYPE", "normal");
-    link.send(ignored -> {}, command("CLIENT"), "KILL", "TYPE", "pubsub");
-    link.send(ignored -> requestInfo(), command("EXEC"));
+    new RoleOrder(this, target).send();
     return true;
   }
 }

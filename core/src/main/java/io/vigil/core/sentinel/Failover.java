@@ -2,7 +2,6 @@ package io.vigil.core.sentinel;
 
 import io.vigil.core.env.Log.Level;
 import io.vigil.core.resp.Reply;
-import java.util.Comparator;
 
 /**
  * The failover of one group, as a state machine driven by {@link MonitoredPrimary#step}.
@@ -23,6 +22,9 @@ import java.util.Comparator;
  * stands again: then others get their turn. A primary that answers again before a replica was
  * chosen keeps its place.
  *
+ * <p>The leader {@linkplain Fencing fences} the replicas before it chooses one. A fence that its
+ * leader left unresolved starts another election, which may name the old primary again.
+ *
  * <p>Where an administrator orders a failover the primary mostly lives. It is then asked to hand
  * over, by its own FAILOVER: it stops writing until the chosen replica has everything, so no write
  * is lost. One that does not know how, may not be asked, or comes to no end is passed over, as a
@@ -41,8 +43,11 @@ final class Failover {
   /** How long a primary may take to hand over; its clients wait meanwhile. */
   private static final int HANDOVER_MS = 5_000;
 
-  /** How long a leader waits for replicas to say how far they have got. */
+  /** Time for the result of an order to show in INFO. */
   private static final int REPORT_WAIT_MS = 500;
+
+  /** A fence this old has lost its leader. */
+  private static final int ABANDONED_FENCE_MS = 5_000;
 
   private final Sentinel sentinel;
   private final MonitoredPrimary primary;
@@ -57,6 +62,15 @@ final class Failover {
 
   /** Until when the primary may hand over; 0 where it does not. */
   private long handoverEndsMs;
+
+  /** The primary is yet to be asked to hand over. */
+  private boolean triesHandover;
+
+  /** Null until this Sentinel, as leader, starts to fence the replicas. */
+  private Fencing fencing;
+
+  /** This election finishes what an earlier leader began. */
+  private boolean resolvesFence;
 
   private boolean voteDurable;
   private MonitoredReplica promoted;
@@ -100,6 +114,7 @@ final class Failover {
 
   /** Forgets everything: the group starts anew under another primary. */
   void reset(long nowMs) {
+    fencing = null;
     promoted = null;
     forced = false;
     handoverEndsMs = 0;
@@ -133,6 +148,7 @@ final class Failover {
   /** True when {@code replica}'s next INFO decides the next step. */
   boolean isAwaiting(MonitoredReplica replica) {
     return switch (state) {
+      case SELECT_REPLICA -> fencing != null && fencing.isCatchingUp(replica);
       case WAIT_PROMOTION -> replica == promoted;
       case RECONFIGURE_REPLICAS ->
           replica.reconfiguration == MonitoredReplica.Reconfiguration.SENT
@@ -172,7 +188,11 @@ final class Failover {
    * rank is over.
    */
   void startWhenDue(long nowMs, Deadline deadline) {
-    if (!primary.objectivelyDown || inProgress() || waitsForOthers(nowMs, deadline)) {
+    boolean abandoned =
+        primary.hasUnresolvedFence(ABANDONED_FENCE_MS, nowMs)
+            && nowMs - Math.max(lastAttemptMs, lastVoteMs) >= ABANDONED_FENCE_MS;
+    if (inProgress()
+        || (!abandoned && (!primary.objectivelyDown || waitsForOthers(nowMs, deadline)))) {
       return;
     }
     if (standMs == 0) {
@@ -243,6 +263,8 @@ final class Failover {
   private void start(boolean byOrder, long nowMs) {
     epoch = sentinel.nextEpoch();
     forced = byOrder;
+    triesHandover = byOrder;
+    resolvesFence = primary.hasUnresolvedFence(0, nowMs);
     standMs = 0;
     retryMs = 0;
     lastAttemptMs = nowMs;
@@ -340,17 +362,69 @@ final class Failover {
   }
 
   private void selectReplica(long nowMs, Deadline deadline) {
-    if (!forced && !primary.subjectivelyDown) {
+    triesHandover &= onlyTogether || primary.canHandOver();
+    if (triesHandover) {
+      select(bestReplica(nowMs), nowMs);
+    } else if (isPrimaryBack() && !resolvesFence) {
       abort("-failover-abort-master-is-back", nowMs);
       retryMs = nowMs; // should it go again, nobody else may stand for a while
-      return;
+    } else {
+      if (fencing == null) {
+        fencing = new Fencing(primary, epoch, nowMs);
+      }
+      if (fencing.isComplete(nowMs, deadline)) {
+        selectFenced(new Candidates(primary, nowMs), nowMs, deadline);
+      }
     }
-    long waitEndsMs = stateSinceMs + REPORT_WAIT_MS;
-    if (!forced && nowMs < waitEndsMs && isReportUnderWay(nowMs)) {
-      deadline.at(waitEndsMs);
-      return;
+  }
+
+  private boolean isPrimaryBack() {
+    return !forced && !primary.subjectivelyDown;
+  }
+
+  private void selectFenced(Candidates candidates, long nowMs, Deadline deadline) {
+    MonitoredReplica preferred = candidates.preferred();
+    MonitoredReplica newest = candidates.newest();
+    if (fencing.higherEpoch() != 0) {
+      retryAbove(fencing.higherEpoch(), nowMs, deadline);
+    } else if (isPrimaryBack() && !candidates.hasSuccessor()) {
+      keepAddress(nowMs);
+    } else if (!forced && candidates.isBestAtPrimaryAddress()) {
+      primary.sendReplicaOf(null);
+      keepAddress(nowMs);
+    } else if (preferred == null || preferred.report.dataOffset() >= newest.report.dataOffset()) {
+      select(preferred, nowMs);
+    } else if (!fencing.catchesUp(preferred, newest, nowMs, deadline)) {
+      select(fencing.isCatchingUp(preferred) ? candidates.newestPromotable() : preferred, nowMs);
     }
-    MonitoredReplica chosen = bestReplica(nowMs);
+  }
+
+  /** A replica has granted this epoch to another leader, who may still be at work. */
+  private void retryAbove(long granted, long nowMs, Deadline deadline) {
+    boolean busy =
+        primary.replicas.values().stream()
+            .anyMatch(each -> each.report.fenceEpoch == granted && !fencing.holds(each));
+    boolean byOrder = forced;
+    sentinel.raiseEpoch(granted);
+    abort("-failover-abort-not-elected", nowMs);
+    if (!busy) {
+      start(byOrder, nowMs);
+    } else {
+      retryMs = nowMs + ABANDONED_FENCE_MS;
+      deadline.at(retryMs);
+    }
+  }
+
+  /** This epoch names the old address again, which overrules what an earlier leader decided. */
+  private void keepAddress(long nowMs) {
+    primary.configEpoch = epoch;
+    abort("-failover-abort-master-is-back", nowMs);
+    retryMs = nowMs + REPORT_WAIT_MS;
+    sentinel.saveConfiguration();
+    primary.publishSoon();
+  }
+
+  private void select(MonitoredReplica chosen, long nowMs) {
     if (chosen == null) {
       abort("-failover-abort-no-good-slave", nowMs);
       lookAgainForReplica(nowMs);
@@ -362,19 +436,6 @@ final class Failover {
     promoted = chosen;
     enter(FailoverState.SEND_PROMOTION, nowMs);
     sentinel.events().notice("+failover-state-send-slaveof-noone", chosen, "");
-  }
-
-  /**
-   * Replicas were asked when the primary was found down. What they said before may be ten seconds
-   * old, which does not tell who has the most data.
-   */
-  private boolean isReportUnderWay(long nowMs) {
-    return primary.replicas.values().stream()
-        .anyMatch(
-            replica ->
-                answers(replica, nowMs)
-                    && replica.priority != 0
-                    && replica.infoRefreshMs < primary.subjectivelyDownSinceMs);
   }
 
   /**
@@ -390,65 +451,31 @@ final class Failover {
     }
   }
 
-  /**
-   * The replica to promote: lowest priority number, then the most data, then the smallest run id;
-   * null when none is fit.
-   */
+  /** The replica to promote, or null when none is fit. */
   MonitoredReplica bestReplica(long nowMs) {
-    return primary.replicas.values().stream()
-        .filter(replica -> isFit(replica, nowMs))
-        .min(
-            Comparator.<MonitoredReplica>comparingInt(replica -> replica.priority)
-                .thenComparing(replica -> -replica.offset)
-                .thenComparing(
-                    replica -> replica.runId, Comparator.nullsLast(Comparator.naturalOrder())))
-        .orElse(null);
+    return new Candidates(primary, nowMs).preferred();
   }
 
   /** How many replicas could be promoted now. */
   int fitReplicas(long nowMs) {
-    return (int) primary.replicas.values().stream().filter(each -> isFit(each, nowMs)).count();
+    return new Candidates(primary, nowMs).count();
   }
 
-  private boolean isFit(MonitoredReplica replica, long nowMs) {
-    Timings timings = sentinel.timings();
-    long infoValidMs =
-        primary.subjectivelyDown ? timings.pingPeriodMs * 5 : timings.infoPeriodMs * 3;
-    long primaryDownMs = Math.max(primary.absentForMs(nowMs), lostByAllForMs(nowMs));
-    return answers(replica, nowMs)
-        && replica.priority != 0
-        && replica.infoRefreshMs != 0
-        && nowMs - replica.infoRefreshMs <= infoValidMs
-        && replica.linkDownMs <= primaryDownMs + primary.downAfterMs * 10;
-  }
-
-  /**
-   * Since when the primary is gone, for a Sentinel that never saw it alive: where several replicas
-   * have lost it, and none of them is missing, the last to lose it tells. A single one may have
-   * been cut off while others were served.
-   */
-  private long lostByAllForMs(long nowMs) {
-    boolean otherwiseKnown =
-        primary.link.hasAnswered
-            || primary.replicas.size() < 2
-            || !primary.replicas.values().stream().allMatch(each -> answers(each, nowMs));
-    return otherwiseKnown
-        ? 0
-        : primary.replicas.values().stream().mapToLong(each -> each.linkDownMs).min().orElse(0);
-  }
-
-  private boolean answers(MonitoredReplica replica, long nowMs) {
-    return !replica.subjectivelyDown
-        && replica.link.isConnected()
-        && nowMs - replica.link.lastAvailableMs <= sentinel.timings().pingPeriodMs * 5;
+  private void promotionRefused(long orderedIn) {
+    if (epoch == orderedIn && state == FailoverState.WAIT_PROMOTION) {
+      long nowMs = sentinel.nowMs();
+      abort("-failover-abort-no-good-slave", nowMs);
+      lookAgainForReplica(nowMs);
+    }
   }
 
   private void sendPromotion(long nowMs, Deadline deadline) {
-    if (forced && primary.canHandOver()) {
+    long orderedIn = epoch;
+    if (triesHandover && primary.canHandOver()) {
       askForHandover(nowMs);
-    } else if (forced && onlyTogether) {
+    } else if (triesHandover) {
       abort("-failover-abort-master-is-away", nowMs);
-    } else if (promoted.sendReplicaOf(null)) {
+    } else if (fencing.promote(promoted, () -> promotionRefused(orderedIn))) {
       sentinel.events().notice("+failover-state-wait-promotion", promoted, "");
       enter(FailoverState.WAIT_PROMOTION, nowMs);
       promoted.step();
@@ -459,12 +486,20 @@ final class Failover {
 
   private void askForHandover(long nowMs) {
     long patienceMs = Math.min(primary.failoverTimeoutMs / 2, HANDOVER_MS);
-    handoverEndsMs = nowMs + patienceMs + REPORT_WAIT_MS;
+    long endsMs = nowMs + patienceMs + REPORT_WAIT_MS;
+    // CLIENT PAUSE blocks the link to a stock primary, which then has nothing left to hand over.
+    boolean mayBeBlocked = !primary.report.knowsPositions() && !onlyTogether;
+    handoverEndsMs = mayBeBlocked ? Math.min(endsMs, nowMs + 2 * REPORT_WAIT_MS) : endsMs;
+    if (promoted.identity.isIntroduced()) {
+      promoted.link.send(reply -> {}, promoted.command("CLIENT"), "UNPAUSE");
+    }
     long orderedIn = epoch;
     primary.link.send(
         reply -> {
           if (reply instanceof Reply.Failure failure && epoch == orderedIn) {
             handoverRefused(failure.text());
+          } else if (epoch == orderedIn && handoverEndsMs != 0) {
+            handoverEndsMs = endsMs;
           }
         },
         primary.command("FAILOVER"),
@@ -501,7 +536,10 @@ final class Failover {
     if (onlyTogether) {
       abort("-failover-abort-master-is-away", nowMs);
     } else {
-      promoted.sendReplicaOf(null);
+      triesHandover = false;
+      promoted.promoted = false;
+      promoted = null;
+      enter(FailoverState.SELECT_REPLICA, nowMs);
     }
   }
 
@@ -528,6 +566,11 @@ final class Failover {
 
   private void abort(String event, long nowMs) {
     sentinel.events().warning(event, primary, "");
+    // Once a promotion has been sent, only another election may lift the fences.
+    if (fencing != null && state.compareTo(FailoverState.WAIT_PROMOTION) < 0) {
+      fencing.release();
+    }
+    fencing = null;
     if (forced) {
       retryMs = nowMs; // An order that came to nothing must not keep a dead primary in its place.
     }
@@ -554,6 +597,8 @@ final class Failover {
     if (handoverEndsMs != 0) {
       handoverEndsMs = 0;
       primary.confirmRoles(promoted);
+    } else if (primary.isResponsive(nowMs) && !promoted.isSameProcess(primary)) {
+      primary.sendReplicaOf(promoted.address);
     }
     sentinel.events().warning("+failover-state-reconf-slaves", primary, "");
     sentinel.runReconfigScript(primary, "leader", primary.address, promoted.address);

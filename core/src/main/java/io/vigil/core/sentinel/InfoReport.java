@@ -1,5 +1,6 @@
 package io.vigil.core.sentinel;
 
+import io.vigil.core.propagation.Position;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,6 +26,24 @@ final class InfoReport {
   /** It takes writes only while Sentinels let it. */
   boolean needsLease;
 
+  /** As a primary it holds replies until replicas acknowledge. */
+  boolean holdsReplies;
+
+  String replicationId;
+
+  /** Null while the node has no established group id. */
+  String groupId;
+
+  long epoch;
+
+  /** The epoch of a fence that stands; 0 if there is none. */
+  long fenceEpoch;
+
+  private long streamOffset;
+  private boolean synced;
+  private boolean hasKeys;
+  private String restartCheck = "";
+
   final List<Address> replicas = new ArrayList<>();
 
   static InfoReport parse(String text) {
@@ -38,7 +57,37 @@ final class InfoReport {
     return report;
   }
 
+  /** False for stock nodes and Vigil 0.1.0, which have no group id, epoch or fence. */
+  boolean knowsPositions() {
+    return !restartCheck.isEmpty();
+  }
+
+  /** It has not loaded its files yet, so its group and position are unknown. */
+  boolean isStarting() {
+    return restartCheck.equals("loading");
+  }
+
+  boolean awaitsReplicas() {
+    return restartCheck.equals("unchecked") || restartCheck.equals("waiting");
+  }
+
+  /** It restarted as a primary with less data than a replica holds. */
+  boolean isBehind() {
+    return restartCheck.equals("behind");
+  }
+
+  /** False for a node that has never completed a sync, as far as its INFO shows that. */
+  boolean isSynced() {
+    return knowsPositions() ? synced : hasKeys || linkDownMs >= 0 || offset > 1;
+  }
+
+  /** How far its data reach. */
+  long dataOffset() {
+    return knowsPositions() ? streamOffset : offset;
+  }
+
   private void take(String field, String value) {
+    hasKeys |= field.startsWith("db") && value.startsWith("keys=");
     switch (field) {
       case "run_id" -> runId = value.length() >= 40 ? value.substring(0, 40) : runId;
       case "role" -> {
@@ -52,6 +101,14 @@ final class InfoReport {
       case "slave_priority" -> priority = (int) number(value, 100);
       case "slave_repl_offset" -> offset = number(value, 0);
       case "vigil_min_sentinels_to_write" -> needsLease = true;
+      case "vigil_held_answers" -> holdsReplies = true;
+      case "master_replid" -> replicationId = value;
+      case "master_repl_offset" -> streamOffset = number(value, 0);
+      case "vigil_group_id" -> groupId = Position.isId(value) ? value : null;
+      case "vigil_epoch" -> epoch = number(value, 0);
+      case "vigil_fence_epoch" -> fenceEpoch = number(value, 0);
+      case "vigil_synced" -> synced = value.equals("1");
+      case "vigil_restart_check" -> restartCheck = value;
       case "replica_announced" -> announced = !value.equals("0");
       default -> takeReplica(field, value);
     }

@@ -138,6 +138,9 @@ abstract sealed class Instance permits DataNode, OtherSentinel {
     long nowMs = sentinel.nowMs();
     link.lastPongMs = nowMs;
     String text = Replies.statusOrError(reply);
+    if (this instanceof DataNode node && node.identity.isStranger()) {
+      return;
+    }
     if (text.startsWith("PONG") || text.startsWith("LOADING") || text.startsWith("MASTERDOWN")) {
       link.lastAvailableMs = nowMs;
       link.hasAnswered = true;
@@ -148,12 +151,17 @@ abstract sealed class Instance permits DataNode, OtherSentinel {
       if (subjectivelyDown) {
         step();
       }
+    } else if (text.startsWith("STALE") && this instanceof DataNode node) {
+      node.requestInfo();
     } else if (text.startsWith("BUSY") && subjectivelyDown && !scriptKillSent) {
       scriptKillSent = true;
       sentinel.events().debug("+script-kill-sent", this, "");
       link.send(ignored -> {}, command("SCRIPT"), "KILL");
     }
   }
+
+  /** The command connection has been opened. */
+  void linkOpened() {}
 
   /** A PONG came, not merely a sign of life. */
   void answeredReady() {}

@@ -12,6 +12,9 @@ import java.util.List;
  * gave a valid answer.
  */
 final class InstanceLink {
+  /** How long a released link stays open for the replies to its last orders. */
+  private static final long LINGER_MS = 5_000;
+
   private final Sentinel sentinel;
   private final boolean withSubscription;
   private final List<Instance> users = new ArrayList<>();
@@ -21,6 +24,7 @@ final class InstanceLink {
   private boolean commandsOpen;
   private boolean subscriptionOpen;
   int pendingCommands;
+  private int pendingOrders;
   private long commandsSinceMs;
   private long subscriptionSinceMs;
   private long lastConnectMs = Long.MIN_VALUE / 2;
@@ -68,7 +72,10 @@ final class InstanceLink {
   /** One user leaves; the last one closes the connections. */
   void release(Instance user) {
     users.remove(user);
-    if (users.isEmpty()) {
+    if (users.isEmpty() && pendingOrders > 0) {
+      closeSubscription();
+      sentinel.env().timers().schedule(LINGER_MS, this::drop);
+    } else if (users.isEmpty()) {
       drop();
     }
   }
@@ -151,6 +158,7 @@ final class InstanceLink {
     commands = null;
     commandsOpen = false;
     pendingCommands = 0;
+    pendingOrders = 0;
   }
 
   private void closeSubscription() {
@@ -167,9 +175,25 @@ final class InstanceLink {
     commands.send(
         reply -> {
           pendingCommands--;
-          handler.reply(reply);
+          if (!users.isEmpty()) {
+            handler.reply(reply);
+          }
         },
         words);
+  }
+
+  /** As {@link #send}, but the command is delivered even if the link is released meanwhile. */
+  void sendOrder(Peer.ReplyHandler handler, String... arguments) {
+    pendingOrders++;
+    commands.send(
+        reply -> {
+          pendingOrders--;
+          handler.reply(reply);
+          if (users.isEmpty() && pendingOrders == 0) {
+            drop();
+          }
+        },
+        arguments);
   }
 
   private void introduce(Peer peer, Instance user, String kind) {
@@ -219,6 +243,7 @@ final class InstanceLink {
       sentinel.names().found(opener.address.host(), host(commands.remoteAddress()));
       introduce(commands, opener, "cmd");
       opener.sendPing();
+      opener.linkOpened();
       stepUsers();
     }
 
@@ -262,6 +287,9 @@ final class InstanceLink {
     @Override
     public void message(String channel, String payload) {
       subscriptionActivityMs = sentinel.nowMs();
+      if (opener instanceof DataNode node && !node.identity.isMember()) {
+        return;
+      }
       if (!channel.equals(LeavingMessage.CHANNEL)) {
         sentinel.receivedHello(payload);
       } else if (opener instanceof MonitoredPrimary primary) {

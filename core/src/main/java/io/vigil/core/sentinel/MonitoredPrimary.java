@@ -13,6 +13,9 @@ import java.util.Map;
  * </pre>
  */
 final class MonitoredPrimary extends DataNode {
+  /** Time for the Sentinel that ordered a hand-over to announce it itself. */
+  private static final long ANNOUNCE_MS = 300;
+
   int quorum;
   long downAfterMs;
   long failoverTimeoutMs;
@@ -118,6 +121,7 @@ final class MonitoredPrimary extends DataNode {
    */
   boolean looksSane(long nowMs) {
     return reportedPrimary
+        && identity.isMember()
         && !subjectivelyDown
         && !objectivelyDown
         && nowMs - infoRefreshMs < sentinel.timings().infoPeriodMs * 2;
@@ -145,7 +149,19 @@ final class MonitoredPrimary extends DataNode {
 
   /** True when the primary serves and can be asked to let a replica take its place. */
   boolean canHandOver() {
-    return reportedPrimary && !subjectivelyDown && link.isConnected() && link.canSend();
+    return reportedPrimary && !subjectivelyDown && takesOrders() && link.canSend();
+  }
+
+  /** True if an order would arrive now rather than wait in a socket until it is outdated. */
+  boolean isResponsive(long nowMs) {
+    return nowMs - link.lastPongMs <= 2 * sentinel.timings().pingPeriodFor(downAfterMs);
+  }
+
+  /**
+   * True if a leader fenced a replica at least {@code forMs} ago and has named no primary since.
+   */
+  boolean hasUnresolvedFence(long forMs, long nowMs) {
+    return replicas.values().stream().anyMatch(each -> each.unresolvedFenceMs(nowMs) >= forMs);
   }
 
   /**
@@ -236,12 +252,17 @@ final class MonitoredPrimary extends DataNode {
       return null;
     }
     MonitoredReplica successor = findReplica(reportedSuccessor);
-    if (successor == null || !successor.reportedPrimary || successor.subjectivelyDown) {
+    if (successor == null
+        || !successor.reportedPrimary
+        || !successor.answers(nowMs)
+        || !successor.report.isSynced()
+        || successor.report.isBehind()) {
       return null;
     }
-    long dueMs =
-        Math.max(roleReportedSinceMs, successor.roleReportedSinceMs)
-            + sentinel.timings().publishPeriodMs;
+    // A Vigil node pauses its clients until a Sentinel follows, and its epoch proves the hand-over.
+    boolean proven = report.knowsPositions() && report.linkUp && successor.report.epoch > 0;
+    long waitMs = proven ? ANNOUNCE_MS + failover.turnMs() : sentinel.timings().publishPeriodMs;
+    long dueMs = Math.max(roleReportedSinceMs, successor.roleReportedSinceMs) + waitMs;
     deadline.at(dueMs);
     return nowMs < dueMs ? null : successor;
   }
@@ -276,7 +297,7 @@ final class MonitoredPrimary extends DataNode {
     if (rebooting) {
       deadline.at(rebootSinceMs + rebootDownAfterMs + 1);
     }
-    return wrongRole || rebootedTooLong;
+    return wrongRole || rebootedTooLong || report.isBehind() || super.isWrong(nowMs, deadline);
   }
 
   @Override

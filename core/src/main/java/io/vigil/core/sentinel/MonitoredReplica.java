@@ -26,6 +26,9 @@ final class MonitoredReplica extends DataNode {
   long offset;
   boolean announced = true;
 
+  private long fenceEpoch;
+  private long fencedSinceMs;
+
   MonitoredReplica(Sentinel sentinel, MonitoredPrimary primary, Address address) {
     super(sentinel, address.joined(), address);
     this.primary = primary;
@@ -69,6 +72,7 @@ final class MonitoredReplica extends DataNode {
         primary.objectivelyDown
             || primary.failover.inProgress()
             || linkDownMs != 0
+            || fenceEpoch != 0
             || reportedPrimary;
     return watchClosely ? Math.min(calmMs, 1000) : calmMs;
   }
@@ -83,6 +87,10 @@ final class MonitoredReplica extends DataNode {
   @Override
   void takeReport(InfoReport report, boolean roleChanged, long nowMs) {
     linkDownMs = report.linkDownMs;
+    if (report.fenceEpoch != fenceEpoch) {
+      fenceEpoch = report.fenceEpoch;
+      fencedSinceMs = nowMs;
+    }
     if (!report.isPrimary && report.roleKnown) {
       boolean moved =
           !java.util.Objects.equals(reportedPrimaryHost, report.primaryHost)
@@ -100,9 +108,30 @@ final class MonitoredReplica extends DataNode {
     if (!sentinel.isTilted() && report.roleKnown) {
       correct(report, nowMs);
     }
-    if (primary.failover.state() == FailoverState.SELECT_REPLICA) {
+    if (primary.failover.state() == FailoverState.SELECT_REPLICA || roleChanged) {
       primary.step();
     }
+  }
+
+  /** True if it is up and known to belong to this group. */
+  boolean answers(long nowMs) {
+    return !subjectivelyDown
+        && takesOrders()
+        && nowMs - link.lastAvailableMs <= sentinel.timings().pingPeriodMs * 5;
+  }
+
+  /** True unless it is known that this replica will not connect to the primary. */
+  boolean mayAttach() {
+    return !subjectivelyDown
+        && !isSameProcess(primary)
+        && (infoRefreshMs == 0 || (!reportedPrimary && follows(primary.address)));
+  }
+
+  /** For how long it has been fenced in an epoch that has named no primary; -1 if it is not. */
+  long unresolvedFenceMs(long nowMs) {
+    boolean unresolved =
+        answers(nowMs) && Long.compareUnsigned(fenceEpoch, primary.configEpoch) > 0;
+    return unresolved ? infoRefreshMs - fencedSinceMs : -1;
   }
 
   /**
@@ -120,6 +149,10 @@ final class MonitoredReplica extends DataNode {
     }
     if (!follows(primary.address)) {
       redirectWhenAstray(nowMs);
+    } else if (fenceEpoch != 0
+        && fenceEpoch <= primary.configEpoch
+        && !primary.failover.inProgress()) {
+      Fencing.unfence(this, Long.toString(fenceEpoch));
     }
     followReconfiguration();
   }
@@ -152,6 +185,8 @@ final class MonitoredReplica extends DataNode {
   private boolean bringBack(long sinceMs, long patienceMs, long againMs, long nowMs) {
     boolean due =
         !isSameProcess(primary)
+            && !primary.failover.inProgress()
+            && !primary.hasUnresolvedFence(0, nowMs)
             && primary.looksSane(nowMs)
             && noDownFor(patienceMs, nowMs)
             && nowMs - sinceMs > patienceMs

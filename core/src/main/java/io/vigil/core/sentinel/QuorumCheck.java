@@ -43,6 +43,16 @@ final class QuorumCheck {
       }
     }
     List<String> sentences = obstacles(usable);
+    String refusal = refusalByAllReplicas();
+    if (sentences.isEmpty() && refusal != null) {
+      return new Result(
+          false, "NOGOODSLAVE No replica accepts REPLICAOF from this Sentinel: " + refusal);
+    }
+    if (lacksCandidate()) {
+      notes.add(
+          "But no replica can be promoted: each is down, out of date, not yet synchronized or has"
+              + " priority 0");
+    }
     boolean ok = sentences.isEmpty();
     if (ok) {
       sentences.add("Quorum and failover authorization can be reached");
@@ -50,6 +60,21 @@ final class QuorumCheck {
     sentences.addFirst((ok ? "OK " : "NOQUORUM ") + usable.size() + " usable Sentinels");
     sentences.addAll(notes);
     return new Result(ok, String.join(". ", sentences));
+  }
+
+  /** A fault of the configuration, which does not go away by itself; null if there is none. */
+  private String refusalByAllReplicas() {
+    List<String> refusals =
+        group.replicas.values().stream()
+            .filter(each -> !each.subjectivelyDown && each.priority != 0)
+            .map(each -> each.identity.orderRefusal())
+            .toList();
+    return refusals.isEmpty() || refusals.contains(null) ? null : refusals.getFirst();
+  }
+
+  /** The reply stays OK, since readiness probes that use it run before the replicas are up. */
+  private boolean lacksCandidate() {
+    return !group.replicas.isEmpty() && group.failover.fitReplicas(group.sentinel.nowMs()) == 0;
   }
 
   private List<String> obstacles(Set<String> usable) {
@@ -73,7 +98,7 @@ final class QuorumCheck {
   /** Logs a lasting obstacle once, and its end. */
   void logChanges(long nowMs) {
     Result result = run();
-    if (result.ok) {
+    if (result.ok && !lacksCandidate()) {
       lastOkMs = nowMs;
       if (logged != null) {
         logged = null;

@@ -300,6 +300,10 @@ public final class Sentinel {
     }
   }
 
+  boolean hasBug(PlantedBug which) {
+    return bug == which;
+  }
+
   /** For how long a primary may write that is held down after {@code downAfterMs}. */
   long loanMs(long downAfterMs) {
     return bug == PlantedBug.WRITE_LENT_TOO_LONG ? downAfterMs * 3 : downAfterMs * 9 / 10;
@@ -446,6 +450,9 @@ public final class Sentinel {
       return;
     }
     events.warning("+config-update-from", from, "");
+    if (primary.findReplica(hello.primary()) == null) {
+      primary.groupId = null; // It may have been learnt from a node that was never the primary.
+    }
     observeSwitch(primary, before, hello.primary());
   }
 
@@ -462,6 +469,11 @@ public final class Sentinel {
    */
   void follow(MonitoredPrimary primary, MonitoredReplica heir) {
     primary.confirmRoles(heir);
+    for (MonitoredReplica replica : primary.replicas.values()) {
+      if (replica != heir) {
+        replica.reconfigure(heir, "+slave-reconf-sent", nowMs());
+      }
+    }
     primary.configEpoch = nextEpoch();
     events.plain(Level.WARNING, "+new-epoch", primary, Long.toUnsignedString(currentEpoch));
     observeSwitch(primary, primary.address, heir.address);
@@ -589,6 +601,7 @@ public final class Sentinel {
   void resetGroup(MonitoredPrimary primary) {
     primary.sentinels.values().forEach(Instance::release);
     primary.sentinels.clear();
+    primary.groupId = null;
     primary.restart(primary.currentAddress(), List.of());
     primary.members.reset();
     primary.formerPrimaries.clear();

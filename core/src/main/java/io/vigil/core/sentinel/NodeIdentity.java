@@ -1,0 +1,144 @@
+package io.vigil.core.sentinel;
+
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.resp.Reply;
+
+/**
+ * Who answers at a data node's address. Addresses are reused, so a new connection carries no order,
+ * lease or hello message until INFO has shown that the node holds no other group's data.
+ */
+final class NodeIdentity {
+  private final DataNode node;
+  private boolean checked;
+  private boolean introduced;
+  private boolean introductionRefused;
+
+  /** A Sentinel that is new to the group does not know yet how many replicas there are. */
+  private boolean knewGroup;
+
+  private String memberRunId;
+  private String probedRunId;
+  private String loggedStranger;
+  private String orderRefusal;
+
+  NodeIdentity(DataNode node) {
+    this.node = node;
+  }
+
+  void connected() {
+    checked = false;
+    introduced = false;
+    introductionRefused = false;
+    knewGroup = node.primary().groupId != null;
+  }
+
+  boolean isChecked() {
+    return checked;
+  }
+
+  boolean isMember() {
+    return checked && !isStranger();
+  }
+
+  boolean isStranger() {
+    String ours = node.primary().groupId;
+    String theirs = node.report.groupId;
+    return ours != null
+        && theirs != null
+        && !ours.equals(theirs)
+        && !node.sentinel.hasBug(PlantedBug.GROUP_NOT_CHECKED);
+  }
+
+  /** True if the node has accepted REPLCONF GROUP on this connection. */
+  boolean isIntroduced() {
+    return introduced;
+  }
+
+  /** Why the node would refuse REPLICAOF from this Sentinel, or null. */
+  String orderRefusal() {
+    return orderRefusal;
+  }
+
+  /** The node may not be asked who it is. */
+  void infoDenied() {
+    checked = true;
+  }
+
+  void reported(InfoReport report) {
+    checked = !report.isStarting();
+    MonitoredPrimary group = node.primary();
+    // A running primary gets another id when the operator has it copy another group's data.
+    boolean sameProcess = report.runId != null && report.runId.equals(memberRunId);
+    boolean names = node == group && report.isPrimary && report.groupId != null;
+    if (names && (group.groupId == null || (sameProcess && isStranger()))) {
+      group.groupId = report.groupId;
+      node.sentinel.saveConfiguration();
+    }
+    if (isStranger()) {
+      logStranger(report);
+    } else if (checked) {
+      memberRunId = report.runId;
+      introduce(report);
+      probe(report);
+    }
+  }
+
+  private void logStranger(InfoReport report) {
+    if (!report.groupId.equals(loggedStranger)) {
+      loggedStranger = report.groupId;
+      String text = " holds the data of another group and is left alone. To use it here, ";
+      String remedy = node == node.primary() ? "run SENTINEL RESET." : "send it REPLICAOF.";
+      node.sentinel.env().log().warning(node.describe() + text + remedy);
+    }
+  }
+
+  private void introduce(InfoReport report) {
+    MonitoredPrimary group = node.primary();
+    boolean expects = knewGroup && report.awaitsReplicas();
+    boolean founds = group.groupId == null && node == group;
+    boolean due = !introduced || report.groupId == null || expects;
+    if (!report.knowsPositions() || introductionRefused || !due) {
+      return;
+    }
+    String command = node.command("REPLCONF");
+    if (founds) {
+      node.link.send(this::introduced, command, "GROUP", "?");
+    } else if (group.groupId != null && expects) {
+      String replicas = Long.toString(expectedReplicas());
+      node.link.send(this::introduced, command, "GROUP", group.groupId, "REPLICAS", replicas);
+    } else if (group.groupId != null) {
+      node.link.send(this::introduced, command, "GROUP", group.groupId);
+    }
+  }
+
+  /** A former primary is to wait for its demotion, so no number of replicas satisfies it. */
+  private long expectedReplicas() {
+    MonitoredPrimary group = node.primary();
+    return node != group
+        ? Integer.MAX_VALUE
+        : group.replicas.values().stream().filter(MonitoredReplica::mayAttach).count();
+  }
+
+  private void introduced(Reply reply) {
+    introduced = !(reply instanceof Reply.Failure);
+    if (reply instanceof Reply.Failure failure && !introductionRefused) {
+      introductionRefused = true;
+      String text = " refuses REPLCONF, so a failover cannot fence it: ";
+      node.sentinel.env().log().warning(node.describe() + text + failure.text());
+    }
+  }
+
+  /** An invalid port makes the command harmless, but a rename or an ACL rule refuses it first. */
+  private void probe(InfoReport report) {
+    boolean isNew = report.runId != null && !report.runId.equals(probedRunId);
+    if (node != node.primary() && (isNew || orderRefusal != null)) {
+      probedRunId = report.runId;
+      node.link.send(this::probed, node.command("SLAVEOF"), "sentinel", "probe");
+    }
+  }
+
+  private void probed(Reply reply) {
+    String text = Replies.statusOrError(reply);
+    orderRefusal = text.startsWith("NOPERM") || text.startsWith("ERR unknown") ? text : null;
+  }
+}
