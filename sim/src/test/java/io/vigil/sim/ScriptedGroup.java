@@ -1,159 +1,82 @@
 package io.vigil.sim;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.vigil.core.base.PlantedBug;
-import io.vigil.core.base.Rng;
-import io.vigil.core.env.Env;
-import io.vigil.core.env.Network.ConnectTarget;
-import io.vigil.core.env.Network.ListenAddress;
-import io.vigil.core.link.RespLink;
-import io.vigil.core.node.Node;
-import io.vigil.core.node.ServedSentinel;
-import io.vigil.core.node.StartedFrom;
-import io.vigil.core.observe.config.ConfigError;
-import io.vigil.core.observe.config.ConfigLoader;
-import io.vigil.core.observe.config.ConfigRegistry;
-import io.vigil.core.observe.config.Settings;
 import io.vigil.core.resp.Reply;
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
-/** Simulated servers and Sentinels of the group "g", driven step by step. Host n is 10.0.0.n. */
+/** A {@link Scenario} whose machines are named by number: host n is 10.0.0.n. */
 final class ScriptedGroup {
-  private static final int PORT = 6379;
-  private static final String FILE = "node.conf";
+  private static final String SUBNET = "10.0.0.";
 
-  private final long seed;
-  private final Scheduler scheduler = new Scheduler();
-  private final Trace trace = new Trace();
-  private final SimNetwork network;
-  private final Map<Integer, SimDisk> disks = new HashMap<>();
-  private final Map<Integer, SimProcess> processes = new HashMap<>();
+  private final Scenario scenario;
   private final StringBuilder log = new StringBuilder();
-  private final Env client;
-  private int starts;
 
   ScriptedGroup(long seed) {
-    this.seed = seed;
-    network = new SimNetwork(scheduler, Rng.stream(seed, "network"), trace);
-    client = process(250);
+    scenario = new Scenario(seed);
+    scenario.onLog(
+        (machine, line) ->
+            log.append(
+                "%d [%s] %s%n"
+                    .formatted(scenario.nowMs(), machine.id().substring(SUBNET.length()), line)));
   }
 
-  static String ip(int host) {
-    return "10.0.0." + host;
+  private SimMachine machine(int host) {
+    return scenario.machineAt(SUBNET + host);
   }
 
   SimDisk disk(int host) {
-    return disks.computeIfAbsent(host, _ -> new SimDisk());
+    return machine(host).disk();
   }
 
   String file(int host) {
-    return new String(disk(host).contentOf(FILE), ISO_8859_1);
+    return machine(host).config();
   }
 
   String log() {
     return log.toString();
   }
 
-  private Env process(int host) {
-    SimProcess process =
-        new SimProcess(
-            ip(host),
-            scheduler,
-            network,
-            disk(host),
-            trace,
-            Rng.stream(seed, "process " + starts++),
-            new GroupTotals(),
-            (_, line) ->
-                log.append("%d [%d] %s%n".formatted(scheduler.nowNanos() / 1_000_000, host, line)));
-    processes.put(host, process);
-    return process.env();
-  }
-
-  /** Starts a server, or a Sentinel if the configuration monitors a group. */
-  void start(int host, String configuration) throws IOException, ConfigError {
-    boolean isSentinel = configuration.contains("sentinel monitor");
-    disk(host).install(FILE, configuration.getBytes(ISO_8859_1));
-    Env env = process(host);
-    ConfigRegistry registry = new ConfigRegistry(new Settings(env.host()));
-    ConfigLoader loader = new ConfigLoader(registry, env.disk(), env.host(), env.log(), isSentinel);
-    loader.load("/" + FILE, null, "protected-mode no");
-    ListenAddress address = new ListenAddress(ip(host), PORT, 511, null, 0);
-    if (isSentinel) {
-      var sentinel = new ServedSentinel(env, new StartedFrom(registry, loader, FILE, "", null));
-      env.network().listen(address, sentinel.acceptor());
-      sentinel.node().start();
+  /** Starts a server or Sentinel from this configuration, in place of what ran there. */
+  void start(int host, String configuration) {
+    SimMachine used = machine(host);
+    if (used != null) {
+      used.kill().config("port " + used.port() + "\nprotected-mode no\n" + configuration).start();
+    } else if (configuration.contains("sentinel monitor")) {
+      scenario.sentinel(SUBNET + host, configuration);
     } else {
-      Node node = new Node(env, registry, PlantedBug.NONE);
-      env.network().listen(address, node.sessions()::accept);
-      node.start(() -> {});
+      scenario.server(SUBNET + host, configuration);
     }
   }
 
-  /** Cuts the power. */
   void kill(int... hosts) {
     for (int host : hosts) {
-      processes.get(host).kill();
-      disk(host).crash(Rng.stream(seed, "crash " + starts));
+      machine(host).powerOff();
     }
   }
 
-  void restart(int... hosts) throws IOException, ConfigError {
+  void restart(int... hosts) {
     for (int host : hosts) {
-      kill(host);
-      start(host, file(host));
+      machine(host).powerOff().start();
     }
   }
 
+  /** Also applies to hosts that start later. */
   void partition(List<Integer> side, List<Integer> otherSide, long durationMs) {
-    List<String> others = otherSide.stream().map(ScriptedGroup::ip).toList();
-    side.forEach(host -> network.cut(SimNetwork.ways(ip(host), others, true, true), durationMs));
+    List<String> others = otherSide.stream().map(host -> SUBNET + host).toList();
+    for (int host : side) {
+      scenario.network.cut(SimNetwork.ways(SUBNET + host, others, true, true), durationMs);
+    }
   }
 
   void run(long ms) {
-    scheduler.runUntil(scheduler.nowNanos() + ms * 1_000_000);
-  }
-
-  Reply call(int host, String command) {
-    List<Reply> replies = new ArrayList<>();
-    RespLink link =
-        RespLink.connect(
-            client.network(),
-            new ConnectTarget(ip(host), PORT, null, 1_000, false),
-            new NoEvents());
-    run(50);
-    link.send(replies::add, command.split(" "));
-    for (int i = 0; i < 100 && replies.isEmpty(); i++) {
-      run(20);
-    }
-    link.close();
-    assertThat(replies).as("reply of host %d to %s", host, command).hasSize(1);
-    return replies.getFirst();
+    scenario.run(ms);
   }
 
   String text(int host, String command) {
-    Reply reply = call(host, command);
+    Reply reply = machine(host).reply(command.split(" "));
     return reply instanceof Reply.Failure failure ? failure.text() : reply.asText();
   }
 
   List<Reply> list(int host, String command) {
-    return ((Reply.Array) call(host, command)).elements();
-  }
-
-  private static final class NoEvents implements RespLink.Events {
-    @Override
-    public void opened() {}
-
-    @Override
-    public void message(String channel, String payload) {}
-
-    @Override
-    public void closed(String reason) {}
+    return ((Reply.Array) machine(host).reply(command.split(" "))).elements();
   }
 }

@@ -29,11 +29,11 @@ class SentinelMembersTest {
   private ScriptedGroup group;
 
   @BeforeEach
-  void form() throws Exception {
+  void form() {
     form(1);
   }
 
-  private void form(long seed) throws Exception {
+  private void form(long seed) {
     group = new ScriptedGroup(seed);
     group.start(1, SERVER);
     group.start(2, SERVER + "replicaof 10.0.0.1 6379\n");
@@ -41,7 +41,7 @@ class SentinelMembersTest {
     group.run(10_000);
   }
 
-  private void startSentinels(int... hosts) throws Exception {
+  private void startSentinels(int... hosts) {
     for (int host : hosts) {
       group.start(host, SENTINEL);
     }
@@ -66,7 +66,7 @@ class SentinelMembersTest {
   }
 
   @Test
-  void everySentinelCanBeReplacedInTurn() throws Exception {
+  void everySentinelCanBeReplacedInTurn() {
     for (int old = 11; old <= 16; old++) {
       group.kill(old);
       startSentinels(old + 3);
@@ -80,7 +80,7 @@ class SentinelMembersTest {
   }
 
   @Test
-  void aRolloutMayBeFasterThanForgetting() throws Exception {
+  void aRolloutMayBeFasterThanForgetting() {
     for (int old = 11; old <= 13; old++) {
       group.kill(old);
       startSentinels(old + 3);
@@ -93,7 +93,7 @@ class SentinelMembersTest {
   }
 
   @Test
-  void theReplacementMayStartFirst() throws Exception {
+  void theReplacementMayStartFirst() {
     startSentinels(14);
     group.run(5_000);
     group.kill(13);
@@ -109,7 +109,7 @@ class SentinelMembersTest {
   }
 
   @Test
-  void oneNewcomerReplacesOneSentinel() throws Exception {
+  void oneNewcomerReplacesOneSentinel() {
     startSentinels(14, 15);
     group.run(20_000);
     group.kill(12, 13);
@@ -119,7 +119,7 @@ class SentinelMembersTest {
   }
 
   @Test
-  void zeroNeverForgets() throws Exception {
+  void zeroNeverForgets() {
     assertThat(group.text(11, "SENTINEL SET g forget-after-milliseconds 0")).isEqualTo("OK");
     group.restart(11);
     group.kill(13, 2);
@@ -130,7 +130,7 @@ class SentinelMembersTest {
   }
 
   @Test
-  void aMinorityWithNewcomersNeitherShrinksNorElects() throws Exception {
+  void aMinorityWithNewcomersNeitherShrinksNorElects() {
     group.partition(List.of(11, 14, 15, 1, 2), List.of(12, 13), 100_000);
     startSentinels(14, 15);
     group.run(30_000);
@@ -147,11 +147,11 @@ class SentinelMembersTest {
   }
 
   @Test
-  void resetRecoversFromALostMajority() throws Exception {
+  void resetRecoversFromALostMajority() {
     group.kill(12, 13);
     startSentinels(14, 15);
     group.run(15_000);
-    group.call(11, "SENTINEL RESET g");
+    group.text(11, "SENTINEL RESET g");
     group.run(20_000);
     assertKnown(3, 11, 14, 15);
     group.kill(11);
@@ -159,7 +159,7 @@ class SentinelMembersTest {
   }
 
   @Test
-  void removedSentinelsCannotElectWithTheirOldList() throws Exception {
+  void removedSentinelsCannotElectWithTheirOldList() {
     for (int old = 12; old <= 13; old++) {
       group.kill(old);
       startSentinels(old + 2);
@@ -174,7 +174,7 @@ class SentinelMembersTest {
   }
 
   @Test
-  void sentinelsRestartedInPlaceWithFreshFilesStillFailOver() throws Exception {
+  void sentinelsRestartedInPlaceWithFreshFilesStillFailOver() {
     for (int round = 0; round < 2; round++) {
       group.kill(12, 13);
       startSentinels(12, 13);
@@ -186,7 +186,7 @@ class SentinelMembersTest {
   }
 
   @Test
-  void sentinelsMaySwapAddresses() throws Exception {
+  void sentinelsMaySwapAddresses() {
     group.kill(12, 13);
     String twelve = group.file(12);
     group.start(12, group.file(13));
@@ -201,7 +201,7 @@ class SentinelMembersTest {
   }
 
   @Test
-  void aSentinelAtAnothersAddressDoesNotCountItselfTwice() throws Exception {
+  void aSentinelAtAnothersAddressDoesNotCountItselfTwice() {
     group.kill(11, 12, 13, 1);
     group.start(12, group.file(11));
     group.run(30_000);
@@ -209,7 +209,7 @@ class SentinelMembersTest {
   }
 
   @Test
-  void aGroupWithASentinelThatDoesNotTakePartForgetsNothing() throws Exception {
+  void aGroupWithASentinelThatDoesNotTakePartForgetsNothing() {
     group.start(
         14,
         DEFAULTS
@@ -225,7 +225,7 @@ class SentinelMembersTest {
   }
 
   @Test
-  void aForgottenReplicasAddressIsLeftAlone() throws Exception {
+  void aForgottenReplicasAddressIsLeftAlone() {
     group.kill(2);
     group.run(25_000);
     assertThat(group.list(11, "SENTINEL REPLICAS g")).isEmpty();
@@ -243,7 +243,7 @@ class SentinelMembersTest {
   }
 
   @Test
-  void aForgottenFormerPrimaryIsDemoted() throws Exception {
+  void aForgottenFormerPrimaryIsDemoted() {
     assertFailsOver();
     for (int host = 11; host <= 13; host++) {
       assertThat(group.list(host, "SENTINEL REPLICAS g")).isEmpty();
@@ -254,7 +254,27 @@ class SentinelMembersTest {
   }
 
   @Test
-  void invalidInputIsRejected() throws Exception {
+  void ckquorumAndTheLogNameSentinelsThatCannotSave() {
+    for (int host = 12; host <= 13; host++) {
+      assertThat(group.text(11, "SENTINEL CKQUORUM g")).startsWith("OK");
+      group.disk(host).full(true);
+      assertThat(group.text(host, "SENTINEL FLUSHCONFIG")).contains("Failed to save");
+      group.run(10_000);
+    }
+    assertThat(group.text(11, "SENTINEL CKQUORUM g"))
+        .contains("NOQUORUM 1", "10.0.0.12:26379 cannot save", "10.0.0.13:26379 cannot save");
+    assertThat(group.text(12, "SENTINEL CKQUORUM g")).contains("NOQUORUM", "No space left");
+    assertThat(group.log())
+        .containsOnlyOnce("[11] Failover of 'g' would fail")
+        .containsOnlyOnce("[12] WARNING: Sentinel was not able to save");
+    group.disk(12).full(false);
+    group.run(5_000);
+    assertThat(group.text(11, "SENTINEL CKQUORUM g")).startsWith("OK 2");
+    assertFailsOver();
+  }
+
+  @Test
+  void invalidInputIsRejected() {
     for (String value : List.of("-1", "1h")) {
       assertThat(group.text(11, "SENTINEL SET g forget-after-milliseconds " + value))
           .startsWith("ERR Invalid argument");
@@ -271,7 +291,7 @@ class SentinelMembersTest {
   }
 
   @Test
-  void theGroupIdSurvivesARewrite() throws Exception {
+  void theGroupIdSurvivesARewrite() {
     String state = "#vigil-state group=other group-id=" + "ab".repeat(20);
     group.start(14, "sentinel monitor other 10.0.0.99 6379 2\n" + state + "\n");
     assertThat(group.text(14, "SENTINEL FLUSHCONFIG")).isEqualTo("OK");
@@ -279,7 +299,7 @@ class SentinelMembersTest {
   }
 
   @Test
-  void eachVersionHasOneValueUnderRandomFaults() throws Exception {
+  void eachVersionHasOneValueUnderRandomFaults() {
     for (long seed = 0; seed < 5; seed++) {
       churn(seed);
     }
@@ -287,14 +307,14 @@ class SentinelMembersTest {
 
   @Test
   @Tag("slow")
-  void eachVersionHasOneValueForManySeeds() throws Exception {
+  void eachVersionHasOneValueForManySeeds() {
     for (long seed = 5; seed < 150; seed++) {
       churn(seed);
     }
   }
 
   /** Newcomers, power cuts and partitions; after healing all Sentinels are voters of one list. */
-  private void churn(long seed) throws Exception {
+  private void churn(long seed) {
     form(seed);
     Rng rng = Rng.stream(seed, "churn");
     List<Integer> hosts = new ArrayList<>(List.of(11, 12, 13));

@@ -17,6 +17,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -34,6 +35,9 @@ public final class SystemDisk implements Disk, Closeable {
 
   /** Files in use, and locked ones: the system lets go of a lock with its channel. */
   private final Set<FileChannel> open = ConcurrentHashMap.newKeySet();
+
+  /** Closing any descriptor of a file drops its lock, so a locked file is used through this one. */
+  private final Map<Path, FileChannel> locked = new ConcurrentHashMap<>();
 
   /** {@code host} has the working directory against which relative paths are resolved. */
   public SystemDisk(Host host) {
@@ -92,14 +96,45 @@ public final class SystemDisk implements Disk, Closeable {
   }
 
   @Override
+  public void replace(String path, String temporary, byte[] content) throws IOException {
+    FileChannel held = locked.get(path(path));
+    try {
+      if (held != null) {
+        ConfigFiles.overwrite(held, content);
+      } else {
+        ConfigFiles.replace(path(path), path(temporary).getFileName(), content);
+      }
+    } catch (IOException e) {
+      throw SystemErrors.plain(e);
+    }
+  }
+
+  @Override
+  public String readText(String path) throws IOException {
+    FileChannel held = locked.get(path(path));
+    return InPlaceJournal.recover(
+        held != null ? ConfigFiles.read(held) : Disk.super.readText(path));
+  }
+
+  @Override
+  public boolean looksReplaceable(String path) {
+    return ConfigFiles.looksReplaceable(path(path));
+  }
+
+  @Override
   public void lock(String path) throws IOException {
     try {
       FileChannel channel =
-          FileChannel.open(path(path), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+          FileChannel.open(
+              path(path),
+              StandardOpenOption.CREATE,
+              StandardOpenOption.READ,
+              StandardOpenOption.WRITE);
       open.add(channel);
       if (channel.tryLock() == null) {
         throw new IOException("locked by another process");
       }
+      locked.put(path(path), channel);
     } catch (OverlappingFileLockException e) {
       throw new IOException("locked by another node of this process", e);
     } catch (IOException e) {
@@ -162,6 +197,7 @@ public final class SystemDisk implements Disk, Closeable {
       channel.close();
     }
     open.clear();
+    locked.clear();
   }
 
   /** A file behind one pooled buffer; nothing stays in the buffer between calls. */

@@ -3,7 +3,6 @@ package io.vigil.core.acl;
 import io.vigil.core.acl.RuleException.Problem;
 import io.vigil.core.base.SplitArguments;
 import io.vigil.core.env.Disk;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -36,7 +35,7 @@ final class AclFile {
   String read(Disk disk) {
     String text;
     try {
-      text = content(disk);
+      text = disk.readText(path);
     } catch (IOException e) {
       return "Error loading ACLs, opening file '" + path + "': " + e.getMessage();
     }
@@ -53,19 +52,6 @@ final class AclFile {
     return errors
         + "WARNING: ACL errors detected, no change to the previously active ACL rules was"
         + " performed";
-  }
-
-  private String content(Disk disk) throws IOException {
-    ByteArrayOutputStream text = new ByteArrayOutputStream();
-    byte[] part = new byte[8192];
-    try (Disk.DiskFile file = disk.open(path)) {
-      for (int length = file.read(part, 0, part.length);
-          length >= 0;
-          length = file.read(part, 0, part.length)) {
-        text.write(part, 0, length);
-      }
-    }
-    return text.toString(StandardCharsets.ISO_8859_1);
   }
 
   private static String trim(String text, String characters) {

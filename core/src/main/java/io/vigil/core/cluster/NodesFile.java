@@ -45,7 +45,7 @@ final class NodesFile {
   String open() throws IOException {
     Disk disk = env.disk();
     try {
-      disk.lock(path + ".lock");
+      lock(disk);
     } catch (IOException e) {
       throw new IOException(
           "Sorry, the cluster configuration file "
@@ -61,10 +61,19 @@ final class NodesFile {
     if (!disk.exists(path)) {
       return null;
     }
-    try (Disk.DiskFile file = disk.open(path)) {
-      byte[] bytes = new byte[(int) file.size()];
-      int length = file.readFully(bytes, 0, bytes.length);
-      return length == 0 ? null : new String(bytes, 0, length, StandardCharsets.ISO_8859_1);
+    String content = disk.readText(path);
+    return content.isBlank() ? null : content;
+  }
+
+  private void lock(Disk disk) throws IOException {
+    try {
+      disk.lock(path + ".lock");
+    } catch (IOException e) {
+      if (disk.exists(path + ".lock") || !disk.exists(path)) {
+        throw e;
+      }
+      // The directory is read-only, so the file is saved in place and can carry the lock itself.
+      disk.lock(path);
     }
   }
 

@@ -1,6 +1,8 @@
 package io.vigil.core.env;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
@@ -25,7 +27,7 @@ public interface Disk {
 
   /**
    * Puts {@code content} in the place of a file, in one step that lasts: a crash leaves the old one
-   * or the new one.
+   * or the new one, as seen by {@link #readText}. Mode, owner and links are kept.
    *
    * @param temporary a name in the same directory that nobody else uses
    */
@@ -46,6 +48,24 @@ public interface Disk {
     }
     int slash = path.lastIndexOf('/');
     syncDirectory(slash < 0 ? "." : slash == 0 ? "/" : path.substring(0, slash));
+  }
+
+  /** Reads a file that {@link #replace} may have written, one character per byte. */
+  default String readText(String path) throws IOException {
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    byte[] part = new byte[8192];
+    try (DiskFile file = open(path)) {
+      int length;
+      while ((length = file.read(part, 0, part.length)) >= 0) {
+        text.write(part, 0, length);
+      }
+    }
+    return text.toString(StandardCharsets.ISO_8859_1);
+  }
+
+  /** False if {@link #replace} is likely to fail, as far as that shows without writing. */
+  default boolean looksReplaceable(String path) {
+    return true;
   }
 
   /**
