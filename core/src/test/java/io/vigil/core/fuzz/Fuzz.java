@@ -34,6 +34,8 @@ public final class Fuzz {
 
   public static void fuzzerInitialize(String[] args) {
     target = target(args[0]);
+    // Classes are instrumented as they load, which would count against the first input's timeout.
+    target.run(target.seeds().getFirst());
   }
 
   public static void fuzzerTestOneInput(byte[] input) {
