@@ -19,6 +19,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The scripts in bin/, run in a copy of the clone whose java is a script that says how it was
@@ -357,5 +359,21 @@ class LauncherTest {
             return FileVisitResult.CONTINUE;
           }
         });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"256,163", "512,406", "1024,892", "4096,3811", "16000,13926", "99999,13926"})
+  void heapIsSizedFromTheContainerLimit(long limitMib, long expectedMib) throws Exception {
+    Files.writeString(scratch.resolve("cgroup"), "0::/pod/container\n");
+    Files.writeString(scratch.resolve("meminfo"), "MemTotal: 16777216 kB\n");
+    Files.writeString(scratch.resolve("memory.max"), (limitMib << 20) + "\n");
+    Path launcher = root.resolve("bin/launch");
+    Files.writeString(
+        launcher,
+        Files.readString(launcher)
+            .replace("/proc/self/cgroup", "cgroup")
+            .replace("/proc/meminfo", "meminfo")
+            .replace("/sys/fs/cgroup", "."));
+    assertThat(heapMib(run(scratch, launcher.toString(), "server"))).isEqualTo(expectedMib);
   }
 }

@@ -64,13 +64,22 @@ public final class SystemHost implements Host {
   }
 
   /**
-   * {@inheritDoc} An eighth of the heap, at least 24 MiB, stays free for buffers of clients and for
-   * the collector.
+   * {@inheritDoc} An eighth of the heap, at least 24 MiB, stays free for buffers and the collector.
+   * A large heap needs less when the launcher has tuned the collector.
    */
   @Override
   public long dataLimitBytes() {
-    long heapBytes = Runtime.getRuntime().maxMemory();
-    return heapBytes - Math.max(MINIMUM_RESERVE_BYTES, heapBytes / 8);
+    return dataLimitBytes(Runtime.getRuntime().maxMemory(), heap != null);
+  }
+
+  static long dataLimitBytes(long heapBytes, boolean tunedCollector) {
+    long reserve = Math.max(MINIMUM_RESERVE_BYTES, heapBytes / 8);
+    if (tunedCollector) {
+      long buffers = Math.min(heapBytes / 17, 64L << 20);
+      long youngGeneration = heapBytes / 80;
+      reserve = Math.min(reserve, MINIMUM_RESERVE_BYTES + buffers + youngGeneration);
+    }
+    return heapBytes - reserve;
   }
 
   @Override

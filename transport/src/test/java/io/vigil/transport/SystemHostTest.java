@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SystemHostTest {
   @Test
@@ -20,5 +22,12 @@ class SystemHostTest {
     assertThat(host.operatingSystem()).startsWith("Linux ");
     host.exit(3);
     assertThat(status).hasValue(3);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"256,164,50", "512,406,65", "1024,892,75", "4096,3812,85"})
+  void dataMayFillMostOfAContainer(long containerMib, long heapMib, int percent) {
+    long limit = SystemHost.dataLimitBytes(heapMib << 20, true);
+    assertThat(limit).isBetween((containerMib << 20) * percent / 100, (heapMib - 24) << 20);
   }
 }
