@@ -56,11 +56,11 @@ final class SentinelBadInputIT {
       textBlock =
           """
           nosuch directive                                 | Bad directive or wrong number of arguments
-          sentinel nosuch mymaster 1                       | Unrecognized sentinel configuration statement. 'nosuch' is none of: announce-hostnames,
-          sentinel monitor mymaster 127.0.0.1 6379         | Its form is: sentinel monitor NAME IP PORT QUORUM
-          sentinel announce-port                           | Its form is: sentinel announce-port PORT
-          sentinel monitor mymaster 127.0.0.1 x 2          | Invalid port number. 'x' is not one of 1 to 65535.
-          sentinel monitor mymaster 127.0.0.1 70000 2      | Invalid port number. '70000' is not one of 1 to 65535.
+          sentinel nosuch mymaster 1                       | Unrecognized sentinel configuration statement. 'nosuch' is not one of: announce-hostnames,
+          sentinel monitor mymaster 127.0.0.1 6379         | Usage: sentinel monitor NAME IP PORT QUORUM
+          sentinel announce-port                           | Usage: sentinel announce-port PORT
+          sentinel monitor mymaster 127.0.0.1 x 2          | Invalid port number. 'x' is not between 1 and 65535.
+          sentinel monitor mymaster 127.0.0.1 70000 2      | Invalid port number. '70000' is not between 1 and 65535.
           sentinel monitor mymaster 127.0.0.1 6379 0       | Quorum must be 1 or greater.
           sentinel monitor mymaster some.host 6379 2       | Can't resolve instance hostname. 'some.host' is no address; names need 'resolve-hostnames yes'.
           sentinel monitor "mymaster 127.0.0.1 6379 2      | Unbalanced quotes in configuration line
