@@ -101,6 +101,12 @@ public final class GroupMember {
     restart.start(held, false);
   }
 
+  /** This primary's history outranks that of any replica promoted before {@code epoch}. */
+  public void leadAgain(long epoch) {
+    restart.roleChanged();
+    side.leadAgain(epoch);
+  }
+
   void stop() {
     restart.stop();
     fence.stop();

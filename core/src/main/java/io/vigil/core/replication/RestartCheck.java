@@ -114,6 +114,16 @@ public final class RestartCheck {
     }
   }
 
+  /**
+   * Ends the check for good once all {@code replicas} that exist have attached. A node that later
+   * shows up with another history has diverged since, and holds nothing that the restart lost.
+   */
+  public void conclude(int replicas) {
+    if (state == State.SERVING && side.primarySide().replicaCount() >= replicas) {
+      finish(State.DONE);
+    }
+  }
+
   void replicaAttached() {
     if (expected >= 0) {
       expect(expected);
