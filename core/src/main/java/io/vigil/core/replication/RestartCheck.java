@@ -4,6 +4,8 @@ import io.vigil.core.base.PlantedBug;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.session.ClientPause;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
@@ -29,6 +31,8 @@ public final class RestartCheck {
   /** For this long after an empty start, a replica's whole data set outweighs the new writes. */
   private static final long EMPTY_START_MS = 300_000;
 
+  private static final int MAX_CLEARED = 1024;
+
   private enum State {
     LOADING,
     UNCHECKED,
@@ -42,6 +46,13 @@ public final class RestartCheck {
 
   private final ReplicaSide side;
   private final LongSupplier changes;
+
+  /** Replicas that were found not to be ahead: what they hold later comes from this run. */
+  private final Set<String> cleared = new HashSet<>();
+
+  /** The group id that this run drew, if it loaded none. */
+  private String drawnGroup;
+
   private State state = State.LOADING;
   private Position loaded;
   private boolean startedEmpty;
@@ -57,6 +68,8 @@ public final class RestartCheck {
 
   void start(Position stored, boolean restored) {
     loaded = stored;
+    drawnGroup =
+        stored == null || stored.group().isEmpty() ? side.lineage().announced().group() : null;
     startedEmpty = side.dataSet.isEmpty() && (stored == null || !stored.has(Position.SYNCED));
     startedMs = side.nowMs();
     changesAtStart = changes.getAsLong();
@@ -186,7 +199,15 @@ public final class RestartCheck {
 
   /** True if the replica at {@code theirs} holds data that this primary lost and must keep them. */
   boolean protects(Position theirs, String name) {
-    if (state == State.DONE || !theirs.has(Position.PROTECTED) || !isAhead(theirs)) {
+    // Replicas behind one proxy share a name, so names count only once clients are served.
+    boolean isCleared = state != State.WAITING && !isBehind() && cleared.contains(name);
+    if (state == State.DONE || isCleared || theirs.group().equals(drawnGroup)) {
+      return false;
+    }
+    if (!theirs.has(Position.PROTECTED) || !isAhead(theirs)) {
+      if (cleared.size() < MAX_CLEARED && (!theirs.has(Position.SYNCED) || !isAhead(theirs))) {
+        cleared.add(name);
+      }
       return false;
     }
     if (state == State.RESTORED) {

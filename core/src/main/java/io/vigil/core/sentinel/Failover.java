@@ -490,7 +490,7 @@ final class Failover {
     // CLIENT PAUSE blocks the link to a stock primary, which then has nothing left to hand over.
     boolean mayBeBlocked = !primary.report.knowsPositions() && !onlyTogether;
     handoverEndsMs = mayBeBlocked ? Math.min(endsMs, nowMs + 2 * REPORT_WAIT_MS) : endsMs;
-    if (promoted.identity.isIntroduced()) {
+    if (promoted.report.knowsPositions()) {
       promoted.link.send(reply -> {}, promoted.command("CLIENT"), "UNPAUSE");
     }
     long orderedIn = epoch;

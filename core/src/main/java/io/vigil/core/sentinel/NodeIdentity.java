@@ -73,6 +73,7 @@ final class NodeIdentity {
     if (names && (group.groupId == null || (sameProcess && isStranger()))) {
       group.groupId = report.groupId;
       node.sentinel.saveConfiguration();
+      group.replicas.values().forEach(DataNode::requestInfo);
     }
     if (isStranger()) {
       logStranger(report);

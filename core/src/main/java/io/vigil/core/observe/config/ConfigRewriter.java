@@ -83,7 +83,8 @@ public final class ConfigRewriter {
     for (Directive directive : registry.settings().all()) {
       if (sentinel && directive instanceof SavePoints) {
         file.processed(directive.name());
-      } else {
+      } else if (directive != registry.settings().preloadFile) {
+        // A preload-file argument, once in the file, would restore the backup at every start.
         directive.rewrite(file);
       }
     }
