@@ -62,7 +62,7 @@ final class SentinelBadInputIT {
           sentinel monitor mymaster 127.0.0.1 x 2          | Invalid port number. 'x' is not between 1 and 65535.
           sentinel monitor mymaster 127.0.0.1 70000 2      | Invalid port number. '70000' is not between 1 and 65535.
           sentinel monitor mymaster 127.0.0.1 6379 0       | Quorum must be 1 or greater.
-          sentinel monitor mymaster some.host 6379 2       | Can't resolve instance hostname. 'some.host' is no address; names need 'resolve-hostnames yes'.
+          sentinel monitor mymaster some.host 6379 2       | Can't resolve instance hostname. 'some.host' is not an IP address; hostnames need 'resolve-hostnames yes'.
           sentinel monitor "mymaster 127.0.0.1 6379 2      | Unbalanced quotes in configuration line
           sentinel down-after-milliseconds other 1         | No such master with specified name. No line monitors 'other'.
           sentinel resolve-hostnames maybe                 | Please specify yes or no for the resolve-hostnames option.

@@ -347,7 +347,7 @@ public final class Sentinel {
       return;
     }
     if (!canBeReached(hello.speaker()) || !canBeReached(hello.primary())) {
-      env.log().verbose("Hello message with an address of no use ignored: " + text);
+      env.log().verbose("Ignored a hello message with an invalid address: " + text);
       return;
     }
     MonitoredPrimary primary = primaries.get(hello.primaryName());
@@ -587,7 +587,7 @@ public final class Sentinel {
       throw new SentinelException(
           "Can't resolve instance hostname. '"
               + host
-              + "' is no address; names need 'resolve-hostnames yes'.");
+              + "' is not an IP address; hostnames need 'resolve-hostnames yes'.");
     }
   }
 

@@ -256,9 +256,9 @@ public final class ConfigLoader {
       throw new ConfigError(
           "Fatal error, '"
               + path
-              + "' is included from itself or too deep: at most "
+              + "' is included recursively or too deeply: at most "
               + DEEPEST_INCLUDE
-              + " files in each other");
+              + " nested files");
     }
     depth++;
     for (String file : files(path)) {

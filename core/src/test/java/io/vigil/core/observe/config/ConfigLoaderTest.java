@@ -185,7 +185,7 @@ class ConfigLoaderTest {
     load("include /conf.d/*.conf\ninclude /empty.d/*\n");
     assertThat(settings.port.get()).isEqualTo(2);
     assertThat(settings.timeoutSeconds.get()).isEqualTo(7);
-    assertThatThrownBy(() -> load("include /c.conf")).hasMessageContaining("included from itself");
+    assertThatThrownBy(() -> load("include /c.conf")).hasMessageContaining("included recursively");
   }
 
   @Test
