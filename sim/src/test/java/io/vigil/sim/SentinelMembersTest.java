@@ -209,6 +209,26 @@ class SentinelMembersTest {
   }
 
   @Test
+  void anotherGroupsSentinelAtAKnownAddressIsLeftAlone() {
+    group.start(3, SERVER);
+    group.start(13, SENTINEL.replace("10.0.0.1", "10.0.0.3"));
+    group.run(5_000);
+    assertThat(group.text(11, "SENTINEL CKQUORUM g")).startsWith("OK 2");
+    assertFailsOver();
+    assertKnown(1, 13);
+    assertThat(group.file(13)).contains("monitor g 10.0.0.3", "current-epoch 0");
+  }
+
+  @Test
+  void aFreshSentinelThatMonitorsTheDeadPrimaryIsBroughtIn() {
+    assertFailsOver();
+    startSentinels(13);
+    group.run(15_000);
+    assertKnown(3, 11, 13);
+    assertThat(group.file(13)).contains("monitor g 10.0.0.2");
+  }
+
+  @Test
   void aGroupWithASentinelThatDoesNotTakePartForgetsNothing() {
     group.start(
         14,
@@ -291,11 +311,15 @@ class SentinelMembersTest {
   }
 
   @Test
-  void theGroupIdSurvivesARewrite() {
-    String state = "#vigil-state group=other group-id=" + "ab".repeat(20);
+  void theGroupIdSurvivesARewriteButNotAnEditedMonitorLine() {
+    String state =
+        "#vigil-state group=other group-id=" + "ab".repeat(20) + " primary=10.0.0.99+6379";
     group.start(14, "sentinel monitor other 10.0.0.99 6379 2\n" + state + "\n");
     assertThat(group.text(14, "SENTINEL FLUSHCONFIG")).isEqualTo("OK");
     assertThat(group.file(14)).containsOnlyOnce(state).doesNotContain("forget-after");
+    group.start(14, group.file(14).replace("10.0.0.99 6379", "10.0.0.98 6379"));
+    assertThat(group.text(14, "SENTINEL FLUSHCONFIG")).isEqualTo("OK");
+    assertThat(group.file(14)).doesNotContain("group-id");
   }
 
   @Test

@@ -30,6 +30,10 @@ final class FormerPrimaries {
     }
   }
 
+  boolean contains(Address address) {
+    return addresses.stream().anyMatch(known -> group.sentinel.names().areSame(known, address));
+  }
+
   void clear() {
     addresses.clear();
     closeProbes();

@@ -16,6 +16,7 @@ final class GroupState {
     StateFields out = new StateFields();
     out.put("group", group.name);
     out.put("group-id", group.groupId);
+    out.put("primary", group.currentAddress());
     group.members.write(out);
     group.formerPrimaries.write(out);
     return out.encode();
@@ -47,7 +48,8 @@ final class GroupState {
   private static void read(MonitoredPrimary group, StateFields in) {
     group.members.read(in);
     group.formerPrimaries.read(in);
-    if (in.has("group-id")) {
+    // An edited monitor line may name another data set.
+    if (in.has("group-id") && in.all("primary").contains(group.address.toString())) {
       if (!in.text("group-id").matches("[0-9a-fA-F]{40}")) {
         throw new IllegalArgumentException("'group-id' must be 40 hex digits");
       }

@@ -39,6 +39,9 @@ final class InstanceLink {
   long lastPingMs;
   long lastAvailableMs;
 
+  /** How often the command connection has been opened. */
+  long connectionCount;
+
   /** It has given a valid answer. */
   boolean hasAnswered;
 
@@ -240,6 +243,7 @@ final class InstanceLink {
     @Override
     public void opened() {
       commandsOpen = true;
+      connectionCount++;
       sentinel.names().found(opener.address.host(), host(commands.remoteAddress()));
       introduce(commands, opener, "cmd");
       opener.sendPing();

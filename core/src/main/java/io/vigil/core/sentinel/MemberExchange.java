@@ -11,15 +11,9 @@ final class MemberExchange {
 
   private final OtherSentinel other;
   private long lastSentMs = Long.MIN_VALUE / 2;
-  private boolean misdirected;
 
   MemberExchange(OtherSentinel other) {
     this.other = other;
-  }
-
-  /** True when a Sentinel with another id replies at this address: its votes must not count. */
-  boolean isMisdirected() {
-    return misdirected;
   }
 
   void sendWhenDue(long nowMs, Deadline deadline) {
@@ -31,7 +25,7 @@ final class MemberExchange {
   }
 
   void sendNow() {
-    if (other.link.isConnected() && !members().isStock(other.runId)) {
+    if (other.identity.isConfirmed() && !members().isStock(other.runId)) {
       send();
     }
   }
@@ -56,7 +50,6 @@ final class MemberExchange {
       received(bulk.text());
     } else if (reply instanceof Reply.Failure failure
         && (failure.code().equals("NOPERM") || failure.text().contains("subcommand"))) {
-      misdirected = false;
       members().markStock(other.runId);
     }
   }
@@ -70,7 +63,6 @@ final class MemberExchange {
       other.sentinel.env().log().warning(other.describe() + problem);
       return;
     }
-    misdirected = !report.sender().equals(other.runId);
     members().receive(report);
   }
 

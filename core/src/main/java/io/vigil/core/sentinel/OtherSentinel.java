@@ -9,6 +9,7 @@ import java.util.List;
  */
 final class OtherSentinel extends Instance {
   private final MonitoredPrimary primary;
+  final SentinelIdentity identity = new SentinelIdentity(this);
   final MemberExchange exchange = new MemberExchange(this);
 
   /** It said, lately, that the primary is down. */
@@ -64,8 +65,18 @@ final class OtherSentinel extends Instance {
   @Override
   void sendPeriodic(long nowMs, Deadline deadline) {
     pingWhenDue(nowMs, deadline);
-    publishWhenDue(nowMs, deadline);
-    exchange.sendWhenDue(nowMs, deadline);
+    identity.check(nowMs);
+    if (identity.acceptsHello()) {
+      publishWhenDue(nowMs, deadline);
+    }
+    if (identity.isConfirmed()) {
+      exchange.sendWhenDue(nowMs, deadline);
+    }
+  }
+
+  @Override
+  boolean isWrong(long nowMs, Deadline deadline) {
+    return identity.isOther();
   }
 
   @Override
@@ -80,7 +91,7 @@ final class OtherSentinel extends Instance {
   }
 
   boolean isReachable() {
-    return link.isConnected() && !subjectivelyDown && !exchange.isMisdirected();
+    return link.isConnected() && !subjectivelyDown;
   }
 
   /**
@@ -88,12 +99,12 @@ final class OtherSentinel extends Instance {
    * stands in.
    */
   void ask(long nowMs, boolean standing) {
-    if (!link.canSend()) {
+    if (!link.canSend() || !identity.isConfirmed()) {
       return;
     }
     lastAskMs = nowMs;
     if (standing) {
-      // Replies come in order, so the voter's id and member list are known before its vote counts.
+      // Replies come in order, so the voter's member list is known before its vote counts.
       exchange.sendNow();
     }
     link.send(
@@ -107,9 +118,7 @@ final class OtherSentinel extends Instance {
   }
 
   private void answered(Reply reply) {
-    if (exchange.isMisdirected()
-        || !(reply instanceof Reply.Array array)
-        || array.elements().size() != 3) {
+    if (!(reply instanceof Reply.Array array) || array.elements().size() != 3) {
       return;
     }
     List<Reply> parts = array.elements();

@@ -33,7 +33,7 @@ final class QuorumCheck {
       notes.add("This Sentinel cannot save its configuration, so it cannot vote: " + reason);
     }
     for (OtherSentinel other : group.sentinels.values()) {
-      if (other.subjectivelyDown || other.exchange.isMisdirected()) {
+      if (other.subjectivelyDown) {
         continue;
       }
       if (group.members.contacts.canSave(other.runId)) {
