@@ -89,6 +89,14 @@ final class TestGroup implements AutoCloseable {
     ServerProcess.signal(processes.get(port).pid(), "CONT");
   }
 
+  /** Stops a node with SIGTERM and starts it from the files that it left. */
+  void restartNode(int port) throws IOException {
+    Process process = processes.get(port);
+    process.destroy();
+    Await.until("node " + port + " exits", PATIENCE, () -> !process.isAlive());
+    start(port, Programs.server(), Files.readString(directory.resolve(port + "/conf")));
+  }
+
   private void startNode(int port, int primaryPort) throws IOException {
     String text = "bind 127.0.0.1\nport " + port + "\nsave \"\"\nrepl-diskless-sync-delay 0\n";
     text += nodeOptions;
@@ -117,7 +125,9 @@ final class TestGroup implements AutoCloseable {
     Path file = folder.resolve("conf");
     Files.writeString(file, configuration + "dir " + folder + "\n");
     ProcessBuilder builder = new ProcessBuilder(program, file.toString());
-    builder.redirectErrorStream(true).redirectOutput(Redirect.to(folder.resolve("log").toFile()));
+    builder
+        .redirectErrorStream(true)
+        .redirectOutput(Redirect.appendTo(folder.resolve("log").toFile()));
     processes.put(port, builder.start());
   }
 
