@@ -33,7 +33,9 @@ public final class ServedSentinel implements Served {
     // With what the command line has changed: the next start may be without it.
     ConfigRewriter rewriter =
         new ConfigRewriter(from.registry(), env.disk(), env.entropy(), from.file(), true);
-    List<String> lines = rewriter.content().lines().toList();
+    // Not String.lines(): the loader does not end a line at a CR.
+    String content = rewriter.content();
+    List<String> lines = content.isEmpty() ? List.of() : List.of(content.split("\n"));
     node = new SentinelNode(env, from.registry(), from.file(), lines, bug);
     node.observed().rewriter(rewriter);
     node.observed().executable = from.executable();

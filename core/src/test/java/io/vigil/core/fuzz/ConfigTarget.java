@@ -39,6 +39,10 @@ final class ConfigTarget implements FuzzTarget {
     seeds.add(Samples.input(ACL, USERS + "user b off #" + "0".repeat(64) + " allkeys\n"));
     seeds.add(Samples.input(NODES, BusTarget.nodesFile(0)));
     seeds.add(Samples.input(NODES, BusTarget.nodesFile(3)));
+    MemoryDisk sentinel =
+        files(SENTINEL, "sentinel monitor m 127.0.0.1 6379 2".getBytes(ISO_8859_1));
+    startAndRestart(sentinel, SENTINEL);
+    seeds.add(Samples.input(SENTINEL, sentinel.bytes(FuzzNode.CONFIG_FILE)));
     String options =
         "down-after-milliseconds m 100;failover-timeout m 100;parallel-syncs m 1;auth-pass m p;"
             + "auth-user m u;config-epoch m 1;leader-epoch m 1;current-epoch 1;announce-ip h;"
@@ -57,7 +61,10 @@ final class ConfigTarget implements FuzzTarget {
       return;
     }
     int kind = input[0] & 3;
-    MemoryDisk disk = files(kind, Samples.content(input));
+    startAndRestart(files(kind, Samples.content(input)), kind);
+  }
+
+  private static void startAndRestart(MemoryDisk disk, int kind) {
     FuzzNode node;
     try {
       node = new FuzzNode(disk, kind == SENTINEL);

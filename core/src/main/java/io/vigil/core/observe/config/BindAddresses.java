@@ -1,5 +1,6 @@
 package io.vigil.core.observe.config;
 
+import io.vigil.core.base.Quote;
 import java.util.List;
 
 /**
@@ -53,7 +54,8 @@ public final class BindAddresses extends Directive {
     if (addresses.equals(INITIAL)) {
       file.processed(name());
     } else {
-      file.put(name(), "bind " + (addresses.isEmpty() ? "\"\"" : text()), true);
+      String quoted = String.join(" ", addresses.stream().map(Quote::ifNeeded).toList());
+      file.put(name(), "bind " + (addresses.isEmpty() ? "\"\"" : quoted), true);
     }
   }
 }

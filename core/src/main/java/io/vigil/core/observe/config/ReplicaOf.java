@@ -1,5 +1,6 @@
 package io.vigil.core.observe.config;
 
+import io.vigil.core.base.Quote;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -71,7 +72,7 @@ public final class ReplicaOf extends Directive {
     if (host == null || clusterEnabled.get()) {
       file.processed(name());
     } else {
-      file.put(name(), name() + " " + text(), true);
+      file.put(name(), name() + " " + Quote.ifNeeded(host) + " " + port, true);
     }
   }
 }

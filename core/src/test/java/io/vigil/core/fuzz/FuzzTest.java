@@ -1,0 +1,45 @@
+package io.vigil.core.fuzz;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vigil.core.base.Quote;
+import io.vigil.core.resp.ReplyReader;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Keeps the fuzz targets working, and replays what they found. */
+class FuzzTest {
+  private static void assertPasses(FuzzTarget target, byte[] input) {
+    assertThatCode(() -> target.run(input)).as(() -> Quote.of(input)).doesNotThrowAnyException();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"resp", "rdb", "aof", "bus", "config", "lua"})
+  void seedsPass(String name) {
+    FuzzTarget target = Fuzz.target(name);
+    assertThat(target.seeds()).isNotEmpty().allSatisfy(seed -> assertPasses(target, seed));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\r\n", "*1\r\n\r\n"})
+  void anEmptyLineIsAMalformedReply(String stream) {
+    ReplyReader reader = new ReplyReader();
+    reader.feed(stream.getBytes(ISO_8859_1), 0, stream.length());
+    assertThatThrownBy(reader::next).isInstanceOf(ReplyReader.MalformedReply.class);
+  }
+
+  @Test
+  void aSentinelRewriteDoesNotSplitALineAtACarriageReturn() {
+    assertPasses(new ConfigTarget(), Samples.input(ConfigTarget.SENTINEL, "# one\rcomment"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"replicaof \"a 1\\nb\" 1", "replicaof \"\" 1", "bind \"a'b\" c"})
+  void aRewriteQuotesHostNames(String line) {
+    assertPasses(new ConfigTarget(), Samples.input(ConfigTarget.SERVER, line));
+  }
+}
