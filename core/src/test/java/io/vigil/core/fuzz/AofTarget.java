@@ -10,6 +10,7 @@ import io.vigil.core.node.TestClient;
 import io.vigil.core.resp.Reply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * A server either loads its AOF and manifest into a consistent data set, or exits with an error.
@@ -56,7 +57,9 @@ final class AofTarget implements FuzzTarget {
 
   @Override
   public void run(byte[] input) {
-    if (input.length == 0) {
+    // PFSELFTEST parses nothing, and takes longer than the timeout when instrumented.
+    if (input.length == 0
+        || new String(input, ISO_8859_1).toUpperCase(Locale.ROOT).contains("PFSELFTEST")) {
       return;
     }
     MemoryDisk disk = new MemoryDisk();
