@@ -24,6 +24,10 @@ public final class Client implements Closeable {
     socket.setTcpNoDelay(true);
   }
 
+  void timeoutMs(int ms) throws IOException {
+    socket.setSoTimeout(ms);
+  }
+
   /** Sends a command without waiting for its reply. */
   public void send(String... words) throws IOException {
     ByteArrayOutputStream request = new ByteArrayOutputStream();

@@ -230,6 +230,13 @@ class SmallHeapIT {
     return Long.parseLong(line.replaceAll("[^0-9]", "")) << 10;
   }
 
+  private static void assertRefused(DataNode node, String... command) throws IOException {
+    try (Client client = new Client(node.port())) {
+      assertThat(client.call(command)).startsWith(OUT_OF_MEMORY).contains("vigil_memory_budget");
+      assertThat(client.call("GET", "kept")).isEqualTo("1");
+    }
+  }
+
   private static void assertCutOff(DataNode node, String... command) throws IOException {
     try (Client client = new Client(node.port())) {
       client.send(command);
@@ -244,25 +251,27 @@ class SmallHeapIT {
     try (DataNode node = small()) {
       node.call("SET", "kept", "1");
       String large = "n".repeat(130_000_000);
-      assertThat(node.call("BLPOP", large, "1")).isEqualTo(OUT_OF_MEMORY);
+      assertThat(node.call("BLPOP", large, "1"))
+          .startsWith(OUT_OF_MEMORY)
+          .contains("vigil_memory_budget");
       assertThat(node.call("GET", "kept")).isEqualTo("1");
     }
   }
 
-  /** One command may ask for more than there is memory: it costs its client the connection. */
+  /** One command may ask for more than there is memory: it gets an error. */
   @Test
-  void aReplyBeyondTheHeapCostsOneConnection() throws Exception {
+  void aReplyBeyondTheHeapIsRefused() throws Exception {
     try (DataNode node = small()) {
       node.call("SET", "kept", "1");
       node.call("SETRANGE", "a", "999999", "x");
       String[] many = new String[301];
       Arrays.fill(many, "a");
       many[0] = "MGET";
-      assertCutOff(node, many);
+      assertRefused(node, many);
       node.call("SADD", "set", "m".repeat(1_000_000));
-      assertCutOff(node, "SRANDMEMBER", "set", "-400");
+      assertRefused(node, "SRANDMEMBER", "set", "-400");
       node.call("SETRANGE", "big", "130000000", "x");
-      assertCutOff(node, "DUMP", "big");
+      assertRefused(node, "DUMP", "big");
       node.call("DEL", "big");
       String script =
           "local r = {} for i = 1, 400 do r[i] = redis.call('GET', 'a') .. i end return r";

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -345,5 +346,33 @@ class TlsIT {
     String key = file(name + ".key");
     return Resp.text(
         node.port(), "CONFIG", "SET", "tls-cert-file", certificate, "tls-key-file", key);
+  }
+
+  @Test
+  void repliesWaitForTheReplicaOnEveryIoThread() throws Exception {
+    DataNode primary =
+        keep(
+            DataNode.ours(
+                directory.resolve("a"),
+                options(
+                    tlsPort, "ec", "--io-threads", "2", "--vigil-min-replicas-to-answer", "1")));
+    DataNode replica = keep(DataNode.stock(directory.resolve("b")));
+    replica.follow(primary);
+    Await.until(
+        "a write is acknowledged", PATIENCE, () -> primary.call("SET", "n", "0").equals("OK"));
+    ServerProcess.stop(replica.pid());
+    List<FutureTask<String>> writers = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      writers.add(new FutureTask<>(() -> cli(tlsPort, "incr", "n")));
+      Thread.ofPlatform().daemon().start(writers.getLast());
+    }
+    Await.until(
+        "four replies are held", PATIENCE, () -> primary.info("vigil_held_answers").equals("4"));
+    assertThat(cli(tlsPort, "get", "n")).isEqualTo("4");
+    assertThat(writers).noneMatch(FutureTask::isDone);
+    ServerProcess.signal(replica.pid(), "CONT");
+    assertThat(writers)
+        .extracting(writer -> writer.get(20, TimeUnit.SECONDS))
+        .containsExactlyInAnyOrder("1", "2", "3", "4");
   }
 }

@@ -217,7 +217,10 @@ final class StreamConnection implements Connection, EventLoop.Ready {
 
   /** Outside the core: reads once; bytes, or -1 at the end of the stream. */
   int read(ByteBuffer buffer) throws IOException {
-    return tls == null ? channel.read(buffer) : tls.read(channel, loop.encrypted, buffer);
+    if (tls != null) {
+      return tls.read(channel, loop.encrypted, buffer);
+    }
+    return channel.read(buffer.limit(Math.min(buffer.limit(), events.readLimit())));
   }
 
   @Override
@@ -397,8 +400,8 @@ final class StreamConnection implements Connection, EventLoop.Ready {
       return;
     }
     // Another loop may have made it overflow since: it has forgotten what was written.
-    if (writtenBytes > 0 && !output.isOverflown()) {
-      output.consume(writtenBytes);
+    if (writtenBytes > 0) {
+      output.consume(Math.min(writtenBytes, output.pendingBytes()));
     }
     if (tls != null) {
       noteHandshake();

@@ -34,7 +34,7 @@ class StreamConnectionTest {
       channel.configureBlocking(false);
       StreamConnection connection = new StreamConnection(loop, channel, null);
       connection.start(NOBODY);
-      connection.output().bound(() -> 1);
+      connection.output().bound(() -> 1 << 20);
       connection.output().write(new byte[1 << 20]);
       ByteBuffer stage = ByteBuffer.allocateDirect(EventLoop.BUFFER_BYTES);
       connection.stage(stage);

@@ -9,17 +9,34 @@ import java.util.Arrays;
  * commands.
  */
 public final class Arguments {
-  private byte[][] arrays = new byte[16][];
-  private int[] offsets = new int[16];
-  private int[] lengths = new int[16];
+  private static final int INITIAL_CAPACITY = 16;
+  private static final int KEPT_CAPACITY = 16 * 1024;
+  private static final int OBJECT_BYTES = 112;
+  private static final int ARGUMENT_BYTES = 32;
+
+  private byte[][] arrays;
+  private int[] offsets;
+  private int[] lengths;
   private int count;
   private long totalBytes;
 
-  public Arguments() {}
+  public Arguments() {
+    this(INITIAL_CAPACITY);
+  }
+
+  private Arguments(int capacity) {
+    allocate(Math.max(1, capacity));
+  }
+
+  private void allocate(int capacity) {
+    arrays = new byte[capacity][];
+    offsets = new int[capacity];
+    lengths = new int[capacity];
+  }
 
   /** Arguments over whole arrays, not copied. */
   public static Arguments of(byte[]... words) {
-    Arguments arguments = new Arguments();
+    Arguments arguments = new Arguments(words.length);
     for (byte[] word : words) {
       arguments.add(word, 0, word.length);
     }
@@ -28,7 +45,7 @@ public final class Arguments {
 
   /** Arguments from text in ISO 8859-1, one byte per character. */
   public static Arguments of(String... words) {
-    Arguments arguments = new Arguments();
+    Arguments arguments = new Arguments(words.length);
     for (String word : words) {
       byte[] bytes = word.getBytes(StandardCharsets.ISO_8859_1);
       arguments.add(bytes, 0, bytes.length);
@@ -40,6 +57,9 @@ public final class Arguments {
     // Drops references so that a large argument is not kept alive by an idle connection.
     for (int i = 0; i < count; i++) {
       arrays[i] = null;
+    }
+    if (count > KEPT_CAPACITY) {
+      allocate(INITIAL_CAPACITY);
     }
     count = 0;
     totalBytes = 0;
@@ -139,9 +159,18 @@ public final class Arguments {
     return totalBytes;
   }
 
+  /** The heap that {@link #retain} takes. */
+  public long retainedBytes() {
+    long bytes = OBJECT_BYTES;
+    for (int i = 0; i < count; i++) {
+      bytes += ARGUMENT_BYTES + MemoryBudget.arrayBytes(lengths[i]);
+    }
+    return bytes;
+  }
+
   /** A copy that owns its bytes. */
   public Arguments retain() {
-    Arguments copy = new Arguments();
+    Arguments copy = new Arguments(count);
     for (int i = 0; i < count; i++) {
       byte[] word = copy(i);
       copy.add(word, 0, word.length);

@@ -18,8 +18,8 @@ import java.nio.ByteBuffer;
  * once as it grows old; so behind {@value #LARGE_FROM_BYTES} pending bytes blocks are as large as
  * what the collector leaves where it is. Used by one thread at a time.
  *
- * <p>A single command may answer with more than there is memory. Such a buffer overflows: it
- * forgets everything, whatever follows included, and its connection can only be closed.
+ * <p>A single command may answer with more than there is memory. Such a buffer overflows: it drops
+ * everything after the last {@link #mark}, and whatever follows until {@link #resume}.
  */
 public final class OutputBuffer {
   /** Size of a packed block, in bytes: Redis's static reply buffer. */
@@ -28,7 +28,23 @@ public final class OutputBuffer {
   /** Pending bytes behind which blocks are large. */
   static final int LARGE_FROM_BYTES = 1 << 20;
 
+  /** The same for a buffer with its own pool, where a large block would be mostly empty. */
+  private static final int UNPOOLED_LARGE_FROM_BYTES = 32 << 20;
+
+  private static final int MIN_BLOCK_BYTES = 256;
+
+  /** The heap taken by a slice, and by the header of its array. */
+  private static final int SLICE_BYTES = 64;
+
   private final BlockPool pool;
+  private int largeFromBytes = LARGE_FROM_BYTES;
+
+  /** Null for a buffer whose owner accounts for it. */
+  private MemoryBudget budget;
+
+  private long chargedBytes;
+  private long markedBytes;
+  private long droppedBytes;
 
   /** Null for a buffer that never overflows. */
   private Bound bound;
@@ -57,10 +73,12 @@ public final class OutputBuffer {
 
     boolean fromPool;
     boolean removed;
+    int charged;
+    SharedBytes shared;
     Slice next;
   }
 
-  /** Says how much may be pending before a large block is taken. */
+  /** Says how much may be pending before another block is taken. */
   @FunctionalInterface
   public interface Bound {
     long mostPendingBytes();
@@ -74,6 +92,7 @@ public final class OutputBuffer {
   /** A buffer with a pool of its own. */
   public OutputBuffer() {
     this(new BlockPool(1));
+    largeFromBytes = UNPOOLED_LARGE_FROM_BYTES;
   }
 
   public OutputBuffer(BlockPool pool) {
@@ -87,12 +106,70 @@ public final class OutputBuffer {
 
   /**
    * Lets the buffer overflow instead of growing without end, once more bytes are pending than
-   * {@code most} says or the heap is full. It is asked for each large block, and for no small one.
+   * {@code most} says.
    */
   public void bound(Bound most) {
     if (bound != most) { // To read is cheaper than to tell the collector.
       bound = most;
     }
+  }
+
+  /** Charges new blocks to {@code value}, and takes smaller ones while that is under pressure. */
+  public void budget(MemoryBudget value) {
+    budget = value;
+  }
+
+  /** Returns everything charged to the budget, and stops charging. */
+  public void leaveBudget() {
+    for (Slice slice = head; slice != null; slice = slice.next) {
+      refund(slice);
+    }
+    budget = null;
+  }
+
+  public long chargedBytes() {
+    return chargedBytes;
+  }
+
+  private void charge(Slice slice, int arrayBytes) {
+    if (budget != null) {
+      slice.charged = arrayBytes + SLICE_BYTES;
+      chargedBytes += slice.charged;
+      budget.charge(slice.charged);
+    }
+  }
+
+  private void refund(Slice slice) {
+    if (slice.charged > 0) {
+      chargedBytes -= slice.charged;
+      budget.charge(-slice.charged);
+      slice.charged = 0;
+      if (slice.shared != null) {
+        slice.shared.release(budget);
+      }
+    }
+  }
+
+  /** Marks the end of complete replies, which an overflow keeps. */
+  public void mark() {
+    markedBytes = writtenBytes();
+  }
+
+  /** Bytes lost since the buffer overflowed: the size of the reply that did not fit. */
+  public long droppedBytes() {
+    return droppedBytes;
+  }
+
+  /** Accepts writes again after an overflow, at the mark. */
+  public void resume() {
+    overflown = false;
+    discarding = false;
+  }
+
+  /** Frees everything pending and ignores further writes. */
+  public void discard() {
+    markedBytes = 0;
+    overflow();
   }
 
   /** True once more was written than there was room for. */
@@ -112,7 +189,7 @@ public final class OutputBuffer {
   public byte[] reserve(int bytes) {
     Slice slice = tail;
     if (slice == null || !slice.open || slice.array.length - slice.limit < bytes) {
-      slice = newBlock();
+      slice = newBlock(bytes);
     }
     return slice.array;
   }
@@ -125,16 +202,18 @@ public final class OutputBuffer {
   /** Says that the array was written up to {@code position}, exclusive. */
   public void advanceTo(int position) {
     if (discarding) {
+      droppedBytes += position - tail.limit;
       return;
     }
     pendingBytes += position - tail.limit;
     tail.limit = position;
   }
 
-  private Slice newBlock() {
-    byte[] array = pendingBytes < LARGE_FROM_BYTES ? pool.take() : largeBlock();
+  private Slice newBlock(int bytes) {
+    byte[] array = newArray(bytes);
     Slice slice = new Slice();
-    slice.fromPool = true;
+    slice.fromPool = array.length >= BLOCK_BYTES;
+    charge(slice, array.length);
     slice.array = array;
     slice.open = true;
     slice.held = slice.array.length;
@@ -143,24 +222,50 @@ public final class OutputBuffer {
     return slice;
   }
 
-  /** A large block; where there may not be one, or is none, the buffer overflows. */
-  private byte[] largeBlock() {
-    if (bound == null) {
-      return pool.takeLarge();
-    }
-    if (pendingBytes < bound.mostPendingBytes()) {
-      try {
-        return pool.takeLarge();
-      } catch (OutOfMemoryError ignored) {
-        // What others hold has taken the room meanwhile.
+  private byte[] newArray(int bytes) {
+    long room = Long.MAX_VALUE;
+    if (bound != null && pendingBytes > MemoryBudget.SMALL_BYTES && !discarding) {
+      room = bound.mostPendingBytes() - pendingBytes;
+      if (room <= 0) {
+        overflow();
       }
     }
-    overflow();
-    return pool.take();
+    long slack = budget == null ? Long.MAX_VALUE : budget.slackBytes();
+    if (pendingBytes >= largeFromBytes
+        && Math.min(room, slack) > 8L * BlockPool.LARGE_BLOCK_BYTES
+        && !discarding) {
+      return pool.takeLarge();
+    }
+    long needed = Math.max(Math.max(bytes, MIN_BLOCK_BYTES), Math.min(pendingBytes, chargedBytes));
+    return slack < 0 && needed < BLOCK_BYTES && !discarding ? new byte[(int) needed] : pool.take();
+  }
+
+  private void truncate(long keptBytes) {
+    Slice last = head;
+    long left = keptBytes;
+    while (left > last.limit - last.position) {
+      left -= last.limit - last.position;
+      last = last.next;
+    }
+    last.limit = last.position + (int) left;
+    last.open = false;
+    // Not returned to the pool: a block that a gap has split may also hold kept bytes.
+    for (Slice slice = last.next; slice != null; slice = slice.next) {
+      forget(slice);
+    }
+    last.next = null;
+    tail = last;
+    pendingBytes = keptBytes;
   }
 
   private void overflow() {
-    clear();
+    long kept = Math.clamp(markedBytes - consumedBytes, 0, pendingBytes);
+    droppedBytes = pendingBytes - kept;
+    if (kept == 0) {
+      clear();
+    } else {
+      truncate(kept);
+    }
     discarding = true;
     overflown = true;
   }
@@ -185,6 +290,7 @@ public final class OutputBuffer {
 
   public void write(byte[] source, int offset, int length) {
     if (discarding) {
+      droppedBytes += length;
       return;
     }
     int from = offset;
@@ -223,6 +329,22 @@ public final class OutputBuffer {
     append(slice);
   }
 
+  /**
+   * Queues bytes by reference. A buffer without a budget copies them, so that its bound applies.
+   */
+  public void writeShared(SharedBytes bytes) {
+    if (budget == null || discarding) {
+      write(bytes.array);
+      return;
+    }
+    Slice slice = gap().slice;
+    place(slice, bytes.array, 0, bytes.array.length);
+    heldBytes += bytes.bytesPerReceiver - slice.held;
+    slice.held = bytes.bytesPerReceiver;
+    slice.shared = bytes;
+    bytes.retain(budget);
+  }
+
   private void place(Slice slice, byte[] source, int offset, int length) {
     slice.array = source;
     slice.position = offset;
@@ -241,6 +363,7 @@ public final class OutputBuffer {
     Slice before = tail;
     boolean split = before != null && before.open && before.limit < before.array.length;
     append(gap.slice);
+    charge(gap.slice, SLICE_BYTES);
     if (split) {
       // What follows goes on in the same block, so that many gaps do not take a block each.
       Slice rest = new Slice();
@@ -250,6 +373,8 @@ public final class OutputBuffer {
       rest.held = before.held;
       rest.fromPool = before.fromPool;
       rest.open = true;
+      rest.charged = before.charged;
+      before.charged = 0;
       before.held = 0;
       before.fromPool = false;
       append(rest);
@@ -366,6 +491,17 @@ public final class OutputBuffer {
     }
   }
 
+  /** The checksum of the pending bytes. */
+  public long crc64() {
+    long sum = 0;
+    for (Slice slice = head; slice != null; slice = slice.next) {
+      if (slice.limit > slice.position) {
+        sum = Crc64.update(sum, slice.array, slice.position, slice.limit - slice.position);
+      }
+    }
+    return sum;
+  }
+
   /** Takes pending bytes, part of an array that it may not keep. */
   @FunctionalInterface
   public interface Target {
@@ -423,19 +559,23 @@ public final class OutputBuffer {
     if (head == null) {
       tail = null;
     }
-    slices--;
-    heldBytes -= slice.held;
-    slice.removed = true;
+    forget(slice);
     if (slice.fromPool) {
       pool.give(slice.array);
     }
   }
 
+  private void forget(Slice slice) {
+    slices--;
+    heldBytes -= slice.held;
+    slice.removed = true;
+    refund(slice);
+  }
+
   /** Begins anew after an overflow. */
   public void reopen() {
     clear();
-    overflown = false;
-    discarding = false;
+    resume();
   }
 
   /** Forgets everything pending. */

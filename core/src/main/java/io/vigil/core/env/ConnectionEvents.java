@@ -16,6 +16,11 @@ public interface ConnectionEvents {
     return false;
   }
 
+  /** The most bytes to read at once; TLS may exceed it. The only call made outside the core. */
+  default int readLimit() {
+    return Integer.MAX_VALUE;
+  }
+
   /** Everything that was in the output has been handed to the kernel. */
   default void drained() {}
 

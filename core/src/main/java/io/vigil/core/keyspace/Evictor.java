@@ -75,6 +75,18 @@ public final class Evictor {
     };
   }
 
+  /** True if the policy allows evicting any of the present keys. */
+  public boolean hasCandidates() {
+    EvictionPolicy policy = keyspace.settings().evictionPolicy;
+    for (int i = 0; policy != EvictionPolicy.NOEVICTION && i < keyspace.databaseCount(); i++) {
+      Database database = keyspace.database(i);
+      if ((policy.onlyWithDeadline() ? database.deadlineCount() : database.size()) > 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private boolean hasCandidates(Database database) {
     return (pooledFor.onlyWithDeadline() ? database.deadlineCount() : database.size()) > 0;
   }

@@ -232,6 +232,18 @@ public final class Keyspace {
     return database.records().allocator.canAllocate(bytes);
   }
 
+  /** Bytes of the pages that adding {@code bytes} to this database may commit. */
+  public long newPageBytes(Database database, long bytes) {
+    return database.records().allocator.newPageBytes(bytes);
+  }
+
+  /**
+   * Begins a pass of {@link #moveStep} that frees slabs and whole pages, if there are any to free.
+   */
+  public void beginCompaction() {
+    mover.beginCompaction();
+  }
+
   /** True when sparse slabs hold so much free memory that {@link #moveStep} should be called. */
   public boolean isMovingDue() {
     return mover.isDue();

@@ -2,6 +2,7 @@ package io.vigil.core.keyspace;
 
 import io.vigil.core.memory.Allocator;
 import io.vigil.core.memory.BigBytes;
+import io.vigil.core.memory.Pages;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -99,7 +100,7 @@ final class Mover {
     if (asked > 0) {
       return LEAST_BYTES;
     }
-    if (!allocator.canAllocate(CRAMPED_BYTES)) {
+    if (!allocator.canAllocate(Math.max(CRAMPED_BYTES, allocator.usedBytes() / 100))) {
       return Math.max(CRAMPED_BYTES, allocator.usedBytes() / 1000 * PERCENT);
     }
     long percent = Math.min(PERCENT, keyspace.settings().movePercent);
@@ -205,10 +206,35 @@ final class Mover {
       return false;
     }
     asked = Math.max(0, asked - 1);
+    start(chosen);
+    return true;
+  }
+
+  private void start(Contents chosen) {
     contents = chosen;
     cursor = 0;
     walked = false;
-    return true;
+  }
+
+  /** Begins a pass that also empties whole pages, in the database that can free the most. */
+  void beginCompaction() {
+    Contents best = null;
+    long bestBytes = LEAST_BYTES;
+    for (int i = 0; i < keyspace.databaseCount(); i++) {
+      Contents candidate = keyspace.database(i).contents();
+      Allocator allocator = candidate.records.allocator;
+      long bytes =
+          allocator.reclaimableBytes() + (long) allocator.surplusPages() * Pages.PAGE_BYTES;
+      if (bytes > bestBytes) {
+        best = candidate;
+        bestBytes = bytes;
+      }
+    }
+    if (contents == null
+        && best != null
+        && best.records.allocator.beginMoving() + best.records.allocator.evacuatePages() > 0) {
+      start(best);
+    }
   }
 
   private long move(Records records, long record) {

@@ -1,5 +1,6 @@
 package io.vigil.core.link;
 
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
@@ -97,17 +98,43 @@ public final class RespLink implements ConnectionEvents {
     OutputBuffer output = connection.output();
     writeHeader(output, '*', words.length);
     for (byte[] word : words) {
-      writeHeader(output, '$', word.length);
-      output.write(word);
-      output.write(CRLF);
+      writeBulk(output, word);
     }
     expected.add(handler);
     connection.flush();
   }
 
-  private static void writeHeader(OutputBuffer output, char kind, int number) {
+  /** Sends a request around a long argument, which is moved out of {@code payload}. */
+  public void send(
+      ReplyHandler handler,
+      List<byte[]> before,
+      OutputBuffer payload,
+      List<byte[]> after,
+      MemoryBudget budget) {
+    if (closed) {
+      return;
+    }
+    OutputBuffer output = connection.output();
+    output.budget(budget);
+    writeHeader(output, '*', before.size() + 1L + after.size());
+    before.forEach(argument -> writeBulk(output, argument));
+    writeHeader(output, '$', payload.pendingBytes());
+    payload.moveTo(output);
+    output.write(CRLF);
+    after.forEach(argument -> writeBulk(output, argument));
+    expected.add(handler);
+    connection.flush();
+  }
+
+  private static void writeBulk(OutputBuffer output, byte[] argument) {
+    writeHeader(output, '$', argument.length);
+    output.write(argument);
+    output.write(CRLF);
+  }
+
+  private static void writeHeader(OutputBuffer output, char kind, long number) {
     output.write((byte) kind);
-    output.write(Integer.toString(number).getBytes(StandardCharsets.ISO_8859_1));
+    output.write(Long.toString(number).getBytes(StandardCharsets.ISO_8859_1));
     output.write(CRLF);
   }
 

@@ -3,7 +3,10 @@ package io.vigil.core.memory;
 import io.vigil.core.base.Invariant;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Comparator;
 import java.util.Locale;
+import java.util.stream.IntStream;
 
 /**
  * Blocks of 16 bytes to 16 KiB, carved from the pages of one data set.
@@ -65,6 +68,9 @@ public final class Allocator {
   private int freeSlabCount;
   private int lowestFreePage;
 
+  /** Pages that the current pass empties. */
+  private final BitSet evacuated = new BitSet();
+
   private final int[] headWithRoom = new int[SizeClasses.COUNT];
   private final int[] tailWithRoom = new int[SizeClasses.COUNT];
   private final int[] slabsOfClass = new int[SizeClasses.COUNT];
@@ -125,12 +131,20 @@ public final class Allocator {
    * be asked before the first mutation of a command, so that nothing fails after it.
    */
   public boolean canAllocate(long bytes) {
+    long pagesLeft = (account.limitBytes() - account.committedBytes()) / Pages.PAGE_BYTES;
+    return freeSlabCount + pagesLeft * SLABS_PER_PAGE >= slabsFor(bytes);
+  }
+
+  /** Bytes of the pages that allocating blocks of {@code bytes} altogether may add. */
+  public long newPageBytes(long bytes) {
+    long missing = slabsFor(bytes) - freeSlabCount;
+    return missing <= 0 ? 0 : Math.ceilDiv(missing, SLABS_PER_PAGE) * Pages.PAGE_BYTES;
+  }
+
+  private static long slabsFor(long bytes) {
     // An eighth for the waste of classes and slabs, and a slab begun for each of a record, a chunk,
     // an index and two segments.
-    long slabsNeeded = bytes / SizeClasses.SLAB_BYTES * 9 / 8 + 6;
-    long room = account.limitBytes() - account.committedBytes();
-    long pagesLeft = room / Pages.PAGE_BYTES;
-    return freeSlabCount + pagesLeft * SLABS_PER_PAGE >= slabsNeeded;
+    return bytes / SizeClasses.SLAB_BYTES * 9 / 8 + 6;
   }
 
   /** The address of a block of at least {@code bytes} bytes, with undefined content. */
@@ -252,6 +266,9 @@ public final class Allocator {
       page++;
     }
     lowestFreePage = page;
+    if (evacuated.get(page)) {
+      page = pageInsteadOf(page);
+    }
     int inPage = Long.numberOfTrailingZeros(freeSlabs[page]);
     freeSlabs[page] &= ~(1L << inPage);
     freeSlabCount--;
@@ -265,6 +282,17 @@ public final class Allocator {
     slabsTaken++;
     linkLast(slab, sizeClass);
     return slab;
+  }
+
+  /** Another page with a free slab. If there is none, {@code page} is needed and stays. */
+  private int pageInsteadOf(int page) {
+    for (int other = page + 1; other < freeSlabs.length; other++) {
+      if (freeSlabs[other] != 0 && !evacuated.get(other)) {
+        return other;
+      }
+    }
+    evacuated.clear(page);
+    return page;
   }
 
   private void addPage() {
@@ -303,7 +331,7 @@ public final class Allocator {
     freeSlabs[page] |= 1L << (slab & (SLABS_PER_PAGE - 1));
     freeSlabCount++;
     lowestFreePage = Math.min(lowestFreePage, page);
-    if (freeSlabs[page] == -1L && freeSlabCount >= 2 * SLABS_PER_PAGE) {
+    if (freeSlabs[page] == -1L && (freeSlabCount >= 2 * SLABS_PER_PAGE || evacuated.get(page))) {
       // A page's worth of slabs stays in stock, or a set that sits on the edge of a page would make
       // and drop it with every record.
       releasePage(page);
@@ -312,6 +340,7 @@ public final class Allocator {
 
   private void releasePage(int page) {
     pages.release(page);
+    evacuated.clear(page);
     freeSlabs[page] = 0;
     freeSlabCount -= SLABS_PER_PAGE;
     account.commit(-Pages.PAGE_BYTES);
@@ -415,6 +444,46 @@ public final class Allocator {
     return chosen;
   }
 
+  /**
+   * Adds the emptiest pages to the pass, as many as the free slabs of the others can replace. Call
+   * after {@link #beginMoving}.
+   *
+   * @return how many pages have blocks to move
+   */
+  public int evacuatePages() {
+    IntStream.range(0, freeSlabs.length)
+        .filter(page -> freeSlabs[page] != 0)
+        .boxed()
+        .sorted(Comparator.comparingInt(page -> -Long.bitCount(freeSlabs[page])))
+        .limit(surplusPages())
+        .toList()
+        .forEach(this::evacuate);
+    return evacuated.cardinality();
+  }
+
+  /** Pages that could be released if slabs were packed, keeping a few slabs free. */
+  public int surplusPages() {
+    int spare = usedBytes == 0 ? 0 : SLABS_PER_PAGE / 4;
+    return Math.max(0, freeSlabCount - spare) / SLABS_PER_PAGE;
+  }
+
+  private void evacuate(int page) {
+    if (freeSlabs[page] == -1L) {
+      releasePage(page);
+      return;
+    }
+    evacuated.set(page);
+    for (int slab = page * SLABS_PER_PAGE; slab < (page + 1) * SLABS_PER_PAGE; slab++) {
+      int sizeClass = slabClass[slab];
+      if (sizeClass >= 0 && slabState[slab] != MOVING) {
+        if (firstFree[slab] >= 0 || !isExhausted(slab, SizeClasses.bytes(sizeClass))) {
+          unlink(slab, sizeClass);
+        }
+        slabState[slab] = MOVING;
+      }
+    }
+  }
+
   /** True when the owner of the block should copy it to a newly allocated one and free it. */
   public boolean shouldMove(long address) {
     return slabState[slabOf(address)] == MOVING && !isShared(address);
@@ -422,6 +491,7 @@ public final class Allocator {
 
   /** Ends what {@link #beginMoving} began: slabs not emptied serve their class again. */
   public void endMoving() {
+    evacuated.clear();
     for (int slab = 0; slab < slabClass.length; slab++) {
       if (slabState[slab] == MOVING) {
         slabState[slab] = 0;

@@ -65,15 +65,14 @@ public interface Conditions extends ScriptConditions {
     return false;
   }
 
-  /** The data set has no room for {@code bytes} more: the limit that nobody may pass. */
-  @Override
-  default boolean isFull(long bytes) {
+  /** The data have no room for the command, and eviction cannot make any. */
+  default boolean isFull(Invocation in) {
     return false;
   }
 
-  /** The data set, clients and history together leave no room for {@code bytes} more. */
-  default boolean isCrowded(long bytes) {
-    return isFull(bytes);
+  /** Null if the memory budget has room for the command; otherwise it waits or is refused. */
+  default Refusal reserveMemory(Invocation in, long flags) {
+    return null;
   }
 
   /** The error for writes while the disk fails, or null. */

@@ -1,6 +1,9 @@
 package io.vigil.core.node;
 
+import io.vigil.core.base.Numbers;
+import io.vigil.core.env.Log;
 import io.vigil.core.env.Timers;
+import io.vigil.core.keyspace.EvictionPolicy;
 import io.vigil.core.keyspace.Evictor;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.observe.Observations;
@@ -10,7 +13,8 @@ import io.vigil.core.observe.config.Settings;
 import io.vigil.core.spec.CommandClock;
 
 /**
- * Keeps the memory in use below {@code maxmemory} by letting keys go, in pieces.
+ * Keeps the memory in use below {@code maxmemory}, and the data below what the heap holds, by
+ * letting keys go, in pieces.
  *
  * <pre>
  *   before a command   over the limit? -- no --> run it
@@ -30,6 +34,7 @@ import io.vigil.core.spec.CommandClock;
 final class Eviction {
   private static final int KEYS_PER_LOOK = 16;
   private static final long RECLAIM_UNITS = 500;
+  private static final long SLAB_MARGIN_BYTES = 12 << 20;
   private static final long NANOS_PER_TENACITY = 50_000;
   private static final int LINEAR_TENACITY = 10;
   private static final int UNLIMITED_TENACITY = 100;
@@ -87,7 +92,7 @@ final class Eviction {
    * @return true when it is short all the same, and no key may go
    */
   boolean lacksMemory() {
-    if (settings.maxMemoryBytes.get() == 0) {
+    if (settings.maxMemoryBytes.get() == 0 && heapExcessBytes() <= 0) {
       return false;
     }
     return conditions.mayEvict() && run() == State.FAILED;
@@ -118,7 +123,7 @@ final class Eviction {
 
   private void goOn() {
     timer = null;
-    if (settings.maxMemoryBytes.get() != 0 && conditions.mayEvict()) {
+    if (conditions.mayEvict()) {
       clock.refresh();
       keyspace.setWallMs(clock.wallMs());
       run();
@@ -126,10 +131,65 @@ final class Eviction {
   }
 
   private State run() {
-    long excess = memory.countedBytes() - messageBytes() - settings.maxMemoryBytes.get();
-    State state = excess <= 0 ? State.KEPT : free(excess);
+    long limit = settings.maxMemoryBytes.get();
+    long excess = limit == 0 ? 0 : memory.countedBytes() - messageBytes() - limit;
+    long most = Math.max(excess, heapExcessBytes());
+    State state = most <= 0 ? State.KEPT : free(most);
+    // Without evictable keys the data may still fill their pages.
+    state = excess <= 0 ? State.KEPT : state;
     exceeded.now(state != State.KEPT);
     return state;
+  }
+
+  private boolean hasPolicy() {
+    return keyspace.settings().evictionPolicy != EvictionPolicy.NOEVICTION;
+  }
+
+  private long heapExcessBytes() {
+    return hasPolicy() ? memory.countedDataBytes() - heapLimitBytes() : 0;
+  }
+
+  /** The data limit less a margin for partly filled slabs. */
+  private long heapLimitBytes() {
+    long limit = keyspace.memory().limitBytes();
+    return limit - Math.max(limit / 32, Math.min(SLAB_MARGIN_BYTES, limit / 8));
+  }
+
+  /** The size at which keys are evicted or, without a policy, writes are refused. */
+  long effectiveLimitBytes() {
+    long heap = hasPolicy() ? heapLimitBytes() : keyspace.memory().limitBytes();
+    long configured = settings.maxMemoryBytes.get();
+    return configured == 0 ? heap : Math.min(configured, heap);
+  }
+
+  /** Logs the effective limit; as a warning if it is below {@code maxmemory}. */
+  void logLimit(Log log) {
+    long limit = effectiveLimitBytes();
+    String text =
+        "Effective maxmemory is "
+            + Numbers.humanBytes(limit)
+            + " ("
+            + settings.maxMemoryPolicy.get()
+            + ").";
+    if (settings.maxMemoryBytes.get() > limit) {
+      log.warning(
+          text
+              + " The heap cannot hold the configured "
+              + Numbers.humanBytes(settings.maxMemoryBytes.get())
+              + ".");
+    } else {
+      log.notice(text);
+    }
+  }
+
+  /** True if this node has keys that it may evict, now or after a pause. */
+  boolean isEnabled() {
+    return keyspace.evictor().hasCandidates() && conditions.decidesEviction();
+  }
+
+  /** Evicts up to {@code bytes} within one time slice; false if nothing more can be evicted. */
+  boolean evict(long bytes) {
+    return bytes > 0 && conditions.mayEvict() && free(bytes) != State.FAILED;
   }
 
   private State free(long excess) {

@@ -19,6 +19,7 @@ import static io.vigil.core.spec.CommandFlag.WRITE;
 import static io.vigil.core.spec.CommandSpec.has;
 
 import io.vigil.core.acl.AclLog;
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.session.ClientPause;
@@ -43,8 +44,7 @@ final class Guards implements Guard {
   static final Refusal NO_AUTHENTICATION = Refusal.error("NOAUTH Authentication required.");
   static final Refusal NOT_IN_TRANSACTION =
       Refusal.error("ERR Command not allowed inside a transaction");
-  static final Refusal OUT_OF_MEMORY =
-      Refusal.error("OOM command not allowed when used memory > 'maxmemory'.");
+  static final Refusal OUT_OF_MEMORY = Refusal.error(MemoryBudget.OOM);
   static final Refusal READ_ONLY =
       Refusal.error("READONLY You can't write against a read only replica.");
   static final Refusal PRIMARY_DOWN =
@@ -117,7 +117,8 @@ final class Guards implements Guard {
     if (refusal == null && spec.has(TELLS_OF_INPUT)) {
       refusal = in.mayBlock() && !in.session().isAfterInput() ? Refusal.AFTER_INPUT : null;
     }
-    return refusal == null ? snapshot(in, flags) : refusal;
+    refusal = refusal == null ? snapshot(in, flags) : refusal;
+    return refusal == null ? conditions.reserveMemory(in, flags) : refusal;
   }
 
   /**
@@ -211,16 +212,19 @@ final class Guards implements Guard {
     boolean inside = in.origin() == Origin.SCRIPT;
     boolean lacking = inside ? conditions.lackedMemory() : conditions.lacksMemory();
     boolean queued = in.session().inTransaction() && !in.spec().has(NOT_QUEUED);
-    if (!queued && !has(flags, DENYOOM)) {
+    boolean failover =
+        queued
+            && isSentinelTraffic(in, flags)
+            && in.session().transaction().heapBytes() < MemoryBudget.SMALL_BYTES;
+    if (failover || !queued && !has(flags, DENYOOM)) {
       return null;
     }
-    long bytes = in.arguments().totalBytes();
-    if (in.origin() == Origin.PRIMARY_LINK && conditions.isFull(bytes)) {
+    if (in.origin() == Origin.PRIMARY_LINK && conditions.isFull(in)) {
       in.session().fail(DataInvocation.NO_ROOM);
       return Refusal.DROP;
     }
     boolean mayRefuse = !in.origin().mustObey() || in.origin() == Origin.SLOT_SOURCE;
-    boolean refused = mayRefuse && (lacking || conditions.isCrowded(bytes));
+    boolean refused = mayRefuse && (lacking || conditions.isFull(in));
     return refused ? OUT_OF_MEMORY : null;
   }
 

@@ -56,6 +56,11 @@ final class MemorySection {
     out.field("active_defrag_running", node.keyspace().isMoving() ? 1 : 0);
     out.field("lazyfree_pending_objects", node.keyspace().reclaimedLater());
     out.field("lazyfreed_objects", node.keyspace().stats().reclaimed);
+    bytes(out, "vigil_maxmemory_effective", node.eviction().effectiveLimitBytes());
+    out.field("vigil_memory_budget", node.sessions().budget().totalBytes());
+    out.field("vigil_memory_buffers", node.sessions().budget().bufferBytes());
+    out.field("vigil_memory_waiting_clients", node.sessions().backpressure().waitingClients());
+    out.field("vigil_memory_waits", node.sessions().counters().memoryWaits);
   }
 
   private void scripts(InfoText out) {

@@ -1,5 +1,6 @@
 package io.vigil.core.node;
 
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.command.data.generic.MemoryFacts;
 import io.vigil.core.env.Host;
 import io.vigil.core.keyspace.Keyspace;
@@ -25,9 +26,7 @@ import java.util.function.LongSupplier;
  * records that are deleted but that the open snapshot has yet to copy. Both have limits of their
  * own.
  */
-final class MemoryUse {
-  /** An eighth of the heap is not the data's; half of that is for clients. */
-  private static final int SET_ASIDE_SHARE = 16;
+final class MemoryUse implements MemoryBudget.Usage {
 
   private final Stats stats;
   private final Host host;
@@ -38,6 +37,9 @@ final class MemoryUse {
   private final LongSupplier copiedBytes;
   private final LongSupplier clusterLinkBytes;
   private final Scripting scripting;
+
+  /** Published messages that cluster links may still hold; links share one copy. */
+  private long busBytes;
 
   MemoryUse(
       Stats stats,
@@ -58,6 +60,7 @@ final class MemoryUse {
     this.keyspace = keyspace;
     this.sessions = sessions;
     this.stream = stream;
+    sessions.budget().bind(this);
   }
 
   /** Bytes of the data set. */
@@ -112,22 +115,38 @@ final class MemoryUse {
         + appendOnlyFile.bufferBytes();
   }
 
-  /** What they may hold without taking room from the data: half of the heap that is not theirs. */
-  private long setAsideBytes() {
-    return keyspace.memory().limitBytes() / SET_ASIDE_SHARE;
-  }
-
-  /** Bytes that the data may not take of their own limit, since clients and history have them. */
+  /** Bytes that the data may not take of their own limit, since buffers have borrowed them. */
   long crowdingBytes() {
-    return Math.max(0, besideBytes() - setAsideBytes());
+    return Math.max(0, sessions.budget().bufferBytes() - sessions.budget().reserveBytes());
   }
 
-  /** Most bytes that clients may hold together: all that the data leave. */
-  long clientRoomBytes() {
-    long limit = keyspace.memory().limitBytes();
-    return limit == Long.MAX_VALUE
-        ? limit
-        : Math.max(0, limit - keyspace.memory().committedBytes()) + setAsideBytes();
+  @Override
+  public long dataLimitBytes() {
+    return keyspace.memory().limitBytes();
+  }
+
+  @Override
+  public long pageBytes() {
+    return keyspace.memory().committedBytes();
+  }
+
+  @Override
+  public long serverBufferBytes() {
+    return streamBytes()
+        + appendOnlyFile.bufferBytes()
+        + sessions.memory().bytes(ClientType.REPLICA)
+        + busBytes;
+  }
+
+  void publishedToBus(long bytes) {
+    busBytes += bytes;
+  }
+
+  /** Recounts what is too costly to count for each command, and closes clients if overdrawn. */
+  void sample() {
+    scripting.recharge();
+    busBytes = Math.min(busBytes, clusterLinkBytes.getAsLong());
+    sessions.backpressure().update();
   }
 
   /** Bytes of memory that is kept for the data, in use or not, and for clients and history. */

@@ -247,13 +247,7 @@ public final class Node implements ServerRole {
             pubSub,
             core,
             new SlotTransfer(
-                keyspace,
-                persistence,
-                propagation,
-                primary,
-                replicationCounters,
-                table,
-                sessions.limits()));
+                keyspace, persistence, propagation, primary, replicationCounters, table, sessions));
     conditions.routing(made.routing());
     sessions.clusterConnections(made.cluster()::connectionCount);
     return made;
@@ -362,6 +356,7 @@ public final class Node implements ServerRole {
     conditions.bind(
         persistence, appendOnlyFile, primary, replica, lease, sessions.pause(), memory, eviction);
     followAppendOnly(config);
+    conditions.admission(new MemoryAdmission(this));
     nodeSettings.onMemoryChange(eviction::limitChanged);
     persistence.onStep(
         nanos -> {
@@ -560,6 +555,7 @@ public final class Node implements ServerRole {
    */
   public void start(Runnable ready) {
     requireUsers(access);
+    eviction.logLimit(env.log());
     if (settings.replicaOf.host() != null) {
       replica.configure(settings.replicaOf.host(), settings.replicaOf.port());
     }
@@ -858,7 +854,7 @@ public final class Node implements ServerRole {
         core.serveDue();
       }
       info.sample(clock.monotonicMs());
-      sessions.limits().clientRoomBytes = memory.clientRoomBytes();
+      memory.sample();
     }
 
     private void expireLocal() {

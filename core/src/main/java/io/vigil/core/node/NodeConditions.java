@@ -31,9 +31,6 @@ final class NodeConditions implements Conditions {
       "READONLY You can't write against this master: fewer Sentinels than"
           + " 'vigil-min-sentinels-to-write' have lately let it.";
 
-  /** Room that a command may need beside the words it brings. */
-  private static final long RESERVE_BYTES = 64 * 1024;
-
   /** A snapshot may always hold so much, or that share of the limit of all data if it is less. */
   private static final long LEAST_SNAPSHOT_BYTES = 64 * 1024 * 1024;
 
@@ -54,6 +51,7 @@ final class NodeConditions implements Conditions {
   private ClientPause pause;
   private Eviction eviction;
   private MemoryUse memory;
+  private MemoryAdmission admission;
   private boolean lackedMemory;
 
   /** Null where this node is in no cluster. */
@@ -133,9 +131,18 @@ final class NodeConditions implements Conditions {
    * stream may move.
    */
   boolean mayEvict() {
-    boolean obeys =
-        replica.isReplica() ? settings.replicaIgnoreMaxmemory.get() : settings.importMode.get();
-    return !obeys && !isLoading() && !isOccupied() && !pause.isActive() && !isSnapshotFull();
+    return decidesEviction()
+        && !isLoading()
+        && !isOccupied()
+        && !pause.isActive()
+        && !isSnapshotFull();
+  }
+
+  /** False on a node that leaves eviction to its primary, or to the source of an import. */
+  boolean decidesEviction() {
+    return !(replica.isReplica()
+        ? settings.replicaIgnoreMaxmemory.get()
+        : settings.importMode.get());
   }
 
   @Override
@@ -148,14 +155,23 @@ final class NodeConditions implements Conditions {
     return exclusive.busyError();
   }
 
-  @Override
-  public boolean isFull(long bytes) {
-    return !keyspace.canTake(keyspace.database(0), RESERVE_BYTES + bytes);
+  void admission(MemoryAdmission value) {
+    admission = value;
   }
 
   @Override
-  public boolean isCrowded(long bytes) {
-    return isFull(bytes + memory.crowdingBytes());
+  public boolean isFull(Invocation in) {
+    return admission.isFull(in);
+  }
+
+  @Override
+  public Refusal reserveMemory(Invocation in, long flags) {
+    return admission.check(in, flags);
+  }
+
+  private boolean isCrowded(long bytes) {
+    return !keyspace.canTake(
+        keyspace.database(0), MemoryAdmission.EXTRA_DATA_BYTES + bytes + memory.crowdingBytes());
   }
 
   /**

@@ -6,6 +6,7 @@ import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.server.DebugCommands;
 import io.vigil.core.env.Env;
 import io.vigil.core.keyspace.Database;
+import io.vigil.core.memory.MemoryAccount;
 import io.vigil.core.observe.Observations;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.store.DumpCommands;
@@ -16,8 +17,6 @@ import java.io.IOException;
 
 /** What DEBUG can move in a server. */
 final class NodeLevers implements DebugCommands.Levers {
-  /** Bytes of a dump that are not the value: its type, the version and the checksum. */
-  private static final int DUMP_FRAME_BYTES = 1 + 2 + 8;
 
   private static final int ID_BYTES = 20;
 
@@ -125,6 +124,8 @@ final class NodeLevers implements DebugCommands.Levers {
 
   @Override
   public long serializedBytes(Database database, long record) {
-    return DumpCommands.payload(database, record, true).length - DUMP_FRAME_BYTES;
+    MemoryAccount memory = database.keyspace().memory();
+    long freeBytes = memory.limitBytes() - memory.committedBytes();
+    return DumpCommands.serializedBytes(database, record, freeBytes) - 1; // without the type
   }
 }

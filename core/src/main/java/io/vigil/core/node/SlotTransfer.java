@@ -12,7 +12,7 @@ import io.vigil.core.propagation.Propagation;
 import io.vigil.core.replication.PrimarySide;
 import io.vigil.core.replication.ReplicationCounters;
 import io.vigil.core.session.ClientType;
-import io.vigil.core.session.SessionLimits;
+import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandTable;
@@ -33,7 +33,7 @@ final class SlotTransfer {
   private final PrimarySide primary;
   private final ReplicationCounters counters;
   private final CommandTable table;
-  private final SessionLimits limits;
+  private final Sessions sessions;
 
   SlotTransfer(
       Keyspace keyspace,
@@ -42,14 +42,14 @@ final class SlotTransfer {
       PrimarySide primary,
       ReplicationCounters counters,
       CommandTable table,
-      SessionLimits limits) {
+      Sessions sessions) {
     this.keyspace = keyspace;
     this.persistence = persistence;
     this.propagation = propagation;
     this.primary = primary;
     this.counters = counters;
     this.table = table;
-    this.limits = limits;
+    this.sessions = sessions;
   }
 
   void hearChanges(LocalServer.Changes listener, Routing routing) {
@@ -154,6 +154,8 @@ final class SlotTransfer {
   }
 
   long mostUnsentBytes() {
-    return limits.output(ClientType.REPLICA).hardBytes();
+    long hard = sessions.limits().output(ClientType.REPLICA).hardBytes();
+    long room = Math.max(sessions.budget().reserveBytes() / 2, sessions.budget().freeBytes() / 2);
+    return hard == 0 ? room : Math.min(hard, room);
   }
 }

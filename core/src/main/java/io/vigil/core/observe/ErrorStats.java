@@ -5,13 +5,18 @@ import java.util.TreeMap;
 
 /** How often each code of error was answered: INFO errorstats. */
 public final class ErrorStats {
+  /** Scripts can invent any number of codes. */
+  private static final int MAX_CODES = 1024;
+
   private final Map<String, Long> counts = new TreeMap<>();
   private long total;
 
   /** An error with {@code code}, such as {@code ERR}, was answered. */
   public void count(String code) {
     total++;
-    counts.merge(code, 1L, Long::sum);
+    if (counts.size() < MAX_CODES || counts.containsKey(code)) {
+      counts.merge(code, 1L, Long::sum);
+    }
   }
 
   /** {@code total_error_replies}. */

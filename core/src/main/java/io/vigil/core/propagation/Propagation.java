@@ -1,6 +1,7 @@
 package io.vigil.core.propagation;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.command.data.Recipients;
 import java.nio.charset.StandardCharsets;
@@ -40,6 +41,8 @@ public final class Propagation {
   private byte[] scratch = new byte[16 * 1024];
   private int scratchLength;
   private int depth;
+  private MemoryBudget budget = new MemoryBudget();
+  private long chargedBytes;
 
   // Where the command that is being encoded goes.
   private boolean toStream;
@@ -106,6 +109,18 @@ public final class Propagation {
     return primary;
   }
 
+  public void budget(MemoryBudget value) {
+    budget = value;
+  }
+
+  /** The number of buffers that each effect is copied into. */
+  public int copies() {
+    return (stream.isActive() ? 1 : 0)
+        + (appendOnlyFile == null ? 0 : 1)
+        + (backup == null ? 0 : 1)
+        + (listener == null ? 0 : 1);
+  }
+
   /** True when somebody records effects. */
   public boolean isActive() {
     return (primary && stream.isActive()) || file != null || listener != null;
@@ -140,7 +155,7 @@ public final class Propagation {
     if (depth == 0 && pending.isEmpty()) {
       write(database, words, recipients);
     } else {
-      pending.add(new Effect(database, words.retain(), recipients));
+      keep(new Effect(database, words.retain(), recipients));
     }
   }
 
@@ -149,7 +164,7 @@ public final class Propagation {
    */
   public void also(int database, Arguments words, Recipients recipients) {
     if (isActive() && recipients != Recipients.NONE) {
-      pending.add(new Effect(database, words, recipients));
+      keep(new Effect(database, words, recipients));
     }
   }
 
@@ -172,8 +187,22 @@ public final class Propagation {
   public void flushOneByOne() {
     if (depth == 0 && !pending.isEmpty()) {
       pending.forEach(effect -> write(effect.database, effect.words, effect.recipients));
-      pending.clear();
+      clearPending();
     }
+  }
+
+  /** Charges the copies for the stream and files in advance: the end of a unit cannot wait. */
+  private void keep(Effect effect) {
+    pending.add(effect);
+    long bytes = effect.words.retainedBytes() + effect.words.totalBytes() * copies();
+    chargedBytes += bytes;
+    budget.charge(bytes);
+  }
+
+  private void clearPending() {
+    pending.clear();
+    budget.charge(-chargedBytes);
+    chargedBytes = 0;
   }
 
   private void flush() {
@@ -190,7 +219,7 @@ public final class Propagation {
     if (count > 1) {
       write(pending.get(count - 1).database, EXEC, Recipients.ALL);
     }
-    pending.clear();
+    clearPending();
   }
 
   private void write(int database, Arguments words, Recipients recipients) {

@@ -42,6 +42,10 @@ public final class ReplicationStream {
   public static final int NO_DATABASE = -1;
 
   private static final int LARGEST_BLOCK_BYTES = 16 * 1024;
+
+  /** Small enough not to waste much of a G1 region. */
+  private static final int LONG_VALUE_BLOCK_BYTES = 128 * 1024;
+
   private static final int SMALLEST_BLOCK_BYTES = 1024;
 
   /** At most this fraction of the backlog is one block, so that it is trimmed in small steps. */
@@ -276,7 +280,7 @@ public final class ReplicationStream {
 
   private int blockBytes(int wanted) {
     long share = Math.max(SMALLEST_BLOCK_BYTES, backlogBytes / BLOCKS_PER_BACKLOG);
-    return (int) Math.min(share, Math.max(wanted, LARGEST_BLOCK_BYTES));
+    return (int) Math.min(share, Math.clamp(wanted, LARGEST_BLOCK_BYTES, LONG_VALUE_BLOCK_BYTES));
   }
 
   private void trim() {

@@ -2,9 +2,11 @@ package io.vigil.core.pubsub;
 
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.Glob;
+import io.vigil.core.base.SharedBytes;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.session.Session;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -20,6 +22,9 @@ import java.util.function.Predicate;
  * which they came, and a set of names at each client; both are kept in step here.
  */
 public final class PubSub {
+  /** Longer messages are queued by reference. */
+  private static final int SHARED_FROM_BYTES = 1024;
+
   private static final byte[] MESSAGE = ByteString.of("message").array();
   private static final byte[] PATTERN_MESSAGE = ByteString.of("pmessage").array();
   private static final byte[] SHARD_MESSAGE = ByteString.of("smessage").array();
@@ -190,10 +195,16 @@ public final class PubSub {
   public long publish(ByteString channel, byte[] message, int offset, int length) {
     long receivers = 0;
     Set<Session> direct = channels.get(channel);
-    if (direct != null) {
-      receivers += deliver(direct, MESSAGE, channel, message, offset, length);
+    List<Map.Entry<ByteString, Set<Session>>> matching = matching(channel);
+    int expected = direct == null ? 0 : direct.size();
+    for (Map.Entry<ByteString, Set<Session>> entry : matching) {
+      expected += entry.getValue().size();
     }
-    for (Map.Entry<ByteString, Set<Session>> entry : matching(channel)) {
+    Consumer<ReplyWriter> body = body(message, offset, length, expected);
+    if (direct != null) {
+      receivers += deliver(direct, MESSAGE, channel, body);
+    }
+    for (Map.Entry<ByteString, Set<Session>> entry : matching) {
       receivers +=
           deliver(
               entry.getValue(),
@@ -202,10 +213,24 @@ public final class PubSub {
                 writer.bulk(PATTERN_MESSAGE);
                 writer.bulk(entry.getKey().array());
                 writer.bulk(channel.array());
-                writer.bulk(message, offset, length);
+                body.accept(writer);
               });
     }
     return receivers;
+  }
+
+  /** Writes the payload; a long one is copied once for all receivers. */
+  private static Consumer<ReplyWriter> body(byte[] message, int offset, int length, int receivers) {
+    if (length < SHARED_FROM_BYTES || receivers < 2) {
+      return writer -> writer.bulk(message, offset, length);
+    }
+    SharedBytes shared =
+        new SharedBytes(Arrays.copyOfRange(message, offset, offset + length), receivers);
+    return writer -> {
+      writer.bulkHeader(length);
+      writer.output().writeShared(shared);
+      writer.crlf();
+    };
   }
 
   /** Looked for before anybody is told: a client cut at its output limit takes its patterns. */
@@ -222,23 +247,20 @@ public final class PubSub {
   /** Delivers to the subscribers of a shard channel; returns how many. */
   public long publishToShard(ByteString channel, byte[] message, int offset, int length) {
     Set<Session> direct = shardChannels.get(channel);
-    return direct == null ? 0 : deliver(direct, SHARD_MESSAGE, channel, message, offset, length);
+    return direct == null
+        ? 0
+        : deliver(direct, SHARD_MESSAGE, channel, body(message, offset, length, direct.size()));
   }
 
   private long deliver(
-      Set<Session> sessions,
-      byte[] word,
-      ByteString channel,
-      byte[] message,
-      int offset,
-      int length) {
+      Set<Session> sessions, byte[] word, ByteString channel, Consumer<ReplyWriter> body) {
     return deliver(
         sessions,
         writer -> {
           writer.push(3);
           writer.bulk(word);
           writer.bulk(channel.array());
-          writer.bulk(message, offset, length);
+          body.accept(writer);
         });
   }
 

@@ -1,5 +1,6 @@
 package io.vigil.core.replication;
 
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
 import io.vigil.core.propagation.ReplicationStream;
@@ -22,6 +23,8 @@ import java.io.IOException;
  */
 final class BacklogSpill {
   private static final int FILE_BYTES = 4 << 20;
+  private static final int SMALL_FILE_BYTES = 512 << 10;
+  private static final long RETRY_MS = 10_000;
   private static final String PREFIX = "vigil-backlog-";
   private static final String SUFFIX = ".tmp";
   private static final String LANE = "backlog";
@@ -30,6 +33,8 @@ final class BacklogSpill {
   private final ReplicationStream stream;
   private final ReplicationSettings settings;
   private long number;
+  private long retryMs;
+  private MemoryBudget budget = new MemoryBudget();
   private boolean writing;
   private boolean failed;
 
@@ -78,17 +83,44 @@ final class BacklogSpill {
     return Math.max(0, beyond / (memoryBound() + 4 * FILE_BYTES));
   }
 
+  void budget(MemoryBudget value) {
+    budget = value;
+  }
+
+  /** True if the backlog takes a notable part of the reserve. */
+  boolean crowdsBudget() {
+    return stream.memoryBytes() > budget.reserveBytes() / 3;
+  }
+
+  boolean isWriting() {
+    return writing;
+  }
+
+  boolean hasFailed() {
+    return failed;
+  }
+
   /** Has the oldest part written out when there is too much in memory. */
   void check() {
-    if (stream.memoryBytes() <= memoryBound()) {
-      failed = false;
+    check(budget.isUnderPressure());
+  }
+
+  /** With {@code memoryWanted}, also spills what the configuration would keep in memory. */
+  void check(boolean memoryWanted) {
+    if (stream.memoryBytes() <= memoryBound() && !(memoryWanted && crowdsBudget())) {
+      failed &= crowdsBudget() && env.clock().monotonicMs() < retryMs;
       return;
     }
-    Run run = writing || failed ? null : stream.oldestRun(FILE_BYTES);
+    Run run =
+        writing || failed && env.clock().monotonicMs() < retryMs
+            ? null
+            : stream.oldestRun(
+                Math.clamp(budget.reserveBytes() / 16, SMALL_FILE_BYTES, FILE_BYTES));
     if (run == null) {
       return;
     }
     String path = prefix() + ++number + SUFFIX;
+    failed = false;
     writing = true;
     env.offload()
         .submit(
@@ -108,6 +140,7 @@ final class BacklogSpill {
     writing = false;
     if (failure != null) {
       failed = true;
+      retryMs = env.clock().monotonicMs() + RETRY_MS;
       env.log().warning("The backlog cannot be written to " + path + ": " + failure.getMessage());
       remove(path);
     } else if (!stream.spilled(run, path)) {

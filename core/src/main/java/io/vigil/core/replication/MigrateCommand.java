@@ -209,13 +209,15 @@ public final class MigrateCommand {
             password,
             in.databaseIndex(),
             keys);
-    new Migration(this, request, in.defer()).start();
+    new Migration(this, request, in.defer(), in.budget()).start();
   }
 
   private static List<byte[]> presentKeys(DataInvocation in, int first, int count) {
     List<byte[]> keys = new ArrayList<>();
     for (int i = first; i < first + count; i++) {
-      if (in.database().lookupRead(in.arguments(), i) != 0) {
+      long record = in.database().lookupRead(in.arguments(), i);
+      if (record != 0) {
+        in.useBuffer(in.database().memoryUsageBytes(record));
         keys.add(in.arguments().copy(i));
       }
     }

@@ -1,6 +1,8 @@
 package io.vigil.core.replication;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.command.common.Deferred;
 import io.vigil.core.command.data.Recipients;
 import io.vigil.core.env.Dns;
@@ -40,6 +42,7 @@ final class Migration implements RespLink.Events {
   private final MigrateCommand command;
   private final MigrateCommand.Request request;
   private final Deferred reply;
+  private final MemoryBudget budget;
   private final int roleChangesAtStart;
   private final List<byte[]> moved = new ArrayList<>();
   private MigrateLinks.Kept kept;
@@ -52,7 +55,9 @@ final class Migration implements RespLink.Events {
   private String prelude;
   private String error;
 
-  Migration(MigrateCommand command, MigrateCommand.Request request, Deferred reply) {
+  Migration(
+      MigrateCommand command, MigrateCommand.Request request, Deferred reply, MemoryBudget budget) {
+    this.budget = budget;
     this.command = command;
     this.request = request;
     this.reply = reply;
@@ -110,17 +115,20 @@ final class Migration implements RespLink.Events {
         continue;
       }
       long ttl = deadlineMs == Database.NO_DEADLINE ? 0 : Math.max(1, deadlineMs - nowMs);
-      byte[] payload = DumpCommands.payload(database, record, command.settings.packsStrings);
-      List<byte[]> words = new ArrayList<>();
-      words.add(bytes(command.restore));
-      words.add(key);
-      words.add(bytes(Long.toString(ttl)));
-      words.add(payload);
-      if (request.replace()) {
-        words.add(bytes("REPLACE"));
+      OutputBuffer payload =
+          DumpCommands.payload(
+              database, record, command.settings.packsStrings, budget.availableBytes());
+      if (payload.isOverflown()) {
+        error = budget.refusal();
+        return;
       }
       left++;
-      link.send(answer -> restored(key, answer), words.toArray(byte[][]::new));
+      link.send(
+          answer -> restored(key, answer),
+          List.of(bytes(command.restore), key, bytes(Long.toString(ttl))),
+          payload,
+          request.replace() ? List.of(bytes("REPLACE")) : List.of(),
+          budget);
     }
   }
 

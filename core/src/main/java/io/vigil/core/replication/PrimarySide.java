@@ -1,5 +1,6 @@
 package io.vigil.core.replication;
 
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.env.Env;
@@ -181,6 +182,23 @@ public final class PrimarySide {
   public boolean isReplica(Session session) {
     Replica replica = replicas.get(session);
     return replica != null && replica.counts();
+  }
+
+  public void budget(MemoryBudget budget) {
+    spill.budget(budget);
+  }
+
+  /**
+   * Moves backlog to disk if it crowds the memory budget; if the disk fails, drops the replica that
+   * is furthest behind. True while a write is under way.
+   */
+  public boolean shrinkBacklog() {
+    spill.check(true);
+    Replica last = spill.hasFailed() && spill.crowdsBudget() ? furthestBehind() : null;
+    if (last != null) {
+      drop(last, "backlog-memory", "its backlog fits neither in memory nor on disk");
+    }
+    return spill.isWriting();
   }
 
   // ---- REPLCONF

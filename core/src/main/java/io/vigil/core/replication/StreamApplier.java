@@ -1,9 +1,11 @@
 package io.vigil.core.replication;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.resp.RequestParser;
 import io.vigil.core.session.Session;
-import java.io.ByteArrayOutputStream;
 
 /**
  * Runs the commands of the primary's stream and passes the same bytes on to our own stream: what is
@@ -22,12 +24,13 @@ import java.io.ByteArrayOutputStream;
 final class StreamApplier {
   private static final byte[] NOTHING = new byte[0];
   private static final int MOST_KEPT_BYTES = 64 << 20;
+  private static final int READ_BYTES = 64 * 1024;
 
   private final ReplicaSide side;
   private final Session session;
   private final RequestParser parser;
   private final Arguments arguments = new Arguments();
-  private final ByteArrayOutputStream transaction = new ByteArrayOutputStream();
+  private final OutputBuffer transaction = new OutputBuffer();
 
   /** So much has been kept that nothing more is read. */
   private boolean full;
@@ -72,8 +75,27 @@ final class StreamApplier {
       return;
     }
     parser.retain();
+    if (!reserveInput()) {
+      side.streamFailed(DataInvocation.NO_ROOM);
+      return;
+    }
     readWhileThereIsRoom();
     session.flush();
+  }
+
+  /** Allocates a long command at its announced size, since doubling would take twice as much. */
+  private boolean reserveInput() {
+    if (parser.pendingBytes() > READ_BYTES
+        && parser.spareBytes() < READ_BYTES
+        && !session.isClosing()) {
+      long capacity = parser.nextCapacity() + READ_BYTES;
+      if (!side.sessions.backpressure().takeForPrimary(MemoryBudget.arrayBytes(capacity))) {
+        return false;
+      }
+      parser.grow(capacity);
+    }
+    side.sessions.noteMemory(session);
+    return true;
   }
 
   private boolean mustWait() {
@@ -82,7 +104,10 @@ final class StreamApplier {
 
   private void readWhileThereIsRoom() {
     boolean wasFull = full;
-    full = mustWait() && parser.pendingBytes() > MOST_KEPT_BYTES;
+    full =
+        mustWait()
+            && parser.pendingBytes()
+                > Math.min(MOST_KEPT_BYTES, side.sessions.budget().capacityBytes() / 8);
     if (full && !wasFull) {
       session.connection().pauseReading();
     } else if (wasFull && !full) {
@@ -108,11 +133,13 @@ final class StreamApplier {
     int length = parser.commandLength();
     if (session.inTransaction()) {
       transaction.write(array, offset, length);
-    } else if (transaction.size() > 0) {
+    } else if (transaction.pendingBytes() > 0) {
       transaction.write(array, offset, length);
-      byte[] whole = transaction.toByteArray();
-      transaction.reset();
-      side.stream.append(whole, 0, whole.length);
+      while (!transaction.isEmpty()) {
+        int part = transaction.headLength();
+        side.stream.append(transaction.headArray(), transaction.headOffset(), part);
+        transaction.consume(part);
+      }
     } else {
       side.stream.append(array, offset, length);
     }
@@ -120,6 +147,6 @@ final class StreamApplier {
 
   /** Bytes received and not yet part of the stream. */
   long unappliedBytes() {
-    return parser.pendingBytes() + transaction.size();
+    return parser.pendingBytes() + transaction.pendingBytes();
   }
 }

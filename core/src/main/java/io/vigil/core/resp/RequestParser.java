@@ -1,6 +1,7 @@
 package io.vigil.core.resp;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.SplitArguments;
 import java.util.Arrays;
@@ -14,8 +15,8 @@ import java.util.List;
  * views of that buffer, without a copy and without an object. What is left over at the end of a
  * burst, a command in part or commands of a client that must wait, is copied into an array of the
  * parser's own by {@link #retain}; later bytes are appended to it, and it is given up as soon as it
- * is used up. That array grows with the bytes that really came: a header that promises much gets
- * nothing.
+ * is used up. That array grows with the bytes that really came, unless the owner has reserved
+ * memory for a long request and calls {@link #grow}.
  *
  * <pre>
  *   feed(buffer)  { next(arguments) == COMMAND: execute }*  retain()
@@ -37,6 +38,14 @@ public final class RequestParser {
   private static final int UNAUTHENTICATED_BULK = 16384;
   private static final int LONG_BULK = 32 * 1024;
   private static final int SMALL_ARRAY = 16 * 1024;
+
+  /** Room for the options that follow a long value. */
+  private static final int TRAILER_BYTES = 256;
+
+  /**
+   * The index entries of one argument, here and in {@link Arguments}, while their arrays double.
+   */
+  private static final int INDEX_BYTES = 48;
 
   /** What one array can hold of a command, and beside it what else came with its last bytes. */
   private static final int LARGEST_COMMAND = Integer.MAX_VALUE - 2 * INLINE_LIMIT;
@@ -181,6 +190,50 @@ public final class RequestParser {
       capacity = Math.min(capacity, position - rawStart + bulkLength + 2);
     }
     moveTo(new byte[(int) Math.max(needed, capacity)]);
+  }
+
+  /** Bytes that can be fed without allocating. Call after {@link #retain}. */
+  public int spareBytes() {
+    return owned ? buffer.length - end : 0;
+  }
+
+  /** The size to {@link #grow} to: all of an announced long value, or else half as much again. */
+  public long nextCapacity() {
+    long kept = pendingBytes();
+    if (!inLongBulk() || skipping) {
+      return kept + kept / 2 + TRAILER_BYTES;
+    }
+    long before = position - rawStart;
+    return before + bulkLength + 2 + (wordsLeft > 1 ? before / 2 + TRAILER_BYTES : 0);
+  }
+
+  /** Moves the pending bytes to an array of {@code capacity}. */
+  public void grow(long capacity) {
+    moveTo(new byte[Math.clamp(capacity, pendingBytes(), Integer.MAX_VALUE - 8)]);
+    burstStart = 0;
+  }
+
+  /**
+   * Drops the half-read request, which ends as {@link Outcome#TOO_LARGE}. False if it is not a
+   * multibulk, whose end could be found without keeping it.
+   */
+  public boolean skipRequest() {
+    if (!inMultibulk || skipping) {
+      return false;
+    }
+    skipping = true;
+    partial = new Words();
+    rawStart = position;
+    return true;
+  }
+
+  public boolean isSkipping() {
+    return skipping;
+  }
+
+  /** Heap taken beyond {@link #heldBytes}: region rounding and the index of arguments. */
+  public long overheadBytes() {
+    return MemoryBudget.arrayBytes(heldBytes()) - heldBytes() + (long) INDEX_BYTES * partialWords();
   }
 
   private void moveTo(byte[] target) {
@@ -570,7 +623,9 @@ public final class RequestParser {
    * already. They count as the client's, as in Redis, which makes room for them at once.
    */
   public long awaitedBytes() {
-    return inLongBulk() ? Math.max(0, position - rawStart + bulkLength + 2 - heldBytes()) : 0;
+    return inLongBulk() && !skipping
+        ? Math.max(0, position - rawStart + bulkLength + 2 - heldBytes())
+        : 0;
   }
 
   /** Words of a half-read command, and the bytes they take: for the accounts of CLIENT LIST. */
@@ -578,8 +633,8 @@ public final class RequestParser {
     return partial == null ? 0 : partial.count;
   }
 
-  /** The bytes not yet part of a command, for what the log shows of a protocol error. */
+  /** The first bytes not yet part of a command, for what the log shows of a protocol error. */
   public byte[] pendingCopy() {
-    return Arrays.copyOfRange(buffer, position, end);
+    return Arrays.copyOfRange(buffer, position, position + Math.min(end - position, INLINE_LIMIT));
   }
 }

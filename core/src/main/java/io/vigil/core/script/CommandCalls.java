@@ -4,6 +4,7 @@ import io.vigil.core.acl.AccessControl;
 import io.vigil.core.acl.AclLog;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Invariant;
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.session.NoConnection;
@@ -26,6 +27,10 @@ import io.vigil.core.tracking.Tracking;
  */
 final class CommandCalls {
   private static final long WRITES = CommandFlag.WRITE.mask() | CommandFlag.MAY_REPLICATE.mask();
+  private static final long EXTRA_DATA_BYTES = 64 * 1024;
+
+  /** An effect is kept until the script ends, then copied for replicas and the AOF. */
+  private static final int COPIES_PER_EFFECT = 3;
 
   private final DataInvocation invocation;
   private final CommandTable table;
@@ -65,7 +70,7 @@ final class CommandCalls {
     session.readOnly(run.caller().isReadOnly());
     session.asking(run.caller().isAsking());
     // A reply that finds no room is no reason to stop: it overflows.
-    output().bound(() -> sessions.roomBytes(run.caller()));
+    output().bound(() -> sessions.budget().availableBytes() / 2);
   }
 
   /** The script has ended. Of a call that was cut off a part of the reply may be left. */
@@ -180,6 +185,10 @@ final class CommandCalls {
       if (refusal != null) {
         return refusal;
       }
+      if (!run.mustObey()
+          && COPIES_PER_EFFECT * words.totalBytes() > sessions.budget().freeBytes()) {
+        return sessions.budget().refusal();
+      }
     }
     String refusal = CommandSpec.has(flags, CommandFlag.DENYOOM) ? judgeMemory(run, words) : null;
     return refusal == null ? run.slots().refusal(session, command, words) : refusal;
@@ -206,9 +215,9 @@ final class CommandCalls {
     if (run.mustObey()) {
       return null;
     }
-    boolean full = conditions.isFull(words.totalBytes());
-    return full || (run.isOutOfMemory() && !run.hasWritten())
-        ? "OOM command not allowed when used memory > 'maxmemory'."
-        : null;
+    boolean full =
+        !invocation.hasRoom(
+            invocation.database(session.database()), EXTRA_DATA_BYTES + words.totalBytes());
+    return full || (run.isOutOfMemory() && !run.hasWritten()) ? MemoryBudget.OOM : null;
   }
 }

@@ -139,6 +139,7 @@ final class FunctionCommands {
     }
     byte[] source = in.arguments().copy(in.count() - 1);
     boolean limited = !in.origin().mustObey();
+    scripting.requireRoomForLibrary(in, source);
     String name = functions.load(functions.current(), source, replacing, limited);
     in.dirty(1);
     in.reply().bulk(name);
@@ -219,6 +220,7 @@ final class FunctionCommands {
     LibrarySet restored = functions.newSet();
     boolean limited = !in.origin().mustObey();
     for (byte[] source : payload.read(in.arguments().copy(2))) {
+      scripting.requireRoomForLibrary(in, source);
       functions.load(restored, source, false, limited);
     }
     if (flush) {

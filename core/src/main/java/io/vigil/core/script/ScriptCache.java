@@ -15,6 +15,7 @@ import java.util.Map;
  */
 final class ScriptCache {
   private static final int MOST_UNLOADED = 500;
+  private static final int ENTRY_BYTES = 320;
   private static final int DIGITS = 2 * Sha1.DIGEST_BYTES;
 
   private final Map<ByteString, Script> kept = new LinkedHashMap<>();
@@ -36,6 +37,17 @@ final class ScriptCache {
   /** Bytes of what they were compiled to. */
   long codeBytes() {
     return codeBytes;
+  }
+
+  long heapBytes() {
+    return bytes + codeBytes + (long) ENTRY_BYTES * size();
+  }
+
+  /** Drops scripts cached by EVAL, oldest first, until at most {@code mostBytes} are used. */
+  void trim(long mostBytes) {
+    while (heapBytes() > mostBytes && !passing.isEmpty()) {
+      forget(passing.pollFirstEntry().getValue());
+    }
   }
 
   void clear() {

@@ -23,9 +23,6 @@ public interface ScriptConditions {
   /** There was no memory left before the command that runs the script. */
   boolean lackedMemory();
 
-  /** The data set has no room for {@code bytes} more: the limit that nobody may pass. */
-  boolean isFull(long bytes);
-
   /**
    * What the calls of a script may reach that runs in {@code invocation}.
    *

@@ -18,6 +18,7 @@ import java.util.function.LongSupplier;
  */
 final class ScriptMachine {
   private final LuaEngine lua;
+  private long limitBytes;
   private final ReplyReading replies;
   private final ResultWriting results;
   private final LuaString keys;
@@ -127,6 +128,14 @@ final class ScriptMachine {
     LuaTable metatable = lua.metatable(LuaString.EMPTY);
     if (metatable != null) {
       protect(metatable);
+    }
+  }
+
+  /** Sets the limit only if it differs, because each change makes the engine recount sooner. */
+  void limitMemory(long bytes) {
+    if (bytes != limitBytes) {
+      limitBytes = bytes;
+      lua.setMemoryLimit(bytes);
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.vigil.core.script;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.observe.config.Settings;
@@ -47,6 +48,10 @@ public final class Scripting {
   /** Of what the data may take, scripts get at most a quarter, whatever the configuration says. */
   private static final int LEAST_SHARE_OF_DATA = 4;
 
+  private static final int CACHE_SHARE = 4;
+  private static final int COMPILER_BYTES_PER_BYTE = 8;
+  private static final long MIB = 1 << 20;
+
   private static final LuaString USER_SCRIPT = LuaString.of("@user_script");
   private static final long FLAGS_OF_SCRIPT =
       CommandFlag.STALE.mask()
@@ -63,6 +68,8 @@ public final class Scripting {
   private final Debugger debugger;
   private ScriptMachine machine;
   private ScriptRun running;
+  private long chargedBytes;
+  private long runLimitBytes;
 
   /**
    * @param invocation for the commands that scripts call, beside the one of clients
@@ -75,6 +82,7 @@ public final class Scripting {
     this.services = services;
     this.settings = settings;
     this.conditions = conditions;
+    this.runLimitBytes = memoryLimitBytes();
     this.calls =
         new CommandCalls(
             invocation,
@@ -113,8 +121,9 @@ public final class Scripting {
 
   /** A hook of the configuration: scripts and functions have as much memory as it says now. */
   public String limitMemory() {
-    machine.lua().setMemoryLimit(memoryLimitBytes());
-    functions.machine().lua().setMemoryLimit(memoryLimitBytes());
+    runLimitBytes = memoryLimitBytes();
+    machine.limitMemory(runLimitBytes);
+    functions.machine().limitMemory(runLimitBytes);
     return null;
   }
 
@@ -122,6 +131,36 @@ public final class Scripting {
     return Math.min(
         settings.vigilScriptMemoryBytes.get(),
         services.env().host().dataLimitBytes() / LEAST_SHARE_OF_DATA);
+  }
+
+  /** Brings the budget up to date with the script cache and the function libraries. */
+  public void recharge() {
+    long bytes = cache.heapBytes() + libraryHeapBytes();
+    services.sessions().budget().charge(bytes - chargedBytes);
+    chargedBytes = bytes;
+  }
+
+  /** Refuses a library that would leave too little of the budget for clients. */
+  void requireRoomForLibrary(DataInvocation in, byte[] source) {
+    long bytes = (long) COMPILER_BYTES_PER_BYTE * source.length;
+    if (!in.origin().mustObey()
+        && libraryHeapBytes() + bytes > in.budget().capacityBytes() / CACHE_SHARE) {
+      throw new CommandError(in.budget().refusal());
+    }
+    in.useBuffer(bytes);
+  }
+
+  private long libraryHeapBytes() {
+    return COMPILER_BYTES_PER_BYTE * libraryBytes();
+  }
+
+  /** A run gets half of the free budget; the rest is for its effects and replies. */
+  private void limitRun(ScriptMachine on, boolean mustObey) {
+    long share = Math.max(2 * MIB, services.sessions().budget().freeBytes() / 2 / MIB * MIB);
+    if (share < runLimitBytes && on != machine) {
+      share += libraryHeapBytes();
+    }
+    on.limitMemory(mustObey ? runLimitBytes : Math.min(runLimitBytes, share));
   }
 
   private ScriptMachine newMachine() {
@@ -166,9 +205,19 @@ public final class Scripting {
 
   /** Compiles a script and puts it into the cache. */
   Script load(Arguments words, int index, boolean keep) {
+    MemoryBudget budget = services.sessions().budget();
+    long share = budget.capacityBytes() / CACHE_SHARE;
+    cache.trim(share - words.length(index));
+    boolean cacheFull = keep && cache.heapBytes() > share && cache.bySource(words, index) == null;
+    if (cacheFull
+        || words.length(index)
+            > Math.max(MemoryBudget.SMALL_BYTES, budget.freeBytes() / COMPILER_BYTES_PER_BYTE)) {
+      throw new CommandError(budget.refusal());
+    }
     byte[] body = words.copy(index);
     Script script = compile(body, keep, code -> machine.lua().load(code, USER_SCRIPT));
     cache.add(script);
+    recharge();
     return script;
   }
 
@@ -197,6 +246,7 @@ public final class Scripting {
   /** Forgets all scripts and everything that they have left in their machine. */
   void flush() {
     cache.clear();
+    recharge();
     machine = machineForScripts();
   }
 
@@ -300,6 +350,7 @@ public final class Scripting {
     if (in.origin() != Origin.LOADING) {
       judge(subject, mustObey, outOfMemory);
     }
+    limitRun(on, mustObey);
     boolean reads =
         subject.readOnly()
             || (subject.flags().declared() && subject.flags().has(ScriptFlag.NO_WRITES));
@@ -376,6 +427,7 @@ public final class Scripting {
   void ended(ScriptRun run) {
     if (running == run) {
       running = null;
+      functions.machine().limitMemory(runLimitBytes); // Loading libraries is not a run.
       calls.end();
     }
   }

@@ -6,7 +6,7 @@ import java.util.TreeSet;
 
 /** What a client has asked for with CLIENT TRACKING; clients that never did have none. */
 public final class CacheMode {
-  private static final int PREFIX_OVERHEAD_BYTES = 96;
+  private static final int PREFIX_OVERHEAD_BYTES = 320;
 
   private final NavigableSet<ByteString> prefixes = new TreeSet<>();
   private long prefixBytes;

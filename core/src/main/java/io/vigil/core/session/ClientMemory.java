@@ -1,5 +1,7 @@
 package io.vigil.core.session;
 
+import io.vigil.core.base.ByteString;
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,6 +25,14 @@ public final class ClientMemory {
   /** What the objects behind a client take, about. */
   private static final int OWN_BYTES = 400;
 
+  /** The socket, selection key and parser of a connection. */
+  private static final int CONNECTION_BYTES = 600;
+
+  /** The same with a TLS engine and its session. */
+  private static final int TLS_CONNECTION_BYTES = 12 * 1024;
+
+  private final MemoryBudget budget;
+  private long connectionBytes;
   private final long[] bytesByType = new long[ClientType.values().length];
   private long evictableBytes;
   private long awaitedBytes;
@@ -30,13 +40,17 @@ public final class ClientMemory {
   /** What is counted of one client; its base rather than a part of it, as there are thousands. */
   abstract static class Share {
     private long bytes;
+    private long chargedBytes;
+    private int connectionBytes;
     private long awaitedBytes;
     private ClientType type = ClientType.NORMAL;
     private boolean evictable;
     private boolean countsOutput;
   }
 
-  ClientMemory() {}
+  ClientMemory(MemoryBudget budget) {
+    this.budget = budget;
+  }
 
   /** Bytes that clients of {@code type} hold. */
   public long bytes(ClientType type) {
@@ -80,9 +94,31 @@ public final class ClientMemory {
         + session.stateBytes();
   }
 
-  /** Bytes that {@code session} held when it was counted last. */
-  long bytes(Session session) {
-    return ((Share) session).bytes;
+  /** What {@code session} is charged for its input and state. Output buffers charge themselves. */
+  long chargedBytes(Session session) {
+    return ((Share) session).chargedBytes;
+  }
+
+  /** What all connections take even when idle. */
+  long connectionBytes() {
+    return connectionBytes;
+  }
+
+  /** Heap that CLIENT LIST does not show. */
+  private static long overheadBytes(Session session) {
+    long bytes =
+        session.parser().overheadBytes()
+            + length(session.name())
+            + length(session.libraryName())
+            + length(session.libraryVersion());
+    if (session.inTransaction()) {
+      bytes += session.transaction().heapBytes() - session.transaction().argumentBytes();
+    }
+    return bytes + session.waitOverheadBytes();
+  }
+
+  private static int length(ByteString text) {
+    return text == null ? 0 : text.length();
   }
 
   /** True when output was a part of it, so that its end is to be told by {@link #update}. */
@@ -96,6 +132,11 @@ public final class ClientMemory {
     Share share = session;
     long outputBytes = outputBytes(session);
     share.bytes = outputBytes + besideOutputBytes(session);
+    share.chargedBytes = share.bytes - outputBytes + overheadBytes(session);
+    share.connectionBytes =
+        session.connection().isEncrypted() ? TLS_CONNECTION_BYTES : CONNECTION_BYTES;
+    connectionBytes += share.connectionBytes;
+    budget.charge(share.chargedBytes + share.connectionBytes);
     share.countsOutput = outputBytes > 0;
     share.type = session.type();
     boolean limited = share.type == ClientType.NORMAL || share.type == ClientType.PUBSUB;
@@ -112,6 +153,10 @@ public final class ClientMemory {
     bytesByType[share.type.ordinal()] -= share.bytes;
     evictableBytes -= share.evictable ? share.bytes : 0;
     awaitedBytes -= share.awaitedBytes;
+    budget.charge(-share.chargedBytes - share.connectionBytes);
+    connectionBytes -= share.connectionBytes;
+    share.chargedBytes = 0;
+    share.connectionBytes = 0;
     share.bytes = 0;
     share.awaitedBytes = 0;
   }

@@ -1,6 +1,7 @@
 package io.vigil.core.session;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
@@ -32,10 +33,17 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
   /** Output from which on the limits are looked at. */
   private static final long LIMIT_CHECK_BYTES = 1024;
 
+  /** Pending output at which a client is throttled while memory is under pressure. */
+  private static final int THROTTLE_BYTES = 8 * 1024;
+
+  /** The heap per key of a blocking command. */
+  private static final int WAITER_BYTES = 256;
+
   Session previous;
   Session next;
 
   private final Connection connection;
+  private final RequestMemory memory;
 
   /** That of all who have said nothing yet, until the first byte; so is {@link #inputRoom}. */
   private RequestParser parser;
@@ -73,6 +81,15 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
   private String endAfterCommand;
   private long softLimitSinceMs = -1;
 
+  private boolean throttled;
+
+  /** The command that waits stays in the query buffer instead of being copied. */
+  private boolean putBack;
+
+  private int waitingArguments;
+  private long sentBytes;
+  private long sentMs;
+
   /** CLIENT REPLY. */
   public enum ReplyMode {
     ON,
@@ -86,6 +103,7 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
   Session(Sessions sessions, long id, Connection connection, long nowMs) {
     super(sessions, id, nowMs);
     this.connection = connection;
+    this.memory = new RequestMemory(this, sessions, connection);
     this.parser = sessions.silentParser();
     this.inputRoom = sessions.silentRoom();
     this.lastInteractionMs = nowMs;
@@ -131,11 +149,57 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
   private void settle() {
     sessions.noteMemory(this);
     sessions.evict();
+    memory.reserveInput();
+  }
+
+  @Override
+  public int readLimit() {
+    return memory.readLimit();
+  }
+
+  public RequestMemory memory() {
+    return memory;
+  }
+
+  boolean isReadingPaused() {
+    return continueScheduled || throttled || memory.awaitsInput() || putBack;
+  }
+
+  boolean isSubjectToBackpressure() {
+    return origin == Origin.CLIENT && type().isClient();
+  }
+
+  boolean isThrottled() {
+    return throttled;
+  }
+
+  void endThrottle() {
+    throttled = false;
+    continueAtNextTurn();
+  }
+
+  /** Roughly what closing this client would free. */
+  long footprintBytes() {
+    return connection.written().pendingBytes() + sessions.memory().chargedBytes(this);
+  }
+
+  long waitOverheadBytes() {
+    return blocked == BlockedReason.KEYS ? (long) WAITER_BYTES * waitingArguments : 0;
+  }
+
+  /** Time since the client last sent or received anything, as far as calls of this method saw. */
+  long stalledMs() {
+    long nowMs = sessions.nowMs();
+    if (connection.written().consumedBytes() != sentBytes) {
+      sentBytes = connection.written().consumedBytes();
+      sentMs = nowMs;
+    }
+    return nowMs - Math.max(sentMs, lastInteractionMs);
   }
 
   /** Runs what has been read, as far as the client may go on now. */
   private void runBurst() {
-    if (blocked != null || closing) {
+    if (blocked != null || closing || throttled || memory.awaitsInput()) {
       return;
     }
     CommandRunner runner = sessions.runner();
@@ -143,12 +207,21 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
     lastInteractionMs = runner.beginBurst();
     readLimits();
     int commands = 0;
-    OutputBuffer output = connection.output();
-    output.bound(this);
-    long enough = output.pendingBytes() + BURST_OUTPUT_BYTES;
+    OutputBuffer output = pushWriter().output();
+    long slack = sessions.budget().slackBytes();
+    boolean pressure = slack < 0 && isSubjectToBackpressure();
+    long enough =
+        pressure
+            ? THROTTLE_BYTES
+            : output.pendingBytes() + Math.clamp(slack / 16, THROTTLE_BYTES, BURST_OUTPUT_BYTES);
     while (blocked == null && !closing && !closeAfterReply) {
       if (commands == BURST_COMMANDS || output.pendingBytes() >= enough) {
-        continueAtNextTurn();
+        throttled = pressure && output.pendingBytes() >= enough && parser.pendingBytes() > 0;
+        if (throttled) {
+          connection.pauseReading();
+        } else {
+          continueAtNextTurn();
+        }
         break;
       }
       RequestParser.Outcome outcome = parser.next(arguments);
@@ -181,12 +254,21 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
   /** Bytes that a buffer of output for this client may hold. */
   @Override
   public long mostPendingBytes() {
-    return Math.min(hardLimitBytes(), sessions.roomBytes(this));
+    if (closing) {
+      return 0;
+    }
+    if (!isSubjectToBackpressure()) {
+      return hardLimitBytes();
+    }
+    MemoryBudget budget = sessions.budget();
+    long room = budget.freeBytes() - budget.floorBytes() / 2;
+    return Math.min(hardLimitBytes(), connection.written().pendingBytes() + room);
   }
 
   private void refuseTooLarge() {
     failTransaction();
-    reply().error("ERR command is too large");
+    reply().error(memory.isRefused() ? sessions.budget().refusal() : "ERR command is too large");
+    memory.requestEnded();
   }
 
   /** Queues a command; once the transaction cannot succeed, nothing more is kept. */
@@ -209,7 +291,21 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
       replyMode = ReplyMode.SKIP;
     }
     runningBytes = arguments.totalBytes();
+    waitingArguments = arguments.count();
+    OutputBuffer output = connection.output();
+    output.mark();
+    boolean wasAsking = isAsking();
     runner.run(this, arguments);
+    if (output.isOverflown() && !closing) {
+      memory.recoverFromOverflow(output);
+    }
+    if (memory.willRetry() && !closing) {
+      asking(wasAsking);
+      holdBack(arguments, true);
+      memory.awaitRetry();
+      return;
+    }
+    memory.requestEnded();
     if (blocked == null) {
       runningBytes = 0;
     }
@@ -250,18 +346,19 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
     }
   }
 
-  private void continueNow() {
+  void continueNow() {
     continueScheduled = false;
     runBurst();
     retainInput();
-    if (!continueScheduled) {
+    if (!isReadingPaused()) {
       connection.resumeReading();
     }
     settle();
   }
 
   private void retainInput() {
-    if (continueScheduled) {
+    if (continueScheduled
+        && sessions.backpressure().readBytes() >= RequestMemory.RESERVED_FROM_BYTES) {
       parser.retainForNextTurn();
     } else {
       parser.retain();
@@ -391,11 +488,20 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
   }
 
   private void holdBack(Arguments command) {
+    holdBack(
+        command,
+        origin == Origin.CLIENT && command.totalBytes() > RequestMemory.RESERVED_FROM_BYTES);
+  }
+
+  private void holdBack(Arguments command, boolean inQueryBuffer) {
     block(BlockedReason.POSTPONED, 0, null);
-    try {
+    if (inQueryBuffer && command == sessions.arguments()) {
+      parser.stepBack();
+      runningBytes = 0;
+      putBack = true;
+      connection.pauseReading();
+    } else {
       postponed = command.retain();
-    } catch (OutOfMemoryError ignored) {
-      sessions.inputFindsNoRoom(this);
     }
   }
 
@@ -404,9 +510,10 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
     sessions.nextTurn(this::runPostponed);
   }
 
-  private void runPostponed() {
+  void runPostponed() {
     Arguments command = postponed;
     postponed = null;
+    putBack = false;
     endWait();
     if (command == null || closing) {
       return;
@@ -452,6 +559,10 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
   public ReplyWriter pushWriter() {
     if (writer == null) {
       writer = sessions.writerTo(connection);
+      if (id() != 0) {
+        connection.output().bound(this);
+        connection.output().budget(closing ? null : sessions.budget());
+      }
     }
     return writer;
   }
@@ -461,7 +572,9 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
     if (closing) {
       return;
     }
-    if (connection.written().pendingBytes() > 0) {
+    if (connection.written().isOverflown()) {
+      sessions.outputExceeded(this, true);
+    } else if (connection.written().pendingBytes() > 0) {
       sessions.counters().writes++;
       connection.flush();
     }
@@ -469,6 +582,7 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
 
   /** After something was pushed to this client from outside its own commands. */
   public void pushed() {
+    connection.output().mark();
     checkOutputLimits(true);
     sessions.noteMemory(this);
     flush();
@@ -485,6 +599,9 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
 
   @Override
   public void drained() {
+    if (throttled) {
+      endThrottle();
+    }
     softLimitSinceMs = -1;
     if (sessions.memory().countsOutput(this)) {
       sessions.noteMemory(this);
@@ -511,7 +628,7 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
     }
   }
 
-  private long hardLimitBytes() {
+  long hardLimitBytes() {
     ClientType type = type();
     long hard = sessions.limits().output(type).hardBytes();
     if (hard == 0 || peer != null && !peer.isLimited()) {
@@ -626,6 +743,7 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
 
   /** Lets go of everything that knows this client. */
   void release(String reason) {
+    releaseBuffers();
     if (blocked == BlockedReason.POSTPONED) {
       sessions.pause().remove(this);
       sessions.delayedWriters().remove(this);
@@ -645,6 +763,22 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
     }
     if (dialog != null) {
       dialog.left();
+    }
+  }
+
+  /** Frees at once what the budget counts as free from now on. */
+  private void releaseBuffers() {
+    sessions.backpressure().remove(this);
+    postponed = null;
+    if (stream == null) {
+      parser = sessions.silentParser();
+    }
+    if (writer != null) {
+      OutputBuffer output = connection.output();
+      if (isSubjectToBackpressure() && output.pendingBytes() > MemoryBudget.SMALL_BYTES) {
+        output.discard();
+      }
+      output.leaveBudget();
     }
   }
 

@@ -22,6 +22,9 @@ public final class SessionCounters {
   /** Closed since clients held more memory than they may. */
   public long evictedClients;
 
+  /** Times that a client had to wait for memory. */
+  public long memoryWaits;
+
   /** Zeroes every counter, as CONFIG RESETSTAT does. */
   public void reset() {
     connectionsReceived = 0;
@@ -34,6 +37,7 @@ public final class SessionCounters {
     writes = 0;
     outputLimitDisconnections = 0;
     evictedClients = 0;
+    memoryWaits = 0;
   }
 
   /** Clients closed because a command failed in a way it never should: any is a bug. */

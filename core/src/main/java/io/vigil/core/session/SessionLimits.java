@@ -23,9 +23,6 @@ public final class SessionLimits {
   /** What {@code maxmemory-clients} comes to, in bytes; 0 for no limit. */
   public long clientMemoryBytes;
 
-  /** What the process has for clients, in bytes, whatever the configuration allows. */
-  public long clientRoomBytes = Long.MAX_VALUE;
-
   /** {@code repl-backlog-size}: a replica's hard limit is never below it. */
   public long backlogBytes = 1024 * 1024;
 
@@ -42,10 +39,5 @@ public final class SessionLimits {
 
   public void output(ClientType type, OutputLimits limits) {
     output[type.ordinal()] = limits;
-  }
-
-  /** Most bytes that clients may hold together. */
-  long mostClientBytes() {
-    return clientMemoryBytes == 0 ? clientRoomBytes : Math.min(clientMemoryBytes, clientRoomBytes);
   }
 }

@@ -1,6 +1,7 @@
 package io.vigil.core.session;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.base.Quote;
 import io.vigil.core.env.Clock;
@@ -26,6 +27,8 @@ public final class Sessions {
   private static final byte[] TOO_MANY = bytes("-ERR max number of clients reached\r\n");
   private static final byte[] TOO_MANY_IN_CLUSTER =
       bytes("-ERR max number of clients + cluster connections reached\r\n");
+  private static final byte[] NO_MEMORY =
+      bytes("-ERR max number of clients reached: no room in vigil_memory_budget\r\n");
   private static final int LOGGED_QUERY_BYTES = 64;
   private static final int SPARE_ARRAYS = 16;
 
@@ -34,7 +37,9 @@ public final class Sessions {
   private final Log log;
   private final SessionLimits limits = new SessionLimits();
   private final SessionCounters counters = new SessionCounters();
-  private final ClientMemory memory = new ClientMemory();
+  private final MemoryBudget budget = new MemoryBudget();
+  private final Backpressure backpressure = new Backpressure(this, budget);
+  private final ClientMemory memory = new ClientMemory(budget);
   private boolean evictionScheduled;
   private final Watches watches = new Watches();
   private final ClientPause pause;
@@ -140,6 +145,9 @@ public final class Sessions {
     if (count + clusterConnections() >= limits.maxClients) {
       return refuse(connection, clusterConnections == null ? TOO_MANY : TOO_MANY_IN_CLUSTER);
     }
+    if (memory.connectionBytes() > budget.capacityBytes() / 3) {
+      return refuse(connection, NO_MEMORY);
+    }
     if (limits.protectedMode && defaultIdentity.hasNoPassword() && !isLocal(connection)) {
       return refuse(connection, bytes(ProtectedMode.REFUSAL));
     }
@@ -183,11 +191,12 @@ public final class Sessions {
     return session;
   }
 
-  /** What a client may hold, beside what all others held a moment ago. */
-  public long roomBytes(Session session) {
-    return limits.clientRoomBytes == Long.MAX_VALUE
-        ? Long.MAX_VALUE
-        : limits.clientRoomBytes - memory.countedBytes() + memory.bytes(session);
+  public MemoryBudget budget() {
+    return budget;
+  }
+
+  public Backpressure backpressure() {
+    return backpressure;
   }
 
   /** Makes a session that is no client and stands in no list: in it run the calls of scripts. */
@@ -379,18 +388,21 @@ public final class Sessions {
       return;
     }
     session.checkOutputLimits(false);
+    if (!session.isClosing()) {
+      backpressure.inspect(session);
+    }
     noteMemory(session);
   }
 
   // ---- the memory that clients hold
 
   /** What a client holds has changed; where all hold too much, some go at the next turn. */
-  void noteMemory(Session session) {
+  public void noteMemory(Session session) {
     if (session.isClosing() || session.isAfterInput()) { // Its command is kept for this turn only.
       return;
     }
     memory.update(session);
-    if (memory.exceeds(limits.mostClientBytes()) && !evictionScheduled) {
+    if (memory.exceeds(limits.clientMemoryBytes) && !evictionScheduled) {
       evictionScheduled = true;
       nextTurn(this::evictAtNextTurn);
     }
@@ -405,13 +417,15 @@ public final class Sessions {
    * Closes clients while all together hold more than they may. Only to be called between bursts.
    */
   void evict() {
-    if (memory.exceeds(limits.mostClientBytes())
-        && !memory.evict(this, limits.mostClientBytes(), this::evictClient)) {
+    backpressure.update();
+    if (memory.exceeds(limits.clientMemoryBytes)
+        && !memory.evict(this, limits.clientMemoryBytes, this::evictClient)) {
       log.warning("Over client maxmemory after evicting all evictable clients");
     }
   }
 
-  private void evictClient(Session session) {
+  /** Closes a client to free the memory it holds. */
+  public void evictClient(Session session) {
     log.notice("Evicting client: " + ClientLine.of(session, nowMs()));
     counters.evictedClients++;
     session.close("evicted");

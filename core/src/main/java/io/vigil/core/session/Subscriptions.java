@@ -6,7 +6,7 @@ import java.util.Set;
 
 /** The channels, patterns and shard channels of one client, in the order it asked for them. */
 public final class Subscriptions {
-  private static final int OVERHEAD_BYTES = 64;
+  private static final int OVERHEAD_BYTES = 256;
 
   private final Set<ByteString> channels = new LinkedHashSet<>();
   private final Set<ByteString> patterns = new LinkedHashSet<>();

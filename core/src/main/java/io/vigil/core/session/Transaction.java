@@ -1,6 +1,7 @@
 package io.vigil.core.session;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandFlag;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ public final class Transaction {
   private long union;
   private long intersection = -1;
   private long argumentBytes;
+  private long heapBytes;
   private boolean failed;
 
   /** One queued command; the words own their bytes. */
@@ -24,6 +26,7 @@ public final class Transaction {
     commands.add(new Queued(command, arguments.retain()));
     long flags = command.spec().flagsOf(arguments);
     union |= flags;
+    heapBytes += arguments.retainedBytes();
     intersection &= flags;
     argumentBytes += arguments.totalBytes() + (long) WORD_OVERHEAD_BYTES * arguments.count();
   }
@@ -37,6 +40,11 @@ public final class Transaction {
     return argumentBytes;
   }
 
+  /** The heap that the queue takes. */
+  public long heapBytes() {
+    return heapBytes;
+  }
+
   /** Something was refused while queueing: EXEC aborts. */
   public boolean failed() {
     return failed;
@@ -44,6 +52,11 @@ public final class Transaction {
 
   void fail() {
     failed = true;
+    if (heapBytes > MemoryBudget.SMALL_BYTES) { // A short queue stays visible in CLIENT LIST.
+      commands.clear();
+      heapBytes = 0;
+      argumentBytes = 0;
+    }
   }
 
   /**

@@ -12,7 +12,7 @@ import java.util.Map;
  * removal changes nothing for its watcher.
  */
 public final class Watches {
-  private static final int OVERHEAD_BYTES = 96;
+  private static final int OVERHEAD_BYTES = 160;
 
   private final List<Map<ByteString, List<Watched>>> databases = new ArrayList<>();
   private int watched;

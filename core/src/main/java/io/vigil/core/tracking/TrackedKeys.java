@@ -21,6 +21,8 @@ import java.util.Arrays;
 final class TrackedKeys {
   private static final int FIRST_BASE = 16;
   private static final int ROW = 1024;
+  private static final int ENTRY_BYTES = 72;
+  private static final int HOLDER_BYTES = 12;
 
   private final KeyHash hash;
   private final Rng rng;
@@ -29,6 +31,7 @@ final class TrackedKeys {
   private int split;
   private int count;
   private long holders;
+  private long keyBytes;
 
   /** One key and who has read it: numbers of clients in ascending order. */
   static final class Entry {
@@ -91,6 +94,10 @@ final class TrackedKeys {
     return holders;
   }
 
+  long heapBytes() {
+    return keyBytes + (long) ENTRY_BYTES * count + HOLDER_BYTES * holders;
+  }
+
   private int bucketOf(long keyHash) {
     int bucket = (int) keyHash & (2 * base - 1);
     return bucket < base + split ? bucket : bucket - base;
@@ -115,6 +122,7 @@ final class TrackedKeys {
       entry = new Entry(Arrays.copyOfRange(array, offset, offset + length), keyHash);
       push(entry);
       count++;
+      keyBytes += length;
       if (count > 2 * (base + split)) {
         grow();
       }
@@ -147,6 +155,7 @@ final class TrackedKeys {
       before.next = entry.next;
     }
     count--;
+    keyBytes -= length;
     holders -= entry.idCount;
     if (count < base + split && base + split > FIRST_BASE) {
       shrink();
@@ -179,6 +188,7 @@ final class TrackedKeys {
     split = 0;
     count = 0;
     holders = 0;
+    keyBytes = 0;
   }
 
   private void grow() {

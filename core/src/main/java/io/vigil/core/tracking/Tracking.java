@@ -2,6 +2,7 @@ package io.vigil.core.tracking;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.ByteString;
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.env.Timers;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.session.BlockedReason;
@@ -47,6 +48,8 @@ public final class Tracking {
   /** Keys forgotten at a time where there are too many; more each time that did not suffice. */
   private static final int KEYS_PER_EFFORT = 100;
 
+  private static final int BUDGET_SHARE = 8;
+
   /** Stands for all keys. */
   private static final byte[] ALL_KEYS = new byte[0];
 
@@ -59,6 +62,8 @@ public final class Tracking {
   private final KeyPositions positions = new KeyPositions();
   private long maxKeys;
   private int failedEfforts;
+  private MemoryBudget budget = new MemoryBudget();
+  private long chargedBytes;
 
   /** The client whose command runs or has run last: a reference that is rarely stored anew. */
   private Session latest;
@@ -343,6 +348,7 @@ public final class Tracking {
 
   /** Forgets keys as long as there are too many, though not for long. */
   public void limit() {
+    limitMemory();
     if (maxKeys == 0 || keys.size() <= maxKeys) {
       failedEfforts = 0;
       return;
@@ -357,6 +363,21 @@ public final class Tracking {
     if (keys.size() <= maxKeys) {
       failedEfforts = 0;
     }
+  }
+
+  public void budget(MemoryBudget value) {
+    budget = value;
+  }
+
+  /** Invalidates keys early while the table takes more than its share of the budget. */
+  private void limitMemory() {
+    while (keys.heapBytes()
+        > (clients.isEmpty() ? budget.floorBytes() / 2 : budget.capacityBytes() / BUDGET_SHARE)) {
+      byte[] name = keys.any();
+      tell(keys.remove(name, 0, name.length));
+    }
+    budget.charge(keys.heapBytes() - chargedBytes);
+    chargedBytes = keys.heapBytes();
   }
 
   // ---- messages

@@ -133,11 +133,13 @@ class ClientEvictionTest {
       silent.send("GET", "k");
     }
     assertThat(silent.isClosed()).isFalse();
-    assertThat(small.run("SET", "large", large).toString()).contains("OOM command not allowed");
+    assertThat(small.text("SET", "large", large)).as("waits for memory").isEmpty();
     for (int i = 0; i < 18; i++) {
       silent.send("GET", "k");
       small.world().advanceMs(200);
     }
+    assertThat(small.client().takeText()).contains("OOM command not allowed");
+    small.world().advanceMs(11_000);
     assertThat(silent.isClosed()).isTrue();
     assertThat(small.text("INFO", "stats")).contains("evicted_clients:1\r\n");
     assertThat(small.run("SET", "large", large).toString()).doesNotContain("OOM");

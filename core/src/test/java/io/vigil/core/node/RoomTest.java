@@ -39,7 +39,9 @@ class RoomTest {
 
   private void assertRefused(String... words) {
     long usedBytes = keyspace.memory().usedBytes();
-    assertThat(tester.text(words)).as(words[0]).isEqualTo(OUT_OF_MEMORY);
+    assertThat(tester.text(words))
+        .as(words[0])
+        .isIn(OUT_OF_MEMORY, "-" + tester.node().sessions().budget().refusal() + "\r\n");
     tester.world().advanceMs(1000); // What was begun is given back little by little.
     assertThat(keyspace.memory().usedBytes()).as(words[0]).isEqualTo(usedBytes);
   }

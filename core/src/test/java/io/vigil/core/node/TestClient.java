@@ -218,6 +218,10 @@ public final class TestClient implements Connection {
     readingPaused = false;
   }
 
+  int readLimit() {
+    return events.readLimit();
+  }
+
   /** True while the node wants to hear nothing of this client. */
   public boolean isReadingPaused() {
     return readingPaused;

@@ -108,6 +108,10 @@ public class Invocation extends CommandContext {
     return writtenBefore - before;
   }
 
+  protected final boolean hasReplied() {
+    return reply.output().writtenBytes() != writtenBefore;
+  }
+
   /** Number of words, the command's name included. */
   public final int count() {
     return arguments().count();

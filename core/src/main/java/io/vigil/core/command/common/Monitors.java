@@ -1,6 +1,7 @@
 package io.vigil.core.command.common;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.Quote;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.session.Session;
@@ -10,6 +11,9 @@ import java.util.List;
 
 /** The clients in MONITOR mode, and the line each command gives them. */
 public final class Monitors {
+  /** Up to four characters, in a builder that doubles, a string and its bytes. */
+  private static final int HEAP_PER_QUOTED_BYTE = 16;
+
   private final List<Session> sessions = new ArrayList<>(1);
 
   public void add(Session session) {
@@ -33,6 +37,12 @@ public final class Monitors {
   /** Shows a command, run in {@code database}, to all monitors. */
   public void feed(Invocation invocation, int database, long wallMicros) {
     Arguments arguments = invocation.arguments();
+    long lineBytes = arguments.totalBytes() * HEAP_PER_QUOTED_BYTE;
+    if (arguments.totalBytes() > MemoryBudget.SMALL_BYTES
+        && lineBytes > invocation.services().sessions().budget().availableBytes()) {
+      List.copyOf(sessions).forEach(invocation.services().sessions()::evictClient);
+      return;
+    }
     StringBuilder line = new StringBuilder();
     line.append(wallMicros / 1_000_000).append('.');
     String micros = Long.toString(wallMicros % 1_000_000);

@@ -3,6 +3,7 @@ package io.vigil.core.command.data;
 import io.vigil.core.acl.AclLog;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.ByteString;
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.Rng;
 import io.vigil.core.command.common.Invocation;
@@ -10,10 +11,12 @@ import io.vigil.core.command.common.Services;
 import io.vigil.core.keyspace.BlockedKeys.Need;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.ExpiryMode;
+import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.keyspace.NotifyClass;
 import io.vigil.core.keyspace.StringValues;
 import io.vigil.core.keyspace.ValueType;
+import io.vigil.core.session.MemoryDemand;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Transaction;
 import io.vigil.core.session.Watches;
@@ -45,16 +48,19 @@ public final class DataInvocation extends Invocation {
   /** Why the stream of a primary cannot be gone on with where the data have reached their limit. */
   public static final String NO_ROOM = "no memory is left for its next command";
 
-  private static final CommandError OUT_OF_MEMORY =
-      new CommandError("OOM command not allowed when used memory > 'maxmemory'.");
+  private static final CommandError OUT_OF_MEMORY = new CommandError(MemoryBudget.OOM);
 
   private static final int SHARED_INTEGERS = 10_000;
+
+  /** The objects around a copied element in a list or hash table. */
+  private static final int ELEMENT_BYTES = 128;
 
   private final Dispatcher dispatcher;
   private final Keyspace keyspace;
   private final EffectSink sink;
   private final BlockedCommands blockedCommands;
   private long dirty;
+  private long workingBytes;
 
   /** True while the command of a client that waited is tried again. */
   private boolean retrying;
@@ -301,6 +307,7 @@ public final class DataInvocation extends Invocation {
   public void begin(Session client, Arguments words, Origin origin) {
     super.begin(client, words, origin);
     dirty = 0;
+    workingBytes = 0;
     rewritten = null;
     prevented = false;
     forced = false;
@@ -411,13 +418,85 @@ public final class DataInvocation extends Invocation {
 
   /** The same for what would be added to another database: each has its memory to itself. */
   public void requireRoom(Database target, long bytes) {
-    if (keyspace.canTake(target, bytes)) {
-      return;
+    if (!(origin().mustObey() ? keyspace.canTake(target, bytes) : hasRoom(target, bytes))) {
+      throw noRoom(target, bytes);
     }
+  }
+
+  /**
+   * True if neither the data limit nor the budget forbids adding {@code bytes} to {@code target}.
+   */
+  public boolean hasRoom(Database target, long bytes) {
+    if (!keyspace.canTake(target, bytes)) {
+      return false;
+    }
+    long pages = keyspace.newPageBytes(target, bytes);
+    return pages == 0 || pages <= budget().freeBytes();
+  }
+
+  /**
+   * The error to throw when the data have no room. If eviction can help, the command runs again.
+   */
+  public CommandError noRoom(Database target, long bytes) {
     if (origin().mustObey()) {
       session().fail(NO_ROOM);
+    } else if (mayRetry() && bytes < budget().dataLimitBytes()) {
+      session()
+          .memory()
+          .retryWith(new MemoryDemand(0, session().memory().escalate(bytes), target.index()));
     }
-    throw OUT_OF_MEMORY;
+    return OUT_OF_MEMORY;
+  }
+
+  /**
+   * Requires {@code bytes} of heap for the duration of the command. Call before the first change.
+   */
+  public void requireBuffer(long bytes) {
+    if (bytes > MemoryBudget.SMALL_BYTES
+        && bytes > budget().availableBytes()
+        && !origin().mustObey()) {
+      throw noBuffer(bytes + workingBytes / 4); // More elements are likely to follow.
+    }
+  }
+
+  /** As {@link #requireBuffer}, for one more element that the command keeps until it ends. */
+  public void useBuffer(long bytes) {
+    workingBytes += bytes + ELEMENT_BYTES;
+    requireBuffer(workingBytes);
+  }
+
+  /** A copy of an element that the command keeps, counted by {@link #useBuffer}. */
+  public byte[] copyOf(Item item) {
+    useBuffer(item.length());
+    return item.bytes();
+  }
+
+  /**
+   * The error to throw when the budget has no room. If waiting can help, the command runs again.
+   */
+  public CommandError noBuffer(long bytes) {
+    if (mayRetry()) {
+      session()
+          .memory()
+          .retryWith(
+              MemoryDemand.ofBuffers(session().memory().escalate(bytes) + budget().floorBytes()));
+    }
+    return new CommandError(budget().refusal());
+  }
+
+  public MemoryBudget budget() {
+    return services().sessions().budget();
+  }
+
+  private boolean mayRetry() {
+    return mayBlock() && !retrying && dirty == 0 && !hasReplied();
+  }
+
+  @Override
+  protected void replyError(String text) {
+    if (!session().memory().willRetry()) {
+      super.replyError(text);
+    }
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.vigil.core.persist.rdb;
 
 import io.vigil.core.base.Crc64;
+import io.vigil.core.base.OutputBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,15 +21,28 @@ public final class DumpPayload {
 
   /** The payload of the type and value that have been written to {@code encoder}. */
   public static byte[] of(RdbEncoder encoder) {
-    int version =
-        switch (encoder.array()[0]) {
-          case RdbFormat.TYPE_HASH_DEADLINES -> RdbFormat.FIELD_DEADLINES_VERSION;
-          case RdbFormat.TYPE_ARRAY -> RdbFormat.ARRAYS_VERSION;
-          default -> RdbFormat.WRITTEN_VERSION;
-        };
+    int version = versionOf(encoder.array()[0]);
     encoder.littleEndian(version, 2);
     encoder.littleEndian(Crc64.update(0, encoder.array(), 0, encoder.size()), CHECKSUM_BYTES);
     return Arrays.copyOf(encoder.array(), encoder.size());
+  }
+
+  /** Completes the payload that {@code encoder} has streamed, unless its target has overflowed. */
+  public static void finish(RdbEncoder encoder) {
+    OutputBuffer payload = encoder.drain();
+    if (!payload.isOverflown()) {
+      encoder.littleEndian(versionOf(payload.headArray()[payload.headOffset()]), 2);
+      encoder.littleEndian(encoder.drain().crc64(), CHECKSUM_BYTES);
+      encoder.drain();
+    }
+  }
+
+  private static int versionOf(int type) {
+    return switch (type) {
+      case RdbFormat.TYPE_HASH_DEADLINES -> RdbFormat.FIELD_DEADLINES_VERSION;
+      case RdbFormat.TYPE_ARRAY -> RdbFormat.ARRAYS_VERSION;
+      default -> RdbFormat.WRITTEN_VERSION;
+    };
   }
 
   private static int version(byte[] array, int offset, int length) {
@@ -98,6 +112,11 @@ public final class DumpPayload {
   public interface Receiver extends ValueVisitor {
     /** The value, or its beginning. */
     void value(RdbValue value) throws RdbException;
+
+    /** The longest string that there is memory to decompress. */
+    default long longestStringBytes() {
+      return Long.MAX_VALUE;
+    }
   }
 
   /**
@@ -108,7 +127,7 @@ public final class DumpPayload {
   public static void read(byte[] array, int offset, int length, Receiver receiver)
       throws RdbException {
     RdbInput input = new RdbInput();
-    input.append(array, offset, length - FOOTER_BYTES);
+    input.wrap(array, offset, length - FOOTER_BYTES, receiver.longestStringBytes());
     int type = input.octet();
     if (!ElementReader.knows(type)) {
       throw RdbInput.corrupt(0, "type " + type);

@@ -1,6 +1,7 @@
 package io.vigil.core.persist.rdb;
 
 import io.vigil.core.base.Lzf;
+import io.vigil.core.base.OutputBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -15,6 +16,11 @@ public final class RdbEncoder {
   private byte[] packed = new byte[0];
   private Lzf packer;
   private int size;
+
+  /** Null unless the encoder streams. */
+  private OutputBuffer sink;
+
+  private long longestPacked = Long.MAX_VALUE;
 
   /**
    * @param packs whether strings above 20 bytes are packed with LZF where that saves 4 bytes or
@@ -37,7 +43,32 @@ public final class RdbEncoder {
     size = 0;
   }
 
+  /**
+   * Passes bytes on to {@code target} instead of collecting them.
+   *
+   * @param longestPackedBytes longer strings are not compressed, which would take two copies
+   */
+  public void streamTo(OutputBuffer target, long longestPackedBytes) {
+    sink = target;
+    longestPacked = longestPackedBytes;
+  }
+
+  /** True if a string of this length should be written in parts rather than copied whole. */
+  public boolean streams(long length) {
+    return length > longestPacked;
+  }
+
+  /** Passes on what is buffered, and returns the target of {@link #streamTo}. */
+  public OutputBuffer drain() {
+    sink.write(buffer, 0, size);
+    size = 0;
+    return sink;
+  }
+
   private void room(int bytes) {
+    if (buffer.length - size < bytes && sink != null) {
+      drain();
+    }
     if (buffer.length - size < bytes) {
       int wanted = Math.addExact(size, bytes);
       buffer = Arrays.copyOf(buffer, (int) Math.min(Integer.MAX_VALUE - 8L, wanted * 2L));
@@ -50,6 +81,10 @@ public final class RdbEncoder {
   }
 
   public void raw(byte[] source, int offset, int length) {
+    if (sink != null) {
+      drain().write(source, offset, length);
+      return;
+    }
     room(length);
     System.arraycopy(source, offset, buffer, size, length);
     size += length;
@@ -108,7 +143,10 @@ public final class RdbEncoder {
     if (length <= RdbFormat.LONGEST_INTEGER_TEXT && integerText(source, offset, length)) {
       return;
     }
-    if (packs && length > RdbFormat.PACKED_ABOVE_BYTES && packedString(source, offset, length)) {
+    if (packs
+        && !streams(length)
+        && length > RdbFormat.PACKED_ABOVE_BYTES
+        && packedString(source, offset, length)) {
       return;
     }
     length(length);

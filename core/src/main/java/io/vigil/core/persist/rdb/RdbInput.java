@@ -27,6 +27,8 @@ final class RdbInput {
   /** Longer strings that are made here get an array of their own. */
   private static final int LONGEST_SHARED = 16 * 1024;
 
+  private static final int LONG_ELEMENT = 1 << 20;
+
   private static final byte[] EMPTY = new byte[0];
 
   private byte[] buffer = new byte[0];
@@ -37,6 +39,7 @@ final class RdbInput {
   private int missing;
   private long committedBytes;
   private long checksum;
+  private long longestStringBytes = Long.MAX_VALUE;
 
   /** Strings made since the last commit, one behind the other. */
   private byte[] shared = EMPTY;
@@ -49,8 +52,23 @@ final class RdbInput {
   int stringOffset;
   int stringLength;
 
+  /** Reads complete input in place; nothing may be appended. */
+  void wrap(byte[] source, int offset, int length, long longestString) {
+    buffer = source;
+    mark = offset;
+    position = offset;
+    limit = offset + length;
+    longestStringBytes = longestString;
+  }
+
   /** Adds bytes that have arrived. */
   void append(byte[] source, int offset, int length) {
+    if (mark > LONG_ELEMENT && limit - mark < mark) {
+      buffer = Arrays.copyOfRange(buffer, mark, limit); // Frees the room of a long string.
+      position -= mark;
+      limit -= mark;
+      mark = 0;
+    }
     if (mark > 0 && (mark == limit || buffer.length - limit < length)) {
       System.arraycopy(buffer, mark, buffer, 0, limit - mark);
       position -= mark;
@@ -59,9 +77,10 @@ final class RdbInput {
     }
     if (buffer.length - limit < length) {
       int wanted = Math.addExact(limit, length);
-      buffer =
-          Arrays.copyOf(
-              buffer, (int) Math.min(Integer.MAX_VALUE - 8L, Math.max(4096L, wanted * 3L / 2)));
+      // Once an eighth of a long string is here, its announced length is believed.
+      boolean announced = missing > LONG_ELEMENT && missing >= wanted && missing / 8 <= wanted;
+      long capacity = announced ? (long) missing + LONG_ELEMENT : Math.max(4096L, wanted * 3L / 2);
+      buffer = Arrays.copyOf(buffer, (int) Math.min(Integer.MAX_VALUE - 8L, capacity));
     }
     System.arraycopy(source, offset, buffer, limit, length);
     limit += length;
@@ -265,6 +284,10 @@ final class RdbInput {
     }
     if (plain == 0 || plain > packed * LARGEST_LZF_RATIO) {
       throw corrupt(at, "a compressed string of " + packed + " bytes cannot hold " + plain);
+    }
+    if (plain > longestStringBytes) {
+      throw new RdbException(
+          RdbException.Kind.NO_ROOM, at, "no memory for a string of " + plain + " bytes");
     }
     makeString((int) plain);
     if (!Lzf.expand(buffer, position, (int) packed, stringArray, stringOffset, (int) plain)) {

@@ -13,6 +13,8 @@ import static io.vigil.core.spec.CommandSpec.command;
 import static io.vigil.core.spec.KeySpec.key;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.NewerCommand;
 import io.vigil.core.keyspace.Database;
@@ -37,7 +39,6 @@ public final class DumpCommands {
       new CommandError("BUSYKEY Target key name already exists.");
   private static final CommandError WRONG_PAYLOAD =
       new CommandError("ERR DUMP payload version or checksum are wrong");
-  private static final long MORE_THAN_THERE_IS = Long.MAX_VALUE / 16;
   private static final CommandError BAD_FORMAT = new CommandError("ERR Bad data format");
   private static final CommandError NEGATIVE_TTL =
       new CommandError("ERR Invalid TTL value, must be >= 0");
@@ -45,6 +46,10 @@ public final class DumpCommands {
       new CommandError("ERR Invalid IDLETIME value, must be >= 0");
   private static final CommandError WRONG_FREQUENCY =
       new CommandError("ERR Invalid FREQ value, must be >= 0 and <= 255");
+
+  /** A payload of a newer version is encoded again for replicas, and both are propagated. */
+  private static final long REENCODING_COPIES = 6;
+
   private static final byte[] DEL = bytes("DEL");
   private static final byte[] ABSTTL = bytes("ABSTTL");
   private static final byte[] REPLACE = bytes("REPLACE");
@@ -87,18 +92,45 @@ public final class DumpCommands {
     if (record == 0) {
       in.reply().nil();
     } else {
-      in.reply().bulk(payload(in.database(), record, settings.packsStrings));
+      OutputBuffer payload =
+          payload(in.database(), record, settings.packsStrings, in.budget().availableBytes());
+      if (payload.isOverflown()) {
+        throw in.noBuffer(payload.droppedBytes());
+      }
+      in.reply().bulkHeader(payload.pendingBytes());
+      payload.moveTo(in.reply().output());
+      in.reply().crlf();
     }
   }
 
-  /** The payload of a record. */
-  public static byte[] payload(Database database, long record, boolean packs) {
-    return payload(database, record, packs, true);
+  /** The payload of a record, in blocks. It overflows if it needs more than {@code mostBytes}. */
+  public static OutputBuffer payload(
+      Database database, long record, boolean packs, long mostBytes) {
+    OutputBuffer payload = new OutputBuffer();
+    payload.bound(() -> mostBytes);
+    encode(database, record, packs, mostBytes, payload);
+    return payload;
   }
 
-  private static byte[] payload(Database database, long record, boolean packs, boolean deadlines) {
+  /** The size of a record's serialized type and value, measured without keeping them. */
+  public static long serializedBytes(Database database, long record, long freeBytes) {
+    OutputBuffer counter = new OutputBuffer();
+    counter.discard();
+    encode(database, record, true, freeBytes, counter);
+    return counter.droppedBytes();
+  }
+
+  private static void encode(
+      Database database, long record, boolean packs, long freeBytes, OutputBuffer target) {
     RdbEncoder encoder = new RdbEncoder(packs);
-    ValueEncoder.record(encoder, database, record, deadlines);
+    encoder.streamTo(target, Math.max(MemoryBudget.SMALL_BYTES, freeBytes / 8));
+    ValueEncoder.record(encoder, database, record, true);
+    DumpPayload.finish(encoder);
+  }
+
+  private static byte[] payloadWithoutFieldTtls(Database database, long record, boolean packs) {
+    RdbEncoder encoder = new RdbEncoder(packs);
+    ValueEncoder.record(encoder, database, record, false);
     return DumpPayload.of(encoder);
   }
 
@@ -209,12 +241,20 @@ public final class DumpCommands {
       throw WRONG_PAYLOAD;
     }
     ValueLoader loader = new ValueLoader();
+    long longest = Long.MAX_VALUE;
+    if (!in.origin().mustObey()) {
+      loader.limit(bytes -> in.hasRoom(in.database(), bytes));
+      longest = Math.max(MemoryBudget.SMALL_BYTES, in.budget().availableBytes() / 2);
+    }
+    if (DumpPayload.isNewer(array, offset, length)) {
+      in.requireBuffer(REENCODING_COPIES * length);
+    }
     try {
-      DumpPayload.read(array, offset, length, new Payload(in.database(), loader));
+      DumpPayload.read(array, offset, length, new Payload(in.database(), loader, longest));
     } catch (RdbException e) {
       loader.abandon();
       if (e.kind() == RdbException.Kind.NO_ROOM) {
-        in.requireRoom(MORE_THAN_THERE_IS);
+        throw in.noRoom(in.database(), length);
       }
       in.services()
           .env()
@@ -230,7 +270,8 @@ public final class DumpCommands {
   }
 
   /** Feeds a loader with what is in a payload. */
-  private record Payload(Database database, ValueLoader loader) implements DumpPayload.Receiver {
+  private record Payload(Database database, ValueLoader loader, long longestStringBytes)
+      implements DumpPayload.Receiver {
     @Override
     public void value(RdbValue value) throws RdbException {
       loader.begin(database, value);
@@ -295,7 +336,7 @@ public final class DumpCommands {
     Database database = in.database();
     long record = database.peekStored(words[1], 0, words[1].length);
     byte[][] older = words.clone();
-    older[3] = payload(database, record, settings.packsStrings, false);
+    older[3] = payloadWithoutFieldTtls(database, record, settings.packsStrings);
     in.preventPropagation();
     in.alsoPropagate(older);
     if (database.type(record) == ValueType.HASH && database.hashes().mayHaveDeadlines(record)) {

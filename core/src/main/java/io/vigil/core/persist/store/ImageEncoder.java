@@ -14,11 +14,12 @@ import java.io.IOException;
 /**
  * From images of records to the entries of an RDB. Used in jobs, one at a time.
  *
- * <p>A long value comes in pieces. Up to {@value #PACKED_BYTES} bytes they are put together, so
- * that the value may be packed; a longer one is written piece by piece as it is.
+ * <p>A long value comes in pieces. Up to {@link #packedBytes} they are put together, so that the
+ * value may be packed; a longer one is written piece by piece as it is.
  */
 final class ImageEncoder {
-  private static final int PACKED_BYTES = 16 * 1024 * 1024;
+  /** Compressing takes four times the length outside the budget, so this follows the heap size. */
+  private final int packedBytes;
 
   private final RdbWriter writer;
   private final DatabaseSizes sizes;
@@ -33,7 +34,9 @@ final class ImageEncoder {
   /** What takes the items of the big collection under way. */
   private ItemReader items;
 
-  ImageEncoder(RdbWriter writer, DatabaseSizes sizes, SnapshotRun.Format format) {
+  ImageEncoder(
+      RdbWriter writer, DatabaseSizes sizes, SnapshotRun.Format format, long dataLimitBytes) {
+    this.packedBytes = Math.clamp(dataLimitBytes / 512, 128 << 10, 16 << 20);
     this.writer = writer;
     this.sizes = sizes;
     this.format = format;
@@ -79,7 +82,7 @@ final class ImageEncoder {
         out.milliseconds(earliestMs);
       }
       out.length(image.valueLength());
-      items = new ItemReader(out, rdbType, earliestMs);
+      items = new ItemReader(out, rdbType, earliestMs, packedBytes);
     } else {
       items = null;
       ValueEncoder.small(out, rdbType, image.array(), image.valueOffset(), image.pieceLength());
@@ -91,7 +94,7 @@ final class ImageEncoder {
       out.string(digits, 0, Numbers.writeLong(image.integer(), digits, 0));
     } else if (image.pieceLength() == image.valueLength()) {
       out.string(image.array(), image.valueOffset(), image.pieceLength());
-    } else if (format.packs() && image.valueLength() <= PACKED_BYTES) {
+    } else if (format.packs() && image.valueLength() <= packedBytes) {
       whole = new byte[(int) image.valueLength()];
       wholeLength = 0;
       collect(image);

@@ -7,11 +7,10 @@ import io.vigil.core.persist.rdb.RdbFormat;
 /**
  * Takes the items of a big collection (see {@code ItemStream}), cut into pieces anywhere, and
  * writes them as the elements of an RDB. Behind each deadline of a field come the field and its
- * value; where the RDB cannot say it, it is left out. What is longer than {@value #PACKED_BYTES}
+ * value; where the RDB cannot say it, it is left out. What is longer than {@link #packedBytes}
  * bytes passes through as it comes, not packed.
  */
 final class ItemReader {
-  private static final int PACKED_BYTES = 16 * 1024 * 1024;
 
   /** Tags of the parts of a stream or an array that are no strings. */
   private static final int LENGTH = 2;
@@ -21,6 +20,7 @@ final class ItemReader {
 
   private final RdbEncoder out;
   private final int rdbType;
+  private final int packedBytes;
   private final boolean array;
 
   /** True of streams and arrays, whose items are not all strings. */
@@ -45,7 +45,8 @@ final class ItemReader {
    * @param earliestMs of a hash whose fields have deadlines, a moment no later than any of them;
    *     else {@link Database#NO_DEADLINE}
    */
-  ItemReader(RdbEncoder out, int rdbType, long earliestMs) {
+  ItemReader(RdbEncoder out, int rdbType, long earliestMs, int packedBytes) {
+    this.packedBytes = packedBytes;
     this.out = out;
     this.rdbType = rdbType;
     this.array = rdbType == RdbFormat.TYPE_ARRAY;
@@ -87,7 +88,7 @@ final class ItemReader {
       return;
     }
     isLength = tagged && number >>> 56 == LENGTH;
-    passesThrough = left > PACKED_BYTES || score;
+    passesThrough = left > packedBytes || score;
     if (passesThrough && array) {
       out.longArrayElement(left);
     } else if (passesThrough && !score) {

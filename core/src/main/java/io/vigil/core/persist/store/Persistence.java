@@ -228,7 +228,8 @@ public final class Persistence {
       for (byte[] library : source.libraries()) {
         writer.library(library);
       }
-      ImageEncoder encoder = new ImageEncoder(writer, source.sizes(), format(true));
+      ImageEncoder encoder =
+          new ImageEncoder(writer, source.sizes(), format(true), env.host().dataLimitBytes());
       ImageBuffer image = new ImageBuffer(SnapshotRun.STEP_BYTES);
       boolean more = true;
       while (more) {

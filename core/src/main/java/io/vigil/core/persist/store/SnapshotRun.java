@@ -90,7 +90,7 @@ public final class SnapshotRun {
     this.done = done;
     this.keyDelayMicros = Math.max(0, format.keyDelayMicros());
     this.writer = format.writer(target::write, source);
-    this.encoder = new ImageEncoder(writer, source.sizes(), format);
+    this.encoder = new ImageEncoder(writer, source.sizes(), format, env.host().dataLimitBytes());
     for (int i = 0; i < IMAGES; i++) {
       free.add(new ImageBuffer(STEP_BYTES));
     }

@@ -1,6 +1,7 @@
 package io.vigil.core.persist.store;
 
 import io.vigil.core.base.Numbers;
+import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.keyspace.ArrayValues;
 import io.vigil.core.keyspace.CollectionValues;
 import io.vigil.core.keyspace.Database;
@@ -105,9 +106,15 @@ final class ValueEncoder {
   static void record(RdbEncoder out, Database database, long record, boolean deadlines) {
     ValueType type = database.type(record);
     if (type == ValueType.STRING) {
-      byte[] value = database.strings().bytes(record);
       out.octet(RdbFormat.TYPE_STRING);
-      out.string(value, 0, value.length);
+      long length = database.strings().length(record);
+      if (out.streams(length)) {
+        out.length(length);
+        database.strings().writeTo(record, 0, length, out.drain());
+      } else {
+        byte[] value = database.strings().bytes(record);
+        out.string(value, 0, value.length);
+      }
       return;
     }
     if (type == ValueType.HASH && database.hashes().mayHaveDeadlines(record)) {
@@ -232,6 +239,16 @@ final class ValueEncoder {
   }
 
   private static void element(RdbEncoder out, Item item, boolean score) {
+    if (out.streams(item.length())) {
+      out.length(item.length());
+      byte[] part = new byte[OutputBuffer.BLOCK_BYTES];
+      for (long from = 0; from < item.length(); from += part.length) {
+        int size = (int) Math.min(part.length, item.length() - from);
+        item.copy(from, part, 0, size);
+        out.raw(part, 0, size);
+      }
+      return;
+    }
     byte[] bytes = item.bytes();
     if (score) {
       out.binaryDouble(Numbers.parseDouble(bytes, 0, bytes.length));

@@ -9,6 +9,7 @@ import io.vigil.core.persist.rdb.RdbException.Kind;
 import io.vigil.core.persist.rdb.RdbValue;
 import io.vigil.core.persist.rdb.StreamPart;
 import io.vigil.core.persist.rdb.ValueVisitor;
+import java.util.function.LongPredicate;
 
 /**
  * From a value as it stands in an RDB to a value of a key, one at a time: {@link #begin}, elements
@@ -20,6 +21,7 @@ final class ValueLoader implements ValueVisitor {
   private static final int ELEMENT_BYTES = 64;
 
   private Database database;
+  private LongPredicate hasRoom = bytes -> true;
   private CollectionBuilder builder;
   private RdbValue.Text view;
 
@@ -56,8 +58,14 @@ final class ValueLoader implements ValueVisitor {
     }
   }
 
+  /** Adds a test of whether so many more bytes may be stored. */
+  void limit(LongPredicate test) {
+    hasRoom = test;
+  }
+
   private void requireRoom(int length) throws RdbException {
-    if (!database.keyspace().canTake(database, (long) length + ELEMENT_BYTES)) {
+    if (!database.keyspace().canTake(database, (long) length + ELEMENT_BYTES)
+        || !hasRoom.test(length)) {
       throw new RdbException(
           Kind.NO_ROOM,
           0,

@@ -21,6 +21,8 @@ import java.util.List;
 
 /** The commands that walk through the keys of a database. */
 public final class ScanCommands {
+  private static final int KEYS_PER_STEP = 1000;
+  private static final int KEY_OBJECT_BYTES = 32;
   private static final int DEFAULT_COUNT = 10;
 
   private ScanCommands() {}
@@ -90,7 +92,18 @@ public final class ScanCommands {
     Options options = Options.of(call, 2);
     List<byte[]> keys = new ArrayList<>();
     Database database = call.database();
-    long next = database.scan(cursor, (int) Math.min(options.count, Integer.MAX_VALUE), keys);
+    // COUNT is a hint: a huge one is cut short where the keys would fill the budget.
+    long next = cursor;
+    long left = options.count;
+    long room = call.budget().availableBytes() / 4;
+    do {
+      int known = keys.size();
+      next = database.scan(next, (int) Math.min(left, KEYS_PER_STEP), keys);
+      left -= KEYS_PER_STEP;
+      for (byte[] key : keys.subList(known, keys.size())) {
+        room -= key.length + KEY_OBJECT_BYTES;
+      }
+    } while (next != 0 && left > 0 && room > 0);
     keys.removeIf(key -> !options.filter.wants(database, key));
     call.reply().array(2);
     call.reply().bulk(Long.toUnsignedString(next));

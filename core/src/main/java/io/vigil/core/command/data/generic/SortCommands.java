@@ -240,7 +240,7 @@ public final class SortCommands {
               first,
               descending,
               (index, item) -> {
-                part.add(new Element(item.bytes()));
+                part.add(new Element(call.copyOf(item)));
                 return part.size() < end - start;
               });
     } else if (type == ValueType.ZSET) {
@@ -253,7 +253,7 @@ public final class SortCommands {
               from,
               to,
               descending,
-              (member, score) -> part.add(new Element(member.bytes())));
+              (member, score) -> part.add(new Element(call.copyOf(member))));
     } else {
       return all(call, record, type).subList((int) start, (int) end);
     }
@@ -264,7 +264,7 @@ public final class SortCommands {
     List<Element> elements = new ArrayList<>();
     call.database()
         .collections(type)
-        .walk(record, ItemParts.FIRST, item -> elements.add(new Element(item.bytes())));
+        .walk(record, ItemParts.FIRST, item -> elements.add(new Element(call.copyOf(item))));
     return elements;
   }
 
@@ -273,6 +273,9 @@ public final class SortCommands {
     List<Element> elements = all(call, record, type);
     for (Element element : elements) {
       element.weight = options.by == null ? element.text : options.by.valueOf(call, element.text);
+      if (options.by != null && element.weight != null) {
+        call.useBuffer(element.weight.length);
+      }
       if (!options.alpha && element.weight != null && !element.readNumber()) {
         throw NOT_NUMBERS;
       }
@@ -306,6 +309,7 @@ public final class SortCommands {
         byte[] value = get.valueOf(call, element.text);
         values.add(value == null ? new byte[0] : value);
         bytes += values.getLast().length;
+        call.useBuffer(values.getLast().length);
       }
     }
     // The values lie on the heap as well until they are stored.

@@ -79,9 +79,9 @@ public final class HashWalkCommands {
                 options.count(),
                 (field, value) -> {
                   if (options.matches(field)) {
-                    found.add(field.bytes());
+                    found.add(call.copyOf(field));
                     if (!options.withoutValues()) {
-                      found.add(value.bytes());
+                      found.add(call.copyOf(value));
                     }
                   }
                 });

@@ -163,7 +163,7 @@ public final class ListMoveManyCommands {
     long count = lists.count(source);
     long taken = Math.min(request.count, count);
     long first = request.fromHead ? 0 : count - taken;
-    List<byte[]> moved = elements(lists, source, first, taken);
+    List<byte[]> moved = elements(call, lists, source, first, taken);
     if (request.reversed) {
       Collections.reverse(moved);
     }
@@ -189,14 +189,16 @@ public final class ListMoveManyCommands {
     return true;
   }
 
-  private static List<byte[]> elements(ListValues lists, long record, long first, long count) {
+  private static List<byte[]> elements(
+      DataInvocation call, ListValues lists, long record, long first, long count) {
     List<byte[]> elements = new ArrayList<>();
     lists.visit(
         record,
         first,
         false,
         (index, element) -> {
-          elements.add(element.bytes());
+          call.useBuffer(3 * element.length()); // the reply, the stream and the AOF
+          elements.add(call.copyOf(element));
           return elements.size() < count;
         });
     return elements;

@@ -278,7 +278,7 @@ public final class SetCommands {
                 options.count(),
                 member -> {
                   if (options.matches(member)) {
-                    found.add(member.bytes());
+                    found.add(call.copyOf(member));
                   }
                 });
     call.reply().array(2);

@@ -108,6 +108,7 @@ public final class SetRandomCommands {
     if (count < size && count > MEMBERS_PER_EFFECT && call.keepsEffects()) {
       long memberBytes = call.database().memoryUsageBytes(record) / size;
       call.requireRoom(count * 2 * (memberBytes + OBJECT_BYTES));
+      call.requireBuffer(count * 3 * (memberBytes + OBJECT_BYTES));
     }
     call.event(NotifyClass.SET, "spop", 1);
     call.dirty(Math.min(count, size));

@@ -66,6 +66,7 @@ final class Deliveries {
   static void requireRoom(DataInvocation call, long entries) {
     long entryBytes = ENTRY_BYTES + (call.keepsEffects() ? EFFECT_BYTES : 0);
     call.requireRoom(CHUNK_BYTES + entries * entryBytes);
+    call.requireBuffer(call.keepsEffects() ? entries * EFFECT_BYTES : 0);
   }
 
   /** The consumer of a name, who is active now, or null. */

@@ -56,6 +56,8 @@ public final class LcsCommand {
       throw new CommandError("ERR If you want both the length and indexes, please just use IDX.");
     }
     requireMemory(call, length(call, firstRecord) + 1, length(call, secondRecord) + 1);
+    call.requireBuffer(
+        (length(call, firstRecord) + 1) * (length(call, secondRecord) + 8) * Integer.BYTES);
     byte[] first = value(call, firstRecord);
     byte[] second = value(call, secondRecord);
     Table table = Table.of(first, second);

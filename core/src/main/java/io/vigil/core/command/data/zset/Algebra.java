@@ -213,7 +213,7 @@ final class Algebra {
           source,
           (member, score) ->
               scores.merge(
-                  ByteString.wrap(member.bytes()),
+                  ByteString.wrap(call.copyOf(member)),
                   numberOrZero(weighted(source, score)),
                   aggregate::join));
     }
@@ -280,7 +280,7 @@ final class Algebra {
 
   private List<ScoredMember> elements(Source source) {
     List<ScoredMember> elements = new ArrayList<>();
-    forEach(source, (member, score) -> elements.add(new ScoredMember(member.bytes(), score)));
+    forEach(source, (member, score) -> elements.add(new ScoredMember(call.copyOf(member), score)));
     return elements;
   }
 

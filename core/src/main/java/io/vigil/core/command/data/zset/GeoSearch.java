@@ -313,7 +313,7 @@ final class GeoSearch {
               Point point = Geohash.ofScore(score).center();
               double distance = shape.distanceWithin(point);
               if (distance >= 0 && places.size() < limit) {
-                places.add(new Place(member.bytes(), score, point, distance));
+                places.add(new Place(call.copyOf(member), score, point, distance));
               }
             });
       }

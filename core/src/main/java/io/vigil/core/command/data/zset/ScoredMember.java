@@ -1,5 +1,6 @@
 package io.vigil.core.command.data.zset;
 
+import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.zset.RangeQuery.Ranks;
 import io.vigil.core.keyspace.CollectionBuilder;
 import io.vigil.core.keyspace.ZsetValues;
@@ -10,14 +11,15 @@ import java.util.List;
 /** A copy of an element of a sorted set, in the order of sorted sets. */
 record ScoredMember(byte[] member, double score) implements Comparable<ScoredMember> {
   /** Copies of a range of elements, lowest first. */
-  static List<ScoredMember> listOf(ZsetValues zsets, long record, Ranks ranks) {
+  static List<ScoredMember> listOf(
+      DataInvocation call, ZsetValues zsets, long record, Ranks ranks) {
     List<ScoredMember> copies = new ArrayList<>();
     zsets.range(
         record,
         ranks.from(),
         ranks.to(),
         false,
-        (member, score) -> copies.add(new ScoredMember(member.bytes(), score)));
+        (member, score) -> copies.add(new ScoredMember(call.copyOf(member), score)));
     return copies;
   }
 

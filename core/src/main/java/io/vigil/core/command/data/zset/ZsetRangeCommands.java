@@ -235,7 +235,7 @@ public final class ZsetRangeCommands {
     Supplier<List<ScoredMember>> copies =
         record == 0
             ? List::of
-            : () -> ScoredMember.listOf(zsets, record, query.ranksIn(zsets, record));
+            : () -> ScoredMember.listOf(call, zsets, record, query.ranksIn(zsets, record));
     Zsets.store(call, 1, Zsets.builder(call, copies), "zrangestore");
   }
 

@@ -76,7 +76,7 @@ public final class ZsetWalkCommands {
                 options.count(),
                 (member, score) -> {
                   if (options.matches(member)) {
-                    shown.add(new ScoredMember(member.bytes(), score));
+                    shown.add(new ScoredMember(call.copyOf(member), score));
                   }
                 });
     reply.array(2);

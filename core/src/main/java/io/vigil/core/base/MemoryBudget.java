@@ -1,0 +1,106 @@
+package io.vigil.core.base;
+
+/**
+ * One node's budget for data pages and everything else that grows with client input. Buffers have a
+ * reserve of their own and borrow what the data leave free.
+ *
+ * <pre>
+ *   |------------ data limit ------------|-- reserve --|
+ *   |---- data pages ----|---- free ----|-- buffers ---|
+ *                        |--------- capacity ----------|
+ * </pre>
+ */
+public final class MemoryBudget {
+  /** Requests and replies up to this size may use the memory below {@link #floorBytes}. */
+  public static final int SMALL_BYTES = 16 * 1024;
+
+  /** Redis's error, on which clients match. */
+  public static final String OOM = "OOM command not allowed when used memory > 'maxmemory'.";
+
+  private static final long MIB = 1 << 20;
+  private static final long UNLIMITED = 1L << 56;
+  private static final long REGION_BYTES = 2 * MIB;
+  private static final int ARRAY_HEADER_BYTES = 16;
+
+  /** Null for a budget without limit. */
+  private Usage usage;
+
+  private long chargedBytes;
+
+  /** The parts of a node that count their own memory instead of calling {@link #charge}. */
+  public interface Usage {
+    long dataLimitBytes();
+
+    long pageBytes();
+
+    long serverBufferBytes();
+  }
+
+  public void bind(Usage value) {
+    usage = value;
+  }
+
+  /** Heap taken by a byte array: G1 gives whole regions to one of half a region or more. */
+  public static long arrayBytes(long length) {
+    long bytes = length + ARRAY_HEADER_BYTES;
+    return bytes < REGION_BYTES / 2 ? length : Math.ceilDiv(bytes, REGION_BYTES) * REGION_BYTES;
+  }
+
+  /** Counts memory as used, or as free again if {@code bytes} is negative. */
+  public void charge(long bytes) {
+    chargedBytes += bytes;
+  }
+
+  public long dataLimitBytes() {
+    return usage == null ? UNLIMITED : Math.min(UNLIMITED, usage.dataLimitBytes());
+  }
+
+  /** The part of the budget that data never take. */
+  public long reserveBytes() {
+    return Math.clamp(dataLimitBytes() / 16, 4 * MIB, 64 * MIB);
+  }
+
+  public long totalBytes() {
+    return dataLimitBytes() + reserveBytes();
+  }
+
+  /** What the data leave for buffers. Data loaded beyond their limit do not shrink the reserve. */
+  public long capacityBytes() {
+    long pages = usage == null ? 0 : usage.pageBytes();
+    return Math.max(0, dataLimitBytes() - pages) + reserveBytes();
+  }
+
+  public long bufferBytes() {
+    return chargedBytes + (usage == null ? 0 : usage.serverBufferBytes());
+  }
+
+  /** Negative while the budget is overdrawn. */
+  public long freeBytes() {
+    return capacityBytes() - bufferBytes();
+  }
+
+  /** Free memory that is kept for small requests. */
+  public long floorBytes() {
+    return reserveBytes() / 8;
+  }
+
+  /** The most that one large allocation may take now. */
+  public long availableBytes() {
+    return freeBytes() - floorBytes();
+  }
+
+  /** How much buffers may grow before backpressure starts. */
+  public long slackBytes() {
+    long capacity = capacityBytes();
+    return capacity - bufferBytes() - Math.max(capacity / 4, reserveBytes() / 8 * 5);
+  }
+
+  public boolean isUnderPressure() {
+    return slackBytes() < 0;
+  }
+
+  /** The error for a request that does not fit. */
+  public String refusal() {
+    return OOM + " The request does not fit in vigil_memory_budget (" + totalBytes() + " bytes).";
+  }
+}

@@ -1,0 +1,274 @@
+package io.vigil.core.session;
+
+import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.env.Timers;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Clients that wait for memory. They are not read from until their demand fits. Meanwhile the node
+ * evicts and compacts; if that fails, the request is refused, or stalled clients that hold the
+ * memory are closed, largest first.
+ *
+ * <p>Half-read requests could fill the budget and wait for each other. So under pressure only one
+ * of them, the leader, may grow, and it keeps that right until it has been executed.
+ */
+public final class Backpressure {
+  /** A client that has neither sent nor received for this long is stalled. */
+  private static final long STALL_MS = 2000;
+
+  /** How long a request waits for busy clients, and a throttled client may read nothing. */
+  private static final long TIMEOUT_MS = 10_000;
+
+  private static final long POLL_MS = 5;
+  private static final int MIN_READ_BYTES = 1024;
+  private static final int MAX_READ_BYTES = 64 * 1024;
+
+  /** Each read may leave this fraction of the slack behind as a half-read request. */
+  private static final int READS_PER_SLACK = 128;
+
+  private record Wait(Session session, MemoryDemand demand, boolean forInput, long sinceMs) {}
+
+  private final Sessions sessions;
+  private final MemoryBudget budget;
+  private final Map<Session, Wait> waiting = new LinkedHashMap<>();
+
+  /** Null on a node without a memory limit, where nobody waits. */
+  private MemorySupply supply;
+
+  private Session leader;
+  private long leaderSinceMs;
+  private long resumedMs;
+  private long reclaimedMs;
+  private Timers.Timer timer;
+  private boolean timerIsImmediate;
+  private volatile int readBytes = MAX_READ_BYTES;
+
+  Backpressure(Sessions sessions, MemoryBudget budget) {
+    this.sessions = sessions;
+    this.budget = budget;
+  }
+
+  public void supply(MemorySupply value) {
+    supply = value;
+  }
+
+  public int waitingClients() {
+    return waiting.size();
+  }
+
+  /** The most to read at once from a client without a reservation. Callable from any thread. */
+  int readBytes() {
+    return readBytes;
+  }
+
+  boolean isFeasible(MemoryDemand demand) {
+    return supply != null && supply.isFeasible(demand);
+  }
+
+  /** True if {@code session} may allocate a query buffer of {@code bytes} now. */
+  boolean admitsInput(Session session, long bytes) {
+    // Executing a request takes up to twice its size again, for replicas and the AOF.
+    if (3 * bytes <= budget.slackBytes()) {
+      return true;
+    }
+    boolean hasTurn = session == leader || bytes <= MemoryBudget.SMALL_BYTES;
+    return hasTurn && bytes <= budget.availableBytes();
+  }
+
+  /** Frees memory at once for the primary's stream; false if too little can be freed. */
+  public boolean takeForPrimary(long bytes) {
+    supply.reclaimNow(bytes, 0, 0);
+    // Failing costs a full sync, so the stream may overdraw a little.
+    return bytes <= budget.freeBytes() + 2 * budget.floorBytes();
+  }
+
+  void add(Session session, MemoryDemand demand, boolean forInput) {
+    waiting.put(session, new Wait(session, demand, forInput, sessions.nowMs()));
+    sessions.counters().memoryWaits++;
+    schedule(0);
+  }
+
+  void remove(Session session) {
+    waiting.remove(session);
+    requestEnded(session);
+  }
+
+  void requestEnded(Session session) {
+    if (leader == session) {
+      leader = null;
+      schedule(0);
+    }
+  }
+
+  /** Call between bursts, after buffers have grown or shrunk. */
+  public void update() {
+    long slack = budget.slackBytes();
+    int bytes = Math.clamp(slack / READS_PER_SLACK, MIN_READ_BYTES, MAX_READ_BYTES);
+    if (bytes != readBytes) {
+      readBytes = bytes;
+    }
+    if (slack < 0 && budget.freeBytes() < 0) {
+      closeLargestUntilFree(0);
+    }
+  }
+
+  /** The last resort. Closes nobody if the memory is not held by clients. */
+  public void closeLargestUntilFree(long bytes) {
+    long missing = bytes - budget.freeBytes();
+    List<Session> holders = new ArrayList<>();
+    sessions.forEach(
+        session -> {
+          // A request that waits holds only what was reserved for it.
+          if (session.isSubjectToBackpressure()
+              && !waiting.containsKey(session)
+              && session.footprintBytes() > MemoryBudget.SMALL_BYTES) {
+            holders.add(session);
+          }
+        });
+    if (holders.stream().mapToLong(Session::footprintBytes).sum() < missing) {
+      return;
+    }
+    sortForClosing(holders);
+    for (int i = 0; i < holders.size() && budget.freeBytes() < bytes; i++) {
+      sessions.evictClient(holders.get(i));
+    }
+  }
+
+  private static void sortForClosing(List<Session> candidates) {
+    candidates.sort(
+        Comparator.comparing(Session::isNoEvict)
+            .thenComparingLong(session -> -session.footprintBytes()));
+  }
+
+  /**
+   * Periodic check of a throttled client. One that sends its whole pipeline before it reads would
+   * otherwise wait forever.
+   */
+  void inspect(Session session) {
+    long stalledMs = session.stalledMs();
+    if (session.isThrottled()) {
+      if (!budget.isUnderPressure()) {
+        session.endThrottle();
+      } else if (stalledMs >= TIMEOUT_MS) {
+        sessions.evictClient(session);
+      }
+    }
+  }
+
+  private void schedule(long delayMs) {
+    if (waiting.isEmpty() || timer != null && (timerIsImmediate || delayMs > 0)) {
+      return;
+    }
+    if (timer != null) {
+      timer.cancel();
+    }
+    timerIsImmediate = delayMs == 0;
+    timer = sessions.timers().schedule(delayMs, this::run);
+  }
+
+  private void run() {
+    timer = null;
+    Wait smallest = null;
+    for (Wait wait : List.copyOf(waiting.values())) {
+      if (waiting.get(wait.session) == wait && !resume(wait)) {
+        boolean hasTurn = !wait.forInput || wait.session == leader;
+        if (hasTurn
+            && (smallest == null || wait.demand.totalBytes() < smallest.demand.totalBytes())) {
+          smallest = wait;
+        }
+      }
+    }
+    boolean again = smallest != null && waiting.containsKey(smallest.session) && help(smallest);
+    schedule(again ? 0 : POLL_MS);
+  }
+
+  private boolean resume(Wait wait) {
+    long nowMs = sessions.nowMs();
+    boolean vacant =
+        leader == null || !waiting.containsKey(leader) && nowMs - leaderSinceMs >= leaderTermMs();
+    if (wait.forInput && vacant) {
+      leader = wait.session;
+    }
+    if (wait.session == leader) {
+      leaderSinceMs = nowMs;
+    }
+    boolean fits =
+        wait.forInput
+            ? admitsInput(wait.session, wait.demand.bufferBytes() - budget.floorBytes())
+            : supply.shortfall(wait.demand) <= 0;
+    if (fits) {
+      if (wait.session == leader || wait == waiting.values().iterator().next()) {
+        resumedMs = nowMs;
+      }
+      waiting.remove(wait.session);
+      wait.session.memory().endWait(true);
+    }
+    return fits;
+  }
+
+  /** Slow senders share one stall period, so that a queue of them does not hold up the rest. */
+  private long leaderTermMs() {
+    return Math.max(10 * POLL_MS, STALL_MS / waiting.size());
+  }
+
+  /** Takes the next step of the degradation order; true if another should follow at once. */
+  private boolean help(Wait wait) {
+    long nowMs = sessions.nowMs();
+    long sinceMs = Math.max(wait.sinceMs, resumedMs);
+    if (supply.shortfall(wait.demand) <= 0) {
+      return true;
+    }
+    MemorySupply.Progress progress = supply.reclaim(wait.demand, nowMs - sinceMs);
+    if (progress != MemorySupply.Progress.EXHAUSTED) {
+      reclaimedMs = nowMs;
+      return progress == MemorySupply.Progress.WORKING;
+    }
+    if (closeStalledClientsFor(wait)) {
+      return true;
+    }
+    boolean othersMayFinish = !holdersOfShortfall(wait, 0).isEmpty();
+    if (nowMs - Math.max(sinceMs, reclaimedMs) < (othersMayFinish ? TIMEOUT_MS : STALL_MS)) {
+      return false;
+    }
+    remove(wait.session);
+    wait.session.memory().endWait(false);
+    return true;
+  }
+
+  private boolean closeStalledClientsFor(Wait wait) {
+    List<Session> stalled = holdersOfShortfall(wait, STALL_MS);
+    sortForClosing(stalled);
+    for (int i = 0; i < stalled.size() && supply.shortfall(wait.demand) > 0; i++) {
+      sessions.evictClient(stalled.get(i));
+    }
+    return !stalled.isEmpty();
+  }
+
+  /** Other clients with large buffers, or none if together they hold less than is missing. */
+  private List<Session> holdersOfShortfall(Wait wait, long stalledMs) {
+    List<Session> holders = new ArrayList<>();
+    sessions.forEach(
+        session -> {
+          if (session != wait.session
+              && session.isSubjectToBackpressure()
+              && releasableBytes(session) > MemoryBudget.SMALL_BYTES
+              && session.stalledMs() >= stalledMs) {
+            holders.add(session);
+          }
+        });
+    if (holders.stream().mapToLong(this::releasableBytes).sum() < supply.shortfall(wait.demand)) {
+      holders.clear();
+    }
+    return holders;
+  }
+
+  /** A client that the node keeps waiting is to blame only for the replies it does not read. */
+  private long releasableBytes(Session session) {
+    boolean keptWaiting = waiting.containsKey(session) || session.isBlocked();
+    return keptWaiting ? session.outputBytes() : session.footprintBytes();
+  }
+}

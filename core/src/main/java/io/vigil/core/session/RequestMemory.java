@@ -1,0 +1,193 @@
+package io.vigil.core.session;
+
+import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.env.Connection;
+import io.vigil.core.spec.Command;
+import io.vigil.core.spec.CommandFlag;
+import io.vigil.core.spec.Origin;
+import java.util.Set;
+
+/** Reserves memory for one client's current request, and waits for it in {@link Backpressure}. */
+public final class RequestMemory {
+  /** A half-read request of this size needs a reservation even without pressure. */
+  static final int RESERVED_FROM_BYTES = 64 * 1024;
+
+  private static final int RESERVED_UNDER_PRESSURE_BYTES = 1024;
+
+  /** What one TLS read may deliver, whatever the read limit. */
+  private static final int TLS_READ_BYTES = 40 * 1024;
+
+  /** Commands without side effects that are not flagged read-only and may have long replies. */
+  private static final Set<String> REPEATABLE =
+      Set.of("info", "echo", "ping", "command", "command|docs", "client|list");
+
+  private final Session session;
+  private final Sessions sessions;
+  private final Connection connection;
+
+  /** What the running command lacks; it starts over once that is free. */
+  private MemoryDemand retryDemand;
+
+  private long lastDemandBytes;
+
+  private boolean memoryRefused;
+
+  private boolean awaitsInputMemory;
+
+  private volatile int reservedReadBytes;
+
+  RequestMemory(Session session, Sessions sessions, Connection connection) {
+    this.session = session;
+    this.sessions = sessions;
+    this.connection = connection;
+  }
+
+  int readLimit() {
+    int reserved = reservedReadBytes;
+    return reserved > 0 ? reserved : sessions.backpressure().readBytes();
+  }
+
+  /** Makes room for the rest of a long request before it is read, or stops reading. */
+  void reserveInput() {
+    int pending = session.parser().pendingBytes();
+    boolean isLong =
+        pending >= RESERVED_FROM_BYTES
+            || pending >= RESERVED_UNDER_PRESSURE_BYTES && sessions.budget().isUnderPressure();
+    if (!isLong
+        || session.isClosing()
+        || session.isClosingAfterReply()
+        || session.isReadingPaused()
+        || session.origin() != Origin.CLIENT) {
+      if (reservedReadBytes != 0) {
+        reservedReadBytes = 0;
+      }
+      return;
+    }
+    if (session.parser().spareBytes() <= readSlackBytes()) {
+      long bytes = MemoryBudget.arrayBytes(nextInputCapacity());
+      if (!sessions.backpressure().admitsInput(session, bytes)) {
+        awaitInputMemory(MemoryDemand.ofBuffers(bytes + sessions.budget().floorBytes()));
+        return;
+      }
+      growInput();
+    }
+    reservedReadBytes = session.parser().spareBytes();
+  }
+
+  private int readSlackBytes() {
+    return connection.isEncrypted() ? TLS_READ_BYTES : 0;
+  }
+
+  private long nextInputCapacity() {
+    return Math.min(session.parser().nextCapacity() - 1, sessions.limits().queryBufferBytes)
+        + 1
+        + readSlackBytes();
+  }
+
+  private void growInput() {
+    try {
+      session.parser().grow(nextInputCapacity());
+      sessions.noteMemory(session);
+    } catch (
+        OutOfMemoryError
+            ignored) { // A Sentinel has no budget, and an embedded node shares its heap.
+      sessions.inputFindsNoRoom(session);
+    }
+  }
+
+  private void awaitInputMemory(MemoryDemand demand) {
+    connection.pauseReading();
+    if (session.isBlocked()) {
+      return; // Reading resumes when the command that waits has ended.
+    }
+    awaitsInputMemory = true;
+    if (sessions.backpressure().isFeasible(demand)) {
+      sessions.backpressure().add(session, demand, true);
+    } else {
+      endWait(false);
+    }
+  }
+
+  /**
+   * Has the running command, which must have changed and replied nothing, start over once {@code
+   * demand} is met. False if it must be refused instead.
+   */
+  public boolean retryWith(MemoryDemand demand) {
+    MemoryDemand total =
+        new MemoryDemand(
+            demand.bufferBytes() + session.parser().heldBytes(),
+            demand.dataBytes(),
+            demand.database());
+    if (!memoryRefused && sessions.backpressure().isFeasible(total)) {
+      retryDemand = demand;
+    }
+    return willRetry();
+  }
+
+  public boolean willRetry() {
+    return retryDemand != null;
+  }
+
+  /** The demand for a command that learns its size as it runs: it doubles with each attempt. */
+  public long escalate(long bytes) {
+    lastDemandBytes = Math.max(Math.max(bytes, Session.BURST_OUTPUT_BYTES), 2 * lastDemandBytes);
+    return lastDemandBytes;
+  }
+
+  /** Continues after a wait for memory: with the memory, or to refuse the request. */
+  void endWait(boolean granted) {
+    memoryRefused = !granted;
+    if (!awaitsInputMemory) {
+      session.runPostponed();
+    } else if (granted) {
+      growInput();
+    } else if (!session.parser().skipRequest()) {
+      sessions.inputFindsNoRoom(session);
+    }
+    awaitsInputMemory = false;
+    session.continueNow();
+  }
+
+  /** A read whose reply did not fit is repeated or refused; other commands lose the connection. */
+  void recoverFromOverflow(OutputBuffer output) {
+    long bytes = output.droppedBytes();
+    Command lastCommand = session.lastCommand();
+    boolean repeatable =
+        lastCommand != null
+            && !lastCommand.spec().has(CommandFlag.RUNS_SCRIPT)
+            && (lastCommand.spec().has(CommandFlag.READONLY)
+                || REPEATABLE.contains(lastCommand.fullName()));
+    if (!repeatable
+        || session.isBlocked()
+        || session.inTransaction()
+        || output.pendingBytes() + bytes >= session.hardLimitBytes()) {
+      return;
+    }
+    output.resume();
+    if (!retryWith(
+        MemoryDemand.ofBuffers(escalate(bytes + bytes / 16) + sessions.budget().floorBytes()))) {
+      session.reply().error(sessions.budget().refusal());
+    }
+  }
+
+  void requestEnded() {
+    memoryRefused = false;
+    lastDemandBytes = 0;
+    sessions.backpressure().requestEnded(session);
+  }
+
+  /** Queues the client for what its command lacked. */
+  void awaitRetry() {
+    sessions.backpressure().add(session, retryDemand, false);
+    retryDemand = null;
+  }
+
+  boolean awaitsInput() {
+    return awaitsInputMemory;
+  }
+
+  boolean isRefused() {
+    return memoryRefused;
+  }
+}

@@ -1,0 +1,230 @@
+package io.vigil.core.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.resp.Reply;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The degradation order, on a node with 32 MiB for data and a reserve of 4 MiB. */
+class MemoryPressureTest {
+  private static final int MIB = 1 << 20;
+  private static final String OK = "+OK\r\n";
+  private static final String REFUSED = "vigil_memory_budget (37748736 bytes)";
+
+  private final CommandTester tester = new CommandTester("save \"\"\nrepl-diskless-sync-delay 0");
+  private final MemoryBudget budget = tester.node().sessions().budget();
+  private final List<TestClient> clients = new ArrayList<>();
+
+  MemoryPressureTest() {
+    tester.node().keyspace().memory().setLimitBytes(32 * MIB);
+  }
+
+  @AfterEach
+  void everythingChargedIsReturned() {
+    clients.forEach(TestClient::hangUp);
+    tester.client().hangUp();
+    tester.world().advanceMs(200);
+    assertThat(budget.bufferBytes()).isEqualTo(tester.node().memory().serverBufferBytes());
+    tester.node().keyspace().verify();
+  }
+
+  private List<TestClient> connect(int count) {
+    List<TestClient> made = IntStream.range(0, count).mapToObj(i -> tester.connect()).toList();
+    clients.addAll(made);
+    return made;
+  }
+
+  /** Sends as a socket would, within read limits and pauses, and returns each client's reply. */
+  private List<String> upload(List<TestClient> senders, String request) {
+    int[] sent = new int[senders.size()];
+    List<String> replies = new ArrayList<>();
+    for (int step = 0; step < 100_000 && replies.size() < sent.length; step++) {
+      for (int i = 0; i < sent.length; i++) {
+        TestClient sender = senders.get(i);
+        if (sent[i] < request.length() && !sender.isReadingPaused()) {
+          int length = Math.min(Math.min(65_536, sender.readLimit()), request.length() - sent[i]);
+          sender.arrives(request.substring(sent[i], sent[i] + length));
+          sent[i] += length;
+        }
+        assertThat(budget.freeBytes()).isNotNegative();
+        String reply = sender.takeText();
+        if (!reply.isEmpty()) {
+          replies.add(reply);
+        }
+      }
+      tester.world().advanceMs(1);
+    }
+    assertThat(replies.size()).as("replies").isEqualTo(sent.length);
+    return replies;
+  }
+
+  private String call(String... request) {
+    return upload(List.of(tester.client()), TestClient.encode(request)).getFirst();
+  }
+
+  private void write(int mib, int valueBytes) {
+    String value = "v".repeat(valueBytes);
+    for (int i = 0; i < mib * MIB / valueBytes; i++) {
+      assertThat(call("SET", valueBytes + ":" + i, value)).isEqualTo(OK);
+    }
+  }
+
+  private void fillCache() {
+    tester.configure("maxmemory-policy", "allkeys-random");
+    write(40, 8000);
+  }
+
+  @Test
+  void halfReadRequestsTakeTurns() {
+    write(20, 8000);
+    List<String> request = new ArrayList<>(List.of("EXISTS"));
+    request.addAll(Collections.nCopies(100, "k".repeat(10_000)));
+    assertThat(upload(connect(40), TestClient.encode(request.toArray(String[]::new))))
+        .containsOnly(":0\r\n");
+    assertThat(upload(connect(40), TestClient.encode("SET", "k", "v".repeat(MIB))))
+        .containsOnly(OK);
+  }
+
+  @Test
+  void aRequestThatCanNeverFitIsRefusedAndTheConnectionStaysUsable() {
+    fillCache();
+    String keys = call("DBSIZE");
+    assertThat(call("SET", "k", "v".repeat(25 * MIB))).startsWith("-OOM ").contains(REFUSED);
+    assertThat(call("DBSIZE")).isEqualTo(keys);
+  }
+
+  @Test
+  void stalledSendersAreClosedWhenOthersNeedTheirMemory() {
+    String start = TestClient.encode("SET", "k", "v".repeat(4 * MIB)).substring(0, 65_536);
+    connect(8).forEach(sender -> sender.sendRaw(start));
+    assertThat(call("SET", "k", "v".repeat(4 * MIB))).isEqualTo(OK);
+    assertThat(clients).anyMatch(TestClient::isClosed);
+  }
+
+  @Test
+  void slowReadersAreThrottledAndLoseNothing() {
+    call("SET", "k", "v".repeat(100_000));
+    for (TestClient reader : connect(10)) {
+      reader.stopReading();
+      reader.sendRaw("GET k\r\n".repeat(50));
+    }
+    assertThat(clients).anyMatch(TestClient::isReadingPaused);
+    assertThat(call("SET", "other", "1")).isEqualTo(OK);
+    for (TestClient reader : clients.reversed()) {
+      reader.startReading();
+      reader.pump();
+      assertThat(reader.takeText().length()).isEqualTo(50 * 100_011);
+    }
+  }
+
+  @Test
+  void aThrottledClientThatNeverReadsIsClosed() {
+    call("SET", "k", "v".repeat(100_000));
+    TestClient reader = connect(1).getFirst();
+    reader.stopReading();
+    reader.sendRaw("GET k\r\n".repeat(500));
+    tester.world().advanceMs(9_000);
+    assertThat(reader.isClosed()).isFalse();
+    tester.world().advanceMs(2_000);
+    assertThat(reader.isClosed()).isTrue();
+  }
+
+  @Test
+  void aReplyThatCanNeverFitBecomesAnErrorInItsPlace() {
+    call("SET", "k", "v".repeat(MIB));
+    tester.client().sendRaw("KEYS x\r\nMGET" + " k".repeat(40) + "\r\nPING\r\n");
+    assertThat(tester.client().takeText())
+        .isEqualTo("*0\r\n-" + budget.refusal() + "\r\n+PONG\r\n");
+  }
+
+  @Test
+  void subscribersShareOneCopy() {
+    connect(100).forEach(subscriber -> subscriber.raw("SUBSCRIBE", "news"));
+    String message = "m".repeat(500_000);
+    assertThat(call("PUBLISH", "news", message)).isEqualTo(":100\r\n");
+    assertThat(budget.bufferBytes()).isLessThan(3 * MIB);
+    String expected = TestClient.encode("message", "news", message);
+    assertThat(clients).allMatch(subscriber -> subscriber.takeText().equals(expected));
+  }
+
+  @Test
+  void aTransactionThatDoesNotFitChangesNothing() {
+    write(16, 8000);
+    call("MULTI");
+    for (int i = 0; i < 30; i++) {
+      assertThat(call("RPUSH", "list", "v".repeat(400_000))).isEqualTo("+QUEUED\r\n");
+    }
+    assertThat(call("EXEC")).startsWith("-EXECABORT").contains("OOM");
+    assertThat(call("EXISTS", "list")).isEqualTo(":0\r\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0", "1gb"})
+  void aCacheEvictsAtTheEffectiveLimitWhateverIsWrittenWhere(String maxmemory) {
+    tester.configure("maxmemory", maxmemory);
+    fillCache();
+    assertThat(call("INFO", "memory")).contains("vigil_maxmemory_effective:" + 28 * MIB);
+    assertThat(tester.node().memory().dataBytes()).isBetween(27L * MIB, 29L * MIB);
+    write(10, 3000);
+    call("SELECT", "1");
+    write(20, 5000);
+    assertThat(call("SETRANGE", "sparse", "6000000", "x")).isEqualTo(":6000001\r\n");
+  }
+
+  @Test
+  void aFullCacheEvictsForAValueLargerThanTheReserve() {
+    fillCache();
+    assertThat(call("SET", "large", "v".repeat(5 * MIB))).isEqualTo(OK);
+  }
+
+  @Test
+  void aStalledReplicaDoesNotStopACache() {
+    TestClient replica = tester.follower();
+    clients.add(replica);
+    replica.stopReading();
+    fillCache();
+    assertThat(replica.isClosed()).isFalse();
+    assertThat(tester.node().stream().spilledBytes()).isGreaterThan(35L * MIB);
+  }
+
+  @Test
+  void aStreamedDumpRestoresAndOneThatDoesNotFitIsAnErrorEvenInExec() {
+    call("SETRANGE", "k", "5000000", "x");
+    String payload = ((Reply.Bulk) tester.run("DUMP", "k")).text();
+    assertThat(payload.length()).isGreaterThan(5_000_000);
+    assertThat(call("RESTORE", "copy", "0", payload)).isEqualTo(OK);
+    assertThat(call("GETRANGE", "copy", "5000000", "-1")).isEqualTo("$1\r\nx\r\n");
+    call("SETRANGE", "k", "18000000", "x");
+    tester.client().send("MULTI").send("INCR", "n").raw("DUMP", "k");
+    assertThat(call("EXEC")).startsWith("*2\r\n:1\r\n-OOM").contains(REFUSED);
+    assertThat(call("MIGRATE", "10.0.0.9", "7009", "k", "0", "5000")).contains(REFUSED);
+  }
+
+  @Test
+  void theStartupLogWarnsOfAMaxmemoryBeyondTheHeap() {
+    assertThat(new CommandTester("maxmemory 2gb\nmaxmemory-policy allkeys-lru").world().logged())
+        .contains(
+            "Effective maxmemory is 992.00M (allkeys-lru). The heap cannot hold the configured"
+                + " 2.00G.");
+  }
+
+  @Test
+  void aSentinelReconfiguresANodeThatIsOutOfMemory() {
+    call("SET", "k", "v");
+    tester.configure("maxmemory", "1");
+    TestClient other = connect(1).getFirst();
+    assertThat(other.send("MULTI").raw("SLAVEOF", "NO", "ONE")).contains("-OOM");
+    call("CLIENT", "SETNAME", "sentinel-0123abcd-cmd");
+    tester.client().sendRaw("MULTI\r\nSLAVEOF NO ONE\r\nCLIENT KILL TYPE normal\r\nEXEC\r\n");
+    assertThat(tester.client().takeText()).endsWith("*2\r\n+OK\r\n:1\r\n");
+    assertThat(tester.client().send("MULTI").raw("SET", "k", "w")).contains("-OOM");
+  }
+}
