@@ -1,6 +1,7 @@
 """Builds Vigil and runs its tests: the fast tier, or with --all every test. Logs go to target/tests."""
 
 import argparse
+import fcntl
 import os
 import shutil
 import signal
@@ -81,6 +82,15 @@ def report(jobs: list[Job], notes: list[str]) -> Count:
     return total
 
 
+def lock_clone() -> None:
+    """A second run would replace this one's classes and logs. The lock ends with the process."""
+    LOGS.parent.mkdir(exist_ok=True)
+    try:
+        fcntl.flock(os.open(LOGS.with_suffix(".lock"), os.O_CREAT | os.O_WRONLY, 0o666), fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        sys.exit("vigil test: another test run is using this clone")
+
+
 def main() -> int:
     options = parse_options()
     isolated = subprocess.call([plan.ISOLATE, "true"]) == 0
@@ -89,6 +99,7 @@ def main() -> int:
         print(*(f"{job.kind:15} {job.name}" for job in jobs), sep="\n")
         return 0
 
+    lock_clone()
     started = time.monotonic()
     if not options.no_build:
         print("building, with the static checks of Java", flush=True)
