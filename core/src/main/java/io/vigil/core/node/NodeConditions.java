@@ -28,8 +28,8 @@ final class NodeConditions implements Conditions {
 
   /** Clients take the first word for a sign to ask the Sentinels where the primary is now. */
   private static final String NOT_LENT =
-      "READONLY You can't write against this master: fewer Sentinels than"
-          + " 'vigil-min-sentinels-to-write' have lately let it.";
+      "READONLY You can't write against this master: it holds leases from fewer"
+          + " Sentinels than 'vigil-min-sentinels-to-write'.";
 
   /** A snapshot may always hold so much, or that share of the limit of all data if it is less. */
   private static final long LEAST_SNAPSHOT_BYTES = 64 * 1024 * 1024;

@@ -112,10 +112,10 @@ public final class MigrateCommand {
             key(3).rw().access().delete(),
             keyword("KEYS", -2).range(-1, 1, 0).rw().access().delete().incomplete())
         .keyFinder(MigrateCommand::findKeys)
-        .history("3.0.0", "Takes the options COPY and REPLACE.")
-        .history("3.0.6", "Takes the option KEYS.")
-        .history("4.0.7", "Takes the option AUTH.")
-        .history("6.0.0", "Takes the option AUTH2.")
+        .history("3.0.0", "Accepts the options COPY and REPLACE.")
+        .history("3.0.6", "Accepts the option KEYS.")
+        .history("4.0.7", "Accepts the option AUTH.")
+        .history("6.0.0", "Accepts the option AUTH2.")
         .arguments(
             arg("host", STRING),
             arg("port", INTEGER),
@@ -129,8 +129,8 @@ public final class MigrateCommand {
         .tips("nondeterministic_output")
         .summary("Moves keys to another server.")
         .complexity(
-            "This command does the work of DUMP and DEL here and of RESTORE there, for every key,"
-                + " and sends the values in between")
+            "The cost of DUMP and DEL on the source and RESTORE on the target for each"
+                + " key, plus the transfer")
         .handler(this::migrate);
   }
 
@@ -195,7 +195,7 @@ public final class MigrateCommand {
     }
     if (!in.mayBlock()) {
       throw new CommandError(
-          "ERR MIGRATE cannot run inside a transaction or a script: its reply comes later");
+          "ERR MIGRATE cannot run inside a transaction or a script: it is asynchronous");
     }
     Request request =
         new Request(

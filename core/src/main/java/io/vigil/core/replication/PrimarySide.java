@@ -638,7 +638,7 @@ public final class PrimarySide {
                   Locale.ROOT,
                   "RDB transfer completed, rdb only replica (%s) should be disconnected asap",
                   replica.name()));
-      replica.session().closeAfterReply("only the data file was asked for");
+      replica.session().closeAfterReply("only the RDB file was requested");
       return;
     }
     replica.state = Replica.State.ONLINE;

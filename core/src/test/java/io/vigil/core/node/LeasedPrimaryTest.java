@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 /** A primary that takes writes only while two Sentinels let it. */
 class LeasedPrimaryTest {
   private static final String REFUSED =
-      "-READONLY You can't write against this master: fewer Sentinels than"
-          + " 'vigil-min-sentinels-to-write' have lately let it.\r\n";
+      "-READONLY You can't write against this master: it holds leases from fewer Sentinels than"
+          + " 'vigil-min-sentinels-to-write'.\r\n";
 
   private final CommandTester tester = new CommandTester("vigil-min-sentinels-to-write 2\n");
 
