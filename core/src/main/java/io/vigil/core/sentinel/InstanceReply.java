@@ -45,9 +45,10 @@ final class InstanceReply {
   private void addCommon(Instance instance) {
     InstanceLink link = instance.link;
     add("name", instance.announcedName());
-    add("ip", instance.sentinel.announced(instance.address).host());
-    add("port", instance.address.port());
-    add("runid", instance.runId == null ? "" : instance.runId);
+    Instance serving = serving(instance);
+    add("ip", instance.sentinel.announced(serving.address).host());
+    add("port", serving.address.port());
+    add("runid", serving.runId == null ? "" : serving.runId);
     add("flags", instance.flags());
     add("link-pending-commands", link.pendingCommands);
     add("link-refcount", link.userCount());
@@ -64,6 +65,18 @@ final class InstanceReply {
       add("o-down-time", nowMs - primary.objectivelyDownSinceMs);
     }
     add("down-after-milliseconds", instance.downAfterMs());
+  }
+
+  /**
+   * redis-py finds the primary by SENTINEL MASTERS and skips it only if it is down. One that has
+   * handed over is up but read-only, so its successor is named before the failover ends.
+   */
+  private static Instance serving(Instance instance) {
+    return instance instanceof MonitoredPrimary primary
+            && !primary.subjectivelyDown
+            && !primary.currentAddress().equals(primary.address)
+        ? primary.failover.promoted()
+        : instance;
   }
 
   private void addDataNode(DataNode node) {
