@@ -12,6 +12,7 @@ import io.vigil.core.cluster.BusMessage.Plain;
 import io.vigil.core.cluster.BusMessage.Publication;
 import io.vigil.core.cluster.BusMessage.Rumour;
 import io.vigil.core.cluster.BusMessage.Type;
+import io.vigil.core.propagation.Position;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -58,6 +59,9 @@ final class BusCodec {
   private static final int HUMAN_NAME = 1;
   private static final int FORGOTTEN = 2;
   private static final int SHARD_ID = 3;
+
+  /** Vigil's own, far from the numbers that Redis and Valkey assign. */
+  private static final int POSITION = 0x5601;
 
   private BusCodec() {}
 
@@ -143,9 +147,14 @@ final class BusCodec {
   private static int extensionBytes(Extensions extensions) {
     int bytes = textExtensionBytes(extensions.hostname());
     bytes += textExtensionBytes(extensions.humanName());
+    bytes += textExtensionBytes(positionText(extensions));
     bytes += extensions.shardId() == null ? 0 : EXTENSION_HEAD_BYTES + ClusterNode.ID_LENGTH;
     int forgotten = EXTENSION_HEAD_BYTES + ClusterNode.ID_LENGTH + Long.BYTES;
     return bytes + forgotten * extensions.forgotten().size();
+  }
+
+  private static String positionText(Extensions extensions) {
+    return extensions.position() == null ? "" : extensions.position().encode();
   }
 
   private static int textExtensionBytes(String text) {
@@ -172,6 +181,7 @@ final class BusCodec {
       putText(out, extensions.shardId(), ClusterNode.ID_LENGTH);
       count++;
     }
+    count += putTextExtension(out, POSITION, positionText(extensions));
     out.putShort(EXTENSIONS_AT, (short) count);
   }
 
@@ -333,6 +343,7 @@ final class BusCodec {
     String hostname = "";
     String humanName = "";
     String shardId = null;
+    Position position = null;
     List<Forgotten> forgotten = new ArrayList<>();
     int count = in.getShort(EXTENSIONS_AT) & 0xffff;
     for (int i = 0; i < count; i++) {
@@ -351,11 +362,12 @@ final class BusCodec {
         case HUMAN_NAME -> humanName = name(data, in);
         case FORGOTTEN -> forgotten.add(forgotten(in, type, data));
         case SHARD_ID -> shardId = text(data, in);
+        case POSITION -> position = Position.parse(text(data, in));
         default -> {} // Of a version still newer.
       }
       in.position(end);
     }
-    return new Extensions(hostname, humanName, shardId, forgotten);
+    return new Extensions(hostname, humanName, shardId, forgotten, position);
   }
 
   private static Forgotten forgotten(ByteBuffer in, Type type, int data) throws MalformedMessage {

@@ -1,5 +1,6 @@
 package io.vigil.core.cluster;
 
+import io.vigil.core.propagation.Position;
 import java.util.BitSet;
 import java.util.List;
 
@@ -59,6 +60,21 @@ record BusMessage(Type type, Header header, Body body) {
 
   /** In {@link Header#marks}, of Vigil alone: all extensions are understood. */
   static final int READS_EXTENSIONS = 1 << 16;
+
+  /** Vigil only, like the marks below: the sender reads positions and can be fenced. */
+  static final int READS_POSITION = 1 << 17;
+
+  /** The sender is a candidate and asks the other replicas of its shard to stop replicating. */
+  static final int FENCING = 1 << 18;
+
+  /** The sender has stopped replicating at the receiver's request. */
+  static final int FENCED = 1 << 19;
+
+  /** The sender is a primary that restarted with less data than a replica holds. */
+  static final int STEPPING_DOWN = 1 << 20;
+
+  /** The sender has {@code vigil-min-replicas-to-answer} set. */
+  static final int WAITS_FOR_REPLICAS = 1 << 21;
 
   /**
    * Who speaks, and how it is.
@@ -122,9 +138,19 @@ record BusMessage(Type type, Header header, Body body) {
    * @param humanName empty for none
    * @param shardId null where it is not told
    * @param forgotten nodes that are not to be let in again for a while
+   * @param position the sender's replication position; null unless both are Vigil nodes of a shard
    */
-  record Extensions(String hostname, String humanName, String shardId, List<Forgotten> forgotten) {
+  record Extensions(
+      String hostname,
+      String humanName,
+      String shardId,
+      List<Forgotten> forgotten,
+      Position position) {
     static final Extensions NONE = new Extensions("", "", null, List.of());
+
+    Extensions(String hostname, String humanName, String shardId, List<Forgotten> forgotten) {
+      this(hostname, humanName, shardId, forgotten, null);
+    }
   }
 
   /** A node that was told to go, and for how many seconds more it must stay away. */

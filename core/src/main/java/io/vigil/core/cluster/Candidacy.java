@@ -2,6 +2,8 @@ package io.vigil.core.cluster;
 
 import io.vigil.core.base.Rng;
 import io.vigil.core.env.Log;
+import io.vigil.core.propagation.Position;
+import io.vigil.core.session.ClientPause.Purpose;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -11,7 +13,7 @@ import java.util.Set;
  * primaries for their votes and takes the slots when more than half have given theirs.
  *
  * <pre>
- *   primary FAILED --delay by rank--> ask, and ask again --majority--> PRIMARY
+ *   primary FAILED --fence, delay----> ask, and ask again --majority--> PRIMARY
  *        ^                                   |
  *        '---- no majority in time: once more after twice that time
  * </pre>
@@ -22,7 +24,8 @@ import java.util.Set;
  * everybody knows by then that the primary has failed; here who does not know yet is asked again.
  */
 final class Candidacy {
-  private static final int FIXED_DELAY_MS = 100;
+  static final int FIXED_DELAY_MS = 100;
+
   private static final int RANDOM_DELAY_MS = 20;
   private static final int RANK_DELAY_MS = 1000;
   private static final int TIE_DELAY_MS = 200;
@@ -67,6 +70,9 @@ final class Candidacy {
         "Disconnected from master for longer than allowed. Please check the"
             + " 'cluster-replica-validity-factor' configuration option."),
     OTHER_DATA("The master went before it had sent its data: what this node has is of another."),
+    NEVER_SYNCED("This replica has never completed a sync with its master."),
+    NOT_AHEAD("The restarted master waits for a replica with newer data than this one."),
+    SIBLINGS("Waiting for the other replicas to stop replicating and to pass on their data."),
     DELAY("Waiting the delay before I can start a new failover."),
     EXPIRED("Failover attempt expired."),
     VOTES("Waiting for votes, but majority still not reached.");
@@ -99,24 +105,15 @@ final class Candidacy {
     if (cluster.server.isOccupied()) {
       return;
     }
-    ClusterNode primary = map.myself().primary;
-    boolean ordered = cluster.handover.isReady();
-    if (!map.myself().isReplica() || primary == null || primary.slotCount == 0) {
+    if (!isWanted()) {
       obstacle = Obstacle.NONE;
+      withdraw();
       return;
     }
-    boolean needed =
-        primary.is(NodeFlag.FAILED) && !cluster.settings.clusterReplicaNoFailover.get();
-    if (!needed && !ordered) {
-      obstacle = Obstacle.NONE;
-      return;
-    }
-    if (!ordered && cluster.server.holdsOtherData()) {
-      hindered(Obstacle.OTHER_DATA);
-      return;
-    }
-    if (!ordered && hasOldData()) {
-      hindered(Obstacle.OLD_DATA);
+    Obstacle unfit = cluster.handover.isReady() ? Obstacle.NONE : dataObstacle();
+    if (unfit != Obstacle.NONE) {
+      hindered(unfit);
+      withdraw();
       return;
     }
     long ageMs = cluster.nowMs() - startMs;
@@ -124,13 +121,17 @@ final class Candidacy {
       plan();
       return;
     }
-    if (!asked && !cluster.handover.isActive()) {
+    if (!asked && !asking && !cluster.handover.isActive()) {
       reconsiderRank();
     }
     if (cluster.nowMs() < startMs) {
       hindered(Obstacle.DELAY);
     } else if (ageMs > timeoutMs()) {
       hindered(Obstacle.EXPIRED);
+      withdraw();
+    } else if (!asked && !asking && !cluster.fencing.prepare()) {
+      startMs = cluster.nowMs();
+      hindered(Obstacle.SIBLINGS);
     } else if (!asked) {
       ask();
     } else if (voters.size() >= cluster.health.quorum()) {
@@ -141,7 +142,42 @@ final class Candidacy {
     }
   }
 
-  private long timeoutMs() {
+  private boolean isWanted() {
+    ClusterNode primary = map.myself().primary;
+    if (!map.myself().isReplica() || primary == null || primary.slotCount == 0) {
+      return false;
+    }
+    return cluster.handover.isReady()
+        || primary.is(NodeFlag.FAILED) && !cluster.settings.clusterReplicaNoFailover.get();
+  }
+
+  private Obstacle dataObstacle() {
+    if (cluster.server.holdsOtherData()) {
+      return Obstacle.OTHER_DATA;
+    }
+    if (!cluster.isSynced()) {
+      return Obstacle.NEVER_SYNCED;
+    }
+    // However old the data are, they are newer than the primary's.
+    if (cluster.server.isAheadOfPrimary() || cluster.fencing.catchUpSource() != null) {
+      return Obstacle.NONE;
+    }
+    ClusterNode primary = map.myself().primary;
+    if (primary.has(BusMessage.STEPPING_DOWN) && primary.isConnected()) {
+      return Obstacle.NOT_AHEAD;
+    }
+    return hasOldData() ? Obstacle.OLD_DATA : Obstacle.NONE;
+  }
+
+  /** Lifts the fences. Votes that were requested under them must not count afterwards. */
+  private void withdraw() {
+    cluster.fencing.end();
+    if (cluster.nowMs() - startMs <= timeoutMs()) {
+      startAnew();
+    }
+  }
+
+  long timeoutMs() {
     return Math.max(2 * cluster.timeoutMs(), LEAST_TIMEOUT_MS);
   }
 
@@ -172,6 +208,11 @@ final class Candidacy {
             + ", offset "
             + cluster.server.offset()
             + ").");
+    // A paused replica has received writes that it has not applied yet.
+    cluster.server.resumeWrites(Purpose.CLIENT_COMMAND);
+    if (!cluster.handover.isReady() || cluster.handover.isForced()) {
+      cluster.fencing.begin();
+    }
     // The other replicas learn how far this one is, and answer how far they are.
     cluster.gossip.ping(map.myself().primary.replicas);
     cluster.env.timers().schedule(startMs - nowMs, this::step);
@@ -182,9 +223,16 @@ final class Candidacy {
     int better = 0;
     for (ClusterNode replica : map.myself().primary.replicas) {
       boolean competes = replica != map.myself() && !replica.is(NodeFlag.NO_FAILOVER);
-      better += competes && replica.offset > cluster.server.offset() ? 1 : 0;
+      better += competes && isAhead(replica) ? 1 : 0;
     }
     return better;
+  }
+
+  private boolean isAhead(ClusterNode replica) {
+    Position theirs = replica.position;
+    return theirs == null
+        ? replica.offset > cluster.server.offset()
+        : replica.mayBeSynced() && theirs.isAfter(cluster.server.position());
   }
 
   /** How many have as much, and go first as their id is smaller. */

@@ -17,6 +17,8 @@ import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.observe.config.ConfigError;
 import io.vigil.core.observe.config.ConfigRegistry;
 import io.vigil.core.observe.config.Settings;
+import io.vigil.core.propagation.Position;
+import io.vigil.core.session.ClientPause.Purpose;
 import io.vigil.core.session.Session;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -35,6 +37,8 @@ import java.util.List;
  *                     Locator ----+                             where each node is
  *                     SlotClaims -+                             who serves a slot
  *                     Voting -----+-- Candidacy, Handover       who takes the place of a primary
+ *                                 |-- Fencing, RestartRecovery  that the successor has the data
+ *                                 |-- Upstream                  whom a replica syncs from
  *                                 |-- ReplicaMigration          who guards which primary
  *                                 |-- SlotMigrations            slots that change hands with their keys
  *                                 '-- Health                    whether clients are served
@@ -69,6 +73,11 @@ public final class Cluster {
   final SlotClaims claims;
   final Candidacy candidacy;
   final Handover handover;
+  final Upstream upstream;
+  final Fencing fencing;
+  final ReplicaFence fence;
+  final PendingElections elections;
+  final RestartRecovery recovery;
   final SlotCleaner cleaner;
   final SlotMigrations migrations;
   final SlotUsage usage = new SlotUsage();
@@ -114,6 +123,11 @@ public final class Cluster {
     this.voting = new Voting(this);
     this.candidacy = new Candidacy(this, rng);
     this.handover = new Handover(this);
+    this.upstream = new Upstream(this);
+    this.fencing = new Fencing(this);
+    this.fence = new ReplicaFence(this);
+    this.elections = new PendingElections(this);
+    this.recovery = new RestartRecovery(this);
     this.migration = new ReplicaMigration(this);
     this.migrations = new SlotMigrations(this);
     this.cleaner = new SlotCleaner(this);
@@ -187,6 +201,7 @@ public final class Cluster {
     started = true;
     lookedMs = nowMs();
     locator.start();
+    recovery.tick();
     adoptKeys();
     cleaner.resume();
     timer = env.timers().schedule(TICK_MS, this::tick);
@@ -355,7 +370,11 @@ public final class Cluster {
     }
     locator.tick();
     claims.leaveReplica();
-    followPrimary();
+    recovery.tick();
+    elections.tick();
+    fence.tick();
+    fencing.tick();
+    upstream.update();
     handover.tick();
     candidacy.step();
     migration.tick();
@@ -365,16 +384,21 @@ public final class Cluster {
     }
   }
 
-  /** A replica may have heard only by now where its primary is, or that it has moved. */
-  void followPrimary() {
-    ClusterNode primary = map.myself().primary;
-    if (primary == null || primary.address.host().isEmpty()) {
-      return;
-    }
-    NodeAddress address = primary.address;
-    if (!(address.host() + ":" + address.port()).equals(server.followed())) {
-      server.follow(address.host(), address.port());
-    }
+  // ---- replication
+
+  /** Runs {@code sync} once the server at {@code peerAddress} is known to be the right node. */
+  public void verifySyncSource(String peerAddress, Runnable sync) {
+    upstream.verify(peerAddress, sync);
+  }
+
+  /** True if this node holds a complete copy of its shard's data, however old. */
+  boolean isSynced() {
+    return server.position().has(Position.SYNCED)
+        || plantedBug == PlantedBug.CLUSTER_UNSYNCED_REPLICA_PROMOTED;
+  }
+
+  boolean waitsForReplicas() {
+    return settings.vigilMinReplicasToAnswer.get() > 0;
   }
 
   // ---- messages
@@ -387,7 +411,6 @@ public final class Cluster {
   BusMessage message(Type type, int marks, Body body) {
     ClusterNode self = map.myself();
     ClusterNode shard = self.isReplica() && self.primary != null ? self.primary : self;
-    boolean paused = self.isPrimary() && handover.isActive();
     Header header =
         new Header(
             self.id,
@@ -399,8 +422,17 @@ public final class Cluster {
             announcement.address(),
             self.flags,
             !health.isOk(),
-            paused ? marks | BusMessage.PAUSED : marks);
+            marks | stateMarks());
     return new BusMessage(type, header, body);
+  }
+
+  private int stateMarks() {
+    return BusMessage.READS_POSITION
+        | (map.myself().isPrimary() && handover.isActive() ? BusMessage.PAUSED : 0)
+        | (fencing.isActive() ? BusMessage.FENCING : 0)
+        | (fencing.isActive() && handover.isForced() ? BusMessage.FORCED : 0)
+        | (recovery.isSteppingDown() ? BusMessage.STEPPING_DOWN : 0)
+        | (waitsForReplicas() ? BusMessage.WAITS_FOR_REPLICAS : 0);
   }
 
   void broadcast(Type type, int marks, Body body) {
@@ -442,6 +474,7 @@ public final class Cluster {
       }
       if (sender != null && sender != map.myself() && !sender.is(NodeFlag.HANDSHAKE)) {
         learnProgress(sender, message.header());
+        elections.heard(sender, message);
       }
       if (message.type().isGreeting()) {
         greetings.received(link, message, sender);
@@ -494,12 +527,16 @@ public final class Cluster {
 
   private void learnProgress(ClusterNode sender, Header header) {
     map.currentEpoch = Math.max(map.currentEpoch, header.currentEpoch());
+    if (!server.isOccupied()) {
+      claims.learnSuccessor(sender, header);
+    }
     // The epoch under which this node is followed is not the sender's.
     if (header.configEpoch() > sender.configEpoch && !claims.hasForgotten(sender, header)) {
       sender.configEpoch = header.configEpoch();
       changed();
     }
     sender.offset = header.offset();
+    sender.marks = header.marks();
     if (map.myself().primary == sender && header.has(BusMessage.PAUSED)) {
       handover.stoppedAt(header.offset());
     }
@@ -632,15 +669,27 @@ public final class Cluster {
   /** This node, which serves no slot, becomes a replica of {@code primary}. */
   void follow(ClusterNode primary) {
     ClusterNode self = map.myself();
-    if (self.isPrimary()) {
+    boolean demoted = self.isPrimary();
+    if (demoted) {
       map.closeSlots();
       migrations.endAll(State.FAILED, "This node has become a replica");
     }
     map.follow(self, primary);
     candidacy.startAnew();
+    fencing.end();
+    fence.clear();
+    if (demoted && plantedBug != PlantedBug.CLUSTER_BLOCKED_CLIENTS_NOT_REDIRECTED) {
+      // Blocked clients get MOVED now; the role change would fail them with UNBLOCKED.
+      server.reviewWaitingClients();
+      server.closeBlockedClients();
+    }
     boolean sameShard = self.shardId.equals(primary.shardId);
     self.shardId = primary.shardId.isEmpty() ? self.shardId : primary.shardId;
-    followPrimary();
+    upstream.update();
+    if (demoted) {
+      // A pause that prepared the failover would now hold up redirections and replication.
+      server.resumeWrites(Purpose.CLIENT_COMMAND);
+    }
     if (!sameShard) {
       server.disownData();
       map.unserved.clear();
@@ -663,8 +712,7 @@ public final class Cluster {
   /** This replica is the primary of these slots from now on, under the epoch that it has. */
   void lead(BitSet slots) {
     ClusterNode self = map.myself();
-    map.lead(self);
-    server.lead();
+    becomePrimary();
     slots.stream()
         .forEach(
             slot -> {
@@ -676,6 +724,13 @@ public final class Cluster {
     cleaner.resume();
     // Others hear of it once it is on disk, or cannot be: they have elected this node.
     file.save(error -> gossip.announce(map.nodes()));
+  }
+
+  private void becomePrimary() {
+    map.lead(map.myself());
+    fencing.end();
+    fence.clear();
+    server.lead(map.myself().configEpoch);
   }
 
   /** Starts to make one cluster of this node's and that of the node at an address. */
@@ -701,8 +756,7 @@ public final class Cluster {
   void reset(boolean hard) {
     ClusterNode self = map.myself();
     if (self.isReplica()) {
-      map.lead(self);
-      server.lead();
+      becomePrimary();
       server.deleteAllKeys();
     }
     map.closeSlots();

@@ -347,7 +347,12 @@ public final class ClusterCommands {
       throw new CommandError(
           "ERR To set a master the node must be empty and without assigned slots.");
     }
+    boolean wasEmptyPrimary = self.isPrimary();
     cluster.follow(primary);
+    if (wasEmptyPrimary) {
+      // After CLUSTER RESET it may still have the shard's id, but none of its data.
+      cluster.server.disownData();
+    }
     okOnceSaved(in);
   }
 
@@ -376,6 +381,11 @@ public final class ClusterCommands {
     if (!forced && (self.primary.is(NodeFlag.FAILED) || self.primary.link == null)) {
       throw new CommandError("ERR Master is down or failed, please use CLUSTER FAILOVER FORCE");
     }
+    if (forced && !takeover && !cluster.isSynced() && hasLiveCopy(self.primary)) {
+      throw new CommandError(
+          "ERR This replica has never completed a sync and another node has the data. CLUSTER"
+              + " FAILOVER TAKEOVER would discard them");
+    }
     if (takeover) {
       cluster.takeOver();
       okOnceSaved(in);
@@ -383,6 +393,15 @@ public final class ClusterCommands {
       cluster.handover.begin(forced);
       in.reply().ok();
     }
+  }
+
+  private static boolean hasLiveCopy(ClusterNode primary) {
+    return isLive(primary)
+        || primary.replicas.stream().anyMatch(node -> isLive(node) && node.mayBeSynced());
+  }
+
+  private static boolean isLive(ClusterNode node) {
+    return node.isConnected() && !node.isDoubted();
   }
 
   private CommandSpec reset() {

@@ -134,6 +134,7 @@ final class ClusterMap {
 
   /** {@code node} says that it is a replica, of somebody unknown here. */
   void becomeReplica(ClusterNode node) {
+    node.votedMs = ClusterNode.NEVER;
     node.set(NodeFlag.PRIMARY, false);
     node.set(NodeFlag.WANTS_REPLICAS, false);
     node.set(NodeFlag.REPLICA, true);

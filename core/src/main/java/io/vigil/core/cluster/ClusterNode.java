@@ -1,6 +1,7 @@
 package io.vigil.core.cluster;
 
 import io.vigil.core.base.KeySlot;
+import io.vigil.core.propagation.Position;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
@@ -65,6 +66,12 @@ final class ClusterNode {
   /** How far it is in the stream of its shard, as it last said. */
   long offset;
 
+  /** Its last reported position; null unless it is a Vigil node of this node's shard. */
+  Position position;
+
+  /** The {@link BusMessage.Header#marks} of its last message. */
+  int marks;
+
   /** The link that this node made, over which it asks; null while there is none. */
   BusLink link;
 
@@ -98,6 +105,15 @@ final class ClusterNode {
     return flag.in(flags);
   }
 
+  boolean has(int mark) {
+    return (marks & mark) != 0;
+  }
+
+  /** True if it is known to have completed a sync, or gives no way to tell. */
+  boolean mayBeSynced() {
+    return position == null || position.has(Position.SYNCED);
+  }
+
   void set(NodeFlag flag, boolean value) {
     flags = value ? flags | flag.bit() : flags & ~flag.bit();
   }
@@ -105,6 +121,11 @@ final class ClusterNode {
   /** False where clients cannot be redirected to it. */
   boolean hasAddress() {
     return is(NodeFlag.MYSELF) || !is(NodeFlag.NO_ADDRESS) && !address.host().isEmpty();
+  }
+
+  /** True while a link is up on which this very node has replied. */
+  boolean isConnected() {
+    return link != null && link.verified;
   }
 
   NodeAddress lastKnownAddress() {

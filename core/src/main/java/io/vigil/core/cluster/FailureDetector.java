@@ -87,7 +87,7 @@ final class FailureDetector {
     if (node.is(NodeFlag.SUSPECTED)) {
       node.set(NodeFlag.SUSPECTED, false);
       cluster.changed();
-    } else if (node.is(NodeFlag.FAILED)) {
+    } else if (node.is(NodeFlag.FAILED) && !node.has(BusMessage.STEPPING_DOWN)) {
       forgive(node);
     }
   }

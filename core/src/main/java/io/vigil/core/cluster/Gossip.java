@@ -5,6 +5,7 @@ import io.vigil.core.cluster.BusMessage.Extensions;
 import io.vigil.core.cluster.BusMessage.Greeting;
 import io.vigil.core.cluster.BusMessage.Rumour;
 import io.vigil.core.cluster.BusMessage.Type;
+import io.vigil.core.propagation.Position;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -52,7 +53,8 @@ final class Gossip {
       link.node.pingSentMs = cluster.nowMs();
     }
     Greeting greeting = new Greeting(rumours(), extensions(link.node));
-    cluster.bus.send(link, cluster.message(type, MARKS, greeting));
+    int marks = cluster.fence.holdsFor(link.node) ? MARKS | BusMessage.FENCED : MARKS;
+    cluster.bus.send(link, cluster.message(type, marks, greeting));
   }
 
   /** Sends a pong that nobody asked for: something about this node is new. */
@@ -128,8 +130,17 @@ final class Gossip {
     boolean all = receiver != null && receiver.takesExtensions;
     return all
         ? new Extensions(
-            self.hostname, self.humanName, self.shardId, cluster.forgotten.list(cluster.nowMs()))
+            self.hostname,
+            self.humanName,
+            self.shardId,
+            cluster.forgotten.list(cluster.nowMs()),
+            positionFor(receiver))
         : new Extensions(self.hostname, "", null, List.of());
+  }
+
+  private Position positionFor(ClusterNode receiver) {
+    boolean sameShard = receiver.shardPrimary() == cluster.map.myself().shardPrimary();
+    return sameShard && receiver.has(BusMessage.READS_POSITION) ? cluster.server.position() : null;
   }
 
   // ---- hearing
@@ -167,8 +178,7 @@ final class Gossip {
         !NodeFlag.NO_ADDRESS.in(rumour.flags())
             && !rumour.address().host().isEmpty()
             && !node.lastKnownAddress().equals(rumour.address());
-    boolean connected = node.link != null && node.link.verified;
-    if ((node.isDoubted() || !node.hasAddress()) && !connected && moved && !self) {
+    if ((node.isDoubted() || !node.hasAddress()) && !node.isConnected() && moved && !self) {
       cluster.locator.move(node, rumour.address());
     }
   }

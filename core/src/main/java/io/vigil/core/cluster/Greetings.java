@@ -28,6 +28,13 @@ final class Greetings {
   void received(BusLink link, BusMessage message, ClusterNode sender) {
     Type type = message.type();
     Header header = message.header();
+    Greeting greeting = (Greeting) message.body();
+    if (sender != null && sender != map.myself()) {
+      sender.position = greeting.extensions().position();
+      if (type == Type.PING && !cluster.server.isOccupied()) {
+        cluster.fence.pinged(sender, header);
+      }
+    }
     if (type != Type.PONG) {
       cluster.locator.learnOwnHost(link, type == Type.MEET);
       if (sender == null && type == Type.MEET) {
@@ -41,6 +48,8 @@ final class Greetings {
       return;
     }
     if (!link.isInbound() && type == Type.PONG) {
+      cluster.upstream.replied(link, header);
+      cluster.fencing.replied(link.node, header);
       link.verified = true;
       link.node.pongReceivedMs = cluster.nowMs();
       link.node.pingSentMs = ClusterNode.NEVER;
@@ -55,7 +64,6 @@ final class Greetings {
     }
     learnRole(sender, header);
     compareSlots(sender, header);
-    Greeting greeting = (Greeting) message.body();
     cluster.gossip.heard(sender, greeting.rumours());
     learnNames(sender, header, greeting.extensions());
   }
@@ -108,6 +116,9 @@ final class Greetings {
       }
       return;
     }
+    if (predatesPromotion(sender, header)) {
+      return;
+    }
     boolean forgotten = cluster.claims.hasForgotten(sender, header);
     if (sender.isPrimary()) {
       map.releaseAll(sender);
@@ -122,6 +133,19 @@ final class Greetings {
       map.follow(sender, primary);
       cluster.changed();
     }
+  }
+
+  /**
+   * True if a primary claims to follow its own replica under an older epoch. Either the message was
+   * delayed, or the sender restarted with an outdated nodes.conf and that replica will correct it.
+   */
+  private boolean predatesPromotion(ClusterNode sender, Header header) {
+    ClusterNode named = map.find(header.primary());
+    return sender.slotCount > 0
+        && header.configEpoch() < sender.configEpoch
+        && named != null
+        && named.primary == sender
+        && !named.isDoubted();
   }
 
   private void compareSlots(ClusterNode sender, Header header) {

@@ -18,7 +18,8 @@ import io.vigil.core.session.ClientPause.Purpose;
  * Redis passes over such a message from a primary.
  */
 final class Handover {
-  private static final int LIMIT_MS = 5000;
+  static final int LIMIT_MS = 5000;
+
   private static final int PAUSE_MS = 2 * LIMIT_MS;
   private static final int CHECK_MS = 5;
 
@@ -40,6 +41,7 @@ final class Handover {
   private long lastOffset = -1;
 
   private boolean ready;
+  private boolean forced;
 
   Handover(Cluster cluster) {
     this.cluster = cluster;
@@ -51,7 +53,13 @@ final class Handover {
 
   /** True when this replica may ask for votes although its primary works. */
   boolean isReady() {
-    return isActive() && ready;
+    // A process that was paused may see its votes before its next tick.
+    return isActive() && ready && cluster.nowMs() <= endMs;
+  }
+
+  /** True if the primary was not asked to pause its writes. */
+  boolean isForced() {
+    return isActive() && forced;
   }
 
   /** Ends it, done or not. */
@@ -63,6 +71,7 @@ final class Handover {
     successor = null;
     lastOffset = -1;
     ready = false;
+    forced = false;
   }
 
   // ---- at the replica
@@ -72,7 +81,12 @@ final class Handover {
     end();
     endMs = cluster.nowMs() + LIMIT_MS;
     ready = forced;
+    this.forced = forced;
+    // A paused replica does not apply the stream, so it could never catch up.
+    cluster.server.resumeWrites(Purpose.CLIENT_COMMAND);
     cluster.candidacy.startAnew();
+    cluster.fencing.end();
+    cluster.upstream.update();
     if (forced) {
       cluster.log.warning("Forced failover user request accepted.");
       cluster.env.timers().schedule(0, cluster.candidacy::step);
@@ -97,7 +111,8 @@ final class Handover {
     if (!isActive() || ready || lastOffset == -1) {
       return;
     }
-    if (cluster.server.offset() < lastOffset) {
+    // Offsets say nothing before the sync: a primary that never had a replica is at 0 with data.
+    if (!cluster.server.isLinked() || cluster.server.offset() < lastOffset) {
       cluster.env.timers().schedule(CHECK_MS, this::check);
       return;
     }
@@ -110,7 +125,7 @@ final class Handover {
 
   /** {@code replica}, one of this node's, is to take over. */
   void asked(ClusterNode replica, BusLink link) {
-    end();
+    cluster.elections.forget(replica);
     endMs = cluster.nowMs() + LIMIT_MS;
     successor = replica;
     cluster.server.pauseWrites(Purpose.FAILOVER, PAUSE_MS);
@@ -122,7 +137,8 @@ final class Handover {
   boolean offer() {
     ClusterNode best = null;
     for (ClusterNode replica : cluster.map.myself().replicas) {
-      boolean fit = Health.answers(replica) && !replica.is(NodeFlag.NO_FAILOVER);
+      boolean fit =
+          Health.answers(replica) && replica.mayBeSynced() && !replica.is(NodeFlag.NO_FAILOVER);
       best = fit && (best == null || replica.offset > best.offset) ? replica : best;
     }
     if (best == null) {
@@ -144,7 +160,14 @@ final class Handover {
   }
 
   void tick() {
-    if (isActive() && endMs < cluster.nowMs()) {
+    if (!isActive() || cluster.nowMs() <= endMs) {
+      return;
+    }
+    // The successor requested votes and may have won: what this node wrote now would be lost.
+    long graceMs = LIMIT_MS + (cluster.waitsForReplicas() ? cluster.fence.expiryMs() : 0);
+    if (cluster.elections.includes(successor) && cluster.nowMs() < endMs + graceMs) {
+      cluster.server.pauseWrites(Purpose.FAILOVER, PAUSE_MS);
+    } else {
       cluster.log.warning("Manual failover timed out.");
       end();
     }

@@ -71,7 +71,7 @@ final class Health {
     if (!majority && !isNew) {
       minorityMs = nowMs;
     }
-    boolean healthy = covered && majority;
+    boolean healthy = covered && majority && !cluster.recovery.isSteppingDown();
     if (healthy == ok || healthy && primary && nowMs - minorityMs < rejoinDelayMs()) {
       return;
     }

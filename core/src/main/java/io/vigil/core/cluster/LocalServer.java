@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /** The server that this node of a cluster is: what the cluster must know of it, and orders it. */
-public interface LocalServer {
+public interface LocalServer extends LocalReplication {
   // ---- replication
 
   /** How far it is in the stream: what it has written as a primary, or applied as a replica. */
@@ -29,8 +29,8 @@ public interface LocalServer {
   /** True until it has the data of its primary, if it has those of another shard. */
   boolean holdsOtherData();
 
-  /** Becomes a primary, with the data that it has. */
-  void lead();
+  /** Becomes a primary, with the data that it has, under this config epoch. */
+  void lead(long epoch);
 
   /** For how long it has not heard of its primary, in milliseconds; huge where it never has. */
   long dataAgeMs();
@@ -139,4 +139,7 @@ public interface LocalServer {
 
   /** Slots have changed hands, or the cluster's state has: who waits for a key may wait in vain. */
   void reviewWaitingClients();
+
+  /** Disconnects the clients that are still blocked, such as in WAIT. */
+  void closeBlockedClients();
 }

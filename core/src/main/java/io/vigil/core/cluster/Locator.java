@@ -69,7 +69,7 @@ final class Locator {
     cluster.log.warning(
         "Address updated for node " + node + ", now " + address.host() + ":" + address.port());
     if (map.myself().primary == node) {
-      cluster.followPrimary();
+      cluster.upstream.update();
     }
     cluster.changed();
   }
@@ -159,8 +159,7 @@ final class Locator {
   }
 
   private static boolean isUnreachable(ClusterNode node) {
-    boolean connected = node.link != null && node.link.verified;
-    return !connected && !node.is(NodeFlag.MYSELF) && !node.is(NodeFlag.HANDSHAKE);
+    return !node.isConnected() && !node.is(NodeFlag.MYSELF) && !node.is(NodeFlag.HANDSHAKE);
   }
 
   private void expireProbes() {

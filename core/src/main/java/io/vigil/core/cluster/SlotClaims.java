@@ -115,6 +115,22 @@ final class SlotClaims {
     }
   }
 
+  /**
+   * A primary that now follows its own replica under a higher epoch has been replaced by it. That
+   * news can overtake the winner's claim, and the slots must not look unserved in between.
+   */
+  void learnSuccessor(ClusterNode sender, BusMessage.Header header) {
+    if (!sender.isPrimary()
+        || header.primary() == null
+        || header.configEpoch() <= sender.configEpoch) {
+      return;
+    }
+    ClusterNode successor = map.find(header.primary());
+    if (successor != null && successor != map.myself() && successor.primary == sender) {
+      corrected(new BusMessage.Claim(successor.id, header.configEpoch(), header.slots()));
+    }
+  }
+
   /** Somebody tells this node who serves some slots now. */
   void corrected(BusMessage.Claim claim) {
     ClusterNode node = map.find(claim.id());
@@ -156,7 +172,9 @@ final class SlotClaims {
     self.configEpoch = Math.max(self.configEpoch, epoch);
     cluster.log.warning(
         "My master is my replica: I'm the master, under configEpoch " + self.configEpoch);
+    cluster.server.resumeAsPrimary();
     cluster.lead(slots);
+    cluster.recovery.tick();
   }
 
   /**
@@ -186,10 +204,16 @@ final class SlotClaims {
     if (self.configEpoch != 0 && self.configEpoch == map.greatestEpoch()) {
       return false;
     }
+    takeNewEpoch();
+    return true;
+  }
+
+  /** Takes an epoch above all that this node has heard of. */
+  void takeNewEpoch() {
+    ClusterNode self = map.myself();
     map.currentEpoch++;
     self.configEpoch = map.currentEpoch;
     cluster.changed();
     cluster.log.warning("New configEpoch set to " + self.configEpoch);
-    return true;
   }
 }

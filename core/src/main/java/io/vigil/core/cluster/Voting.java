@@ -69,7 +69,9 @@ final class Voting {
     if (primary == null) {
       return "I don't know its master";
     }
-    if (!primary.is(NodeFlag.FAILED) && !request.has(BusMessage.FORCED)) {
+    boolean failed =
+        primary == map.myself() ? cluster.recovery.isSteppingDown() : primary.is(NodeFlag.FAILED);
+    if (!failed && !request.has(BusMessage.FORCED)) {
       return "its master is up";
     }
     long waitMs = PATIENCE_TIMEOUTS * cluster.timeoutMs() - (cluster.nowMs() - primary.votedMs);

@@ -13,6 +13,7 @@ import io.vigil.core.observe.Observations;
 import io.vigil.core.observe.config.FlagDirective;
 import io.vigil.core.observe.config.Settings;
 import io.vigil.core.persist.store.LoadState;
+import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.pubsub.PubSub;
 import io.vigil.core.replication.ReplicaSide;
@@ -60,6 +61,7 @@ final class ClusterServer implements LocalServer {
     this.cluster = new Cluster(env, settings, this);
     this.routing = new Routing(cluster, keyspace);
     keyspace.unservedSlots(cluster.unservedSlots());
+    replica.syncPermit(cluster::verifySyncSource);
     pubSub.relay(cluster::publish);
     core.watchTime(cluster::noticeTime);
   }
@@ -129,13 +131,75 @@ final class ClusterServer implements LocalServer {
   }
 
   @Override
-  public void lead() {
-    replica.lead();
+  public void lead(long epoch) {
+    replica.lead(epoch);
+    replica.member().pauseUntilWritable();
+  }
+
+  @Override
+  public void resumeAsPrimary() {
+    replica.member().resumeAsPrimary();
   }
 
   @Override
   public long dataAgeMs() {
     return replica.silentMs();
+  }
+
+  @Override
+  public Position position() {
+    return replica.lineage().stored();
+  }
+
+  @Override
+  public boolean isLinked() {
+    return replica.isConnected();
+  }
+
+  @Override
+  public boolean isDialing() {
+    return replica.state() == ReplicaSide.LinkState.CONNECTING;
+  }
+
+  @Override
+  public void suspend(boolean value) {
+    replica.suspend(value);
+  }
+
+  @Override
+  public boolean isSuspended() {
+    return replica.isSuspended();
+  }
+
+  @Override
+  public boolean isAheadOfPrimary() {
+    return replica.isAheadOfPrimary();
+  }
+
+  @Override
+  public boolean isBehindReplica() {
+    return replica.member().restart().isBehind();
+  }
+
+  @Override
+  public void expectReplicas(int count) {
+    replica.member().restart().expect(count);
+  }
+
+  @Override
+  public void acceptLoss() {
+    replica.member().restart().acceptLoss();
+  }
+
+  @Override
+  public void concludeRestart(int replicas) {
+    replica.member().restart().conclude(replicas);
+  }
+
+  @Override
+  public void leadAgain(long epoch) {
+    replica.member().leadAgain(epoch);
+    replica.member().pauseUntilWritable();
   }
 
   // ---- data
@@ -260,5 +324,10 @@ final class ClusterServer implements LocalServer {
   @Override
   public void reviewWaitingClients() {
     core.reviewBlocked(routing::objection);
+  }
+
+  @Override
+  public void closeBlockedClients() {
+    replica.member().closeBlocked();
   }
 }

@@ -12,6 +12,7 @@ import io.vigil.core.node.MemoryDisk;
 import io.vigil.core.observe.config.ConfigError;
 import io.vigil.core.observe.config.ConfigRegistry;
 import io.vigil.core.observe.config.Settings;
+import io.vigil.core.propagation.Position;
 import io.vigil.core.session.ClientPause.Purpose;
 import io.vigil.core.session.Session;
 import java.util.ArrayList;
@@ -108,6 +109,7 @@ final class TestNet {
     boolean occupied;
     boolean movingKeys;
     boolean stopped;
+    private boolean suspended;
 
     private Member(String host, MemoryDisk disk, String... directives) {
       this.host = host;
@@ -268,7 +270,60 @@ final class TestNet {
     }
 
     @Override
-    public void lead() {
+    public void lead(long epoch) {
+      followed = null;
+    }
+
+    /** No data move here, so each member has a history of its own that none can catch up with. */
+    @Override
+    public Position position() {
+      return new Position("", 0, self().id, offset, 0, "").with(Position.SYNCED, !holdsOtherData);
+    }
+
+    @Override
+    public boolean isLinked() {
+      return followed != null;
+    }
+
+    @Override
+    public boolean isDialing() {
+      return false;
+    }
+
+    @Override
+    public void suspend(boolean value) {
+      suspended = value;
+    }
+
+    @Override
+    public boolean isSuspended() {
+      return suspended;
+    }
+
+    @Override
+    public boolean isAheadOfPrimary() {
+      return false;
+    }
+
+    @Override
+    public boolean isBehindReplica() {
+      return false;
+    }
+
+    @Override
+    public void expectReplicas(int count) {}
+
+    @Override
+    public void acceptLoss() {}
+
+    @Override
+    public void concludeRestart(int replicas) {}
+
+    @Override
+    public void leadAgain(long epoch) {}
+
+    @Override
+    public void resumeAsPrimary() {
       followed = null;
     }
 
@@ -378,6 +433,9 @@ final class TestNet {
 
     @Override
     public void reviewWaitingClients() {}
+
+    @Override
+    public void closeBlockedClients() {}
   }
 
   /** One end of a connection. */

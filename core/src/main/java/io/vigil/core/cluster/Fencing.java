@@ -1,0 +1,163 @@
+package io.vigil.core.cluster;
+
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.cluster.BusMessage.Header;
+import io.vigil.core.propagation.Position;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What a candidate does before it requests votes: it fences the other replicas of its shard, and
+ * catches up from any whose final position is ahead. It then holds every write that a replica has
+ * acknowledged, even if the old primary is still running.
+ *
+ * <pre>
+ *   candidate --PING, FENCING--> sibling          suspends replication ({@link ReplicaFence})
+ *   candidate <--PONG, FENCED, position--
+ *   candidate --PSYNC--> sibling                  only if that is ahead
+ * </pre>
+ *
+ * <p>All waits are bounded, and nodes that cannot be fenced (Redis, older Vigil) are skipped.
+ */
+final class Fencing {
+  private static final int RENEW_MS = 500;
+
+  /** CLUSTER FAILOVER FORCE has five seconds in all. */
+  private static final int FORCED_REPLY_TIMEOUT_MS = 2000;
+
+  private static final int MIN_CATCH_UP_MS = 10_000;
+
+  private final Cluster cluster;
+  private final Map<ClusterNode, Position> finalPositions = new LinkedHashMap<>();
+  private long startedMs = ClusterNode.NEVER;
+  private long renewedMs;
+  private ClusterNode catchUpSource;
+
+  Fencing(Cluster cluster) {
+    this.cluster = cluster;
+  }
+
+  boolean isActive() {
+    return startedMs != ClusterNode.NEVER;
+  }
+
+  /** The sibling that this node replicates from instead of its primary, or null. */
+  ClusterNode catchUpSource() {
+    return catchUpSource;
+  }
+
+  void begin() {
+    if (!isActive() && cluster.plantedBug != PlantedBug.CLUSTER_REPLICAS_NOT_FENCED) {
+      startedMs = cluster.nowMs();
+      pingShard();
+    }
+  }
+
+  /** Withdraws the request. After a win the siblings stay fenced until they follow this node. */
+  void end() {
+    if (isActive()) {
+      startedMs = ClusterNode.NEVER;
+      finalPositions.clear();
+      catchUpSource = null;
+      pingShard();
+    }
+  }
+
+  void tick() {
+    if (isActive() && (cluster.nowMs() - renewedMs >= RENEW_MS || lacksReply())) {
+      pingShard();
+    }
+  }
+
+  private void pingShard() {
+    renewedMs = cluster.nowMs();
+    ClusterNode primary = cluster.map.myself().primary;
+    if (primary != null) {
+      cluster.gossip.ping(primary.replicas);
+      cluster.gossip.ping(List.of(primary));
+    }
+  }
+
+  /** A PONG has arrived on the outbound link to {@code sibling}. */
+  void replied(ClusterNode sibling, Header header) {
+    if (!isActive() || !header.has(BusMessage.FENCED) || sibling.position == null) {
+      finalPositions.remove(sibling);
+    } else if (finalPositions.put(sibling, sibling.position) == null) {
+      cluster.env.timers().schedule(0, cluster.candidacy::step);
+    }
+  }
+
+  /** Starts to catch up if needed; true once the election may start. */
+  boolean prepare() {
+    if (!isActive()) {
+      return true;
+    }
+    long elapsedMs = cluster.nowMs() - startedMs;
+    if (lacksReply() && elapsedMs < replyTimeoutMs()) {
+      return false;
+    }
+    ClusterNode best = mostAhead();
+    if (best == null) {
+      return true;
+    }
+    if (elapsedMs > replyTimeoutMs() + Math.max(cluster.timeoutMs(), MIN_CATCH_UP_MS)) {
+      cluster.log.warning(
+          "Could not catch up with replica " + best + ": its last writes are lost.");
+      return true;
+    }
+    if (best != catchUpSource) {
+      cluster.log.notice("Catching up with replica " + best + " before the election.");
+      catchUpSource = best;
+      cluster.upstream.update();
+    }
+    return false;
+  }
+
+  /** A slow sibling is worth a long wait only if replies to clients depended on it. */
+  private long replyTimeoutMs() {
+    boolean promised =
+        cluster.waitsForReplicas()
+            || cluster.map.myself().primary.has(BusMessage.WAITS_FOR_REPLICAS);
+    if (!promised) {
+      return Candidacy.FIXED_DELAY_MS;
+    }
+    return cluster.handover.isActive() ? FORCED_REPLY_TIMEOUT_MS : cluster.exchangeTimeoutMs();
+  }
+
+  private boolean lacksReply() {
+    ClusterNode self = cluster.map.myself();
+    return self.primary != null
+        && self.primary.replicas.stream()
+            .filter(
+                node ->
+                    node != self
+                        && node.has(BusMessage.READS_POSITION)
+                        && !node.is(NodeFlag.FAILED))
+            .anyMatch(node -> !finalPositions.containsKey(node));
+  }
+
+  private ClusterNode mostAhead() {
+    ClusterNode best = null;
+    Position furthest = cluster.server.position();
+    for (ClusterNode sibling : cluster.map.myself().primary.replicas) {
+      Position position = finalPositions.get(sibling);
+      if (position != null
+          && !sibling.isDoubted()
+          && sibling.hasAddress()
+          && isAhead(position, furthest)) {
+        best = sibling;
+        furthest = position;
+      }
+    }
+    return best;
+  }
+
+  /** True if {@code theirs} is a complete and later copy of the same data set as {@code ours}. */
+  private static boolean isAhead(Position theirs, Position ours) {
+    boolean related =
+        theirs.replicationId().equals(ours.replicationId())
+            || !theirs.group().isEmpty() && theirs.group().equals(ours.group());
+    return theirs.has(Position.SYNCED) && related && theirs.isAfter(ours);
+  }
+}

@@ -1,0 +1,75 @@
+package io.vigil.core.cluster;
+
+import io.vigil.core.cluster.BusMessage.Header;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * This replica's promise to the candidates of its shard: it stops replicating, so that its position
+ * is final and the old primary gets no more acknowledgements. {@link Fencing} is the other side.
+ *
+ * <p>A candidate that falls silent may have won. Its fence therefore stands until the primary has
+ * taken a higher epoch (see {@link PendingElections}), or until a timeout restores availability.
+ */
+final class ReplicaFence {
+  /** Long enough to detect a candidate's failure and for the primary to react. */
+  private static final int EXPIRY_TIMEOUTS = 6;
+
+  private final Cluster cluster;
+  private final Map<ClusterNode, Grant> grants = new LinkedHashMap<>();
+
+  private record Grant(long renewedMs, long primaryEpoch) {}
+
+  ReplicaFence(Cluster cluster) {
+    this.cluster = cluster;
+  }
+
+  boolean isActive() {
+    return !grants.isEmpty();
+  }
+
+  /** True if {@code candidate} may rely on the position that this replica reports now. */
+  boolean holdsFor(ClusterNode candidate) {
+    return grants.containsKey(candidate)
+        && (cluster.server.isSuspended() || cluster.fencing.catchUpSource() != null);
+  }
+
+  /** Requests and withdrawals are both PINGs, which arrive in order. */
+  void pinged(ClusterNode sender, Header header) {
+    ClusterNode primary = cluster.map.myself().primary;
+    if (primary == null || !primary.id.equals(header.primary())) {
+      return;
+    }
+    // A replica that alone cannot reach the primary must not stop the others from replicating.
+    boolean justified = primary.isDoubted() || header.has(BusMessage.FORCED);
+    if (!header.has(BusMessage.FENCING)) {
+      grants.remove(sender);
+    } else if (justified || grants.containsKey(sender)) {
+      if (grants.put(sender, new Grant(cluster.nowMs(), primary.configEpoch)) == null) {
+        cluster.log.notice("Replication suspended for the election of replica " + sender);
+      }
+    }
+    cluster.upstream.update();
+  }
+
+  /** This node has a new role or a new primary. */
+  void clear() {
+    grants.clear();
+  }
+
+  void tick() {
+    grants.entrySet().removeIf(entry -> isOver(entry.getKey(), entry.getValue()));
+  }
+
+  private boolean isOver(ClusterNode candidate, Grant grant) {
+    ClusterNode primary = cluster.map.myself().primary;
+    return primary == null
+        || candidate.is(NodeFlag.FAILED) && primary.configEpoch > grant.primaryEpoch()
+        || cluster.nowMs() - grant.renewedMs() > expiryMs();
+  }
+
+  /** How long a shard waits for the outcome of an election whose candidate is silent. */
+  long expiryMs() {
+    return EXPIRY_TIMEOUTS * cluster.exchangeTimeoutMs();
+  }
+}
