@@ -1,0 +1,41 @@
+package io.vigil.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.core.base.PlantedBug;
+import io.vigil.sim.ClusterIncidents.Kind;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A cluster keeps its data through each incident, and the simulator notices when it does not. */
+final class ClusterIncidentTest {
+  private static String violation(long seed, PlantedBug bug, Kind... kinds) {
+    return new ClusterIncidentWorld(seed, false, bug, kinds).run().violation();
+  }
+
+  @ParameterizedTest
+  @EnumSource(Kind.class)
+  void anIncidentAfterAPlannedFailoverLosesNothing(Kind kind) {
+    assertThat(violation(kind.ordinal(), PlantedBug.NONE, Kind.PLANNED_FAILOVER, kind)).isNull();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "CLUSTER_RESTART_NOT_CHECKED, RESTART_WITH_OLD_DATA, write is lost",
+    "CLUSTER_UNSYNCED_REPLICA_PROMOTED, CRASH_BEFORE_SYNC, write is lost",
+    "CLUSTER_BLOCKED_CLIENTS_NOT_REDIRECTED, PLANNED_FAILOVER, UNBLOCKED",
+    "CLUSTER_REPLICAS_NOT_FENCED, FORCED_FAILOVER, write is lost",
+    "CLUSTER_ADDRESSES_NOT_PROBED, MOVE_ALL, does not heal",
+    "CLUSTER_SYNC_SOURCE_NOT_VERIFIED, REUSE_ADDRESS, write is lost"
+  })
+  void aMissingSafeguardIsFound(PlantedBug bug, Kind kind, String symptom) {
+    long seed = 0;
+    String found = null;
+    while (found == null && seed < 30) {
+      found = violation(++seed, bug, kind);
+    }
+    assertThat(found).contains(symptom);
+    assertThat(violation(seed, PlantedBug.NONE, kind)).isNull();
+  }
+}
