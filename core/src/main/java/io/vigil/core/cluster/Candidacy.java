@@ -69,7 +69,7 @@ final class Candidacy {
     OLD_DATA(
         "Disconnected from master for longer than allowed. Please check the"
             + " 'cluster-replica-validity-factor' configuration option."),
-    OTHER_DATA("The master went before it had sent its data: what this node has is of another."),
+    OTHER_DATA("The master failed before the first sync: this node holds another shard's data."),
     NEVER_SYNCED("This replica has never completed a sync with its master."),
     NOT_AHEAD("The restarted master waits for a replica with newer data than this one."),
     SIBLINGS("Waiting for the other replicas to stop replicating and to pass on their data."),

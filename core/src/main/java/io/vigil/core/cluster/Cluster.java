@@ -248,7 +248,7 @@ public final class Cluster {
 
   /** Takes part no more. */
   public void stop() {
-    migrations.endAll(State.FAILED, "This node ends");
+    migrations.endAll(State.FAILED, "This node is shutting down");
     if (timer != null) {
       timer.cancel();
       timer = null;
@@ -354,7 +354,7 @@ public final class Cluster {
   public void noticeTime(long nowMs) {
     long stillMs = nowMs - lookedMs;
     if (started && stillMs > Math.max(timeoutMs(), 2 * TICK_MS)) {
-      log.warning("This node has stood still for " + stillMs + " ms: others may have replaced it.");
+      log.warning("This node was paused for " + stillMs + " ms: others may have replaced it.");
       lookedMs = nowMs;
       health.hearAnew();
     }
@@ -519,7 +519,7 @@ public final class Cluster {
       } else if (message.type() == Type.HANDOVER && sender.primary == map.myself()) {
         whenFree(() -> handover.asked(sender, link));
       } else if (message.type() == Type.HANDOVER && sender == map.myself().primary) {
-        log.warning("Our master is about to end and asks this replica to take over.");
+        log.warning("Our master is shutting down and asks this replica to take over.");
         whenFree(() -> handover.begin(false));
       }
     }

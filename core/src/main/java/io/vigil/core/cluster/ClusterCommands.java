@@ -79,7 +79,7 @@ public final class ClusterCommands {
             .group(CommandGroup.CLUSTER)
             .since("3.0.0")
             .arity(-2)
-            .summary("A container for commands on the cluster.")
+            .summary("Inspects and manages the cluster.")
             .complexity("Depends on subcommand.")
             .container(parts.toArray(CommandSpec[]::new));
     return List.of(container, asking(), new ClusterScanCommand(cluster, this).spec());
@@ -92,7 +92,7 @@ public final class ClusterCommands {
         .arity(1)
         .flags(FAST)
         .categories(AclCategory.CONNECTION)
-        .summary("Lets the next command use a slot whose keys are on their way here.")
+        .summary("Allows the next command to access a slot that is being imported.")
         .complexity("O(1)")
         .handler(
             guarded(
@@ -166,7 +166,7 @@ public final class ClusterCommands {
   private CommandSpec info() {
     return sub("info", "3.0.0", 2)
         .tips(CHANCE)
-        .summary("Tells how the cluster is.")
+        .summary("Returns the cluster's state and statistics.")
         .complexity("O(1)")
         .handler(guarded(in -> in.reply().verbatim("txt", ClusterReplies.info(cluster))));
   }
@@ -174,7 +174,7 @@ public final class ClusterCommands {
   private CommandSpec nodes() {
     return sub("nodes", "3.0.0", 2)
         .tips(CHANCE)
-        .summary("Lists all nodes with their slots, as a text.")
+        .summary("Lists all nodes and their slots in nodes.conf format.")
         .complexity("O(N) where N is the number of nodes")
         .handler(
             guarded(
@@ -188,9 +188,9 @@ public final class ClusterCommands {
     return sub("slots", "3.0.0", 2)
         .tips(CHANCE)
         .deprecated("7.0.0", "`CLUSTER SHARDS`")
-        .history("4.0.0", "Tells the ids of nodes.")
-        .history("7.0.0", "Tells more about how a node is reached.")
-        .summary("Tells who serves which range of slots.")
+        .history("4.0.0", "Added node IDs.")
+        .history("7.0.0", "Added network metadata.")
+        .summary("Returns each slot range with the nodes that serve it.")
         .complexity("O(N) where N is the number of nodes")
         .handler(guarded(in -> replies(in).slots()));
   }
@@ -206,14 +206,14 @@ public final class ClusterCommands {
   private CommandSpec links() {
     return sub("links", "7.0.0", 2)
         .tips(CHANCE)
-        .summary("Lists the connections to other nodes.")
+        .summary("Lists this node's cluster bus links.")
         .complexity("O(N) where N is the number of nodes")
         .handler(guarded(in -> replies(in).links()));
   }
 
   private CommandSpec myId() {
     return sub("myid", "3.0.0", 2)
-        .summary("Tells the id of this node.")
+        .summary("Returns this node's ID.")
         .complexity("O(1)")
         .handler(guarded(in -> in.reply().bulk(cluster.map.myself().id)));
   }
@@ -221,7 +221,7 @@ public final class ClusterCommands {
   private CommandSpec myShardId() {
     return sub("myshardid", "7.2.0", 2)
         .tips(CHANCE)
-        .summary("Tells the id that this node shares with its primary or its replicas.")
+        .summary("Returns this node's shard ID.")
         .complexity("O(1)")
         .handler(guarded(in -> in.reply().bulk(cluster.map.myself().shardId)));
   }
@@ -232,7 +232,7 @@ public final class ClusterCommands {
             .flags(ADMIN)
             .tips(CHANCE)
             .arguments(arg("node-id", STRING))
-            .summary("Lists the replicas of a primary, as texts.")
+            .summary("Lists a primary's replicas in nodes.conf format.")
             .complexity("O(N) where N is the number of replicas");
     if (replacedBy != null) {
       builder.deprecated("5.0.0", replacedBy);
@@ -257,7 +257,7 @@ public final class ClusterCommands {
         .flags(ADMIN)
         .tips(CHANCE)
         .arguments(arg("node-id", STRING))
-        .summary("Counts the primaries that lately could not reach a node.")
+        .summary("Counts the active failure reports for a node.")
         .complexity("O(N) where N is the number of reports")
         .handler(
             guarded(
@@ -272,8 +272,8 @@ public final class ClusterCommands {
             arg("ip", STRING),
             arg("port", INTEGER),
             arg("cluster_bus_port", INTEGER).since("4.0.0").optional())
-        .history("4.0.0", "Takes the port of the bus.")
-        .summary("Makes this node and another one a cluster.")
+        .history("4.0.0", "Added the cluster bus port.")
+        .summary("Starts a handshake that joins another node to the cluster.")
         .complexity("O(1)")
         .handler(guarded(this::meet));
   }
@@ -303,7 +303,7 @@ public final class ClusterCommands {
   private CommandSpec forget() {
     return change("forget", "3.0.0", 3)
         .arguments(arg("node-id", STRING))
-        .summary("Sends a node away: for a minute it is not let in again.")
+        .summary("Removes a node and bans it from rejoining for one minute.")
         .complexity("O(1)")
         .handler(guarded(this::forget));
   }
@@ -360,7 +360,7 @@ public final class ClusterCommands {
     return change("failover", "3.0.0", -2)
         .arguments(
             oneOf("options", flag("force", "FORCE"), flag("takeover", "TAKEOVER")).optional())
-        .summary("Makes this replica take the place of its primary.")
+        .summary("Promotes this replica in a manual failover.")
         .complexity("O(1)")
         .handler(guarded(this::failover));
   }
@@ -408,7 +408,7 @@ public final class ClusterCommands {
     return sub("reset", "3.0.0", -2)
         .flags(ADMIN, NOSCRIPT)
         .arguments(oneOf("hard_soft", flag("hard", "HARD"), flag("soft", "SOFT")).optional())
-        .summary("Makes this node one that knows no other.")
+        .summary("Clears this node's peers and slot assignments.")
         .complexity("O(N) where N is the number of nodes; deletes the data of a replica")
         .handler(guarded(this::reset));
   }
@@ -430,7 +430,7 @@ public final class ClusterCommands {
   private CommandSpec bumpEpoch() {
     return change("bumpepoch", "3.0.0", 2)
         .tips(CHANCE)
-        .summary("Gives this node a new epoch.")
+        .summary("Advances this node's configuration epoch.")
         .complexity("O(1)")
         .handler(
             guarded(
@@ -444,7 +444,7 @@ public final class ClusterCommands {
   private CommandSpec setConfigEpoch() {
     return change("set-config-epoch", "3.0.0", 3)
         .arguments(arg("config-epoch", INTEGER))
-        .summary("Gives a new node its first epoch.")
+        .summary("Sets a new node's configuration epoch.")
         .complexity("O(1)")
         .handler(guarded(this::setConfigEpoch));
   }
@@ -471,7 +471,7 @@ public final class ClusterCommands {
 
   private CommandSpec saveConfig() {
     return change("saveconfig", "3.0.0", 2)
-        .summary("Writes the file of the cluster's configuration.")
+        .summary("Saves the cluster configuration file.")
         .complexity("O(1)")
         .handler(guarded(this::okOnceSaved));
   }
