@@ -44,7 +44,7 @@ class ReadmeIT {
     assertThat(steps).as("the Sentinel step and the cluster step").hasSize(2);
 
     try (RunningUp group = up(steps.getFirst().group(1))) {
-      group.awaitTable(PROCESSES);
+      assertThat(group.awaitTable(PROCESSES).getFirst().folder()).startsWith(clone);
       replay(steps.getFirst().group(2));
       group.awaitLine("\\+switch-master");
       group.awaitLine("node +" + firstPort + " +restarted .* as replica");
@@ -69,7 +69,7 @@ class ReadmeIT {
         Script.run(
             clone,
             Map.of("root", Programs.root().toString()),
-            "ln -s \"$root/target\" . && cp -a \"$root/vigil\" \"$root/bin\" .");
+            "ln -s \"$root/target\" . && cp -a \"$root/vigil\" \"$root/bin\" \"$root/pom.xml\" .");
     assertThat(result.code()).as(result.output()).isZero();
   }
 
