@@ -56,8 +56,8 @@ def junit_command(module: str, report: str, selector: str, excluded_tags: list[s
         libraries.read_text() if libraries.exists() else "",  # --list needs no build
         Path("target/junit-platform-console-standalone.jar").absolute(),
     ]
-    # Only these two run long enough to pay for the optimising compiler.
-    compiler = [] if module in ("core", "sim") else ["-XX:TieredStopAtLevel=1"]
+    # Only these run long enough to pay for the optimising compiler.
+    compiler = [] if module in ("core", "lua", "sim") else ["-XX:TieredStopAtLevel=1"]
     return [
         os.environ["JAVA_HOME"] + "/bin/java",
         *["-ea", "-Xmx2g", "-XX:+UseCompactObjectHeaders", "--enable-native-access=ALL-UNNAMED", *compiler],

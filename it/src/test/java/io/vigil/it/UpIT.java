@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** `vigil up`: a group from the outside, as its user sees it. */
+@Tag("alone") // `vigil up` uses short timeouts, which a busy neighbour can trip
 class UpIT {
   private static final Duration SOON = Duration.ofSeconds(30);
   private static final int MEMBERS = 6;
