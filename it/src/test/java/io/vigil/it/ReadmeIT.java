@@ -47,7 +47,7 @@ class ReadmeIT {
       assertThat(group.awaitTable(PROCESSES).getFirst().folder()).startsWith(clone);
       replay(steps.getFirst().group(2));
       group.awaitLine("\\+switch-master");
-      group.awaitLine("node +" + firstPort + " +restarted .* as replica");
+      group.awaitLine("node +" + firstPort + " +(full|partial) resynchronisation from");
       group.signal("INT");
       group.awaitEnd();
     }
