@@ -1,10 +1,8 @@
 package io.vigil.core.sentinel;
 
-import java.net.URLDecoder;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +26,7 @@ final class StateFields {
       parsed.putAll(
           field.substring(0, equals),
           Arrays.stream(field.substring(equals + 1).split(",", -1))
-              .map(value -> URLDecoder.decode(value, StandardCharsets.UTF_8))
+              .map(StateFields::unescape)
               .toList());
     }
     return parsed;
@@ -78,8 +76,34 @@ final class StateFields {
   }
 
   private static String encode(List<String> values) {
-    return values.stream()
-        .map(value -> URLEncoder.encode(value, StandardCharsets.UTF_8))
-        .collect(Collectors.joining(","));
+    return values.stream().map(StateFields::escape).collect(Collectors.joining(","));
+  }
+
+  /** Values have one character per byte, like all text in a Sentinel. */
+  private static String escape(String value) {
+    StringBuilder out = new StringBuilder();
+    for (int i = 0; i < value.length(); i++) {
+      char c = value.charAt(i);
+      if (c == ' ') {
+        out.append('+');
+      } else if (c == '.' || c == '-' || (c < 128 && Character.isLetterOrDigit(c))) {
+        out.append(c);
+      } else {
+        out.append('%').append(HexFormat.of().toHexDigits((byte) c));
+      }
+    }
+    return out.toString();
+  }
+
+  private static String unescape(String text) {
+    String[] parts = text.replace('+', ' ').split("%", -1);
+    StringBuilder out = new StringBuilder(parts[0]);
+    for (int i = 1; i < parts.length; i++) {
+      if (parts[i].length() < 2) {
+        throw new IllegalArgumentException("incomplete escape");
+      }
+      out.append((char) HexFormat.fromHexDigits(parts[i], 0, 2)).append(parts[i].substring(2));
+    }
+    return out.toString();
   }
 }

@@ -56,6 +56,16 @@ class MemberAgreementTest {
   }
 
   @Test
+  void fieldsCarryAnyByte() {
+    for (char c = 0; c < 256; c++) {
+      StateFields out = new StateFields();
+      out.put("group", c + "41" + c);
+      assertThat(out.encode()).matches("[!-~]+");
+      assertThat(StateFields.parse(out.encode()).text("group")).isEqualTo(c + "41" + c);
+    }
+  }
+
+  @Test
   void reportsKeepTheirFormat() {
     String text =
         "id=a can-save=1 origin=1-a version=2 voters=a,b spares=b promised=3 promised-proposer=b"
