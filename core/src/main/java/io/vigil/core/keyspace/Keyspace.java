@@ -6,6 +6,7 @@ import io.vigil.core.base.Lzf;
 import io.vigil.core.base.Rng;
 import io.vigil.core.memory.MemoryAccount;
 import java.util.BitSet;
+import java.util.function.BooleanSupplier;
 
 /**
  * All databases of a node, and what they have in common: time, expiry, memory, snapshots.
@@ -34,6 +35,8 @@ import java.util.BitSet;
  * <p>One thread. Only this package changes a table.
  */
 public final class Keyspace {
+  private static final long COMPACTION_STEP_UNITS = 16_384;
+
   /** Snapshots in a row, none finished, after which epochs would soon come round again. */
   private static final int EPOCH_LIMIT = 60_000;
 
@@ -242,6 +245,33 @@ public final class Keyspace {
    */
   public void beginCompaction() {
     mover.beginCompaction();
+  }
+
+  /** Frees and compacts without pause until {@code enough} holds; false if it never does. */
+  public boolean compactUntil(BooleanSupplier enough) {
+    long footprint = Long.MAX_VALUE;
+    while (!enough.getAsBoolean()) {
+      if (isReclaiming()) {
+        reclaimStep(COMPACTION_STEP_UNITS);
+      } else if (isMoving()) {
+        moveStep(COMPACTION_STEP_UNITS);
+      } else if (footprint() < footprint) {
+        footprint = footprint();
+        beginCompaction();
+      } else {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Falls with every slab or page that compaction frees. */
+  private long footprint() {
+    long bytes = memory().committedBytes();
+    for (Database database : databases) {
+      bytes += database.records().allocator.slabBytes();
+    }
+    return bytes;
   }
 
   /** True when sparse slabs hold so much free memory that {@link #moveStep} should be called. */

@@ -89,7 +89,11 @@ final class FileCommands {
   }
 
   private void runOne() {
-    if (!data.hasRoom(arguments.totalBytes())) {
+    if (session.inTransaction() && arguments.is(0, "EXEC")) {
+      // An upper bound, so falling short of it is no reason to stop.
+      data.makeRoom(session.database(), session.transaction().argumentBytes());
+    }
+    if (!data.makeRoom(session.database(), arguments.totalBytes())) {
       failure = "not enough memory for the data: the limit is " + data.limitBytes() + " bytes";
       return;
     }

@@ -158,15 +158,10 @@ final class MemoryReclaim implements MemorySupply {
 
   @Override
   public void reclaimNow(long bufferBytes, long dataBytes, int database) {
-    passesLeft = PASSES_PER_ROUND;
-    long missing = shortfall(bufferBytes, dataBytes, database);
-    if (missing > 0) {
+    if (!keyspace.compactUntil(() -> shortfall(bufferBytes, dataBytes, database) <= 0)
+        && !exceedsDataLimit(dataBytes, database)) {
       primary.shrinkBacklog();
-    }
-    while (missing > 0 && compactStep()) {
-      missing = shortfall(bufferBytes, dataBytes, database);
-    }
-    if (missing > 0 && !exceedsDataLimit(dataBytes, database)) {
+      long missing = shortfall(bufferBytes, dataBytes, database);
       sessions.backpressure().closeLargestUntilFree(budget.freeBytes() + missing);
     }
   }

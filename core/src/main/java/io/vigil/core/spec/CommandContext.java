@@ -64,6 +64,11 @@ public abstract class CommandContext {
   /** The handler is about to run. */
   protected abstract void startsRunning();
 
+  /** Removes the cause of the error just thrown, if possible; the handler then runs again. */
+  protected boolean recover() {
+    return false;
+  }
+
   /** Answers with an error; {@code text} starts with its code word. */
   protected abstract void replyError(String text);
 

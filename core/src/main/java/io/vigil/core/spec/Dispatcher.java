@@ -149,6 +149,9 @@ public final class Dispatcher {
     try {
       body.run(context);
     } catch (CommandError error) {
+      if (context.recover()) {
+        return runQuietly(context, body);
+      }
       context.replyError(error.text());
     } catch (RuntimeException failure) {
       context.handlerFailed(failure);

@@ -37,6 +37,11 @@ public final class CommandTester {
 
   /** As the other, with files that are there already. */
   public CommandTester(String options, MemoryDisk disk) {
+    this(options, disk, 1L << 30);
+  }
+
+  CommandTester(String options, MemoryDisk disk, long dataLimitBytes) {
+    world.dataLimitBytes = dataLimitBytes;
     this.disk = disk;
     Env env = world.env(disk);
     config = new ConfigRegistry(new Settings(env.host()));

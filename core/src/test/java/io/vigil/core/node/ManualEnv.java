@@ -38,6 +38,7 @@ public final class ManualEnv implements Clock, Timers, Log, Host, Network, Offlo
   private long order;
   private int mostTurns = Integer.MAX_VALUE;
   private int exitStatus = -1;
+  long dataLimitBytes = 1L << 30;
   private Runnable gate = () -> {};
 
   private static final class Pending {
@@ -224,7 +225,7 @@ public final class ManualEnv implements Clock, Timers, Log, Host, Network, Offlo
 
   @Override
   public long dataLimitBytes() {
-    return 1L << 30;
+    return dataLimitBytes;
   }
 
   @Override

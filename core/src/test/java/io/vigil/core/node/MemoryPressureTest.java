@@ -227,4 +227,18 @@ class MemoryPressureTest {
     assertThat(tester.client().takeText()).endsWith("*2\r\n+OK\r\n:1\r\n");
     assertThat(tester.client().send("MULTI").raw("SET", "k", "w")).contains("-OOM");
   }
+
+  @Test
+  void theAofOfAFullCacheLoadsWithinTheSameLimit() {
+    tester.configure("appendonly", "yes", "auto-aof-rewrite-percentage", "0");
+    tester.world().advanceMs(1000);
+    fillCache();
+    call("SELECT", "1");
+    write(10, 5000);
+    assertThat(call("SETRANGE", "sparse", "8000000", "x")).isEqualTo(":8000001\r\n");
+    CommandTester restarted = new CommandTester("appendonly yes", tester.disk(), 32 * MIB);
+    restarted.world().advanceMs(1000);
+    assertThat(restarted.world().exitStatus()).isEqualTo(-1);
+    assertThat(restarted.text("INFO", "keyspace")).isEqualTo(call("INFO", "keyspace"));
+  }
 }

@@ -61,6 +61,8 @@ public final class DataInvocation extends Invocation {
   private final BlockedCommands blockedCommands;
   private long dirty;
   private long workingBytes;
+  private boolean needsCompaction;
+  private boolean compacted;
 
   /** True while the command of a client that waited is tried again. */
   private boolean retrying;
@@ -308,6 +310,7 @@ public final class DataInvocation extends Invocation {
     super.begin(client, words, origin);
     dirty = 0;
     workingBytes = 0;
+    compacted = false;
     rewritten = null;
     prevented = false;
     forced = false;
@@ -438,7 +441,9 @@ public final class DataInvocation extends Invocation {
    * The error to throw when the data have no room. If eviction can help, the command runs again.
    */
   public CommandError noRoom(Database target, long bytes) {
-    if (origin().mustObey()) {
+    if (origin().mustObey() && !compacted && dirty == 0) {
+      needsCompaction = true;
+    } else if (origin().mustObey()) {
       session().fail(NO_ROOM);
     } else if (mayRetry() && bytes < budget().dataLimitBytes()) {
       session()
@@ -486,6 +491,18 @@ public final class DataInvocation extends Invocation {
 
   public MemoryBudget budget() {
     return services().sessions().budget();
+  }
+
+  /** A replayed command fitted where it first ran, perhaps only after compaction. */
+  @Override
+  protected boolean recover() {
+    if (!needsCompaction) {
+      return false;
+    }
+    needsCompaction = false;
+    compacted = true;
+    keyspace.compactUntil(() -> false);
+    return true;
   }
 
   private boolean mayRetry() {

@@ -22,8 +22,10 @@ public interface DataSet {
   /** Most bytes of memory that data may hold. */
   long limitBytes();
 
-  /** True when there is memory for {@code bytes} more. */
-  boolean hasRoom(long bytes);
+  /**
+   * Makes room for a replayed command of {@code bytes}, compacting if need be; false if it cannot.
+   */
+  boolean makeRoom(int database, long bytes);
 
   /** Forgets all data, in one step. */
   void drop();

@@ -3,6 +3,7 @@ package io.vigil.core.persist.store;
 import io.vigil.core.env.Log;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.memory.Pages;
 import io.vigil.core.persist.rdb.RdbEntry;
 import io.vigil.core.persist.rdb.RdbException;
 import io.vigil.core.persist.rdb.RdbValue;
@@ -48,8 +49,12 @@ public final class KeyspaceDataSet implements DataSet {
   }
 
   @Override
-  public boolean hasRoom(long bytes) {
-    return keyspace.canTake(keyspace.database(0), bytes + RECORD_BYTES);
+  public boolean makeRoom(int database, long bytes) {
+    long needed = bytes + RECORD_BYTES;
+    // A small command may be a deletion, and adds a page at most, which the idle reserve covers.
+    return keyspace.compactUntil(() -> keyspace.canTake(keyspace.database(database), needed))
+        || keyspace.canTake(keyspace.database(0), needed)
+        || needed < Pages.PAGE_BYTES / 2 && keyspace.memory().committedBytes() <= limitBytes();
   }
 
   @Override
