@@ -58,6 +58,12 @@ public final class Lineage {
     }
   }
 
+  /** Sentinels reconnect at every failover, which may come before the first {@link #tick}. */
+  void sentinelIntroduced() {
+    everWatched = true;
+    managedUntilMs = side.nowMs() + MANAGED_MS;
+  }
+
   /** Takes over what the loaded files say; {@code stored} is null if they name no position. */
   void loaded(Position stored) {
     if (stored == null) {
@@ -73,6 +79,8 @@ public final class Lineage {
     }
     if (!side.isReplica()) {
       drawGroup();
+      // A standalone server's AOF keeps the position of its empty base, which names no group.
+      established |= stored != null && !stored.has(Position.SYNCED) && !side.dataSet.isEmpty();
     }
   }
 

@@ -248,6 +248,10 @@ public final class RestartCheck {
     if (state == State.WAITING || isBehind() || changes.getAsLong() == changesAtStart) {
       return false;
     }
+    if (state == State.UNCHECKED && uptimeMs() < WAIT_MANAGED_MS) {
+      // Files from before the group was managed do not make clients wait for the replicas.
+      return false;
+    }
     boolean wholeDataSet = startedEmpty || !loaded.has(Position.SYNCED);
     return !wholeDataSet || uptimeMs() > EMPTY_START_MS;
   }

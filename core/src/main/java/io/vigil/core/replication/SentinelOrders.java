@@ -65,6 +65,7 @@ final class SentinelOrders {
       throw new CommandError("ERR This node holds the data of another group");
     }
     in.session().markSentinel();
+    side.lineage().sentinelIntroduced();
     RestartCheck restart = side.member().restart();
     if (!unknown) {
       side.lineage().join(group);

@@ -40,6 +40,8 @@ final class Failover {
   /** What Redis and we answer to FAILOVER while another one is under way. */
   private static final String HANDS_OVER_ALREADY = "ERR FAILOVER already in progress";
 
+  private static final String UNKNOWN_TARGET = "ERR FAILOVER target HOST and PORT";
+
   /** How long a primary may take to hand over; its clients wait meanwhile. */
   private static final int HANDOVER_MS = 5_000;
 
@@ -493,24 +495,40 @@ final class Failover {
     if (promoted.report.knowsPositions()) {
       promoted.link.send(reply -> {}, promoted.command("CLIENT"), "UNPAUSE");
     }
+    // The primary knows its replica only by what that announces, be it a name or an IP address.
+    Address listed =
+        primary.report.replicas.stream()
+            .filter(each -> sentinel.names().areSame(each, promoted.address))
+            .findFirst()
+            .orElse(promoted.address);
+    sendHandover(listed, patienceMs, endsMs);
+    sentinel.events().notice("+failover-state-wait-promotion", promoted, "");
+    enter(FailoverState.WAIT_PROMOTION, nowMs);
+    promoted.step();
+  }
+
+  private void sendHandover(Address target, long timeoutMs, long endsMs) {
     long orderedIn = epoch;
+    Address numeric = new Address(sentinel.names().numeric(target.host()), target.port());
     primary.link.send(
         reply -> {
-          if (reply instanceof Reply.Failure failure && epoch == orderedIn) {
-            handoverRefused(failure.text());
-          } else if (epoch == orderedIn && handoverEndsMs != 0) {
+          if (epoch != orderedIn || handoverEndsMs == 0) {
+            return;
+          }
+          if (!(reply instanceof Reply.Failure failure)) {
             handoverEndsMs = endsMs;
+          } else if (failure.text().startsWith(UNKNOWN_TARGET) && !numeric.equals(target)) {
+            sendHandover(numeric, timeoutMs, endsMs); // It attached after the last INFO.
+          } else {
+            handoverRefused(failure.text());
           }
         },
         primary.command("FAILOVER"),
         "TO",
-        promoted.address.host(),
-        Integer.toString(promoted.address.port()),
+        target.host(),
+        Integer.toString(target.port()),
         "TIMEOUT",
-        Long.toString(Math.max(1, patienceMs)));
-    sentinel.events().notice("+failover-state-wait-promotion", promoted, "");
-    enter(FailoverState.WAIT_PROMOTION, nowMs);
-    promoted.step();
+        Long.toString(Math.max(1, timeoutMs)));
   }
 
   private void handoverRefused(String reason) {

@@ -48,7 +48,7 @@ final class InfoReport {
 
   static InfoReport parse(String text) {
     InfoReport report = new InfoReport();
-    for (String line : text.split("\r\n")) {
+    for (String line : text.lines().toList()) {
       int colon = line.indexOf(':');
       if (colon > 0) {
         report.take(line.substring(0, colon), line.substring(colon + 1));
