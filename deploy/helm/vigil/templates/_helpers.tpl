@@ -1,0 +1,77 @@
+{{/* At most 43 characters: a StatefulSet's name may have 52. */}}
+{{- define "vigil.name" -}}
+{{- $name := ternary .Release.Name (printf "%s-vigil" .Release.Name) (contains "vigil" .Release.Name) -}}
+{{- if gt (len $name) 43 }}{{ trunc 36 $name }}-{{ sha256sum $name | trunc 6 }}{{ else }}{{ $name }}{{ end -}}
+{{- end }}
+
+{{- define "vigil.selector" -}}
+app.kubernetes.io/name: vigil
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{- define "vigil.labels" -}}
+{{ include "vigil.selector" . }}
+app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+{{- end }}
+
+{{/* The StatefulSets of the release, by component, as YAML. */}}
+{{- define "vigil.components" -}}
+{{- $counts := dict "server" .Values.server.count "sentinel" .Values.sentinel.count }}
+{{- if eq .Values.mode "cluster" }}
+{{- $counts = dict "server" (mul .Values.cluster.shards (add1 .Values.cluster.replicasPerShard)) }}
+{{- end }}
+{{- range $component, $count := $counts }}
+{{- $name := printf "%s-%s" (include "vigil.name" $) $component }}
+{{- $port := ternary 6379 26379 (eq $component "server") }}
+{{- $domain := printf "%s.%s.svc.%s" $name $.Release.Namespace $.Values.clusterDomain }}
+{{ $component }}:
+  name: {{ $name }}
+  count: {{ $count }}
+  port: {{ $port }}
+  domain: {{ $domain }}
+  selector:
+    {{- include "vigil.selector" $ | nindent 4 }}
+    app.kubernetes.io/component: {{ $component }}
+  addresses:
+    {{- range until (int $count) }}
+    - {{ $name }}-{{ . }}.{{ $domain }}:{{ $port }}
+    {{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "vigil.config.common" -}}
+protected-mode no
+vigil-http-port 9121
+{{- if .Values.tls.enabled }}
+port 0
+tls-cert-file /etc/vigil-tls/tls.crt
+tls-key-file /etc/vigil-tls/tls.key
+tls-ca-cert-file /etc/vigil-tls/ca.crt
+tls-auth-clients {{ ternary "yes" "optional" .Values.tls.authClients }}
+tls-replication yes
+{{- end }}
+{{- end }}
+
+{{- define "vigil.config.server" -}}
+{{ include "vigil.config.common" . }}
+appendonly yes
+repl-diskless-sync-delay 0
+vigil-hand-over-at-shutdown yes
+shutdown-timeout 30
+{{- if eq .Values.mode "cluster" }}
+cluster-node-timeout {{ int .Values.cluster.nodeTimeoutMilliseconds }}
+cluster-preferred-endpoint-type hostname
+tls-cluster {{ ternary "yes" "no" .Values.tls.enabled }}
+{{- end }}
+{{ .Values.server.config }}
+{{- end }}
+
+{{- define "vigil.config.sentinel" -}}
+{{ include "vigil.config.common" . }}
+{{- with .Values.sentinel }}
+sentinel down-after-milliseconds {{ .masterName }} {{ int .downAfterMilliseconds }}
+sentinel failover-timeout {{ .masterName }} {{ int .failoverTimeoutMilliseconds }}
+{{ .config }}
+{{- end }}
+{{- end }}

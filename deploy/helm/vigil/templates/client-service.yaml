@@ -1,0 +1,11 @@
+{{- $set := get (include "vigil.components" . | fromYaml) (ternary "server" "sentinel" (eq .Values.mode "cluster")) -}}
+# Where clients discover the topology: any ready Sentinel or cluster node.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "vigil.name" . }}
+  labels: {{- include "vigil.labels" . | nindent 4 }}
+spec:
+  selector: {{- toYaml $set.selector | nindent 4 }}
+  ports:
+    - {name: redis, port: {{ $set.port }}}

@@ -1,0 +1,11 @@
+{{- $components := include "vigil.components" . | fromYaml }}
+{{- range $component, $set := $components }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $set.name }}
+  labels: {{- include "vigil.labels" $ | nindent 4 }}
+data:
+  vigil.conf: | {{- include (print "vigil.config." $component) $ | nindent 4 }}
+{{- end }}

@@ -1,0 +1,79 @@
+# sentinel: one primary, its replicas and Sentinels. cluster: sharded. Fixed after installation.
+mode: sentinel
+
+image:
+  # Required: where you pushed the image built from the Dockerfile.
+  repository: localhost/vigil
+  # Defaults to the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+auth:
+  enabled: true
+  # A Secret with the key "password". Without one the chart creates it, with a random password unless one is given.
+  existingSecret: ""
+  password: ""
+
+tls:
+  enabled: false
+  # A Secret with tls.crt, tls.key and ca.crt, as cert-manager writes. Nodes also use it as their client certificate.
+  existingSecret: ""
+  # Whether clients must present a certificate.
+  authClients: false
+
+server:
+  # Data nodes in sentinel mode, including the primary.
+  count: 3
+  # Lines in redis.conf syntax, added after the chart's own.
+  config: ""
+  storage: 8Gi
+  # The heap is sized from the memory limit.
+  resources:
+    requests: {cpu: 250m, memory: 2Gi}
+    limits: {memory: 2Gi}
+
+sentinel:
+  count: 3
+  masterName: mymaster
+  downAfterMilliseconds: 5000
+  failoverTimeoutMilliseconds: 15000
+  config: ""
+  storage: 1Gi
+  resources:
+    requests: {cpu: 50m, memory: 256Mi}
+    limits: {memory: 256Mi}
+
+cluster:
+  shards: 3
+  # Fixed after installation: consecutive pods form a shard.
+  replicasPerShard: 1
+  nodeTimeoutMilliseconds: 5000
+
+serviceMonitor:
+  # Needs the Prometheus Operator.
+  enabled: false
+  interval: 30s
+  labels: {}
+
+# soft prefers, and hard requires, a separate topology domain for each pod of a StatefulSet.
+antiAffinity: soft
+topologyKey: kubernetes.io/hostname
+nodeSelector: {}
+tolerations: []
+podAnnotations: {}
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 999
+  runAsGroup: 999
+  fsGroup: 999
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+
+# Empty uses the default StorageClass.
+storageClass: ""
+clusterDomain: cluster.local
+# Lets peers notice a restarted pod before a rolling update stops the next one.
+minReadySeconds: 10
+# Covers the hand-over to a replica and the final save.
+terminationGracePeriodSeconds: 120
