@@ -37,6 +37,8 @@ def choose_jobs(options: argparse.Namespace, isolated: bool) -> list[Job]:
     elif "slow" in options.missing:
         tiers, excluded_tags = ["fast", "slow"], ["slow & peer"]
     jobs = [*plan.static_jobs(bool(tiers)), *plan.junit_jobs(excluded_tags, isolated), *plan.suite_jobs(tiers, isolated)]
+    if options.all and not options.without_peers and not options.missing:
+        jobs += plan.install_jobs()
 
     def is_named(job: Job, word: str) -> bool:
         return word in (job.kind, job.name, *job.name.split())

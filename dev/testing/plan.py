@@ -8,7 +8,7 @@ from pathlib import Path
 from jobs import ALONE, COMPUTES, LOGS, WAITS, Job
 
 SUITES = ["redis-suite", "sentinel-suite", "cluster-suite"]
-KINDS = ["static", "unit", "architecture", "simulator", "clients", "integration", *SUITES]
+KINDS = ["static", "unit", "architecture", "simulator", "clients", "integration", "install", *SUITES]
 
 TEST_CLASS = r".*(Test|Tests|IT)"
 ISOLATE = str(Path("dev/isolate").absolute())
@@ -65,6 +65,13 @@ def junit_command(module: str, report: str, selector: str, excluded_tags: list[s
         *["--disable-banner", "--disable-ansi-colors", "--details=summary", f"--reports-dir={LOGS.absolute() / report}"],
         *[selector, f"--include-classname={TEST_CLASS}", *(f"--exclude-tag={tag}" for tag in excluded_tags)],
     ]
+
+
+def install_jobs() -> Iterator[Job]:
+    """One job per way to install. They share target/dist and a Debian root, which the first of them builds."""
+    for module in sorted(Path("packaging/tests").glob("test_*.py")):
+        way = module.stem.removeprefix("test_")
+        yield Job("install", f"install/{way}", ["packaging/tests/run", way], ALONE)
 
 
 def suite_jobs(tiers: list[str], isolated: bool) -> Iterator[Job]:

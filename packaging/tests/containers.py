@@ -1,0 +1,110 @@
+"""Runs a root file system as a container engine would: read-only, as PID 1, under its own user."""
+
+import functools
+import json
+import os
+import shlex
+import shutil
+import signal
+from pathlib import Path
+
+from support import CACHE, CLONE, DEBIAN, TIMEOUT_SECONDS, artifact, eventually, run
+
+ENVIRONMENT = {"PATH": "/usr/local/bin:/usr/sbin:/usr/bin", "VIGIL_HEAP": "256"}
+
+
+class Container:
+    """`mounts` maps a path inside to (path outside, writable)."""
+
+    def __init__(self, root, user, mounts=None, env=None, workdir="/", network=None, writable=False):
+        self.root, self.user, self.workdir, self.network, self.writable = root, user, workdir, network, writable
+        self.mounts = mounts or {}
+        self.env = ENVIRONMENT | (env or {})
+
+    def _chroot(self, command):
+        variables = [f"{name}={value}" for name, value in self.env.items()]
+        return ["chroot", f"--userspec={self.user}", self.root, "env", "-i", "-C", self.workdir, *variables, *command]
+
+    def _isolated(self, command):
+        steps = [["mount", "-o", "bind" if self.writable else "bind,ro", self.root, self.root]]
+        for inside, (outside, writable) in self.mounts.items():
+            target = self.root / inside.lstrip("/")
+            target.mkdir(parents=True, exist_ok=True) if outside.is_dir() else target.touch()
+            steps.append(["mount", "-o", "bind" if writable else "bind,ro", outside, target])
+        steps += [["mount", "-t", "proc", "-o", "ro", "proc", self.root / "proc"], ["exec", *self._chroot(command)]]
+        script = " && ".join(shlex.join(map(str, step)) for step in steps)
+        network = ["nsenter", f"--net={self.network}"] if self.network else []
+        return [*network, "unshare", "--mount", "--pid", "--fork", "sh", "-c", script]
+
+    def run(self, *command, status=0):
+        return run(*self._isolated(command), status=status)
+
+    def start(self, test, name, *command):
+        self.process = test.spawn(name, *self._isolated(command))
+        children = Path(f"/proc/{self.process.pid}/task/{self.process.pid}/children")
+        self.pid = int(eventually(f"the start of {name}", children.read_text))
+        test.addCleanup(self.stop, signal.SIGKILL)
+        return self
+
+    def execute(self, *command, status=0):
+        return run(
+            "nsenter", f"--target={self.pid}", "--mount", "--pid", "--net", *self._chroot(command), status=status
+        )
+
+    def send(self, number):
+        if self.process.poll() is None:
+            os.kill(self.pid, number)
+
+    def stop(self, number=signal.SIGTERM):
+        self.send(number)
+        return self.process.wait(TIMEOUT_SECONDS)
+
+
+@functools.cache
+def image():
+    """Builds the Dockerfile on the local Debian, if it changed. Returns the root and the image's configuration."""
+    store = CACHE / "image"
+    built = store / "built.json"
+    inputs = [artifact("*.tar.gz"), CLONE / "Dockerfile", *(CLONE / "packaging/image").iterdir()]
+    if not built.exists() or any(path.stat().st_mtime > built.stat().st_mtime for path in inputs):
+        if store.exists():
+            shutil.rmtree(store)
+
+        def buildah(*arguments):
+            return run(
+                "buildah", "--storage-driver=vfs", f"--root={store}/root", f"--runroot={store}/run", *arguments
+            ).strip()
+
+        buildah("from", "--name=base", "scratch")
+        run("cp", "-a", f"{DEBIAN}/.", buildah("mount", "base"))
+        buildah("commit", "--rm", "base", "localhost/base")
+        buildah(
+            "bud",
+            "--isolation=chroot",
+            "--format=docker",
+            "--pull-never",
+            "--build-arg=BASE=localhost/base",
+            "-t",
+            "vigil",
+            CLONE,
+        )
+        buildah("from", "--name=vigil", "--pull-never", "localhost/vigil")
+        config = json.loads(buildah("inspect", "--type=image", "localhost/vigil"))["Docker"]["config"]
+        built.write_text(json.dumps([buildah("mount", "vigil"), config]))
+    root, config = json.loads(built.read_text())
+    return Path(root), config
+
+
+def from_image(mounts, env=None, user=None, network=None):
+    root, config = image()
+    variables = dict(variable.split("=", 1) for variable in config["Env"]) | (env or {})
+    return Container(root, user or config["User"], mounts, variables, config["WorkingDir"], network)
+
+
+def entrypoint(*command):
+    config = image()[1]
+    return [*config["Entrypoint"], *(command or config["Cmd"])]
+
+
+def check_health(container, status=0):
+    return container.execute(*image()[1]["Healthcheck"]["Test"][1:], status=status)

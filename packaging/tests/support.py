@@ -1,0 +1,85 @@
+"""Paths, processes and waiting, for all install tests."""
+
+import os
+import shutil
+import subprocess
+import time
+import unittest
+from pathlib import Path
+
+import redis
+
+CLONE = Path(__file__).resolve().parents[2]
+DIST = CLONE / "target/dist"
+CACHE = CLONE / ".build/install-tests"
+DEBIAN = CACHE / "debian"
+JAVA_21 = CLONE / ".build/packages/openjdk/lib/jvm"
+JAVA_25 = Path(os.environ["JAVA_HOME"])
+TIMEOUT_SECONDS = 180
+TRANSIENT = (OSError, redis.RedisError, redis.exceptions.RedisClusterException)
+
+
+def artifact(pattern):
+    (path,) = DIST.glob(pattern)
+    return path
+
+
+def run(*command, status=0, **options):
+    """Returns both output streams, after checking the exit status."""
+    done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=1200, **options)
+    assert done.returncode == status, f"{command} exited with {done.returncode}:\n{done.stdout[-6000:]}"
+    return done.stdout
+
+
+def eventually(what, condition):
+    deadline = time.monotonic() + TIMEOUT_SECONDS
+    while time.monotonic() < deadline:
+        try:
+            if outcome := condition():
+                return outcome
+        except TRANSIENT as error:
+            outcome = error
+        time.sleep(0.25)
+    raise AssertionError(f"timed out waiting for {what}: {outcome!r}")
+
+
+def connect(port, **options):
+    client = redis.Redis("127.0.0.1", port, decode_responses=True, socket_timeout=60, **options)
+    eventually(f"port {port}", client.ping)
+    return client
+
+
+def certificate(directory):
+    """Writes a self-signed certificate under the names of a Kubernetes TLS Secret."""
+    run(
+        *"openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=vigil -keyout tls.key -out tls.crt".split(), cwd=directory
+    )
+    (directory / "tls.key").chmod(0o644)
+    shutil.copy(directory / "tls.crt", directory / "ca.crt")
+    return directory
+
+
+class InstallTest(unittest.TestCase):
+    """Each test's files and logs stay in target/install-tests until it runs again."""
+
+    def setUp(self):
+        self.scratch = CLONE / "target/install-tests" / self.id()
+        if self.scratch.exists():
+            shutil.rmtree(self.scratch)
+        self.scratch.mkdir(parents=True)
+
+    def directory(self, name, owner=0):
+        path = self.scratch / name
+        path.mkdir(parents=True, exist_ok=True)
+        os.chown(path, owner, owner)
+        return path
+
+    def spawn(self, name, *command, **options):
+        with (self.scratch / f"{name}.log").open("a") as log:
+            process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, **options)
+        self.addCleanup(process.wait)
+        self.addCleanup(process.kill)
+        return process
+
+    def log(self, name):
+        return (self.scratch / f"{name}.log").read_text()

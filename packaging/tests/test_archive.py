@@ -1,0 +1,47 @@
+"""The archive on a Debian without Java: read-only, under a path with spaces, as an ordinary user."""
+
+import shutil
+import socket
+
+from containers import Container
+from support import DEBIAN, InstallTest, artifact, connect, eventually, run
+
+HOME = "/opt/my vigil"
+
+
+class ArchiveTest(InstallTest):
+    def setUp(self):
+        super().setUp()
+        tree = self.directory("tree")
+        self.addCleanup(shutil.rmtree, tree)
+        run("tar", "-xf", artifact("*.tar.gz"), "--transform=s,^[^/]*,my vigil,S", "-C", tree)
+        self.user = self.directory("home", 1234)
+        self.machine = Container(
+            DEBIAN, "1234:1234", {"/opt": (tree, False), "/home": (self.user, True)}, {"HOME": "/home"}, HOME
+        )
+
+    def test_up_starts_a_group(self):
+        self.assertLess(artifact("*.tar.gz").stat().st_size, 70_000_000)
+        self.machine.start(self, "up", "bin/vigil", "up")
+        eventually("two replicas", lambda: connect(26379).sentinel_master("mymaster")["num-slaves"] == 2)
+        self.assertEqual(self.machine.execute("bin/compat/redis-cli", "set", "key", "value"), "OK\n")
+        eventually("replication", lambda: connect(6381).get("key") == "value")
+        self.machine.stop()
+        self.assertTrue((self.user / ".local/state/vigil/6379").is_dir())
+
+    def test_every_program_uses_its_aot_cache(self):
+        self.machine.env["JDK_JAVA_OPTIONS"] = "-XX:AOTMode=on -Xlog:class+load"
+        for program, heap in ("server", 256), ("server", 31744), ("server", 65536), ("sentinel", 256), ("cli", 256):
+            self.machine.env["VIGIL_HEAP"] = heap
+            for name in f"bin/vigil-{program}", f"bin/compat/redis-{program}":
+                loaded = [line for line in self.machine.run(name, "--version").splitlines() if "Main source" in line]
+                self.assertIn("shared objects file", loaded[0], name)
+
+    def test_bad_input_names_the_remedy(self):
+        self.assertRegex(self.machine.run("bin/vigil", "up", "--dir", "here", status=1), r"^.*Read-only.*--dir.\n$")
+        self.assertRegex(self.machine.run("bin/vigil-server", "--appendonly", "yes", status=1), "not writable.*--dir")
+        self.assertIn("unknown program", self.machine.run("bin/vigil", "build", status=2))
+        with socket.create_server(("127.0.0.1", 6379)):
+            self.assertRegex(
+                self.machine.run("bin/vigil-server", "conf/vigil.conf", status=1), "already in use.*--port"
+            )

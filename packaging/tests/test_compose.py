@@ -1,0 +1,70 @@
+"""The commands, variables and volumes that Compose resolves, run from the image in one shared network."""
+
+import json
+import signal
+from pathlib import Path
+
+import redis
+from containers import check_health, entrypoint, from_image
+from support import CLONE, InstallTest, connect, eventually, run
+from workload import Workload
+
+AUTH = {"password": "foobared", "socket_timeout": 5}
+
+
+def node(port):
+    return connect(port, password=AUTH["password"])
+
+
+def await_replicas(*ports):
+    eventually(f"replicas {ports}", lambda: all(node(port).info().get("master_link_status") == "up" for port in ports))
+
+
+class ComposeTest(InstallTest):
+    def up(self, name, ports):
+        text = run("docker-compose", "-f", CLONE / f"deploy/compose/{name}.yaml", "config", "--format=json")
+        self.services = json.loads(text)["services"]
+        published = {int(port["published"]): port["target"] for port in self.services.pop("network")["ports"]}
+        self.assertEqual(published, {port: port for port in ports})
+        return {service: self.start(service) for service in self.services}
+
+    def start(self, name):
+        service = self.services[name]
+        self.assertEqual(service["network_mode"], "service:network")
+        mounts = {}
+        for volume in service["volumes"]:
+            source = Path(volume["source"]) if volume["type"] == "bind" else self.directory(volume["source"], 999)
+            mounts[volume["target"]] = (source, not volume.get("read_only"))
+        return from_image(mounts, service["environment"]).start(self, name, *entrypoint(*service["command"]))
+
+    def test_replication(self):
+        containers = self.up("replication", [6380, 6381, 6382])
+        node(6380).set("key", "value")
+        eventually("replication", lambda: node(6381).get("key") and node(6382).get("key"))
+        self.assertEqual(containers["replica-2"].execute("redis-cli", "-p", "6382", "get", "key"), "value\n")
+
+    def test_a_client_follows_a_sentinel_failover(self):
+        ports = [26380, 26381, 26382]
+        containers = self.up("sentinel", [6380, 6381, 6382, *ports])
+        await_replicas(6381, 6382)
+        eventually(
+            "a quorum",
+            lambda: all(node(port).sentinel_master("mymaster")["num-other-sentinels"] == 2 for port in ports),
+        )
+        sentinels = redis.Sentinel([("127.0.0.1", port) for port in ports], sentinel_kwargs=AUTH, **AUTH)
+        self.survive_kill(containers, "server-1", 6380, lambda: sentinels.master_for("mymaster"))
+
+    def test_a_client_follows_a_cluster_failover(self):
+        containers = self.up("cluster", range(7001, 7007))
+        await_replicas(7002, 7004, 7006)
+        self.survive_kill(containers, "node-1", 7001, lambda: redis.RedisCluster("127.0.0.1", 7003, **AUTH))
+
+    def survive_kill(self, containers, primary, port, new_client):
+        workload = Workload(self, new_client)
+        for container in containers.values():
+            check_health(container)
+        containers[primary].stop(signal.SIGKILL)
+        workload.verify()
+        self.start(primary)
+        await_replicas(port)
+        workload.verify()

@@ -1,0 +1,81 @@
+"""The package's life cycle beside Debian's redis-server. systemd checks the units, but does not run."""
+
+import shutil
+import socket
+
+from containers import Container
+from support import DEBIAN, DIST, TIMEOUT_SECONDS, InstallTest, artifact, connect, run
+
+
+class DebianTest(InstallTest):
+    def setUp(self):
+        super().setUp()
+        self.root = self.scratch / "root"
+        run("cp", "-a", DEBIAN, self.root)
+        self.addCleanup(shutil.rmtree, self.root)
+        self.admin = Container(
+            self.root, "0:0", {"/mnt": (DIST, False)}, {"DEBIAN_FRONTEND": "noninteractive"}, writable=True
+        )
+        self.admin.run(
+            *"apt-get -qq install --no-download --no-install-recommends systemd logrotate redis-server".split()
+        )
+        self.package = "/mnt/" + artifact("*.deb").name
+
+    def start_unit(self, name):
+        """Runs ExecStart with only the unit's own directories writable, and waits for READY=1."""
+        lines = (self.root / f"lib/systemd/system/{name}.service").read_text().splitlines()
+        unit = dict(line.split("=", 1) for line in lines if "=" in line)
+        paths = [
+            unit["ReadWritePaths"].lstrip("-"),
+            "/var/lib/" + unit["StateDirectory"],
+            "/var/log/" + unit["LogsDirectory"],
+        ]
+        mounts = {path: (self.root / path[1:], True) for path in paths}
+        env = {"NOTIFY_SOCKET": "@vigil-test", "JDK_JAVA_OPTIONS": "-XX:AOTMode=on"}
+        service = Container(self.root, f"{unit['User']}:{unit['Group']}", mounts, env, unit["WorkingDirectory"])
+        with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as notifications:
+            notifications.bind("\0vigil-test")
+            notifications.settimeout(TIMEOUT_SECONDS)
+            service.start(self, name, *unit["ExecStart"].split())
+            while notifications.recv(1024) != b"READY=1\n":
+                pass
+        return service
+
+    def upgrade(self):
+        self.admin.run(
+            "sh",
+            "-ec",
+            f"""dpkg-deb -R {self.package} /tmp/next
+            sed -i 's/^Version: .*/&+1/' /tmp/next/DEBIAN/control
+            echo '# changed' >> /tmp/next/usr/share/vigil/vigil.conf
+            dpkg-deb -Znone -b /tmp/next && dpkg -i /tmp/next.deb""",
+        )
+
+    def test_data_and_configuration_survive_upgrade_and_removal(self):
+        self.admin.run("dpkg", "-i", self.package)
+        self.assertIn("jemalloc", self.admin.run("redis-server", "--version"))
+        self.assertEqual(
+            self.admin.run("systemd-analyze", "verify", "vigil-server.service", "vigil-sentinel.service"), ""
+        )
+        server, sentinel = self.start_unit("vigil-server"), self.start_unit("vigil-sentinel")
+        self.assertEqual(self.admin.run("vigil-cli", "set", "key", "value"), "OK\n")
+        connect(6379).config_set("maxclients", 77)
+        connect(6379).config_rewrite()
+        self.admin.run("logrotate", "--force", "/etc/logrotate.d/vigil")
+        self.assertEqual([sentinel.stop(), server.stop()], [0, 0])
+        self.assertIn("Ready to accept", (self.root / "var/log/vigil/vigil.log.1").read_text())
+        self.assertIn("bye bye", (self.root / "var/log/vigil/vigil.log").read_text())
+
+        self.upgrade()
+        self.admin.run("dpkg", "--remove", "vigil")
+        self.assertFalse((self.root / "usr/lib/vigil").exists())
+        self.admin.run("dpkg", "-i", self.package)
+        server = self.start_unit("vigil-server")
+        self.assertEqual(connect(6379).get("key"), "value")
+        self.assertEqual(connect(6379).config_get("maxclients"), {"maxclients": "77"})
+        self.assertIn("sentinel myid", (self.root / "etc/vigil/sentinel.conf").read_text())
+        server.stop()
+
+        self.admin.run("dpkg", "--purge", "vigil")
+        self.assertFalse((self.root / "etc/vigil").exists())
+        self.assertTrue((self.root / "var/lib/vigil/dump.rdb").exists())

@@ -1,0 +1,47 @@
+"""The image follows the conventions of the official Redis image."""
+
+import signal
+
+import redis
+from containers import check_health, entrypoint, from_image, image
+from support import InstallTest, certificate, connect
+
+
+class ImageTest(InstallTest):
+    def start(self, *command, owner=999, user=None):
+        self.data = self.directory("data", owner)
+        container = from_image({"/data": (self.data, True)}, {"JDK_JAVA_OPTIONS": "-XX:AOTMode=on"}, user)
+        return container.start(self, "server", *entrypoint(*command))
+
+    def test_the_default_command_serves_other_hosts_and_saves_on_sigterm(self):
+        self.assertEqual((image()[0] / "data").stat().st_uid, 999)
+        container = self.start()
+        connect(6379)
+        redis.Redis("198.18.0.1").set("key", "value")  # dev/isolate's address outside loopback
+        self.assertIn("PONG", container.execute("redis-cli", "ping"))
+        self.assertEqual(container.stop(), 0)
+        self.assertEqual((self.data / "dump.rdb").stat().st_uid, 999)
+        self.start("redis-server")
+        self.assertEqual(connect(6379).get("key"), "value")
+
+    def test_health_follows_any_port_and_password(self):
+        container = self.start("--port", "7000", "--requirepass", "secret", "--vigil-http-port", "6000")
+        connect(7000, password="secret")
+        check_health(container)
+        container.send(signal.SIGSTOP)
+        self.assertIn("no reply", check_health(container, status=1))
+
+    def test_a_configuration_file_with_tls_only(self):
+        data = certificate(self.directory("data"))
+        (data / "redis.conf").write_text(
+            "port 0\ntls-port 6379\ntls-cert-file tls.crt\ntls-key-file tls.key\ntls-auth-clients no\n"
+        )
+        container = self.start("redis.conf")
+        connect(6379, ssl=True, ssl_ca_certs=data / "ca.crt")
+        check_health(container)
+
+    def test_root_takes_over_the_volume_and_drops_privileges(self):
+        container = self.start("redis-server", "--appendonly", "yes", owner=0, user="0:0")
+        connect(6379).set("key", "value")
+        check_health(container)
+        self.assertEqual((self.data / "appendonlydir").stat().st_uid, 999)

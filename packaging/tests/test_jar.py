@@ -1,0 +1,74 @@
+"""The runnable jar, with no JVM flags."""
+
+import os
+import pty
+import subprocess
+import termios
+from pathlib import Path
+
+import redis
+from support import CLONE, JAVA_21, JAVA_25, TIMEOUT_SECONDS, InstallTest, artifact, connect, eventually, run
+
+HOT_SCRIPT = "local function f(x) return x + 1 end local n = 0 for i = 1, 100000 do n = f(n) end return n"
+
+
+def vigil(java, *flags):
+    return [java / "bin/java", *flags, "-jar", artifact("*.jar")]
+
+
+class JarTest(InstallTest):
+    def test_data_move_between_java_versions(self):
+        for starts, java in enumerate([JAVA_21, JAVA_25], 1):
+            server = self.spawn("server", *vigil(java), "server", cwd=self.scratch)
+            self.assertEqual(connect(6379).eval(HOT_SCRIPT, 0), 100000)
+            self.assertEqual(run(*vigil(java), "cli", "incr", "starts"), f"{starts}\n")
+            self.type_into_cli(java, f"set typed {starts}")
+            self.assertEqual(connect(6379).get("typed"), str(starts))
+            server.terminate()
+            self.assertEqual(server.wait(TIMEOUT_SECONDS), 0)
+        self.assertNotRegex(self.log("server"), "(?m)^WARNING|Exception")
+
+    def type_into_cli(self, java, line):
+        ours, theirs = pty.openpty()
+        termios.tcsetwinsize(theirs, (24, 80))
+        env = os.environ | {"HOME": str(self.scratch), "TERM": "xterm"}
+        cli = subprocess.Popen(
+            ["timeout", "--foreground", "120", *vigil(java), "cli"], stdin=theirs, stdout=theirs, stderr=theirs, env=env
+        )
+        os.close(theirs)
+        screen = b""
+        for awaited, typed in (b"6379>", line), (b"OK", "quit"):
+            while awaited not in screen:
+                screen += os.read(ours, 4096)
+            os.write(ours, typed.encode() + b"\r")
+        self.assertEqual(cli.wait(), 0)
+        os.close(ours)
+        self.assertNotIn(b"WARNING", screen)
+
+    def test_up_on_java_21(self):
+        up = self.spawn("up", *vigil(JAVA_21), "up", "--replicas=1", "--sentinels=1", "--dir", self.scratch / "group")
+        connect(6379).set("key", "value")
+        eventually("replication", lambda: connect(6380).get("key") == "value")
+        self.assertEqual(connect(26379).sentinel_master("mymaster")["port"], 6379)
+        up.terminate()
+        up.wait(TIMEOUT_SECONDS)
+
+    def test_a_full_default_heap_refuses_writes_and_keeps_serving(self):
+        for port, collector in (7001, "-XX:+UseSerialGC"), (7002, "-XX:+UseG1GC"):
+            self.spawn(
+                "server", *vigil(JAVA_21, "-XX:MaxRAM=1g", collector), "server", "--port", str(port), cwd=self.scratch
+            )
+            client = connect(port)
+            with self.assertRaisesRegex(redis.ResponseError, "OOM"):
+                for key in range(4000):
+                    client.set(key, "x" * 100_000)
+            self.assertEqual(len(client.get(0)), 100_000)
+
+    def test_an_old_java_gets_one_line(self):
+        java = next(Path("/usr/lib/jvm").glob("java-17-openjdk-*"))
+        self.assertRegex(run(*vigil(java), "server", status=1), r"^vigil: Java 17 is too old; use Java 21.*\n$")
+
+    def test_the_server_module_uses_no_newer_api(self):
+        """Maven cannot compile this one module with --release."""
+        sources = (CLONE / "server/src/main/java").rglob("*.java")
+        run(JAVA_21 / "bin/javac", "-cp", artifact("*.jar"), "-d", self.scratch, *sources)

@@ -1,0 +1,79 @@
+"""The Maven artifacts: complete, compatible with the last release, and usable on Java 21."""
+
+import os
+import shutil
+import zipfile
+
+from support import CLONE, DIST, JAVA_21, JAVA_25, InstallTest, artifact, run
+
+RELEASED = "a59095c7"
+PUBLIC = ["lua", "embed", "junit"]
+MODULES = ["core", "transport", *PUBLIC]
+MAVEN = [os.environ["MVN"], "-B", "-ntp"]
+
+
+def jar(module, classifier=""):
+    return artifact(f"maven/io/vigil/{module}/*/*[0-9]{classifier}.jar")
+
+
+class MavenTest(InstallTest):
+    def fetch(self, coordinates):
+        directory = self.directory(coordinates.split(":")[1])
+        goal = "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy"
+        run(*MAVEN, goal, f"-Dartifact={coordinates}", f"-DoutputDirectory={directory}", cwd=directory)
+        return next(directory.glob("*.jar"))
+
+    def test_every_module_has_sources_javadoc_and_java_21_classes(self):
+        for module in MODULES:
+            classes = zipfile.ZipFile(jar(module))
+            names = [name for name in classes.namelist() if name.endswith(".class")]
+            self.assertLessEqual(max(classes.read(name)[7] for name in names), 65)
+            sources = {name.replace(".class", ".java") for name in names if "$" not in name}
+            self.assertEqual(sources - set(zipfile.ZipFile(jar(module, "-sources")).namelist()), set())
+            self.assertIn("index.html", zipfile.ZipFile(jar(module, "-javadoc")).namelist())
+
+    def test_the_spring_boot_example_survives_a_failover_on_java_21(self):
+        example = shutil.copytree(CLONE / "examples/spring-boot", self.scratch / "example")
+        env = os.environ | {"JAVA_HOME": str(JAVA_21), "MAVEN_OPTS": "-XX:TieredStopAtLevel=1"}
+        # Maven never fetches a version twice, so an earlier build has to leave its cache.
+        purge = ["dependency:purge-local-repository", "-DmanualInclude=io.vigil"]
+        output = run(*MAVEN, *purge, "test", f"-Dvigil.repository={(DIST / 'maven').as_uri()}", cwd=example, env=env)
+        self.assertIn("using Java 21", output)
+        self.assertIn("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0", output)
+
+    def test_the_public_api_is_compatible_with_the_release(self):
+        run(
+            "git",
+            "archive",
+            "-o",
+            self.scratch / "old.tar",
+            RELEASED,
+            *(f"{module}/src/main/java" for module in MODULES),
+            cwd=CLONE,
+        )
+        run("tar", "-xf", "old.tar", cwd=self.scratch)
+        junit = self.fetch("org.junit.jupiter:junit-jupiter-api:6.1.3")
+        run(
+            JAVA_25 / "bin/javac",
+            "-J-XX:TieredStopAtLevel=1",
+            "-cp",
+            junit,
+            "-d",
+            "old",
+            *self.scratch.rglob("*.java"),
+            cwd=self.scratch,
+        )
+        old = shutil.make_archive(self.scratch / "old", "zip", self.scratch / "old")
+        new = ";".join(str(jar(module)) for module in MODULES)
+        japicmp = [
+            *[
+                JAVA_25 / "bin/java",
+                "-jar",
+                self.fetch("com.github.siom79.japicmp:japicmp:0.23.1:jar:jar-with-dependencies"),
+            ],
+            *["--include", ";".join(f"io.vigil.{module}" for module in PUBLIC), "--ignore-missing-classes"],
+            *["--only-incompatible", "--error-on-binary-incompatibility", "--error-on-source-incompatibility"],
+        ]
+        run(*japicmp, "--old", old, "--new", new)
+        # The other way round, methods disappear: the check can fail.
+        self.assertIn("advanceClock", run(*japicmp, "--old", new, "--new", old, status=1))
