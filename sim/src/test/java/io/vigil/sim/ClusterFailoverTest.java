@@ -179,6 +179,17 @@ final class ClusterFailoverTest {
   }
 
   @Test
+  void aPlannedFailoverOutlivesTheLinkThatCarriedItsRequest() {
+    form(1);
+    scenario.partition(List.of(primary), List.of(replica), 500);
+    replica.node().cluster().closeLinks(ClusterDeployment.view(primary).id(), false, true);
+    scenario.run(200);
+    expectOk(replica, "CLUSTER", "FAILOVER");
+    scenario.await("the promotion", 5_000, replica::isPrimary);
+    assertHealsWith(replica, "old");
+  }
+
+  @Test
   void clientsAreNotSentToAStranger() {
     form(0);
     primary.kill().wipe().start();

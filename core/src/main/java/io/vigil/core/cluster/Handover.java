@@ -42,6 +42,7 @@ final class Handover {
 
   private boolean ready;
   private boolean forced;
+  private BusLink requestLink;
 
   Handover(Cluster cluster) {
     this.cluster = cluster;
@@ -72,6 +73,7 @@ final class Handover {
     lastOffset = -1;
     ready = false;
     forced = false;
+    requestLink = null;
   }
 
   // ---- at the replica
@@ -92,8 +94,16 @@ final class Handover {
       cluster.env.timers().schedule(0, cluster.candidacy::step);
     } else {
       cluster.log.warning("Manual failover user request accepted.");
-      ClusterNode primary = cluster.map.myself().primary;
-      cluster.bus.send(primary.link, cluster.message(BusMessage.Type.HANDOVER, 0));
+      requestPause();
+    }
+  }
+
+  /** Asks once on each link, since a request is lost with a link that breaks. */
+  private void requestPause() {
+    ClusterNode primary = cluster.map.myself().primary;
+    if (primary != null && primary.link != requestLink) {
+      requestLink = primary.link;
+      cluster.bus.send(requestLink, cluster.message(BusMessage.Type.HANDOVER, 0));
     }
   }
 
@@ -160,6 +170,9 @@ final class Handover {
   }
 
   void tick() {
+    if (isActive() && !ready && lastOffset == -1 && cluster.nowMs() < endMs) {
+      requestPause();
+    }
     if (!isActive() || cluster.nowMs() <= endMs) {
       return;
     }

@@ -40,7 +40,9 @@ final class Voting {
     Runnable give =
         () -> {
           log.warning("Failover auth granted to " + candidate + " for epoch " + epoch);
-          cluster.bus.send(candidate.link, vote);
+          // A vote is sent only once, so not into a connection attempt that may fail.
+          boolean inbound = !candidate.isConnected() && candidate.inboundLink != null;
+          cluster.bus.send(inbound ? candidate.inboundLink : candidate.link, vote);
         };
     if (cluster.plantedBug == PlantedBug.CLUSTER_VOTE_NOT_SAVED) {
       give.run();
