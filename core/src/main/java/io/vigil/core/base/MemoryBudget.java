@@ -66,8 +66,12 @@ public final class MemoryBudget {
 
   /** What the data leave for buffers. Data loaded beyond their limit do not shrink the reserve. */
   public long capacityBytes() {
-    long pages = usage == null ? 0 : usage.pageBytes();
-    return Math.max(0, dataLimitBytes() - pages) + reserveBytes();
+    return capacityBeside(usage == null ? 0 : usage.pageBytes());
+  }
+
+  /** An eighth of what is borrowed goes to the collector, which packs buffers worse than pages. */
+  public long capacityBeside(long pageBytes) {
+    return Math.max(0, dataLimitBytes() - pageBytes) / 8 * 7 + reserveBytes();
   }
 
   public long bufferBytes() {

@@ -94,6 +94,9 @@ final class MemoryAdmission {
     if (size > MemoryBudget.SMALL_BYTES) {
       buffers += workingBytes(spec, in.arguments()) + budget.floorBytes();
     }
+    if (buffers > 0) {
+      buffers += budget.floorBytes() / 4; // A flood of writes must not overdraw the budget.
+    }
     if (has(flags, MAY_REPLICATE) || spec.has(RUNS_SCRIPT)) {
       buffers += 2 * budget.floorBytes(); // Messages and effects whose size is not known yet.
     }

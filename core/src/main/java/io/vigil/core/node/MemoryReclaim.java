@@ -3,6 +3,7 @@ package io.vigil.core.node;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.memory.Pages;
+import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.replication.PrimarySide;
 import io.vigil.core.session.MemoryDemand;
 import io.vigil.core.session.MemorySupply;
@@ -18,7 +19,7 @@ final class MemoryReclaim implements MemorySupply {
   /** Backpressure alone gets this long before keys are evicted to make room for buffers. */
   private static final long BACKPRESSURE_MS = 100;
 
-  private static final long STALLED_SNAPSHOT_MS = 2000;
+  private static final long STALL_MS = 2000;
   private static final long STEP_UNITS = 16_384;
 
   /** One pass to free slabs and one to free pages. */
@@ -30,6 +31,7 @@ final class MemoryReclaim implements MemorySupply {
   private final MemoryUse memory;
   private final Eviction eviction;
   private final PrimarySide primary;
+  private final AppendOnlyFile aof;
   private final CommandClock clock;
   private MemoryDemand current;
   private int passesLeft;
@@ -42,6 +44,7 @@ final class MemoryReclaim implements MemorySupply {
     this.memory = node.memory();
     this.eviction = node.eviction();
     this.primary = node.primary();
+    this.aof = node.appendOnlyFile();
     this.clock = node.services().clock();
   }
 
@@ -79,12 +82,10 @@ final class MemoryReclaim implements MemorySupply {
     } else if (exceedsDataLimit(demand.dataBytes(), demand.database())) {
       return false;
     }
-    if (demand.dataBytes() == 0) {
-      kept =
-          Math.min(
-              budget.dataLimitBytes(), Math.ceilDiv(kept, Pages.PAGE_BYTES) * Pages.PAGE_BYTES);
-    }
-    return demand.totalBytes() <= budget.totalBytes() - kept;
+    long data = kept + demand.dataBytes();
+    long pages = Math.ceilDiv(data, Pages.PAGE_BYTES) * Pages.PAGE_BYTES;
+    return (demand.dataBytes() == 0 || data <= budget.dataLimitBytes())
+        && demand.bufferBytes() <= budget.capacityBeside(pages);
   }
 
   /** Data that are not evicted for a demand: no single client may empty a cache. */
@@ -99,9 +100,14 @@ final class MemoryReclaim implements MemorySupply {
       current = demand;
       passesLeft = PASSES_PER_ROUND;
     }
-    boolean spilling = primary.shrinkBacklog();
+    boolean diskBusy =
+        primary.shrinkBacklog() || aof.bufferBytes() > budget.floorBytes() && aof.failure() == null;
+    // Other writers may keep the disk busy forever, so a large request does not wait for it.
+    boolean waitsForDisk =
+        diskBusy && (demand.bufferBytes() < budget.reserveBytes() / 2 || waitedMs < STALL_MS);
     boolean dataFull = exceedsDataLimit(demand.dataBytes(), demand.database());
-    if (sessions.exclusive().isActive() || !dataFull && (spilling || waitedMs < BACKPRESSURE_MS)) {
+    if (sessions.exclusive().isActive()
+        || !dataFull && (waitsForDisk || waitedMs < BACKPRESSURE_MS)) {
       return Progress.PENDING;
     }
     if (bytesToEvict == 0 && compactStep()) {
@@ -110,7 +116,7 @@ final class MemoryReclaim implements MemorySupply {
     // Keys evicted now would only move into the snapshot.
     if (keyspace.snapshotHeldBytes() > budget.dataLimitBytes() / 32) {
       bytesToEvict = 0;
-      if (waitedMs >= STALLED_SNAPSHOT_MS && demand.dataBytes() > 0) {
+      if (waitedMs >= STALL_MS && demand.dataBytes() > 0) {
         primary.dropSlowestReceiver();
       }
       return Progress.PENDING;

@@ -213,11 +213,13 @@ public final class Propagation {
     if (count > 1) {
       write(pending.get(0).database, MULTI, Recipients.ALL);
     }
-    for (Effect effect : pending) {
+    int lastDatabase = pending.get(count - 1).database;
+    for (int i = 0; i < count; i++) {
+      Effect effect = pending.set(i, null); // Freed as its copies are made.
       write(effect.database, effect.words, effect.recipients);
     }
     if (count > 1) {
-      write(pending.get(count - 1).database, EXEC, Recipients.ALL);
+      write(lastDatabase, EXEC, Recipients.ALL);
     }
     clearPending();
   }

@@ -186,7 +186,8 @@ final class CommandCalls {
         return refusal;
       }
       if (!run.mustObey()
-          && COPIES_PER_EFFECT * words.totalBytes() > sessions.budget().freeBytes()) {
+          && COPIES_PER_EFFECT * words.totalBytes()
+              > sessions.budget().freeBytes() - sessions.budget().floorBytes() / 2) {
         return sessions.budget().refusal();
       }
     }

@@ -111,7 +111,7 @@ public final class Backpressure {
     if (bytes != readBytes) {
       readBytes = bytes;
     }
-    if (slack < 0 && budget.freeBytes() < 0) {
+    if (slack < 0 && budget.freeBytes() < -budget.floorBytes() / 2) {
       closeLargestUntilFree(0);
     }
   }

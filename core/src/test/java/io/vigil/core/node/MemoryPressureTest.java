@@ -87,9 +87,9 @@ class MemoryPressureTest {
     write(20, 8000);
     List<String> request = new ArrayList<>(List.of("EXISTS"));
     request.addAll(Collections.nCopies(100, "k".repeat(10_000)));
-    assertThat(upload(connect(40), TestClient.encode(request.toArray(String[]::new))))
+    assertThat(upload(connect(20), TestClient.encode(request.toArray(String[]::new))))
         .containsOnly(":0\r\n");
-    assertThat(upload(connect(40), TestClient.encode("SET", "k", "v".repeat(MIB))))
+    assertThat(upload(connect(20), TestClient.encode("SET", "k", "v".repeat(MIB))))
         .containsOnly(OK);
   }
 
@@ -232,9 +232,11 @@ class MemoryPressureTest {
   void theAofOfAFullCacheLoadsWithinTheSameLimit() {
     tester.configure("appendonly", "yes", "auto-aof-rewrite-percentage", "0");
     tester.world().advanceMs(1000);
-    fillCache();
-    call("SELECT", "1");
-    write(10, 5000);
+    tester.configure("maxmemory-policy", "allkeys-random");
+    for (int i = 0; i < 1500; i++) {
+      call("SELECT", i < 1100 ? "0" : "1");
+      assertThat(call("SETRANGE", "k" + i, "30000", "x")).isEqualTo(":30001\r\n");
+    }
     assertThat(call("SETRANGE", "sparse", "8000000", "x")).isEqualTo(":8000001\r\n");
     CommandTester restarted = new CommandTester("appendonly yes", tester.disk(), 32 * MIB);
     restarted.world().advanceMs(1000);
