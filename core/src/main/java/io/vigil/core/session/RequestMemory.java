@@ -6,7 +6,7 @@ import io.vigil.core.env.Connection;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.Origin;
-import java.util.Set;
+import java.util.List;
 
 /** Reserves memory for one client's current request, and waits for it in {@link Backpressure}. */
 public final class RequestMemory {
@@ -19,8 +19,8 @@ public final class RequestMemory {
   private static final int TLS_READ_BYTES = 40 * 1024;
 
   /** Commands without side effects that are not flagged read-only and may have long replies. */
-  private static final Set<String> REPEATABLE =
-      Set.of("info", "echo", "ping", "command", "command|docs", "client|list");
+  private static final List<String> REPEATABLE =
+      List.of("info", "echo", "ping", "command", "command|docs", "client|list");
 
   private final Session session;
   private final Sessions sessions;
