@@ -1,0 +1,158 @@
+package io.vigil.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Mixes {@link Overload}s against a primary and a replica with heaps of 128 MiB. One pass runs each
+ * load once, four at a time. Environment variables: {@code VIGIL_OVERLOAD_SEED}; {@code
+ * VIGIL_OVERLOAD_MINUTES} repeats passes for so long, at about half a core.
+ */
+class OverloadIT {
+  private static final List<String> HEAP = List.of("VIGIL_HEAP=128");
+  private static final int LOADS_AT_ONCE = 4;
+
+  @TempDir Path folder;
+  private final long seed = variable("VIGIL_OVERLOAD_SEED", 1);
+  private final Duration duration = Duration.ofMinutes(variable("VIGIL_OVERLOAD_MINUTES", 0));
+  private final Random random = new Random(seed);
+  private final long startNanos = System.nanoTime();
+  private int httpPort;
+
+  private static long variable(String name, long otherwise) {
+    return Long.parseLong(System.getenv().getOrDefault(name, Long.toString(otherwise)));
+  }
+
+  @Test
+  void nothingExitsOrHangsAndReplicaAndAofStayEqual() throws Exception {
+    httpPort = Ports.block(1);
+    try (DataNode primary =
+            DataNode.oursWith(
+                HEAP,
+                folder,
+                "--save",
+                "",
+                "--appendonly",
+                "yes",
+                "--maxmemory-policy",
+                "allkeys-lru",
+                "--io-threads",
+                "" + (1 + (seed & 1)),
+                "--vigil-http-port",
+                "" + httpPort);
+        DataNode replica = DataNode.oursWith(HEAP, folder, "--save", "");
+        DataNode target = DataNode.oursWith(HEAP, folder, "--save", "")) {
+      replica.follow(primary);
+      try {
+        do {
+          pass(primary, replica, target);
+        } while (elapsed().compareTo(duration) < 0);
+        assertThat(Long.parseLong(primary.info("evicted_keys"))).isPositive();
+        assertThat(Long.parseLong(primary.info("vigil_memory_waits"))).isPositive();
+        String digest = primary.digest();
+        primary.process().destroy();
+        assertThat(primary.startAgain().digest()).isEqualTo(digest);
+        assertThat(primary.output() + replica.output() + target.output())
+            .doesNotContain("OutOfMemoryError", "Exception");
+      } catch (Exception | AssertionError failure) {
+        throw new AssertionError(
+            "seed " + seed + "\nprimary:\n" + tail(primary) + "\nreplica:\n" + tail(replica),
+            failure);
+      }
+    }
+  }
+
+  private static String tail(DataNode node) {
+    List<String> lines = node.output().lines().toList();
+    return String.join("\n", lines.subList(Math.max(0, lines.size() - 40), lines.size()));
+  }
+
+  private void pass(DataNode primary, DataNode replica, DataNode target) throws Exception {
+    List<Overload.Kind> kinds = new ArrayList<>(List.of(Overload.Kind.values()));
+    Collections.shuffle(kinds, random);
+    for (int from = 0; from < kinds.size(); from += LOADS_AT_ONCE) {
+      List<Overload.Kind> mix = kinds.subList(from, Math.min(kinds.size(), from + LOADS_AT_ONCE));
+      List<Callable<Void>> loads = new ArrayList<>();
+      for (Overload.Kind kind : mix) {
+        loads.add(new Overload(kind, new Random(random.nextLong()), primary, replica, target));
+      }
+      FutureTask<Void> round = new FutureTask<>(() -> Overload.together(loads));
+      Thread.ofPlatform().daemon().start(round);
+      probeUntilDone(primary, round);
+      System.out.printf(
+          "%d s %s: used %s, evicted %s keys and %s clients, %s full syncs%n",
+          elapsed().toSeconds(),
+          mix,
+          primary.info("used_memory_human"),
+          primary.info("evicted_keys"),
+          primary.info("evicted_clients"),
+          primary.info("sync_full"));
+    }
+    replica.awaitEqualTo(primary);
+    Await.until(
+        "the buffers are returned to the budget",
+        Duration.ofSeconds(60),
+        () -> Long.parseLong(primary.info("vigil_memory_buffers")) < 2 << 20);
+    if (duration.isPositive()) {
+      Duration cpu =
+          cpu(primary.process().toHandle())
+              .plus(cpu(replica.process().toHandle()))
+              .plus(cpu(ProcessHandle.current()));
+      assertThat(primary.process().waitFor(cpu.multipliedBy(2).minus(elapsed()))).isFalse();
+      if (random.nextInt(3) == 0 && elapsed().compareTo(duration) < 0) {
+        primary.call("FLUSHALL");
+      }
+    }
+  }
+
+  private void probeUntilDone(DataNode primary, Future<Void> round) throws Exception {
+    try (Client probe = new Client(primary.port())) {
+      while (!round.isDone()) {
+        assertThat(primary.call("PING")).isEqualTo("PONG");
+        assertThat(probe.call("INFO")).contains("vigil_memory_budget:");
+        assertThat(probe.call("PUBLISH", "__sentinel__:hello", "probe")).isEqualTo("0");
+        assertThat(health()).isEqualTo(200);
+        assertThat(primary.process().waitFor(200, TimeUnit.MILLISECONDS)).isFalse();
+      }
+    }
+    round.get();
+  }
+
+  private int health() throws IOException {
+    HttpURLConnection http =
+        (HttpURLConnection)
+            URI.create("http://127.0.0.1:" + httpPort + "/health")
+                .toURL()
+                .openConnection(Proxy.NO_PROXY);
+    http.setReadTimeout(20_000);
+    try {
+      return http.getResponseCode();
+    } finally {
+      http.disconnect();
+    }
+  }
+
+  private Duration elapsed() {
+    return Duration.ofNanos(System.nanoTime() - startNanos);
+  }
+
+  private static Duration cpu(ProcessHandle process) {
+    return process.info().totalCpuDuration().orElse(Duration.ZERO);
+  }
+}
