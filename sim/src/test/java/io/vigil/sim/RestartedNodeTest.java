@@ -119,6 +119,67 @@ final class RestartedNodeTest {
     return group;
   }
 
+  private void assertTheReplicaTakesOver(SentinelGroup group) {
+    scenario.await("a failover", 30_000, () -> group.primary() == group.server(1));
+    assertThat(group.server(1).call("GET", "key")).isEqualTo("new");
+  }
+
+  @Test
+  void aSnapshotFromBeforeTheUpgradeIsOlderThanTheReplica() {
+    SentinelGroup group = groupWithAnOldSnapshot();
+    SimMachine primary = group.server(0).kill();
+    // One key, no auxiliary field, no checksum.
+    String stockFile = "REDIS0010\376\0\0\3key\3old\377" + "\0".repeat(8);
+    primary.disk().install("dump.rdb", stockFile.getBytes(ISO_8859_1));
+
+    primary.start();
+
+    assertTheReplicaTakesOver(group);
+  }
+
+  @Test
+  void aReplicaThatIsAheadIsDiscoveredAtANewAddress() {
+    SentinelGroup group = groupWithAnOldSnapshot();
+    write(group.server(1), "SAVE");
+
+    group.server(1).kill().moveTo("10.0.0.9");
+    SimClient writer = group.server(0).kill().start().connect().send("SET", "key", "lost");
+    scenario.run(500);
+    group.server(1).start();
+
+    assertTheReplicaTakesOver(group);
+    assertThat(SimClient.text(writer.read())).isNotEqualTo("OK");
+  }
+
+  @Test
+  void helloMessagesDoNotLetAStalePrimaryCatchUp() {
+    SentinelGroup group = groupWithAnOldSnapshot();
+    group.sentinel(1).kill();
+    group.sentinel(2).kill();
+    SimMachine primary = group.server(0).kill().start();
+    scenario.run(60_000);
+    write(primary, "SAVE");
+
+    primary.kill().start();
+    scenario.run(3_000);
+    group.sentinel(1).start();
+
+    assertTheReplicaTakesOver(group);
+  }
+
+  @Test
+  void aPrimaryWithoutReplicasKeepsItsGroupIdInItsAof() {
+    SentinelGroup group = SentinelGroup.start(scenario, 1, AOF, "");
+    SimMachine primary = group.server(0);
+    scenario.run(3_000);
+    write(primary, "SET", "key", "value");
+    String id = primary.info("vigil_group_id");
+
+    primary.kill().start();
+
+    assertThat(group.awaitHealthy().primary().info("vigil_group_id")).hasSize(40).isEqualTo(id);
+  }
+
   @Test
   void preloadFileRestoresABackupToTheWholeGroup() {
     SentinelGroup group = groupWithAnOldSnapshot();

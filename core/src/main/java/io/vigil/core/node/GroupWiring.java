@@ -12,6 +12,12 @@ final class GroupWiring {
 
   private GroupWiring() {}
 
+  /** A standalone server's AOF stays exactly as Redis writes it. */
+  private static boolean belongsToGroup(Node node) {
+    return node.stream().isActive()
+        || (!node.isClustered() && node.replica().lineage().isManaged());
+  }
+
   static void bind(Node node, LongSupplier changes) {
     ReplicaSide replica = node.replica();
     PubSub pubSub = node.services().pubSub();
@@ -25,7 +31,7 @@ final class GroupWiring {
     // Hello messages move the offset; a primary that forgot them would seem to have lost data.
     node.appendOnlyFile()
         .recordPositions(
-            () -> node.stream().isActive() ? replica.lineage().stored() : null,
+            () -> belongsToGroup(node) ? replica.lineage().stored() : null,
             () -> !replica.isReplica() && replica.lineage().isManaged());
   }
 }

@@ -149,6 +149,10 @@ public final class Lineage {
       }
       return;
     }
+    if (!group.equals(primary.group())) {
+      // The stream is about to carry hello messages that Sentinels of another group must not see.
+      side.member().roleSwitch.closeSentinels();
+    }
     established =
         primary.has(Position.ESTABLISHED) || (established && group.equals(primary.group()));
     group = primary.group();

@@ -29,6 +29,9 @@ import java.util.Locale;
 final class PrimaryLink implements ConnectionEvents {
   private static final int LONGEST_LINE = 1024;
 
+  /** A restarted primary waits only briefly for replicas that still dial its old address. */
+  private static final long MANAGED_CONNECT_TIMEOUT_MS = 4_000;
+
   private final ReplicaSide side;
   private final ByteArrayOutputStream line = new ByteArrayOutputStream();
   private final ArrayDeque<Step> expected = new ArrayDeque<>();
@@ -83,16 +86,15 @@ final class PrimaryLink implements ConnectionEvents {
 
   void connect(String host, int port) {
     ReplicationSettings settings = side.settings;
+    long timeoutMs = settings.timeoutSeconds * 1000L;
+    if (side.lineage().isManaged()) {
+      timeoutMs = Math.min(timeoutMs, MANAGED_CONNECT_TIMEOUT_MS);
+    }
     connection =
         side.env
             .network()
             .connect(
-                new ConnectTarget(
-                    host,
-                    port,
-                    settings.bindSourceAddress,
-                    settings.timeoutSeconds * 1000L,
-                    settings.tls),
+                new ConnectTarget(host, port, settings.bindSourceAddress, timeoutMs, settings.tls),
                 this);
   }
 

@@ -75,7 +75,7 @@ final class Replica implements Peer {
   /** Steps of a replica, in order; INFO shows Redis's words for them. */
   enum State {
     /** It has said REPLCONF, but not yet asked for data. */
-    HANDSHAKE(""),
+    HANDSHAKE("handshake"),
     /** Waits for a snapshot to begin. */
     WAITING_FOR_SNAPSHOT("wait_bgsave"),
     /** The snapshot that it will get is being made, or streamed to it. */

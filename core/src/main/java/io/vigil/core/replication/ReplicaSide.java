@@ -598,6 +598,10 @@ public final class ReplicaSide implements PrimarySide.Upstream {
     for (RefusedSync why : List.of(RefusedSync.STALE_PRIMARY, RefusedSync.OTHER_GROUP)) {
       if (error.startsWith(why.errorPrefix()) && refusedSync != why) {
         refusedSync = why;
+        if (isAheadOfPrimary()) {
+          // Stock Sentinels skip a replica whose link was down for as long as a large load takes.
+          downSinceMs = nowMs();
+        }
         env.log()
             .warning(
                 "Full synchronization refused ("

@@ -44,6 +44,7 @@ public final class ReplicationInfo {
       writeReplica(out);
     }
     List<Replica> replicas = primary.replicas();
+    replicas.addAll(replica.member().restart().replicasAhead());
     out.field("connected_slaves", replicas.size());
     if (settings.minReplicasToWrite > 0 && settings.minReplicasMaxLagSeconds > 0) {
       out.field("min_slaves_good_slaves", primary.goodReplicas());

@@ -4,7 +4,10 @@ import io.vigil.core.base.PlantedBug;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.session.ClientPause;
+import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
@@ -31,7 +34,7 @@ public final class RestartCheck {
   /** For this long after an empty start, a replica's whole data set outweighs the new writes. */
   private static final long EMPTY_START_MS = 300_000;
 
-  private static final int MAX_CLEARED = 1024;
+  private static final int MAX_REPLICAS = 1024;
 
   private enum State {
     LOADING,
@@ -59,6 +62,10 @@ public final class RestartCheck {
   private long startedMs;
   private long changesAtStart;
   private int expected = -1;
+
+  /** Replicas that were refused because they are ahead, by name. */
+  private final Map<String, Replica> ahead = new LinkedHashMap<>();
+
   private Timer timer;
 
   RestartCheck(ReplicaSide side, LongSupplier changes) {
@@ -120,10 +127,10 @@ public final class RestartCheck {
     }
     boolean first = expected < 0;
     expected = replicas;
-    if (side.primarySide().replicaCount() >= replicas || uptimeMs() >= WAIT_MANAGED_MS) {
+    if (side.primarySide().replicaCount() >= replicas || (first && hasMoreToLose())) {
       finish(State.SERVING);
     } else if (first) {
-      await(WAIT_MANAGED_MS - uptimeMs());
+      await(WAIT_MANAGED_MS);
     }
   }
 
@@ -165,7 +172,8 @@ public final class RestartCheck {
                 delayMs,
                 () -> {
                   side.log().warning(reason + ": serving the data that this node loaded.");
-                  finish(State.SERVING);
+                  // A manager that arrives late may still know of replicas to wait for.
+                  finish(expected < 0 && !isBehind() ? State.UNCHECKED : State.SERVING);
                 });
   }
 
@@ -179,6 +187,8 @@ public final class RestartCheck {
   private void finish(State next) {
     stop();
     state = next;
+    ahead.clear();
+    side.sessions.pause().resume(ClientPause.Purpose.STALE);
     side.sessions.pause().resume(ClientPause.Purpose.RESTART);
   }
 
@@ -198,14 +208,15 @@ public final class RestartCheck {
   }
 
   /** True if the replica at {@code theirs} holds data that this primary lost and must keep them. */
-  boolean protects(Position theirs, String name) {
+  boolean protects(Position theirs, Replica replica) {
+    String name = replica.name();
     // Replicas behind one proxy share a name, so names count only once clients are served.
     boolean isCleared = state != State.WAITING && !isBehind() && cleared.contains(name);
     if (state == State.DONE || isCleared || theirs.group().equals(drawnGroup)) {
       return false;
     }
     if (!theirs.has(Position.PROTECTED) || !isAhead(theirs)) {
-      if (cleared.size() < MAX_CLEARED && (!theirs.has(Position.SYNCED) || !isAhead(theirs))) {
+      if (cleared.size() < MAX_REPLICAS && (!theirs.has(Position.SYNCED) || !isAhead(theirs))) {
         cleared.add(name);
       }
       return false;
@@ -224,8 +235,16 @@ public final class RestartCheck {
     if (!isBehind()) {
       fallBehind(theirs, name);
     }
+    if (ahead.size() < MAX_REPLICAS) {
+      ahead.put(name, replica);
+    }
     serveAfter(BEHIND_MS, "The replicas with newer data are gone");
     return true;
+  }
+
+  /** For INFO, where Sentinels that do not know them yet can discover them. */
+  Collection<Replica> replicasAhead() {
+    return ahead.values();
   }
 
   private boolean isAhead(Position theirs) {
@@ -233,12 +252,14 @@ public final class RestartCheck {
     if (bothEmpty || theirs.replicationId().equals(side.stream.id())) {
       return false;
     }
-    if (startedEmpty || loaded == null) {
-      return startedEmpty;
+    if (startedEmpty) {
+      return true;
     }
-    if (loaded.group().isEmpty()) {
-      // A stock file has no epoch: offsets compare only within one replication id.
-      return theirs.replicationId().equals(loaded.replicationId()) && theirs.isAfter(loaded);
+    if (loaded == null || loaded.group().isEmpty()) {
+      // Offsets of a stock file compare only within one replication id, but it predates any group
+      // id.
+      boolean sameId = loaded != null && theirs.replicationId().equals(loaded.replicationId());
+      return sameId ? theirs.isAfter(loaded) : !theirs.group().isEmpty();
     }
     return !loaded.has(Position.SYNCED) || theirs.isAfter(loaded);
   }
@@ -252,7 +273,7 @@ public final class RestartCheck {
       // Files from before the group was managed do not make clients wait for the replicas.
       return false;
     }
-    boolean wholeDataSet = startedEmpty || !loaded.has(Position.SYNCED);
+    boolean wholeDataSet = startedEmpty || loaded == null || !loaded.has(Position.SYNCED);
     return !wholeDataSet || uptimeMs() > EMPTY_START_MS;
   }
 
@@ -281,6 +302,8 @@ public final class RestartCheck {
                 + theirs.offset()
                 + "). It serves no data until a replica is promoted.");
     pauseClients(WAIT_ALONE_MS);
+    // If the offset moved on, the next restart could take these data for the newer ones.
+    side.sessions.pause().pause(ClientPause.Purpose.STALE, ClientPause.Mode.WRITE, Long.MAX_VALUE);
     side.primarySide().disconnectAll("another replica has newer data");
   }
 
@@ -293,6 +316,7 @@ public final class RestartCheck {
             && loaded.offset() == side.stream.offset()
             && loaded.replicationId().equals(side.stream.secondId());
     if (untouched) {
+      side.primarySide().disconnectAll("the replication id has changed");
       side.resumeFrom(loaded.replicationId(), loaded.offset(), loaded.database());
     }
   }

@@ -51,7 +51,7 @@ final class RoleSwitch {
     }
     saveRole();
     if (!orderedBySentinel) {
-      close(Session::isSentinel);
+      closeSentinels();
     }
     if (timer == null) {
       releaseClientsAfter(MAX_PAUSE_MS);
@@ -124,6 +124,11 @@ final class RoleSwitch {
       timer.cancel();
       timer = null;
     }
+  }
+
+  /** Makes the Sentinels reconnect and read this node's INFO again. */
+  void closeSentinels() {
+    close(Session::isSentinel);
   }
 
   /** Closes the clients that a demotion would answer with UNBLOCKED. */

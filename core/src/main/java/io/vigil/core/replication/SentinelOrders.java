@@ -26,6 +26,9 @@ final class SentinelOrders {
   private final ReplicaSide side;
   private final Failover failover;
 
+  /** CATCHUP has changed the primary without finishing the role change. */
+  private boolean unfinished;
+
   SentinelOrders(ReplicaSide side, Failover failover) {
     this.side = side;
     this.failover = failover;
@@ -117,6 +120,7 @@ final class SentinelOrders {
       failover.overrule();
       side.member().roleSwitch.closeBlocked();
       side.follow(host, (int) port);
+      unfinished = true;
     }
     in.reply().ok();
   }
@@ -138,6 +142,7 @@ final class SentinelOrders {
     }
     side.member().fence.lift();
     side.member().roleSwitch.ordered(wasReplica);
+    unfinished = false;
   }
 
   /** Points this node at a primary; false if it follows that one already. */
@@ -149,7 +154,8 @@ final class SentinelOrders {
       side.follow(host, port);
     }
     side.member().fence.lift();
-    side.member().roleSwitch.ordered(changes);
+    side.member().roleSwitch.ordered(changes || unfinished);
+    unfinished = false;
     return changes;
   }
 

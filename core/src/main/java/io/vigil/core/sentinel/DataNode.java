@@ -50,6 +50,10 @@ abstract sealed class DataNode extends Instance permits MonitoredPrimary, Monito
     return identity.isStranger();
   }
 
+  final long connectedForMs() {
+    return sentinel.nowMs() - connectedMs;
+  }
+
   /** True if the node is connected and known to belong to this group. */
   final boolean takesOrders() {
     return link.isConnected() && identity.isMember();
@@ -87,8 +91,10 @@ abstract sealed class DataNode extends Instance permits MonitoredPrimary, Monito
   final void sendPeriodic(long nowMs, Deadline deadline) {
     infoWhenDue(nowMs, deadline);
     pingWhenDue(nowMs, deadline);
-    if (identity.isMember()) {
+    if (identity.carriesHellos()) {
       publishWhenDue(nowMs, deadline);
+    }
+    if (identity.isMember()) {
       lending.act(nowMs, deadline);
     }
   }
@@ -96,7 +102,9 @@ abstract sealed class DataNode extends Instance permits MonitoredPrimary, Monito
   private void infoWhenDue(long nowMs, Deadline deadline) {
     long periodMs = infoPeriodMs();
     boolean unnamed = report.knowsPositions() && report.groupId == null && identity.isIntroduced();
-    if (!identity.isChecked() || (unnamed && nowMs - connectedMs < STARTING_MS)) {
+    if (!identity.isChecked()
+        || identity.awaitsReplicas()
+        || (unnamed && connectedForMs() < STARTING_MS)) {
       periodMs = Math.min(periodMs, report.knowsPositions() ? STARTING_INFO_PERIOD_MS : 1000);
     }
     // An unanswered INFO is not repeated faster than the period, answered or not.

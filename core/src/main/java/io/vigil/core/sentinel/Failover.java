@@ -326,6 +326,10 @@ final class Failover {
       }
     } while (state != before && state != FailoverState.UPDATE_CONFIG);
     if (state == FailoverState.UPDATE_CONFIG) {
+      if (triesHandover && primary.report.knowsPositions()) {
+        // It pauses its clients until this order, and some of them wait for +switch-master.
+        primary.confirmRoles(promoted);
+      }
       sentinel.switchToPromoted(primary);
     }
   }
@@ -614,7 +618,9 @@ final class Failover {
     sentinel.crashIfAsked(Sentinel.CRASH_AFTER_PROMOTION);
     if (handoverEndsMs != 0) {
       handoverEndsMs = 0;
-      primary.confirmRoles(promoted);
+      if (!primary.report.knowsPositions()) {
+        primary.confirmRoles(promoted);
+      }
     } else if (primary.isResponsive(nowMs) && !promoted.isSameProcess(primary)) {
       primary.sendReplicaOf(promoted.address);
     }

@@ -291,7 +291,7 @@ final class InstanceLink {
     @Override
     public void message(String channel, String payload) {
       subscriptionActivityMs = sentinel.nowMs();
-      if (opener instanceof DataNode node && !node.identity.isMember()) {
+      if (opener instanceof DataNode node && !node.identity.carriesHellos()) {
         return;
       }
       if (!channel.equals(LeavingMessage.CHANNEL)) {

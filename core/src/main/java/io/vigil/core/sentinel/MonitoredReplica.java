@@ -1,5 +1,7 @@
 package io.vigil.core.sentinel;
 
+import java.util.Objects;
+
 /** A replica of a monitored primary, or the instance that is being promoted in its place. */
 final class MonitoredReplica extends DataNode {
   private final MonitoredPrimary primary;
@@ -28,6 +30,9 @@ final class MonitoredReplica extends DataNode {
 
   private long fenceEpoch;
   private long fencedSinceMs;
+
+  /** The run of the primary for which this replica was told to reconnect. */
+  private String reconnectedFor;
 
   MonitoredReplica(Sentinel sentinel, MonitoredPrimary primary, Address address) {
     super(sentinel, address.joined(), address);
@@ -73,6 +78,7 @@ final class MonitoredReplica extends DataNode {
             || primary.failover.inProgress()
             || linkDownMs != 0
             || fenceEpoch != 0
+            || primary.identity.awaitsReplicas()
             || reportedPrimary;
     return watchClosely ? Math.min(calmMs, 1000) : calmMs;
   }
@@ -122,8 +128,7 @@ final class MonitoredReplica extends DataNode {
 
   /** True unless it is known that this replica will not connect to the primary. */
   boolean mayAttach() {
-    return !subjectivelyDown
-        && !isSameProcess(primary)
+    return !isSameProcess(primary)
         && (infoRefreshMs == 0 || (!reportedPrimary && follows(primary.address)));
   }
 
@@ -155,6 +160,20 @@ final class MonitoredReplica extends DataNode {
       Fencing.unfence(this, Long.toString(fenceEpoch));
     }
     followReconfiguration();
+    closeDeadLink();
+  }
+
+  /** A link to a host that vanished looks healthy for longer than the restarted primary waits. */
+  private void closeDeadLink() {
+    boolean dead =
+        linkUp
+            && primary.identity.awaitsReplicas()
+            && mayAttach()
+            && !Objects.equals(report.replicationId, primary.report.replicationId);
+    if (dead && takesOrders() && !Objects.equals(reconnectedFor, primary.runId)) {
+      reconnectedFor = primary.runId;
+      link.send(reply -> {}, command("CLIENT"), "KILL", "TYPE", "master");
+    }
   }
 
   /**

@@ -8,6 +8,9 @@ import io.vigil.core.resp.Reply;
  * lease or hello message until INFO has shown that the node holds no other group's data.
  */
 final class NodeIdentity {
+  /** Replicas that restarted together with their primary are still marked down for a moment. */
+  private static final long DOWN_REPLICAS_COUNT_MS = 2_000;
+
   private final DataNode node;
   private boolean checked;
   private boolean introduced;
@@ -38,6 +41,21 @@ final class NodeIdentity {
 
   boolean isMember() {
     return checked && !isStranger();
+  }
+
+  /** An empty replica that has joined no group yet may be watched by the Sentinels of two. */
+  boolean carriesHellos() {
+    boolean undecided =
+        node != node.primary()
+            && node.primary().groupId != null
+            && node.report.knowsPositions()
+            && node.report.groupId == null;
+    return isMember() && !undecided;
+  }
+
+  /** True while the node holds its clients for as many replicas as this Sentinel names. */
+  boolean awaitsReplicas() {
+    return knewGroup && !introductionRefused && node.report.awaitsReplicas();
   }
 
   boolean isStranger() {
@@ -95,7 +113,7 @@ final class NodeIdentity {
 
   private void introduce(InfoReport report) {
     MonitoredPrimary group = node.primary();
-    boolean expects = knewGroup && report.awaitsReplicas();
+    boolean expects = awaitsReplicas();
     boolean founds = group.groupId == null && node == group;
     boolean due = !introduced || report.groupId == null || expects;
     if (!report.knowsPositions() || introductionRefused || !due) {
@@ -115,9 +133,12 @@ final class NodeIdentity {
   /** A former primary is to wait for its demotion, so no number of replicas satisfies it. */
   private long expectedReplicas() {
     MonitoredPrimary group = node.primary();
+    boolean early = node.connectedForMs() < DOWN_REPLICAS_COUNT_MS;
     return node != group
         ? Integer.MAX_VALUE
-        : group.replicas.values().stream().filter(MonitoredReplica::mayAttach).count();
+        : group.replicas.values().stream()
+            .filter(each -> each.mayAttach() && (early || !each.subjectivelyDown))
+            .count();
   }
 
   private void introduced(Reply reply) {

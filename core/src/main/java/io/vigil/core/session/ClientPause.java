@@ -22,6 +22,8 @@ public final class ClientPause {
     SLOTS,
     /** A restarted primary waits to learn whether a replica has newer data. Reads wait too. */
     RESTART,
+    /** A primary with less data than a replica waits to be replaced. */
+    STALE,
     /** Clients wait for the end of a role change; replication goes on. */
     ROLE_SWITCH,
     /** A replica catches up: the stream may move on its own meanwhile. */
