@@ -28,11 +28,7 @@ find_jdk() {
     if [ -n "$jdk" ] && is_jdk_25 "$jdk"; then return 0; fi
   done
   jdk=
-  cat >&2 <<'END'
-vigil: no JDK 25 found.
-Looked at: JAVA_HOME, the java on PATH, /usr/lib/jvm, /usr/java, /usr/local, /opt, ~/.sdkman, ~/.jdks, ~/.asdf,
-~/.local/share/mise and /Library/Java. A JRE or another version is not enough.
-Install one (for example Eclipse Temurin 25: https://adoptium.net/installation/) or point VIGIL_JDK at it.
-END
+  echo "vigil: no JDK 25 found in JAVA_HOME, on PATH or in the usual places (a JRE or another version will not do);" \
+    "install one, such as Eclipse Temurin 25, or set VIGIL_JDK to its home" >&2
   return 1
 }
