@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.PlantedBug;
 import io.vigil.sim.ClusterIncidents.Kind;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -18,6 +20,14 @@ final class ClusterIncidentTest {
   @EnumSource(Kind.class)
   void anIncidentAfterAPlannedFailoverLosesNothing(Kind kind) {
     assertThat(violation(kind.ordinal(), PlantedBug.NONE, Kind.PLANNED_FAILOVER, kind)).isNull();
+  }
+
+  @Test
+  @Tag("slow")
+  void randomSequencesOfIncidentsLoseNothing() {
+    for (long seed = 1; seed <= 300; seed++) {
+      assertThat(violation(seed, PlantedBug.NONE)).as("seed %d", seed).isNull();
+    }
   }
 
   @ParameterizedTest
