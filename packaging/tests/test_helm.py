@@ -156,6 +156,21 @@ class PodTest(InstallTest):
         self.install("sentinel")
         self.survive_restarts()
 
+    def test_a_primary_that_stops_last_and_starts_last_keeps_its_writes(self):
+        self.install("sentinel")
+        primary = self.primary()
+        others = [pod for pod in self.release.pods if pod is not primary]
+        for pod in others:
+            pod.delete(signal.SIGTERM)
+        redis.Redis(primary.ip, **self.options).set("unreplicated", 1)
+        primary.delete(signal.SIGKILL)
+        for pod in others:
+            pod.start()
+        eventually("a failover attempt", lambda: any("+elected-leader" in self.log(pod.name) for pod in others))
+        primary.start()
+        self.settle()
+        self.assertEqual(self.sentinel_client().get("unreplicated"), b"1")
+
     def test_cluster_restarts(self):
         self.install("cluster")
         self.survive_restarts()

@@ -11,6 +11,7 @@ import io.vigil.transport.SystemText;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.security.Security;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -79,7 +80,12 @@ public final class JoinMain {
           .start(() -> LOG.notice("this node is " + retry(cluster::join)));
     } else {
       Tcp saved = configuration.savedPrimary();
-      Tcp primary = retry(() -> new PrimaryDiscovery(options, peers).find(saved));
+      long start = System.nanoTime();
+      Tcp primary =
+          retry(
+              () ->
+                  new PrimaryDiscovery(options, peers)
+                      .find(saved, Duration.ofNanos(System.nanoTime() - start)));
       LOG.notice("the primary is " + primary);
       configuration.write(primary);
     }

@@ -3,6 +3,7 @@ package io.vigil.cli.join;
 import io.vigil.cli.client.Address.Tcp;
 import io.vigil.cli.client.Reply;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -16,7 +17,9 @@ import java.util.Optional;
  * the agreement of a majority of the Sentinels or of all other servers.
  */
 final class PrimaryDiscovery {
-  private record View(Tcp primary, long epoch, boolean failingOver) {}
+  static final Duration COLD_START_WAIT = Duration.ofMinutes(2);
+
+  private record View(Tcp primary, long epoch, String flags) {}
 
   private final JoinOptions options;
   private final Peers peers;
@@ -31,11 +34,12 @@ final class PrimaryDiscovery {
    * Returns the primary, which may be this node.
    *
    * @param saved the primary when this node last ran; null if its directory is new
+   * @param waited the time since the first attempt
    * @throws IOException with the reason to wait and try again
    */
-  Tcp find(Tcp saved) throws IOException {
+  Tcp find(Tcp saved, Duration waited) throws IOException {
     if (options.mode() != JoinOptions.Mode.SENTINEL) {
-      return forServer(saved);
+      return forServer(saved, waited);
     }
     if (saved != null) {
       return saved; // It belongs to the saved epoch; hello messages bring any newer one.
@@ -46,7 +50,7 @@ final class PrimaryDiscovery {
             () -> new IOException("no single primary is running; unreachable: " + unreachable));
   }
 
-  private Tcp forServer(Tcp saved) throws IOException {
+  private Tcp forServer(Tcp saved, Duration waited) throws IOException {
     List<View> views = askSentinels();
     boolean majority = views.size() >= options.quorum();
     Tcp primary =
@@ -54,10 +58,19 @@ final class PrimaryDiscovery {
             ? newest(views).or(this::runningPrimary).orElse(options.servers().getFirst())
             : saved;
     if (!primary.equals(options.self())) {
+      // After a restart of everything the old primary may have the most data, and the first replica
+      // to start would be promoted over it.
+      if (saved != null
+          && waited.compareTo(COLD_START_WAIT) < 0
+          && (flagged(views, "s_down") || !isRunning(primary))
+          && !anyRunningBesides(primary)) {
+        throw new IOException("the last primary, " + primary + ", should start first");
+      }
+
       return primary;
     }
     if (saved != null && majority) {
-      if (views.stream().anyMatch(View::failingOver)) {
+      if (flagged(views, "failover_in_progress") && anyRunningBesides(primary)) {
         throw new IOException("a failover is in progress");
       }
       return primary;
@@ -73,6 +86,24 @@ final class PrimaryDiscovery {
       }
     }
     return primary;
+  }
+
+  private static boolean flagged(List<View> views, String flag) {
+    return views.stream().anyMatch(view -> view.flags().contains(flag));
+  }
+
+  private boolean anyRunningBesides(Tcp primary) {
+    return options.others(options.servers()).stream()
+        .anyMatch(server -> !server.equals(primary) && isRunning(server));
+  }
+
+  private boolean isRunning(Tcp server) {
+    try {
+      return !info(server).isEmpty();
+    } catch (IOException e) {
+      unreachable.add(e.getMessage());
+      return false;
+    }
   }
 
   private static Tcp followed(Map<String, String> info) {
@@ -103,7 +134,7 @@ final class PrimaryDiscovery {
             new View(
                 new Tcp(fields.get("ip"), Integer.parseInt(fields.get("port"))),
                 Long.parseUnsignedLong(fields.get("config-epoch")),
-                fields.get("flags").contains("failover_in_progress")));
+                fields.get("flags")));
       } catch (IOException e) {
         unreachable.add(e.getMessage());
       }

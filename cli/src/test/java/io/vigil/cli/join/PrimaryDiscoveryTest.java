@@ -7,6 +7,7 @@ import io.vigil.cli.client.Address.Tcp;
 import io.vigil.cli.client.Reply;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ class PrimaryDiscoveryTest {
   private static final Tcp B = new Tcp("b", 1);
 
   private final Map<String, Reply> running = new HashMap<>();
+  private Duration waited = Duration.ZERO;
 
   private Tcp find(String mode, String self, Tcp saved) throws IOException {
     JoinOptions options =
@@ -28,7 +30,7 @@ class PrimaryDiscoveryTest {
         (node, command) ->
             Optional.ofNullable(running.get(node.host()))
                 .orElseThrow(() -> new IOException(node + " is down"));
-    return new PrimaryDiscovery(options, peers).find(saved);
+    return new PrimaryDiscovery(options, peers).find(saved, waited);
   }
 
   private static Reply bulk(String text) {
@@ -83,7 +85,25 @@ class PrimaryDiscoveryTest {
     sentinel("y", "a", 0, "master");
     assertThat(find("server", "a", A)).isEqualTo(A);
     sentinel("z", "a", 0, "master,failover_in_progress");
+    assertThat(find("server", "a", A)).as("with no replica to promote").isEqualTo(A);
+    replicaOfA("b", "");
     assertThatThrownBy(() -> find("server", "a", A)).hasMessageContaining("in progress");
+  }
+
+  @Test
+  void afterARestartOfEverythingReplicasLetThePrimaryStartFirst() throws IOException {
+    assertThatThrownBy(() -> find("server", "b", A)).hasMessageContaining("should start first");
+    running.put("a", bulk("role:master"));
+    sentinel("x", "a", 0, "s_down,master");
+    assertThatThrownBy(() -> find("server", "b", A)).hasMessageContaining("should start first");
+    sentinel("x", "a", 0, "master");
+    assertThat(find("server", "b", A)).isEqualTo(A);
+  }
+
+  @Test
+  void aPrimaryThatStaysAwayDoesNotBlockItsReplicasForever() throws IOException {
+    waited = PrimaryDiscovery.COLD_START_WAIT;
+    assertThat(find("server", "b", A)).isEqualTo(A);
   }
 
   @Test
