@@ -92,6 +92,17 @@ final class ClusterFailoverTest {
   }
 
   @Test
+  void aPrimaryThatLoadsAnotherServersFileDoesNotOverwriteTheShard() {
+    form(1);
+    SimMachine other = scenario.server("10.0.9.1");
+    expectOk(other, "SET", KEY, "foreign");
+    expectOk(other, "SAVE");
+    primary.kill().disk().install("dump.rdb", other.disk().contentOf("dump.rdb"));
+    primary.start();
+    assertHealsWith(replica, "old");
+  }
+
+  @Test
   void aBackupCanBeRestoredOnPurpose() {
     form(1);
     expectOk(primary, "SAVE");

@@ -39,6 +39,9 @@ public record Position(
   /** Handshake only: the replica holds no keys. */
   public static final char EMPTY = 'z';
 
+  /** Handshake only: the replica's data came from this primary's address. */
+  public static final char RETURNING = 'r';
+
   private static final int FIELDS = 6;
   private static final int ID_LENGTH = 40;
 

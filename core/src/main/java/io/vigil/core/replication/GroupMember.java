@@ -126,7 +126,7 @@ public final class GroupMember {
     if (isStranger(theirs)) {
       throw refusal(RefusedSync.OTHER_GROUP, "this node holds the data of another group");
     }
-    if (!lineage.isStrangerTo(theirs.group()) && restart.protects(theirs, replica)) {
+    if (restart.protects(theirs, replica)) {
       throw refusal(RefusedSync.STALE_PRIMARY, "this node restarted with less data than you hold");
     }
     refuseWhileBehind();

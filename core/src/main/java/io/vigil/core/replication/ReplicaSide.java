@@ -588,6 +588,7 @@ public final class ReplicaSide implements PrimarySide.Upstream {
     return lineage
         .announced()
         .with(Position.PROTECTED, isProtected)
+        .with(Position.RETURNING, heldId != null)
         .with(Position.VERIFIED, syncPermit != null)
         .with(Position.CANDIDATE, settings.replicaPriority != 0 || syncPermit != null)
         .with(Position.EMPTY, dataSet.isEmpty());

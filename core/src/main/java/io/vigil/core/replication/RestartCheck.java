@@ -252,6 +252,10 @@ public final class RestartCheck {
     if (bothEmpty || theirs.replicationId().equals(side.stream.id())) {
       return false;
     }
+    if (side.lineage().isStrangerTo(theirs.group())) {
+      // The same cluster node as before, but with a file of another shard or server.
+      return theirs.has(Position.VERIFIED) && theirs.has(Position.RETURNING);
+    }
     if (startedEmpty) {
       return true;
     }
@@ -289,7 +293,7 @@ public final class RestartCheck {
   private void fallBehind(Position theirs, String name) {
     state = State.BEHIND;
     side.lineage().join(theirs.group());
-    if (startedEmpty) {
+    if (startedEmpty || side.lineage().isStrangerTo(theirs.group())) {
       side.lineage().synced(false);
     }
     side.log()
