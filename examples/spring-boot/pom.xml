@@ -13,13 +13,12 @@
 
   <properties>
     <java.version>21</java.version>
-    <vigil.repository>${project.baseUri}../../target/dist/maven</vigil.repository>
   </properties>
 
   <repositories>
     <repository>
       <id>vigil</id>
-      <url>${vigil.repository}</url>
+      <url>file:../../target/dist/maven</url>
     </repository>
   </repositories>
 

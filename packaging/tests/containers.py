@@ -26,11 +26,13 @@ class Container:
         return ["chroot", f"--userspec={self.user}", self.root, "env", "-i", "-C", self.workdir, *variables, *command]
 
     def _isolated(self, command):
-        steps = [["mount", "-o", "bind" if self.writable else "bind,ro", self.root, self.root]]
+        steps = [["mount", "--bind", self.root, self.root]]
         for inside, (outside, writable) in self.mounts.items():
             target = self.root / inside.lstrip("/")
             target.mkdir(parents=True, exist_ok=True) if outside.is_dir() else target.touch()
             steps.append(["mount", "-o", "bind" if writable else "bind,ro", outside, target])
+        if not self.writable:
+            steps.append(["mount", "-o", "remount,bind,ro", self.root])
         steps += [["mount", "-t", "proc", "-o", "ro", "proc", self.root / "proc"], ["exec", *self._chroot(command)]]
         script = " && ".join(shlex.join(map(str, step)) for step in steps)
         network = ["nsenter", f"--net={self.network}"] if self.network else []

@@ -31,7 +31,10 @@ class DebianTest(InstallTest):
             "/var/log/" + unit["LogsDirectory"],
         ]
         mounts = {path: (self.root / path[1:], True) for path in paths}
-        env = {"NOTIFY_SOCKET": "@vigil-test", "JDK_JAVA_OPTIONS": "-XX:AOTMode=on"}
+        env = {"NOTIFY_SOCKET": "@vigil-test"}
+        # A Sentinel that notifies systemd needs a JVM flag that its cache was not trained with.
+        if name == "vigil-server":
+            env["JDK_JAVA_OPTIONS"] = "-XX:AOTMode=on"
         service = Container(self.root, f"{unit['User']}:{unit['Group']}", mounts, env, unit["WorkingDirectory"])
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as notifications:
             notifications.bind("\0vigil-test")

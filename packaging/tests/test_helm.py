@@ -108,6 +108,8 @@ class PodTest(InstallTest):
         self.release = Release(self, filter(None, yaml.safe_load_all(rendered)), secret)
         self.servers = [pod for pod in self.release.pods if "server" in pod.name]
         self.release.start()
+        replicas = 3 if mode == "cluster" else 2
+        eventually("all replicas", lambda: sum(map(self.is_replicating, self.servers)) == replicas)
         self.workload = Workload(self, self.cluster_client if mode == "cluster" else self.sentinel_client)
 
     def sentinel_client(self):
@@ -120,6 +122,9 @@ class PodTest(InstallTest):
 
     def primary(self):
         return next(pod for pod in self.servers if redis.Redis(pod.ip, **self.options).info()["role"] == "master")
+
+    def is_replicating(self, pod):
+        return redis.Redis(pod.ip, **self.options).info().get("master_link_status") == "up"
 
     def settle(self):
         self.release.await_available(*self.release.pods)
@@ -148,9 +153,7 @@ class PodTest(InstallTest):
         primary.lose_volume()
         primary.start()
         self.settle()
-        eventually(
-            "a new replica", lambda: redis.Redis(primary.ip, **self.options).info().get("master_link_status") == "up"
-        )
+        eventually("a new replica", lambda: self.is_replicating(primary))
 
     def test_sentinel_restarts(self):
         self.install("sentinel")

@@ -4,7 +4,7 @@ import os
 import shutil
 import zipfile
 
-from support import CLONE, DIST, JAVA_21, JAVA_25, InstallTest, artifact, run
+from support import CLONE, JAVA_21, JAVA_25, InstallTest, artifact, run
 
 RELEASED = "a59095c7"
 PUBLIC = ["lua", "embed", "junit"]
@@ -33,11 +33,11 @@ class MavenTest(InstallTest):
             self.assertIn("index.html", zipfile.ZipFile(jar(module, "-javadoc")).namelist())
 
     def test_the_spring_boot_example_survives_a_failover_on_java_21(self):
-        example = shutil.copytree(CLONE / "examples/spring-boot", self.scratch / "example")
-        env = os.environ | {"JAVA_HOME": str(JAVA_21), "MAVEN_OPTS": "-XX:TieredStopAtLevel=1"}
+        example = CLONE / "examples/spring-boot"
+        env = os.environ | {"MAVEN_OPTS": "-XX:TieredStopAtLevel=1"}
         # Maven never fetches a version twice, so an earlier build has to leave its cache.
         purge = ["dependency:purge-local-repository", "-DmanualInclude=io.vigil"]
-        output = run(*MAVEN, *purge, "test", f"-Dvigil.repository={(DIST / 'maven').as_uri()}", cwd=example, env=env)
+        output = run(*MAVEN, *purge, "test", f"-Djvm={JAVA_21}/bin/java", cwd=example, env=env)
         self.assertIn("using Java 21", output)
         self.assertIn("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0", output)
 
