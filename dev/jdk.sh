@@ -16,7 +16,7 @@ find_jdk() {
   if [ -n "${VIGIL_JDK:-}" ]; then
     jdk=${VIGIL_JDK%/}
     if is_jdk_25 "$jdk"; then return 0; fi
-    echo "vigil: VIGIL_JDK is '$VIGIL_JDK', which is not the home of a JDK 25" >&2
+    echo "vigil: VIGIL_JDK is '$VIGIL_JDK', which is not the home of a JDK 25; correct or unset it" >&2
     return 1
   fi
   java_on_path=$(command -v java 2>/dev/null) && java_on_path=$(readlink -f "$java_on_path" 2>/dev/null)

@@ -18,6 +18,7 @@ services:
     image: *image
     pull_policy: never
     command: [sleep, infinity]
+    user: redis
     init: true
     restart: unless-stopped
     healthcheck:

@@ -2,7 +2,7 @@
 set -eu
 case ${1:--} in -* | *.conf) set -- redis-server "$@" ;; esac
 
-# With `--user root`: take over a data directory that the engine created for root, then drop privileges.
+# Take over a data directory that the engine created for root, then drop privileges.
 case $(id -u):$1 in
   0:redis-server | 0:redis-sentinel | 0:vigil-server | 0:vigil-sentinel | 0:vigil)
     chown -R -h redis /data || echo "vigil: some files in /data keep their owner" >&2

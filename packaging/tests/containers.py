@@ -100,7 +100,7 @@ def image():
 def from_image(mounts, env=None, user=None, network=None):
     root, config = image()
     variables = dict(variable.split("=", 1) for variable in config["Env"]) | (env or {})
-    return Container(root, user or config["User"], mounts, variables, config["WorkingDir"], network)
+    return Container(root, user or config["User"] or "0:0", mounts, variables, config["WorkingDir"], network)
 
 
 def entrypoint(*command):

@@ -92,7 +92,7 @@ class ManifestTest(InstallTest):
 
 class PodTest(InstallTest):
     def install(self, mode, tls=False):
-        values = f"mode={mode},auth.password={PASSWORD}"
+        values = f"mode={mode},minReadySeconds=10,auth.password={PASSWORD}"
         self.options = {"password": PASSWORD, "socket_timeout": 10, "socket_connect_timeout": 1}
         secret = None
         if tls:

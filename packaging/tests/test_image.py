@@ -15,7 +15,7 @@ class ImageTest(InstallTest):
 
     def test_the_default_command_serves_other_hosts_and_saves_on_sigterm(self):
         self.assertEqual((image()[0] / "data").stat().st_uid, 999)
-        container = self.start()
+        container = self.start(owner=0)
         connect(6379)
         redis.Redis("198.18.0.1").set("key", "value")  # dev/isolate's address outside loopback
         self.assertIn("PONG", container.execute("redis-cli", "ping"))
@@ -40,8 +40,8 @@ class ImageTest(InstallTest):
         connect(6379, ssl=True, ssl_ca_certs=data / "ca.crt")
         check_health(container)
 
-    def test_root_takes_over_the_volume_and_drops_privileges(self):
-        container = self.start("redis-server", "--appendonly", "yes", owner=0, user="0:0")
+    def test_it_runs_without_ever_being_root(self):
+        container = self.start("redis-server", "--appendonly", "yes", user="999:999")
         connect(6379).set("key", "value")
         check_health(container)
         self.assertEqual((self.data / "appendonlydir").stat().st_uid, 999)

@@ -57,6 +57,7 @@ serviceMonitor:
   labels: {}
 
 # soft prefers, and hard requires, a separate topology domain for each pod of a StatefulSet.
+# In cluster mode only hard keeps a primary and its replica apart; it needs as many domains as pods.
 antiAffinity: soft
 topologyKey: kubernetes.io/hostname
 nodeSelector: {}
@@ -73,7 +74,7 @@ podSecurityContext:
 # Empty uses the default StorageClass.
 storageClass: ""
 clusterDomain: cluster.local
-# Lets peers notice a restarted pod before a rolling update stops the next one.
-minReadySeconds: 10
+# Lets peers notice a restarted pod before a rolling update stops the next one. Cluster DNS may cache its old IP for 30 s.
+minReadySeconds: 40
 # Covers the hand-over to a replica and the final save.
 terminationGracePeriodSeconds: 120

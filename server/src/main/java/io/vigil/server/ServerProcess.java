@@ -106,7 +106,8 @@ final class ServerProcess {
       log.warning(
           "Sentinel config file "
               + configuration.file
-              + " is not writable: Permission denied. Exiting...");
+              + " is not writable: Permission denied. Exiting..."
+              + " Copy it to a directory that this user can write.");
       return false;
     }
     return true;

@@ -126,7 +126,9 @@ class LauncherTest {
     String find = ". '" + CLONE.resolve("dev/jdk.sh") + "'; find_jdk";
     Process process = start(scratch, Map.of("VIGIL_JDK", "/no/jdk"), "sh", "-c", find);
     assertThat(errors(process))
-        .containsExactly("vigil: VIGIL_JDK is '/no/jdk', which is not the home of a JDK 25");
+        .containsExactly(
+            "vigil: VIGIL_JDK is '/no/jdk', which is not the home of a JDK 25; correct or unset"
+                + " it");
     assertThat(process.exitValue()).isEqualTo(1);
   }
 

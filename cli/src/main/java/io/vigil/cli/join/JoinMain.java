@@ -72,12 +72,12 @@ public final class JoinMain {
         new NodeConfiguration(options, password, new SystemHost(System::exit), LOG);
     Peers peers = Peers.over(configuration.settings());
     if (options.mode() == JoinOptions.Mode.CLUSTER) {
+      int httpPort = configuration.deferHttpPort();
       configuration.write(options.self());
-      ClusterJoin cluster = new ClusterJoin(options, peers);
       Thread.ofPlatform()
           .daemon()
           .name("vigil-join")
-          .start(() -> LOG.notice("this node is " + retry(cluster::join)));
+          .start(() -> joinCluster(options, peers, httpPort));
     } else {
       Tcp saved = configuration.savedPrimary();
       long start = System.nanoTime();
@@ -94,6 +94,16 @@ public final class JoinMain {
       SentinelMain.main(file);
     } else {
       ServerMain.main(file);
+    }
+  }
+
+  private static void joinCluster(JoinOptions options, Peers peers, int httpPort) {
+    LOG.notice("this node is " + retry(new ClusterJoin(options, peers)::join));
+    if (httpPort != 0) {
+      retry(
+          () ->
+              peers.call(
+                  options.self(), "CONFIG", "SET", "vigil-http-port", Integer.toString(httpPort)));
     }
   }
 

@@ -107,6 +107,19 @@ final class NodeConfiguration {
         : options.self();
   }
 
+  /**
+   * Keeps a new cluster node's HTTP port closed, so that probes fail until it has its role.
+   *
+   * @return the port to open then, or 0
+   */
+  int deferHttpPort() {
+    if (disk.exists(settings.clusterConfigFile.get())) {
+      return 0;
+    }
+    add("vigil-http-port 0");
+    return settings.vigilHttpPort.getInt();
+  }
+
   /** Writes the file. A cluster node has its role in nodes.conf, and passes itself. */
   void write(Tcp primary) throws IOException {
     add(usesTls(settings) ? "tls-port" : "port", options.self().port());

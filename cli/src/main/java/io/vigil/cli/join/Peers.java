@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 
 /** Sends single commands to other nodes. */
 interface Peers {
-  int TIMEOUT_MS = 2000;
+  int TIMEOUT_MS = 5000;
 
   /** Throws if the node is unreachable or replies with an error; the message names the node. */
   Reply call(Tcp node, String... command) throws IOException;

@@ -62,15 +62,15 @@ final class PrimaryDiscovery {
       // to start would be promoted over it.
       if (saved != null
           && waited.compareTo(COLD_START_WAIT) < 0
-          && (flagged(views, "s_down") || !isRunning(primary))
-          && !anyRunningBesides(primary)) {
+          && (flagged(views, "s_down") || infoIfRunning(primary).isEmpty())
+          && !anyDataBesides(primary)) {
         throw new IOException("the last primary, " + primary + ", should start first");
       }
 
       return primary;
     }
     if (saved != null && majority) {
-      if (flagged(views, "failover_in_progress") && anyRunningBesides(primary)) {
+      if (flagged(views, "failover_in_progress") && anyDataBesides(primary)) {
         throw new IOException("a failover is in progress");
       }
       return primary;
@@ -82,7 +82,10 @@ final class PrimaryDiscovery {
       }
       if (saved == null && hasData(info)) {
         throw new IOException(
-            "this node is new and " + server + " has data; a failover must come first");
+            "this node is new and "
+                + server
+                + " has data; a failover must come first. If no Sentinel is running, send REPLICAOF"
+                + " NO ONE to the best copy");
       }
     }
     return primary;
@@ -92,17 +95,17 @@ final class PrimaryDiscovery {
     return views.stream().anyMatch(view -> view.flags().contains(flag));
   }
 
-  private boolean anyRunningBesides(Tcp primary) {
+  private boolean anyDataBesides(Tcp primary) {
     return options.others(options.servers()).stream()
-        .anyMatch(server -> !server.equals(primary) && isRunning(server));
+        .anyMatch(server -> !server.equals(primary) && hasData(infoIfRunning(server)));
   }
 
-  private boolean isRunning(Tcp server) {
+  private Map<String, String> infoIfRunning(Tcp server) {
     try {
-      return !info(server).isEmpty();
+      return info(server);
     } catch (IOException e) {
       unreachable.add(e.getMessage());
-      return false;
+      return Map.of();
     }
   }
 

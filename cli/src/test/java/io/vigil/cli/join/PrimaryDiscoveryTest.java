@@ -86,12 +86,13 @@ class PrimaryDiscoveryTest {
     assertThat(find("server", "a", A)).isEqualTo(A);
     sentinel("z", "a", 0, "master,failover_in_progress");
     assertThat(find("server", "a", A)).as("with no replica to promote").isEqualTo(A);
-    replicaOfA("b", "");
+    replicaOfA("b", "db0:keys=1");
     assertThatThrownBy(() -> find("server", "a", A)).hasMessageContaining("in progress");
   }
 
   @Test
   void afterARestartOfEverythingReplicasLetThePrimaryStartFirst() throws IOException {
+    replicaOfA("c", ""); // An empty replica changes nothing.
     assertThatThrownBy(() -> find("server", "b", A)).hasMessageContaining("should start first");
     running.put("a", bulk("role:master"));
     sentinel("x", "a", 0, "s_down,master");
