@@ -47,6 +47,13 @@ final class EventLoop implements Runnable {
    */
   private static final int SERVED_AT_A_TIME = 128;
 
+  /** Free blocks are outside the memory budget, so a small heap keeps fewer. */
+  private static final int POOLED_BLOCKS =
+      Math.clamp(
+          Runtime.getRuntime().maxMemory() / 256 / OutputBuffer.BLOCK_BYTES,
+          64,
+          BlockPool.DEFAULT_BLOCKS);
+
   /** What a selection key is for. Called outside the core. */
   interface Ready {
     void ready(SelectionKey key);
@@ -67,7 +74,7 @@ final class EventLoop implements Runnable {
   private final ByteBuffer stage = ByteBuffer.allocateDirect(BUFFER_BYTES);
 
   /** Blocks of the output of this loop's connections; touched inside the core only. */
-  final BlockPool blocks = new BlockPool();
+  final BlockPool blocks = new BlockPool(POOLED_BLOCKS);
 
   /** The output of connections to which nothing was ever written. */
   final OutputBuffer unwritten = new OutputBuffer(blocks);

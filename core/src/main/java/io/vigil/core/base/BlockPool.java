@@ -12,8 +12,10 @@ import java.util.ArrayDeque;
  * come in rows. The collector may take them before that, where memory runs out.
  */
 public final class BlockPool {
-  /** Blocks kept for later when nothing else is said: 2 MiB. */
-  public static final int DEFAULT_BLOCKS = 128;
+  /** Blocks kept for later when nothing else is said: 4 MiB. */
+  public static final int DEFAULT_BLOCKS = 256;
+
+  private static final int BLOCKS_UNDER_PRESSURE = 16;
 
   /** Size of a large block, in bytes: a region of the collector, less an array's header. */
   static final int LARGE_BLOCK_BYTES = (4 << 20) - 16;
@@ -39,6 +41,13 @@ public final class BlockPool {
     byte[] block = free[--count];
     free[count] = null;
     return block;
+  }
+
+  /** Drops most free blocks, which no budget counts. */
+  void shrink() {
+    while (count > BLOCKS_UNDER_PRESSURE) {
+      free[--count] = null;
+    }
   }
 
   byte[] takeLarge() {

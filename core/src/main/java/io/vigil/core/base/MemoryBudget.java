@@ -40,10 +40,18 @@ public final class MemoryBudget {
     usage = value;
   }
 
-  /** Heap taken by a byte array: G1 gives whole regions to one of half a region or more. */
+  /**
+   * Heap taken by a byte array: none spans G1 regions, and from half a region on it gets whole
+   * ones.
+   */
   public static long arrayBytes(long length) {
     long bytes = length + ARRAY_HEADER_BYTES;
-    return bytes < REGION_BYTES / 2 ? length : Math.ceilDiv(bytes, REGION_BYTES) * REGION_BYTES;
+    if (bytes < REGION_BYTES / 16) {
+      return length;
+    }
+    return bytes < REGION_BYTES / 2
+        ? REGION_BYTES / (REGION_BYTES / bytes)
+        : Math.ceilDiv(bytes, REGION_BYTES) * REGION_BYTES;
   }
 
   /** Counts memory as used, or as free again if {@code bytes} is negative. */

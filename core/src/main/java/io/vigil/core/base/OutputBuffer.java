@@ -231,6 +231,9 @@ public final class OutputBuffer {
       }
     }
     long slack = budget == null ? Long.MAX_VALUE : budget.slackBytes();
+    if (slack < 0) {
+      pool.shrink();
+    }
     if (pendingBytes >= largeFromBytes
         && Math.min(room, slack) > 8L * BlockPool.LARGE_BLOCK_BYTES
         && !discarding) {

@@ -572,4 +572,9 @@ class ElementTable extends Structure {
     Invariant.check(sums[0] == elementBytes, "bytes of elements miscounted");
     Invariant.check(sums[1] == deadlines, "elements with a deadline miscounted");
   }
+
+  @Override
+  void dropViews() {
+    item.clear();
+  }
 }

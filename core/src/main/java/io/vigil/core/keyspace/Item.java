@@ -39,6 +39,11 @@ public final class Item {
     return this;
   }
 
+  /** Drops the reference to a page, which would keep it from being collected. */
+  void clear() {
+    array = null;
+  }
+
   Item entry(byte[] bytes, int entry) {
     return Listpack.isInteger(bytes, entry)
         ? integer(Listpack.integer(bytes, entry))

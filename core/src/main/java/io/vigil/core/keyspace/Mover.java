@@ -112,10 +112,21 @@ final class Mover {
   void restart() {
     if (contents != null) {
       contents.records.allocator.endMoving();
+      dropViews();
       contents = null;
       structures.clear();
       structureCursor = 0;
       chunksPassed.clear();
+    }
+  }
+
+  private void dropViews() {
+    for (int i = 0; i < keyspace.databaseCount(); i++) {
+      for (ValueType type : ValueType.values()) {
+        if (type != ValueType.STRING) {
+          keyspace.database(i).collections(type).item.clear();
+        }
+      }
     }
   }
 
@@ -191,6 +202,7 @@ final class Mover {
   private void moveStructure() {
     Structure structure = structures.peek();
     long next = structure.isOwned() ? structure.moveStep(structureCursor) : 0;
+    structure.dropViews();
     if (cutShort) {
       return;
     }

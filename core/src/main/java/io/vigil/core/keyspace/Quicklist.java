@@ -940,4 +940,10 @@ final class Quicklist extends Structure {
     Invariant.check(elements == count, "elements of a list miscounted");
     Invariant.check(bytes == nodeBytes, "bytes of nodes miscounted");
   }
+
+  @Override
+  void dropViews() {
+    item.clear();
+    viewArray = null;
+  }
 }

@@ -206,4 +206,10 @@ final class SortedTable extends ElementTable {
       rank++;
     } while (cursor.next());
   }
+
+  @Override
+  void dropViews() {
+    super.dropViews();
+    own.clear();
+  }
 }

@@ -532,4 +532,10 @@ final class SparseArray extends Structure {
     }
     Invariant.check(elements == count, "elements of an array miscounted");
   }
+
+  @Override
+  void dropViews() {
+    item.clear();
+    array = null;
+  }
 }

@@ -894,4 +894,9 @@ public final class Stream extends Structure {
     Invariant.check(firstId.equals(first), "wrong first ID");
     groups().forEach(StreamGroup::verify);
   }
+
+  @Override
+  void dropViews() {
+    array = null;
+  }
 }

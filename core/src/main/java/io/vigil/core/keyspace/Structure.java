@@ -78,6 +78,9 @@ abstract class Structure {
    */
   abstract long reclaim(long workUnits);
 
+  /** Drops cached references to pages that its blocks may have left. */
+  abstract void dropViews();
+
   /** Remembers what a snapshot must know of it as it is now. */
   abstract void freeze();
 

@@ -217,6 +217,7 @@ final class CommandCore implements CommandRunner, LongCommands.Surroundings {
     if (parser.upcoming(upcoming) > 1) {
       fetched += keyspace.database(session.database()).prefetch(upcoming);
     }
+    upcoming.clear();
   }
 
   /** A sum over what was fetched ahead; it means nothing but that the reads took place. */

@@ -147,13 +147,19 @@ final class MemoryAdmission {
     }
     long data = has(flags, DENYOOM) ? EXTRA_DATA_BYTES : 0;
     long buffers = floor;
+    boolean scripts = false;
     for (Transaction.Queued queued : transaction.commands()) {
       CommandSpec spec = queued.command().spec();
       long bytes = sizeOf(queued.arguments());
       data += spec.has(DENYOOM) ? bytes : 0;
+      scripts |= spec.has(RUNS_SCRIPT);
       if ((spec.flags() & PROPAGATES) != 0 && propagation.copies() > 0) {
         buffers += bytes * propagation.copies() + queued.arguments().retainedBytes();
       }
+    }
+    if (scripts) {
+      buffers += 2 * budget.floorBytes();
+      data += eviction.isEnabled() ? budget.floorBytes() : 0;
     }
     return require(session, buffers + pagesOfSelectedDatabases(transaction, data), data);
   }

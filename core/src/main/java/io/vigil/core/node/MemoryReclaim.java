@@ -36,6 +36,7 @@ final class MemoryReclaim implements MemorySupply {
   private MemoryDemand current;
   private int passesLeft;
   private long bytesToEvict;
+  private long nextDropMs;
 
   MemoryReclaim(Node node) {
     this.sessions = node.sessions();
@@ -116,7 +117,10 @@ final class MemoryReclaim implements MemorySupply {
     // Keys evicted now would only move into the snapshot.
     if (keyspace.snapshotHeldBytes() > budget.dataLimitBytes() / 32) {
       bytesToEvict = 0;
-      if (waitedMs >= STALL_MS && demand.dataBytes() > 0) {
+      if (waitedMs >= STALL_MS
+          && newPageBytes(demand.dataBytes(), demand.database()) > 0
+          && clock.monotonicMs() >= nextDropMs) {
+        nextDropMs = clock.monotonicMs() + STALL_MS;
         primary.dropSlowestReceiver();
       }
       return Progress.PENDING;
@@ -164,11 +168,12 @@ final class MemoryReclaim implements MemorySupply {
 
   @Override
   public void reclaimNow(long bufferBytes, long dataBytes, int database) {
-    if (!keyspace.compactUntil(() -> shortfall(bufferBytes, dataBytes, database) <= 0)
-        && !exceedsDataLimit(dataBytes, database)) {
+    long missing = shortfall(bufferBytes, dataBytes, database);
+    if (missing > 0 && !exceedsDataLimit(dataBytes, database)) {
       primary.shrinkBacklog();
-      long missing = shortfall(bufferBytes, dataBytes, database);
       sessions.backpressure().closeLargestUntilFree(budget.freeBytes() + missing);
     }
+    // Last, because it blocks the event loop.
+    keyspace.compactUntil(() -> shortfall(bufferBytes, dataBytes, database) <= 0);
   }
 }

@@ -29,6 +29,12 @@ public final class UpcomingKeys {
     return count;
   }
 
+  /** Drops the reference to the query buffer, which may be large. */
+  public void clear() {
+    buffer = null;
+    count = 0;
+  }
+
   private boolean takeCommand() {
     int words = number('*');
     if (words < 2 || !skipWord()) {

@@ -24,6 +24,10 @@ public final class Backpressure {
   private static final long TIMEOUT_MS = 10_000;
 
   private static final long POLL_MS = 5;
+
+  /** A client that holds no more than this is never closed to free memory. */
+  private static final int IDLE_BYTES = 2048;
+
   private static final int MIN_READ_BYTES = 1024;
   private static final int MAX_READ_BYTES = 64 * 1024;
 
@@ -125,11 +129,11 @@ public final class Backpressure {
           // A request that waits holds only what was reserved for it.
           if (session.isSubjectToBackpressure()
               && !waiting.containsKey(session)
-              && session.footprintBytes() > MemoryBudget.SMALL_BYTES) {
+              && session.footprintBytes() > IDLE_BYTES) {
             holders.add(session);
           }
         });
-    if (holders.stream().mapToLong(Session::footprintBytes).sum() < missing) {
+    if (holders.stream().mapToLong(Session::footprintBytes).sum() < missing / 2) {
       return;
     }
     sortForClosing(holders);
@@ -140,7 +144,7 @@ public final class Backpressure {
 
   private static void sortForClosing(List<Session> candidates) {
     candidates.sort(
-        Comparator.comparing(Session::isNoEvict)
+        Comparator.comparing((Session session) -> session.isNoEvict() || session.isSentinel())
             .thenComparingLong(session -> -session.footprintBytes()));
   }
 
@@ -188,9 +192,7 @@ public final class Backpressure {
 
   private boolean resume(Wait wait) {
     long nowMs = sessions.nowMs();
-    boolean vacant =
-        leader == null || !waiting.containsKey(leader) && nowMs - leaderSinceMs >= leaderTermMs();
-    if (wait.forInput && vacant) {
+    if (wait.forInput && mayLead(wait, nowMs)) {
       leader = wait.session;
     }
     if (wait.session == leader) {
@@ -210,6 +212,22 @@ public final class Backpressure {
     return fits;
   }
 
+  /** More uploads start only if those under way have stalled, or could still be executed. */
+  private boolean mayLead(Wait wait, long nowMs) {
+    if (leader == null) {
+      return waiting.values().stream()
+          .noneMatch(
+              other -> !other.forInput && other.session.parser().heldBytes() > 2 * MAX_READ_BYTES);
+    }
+    long ledMs = nowMs - leaderSinceMs;
+    if (waiting.containsKey(leader) || ledMs < leaderTermMs()) {
+      return false;
+    }
+    return leader.stalledMs() >= leaderTermMs()
+        || ledMs >= TIMEOUT_MS
+        || wait.demand.bufferBytes() + 3 * leader.footprintBytes() <= budget.availableBytes();
+  }
+
   /** Slow senders share one stall period, so that a queue of them does not hold up the rest. */
   private long leaderTermMs() {
     return Math.max(10 * POLL_MS, STALL_MS / waiting.size());
@@ -225,7 +243,9 @@ public final class Backpressure {
     MemorySupply.Progress progress = supply.reclaim(wait.demand, nowMs - sinceMs);
     if (progress != MemorySupply.Progress.EXHAUSTED) {
       reclaimedMs = nowMs;
-      return progress == MemorySupply.Progress.WORKING;
+      boolean overdue =
+          nowMs - sinceMs >= STALL_MS && wait.demand.bufferBytes() > budget.freeBytes();
+      return progress == MemorySupply.Progress.WORKING || overdue && closeStalledClientsFor(wait);
     }
     if (closeStalledClientsFor(wait)) {
       return true;
@@ -255,7 +275,7 @@ public final class Backpressure {
         session -> {
           if (session != wait.session
               && session.isSubjectToBackpressure()
-              && releasableBytes(session) > MemoryBudget.SMALL_BYTES
+              && releasableBytes(session) > IDLE_BYTES
               && session.stalledMs() >= stalledMs) {
             holders.add(session);
           }

@@ -158,10 +158,7 @@ public final class RequestMemory {
             && !lastCommand.spec().has(CommandFlag.RUNS_SCRIPT)
             && (lastCommand.spec().has(CommandFlag.READONLY)
                 || REPEATABLE.contains(lastCommand.fullName()));
-    if (!repeatable
-        || session.isBlocked()
-        || session.inTransaction()
-        || output.pendingBytes() + bytes >= session.hardLimitBytes()) {
+    if (!repeatable || session.isBlocked() || session.inTransaction() || !causedOverflow(output)) {
       return;
     }
     output.resume();
@@ -189,5 +186,11 @@ public final class RequestMemory {
 
   boolean isRefused() {
     return memoryRefused;
+  }
+
+  /** True if the budget, not {@code client-output-buffer-limit}, made {@code output} overflow. */
+  public boolean causedOverflow(OutputBuffer output) {
+    return !session.isClosing()
+        && output.pendingBytes() + output.droppedBytes() < session.hardLimitBytes();
   }
 }

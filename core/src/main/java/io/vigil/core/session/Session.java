@@ -261,7 +261,9 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
       return hardLimitBytes();
     }
     MemoryBudget budget = sessions.budget();
-    long room = budget.freeBytes() - budget.floorBytes() / 2;
+    // The reply to a write, such as a popped element, cannot be produced again: it may overdraw.
+    boolean wrote = lastCommand != null && lastCommand.spec().has(CommandFlag.WRITE);
+    long room = budget.freeBytes() + (wrote ? 1 : -1) * budget.floorBytes() / 2;
     return Math.min(hardLimitBytes(), connection.written().pendingBytes() + room);
   }
 

@@ -145,7 +145,8 @@ public final class Sessions {
     if (count + clusterConnections() >= limits.maxClients) {
       return refuse(connection, clusterConnections == null ? TOO_MANY : TOO_MANY_IN_CLUSTER);
     }
-    if (memory.connectionBytes() > budget.capacityBytes() / 3) {
+    // Data stop growing at two floors, so a node that is merely full still accepts connections.
+    if (memory.connectionBytes() > budget.capacityBytes() / 3 && budget.availableBytes() < 0) {
       return refuse(connection, NO_MEMORY);
     }
     if (limits.protectedMode && defaultIdentity.hasNoPassword() && !isLocal(connection)) {

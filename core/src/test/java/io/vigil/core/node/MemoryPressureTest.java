@@ -44,6 +44,10 @@ class MemoryPressureTest {
 
   /** Sends as a socket would, within read limits and pauses, and returns each client's reply. */
   private List<String> upload(List<TestClient> senders, String request) {
+    return upload(senders, request, 1);
+  }
+
+  private List<String> upload(List<TestClient> senders, String request, int msPerRead) {
     int[] sent = new int[senders.size()];
     List<String> replies = new ArrayList<>();
     for (int step = 0; step < 100_000 && replies.size() < sent.length; step++) {
@@ -60,7 +64,7 @@ class MemoryPressureTest {
           replies.add(reply);
         }
       }
-      tester.world().advanceMs(1);
+      tester.world().advanceMs(msPerRead);
     }
     assertThat(replies.size()).as("replies").isEqualTo(sent.length);
     return replies;
@@ -242,5 +246,33 @@ class MemoryPressureTest {
     restarted.world().advanceMs(1000);
     assertThat(restarted.world().exitStatus()).isEqualTo(-1);
     assertThat(restarted.text("INFO", "keyspace")).isEqualTo(call("INFO", "keyspace"));
+  }
+
+  @Test
+  void aPopWhoseReplyDoesNotFitRemovesNothing() {
+    for (int i = 0; i < 50; i++) {
+      call("RPUSH", "jobs", "j".repeat(450_000));
+    }
+    assertThat(call("LPOP", "jobs", "50")).startsWith("-OOM").contains(REFUSED);
+    assertThat(call("LMPOP", "1", "jobs", "LEFT", "COUNT", "50")).startsWith("-OOM");
+    assertThat(call("LLEN", "jobs")).isEqualTo(":50\r\n");
+  }
+
+  @Test
+  void manySmallHoldersCannotOverdrawTheBudget() {
+    fillCache();
+    call("SET", "k", "v".repeat(4000));
+    for (TestClient reader : connect(1000)) {
+      reader.stopReading();
+      reader.sendRaw("GET k\r\n".repeat(10));
+      assertThat(budget.freeBytes()).isGreaterThan(-budget.floorBytes());
+    }
+    assertThat(connect(1).getFirst().raw("PING")).isEqualTo("+PONG\r\n");
+  }
+
+  @Test
+  void slowUploadsLeaveRoomToExecuteEachOther() {
+    assertThat(upload(connect(8), TestClient.encode("SET", "k", "v".repeat(5 * MIB)), 20))
+        .containsOnly(OK);
   }
 }

@@ -5,6 +5,7 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.Numbers;
+import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.base.Rng;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.command.common.Services;
@@ -54,6 +55,8 @@ public final class DataInvocation extends Invocation {
 
   /** The objects around a copied element in a list or hash table. */
   private static final int ELEMENT_BYTES = 128;
+
+  private static final int FEW_ELEMENTS = 100;
 
   private final Dispatcher dispatcher;
   private final Keyspace keyspace;
@@ -487,6 +490,27 @@ public final class DataInvocation extends Invocation {
               MemoryDemand.ofBuffers(session().memory().escalate(bytes) + budget().floorBytes()));
     }
     return new CommandError(budget().refusal());
+  }
+
+  /**
+   * Call between writing a value to the reply and removing it, so that an overflow loses nothing.
+   */
+  public void requireReplyFits() {
+    OutputBuffer output = reply().output();
+    if (output.isOverflown() && mayBlock() && session().memory().causedOverflow(output)) {
+      output.resume();
+      throw noBuffer(output.droppedBytes() / 16 * 17);
+    }
+  }
+
+  /**
+   * True if the budget has room for copies of {@code count} of a collection's {@code size}
+   * elements.
+   */
+  public boolean canCopyElements(long record, long count, long size) {
+    return count <= FEW_ELEMENTS
+        || count * (database().memoryUsageBytes(record) / size + ELEMENT_BYTES)
+            <= budget().availableBytes() / 2;
   }
 
   public MemoryBudget budget() {

@@ -165,7 +165,9 @@ public final class HashWalkCommands {
     long size = hashes.liveCount(record);
     long wanted = Math.min(count, size);
     header(call, wanted, withValues);
-    if (hashes.isSmall(record) || RandomCount.isShare(wanted, size)) {
+    if (hashes.isSmall(record)
+        || RandomCount.isShare(wanted, size)
+        || !call.canCopyElements(record, wanted, size)) {
       choose(call, record, new RandomChoice(call.rng(), wanted, size), withValues);
       return;
     }

@@ -31,6 +31,7 @@ final class ListPops {
     ListValues lists = call.database().lists();
     long index = atHead ? 0 : lists.count(record) - 1;
     lists.get(record, index).writeTo(call.reply());
+    call.requireReplyFits();
     removed(call, lists.remove(record, index, 1), key, atHead, 1);
   }
 
@@ -41,6 +42,7 @@ final class ListPops {
     long taken = Math.min(count, length);
     long first = atHead ? 0 : length - taken;
     replyRange(call, record, first, taken, !atHead);
+    call.requireReplyFits();
     removed(call, lists.remove(record, first, taken), key, atHead, taken);
     return taken;
   }

@@ -195,7 +195,9 @@ public final class SetRandomCommands {
     long wanted = Math.min(count, size);
     Rng rng = call.rng();
     call.reply().array(wanted);
-    if (sets.isSmall(record) || RandomCount.isShare(wanted, size)) {
+    if (sets.isSmall(record)
+        || RandomCount.isShare(wanted, size)
+        || !call.canCopyElements(record, wanted, size)) {
       RandomChoice choice = new RandomChoice(rng, wanted, size);
       sets.walk(
           record,

@@ -64,6 +64,7 @@ public final class StringCommands {
       call.reply().nil();
     } else {
       call.strings().writeBulk(call.requireString(record), call.reply().output());
+      call.requireReplyFits();
     }
   }
 

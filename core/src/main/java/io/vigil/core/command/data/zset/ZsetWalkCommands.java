@@ -150,7 +150,9 @@ public final class ZsetWalkCommands {
     long size = zsets.count(record);
     long wanted = Math.min(count, size);
     Zsets.header(call, wanted, withScores);
-    if (zsets.isSmall(record) || RandomCount.isShare(wanted, size)) {
+    if (zsets.isSmall(record)
+        || RandomCount.isShare(wanted, size)
+        || !call.canCopyElements(record, wanted, size)) {
       RandomChoice choice = new RandomChoice(call.rng(), wanted, size);
       zsets.forEach(
           record,
