@@ -48,6 +48,8 @@ class OverloadIT {
                 folder,
                 "--save",
                 "",
+                "--busy-reply-threshold",
+                "0",
                 "--appendonly",
                 "yes",
                 "--maxmemory-policy",
