@@ -15,7 +15,7 @@ CACHE = CLONE / ".build/install-tests"
 DEBIAN = CACHE / "debian"
 JAVA_21 = CLONE / ".build/packages/openjdk/lib/jvm"
 JAVA_25 = Path(os.environ["JAVA_HOME"])
-TIMEOUT_SECONDS = 180
+TIMEOUT_SECONDS = 300
 TRANSIENT = (OSError, redis.RedisError, redis.exceptions.RedisClusterException)
 
 

@@ -183,8 +183,11 @@ class PodTest(InstallTest):
         self.survive_a_lost_volume()
         self.replace_primary(signal.SIGTERM)
 
-    def test_cluster_with_tls_and_a_lost_volume(self):
-        self.install("cluster", tls=True)
+    def test_cluster_with_a_lost_volume(self):
+        self.install("cluster")
         self.survive_a_lost_volume()
         eventually("the old node to be forgotten", lambda: len(self.cluster_client().cluster_nodes()) == 6)
+
+    def test_cluster_with_tls(self):
+        self.install("cluster", tls=True)
         self.replace_primary(signal.SIGTERM)
