@@ -77,6 +77,7 @@ final class MonitoredReplica extends DataNode {
         primary.objectivelyDown
             || primary.failover.inProgress()
             || linkDownMs != 0
+            || (!linkUp && report.knowsPositions())
             || fenceEpoch != 0
             || primary.identity.awaitsReplicas()
             || reportedPrimary;
