@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The faults of one seed, drawn before the run starts: at least three, between the tenth and the
- * forty-fifth second.
+ * The faults of one seed, drawn before the run starts: at least three, between the fifth and the
+ * thirtieth second.
  *
  * <p>What may happen, and why the group must bear it: a data node or a Sentinel is killed and
  * started again (disks keep what was synced, un-synced bytes are lost or torn); a process dies in
@@ -16,14 +16,17 @@ import java.util.List;
  * is slow for a while; a disk is full for a while, of a data node or of a Sentinel; no name is
  * resolved for a while; a Sentinel is killed in the moment in which it votes; two Sentinels cannot
  * hear each other while the primary is down, so that both stand in one epoch and ask the third; an
- * administrator orders a failover, and then another one of another Sentinel.
+ * administrator orders a failover, and then another one of another Sentinel; the primary restarts
+ * within down-after; a server restarts with old files or none; a member restarts at a new address.
  */
 final class FaultPlan {
-  private static final long FIRST_MS = 10_000;
-  private static final long LAST_MS = 45_000;
+  private static final long FIRST_MS = 5_000;
+  private static final long LAST_MS = 30_000;
 
   /** From one death of a primary to the next, where a plan is about elections. */
   private static final long ELECTION_MS = 8_000;
+
+  private static final int ELECTIONS = 5;
 
   private static final List<Kind> ENDS_OF_A_PRIMARY =
       List.of(Kind.CRASH_PRIMARY, Kind.CRASH_PRIMARY, Kind.CUT_OFF_PRIMARY, Kind.PART_PRIMARY);
@@ -46,7 +49,10 @@ final class FaultPlan {
     SLOW,
     DISK_FULL,
     NO_NAMES,
-    FAILOVERS_ORDERED
+    FAILOVERS_ORDERED,
+    QUICK_RESTART,
+    DISK_LOST,
+    NEW_ADDRESS
   }
 
   /** One fault: {@code pick} decides whom it hits, when that is not given by the kind. */
@@ -80,7 +86,7 @@ final class FaultPlan {
    */
   static FaultPlan ofElections(Rng rng) {
     FaultPlan plan = new FaultPlan(List.of(), true, true);
-    for (long atMs = FIRST_MS; atMs < LAST_MS; atMs += ELECTION_MS) {
+    for (long atMs = FIRST_MS; plan.faults.size() < ELECTIONS; atMs += ELECTION_MS) {
       plan.faults.add(new Fault(Kind.CRASH_PRIMARY, atMs, 3_000, rng.nextLong(Long.MAX_VALUE)));
     }
     return plan;
@@ -94,6 +100,14 @@ final class FaultPlan {
 
   List<Fault> faults() {
     return faults;
+  }
+
+  /** When the duration of the last fault is over. */
+  long endMs() {
+    return faults.stream()
+        .mapToLong(fault -> fault.atMs() + fault.durationMs())
+        .max()
+        .orElseThrow();
   }
 
   /** True when Sentinels die as they vote. */

@@ -1,10 +1,19 @@
 package io.vigil.sim;
 
+import java.util.EnumSet;
+import java.util.Set;
+
 /** What happened how often to a group of Sentinels. */
 final class GroupTotals implements Totals<GroupTotals> {
   long acknowledgedWrites;
   long failedWrites;
   long lostWrites;
+
+  /** Acknowledged operations of the {@link Workload}, and those lost where that is permitted. */
+  long operations;
+
+  long lostOperations;
+  final Set<Incident> incidents = EnumSet.noneOf(Incident.class);
 
   /** The longest time between two acknowledged writes. */
   long longestSilenceMs;
@@ -34,6 +43,9 @@ final class GroupTotals implements Totals<GroupTotals> {
     failedWrites += other.failedWrites;
     lostWrites += other.lostWrites;
     longestSilenceMs = Math.max(longestSilenceMs, other.longestSilenceMs);
+    operations += other.operations;
+    lostOperations += other.lostOperations;
+    incidents.addAll(other.incidents);
     failovers += other.failovers;
     vainElections += other.vainElections;
     fullResynchronisations += other.fullResynchronisations;
@@ -57,6 +69,7 @@ final class GroupTotals implements Totals<GroupTotals> {
   @Override
   public String missing() {
     return Totals.zeros(
+        new Count("mixed operations", operations),
         new Count("failovers", failovers),
         new Count("partial resynchronisations", partialResynchronisations),
         new Count("full resynchronisations", fullResynchronisations),
@@ -78,6 +91,7 @@ final class GroupTotals implements Totals<GroupTotals> {
     return """
     writes %d acknowledged, %d failed, %d lost; %d confirmed by WAIT, %d found again at promotions; \
     %d taken by a primary without its group; \
+    mixed operations %d acknowledged, %d lost; kinds of incident %d; \
     failovers %d, elections without a fit replica %d; resynchronisations %d full, %d partial; crashes %d, restarts %d; \
     votes %d given, %d refused; faults %d, stalls %d; un-synced bytes lost %d, disk writes refused %d; \
     names not resolved %d; scripts %d run, %d failed\
@@ -89,6 +103,9 @@ final class GroupTotals implements Totals<GroupTotals> {
             confirmedWrites,
             promisesKept,
             writesWhileParted,
+            operations,
+            lostOperations,
+            incidents.size(),
             failovers,
             vainElections,
             fullResynchronisations,

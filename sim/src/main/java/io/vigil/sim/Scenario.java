@@ -45,6 +45,7 @@ final class Scenario {
   private final List<BiConsumer<SimMachine, String>> logListeners = new ArrayList<>();
   private final boolean loud;
   private long processes;
+  private int addresses;
 
   Scenario(long seed) {
     this(seed, PlantedBug.NONE, false);
@@ -78,6 +79,11 @@ final class Scenario {
       throw new IllegalArgumentException(machine + " is taken: start elsewhere and move there");
     }
     return machine.start();
+  }
+
+  /** An address that no machine has had. */
+  String newAddress() {
+    return "10.0.9." + ++addresses;
   }
 
   List<SimMachine> machines() {
@@ -148,6 +154,26 @@ final class Scenario {
     if (!runUntil(timeoutMs, () -> problem.get() == null)) {
       throw new Violation("After " + timeoutMs + " ms: " + problem.get());
     }
+  }
+
+  /** Runs until any process logs a line with this prefix. */
+  void awaitLog(String prefix, long timeoutMs) {
+    boolean[] seen = new boolean[1];
+    BiConsumer<SimMachine, String> listener = (_, line) -> seen[0] |= line.startsWith(prefix);
+    onLog(listener);
+    await(prefix, timeoutMs, () -> seen[0]);
+    logListeners.remove(listener);
+  }
+
+  /** Runs a whole simulation and reports what it did and violated. */
+  Outcome<GroupTotals> outcomeOf(Violation.Run simulation) {
+    String violation = Violation.foundBy(simulation);
+    for (SimMachine machine : machines.values()) {
+      totals.lostBytes += machine.disk().tornBytes();
+      totals.refusedDiskWrites += machine.disk().refusedWrites();
+    }
+    totals.unresolvedNames = network.unresolved();
+    return new Outcome<>(seed, trace.hash(), scheduler.executed(), totals, violation);
   }
 
   /** Calls the listener for every log line, from inside the process that logs it. */

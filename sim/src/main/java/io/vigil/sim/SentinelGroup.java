@@ -31,7 +31,9 @@ final class SentinelGroup {
   /** How the members refer to each other. */
   enum Addressing {
     IP,
-    /** The replicas and one Sentinel know the first primary by name; all else is by IP. */
+    /**
+     * The replicas and one Sentinel know the first primary's address by name; all else is by IP.
+     */
     MIXED,
     /** Every member announces its DNS name. */
     HOSTNAMES
@@ -49,7 +51,11 @@ final class SentinelGroup {
     String first = addressing == Addressing.IP ? "10.0.0.1" : "data1.sim";
     for (int i = 1; i <= size; i++) {
       String name = "data" + i + ".sim";
-      scenario.network.name(name, "10.0.0." + i);
+      if (addressing == Addressing.MIXED) {
+        scenario.network.staticName(name, "10.0.0." + i);
+      } else {
+        scenario.network.name(name, "10.0.0." + i);
+      }
       servers.add(
           scenario.server(
               "10.0.0." + i,
@@ -97,6 +103,11 @@ final class SentinelGroup {
     return sentinels.get(index);
   }
 
+  /** Runs SENTINEL SET on every Sentinel. */
+  void set(String option, long value) {
+    sentinels.forEach(each -> each.require("SENTINEL", "SET", NAME, option, Long.toString(value)));
+  }
+
   /** The primary that all running Sentinels name; null if they differ or it is not a primary. */
   SimMachine primary() {
     List<SimMachine> named =
@@ -136,9 +147,18 @@ final class SentinelGroup {
               scenario.run(250); // Asking the Sentinels is costly.
             }
           }
-          return problem;
+          return problem == null ? divergence() : problem;
         });
     return this;
+  }
+
+  /** A new group gets its id after two seconds, and cannot recognize strangers before that. */
+  void awaitGroupId() {
+    scenario.await(
+        "a group id",
+        15_000,
+        () -> sentinels.stream().allMatch(each -> each.config().contains("group-id")));
+    scenario.run(100);
   }
 
   /** Null if there is one agreed, writable primary and all replicas are at its position. */
@@ -181,6 +201,7 @@ final class SentinelGroup {
         ? members.elements().stream()
             .map(SimClient::text)
             .filter(member -> member.contains("flags, " + flags + ", "))
+            .filter(member -> !member.contains("master-link-status, err"))
             .count()
         : 0;
   }

@@ -36,6 +36,7 @@ final class SimMachine {
   private SimDisk disk = new SimDisk();
   private SimProcess process;
   private Served served;
+  private Runnable onKill = () -> {};
 
   SimMachine(Scenario scenario, String id, boolean sentinel, String config) {
     this.scenario = scenario;
@@ -49,6 +50,7 @@ final class SimMachine {
   SimMachine start() {
     requireStopped();
     scenario.print(id, "-- start at " + address());
+    scenario.totals.restarts += process == null ? 0 : 1;
     process = scenario.newProcess(id, disk);
     Env env = process.env();
     ConfigRegistry registry = new ConfigRegistry(new Settings(env.host()));
@@ -79,8 +81,14 @@ final class SimMachine {
   /** SIGKILL: the disk keeps everything that was written. */
   SimMachine kill() {
     scenario.print(id, "-- kill");
+    scenario.totals.crashes += isAlive() ? 1 : 0;
     process.kill();
+    onKill.run();
     return this;
+  }
+
+  void onKill(Runnable listener) {
+    onKill = listener;
   }
 
   /** Power loss: what was not fsynced may be lost or torn. */
@@ -93,6 +101,7 @@ final class SimMachine {
   /** SIGSTOP, and SIGCONT after the duration. */
   void pause(long durationMs) {
     scenario.print(id, "-- pause");
+    scenario.totals.stalls++;
     process.stall(durationMs);
   }
 
@@ -148,6 +157,17 @@ final class SimMachine {
     return SimClient.text(reply(command));
   }
 
+  /** Runs a command that must reply OK. */
+  void require(String... command) {
+    String reply = call(command);
+    Violation.check(reply.equals("OK"), List.of(command) + " on " + id + " returned " + reply);
+  }
+
+  /** Runs SAVE, waiting for any background save to end. */
+  void save() {
+    scenario.await("SAVE on " + id, 1_000, () -> call("SAVE").equals("OK"));
+  }
+
   /** Like {@link #call}, with the reply's structure. */
   Reply reply(String... command) {
     try (SimClient client = connect()) {
@@ -189,6 +209,10 @@ final class SimMachine {
 
   boolean isAlive() {
     return process != null && process.isAlive();
+  }
+
+  boolean isPaused() {
+    return process.isStalled();
   }
 
   boolean isPrimary() {

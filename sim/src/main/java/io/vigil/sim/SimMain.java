@@ -1,5 +1,6 @@
 package io.vigil.sim;
 
+import io.vigil.core.base.PlantedBug;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
@@ -14,10 +15,14 @@ import java.util.function.LongFunction;
  * </pre>
  *
  * Each seed is a primary with replicas and Sentinels; with {@code --cluster} before the rest, a
- * cluster.
+ * cluster. In a Sentinel group, odd seeds overlap faults ({@link World}) and even seeds run one
+ * incident at a time ({@link IncidentWorld}).
  */
 public final class SimMain {
   private static final String CLUSTER = "--cluster";
+
+  /** Runs {@link ClusterIncidentWorld} instead of {@link ClusterWorld}. */
+  private static final String CLUSTER_INCIDENTS = "--cluster-incidents";
 
   private SimMain() {}
 
@@ -26,16 +31,19 @@ public final class SimMain {
     long[] range = range(words);
     if (range == null) {
       System.err.println(
-          "usage: sim [--cluster] --seeds FIRST..LAST | --hashes FIRST..LAST | --seed N [--loud]");
+          "usage: sim [--cluster | --cluster-incidents] --seeds FIRST..LAST | --hashes FIRST..LAST"
+              + " | --seed N [--loud]");
       System.exit(2);
       return;
     }
     boolean loud = words.contains("--loud");
     boolean hashes = words.contains("--hashes");
     Summary<?> summary =
-        words.contains(CLUSTER)
-            ? clusters(range[0], range[1], loud, hashes)
-            : groups(range[0], range[1], loud, hashes);
+        words.contains(CLUSTER_INCIDENTS)
+            ? clusterIncidents(range[0], range[1], loud, hashes)
+            : words.contains(CLUSTER)
+                ? clusters(range[0], range[1], loud, hashes)
+                : groups(range[0], range[1], loud, hashes);
     if (!hashes) {
       System.out.println(summary);
     }
@@ -84,8 +92,28 @@ public final class SimMain {
   /** Runs seeds of a primary with replicas and Sentinels. */
   static Summary<GroupTotals> groups(long first, long last, boolean loud, boolean printHashes) {
     GroupTotals totals = new GroupTotals();
-    var failures = run(first, last, seed -> new World(seed, loud).run(), totals, printHashes);
+    var failures = run(first, last, seed -> group(seed, loud), totals, printHashes);
     return new Summary<>("", last - first + 1, totals, failures);
+  }
+
+  private static Outcome<GroupTotals> group(long seed, boolean loud) {
+    return seed % 2 == 1
+        ? new World(seed, loud).run()
+        : IncidentWorld.draw(seed, loud, PlantedBug.NONE).run();
+  }
+
+  /** Runs seeds of a cluster that has one incident at a time. */
+  static Summary<ClusterIncidentWorld.Counts> clusterIncidents(
+      long first, long last, boolean loud, boolean printHashes) {
+    ClusterIncidentWorld.Counts totals = new ClusterIncidentWorld.Counts();
+    var failures =
+        run(
+            first,
+            last,
+            seed -> new ClusterIncidentWorld(seed, loud, PlantedBug.NONE).run(),
+            totals,
+            printHashes);
+    return new Summary<>(CLUSTER_INCIDENTS + " ", last - first + 1, totals, failures);
   }
 
   /** Runs seeds of a cluster. */

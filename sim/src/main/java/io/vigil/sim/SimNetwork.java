@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * The wires between simulated processes. Each direction of a connection is a queue in order: bytes
@@ -41,7 +42,7 @@ final class SimNetwork {
   private final Map<Way, Integer> cuts = new LinkedHashMap<>();
   private final Map<Way, Long> slowNanos = new LinkedHashMap<>();
   private final List<Direction> directions = new ArrayList<>();
-  private final Map<String, String> names = new LinkedHashMap<>();
+  private final Map<String, Supplier<String>> names = new LinkedHashMap<>();
   private final Set<String> nameless = new LinkedHashSet<>();
   private final Map<String, String> addressOfMachine = new LinkedHashMap<>();
   private final Map<String, String> lastMachineAt = new LinkedHashMap<>();
@@ -109,7 +110,12 @@ final class SimNetwork {
 
   /** Adds a DNS name that resolves to the current address of {@code machine}. */
   void name(String name, String machine) {
-    names.put(name, machine);
+    names.put(name, () -> addressOf(machine));
+  }
+
+  /** Adds a DNS name for a fixed address. */
+  void staticName(String name, String address) {
+    names.put(name, () -> address);
   }
 
   /** Removes a DNS name. */
@@ -132,7 +138,7 @@ final class SimNetwork {
 
   /** The machine that an address or a DNS name leads to; null for a vacated address. */
   String machineAt(String host) {
-    String address = names.containsKey(host) ? addressOf(names.get(host)) : host;
+    String address = names.containsKey(host) ? names.get(host).get() : host;
     String machine = lastMachineAt.getOrDefault(address, address);
     return addressOf(machine).equals(address) ? machine : null;
   }
@@ -156,7 +162,7 @@ final class SimNetwork {
       unresolved++;
       return null;
     }
-    return addressOf(names.get(host));
+    return names.get(host).get();
   }
 
   /** How often a name was not resolved. */
@@ -336,7 +342,6 @@ final class SimNetwork {
     private String closingReason;
     private boolean flushPlanned;
     private boolean paused;
-    private boolean outputHeld;
 
     SimConnection(SimProcess process, String local, String remote) {
       this.process = process;
@@ -419,27 +424,24 @@ final class SimNetwork {
 
     private void write() {
       flushPlanned = false;
-      if (!open || closed || outgoing == null || outputHeld) {
+      if (!open || closed || outgoing == null) {
         return;
       }
       boolean wrote = !output.isEmpty();
-      while (!output.isEmpty()) {
-        byte[] bytes = new byte[(int) Math.min(output.pendingBytes(), 65_536)];
+      while (output.sendableBytes() > 0) {
+        byte[] bytes = new byte[(int) Math.min(output.sendableBytes(), 65_536)];
         output.peek(bytes, 0, bytes.length);
         output.consume(bytes.length);
         outgoing.send(bytes);
+      }
+      if (!output.isEmpty()) {
+        return; // The reply gate flushes again when it releases the rest.
       }
       if (closing) {
         fail(closingReason);
       } else if (wrote && process.isAlive() && events != null) {
         process.run(events::drained);
       }
-    }
-
-    @Override
-    public void holdOutput(boolean hold) {
-      outputHeld = hold;
-      flush();
     }
 
     @Override

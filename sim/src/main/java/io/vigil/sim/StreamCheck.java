@@ -3,8 +3,10 @@ package io.vigil.sim;
 import io.vigil.core.node.Node;
 import io.vigil.core.propagation.ReplicationStream;
 import java.util.Arrays;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * What must hold between two nodes at any moment: under one replication id their streams are the
@@ -15,15 +17,19 @@ final class StreamCheck {
 
   static void check(Map<String, Node> nodes) {
     List<Map.Entry<String, Node>> all = List.copyOf(nodes.entrySet());
+    Map<Node, byte[]> digests = new IdentityHashMap<>();
+    Function<Node, byte[]> digest =
+        node -> digests.computeIfAbsent(node, _ -> node.keyspace().digest());
     for (int i = 0; i < all.size(); i++) {
       all.get(i).getValue().keyspace().verify();
       for (int j = i + 1; j < all.size(); j++) {
-        compare(all.get(i), all.get(j));
+        compare(all.get(i), all.get(j), digest);
       }
     }
   }
 
-  private static void compare(Map.Entry<String, Node> one, Map.Entry<String, Node> other) {
+  private static void compare(
+      Map.Entry<String, Node> one, Map.Entry<String, Node> other, Function<Node, byte[]> digest) {
     ReplicationStream first = one.getValue().stream();
     ReplicationStream second = other.getValue().stream();
     boolean related = first.isActive() && second.isActive() && first.id().equals(second.id());
@@ -43,9 +49,7 @@ final class StreamCheck {
       }
     }
     boolean isEven = first.offset() == second.offset();
-    if (isEven
-        && !Arrays.equals(
-            one.getValue().keyspace().digest(), other.getValue().keyspace().digest())) {
+    if (isEven && !Arrays.equals(digest.apply(one.getValue()), digest.apply(other.getValue()))) {
       throw new Violation("%s hold different data at offset %d".formatted(pair, first.offset()));
     }
   }

@@ -14,6 +14,12 @@ final class Violation extends RuntimeException {
     super(message, cause);
   }
 
+  static void check(boolean condition, String otherwise) {
+    if (!condition) {
+      throw new Violation(otherwise);
+    }
+  }
+
   /** A simulation, from its first event to its last check. */
   interface Run {
     void run() throws IOException;

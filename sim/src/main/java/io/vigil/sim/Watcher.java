@@ -28,6 +28,13 @@ final class Watcher {
   /** Sentinels that fail over by order: they need neither votes nor a missing primary. */
   private final Set<String> ordered = new LinkedHashSet<>();
 
+  /** When such a failover met a higher epoch; it starts again at once. */
+  private final Map<String, Long> orderAbortedAtMs = new LinkedHashMap<>();
+
+  /** How many promotions had happened when each Sentinel last switched to another primary. */
+  private final Map<String, Long> promotionsAtSwitch = new LinkedHashMap<>();
+
+  private long promotions;
   private final LongSupplier nowMs;
   private VoteListener onVote = (machine, forItself) -> {};
   private Consumer<String> onPromotion = machine -> {};
@@ -94,6 +101,8 @@ final class Watcher {
       case "+odown" -> objectivelyDown(message, words[words.length - 1]);
       case "+switch-master" -> {
         totals.failovers++;
+        promotionsAtSwitch.put(machine, promotions);
+        ordered.remove(machine);
         standingSinceMs.remove(machine);
         missingPrimary.remove(machine);
       }
@@ -101,8 +110,12 @@ final class Watcher {
       case "Vote" -> totals.votesRefused++;
       case "-failover-abort-not-elected" -> {
         standingSinceMs.remove(machine);
-        ordered.remove(machine);
+        if (ordered.remove(machine)) {
+          orderAbortedAtMs.put(machine, nowMs.getAsLong());
+        }
       }
+      case "-failover-abort-master-is-away", "-failover-abort-slave-timeout" ->
+          ordered.remove(machine);
       case "-failover-abort-no-good-slave" -> {
         totals.vainElections++;
         ordered.remove(machine);
@@ -113,6 +126,9 @@ final class Watcher {
   }
 
   private void stands(String machine) {
+    if (orderAbortedAtMs.remove(machine, nowMs.getAsLong())) {
+      ordered.add(machine);
+    }
     standingIn.put(machine, lastEpochs.get(machine));
     standingSinceMs.put(machine, nowMs.getAsLong());
   }
@@ -151,7 +167,9 @@ final class Watcher {
   }
 
   private void selected(String machine) {
-    if (!ordered.remove(machine) && !missingPrimary.contains(machine)) {
+    // A leader also completes a promotion that an earlier leader did not live to announce.
+    boolean unannounced = promotions > promotionsAtSwitch.getOrDefault(machine, 0L);
+    if (!ordered.contains(machine) && !unannounced && !missingPrimary.contains(machine)) {
       throw new Violation(
           "The Sentinel on " + machine + " replaces a primary that answers it again");
     }
@@ -168,6 +186,7 @@ final class Watcher {
 
   private void nodeLine(String machine, String message) {
     if (message.startsWith("MASTER MODE enabled")) {
+      promotions++;
       onPromotion.accept(machine);
     } else if (message.startsWith("Full resync from master")) {
       onDataLoss.accept(machine);

@@ -20,13 +20,16 @@ final class Workload {
   private static final long WRITE_TIMEOUT_MS = 300;
   private static final long POP_TIMEOUT_MS = 1_500;
   private static final long RETRY_MS = 50;
+  private static final long BURST_PACE_MS = 3;
 
   private final Env env;
   private final Locator locator;
   private final Listener listener;
   private final List<Client> clients;
   private long paceMs = 100;
+  private long burstEndsMs;
   private long lastId;
+  private boolean running;
 
   /** Finds the host to connect to on port 6379. It may answer late or never. */
   @FunctionalInterface
@@ -63,12 +66,23 @@ final class Workload {
     paceMs = pauseMs;
   }
 
+  /** Sends operations almost without pause for a while, to hit narrow windows. */
+  void burst(long durationMs) {
+    burstEndsMs = env.clock().monotonicMs() + durationMs;
+    clients.stream().filter(client -> client.idle).forEach(Client::attempt);
+  }
+
+  /** Does nothing if it is running. */
   void start() {
-    clients.forEach(Client::attempt);
+    if (!running) {
+      running = true;
+      clients.forEach(Client::attempt);
+    }
   }
 
   /** Closes the connections. {@link #start} retries the operations that were in flight. */
   void stop() {
+    running = false;
     clients.forEach(Client::disconnect);
   }
 
@@ -82,6 +96,7 @@ final class Workload {
     private long connectedAtMs;
     private Timers.Timer timer = () -> {};
     private long generation;
+    private boolean idle;
 
     Client(Supplier<Operation> source, long timeoutMs) {
       this.source = source;
@@ -95,6 +110,7 @@ final class Workload {
     }
 
     private void attempt() {
+      idle = false;
       if (link != null) {
         send();
         return;
@@ -152,7 +168,8 @@ final class Workload {
         listener.acknowledged(new Operation(Type.BLOCKING_POP, operation.tag(), job), host);
       }
       operation = source.get();
-      schedule(paceMs, this::attempt);
+      idle = true;
+      schedule(env.clock().monotonicMs() < burstEndsMs ? BURST_PACE_MS : paceMs, this::attempt);
     }
 
     private void retry() {
@@ -162,6 +179,7 @@ final class Workload {
 
     private void disconnect() {
       generation++;
+      idle = false;
       timer.cancel();
       if (link != null) {
         link.close();

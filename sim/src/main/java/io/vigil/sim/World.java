@@ -2,79 +2,50 @@ package io.vigil.sim;
 
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
-import io.vigil.core.env.Env;
-import io.vigil.core.env.Network.ListenAddress;
 import io.vigil.core.node.Node;
-import io.vigil.core.node.SentinelNode;
-import io.vigil.core.observe.config.ConfigError;
-import io.vigil.core.observe.config.ConfigLoader;
-import io.vigil.core.observe.config.ConfigRegistry;
-import io.vigil.core.observe.config.ConfigRewriter;
-import io.vigil.core.observe.config.Settings;
-import io.vigil.core.sentinel.ConfigurationReader.Statement;
-import io.vigil.sim.SimNetwork.Way;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import io.vigil.sim.FaultPlan.Fault;
+import io.vigil.sim.SentinelGroup.Addressing;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * A whole group in one thread: a primary, two replicas, three Sentinels and a client, on machines
- * of their own, under the faults of a {@link FaultPlan}.
+ * A Sentinel group under load and under the overlapping faults of a {@link FaultPlan}. When the
+ * last fault has ended the group must converge.
  *
- * <pre>
- *   0 s            10 s                         50 s                         110 s
- *   | group forms  | faults, writes go on       | healed: must converge      | checked
- * </pre>
- *
- * <p>What must hold is said by {@link Watcher} while it runs, and by {@link #check} in the end: one
- * primary that all Sentinels name, replicas with its offset and its data, no value that nobody
- * wrote, a memory account that adds up.
+ * <p>{@link GroupInvariants} and {@link Ledger} check it while it runs. In the end there must be
+ * one primary that all Sentinels name, replicas with its offset and its data, no value that nobody
+ * wrote, no partial transaction, and everything that all servers had on disk before the faults.
  */
 final class World {
   private static final long MS = 1_000_000;
-  private static final long HEAL_MS = 50_000;
-  private static final long END_MS = 110_000;
-  private static final long STEP_MS = 250;
-  private static final int DATA_PORT = 6379;
-  private static final int SENTINEL_PORT = 26379;
-  private static final List<String> DATA = List.of("10.0.0.1", "10.0.0.2", "10.0.0.3");
-  private static final List<String> SENTINELS = List.of("10.0.1.1", "10.0.1.2", "10.0.1.3");
-  private static final String CLIENT = "10.0.2.1";
-  private static final List<String> DATA_NAMES = List.of("data1.sim", "data2.sim", "data3.sim");
-  private static final List<String> SENTINEL_NAMES =
-      List.of("sentinel1.sim", "sentinel2.sim", "sentinel3.sim");
-  private static final long LOOK_MS = 5_000;
-  private static final long WRITERS_MS = 20;
   private static final long SPLIT_MS = 8_000;
   private static final long PARTED_MS = 3_000;
 
-  private final long seed;
-  private final Scheduler scheduler = new Scheduler();
-  private final Trace trace = new Trace();
+  /** Clients go on writing for longer than the failover timeout, to see late reconfigurations. */
+  private static final long AFTERMATH_MS = 12_000;
+
+  private static final long CONVERGENCE_MS = 60_000;
+  private static final String SAVED_KEY = "saved-everywhere";
+
+  private final Scenario scenario;
   private final SimNetwork network;
+  private final GroupTotals totals;
   private final Rng faultRng;
-  private final GroupTotals totals = new GroupTotals();
-  private final Watcher watcher = new Watcher(totals, () -> scheduler.nowNanos() / MS);
-  private final Map<String, SimDisk> disks = new LinkedHashMap<>();
-  private final Map<String, SimProcess> processes = new LinkedHashMap<>();
+  private final Watcher watcher;
   private final Map<String, Node> nodes = new LinkedHashMap<>();
-  private final Map<String, SentinelNode> sentinels = new LinkedHashMap<>();
-  private final Ledger ledger = new Ledger(nodes, totals, () -> scheduler.nowNanos() / MS);
+  private final Map<SimMachine, SimDisk> backups = new LinkedHashMap<>();
+  private final Ledger ledger;
+  private final WriteHistory history;
   private final FaultPlan plan;
-  private final boolean loud;
-  private final PlantedBug bug;
+  private Addressing addressing;
+  private SentinelGroup group;
+  private GroupInvariants invariants;
   private Writer writer;
-
-  /** Primaries write only while two Sentinels let them. */
-  private boolean leased;
-
+  private Workload workload;
   private boolean losesNothing;
-
-  private long lives;
+  private boolean diskLost;
 
   World(long seed, boolean loud) {
     this(seed, loud, PlantedBug.NONE);
@@ -85,12 +56,14 @@ final class World {
   }
 
   World(long seed, boolean loud, PlantedBug bug, FaultPlan plan) {
-    this.seed = seed;
-    this.bug = bug;
-    this.loud = loud;
-    this.network = new SimNetwork(scheduler, Rng.stream(seed, "network"), trace);
-    this.faultRng = Rng.stream(seed, "faults");
     this.plan = plan;
+    scenario = new Scenario(seed, bug, loud);
+    network = scenario.network;
+    totals = scenario.totals;
+    faultRng = scenario.rng("faults");
+    watcher = new Watcher(totals, scenario::nowMs);
+    ledger = new Ledger(nodes, totals, scenario::nowMs);
+    history = new WriteHistory(scenario);
   }
 
   /** Has primaries write only while Sentinels let them, and answer once a replica has it. */
@@ -102,310 +75,169 @@ final class World {
 
   /** Runs the seed to its end. */
   Outcome<GroupTotals> run() {
-    String violation =
-        Violation.foundBy(
-            () -> {
-              form();
-              watch();
-              planFaults();
-              runTo(HEAL_MS);
-              heal();
-              runToConvergence();
-              check();
-            });
-    totals.acknowledgedWrites = writer == null ? 0 : writer.acknowledgedCount();
-    totals.failedWrites = writer == null ? 0 : writer.failedCount();
-    totals.longestSilenceMs = writer == null ? 0 : writer.longestSilenceMs();
-    for (SimDisk disk : disks.values()) {
-      totals.lostBytes += disk.tornBytes();
-      totals.refusedDiskWrites += disk.refusedWrites();
-    }
-    totals.unresolvedNames = network.unresolved();
-    return new Outcome<>(seed, trace.hash(), scheduler.executed(), totals, violation);
-  }
-
-  private void runTo(long untilMs) {
-    scheduler.runUntil(untilMs * MS);
+    return scenario.outcomeOf(
+        () -> {
+          form();
+          saveEverywhere();
+          startClients();
+          planFaults();
+          scenario.run(plan.endMs() + PARTED_MS - scenario.nowMs());
+          heal();
+          runToConvergence();
+          check();
+        });
   }
 
   // ---- the group
 
-  private void form() throws IOException {
-    Rng chance = Rng.stream(seed, "configuration");
-    String backlog = chance.nextInt(3) == 0 ? "16kb" : "1mb";
-    String diskless = chance.nextInt(2) == 0 ? "yes" : "no";
-    boolean byName = chance.nextInt(3) == 0;
-    boolean bounded = chance.nextInt(2) == 0;
-    String bound = bounded ? "min-replicas-to-write 1\nmin-replicas-max-lag 2\n" : "";
+  private void form() {
+    Rng rng = scenario.rng("configuration");
+    boolean bounded = rng.nextInt(2) == 0;
+    boolean leased = losesNothing || rng.nextInt(3) == 0;
     ledger.boundsLoss(bounded);
-    boolean appends = Rng.stream(seed, "append-only file").nextInt(3) == 0;
-    String file = appends ? "appendonly yes\nauto-aof-rewrite-min-size 4kb\n" : "";
-    leased = losesNothing || Rng.stream(seed, "lease").nextInt(3) == 0;
     ledger.isLeased(leased);
-    String lease = leased ? "vigil-min-sentinels-to-write 2\n" : "";
-    if (losesNothing || Rng.stream(seed, "answers").nextInt(4) == 0) {
-      lease += "vigil-min-replicas-to-answer 1\n";
-    }
-    for (int i = 0; i < DATA.size(); i++) {
-      network.name(DATA_NAMES.get(i), DATA.get(i));
-      network.name(SENTINEL_NAMES.get(i), SENTINELS.get(i));
-    }
-    String first = byName ? DATA_NAMES.getFirst() : DATA.getFirst();
-    for (String machine : DATA) {
-      String following = machine.equals(DATA.getFirst()) ? "" : "replicaof " + first + " 6379\n";
-      String text =
-          "port 6379\nprotected-mode no\nsave 5 1\nrepl-timeout 5\nrepl-ping-replica-period 1\n"
-              + "repl-diskless-sync-delay 0\nrepl-backlog-size %s\nrepl-diskless-sync %s\n%s%s%s%s"
-                  .formatted(backlog, diskless, bound, file, lease, following);
-      install(machine, "node.conf", text);
-      startNode(machine);
-    }
+    String config =
+        String.join(
+            "\n",
+            "save 5 1\nrepl-timeout 5\nrepl-ping-replica-period 1",
+            "repl-backlog-size " + (rng.nextInt(3) == 0 ? "16kb" : "1mb"),
+            "repl-diskless-sync " + (rng.nextInt(2) == 0 ? "yes" : "no"),
+            bounded ? "min-replicas-to-write 1\nmin-replicas-max-lag 2" : "",
+            rng.nextInt(3) == 0 ? "appendonly yes\nauto-aof-rewrite-min-size 4kb" : "",
+            leased ? "vigil-min-sentinels-to-write 2" : "",
+            losesNothing || rng.nextInt(4) == 0 ? "vigil-min-replicas-to-answer 1" : "");
     String scripts =
-        chance.nextInt(2) == 0
-            ? ""
-            : "sentinel notification-script mymaster "
-                + SimScripts.NOTIFICATION
-                + "\nsentinel client-reconfig-script mymaster "
-                + SimScripts.RECONFIGURATION
-                + "\n";
-    for (String machine : SENTINELS) {
-      // One may know by name what the others know by address.
-      boolean named = byName && machine.equals(SENTINELS.getFirst());
-      install(
-          machine,
-          "sentinel.conf",
-          """
-          port 26379
-          sentinel resolve-hostnames yes
-          sentinel monitor mymaster %s 6379 2
-          sentinel down-after-milliseconds mymaster 1000
-          sentinel failover-timeout mymaster 10000
-          sentinel parallel-syncs mymaster 1
-          """
-                  .formatted(named ? DATA_NAMES.getFirst() : DATA.getFirst())
-              + scripts);
-      startSentinel(machine);
-    }
-    Env env = newLife(CLIENT).env();
-    writer = new Writer(env, byName ? SENTINEL_NAMES : SENTINELS, ledger);
-    writer.start();
-  }
-
-  private void install(String machine, String name, String text) {
-    SimDisk disk = disks.computeIfAbsent(machine, any -> new SimDisk());
-    disk.install(name, text.getBytes(StandardCharsets.ISO_8859_1));
-  }
-
-  private SimProcess newLife(String machine) {
-    SimDisk disk = disks.computeIfAbsent(machine, any -> new SimDisk());
-    Rng rng = Rng.stream(seed, machine + "/" + lives++);
-    SimProcess process =
-        new SimProcess(
-            machine,
-            scheduler,
-            network,
-            disk,
-            trace,
-            rng,
-            totals,
-            (_, message) -> log(machine, message));
-    processes.put(machine, process);
-    return process;
-  }
-
-  private void log(String machine, String message) {
-    if (loud) {
-      System.out.printf("%9.3f %-8s %s%n", scheduler.nowNanos() / 1e9, machine, message);
-    }
-    watcher.line(machine, message);
-  }
-
-  private void startNode(String machine) throws IOException {
-    Env env = newLife(machine).env();
-    ConfigRegistry registry = configuration(env, "/node.conf", false);
-    Node node = new Node(env, registry, bug);
-    node.observed()
-        .rewriter(new ConfigRewriter(registry, env.disk(), env.entropy(), "/node.conf", false));
-    node.observed().rewriter().add(node.access()::rewrite);
-    nodes.put(machine, node);
-    env.network()
-        .listen(new ListenAddress(machine, DATA_PORT, 511, null, 0), node.sessions()::accept);
-    node.start(() -> {});
-  }
-
-  private static ConfigRegistry configuration(Env env, String path, boolean sentinel) {
-    Settings settings = new Settings(env.host());
-    settings.protectedMode.adjust(!sentinel);
-    ConfigRegistry registry = new ConfigRegistry(settings);
-    try {
-      new ConfigLoader(registry, env.disk(), env.host(), env.log(), sentinel).load(path, null, "");
-    } catch (ConfigError wrong) {
-      throw new Violation("The configuration " + path + " does not load", wrong);
-    }
-    return registry;
-  }
-
-  private void startSentinel(String machine) throws IOException {
-    Env env = newLife(machine).env();
-    String text =
-        new String(disks.get(machine).contentOf("sentinel.conf"), StandardCharsets.ISO_8859_1);
-    List<String> lines = List.of(text.split("\n"));
-    ConfigRegistry registry = configuration(env, "/sentinel.conf", true);
-    SentinelNode node = new SentinelNode(env, registry, "sentinel.conf", lines, bug);
-    sentinels.put(machine, node);
-    try {
-      node.configure(statements(lines));
-    } catch (io.vigil.core.sentinel.ConfigurationReader.Refused wrong) {
-      throw new Violation("The configuration of " + machine + " does not load: " + text, wrong);
-    }
-    env.network()
-        .listen(new ListenAddress(machine, SENTINEL_PORT, 511, null, 0), node.sessions()::accept);
-    node.start();
-  }
-
-  private static List<Statement> statements(List<String> lines) {
-    List<Statement> statements = new ArrayList<>();
-    for (int i = 0; i < lines.size(); i++) {
-      String[] words = lines.get(i).split(" ");
-      if (words[0].equals("sentinel")) {
-        statements.add(
-            new Statement(i + 1, lines.get(i), Arrays.asList(words).subList(1, words.length)));
-      }
-    }
-    return statements;
-  }
-
-  // ---- what is looked at while it runs
-
-  private void watch() {
+        "sentinel notification-script mymaster %s\nsentinel client-reconfig-script mymaster %s"
+            .formatted(SimScripts.NOTIFICATION, SimScripts.RECONFIGURATION);
+    addressing = Deployment.oneOf(rng, Addressing.values());
+    int size = rng.nextInt(4) == 0 ? 2 : 3;
+    group =
+        new SentinelGroup(scenario, size, addressing, config, rng.nextInt(2) == 0 ? "" : scripts);
+    group.servers().forEach(server -> nodes.put(server.id(), server.node()));
+    invariants = new GroupInvariants(scenario, group, watcher);
+    invariants.start(leased);
     watcher.onDataLoss(ledger::disturbed);
     watcher.onPromotion(
         machine -> {
           Node node = nodes.get(machine);
-          scheduler.after(0, () -> ledger.promoted(machine, node)); // once the command has ended
+          scenario.after(0, () -> ledger.promoted(machine, node)); // once the command has ended
         });
-    look();
-    if (leased) {
-      checkWriters();
+  }
+
+  private void saveEverywhere() {
+    SimMachine primary = group.awaitHealthy().primary();
+    scenario.await(
+        "the first write", 2_000, () -> primary.call("SET", SAVED_KEY, "1").equals("OK"));
+    for (SimMachine server : group.awaitHealthy().servers()) {
+      server.save();
     }
+    scenario.run(2_000); // for the fsync of an AOF
+    group.servers().forEach(server -> backups.put(server, server.disk().copy()));
   }
 
-  /** However the group is cut, one node at most may take writes. */
-  private void checkWriters() {
-    List<String> writers = DATA.stream().filter(this::mayWrite).toList();
-    if (writers.size() > 1) {
-      throw new Violation("Two nodes may write: " + writers);
-    }
-    scheduler.after(WRITERS_MS * MS, this::checkWriters);
-  }
-
-  private boolean mayWrite(String machine) {
-    return processes.get(machine).isAlive() && nodes.get(machine).mayWrite();
-  }
-
-  private void look() {
-    Map<String, Node> living = new LinkedHashMap<>(nodes);
-    living.keySet().removeIf(machine -> !processes.get(machine).isAlive());
-    StreamCheck.check(living);
-    watcher.checkElections();
-    scheduler.after(LOOK_MS * MS, this::look);
+  private void startClients() {
+    List<String> sentinels =
+        addressing == Addressing.IP
+            ? group.sentinels().stream().map(SimMachine::address).toList()
+            : List.of("sentinel1.sim", "sentinel2.sim", "sentinel3.sim");
+    writer = new Writer(scenario.clients, sentinels, ledger, network::machineAt);
+    writer.start();
+    workload = new Workload(scenario.clients, scenario.rng("load"), "a", group::locate, history);
+    workload.pace(400);
+    workload.start();
   }
 
   // ---- faults
 
   private void planFaults() {
-    for (FaultPlan.Fault fault : plan.faults()) {
-      scheduler.after(fault.atMs() * MS, () -> strike(fault));
+    for (Fault fault : plan.faults()) {
+      scenario.after(fault.atMs() - scenario.nowMs(), () -> strike(fault));
     }
     if (plan.killsVoters()) {
       watcher.onVote(this::killVoter);
     }
   }
 
-  private void strike(FaultPlan.Fault fault) {
+  private void strike(Fault fault) {
     totals.faults++;
-    trace.add(fault.kind().ordinal());
-    if (loud) {
-      System.out.printf("%9.3f -------- %s%n", scheduler.nowNanos() / 1e9, fault);
-    }
-    int pick = (int) (fault.pick() % 3);
+    scenario.trace.add(fault.kind().ordinal());
+    scenario.print("--------", fault);
+    SimMachine any = pick(scenario.machines(), fault.pick());
+    long durationMs = fault.durationMs();
     switch (fault.kind()) {
       case CRASH_PRIMARY -> {
         splitVotes(fault);
-        crash(primaryMachine(), fault.durationMs());
+        crash(primary(), durationMs);
       }
-      case CRASH_REPLICA -> crash(DATA.get(pick), fault.durationMs());
-      case CRASH_SENTINEL -> crash(SENTINELS.get(pick), fault.durationMs());
-      case DIE_IN_WRITE -> dieInWrite(anyMachine(fault.pick()), fault.durationMs());
+      case CRASH_REPLICA -> crash(pick(group.servers(), fault.pick()), durationMs);
+      case CRASH_SENTINEL -> crash(pick(group.sentinels(), fault.pick()), durationMs);
+      case DIE_IN_WRITE ->
+          any.disk().dieInWrite(1 + faultRng.nextInt(4), () -> crash(any, durationMs));
       case CUT_OFF_PRIMARY -> {
         splitVotes(fault);
-        cutOff(primaryMachine(), true, fault.durationMs());
+        cutOff(primary(), true, durationMs);
       }
       case PART_PRIMARY -> {
         splitVotes(fault);
-        part(primaryMachine(), PARTED_MS + fault.durationMs());
+        part(primary(), PARTED_MS + durationMs);
       }
-      case CUT_ONE_WAY -> cutOff(anyMachine(fault.pick()), false, fault.durationMs());
-      case STALL -> stall(anyMachine(fault.pick()), fault.durationMs());
-      case STALL_PRIMARY -> stall(primaryMachine(), fault.durationMs());
-      case SLOW -> slow(anyMachine(fault.pick()), fault.durationMs());
-      case DISK_FULL -> fillDisk(anyMachine(fault.pick()), fault.durationMs());
-      case NO_NAMES -> forgetNames(fault.durationMs());
+      case CUT_ONE_WAY -> cutOff(any, false, durationMs);
+      case STALL -> stall(any, durationMs);
+      case STALL_PRIMARY -> stall(primary(), durationMs);
+      case SLOW -> slow(any, durationMs);
+      case DISK_FULL -> fillDisk(any.disk(), durationMs);
+      case NO_NAMES -> forgetNames(durationMs);
       case FAILOVERS_ORDERED -> orderFailovers(fault);
+      case QUICK_RESTART -> crash(primary(), durationMs / 10);
+      case DISK_LOST -> loseDisk(pick(group.servers(), fault.pick()), durationMs / 4);
+      case NEW_ADDRESS -> reschedule(any, durationMs / 4);
     }
   }
 
-  private static String anyMachine(long pick) {
-    int index = (int) (pick % (DATA.size() + SENTINELS.size()));
-    return index < DATA.size() ? DATA.get(index) : SENTINELS.get(index - DATA.size());
+  private static SimMachine pick(List<SimMachine> machines, long pick) {
+    return machines.get((int) (pick % machines.size()));
   }
 
   /** A living node that calls itself primary; any node when there is none. */
-  private String primaryMachine() {
-    for (String machine : DATA) {
-      if (processes.get(machine).isAlive() && isPrimary(machine)) {
-        return machine;
-      }
-    }
-    return DATA.getFirst();
+  private SimMachine primary() {
+    return group.servers().stream()
+        .filter(SimMachine::isPrimary)
+        .findFirst()
+        .orElse(group.server(0));
   }
 
-  private boolean isPrimary(String machine) {
-    return nodes.get(machine).roleName().equals("master");
-  }
-
-  private void crash(String machine, long downMs) {
-    SimProcess process = processes.get(machine);
-    if (!process.isAlive()) {
-      return;
-    }
-    totals.crashes++;
-    ledger.disturbed(machine);
-    process.kill();
-    watcher.died(machine);
-    disks.get(machine).crash(faultRng);
-    scheduler.after(downMs * MS, () -> restart(machine));
-  }
-
-  private void restart(String machine) {
-    if (processes.get(machine).isAlive()) {
-      return;
-    }
-    totals.restarts++;
-    try {
-      if (DATA.contains(machine)) {
-        startNode(machine);
-      } else {
-        startSentinel(machine);
-      }
-    } catch (IOException failed) {
-      throw new Violation(machine + " does not start again", failed);
+  private void crash(SimMachine machine, long downMs) {
+    if (machine.isAlive()) {
+      ledger.disturbed(machine.id());
+      machine.powerOff();
+      scenario.after(downMs, () -> restart(machine));
     }
   }
 
-  private void dieInWrite(String machine, long downMs) {
-    int writes = 1 + faultRng.nextInt(4);
-    disks.get(machine).dieInWrite(writes, () -> crash(machine, downMs));
+  private void restart(SimMachine machine) {
+    if (!machine.isAlive()) {
+      machine.start();
+      nodes.computeIfPresent(machine.id(), (_, _) -> machine.node());
+    }
+  }
+
+  /** At most one server comes back empty, so that some disk always has the saved data. */
+  private void loseDisk(SimMachine server, long downMs) {
+    crash(server, downMs);
+    if (diskLost || faultRng.nextInt(3) == 0) {
+      server.restore(backups.get(server));
+    } else {
+      diskLost = true;
+      server.wipe();
+    }
+  }
+
+  /** Without hostnames the address stays: a member that missed a failover could not be found. */
+  private void reschedule(SimMachine machine, long downMs) {
+    crash(machine, downMs);
+    if (addressing == Addressing.HOSTNAMES) {
+      machine.moveTo(scenario.newAddress());
+    }
   }
 
   /** Mostly those who vote for another: a candidate that dies only loses its own election. */
@@ -413,70 +245,66 @@ final class World {
     if (faultRng.nextInt(4) < (forItself ? 1 : 3)) {
       long whenNanos = faultRng.nextLong(4 * MS);
       long downMs = 20 + faultRng.nextLong(300);
-      scheduler.after(whenNanos, () -> crash(machine, downMs));
+      SimMachine voter = scenario.machineAt(network.addressOf(machine));
+      scenario.scheduler.after(whenNanos, () -> crash(voter, downMs));
     }
   }
 
-  private void cutOff(String machine, boolean bothWays, long durationMs) {
+  private void cutOff(SimMachine machine, boolean bothWays, long durationMs) {
     boolean outgoing = bothWays || faultRng.nextInt(2) == 0;
     boolean incoming = bothWays || !outgoing;
-    network.cut(SimNetwork.ways(machine, everyMachine(), outgoing, incoming), durationMs);
+    network.cut(SimNetwork.ways(machine.id(), everyMachine(), outgoing, incoming), durationMs);
   }
 
   /** The primary loses its group, but not the client. */
-  private void part(String machine, long durationMs) {
-    List<String> group = everyMachine();
-    group.remove(CLIENT);
-    network.cut(SimNetwork.ways(machine, group, true, true), durationMs);
-    ledger.parted(machine);
-    scheduler.after(durationMs * MS, () -> ledger.joined(machine));
+  private void part(SimMachine machine, long durationMs) {
+    scenario.partition(List.of(machine), scenario.machines(), durationMs);
+    ledger.parted(machine.id());
+    scenario.after(durationMs, () -> ledger.joined(machine.id()));
   }
 
   /** One Sentinel hears only the third, so that it stands in the epoch in which another stands. */
-  private void splitVotes(FaultPlan.Fault fault) {
+  private void splitVotes(Fault fault) {
     if (plan.splitsVotes()) {
       List<String> others = everyMachine();
-      int lonely = (int) (fault.pick() % SENTINELS.size());
-      others.remove(SENTINELS.get((lonely + 1) % SENTINELS.size()));
-      network.cut(SimNetwork.ways(SENTINELS.get(lonely), others, true, true), SPLIT_MS);
+      others.remove(pick(group.sentinels(), fault.pick() + 1).id());
+      String lonely = pick(group.sentinels(), fault.pick()).id();
+      network.cut(SimNetwork.ways(lonely, others, true, true), SPLIT_MS);
     }
   }
 
-  private void stall(String machine, long durationMs) {
-    totals.stalls++;
-    processes.get(machine).stall(durationMs);
-    watcher.stalled(machine, durationMs);
+  private void stall(SimMachine machine, long durationMs) {
+    machine.pause(durationMs);
+    watcher.stalled(machine.id(), durationMs);
   }
 
-  private void slow(String machine, long durationMs) {
+  private void slow(SimMachine machine, long durationMs) {
     long extraNanos = (10 + faultRng.nextLong(400)) * MS;
-    List<Way> ways = SimNetwork.ways(machine, everyMachine(), true, false);
-    network.slow(ways, extraNanos, durationMs);
+    network.slow(
+        SimNetwork.ways(machine.id(), everyMachine(), true, false), extraNanos, durationMs);
   }
 
-  private void fillDisk(String machine, long durationMs) {
-    SimDisk disk = disks.get(machine);
+  private void fillDisk(SimDisk disk, long durationMs) {
     disk.full(true);
-    scheduler.after(durationMs * MS, () -> disk.full(false));
+    scenario.after(durationMs, () -> disk.full(false));
   }
 
   private void forgetNames(long durationMs) {
     everyMachine().forEach(network::failNames);
-    scheduler.after(durationMs * MS, () -> everyMachine().forEach(network::knowNames));
+    scenario.after(durationMs, () -> everyMachine().forEach(network::knowNames));
   }
 
   /** Each Sentinel is told to fail over, within a second and a half and in any order. */
-  private void orderFailovers(FaultPlan.Fault fault) {
-    for (int i = 0; i < SENTINELS.size(); i++) {
-      String sentinel = SENTINELS.get((int) ((fault.pick() + i) % SENTINELS.size()));
-      scheduler.after((long) i * faultRng.nextInt(750) * MS, () -> writer.orderFailover(sentinel));
+  private void orderFailovers(Fault fault) {
+    for (long i = 0; i < SentinelGroup.SENTINELS; i++) {
+      SimMachine sentinel = pick(group.sentinels(), fault.pick() + i);
+      scenario.after(i * faultRng.nextInt(750), () -> writer.orderFailover(sentinel.address()));
     }
   }
 
-  private static List<String> everyMachine() {
-    List<String> machines = new ArrayList<>(DATA);
-    machines.addAll(SENTINELS);
-    machines.add(CLIENT);
+  private List<String> everyMachine() {
+    List<String> machines = new ArrayList<>(List.of(Scenario.CLIENT));
+    scenario.machines().forEach(machine -> machines.add(machine.id()));
     return machines;
   }
 
@@ -484,85 +312,39 @@ final class World {
 
   private void heal() {
     network.heal();
-    DATA.forEach(ledger::joined);
-    disks.values().forEach(disk -> disk.full(false));
-    watcher.onVote((machine, forItself) -> {});
-    for (String machine : everyMachine()) {
-      if (!machine.equals(CLIENT)) {
-        restart(machine);
-      }
+    watcher.onVote((_, _) -> {});
+    for (SimMachine machine : scenario.machines()) {
+      ledger.joined(machine.id());
+      machine.disk().full(false);
+      machine.disk().dieInWrite(0, () -> {});
+      restart(machine);
     }
   }
 
   private void runToConvergence() {
-    runTo(END_MS - 40_000);
+    scenario.run(AFTERMATH_MS);
+    scenario.awaitNoProblem(CONVERGENCE_MS - AFTERMATH_MS, group::divergence);
+    long wanted = Math.max(500, writer.acknowledgedCount() + 1);
+    scenario.await(
+        wanted + " acknowledged writes", 30_000, () -> writer.acknowledgedCount() >= wanted);
     writer.stop();
-    long nowMs = END_MS - 40_000;
-    while (nowMs < END_MS && disagreement() != null) {
-      nowMs += STEP_MS;
-      runTo(nowMs);
-    }
-  }
-
-  /** Why the group has not converged; null when it has. */
-  private String disagreement() {
-    List<String> primaries = DATA.stream().filter(this::isPrimary).toList();
-    if (primaries.size() != 1) {
-      return "primaries: " + primaries;
-    }
-    String primary = primaries.getFirst();
-    for (String machine : SENTINELS) {
-      String named =
-          sentinels
-              .get(machine)
-              .sentinel()
-              .primaryAddress("mymaster")
-              .replace(DATA_NAMES.getFirst(), DATA.getFirst());
-      if (!named.equals(primary + ":" + DATA_PORT)) {
-        return "the Sentinel on %s names %s, the primary is %s".formatted(machine, named, primary);
-      }
-    }
-    Node leader = nodes.get(primary);
-    for (String machine : DATA) {
-      Node node = nodes.get(machine);
-      boolean same =
-          node.stream().id().equals(leader.stream().id())
-              && node.stream().offset() == leader.stream().offset();
-      if (!same) {
-        return "%s is at %s %d, the primary %s at %s %d"
-            .formatted(
-                machine,
-                node.stream().id(),
-                node.stream().offset(),
-                primary,
-                leader.stream().id(),
-                leader.stream().offset());
-      }
-    }
-    return null;
+    workload.stop();
+    totals.acknowledgedWrites = writer.acknowledgedCount();
+    totals.failedWrites = writer.failedCount();
+    totals.longestSilenceMs = writer.longestSilenceMs();
+    scenario.awaitNoProblem(1_000, group::divergence);
   }
 
   private void check() {
-    String disagreement = disagreement();
-    if (disagreement != null) {
-      throw new Violation("not converged 60 s after healing: " + disagreement);
-    }
-    Node leader = nodes.get(primaryMachine());
-    byte[] digest = leader.keyspace().digest();
-    for (String machine : DATA) {
-      Node node = nodes.get(machine);
-      if (!Arrays.equals(digest, node.keyspace().digest())) {
-        throw new Violation("equal offsets, different data: " + machine + " and its primary");
-      }
-      node.keyspace().verify();
-    }
-    if (writer.acknowledgedCount() < 500) {
-      throw new Violation("only " + writer.acknowledgedCount() + " writes were acknowledged");
-    }
+    invariants.checkData();
+    Node leader = primary().node();
+    Violation.check(
+        Ledger.valueOf(leader, SAVED_KEY) != null, "Lost the data that every server had saved");
     totals.lostWrites = writer.check(key -> Ledger.valueOf(leader, key));
     boolean mayLose = totals.failovers > 0 || totals.crashes > 0;
     if (totals.lostWrites > 0 && !mayLose) {
       throw new Violation(totals.lostWrites + " acknowledged writes lost without any failover");
     }
+    history.verify(primary(), _ -> mayLose && !losesNothing);
   }
 }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /**
  * A client as applications have them: asks the Sentinels for the primary, writes to it, and starts
@@ -30,6 +31,7 @@ final class Writer {
   private final Env env;
   private final List<String> sentinels;
   private final Ledger ledger;
+  private final UnaryOperator<String> machineAt;
   private final Map<String, List<Long>> issued = new LinkedHashMap<>();
   private final Map<String, Long> acknowledged = new LinkedHashMap<>();
   private RespLink link;
@@ -43,7 +45,8 @@ final class Writer {
   private long longestSilenceMs;
   private boolean stopped;
 
-  Writer(Env env, List<String> sentinels, Ledger ledger) {
+  Writer(Env env, List<String> sentinels, Ledger ledger, UnaryOperator<String> machineAt) {
+    this.machineAt = machineAt;
     this.env = env;
     this.sentinels = sentinels;
     this.ledger = ledger;
@@ -184,7 +187,7 @@ final class Writer {
     String word = Long.toString(value);
     issued.computeIfAbsent(key, any -> new ArrayList<>()).add(value);
     watch(++attempt);
-    Ledger.Issued write = ledger.issued(host, key, value);
+    Ledger.Issued write = ledger.issued(machineAt.apply(host), key, value);
     boolean[] stored = new boolean[1];
     link.send(reply -> stored[0] = written(write, reply), "SET", key, word);
     link.send(reply -> seen(word, stored[0], reply), "GET", key);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.sim.FaultPlan.Fault;
 import io.vigil.sim.FaultPlan.Kind;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -13,13 +14,22 @@ import org.junit.jupiter.params.provider.EnumSource;
  * write, no end of a primary costs a write that was acknowledged.
  */
 final class NothingLostTest {
-  private static final int SEEDS = 25;
-
   @ParameterizedTest
   @EnumSource(names = {"CRASH_PRIMARY", "CUT_OFF_PRIMARY", "PART_PRIMARY", "STALL_PRIMARY"})
   void whateverEndsThePrimary(Kind kind) {
+    check(kind, 4);
+  }
+
+  @ParameterizedTest
+  @Tag("slow")
+  @EnumSource(names = {"CRASH_PRIMARY", "CUT_OFF_PRIMARY", "PART_PRIMARY", "STALL_PRIMARY"})
+  void withManyTimings(Kind kind) {
+    check(kind, 25);
+  }
+
+  private static void check(Kind kind, int seeds) {
     long failovers = 0;
-    for (int seed = 1; seed <= SEEDS; seed++) {
+    for (int seed = 1; seed <= seeds; seed++) {
       Fault fault = new Fault(kind, 20_000 + seed * 137L, 6_000, seed);
       World world = new World(seed, false, PlantedBug.NONE, new FaultPlan(fault)).losingNothing();
       Outcome<GroupTotals> outcome = world.run();
@@ -27,6 +37,6 @@ final class NothingLostTest {
       assertThat(outcome.totals().lostWrites).as(kind + ", seed " + seed).isZero();
       failovers += outcome.totals().failovers;
     }
-    assertThat(failovers).isGreaterThanOrEqualTo(SEEDS);
+    assertThat(failovers).isGreaterThanOrEqualTo(seeds);
   }
 }

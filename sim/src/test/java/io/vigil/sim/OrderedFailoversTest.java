@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.sim.FaultPlan.Fault;
 import io.vigil.sim.FaultPlan.Kind;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -14,14 +15,24 @@ import org.junit.jupiter.api.Test;
 final class OrderedFailoversTest {
   @Test
   void ordersThatMeetLeaveOnePrimaryThatServes() {
+    check(10);
+  }
+
+  @Test
+  @Tag("slow")
+  void withManyTimings() {
+    check(60);
+  }
+
+  private static void check(int seeds) {
     long failovers = 0;
-    for (int seed = 1; seed <= 60; seed++) {
+    for (int seed = 1; seed <= seeds; seed++) {
       FaultPlan plan = new FaultPlan(new Fault(Kind.FAILOVERS_ORDERED, 20_000, 0, seed));
       Outcome<GroupTotals> outcome = new World(seed, false, PlantedBug.NONE, plan).run();
       assertThat(outcome.violation()).as("seed " + seed).isNull();
       assertThat(outcome.totals().longestSilenceMs).as("seed " + seed).isLessThan(4_000);
       failovers += outcome.totals().failovers;
     }
-    assertThat(failovers).isGreaterThan(60);
+    assertThat(failovers).isGreaterThan(seeds);
   }
 }

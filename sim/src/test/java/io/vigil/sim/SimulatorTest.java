@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -19,22 +20,41 @@ final class SimulatorTest {
   private static final int SEEDS = 200;
 
   @Test
+  void theFirstSeedsHold() {
+    SimMain.Summary<GroupTotals> summary = SimMain.groups(1, 60, false, false);
+    assertThat(summary.failures()).as(summary.toString()).isEmpty();
+  }
+
+  @Test
+  @Tag("slow")
   void everySeedHoldsAndEveryKindOfEventOccurs() {
-    SimMain.Summary<GroupTotals> summary = SimMain.groups(1, SEEDS, false, false);
+    SimMain.Summary<GroupTotals> summary = SimMain.groups(1, 2 * SEEDS, false, false);
     System.out.println(summary);
     assertThat(summary.failures()).as(summary.toString()).isEmpty();
     assertThat(summary.totals().missing()).as("kinds of event that never occurred").isEmpty();
+    assertThat(summary.totals().incidents).containsExactly(Incident.values());
   }
 
   @Test
   void aSeedIsTheSameInTwoVirtualMachines() throws IOException, InterruptedException {
-    List<String> full = hashes();
-    List<String> simple = hashes("-XX:TieredStopAtLevel=1", "-XX:hashCode=2");
-    assertThat(full).hasSize(50);
+    compareVirtualMachines(4);
+  }
+
+  @Test
+  @Tag("slow")
+  void manySeedsAreTheSameInTwoVirtualMachines() throws IOException, InterruptedException {
+    compareVirtualMachines(50);
+  }
+
+  private static void compareVirtualMachines(int seeds) throws IOException, InterruptedException {
+    List<String> full = hashes(seeds);
+    List<String> simple = hashes(seeds, "-XX:TieredStopAtLevel=1", "-XX:hashCode=2");
+    assertThat(full).hasSize(seeds);
     assertThat(simple).isEqualTo(full);
   }
 
-  private static List<String> hashes(String... flags) throws IOException, InterruptedException {
+  private static List<String> hashes(int seeds, String... flags)
+      throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     if (flags.length > 0) {
@@ -47,7 +67,7 @@ final class SimulatorTest {
             System.getProperty("java.class.path"),
             "io.vigil.sim.SimMain",
             "--hashes",
-            "1..50"));
+            "1.." + seeds));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor()).as(output).isZero();
@@ -55,10 +75,7 @@ final class SimulatorTest {
   }
 
   @ParameterizedTest
-  @EnumSource(
-      value = PlantedBug.class,
-      names = {"NONE", "NO_OP_WRITE_NOT_HELD", "CLUSTER_VOTE_NOT_SAVED", "VOTE_NOT_PERSISTED"},
-      mode = EnumSource.Mode.EXCLUDE)
+  @EnumSource(names = {"QUORUM_NOT_COUNTED", "WRITE_LENT_TOO_LONG", "BACKLOG_OFF_BY_ONE"})
   void aPlantedBugIsFoundWithinTheSeeds(PlantedBug bug) {
     for (long seed = 1; seed <= SEEDS; seed++) {
       Outcome<GroupTotals> outcome = new World(seed, false, bug).run();
@@ -77,6 +94,7 @@ final class SimulatorTest {
 
   /** It takes a Sentinel that votes, dies, and is asked by another one in the same epoch. */
   @Test
+  @Tag("slow")
   void aVoteThatIsNotPersistedIsFoundAmongElections() {
     assertThat(electionsThatFind(PlantedBug.VOTE_NOT_PERSISTED)).isGreaterThan(2);
     assertThat(electionsThatFind(PlantedBug.NONE)).isZero();

@@ -29,9 +29,6 @@ public interface Connection {
    */
   default void writeFirst() {}
 
-  /** For a transport that can only hold all output, not a part of it. */
-  default void holdOutput(boolean hold) {}
-
   /**
    * Closes now; output not yet written is lost. {@link ConnectionEvents#closed} follows, not from
    * inside this call.

@@ -44,7 +44,6 @@ final class HeldOutput {
     Hold hold = new Hold(session, position);
     if (last == null) {
       session.connection().output().holdFrom(position);
-      session.connection().holdOutput(true);
     } else {
       last.next = hold;
       hold.previous = last;
@@ -103,7 +102,6 @@ final class HeldOutput {
     }
     if (hold.next == null) {
       session.connection().output().releaseHold();
-      session.connection().holdOutput(false);
     } else {
       session.connection().output().holdFrom(hold.next.position);
     }

@@ -479,11 +479,6 @@ final class TestNet {
     }
 
     @Override
-    public void holdOutput(boolean hold) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
     public void close(String reason) {
       if (!closed) {
         end(reason);
