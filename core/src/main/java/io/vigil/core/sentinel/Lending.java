@@ -23,6 +23,10 @@ final class Lending {
   private long namedMs;
   private long heardMs;
   private long lastSentMs = Long.MIN_VALUE / 2;
+
+  /** The last lease must be renewed in time even if down-after has been raised since. */
+  private long lastPeriodMs;
+
   private boolean hasLent;
   private boolean refusalTold;
 
@@ -37,13 +41,18 @@ final class Lending {
     if (!group.lendsWrites || !lends && !group.loans.isHeldBy(node.address, nowMs)) {
       return;
     }
+    DataNode writer = group.writer();
+    if (!lends && writer != null && node.sentinel.names().areSame(node.address, writer.address)) {
+      return; // The primary is also listed under an alias: this would revoke its own lease.
+    }
     long periodMs = node.sentinel.timings().pingPeriodFor(group.downAfterMs);
     boolean fresh = run != null && nowMs - heardMs < periodMs * 2;
     long freeMs = lends ? group.loans.freeForMs(node.address) : nowMs;
     boolean canLend = lends && fresh && freeMs <= nowMs;
-    long dueMs = canLend && !hasLent ? nowMs : lastSentMs + periodMs;
+    long dueMs = canLend && !hasLent ? nowMs : lastSentMs + Math.min(periodMs, lastPeriodMs);
     if (nowMs >= dueMs && node.link.canSend()) {
       lastSentMs = nowMs;
+      lastPeriodMs = periodMs;
       dueMs = nowMs + periodMs;
       if (lends) {
         send(canLend ? loan(group) : List.of(), false);
