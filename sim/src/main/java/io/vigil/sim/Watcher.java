@@ -34,6 +34,10 @@ final class Watcher {
   /** How many promotions had happened when each Sentinel last switched to another primary. */
   private final Map<String, Long> promotionsAtSwitch = new LinkedHashMap<>();
 
+  /** Sentinels that began their election while an earlier leader's fence was unresolved. */
+  private final Set<String> resolvingFence = new LinkedHashSet<>();
+
+  private boolean fenceUnresolved;
   private long promotions;
   private final LongSupplier nowMs;
   private VoteListener onVote = (machine, forItself) -> {};
@@ -120,12 +124,18 @@ final class Watcher {
         totals.vainElections++;
         ordered.remove(machine);
       }
+      case "Fenced" -> fenceUnresolved = true;
+      case "+promoted-slave", "-failover-abort-master-is-back" -> fenceUnresolved = false;
       case "Executing" -> ordered.add(machine);
       default -> nodeLine(machine, message);
     }
   }
 
   private void stands(String machine) {
+    resolvingFence.remove(machine);
+    if (fenceUnresolved) {
+      resolvingFence.add(machine);
+    }
     if (orderAbortedAtMs.remove(machine, nowMs.getAsLong())) {
       ordered.add(machine);
     }
@@ -167,9 +177,11 @@ final class Watcher {
   }
 
   private void selected(String machine) {
-    // A leader also completes a promotion that an earlier leader did not live to announce.
-    boolean unannounced = promotions > promotionsAtSwitch.getOrDefault(machine, 0L);
-    if (!ordered.contains(machine) && !unannounced && !missingPrimary.contains(machine)) {
+    // A leader also completes a failover that an earlier leader left unfinished.
+    boolean unfinished =
+        resolvingFence.contains(machine)
+            || promotions > promotionsAtSwitch.getOrDefault(machine, 0L);
+    if (!ordered.contains(machine) && !unfinished && !missingPrimary.contains(machine)) {
       throw new Violation(
           "The Sentinel on " + machine + " replaces a primary that answers it again");
     }
