@@ -77,9 +77,13 @@ public final class MemoryBudget {
     return capacityBeside(usage == null ? 0 : usage.pageBytes());
   }
 
-  /** An eighth of what is borrowed goes to the collector, which packs buffers worse than pages. */
   public long capacityBeside(long pageBytes) {
-    return Math.max(0, dataLimitBytes() - pageBytes) / 8 * 7 + reserveBytes();
+    return borrowable(Math.max(0, dataLimitBytes() - pageBytes)) + reserveBytes();
+  }
+
+  /** An eighth of what is borrowed goes to the collector, which packs buffers worse than pages. */
+  public static long borrowable(long pageBytes) {
+    return pageBytes / 8 * 7;
   }
 
   public long bufferBytes() {

@@ -177,6 +177,11 @@ public final class OutputBuffer {
     return overflown;
   }
 
+  /** True while writes are ignored, so that there is no point in producing more. */
+  public boolean isDiscarding() {
+    return discarding;
+  }
+
   /** A buffer that forgets what is written to it and stays empty. */
   public static OutputBuffer discarding() {
     return new OutputBuffer(new BlockPool(1), true);

@@ -59,7 +59,9 @@ final class MemoryReclaim implements MemorySupply {
     long missing = bufferBytes - budget.freeBytes();
     return pages == 0
         ? missing
-        : Math.max(missing + pages + 2 * budget.floorBytes(), beyondDataLimit(pages));
+        : Math.max(
+            missing + MemoryBudget.borrowable(pages) + 2 * budget.floorBytes(),
+            beyondDataLimit(pages));
   }
 
   long newPageBytes(long dataBytes, int database) {

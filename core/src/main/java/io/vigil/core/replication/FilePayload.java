@@ -56,7 +56,7 @@ final class FilePayload extends PayloadReceiver implements FileLoad.Outcome {
   /** {@code array}, which may be null, is free again once the job has ended. */
   private void submit(Job job, byte[] array, int bytes) {
     unwrittenBytes += bytes;
-    if (unwrittenBytes > UNWRITTEN_LIMIT) {
+    if (unwrittenBytes > unwrittenLimit()) {
       link.connection().pauseReading();
     }
     side.env
@@ -78,7 +78,7 @@ final class FilePayload extends PayloadReceiver implements FileLoad.Outcome {
                 return;
               }
               load.grown();
-              if (unwrittenBytes <= UNWRITTEN_LIMIT / 2 && !complete) {
+              if (unwrittenBytes <= unwrittenLimit() / 2 && !complete) {
                 link.connection().resumeReading();
               }
             });
@@ -212,5 +212,10 @@ final class FilePayload extends PayloadReceiver implements FileLoad.Outcome {
                 side.log().warning("Cannot remove " + pathToDelete + ": " + failure.getMessage());
               }
             });
+  }
+
+  /** Old and new data may fill their limit, so these pieces must fit in the reserve. */
+  private long unwrittenLimit() {
+    return Math.min(UNWRITTEN_LIMIT, side.sessions.budget().floorBytes());
   }
 }

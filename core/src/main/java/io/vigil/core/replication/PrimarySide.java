@@ -444,7 +444,7 @@ public final class PrimarySide {
    * waits in the backlog, which may be on disk.
    */
   private void feed(Replica replica) {
-    if (!replica.counts()) {
+    if (!replica.counts() || replica.session().isClosing()) {
       return;
     }
     OutputBuffer output = replica.session().connection().output();
@@ -659,6 +659,7 @@ public final class PrimarySide {
     }
     log().notice(String.format(Locale.ROOT, "Connection with replica %s lost.", replica.name()));
     fullSync.lost(replica);
+    replica.cursor = null; // It would keep every later block of the stream alive.
     cursorsChanged();
     if (replicaCount() == 0) {
       noReplicasSinceMs = nowMs();

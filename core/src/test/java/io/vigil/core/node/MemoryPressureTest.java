@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The degradation order, on a node with 32 MiB for data and a reserve of 4 MiB. */
@@ -274,5 +275,12 @@ class MemoryPressureTest {
   void slowUploadsLeaveRoomToExecuteEachOther() {
     assertThat(upload(connect(8), TestClient.encode("SET", "k", "v".repeat(5 * MIB)), 20))
         .containsOnly(OK);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SADD,SRANDMEMBER", "HSET,HRANDFIELD", "ZADD,ZRANDMEMBER"})
+  void anEndlessRandomReplyStopsAtTheBudget(String add, String draw) {
+    call(add, "k", "1".repeat(200), "m".repeat(200));
+    assertThat(call(draw, "k", "-999999999999")).startsWith("-OOM").contains(REFUSED);
   }
 }

@@ -79,7 +79,8 @@ final class RdbInput {
       int wanted = Math.addExact(limit, length);
       // Once an eighth of a long string is here, its announced length is believed.
       boolean announced = missing > LONG_ELEMENT && missing >= wanted && missing / 8 <= wanted;
-      long capacity = announced ? (long) missing + LONG_ELEMENT : Math.max(4096L, wanted * 3L / 2);
+      long capacity =
+          announced ? (long) missing + LONG_ELEMENT / 4 : Math.max(4096L, wanted * 3L / 2);
       buffer = Arrays.copyOf(buffer, (int) Math.min(Integer.MAX_VALUE - 8L, capacity));
     }
     System.arraycopy(source, offset, buffer, limit, length);

@@ -155,7 +155,7 @@ public final class HashWalkCommands {
     header(call, count, withValues);
     HashValues hashes = call.database().hashes();
     Rng rng = call.rng();
-    for (long i = 0; i < count && !call.session().isClosing(); i++) {
+    for (long i = 0; i < count && !call.reply().output().isDiscarding(); i++) {
       hashes.random(record, rng, (field, value) -> pair(call, withValues, field, value));
     }
   }

@@ -181,7 +181,7 @@ public final class SetRandomCommands {
       call.reply().emptyArray();
     } else if (count < 0) {
       call.reply().array(-count);
-      for (long i = count; i < 0 && !call.session().isClosing(); i++) {
+      for (long i = count; i < 0 && !call.reply().output().isDiscarding(); i++) {
         sets.random(record, call.rng()).writeTo(call.reply());
       }
     } else {

@@ -140,7 +140,7 @@ public final class ZsetWalkCommands {
     Zsets.header(call, count, withScores);
     ZsetValues zsets = Zsets.values(call);
     Rng rng = call.rng();
-    for (long i = 0; i < count && !call.session().isClosing(); i++) {
+    for (long i = 0; i < count && !call.reply().output().isDiscarding(); i++) {
       zsets.random(record, rng, (member, score) -> Zsets.element(call, member, score, withScores));
     }
   }
