@@ -234,6 +234,7 @@ final class SentinelCommandsIT {
           .assertThat(withoutIds(ask(ours, words("sentinels mymaster"))))
           .as("SENTINEL SENTINELS")
           .isEqualTo(withoutIds(ask(stock, words("sentinels mymaster"))));
+      awaitCurrentInfoCaches();
       softly
           .assertThat(withoutNumbers(ask(ours, words("info-cache mymaster"))))
           .as("SENTINEL INFO-CACHE")
@@ -248,6 +249,21 @@ final class SentinelCommandsIT {
           .isEqualTo(groups(ask(stock, "INFO", "sentinel")));
     }
     softly.assertAll();
+  }
+
+  /** A node's INFO gains its group id, and the error of our probe, in the first seconds. */
+  private void awaitCurrentInfoCaches() {
+    for (SentinelProcess sentinel : sentinels) {
+      Await.until(
+          () -> "both nodes show their group id: " + sentinel.output(),
+          SentinelProcess.PATIENCE,
+          () ->
+              sentinel
+                      .call("SENTINEL", "INFO-CACHE", "mymaster")
+                      .split("vigil_group_id:\\w", -1)
+                      .length
+                  == 3);
+    }
   }
 
   /** As since Redis 7.2: several settings at once, all or none. */

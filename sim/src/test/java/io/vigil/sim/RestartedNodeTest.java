@@ -111,6 +111,18 @@ final class RestartedNodeTest {
     assertThat(group.server(1).call("GET", "key")).isEqualTo("new");
   }
 
+  @Test
+  void aRestartedSentinelDoesNotPauseARunningPrimary() {
+    SentinelGroup group = SentinelGroup.start(scenario, 2, "", "");
+    scenario.run(3_000);
+    group.server(1).kill();
+
+    group.sentinel(0).kill().start();
+    scenario.run(300);
+
+    assertThat(group.server(0).info("vigil_restart_check")).isEqualTo("done");
+  }
+
   private SentinelGroup groupWithAnOldSnapshot() {
     SentinelGroup group = SentinelGroup.start(scenario, 2, "", "");
     write(group.server(0), "SET", "key", "old");

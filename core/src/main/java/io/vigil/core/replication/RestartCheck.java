@@ -127,7 +127,7 @@ public final class RestartCheck {
     }
     boolean first = expected < 0;
     expected = replicas;
-    if (side.primarySide().replicaCount() >= replicas || (first && hasMoreToLose())) {
+    if (side.primarySide().replicaCount() >= replicas || (first && isInService())) {
       finish(State.SERVING);
     } else if (first) {
       await(WAIT_MANAGED_MS);
@@ -142,6 +142,12 @@ public final class RestartCheck {
     if (state == State.SERVING && side.primarySide().replicaCount() >= replicas) {
       finish(State.DONE);
     }
+  }
+
+  /** A manager that reconnects long after the start must not stall a primary that is in use. */
+  private boolean isInService() {
+    boolean founder = side.lineage().establishedGroup().equals(drawnGroup) && startedEmpty;
+    return founder || (uptimeMs() >= WAIT_MANAGED_MS && changes.getAsLong() != changesAtStart);
   }
 
   void replicaAttached() {

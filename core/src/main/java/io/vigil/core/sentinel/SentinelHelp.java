@@ -51,9 +51,7 @@ final class SentinelHelp {
           "SET <master-name> <option> <value> [<option> <value> ...]",
           "    Set configuration parameters for certain masters.",
           "SIMULATE-FAILURE [CRASH-AFTER-ELECTION] [CRASH-AFTER-PROMOTION] [HELP]",
-          "    Simulate a Sentinel crash.",
-          "SYNC-MEMBERS <master-name> <report>",
-          "    Exchange the member list with another Sentinel (internal).");
+          "    Simulate a Sentinel crash.");
 
   private SentinelHelp() {}
 }
