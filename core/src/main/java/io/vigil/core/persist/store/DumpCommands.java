@@ -259,7 +259,7 @@ public final class DumpCommands {
       in.services()
           .env()
           .log()
-          .warning("A RESTORE payload failed its integrity check: " + e.getMessage());
+          .warning("RESTORE payload integrity check failed: " + e.getMessage());
       throw BAD_FORMAT;
     }
     if (loader.isEmpty()) {
