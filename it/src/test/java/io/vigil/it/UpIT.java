@@ -363,7 +363,9 @@ class UpIT {
     Path file = Files.createFile(directory.resolve("file"));
     try (RunningUp up = RunningUp.start(directory, "folder.log", "--dir=" + file)) {
       assertThat(up.awaitEnd()).isEqualTo(1);
-      assertThat(up.output()).isEqualTo("vigil up: " + file + ": File exists\n");
+      assertThat(up.output())
+          .isEqualTo(
+              "vigil up: " + file + ": File exists. Choose a writable directory with --dir.\n");
     }
   }
 
