@@ -1,5 +1,6 @@
 package io.vigil.embed;
 
+import io.vigil.core.spec.CommandClock;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -9,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * The partitions, delays and clock shift of one server, group or cluster. They outlive restarts. A
@@ -90,6 +92,15 @@ final class Faults {
 
   void advanceClock(Duration amount) {
     clockShiftMs.addAndGet(milliseconds(amount));
+    outlastCachedTime();
+  }
+
+  /** Nodes cache the wall clock briefly, and the caller's next command must see the new time. */
+  private static void outlastCachedTime() {
+    long startNanos = System.nanoTime();
+    while (System.nanoTime() - startNanos <= CommandClock.STALE_AFTER_NANOS) {
+      LockSupport.parkNanos(CommandClock.STALE_AFTER_NANOS);
+    }
   }
 
   long clockShiftMs() {
@@ -98,6 +109,7 @@ final class Faults {
 
   void resetClock() {
     clockShiftMs.set(0);
+    outlastCachedTime();
   }
 
   private int member(VigilNode node) {

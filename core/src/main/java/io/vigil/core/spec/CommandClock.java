@@ -10,7 +10,7 @@ import io.vigil.core.env.Clock;
  */
 public final class CommandClock implements Clock {
   /** So long the two clocks of the system go alike, whoever sets one of them. */
-  private static final long STALE_AFTER_NANOS = 500_000;
+  public static final long STALE_AFTER_NANOS = 500_000;
 
   private final Clock clock;
   private long wallMicros;
