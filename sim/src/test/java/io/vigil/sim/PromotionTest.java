@@ -108,6 +108,25 @@ final class PromotionTest {
     assertThat(group.awaitHealthy().server(0).config()).contains("replicaof 10.0.0.2");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"PING", "CLIENT PAUSE 5000 WRITE"})
+  void aWorkerCanRecordTheJobItPoppedAndGetsNoOtherBeforeAPlannedFailover(String preparation) {
+    SentinelGroup group = SentinelGroup.start(scenario, 2, "", "");
+    SimMachine old = group.server(0);
+    old.call("RPUSH", "jobs", "first", "second");
+    SimClient worker = old.connect();
+    assertThat(worker.call("BLPOP", "jobs", "0")).contains("first");
+
+    old.connect().send(preparation.split(" ")).send("FAILOVER");
+    scenario.run(50);
+
+    assertThat(worker.call("SADD", "unacked", "first")).isEqualTo("1");
+    assertThat(worker.call("BLPOP", "jobs", "0")).isEqualTo(SimClient.CLOSED);
+    awaitPrimary(group, 1);
+    assertThat(group.server(1).call("SMEMBERS", "unacked")).isEqualTo("[first]");
+    assertThat(group.server(1).call("LRANGE", "jobs", "0", "-1")).isEqualTo("[second]");
+  }
+
   @Test
   void ckquorumAndTheLogSayWhenNoReplicaWouldObey() {
     SentinelGroup group = SentinelGroup.start(scenario, 2, "rename-command SLAVEOF OBEY", "");

@@ -156,7 +156,7 @@ final class CommandCore implements CommandRunner, LongCommands.Surroundings {
    * the middle of a script.
    */
   void serveBlocked() {
-    boolean mayServe = !pause.freezesStream() && !exclusive.isActive();
+    boolean mayServe = !pause.freezesStream() && !pause.isDraining() && !exclusive.isActive();
     if (!keyspace.blockedKeys().hasReady() || !mayServe) {
       return;
     }

@@ -1,6 +1,7 @@
 package io.vigil.core.node;
 
 import static io.vigil.core.spec.CommandFlag.ALLOW_BUSY;
+import static io.vigil.core.spec.CommandFlag.BLOCKING;
 import static io.vigil.core.spec.CommandFlag.DENYOOM;
 import static io.vigil.core.spec.CommandFlag.LOADING;
 import static io.vigil.core.spec.CommandFlag.MAY_REPLICATE;
@@ -294,6 +295,9 @@ final class Guards implements Guard {
 
   private static Refusal pause(Invocation in, long flags) {
     ClientPause pause = in.services().sessions().pause();
+    if (pause.isDraining() && in.spec().has(BLOCKING) && in.mayBlock()) {
+      return Refusal.POSTPONE;
+    }
     if (!pause.isActive() || isFed(in.session()) || isSentinelTraffic(in, flags)) {
       return null;
     }

@@ -16,6 +16,9 @@ import io.vigil.core.spec.CommandError;
 public final class Failover implements ReplicaSide.HandshakeObserver {
   private static final int CHECK_MS = 100;
 
+  /** A shorter TIMEOUT leaves no time to drain consumers. */
+  private static final int DRAINS_FROM_MS = 1_000;
+
   private final Env env;
   private final PrimarySide primary;
   private final ReplicaSide replica;
@@ -97,6 +100,17 @@ public final class Failover implements ReplicaSide.HandshakeObserver {
     bySentinel = sentinel;
     deadlineMs = timeoutMs == 0 ? Long.MAX_VALUE : env.clock().monotonicMs() + timeoutMs;
     state = State.WAITING_FOR_SYNC;
+    if ((timeoutMs == 0 || timeoutMs >= DRAINS_FROM_MS) && replica.sessions.hasConsumersToDrain()) {
+      pause.drainConsumers(this::pauseWriters);
+    } else {
+      pauseWriters();
+    }
+  }
+
+  private void pauseWriters() {
+    if (state != State.WAITING_FOR_SYNC) {
+      return;
+    }
     primary.askReplicasNow();
     pause.pause(ClientPause.Purpose.FAILOVER, ClientPause.Mode.WRITE, Long.MAX_VALUE);
     check();
@@ -112,7 +126,7 @@ public final class Failover implements ReplicaSide.HandshakeObserver {
   }
 
   private void check() {
-    if (state != State.WAITING_FOR_SYNC) {
+    if (state != State.WAITING_FOR_SYNC || !pause.isActive(ClientPause.Purpose.FAILOVER)) {
       return;
     }
     if (timer != null) {

@@ -37,6 +37,9 @@ public final class ClientPause {
     ALL
   }
 
+  /** Time for a queue worker to record a job that it has just popped. */
+  private static final long DRAIN_MS = 250;
+
   private record Hold(Mode mode, long untilMs) {}
 
   private final Clock clock;
@@ -45,6 +48,7 @@ public final class ClientPause {
   private final List<Session> waiting = new ArrayList<>();
   private Mode mode = Mode.OFF;
   private int holdCount;
+  private int drains;
   private Timers.Timer timer;
   private Runnable afterEnd = () -> {};
 
@@ -101,6 +105,27 @@ public final class ClientPause {
     Mode kept = old != null && old.mode == Mode.ALL ? Mode.ALL : wanted;
     holds.put(purpose, new Hold(kept, old == null ? untilMs : Math.max(untilMs, old.untilMs)));
     update();
+  }
+
+  /**
+   * Holds only blocking commands for a moment, then runs {@code pause}. Celery pops a job and
+   * records it with a second command; a failover between the two would make it drop the job.
+   */
+  public void drainConsumers(Runnable pause) {
+    drains++;
+    timers.schedule(
+        DRAIN_MS,
+        () -> {
+          drains--;
+          pause.run();
+          releaseWaiting();
+          afterEnd.run();
+        });
+  }
+
+  /** True while blocking commands neither start nor are served. */
+  public boolean isDraining() {
+    return drains > 0;
   }
 
   /** Ends the pause of one purpose. */

@@ -14,6 +14,7 @@ import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.resp.RequestParser;
 import io.vigil.core.resp.SpareArrays;
 import io.vigil.core.spec.Command;
+import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.Identity;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -241,6 +242,18 @@ public final class Sessions {
       visitor.accept(session);
       session = following;
     }
+  }
+
+  /** True if a pause may precede a Sentinel failover while workers take jobs with blocking pops. */
+  public boolean hasConsumersToDrain() {
+    boolean sentinel = false;
+    boolean consumer = false;
+    for (Session session = first; session != null; session = session.next) {
+      Command last = session.lastCommand();
+      sentinel |= session.isSentinel();
+      consumer |= last != null && last.spec().has(CommandFlag.BLOCKING);
+    }
+    return sentinel && consumer && !pause.isActive();
   }
 
   /** The client with this id, or null. */

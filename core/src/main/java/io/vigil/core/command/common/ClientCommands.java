@@ -367,11 +367,22 @@ public final class ClientCommands {
     if (timeoutMs < 0) {
       throw new CommandError("ERR timeout is negative");
     }
-    // An end beyond what a 64 bit clock can hold has, in Redis, passed already.
-    if (timeoutMs <= Long.MAX_VALUE - in.nowMs()) {
-      in.services().sessions().pause().pause(ClientPause.Purpose.CLIENT_COMMAND, mode, timeoutMs);
+    Sessions sessions = in.services().sessions();
+    ClientPause pause = sessions.pause();
+    if (timeoutMs > Long.MAX_VALUE - in.nowMs()) {
+      // An end beyond what a 64 bit clock can hold has, in Redis, passed already.
+      in.reply().ok();
+    } else if (mode == ClientPause.Mode.WRITE && in.mayBlock() && sessions.hasConsumersToDrain()) {
+      Deferred later = in.defer();
+      pause.drainConsumers(
+          () -> {
+            pause.pause(ClientPause.Purpose.CLIENT_COMMAND, ClientPause.Mode.WRITE, timeoutMs);
+            later.complete(reply -> reply.ok());
+          });
+    } else {
+      pause.pause(ClientPause.Purpose.CLIENT_COMMAND, mode, timeoutMs);
+      in.reply().ok();
     }
-    in.reply().ok();
   }
 
   private static final CommandSpec UNPAUSE =
