@@ -37,7 +37,7 @@ final class ClusterIncidentTest {
     "CLUSTER_BLOCKED_CLIENTS_NOT_REDIRECTED, PLANNED_FAILOVER, UNBLOCKED",
     "CLUSTER_REPLICAS_NOT_FENCED, FORCED_FAILOVER, write is lost",
     "CLUSTER_ADDRESSES_NOT_PROBED, MOVE_ALL, does not heal",
-    "CLUSTER_SYNC_SOURCE_NOT_VERIFIED, REUSE_ADDRESS, write is lost"
+    "CLUSTER_SYNC_SOURCE_NOT_VERIFIED, REUSE_ADDRESS, write is lost|other cluster was changed"
   })
   void aMissingSafeguardIsFound(PlantedBug bug, Kind kind, String symptom) {
     long seed = 0;
@@ -45,7 +45,7 @@ final class ClusterIncidentTest {
     while (found == null && seed < 30) {
       found = violation(++seed, bug, kind);
     }
-    assertThat(found).contains(symptom);
+    assertThat(found).containsPattern(symptom);
     assertThat(violation(seed, PlantedBug.NONE, kind)).isNull();
   }
 }

@@ -42,5 +42,10 @@ public enum PlantedBug {
   /** A cluster replica runs for election without fencing the other replicas of its shard. */
   CLUSTER_REPLICAS_NOT_FENCED,
   /** A node of a cluster sends its vote before that is on disk. */
-  CLUSTER_VOTE_NOT_SAVED
+  CLUSTER_VOTE_NOT_SAVED;
+
+  /** The wait after a restart would hide {@link #CLUSTER_UNHEARD_NODES_COUNTED}. */
+  public boolean skipsRestartCheck() {
+    return this == RESTART_NOT_CHECKED || this == CLUSTER_UNHEARD_NODES_COUNTED;
+  }
 }

@@ -1,6 +1,5 @@
 package io.vigil.core.replication;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.session.ClientPause;
@@ -80,7 +79,7 @@ public final class RestartCheck {
     startedEmpty = side.dataSet.isEmpty() && (stored == null || !stored.has(Position.SYNCED));
     startedMs = side.nowMs();
     changesAtStart = changes.getAsLong();
-    if (side.isReplica() || side.settings.plantedBug == PlantedBug.RESTART_NOT_CHECKED) {
+    if (side.isReplica() || side.settings.plantedBug.skipsRestartCheck()) {
       state = State.DONE;
     } else if (restored) {
       state = State.RESTORED;
