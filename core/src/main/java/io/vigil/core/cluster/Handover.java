@@ -147,9 +147,8 @@ final class Handover {
   boolean offer() {
     ClusterNode best = null;
     for (ClusterNode replica : cluster.map.myself().replicas) {
-      boolean fit =
-          Health.answers(replica) && replica.mayBeSynced() && !replica.is(NodeFlag.NO_FAILOVER);
-      best = fit && (best == null || replica.offset > best.offset) ? replica : best;
+      boolean fit = Health.answers(replica) && !replica.is(NodeFlag.NO_FAILOVER);
+      best = fit && (best == null || isBetter(replica, best)) ? replica : best;
     }
     if (best == null) {
       return false;
@@ -157,6 +156,11 @@ final class Handover {
     offerEndMs = cluster.nowMs() + OFFER_MS;
     cluster.bus.send(best.link, cluster.message(BusMessage.Type.HANDOVER, 0));
     return true;
+  }
+
+  /** Gossip lags, so a replica last seen unsynced is still a candidate; it checks for itself. */
+  private static boolean isBetter(ClusterNode one, ClusterNode other) {
+    return one.mayBeSynced() == other.mayBeSynced() ? one.offset > other.offset : one.mayBeSynced();
   }
 
   /** True while somebody may still take over: the offer is open, or taken up. */
