@@ -50,6 +50,7 @@ final class Rules {
           "propagation",
           "persist",
           "link",
+          "consensus",
           "replication",
           "sentinel",
           "cluster",

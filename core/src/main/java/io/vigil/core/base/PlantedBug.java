@@ -42,7 +42,29 @@ public enum PlantedBug {
   /** A cluster replica runs for election without fencing the other replicas of its shard. */
   CLUSTER_REPLICAS_NOT_FENCED,
   /** A node of a cluster sends its vote before that is on disk. */
-  CLUSTER_VOTE_NOT_SAVED;
+  CLUSTER_VOTE_NOT_SAVED,
+  /** A write commits with one acknowledgement less than a majority. */
+  STRONG_MINORITY_COMMITS,
+  /** A candidate takes office without a majority of votes. */
+  STRONG_MINORITY_ELECTS,
+  /** A candidate is elected although a voter has a later log. */
+  STRONG_STALE_NODE_ELECTED,
+  /** A voter goes on acknowledging the old primary after its vote. */
+  STRONG_VOTER_NOT_FENCED,
+  /** A restart forgets the promised epoch. */
+  STRONG_VOTE_NOT_SAVED,
+  /** A node that restarted without its state keeps its voter id. */
+  STRONG_LOST_STATE_IGNORED,
+  /** A durable voter acknowledges data that are not on its disk yet. */
+  STRONG_ACKNOWLEDGED_BEFORE_FSYNC,
+  /** A primary serves reads without a lease. */
+  STRONG_READ_WITHOUT_LEASE,
+  /** A new primary serves while the old one's lease runs. */
+  STRONG_LEASE_NOT_AWAITED,
+  /** A read does not wait for the uncommitted writes that it shows. */
+  STRONG_DIRTY_READ,
+  /** A shard serves the slots of its gossip map, even those that it has given away. */
+  STRONG_SLOTS_NOT_CHECKED;
 
   /** The wait after a restart would hide {@link #CLUSTER_UNHEARD_NODES_COUNTED}. */
   public boolean skipsRestartCheck() {

@@ -76,6 +76,9 @@ record BusMessage(Type type, Header header, Body body) {
   /** The sender has {@code vigil-min-replicas-to-answer} set. */
   static final int WAITS_FOR_REPLICAS = 1 << 21;
 
+  /** The sender is a member of a shard with {@code vigil-consistency strong}. */
+  static final int STRONG = 1 << 22;
+
   /**
    * Who speaks, and how it is.
    *

@@ -73,6 +73,9 @@ final class Candidacy {
     NEVER_SYNCED("This replica has never completed a sync with its master."),
     NOT_AHEAD("The restarted master waits for a replica with newer data than this one."),
     SIBLINGS("Waiting for the other replicas to stop replicating and to pass on their data."),
+    NO_QUORUM(
+        "Under strong consistency it needs a majority of the shard's voters, and must be set to"
+            + " strong itself."),
     DELAY("Waiting the delay before I can start a new failover."),
     EXPIRED("Failover attempt expired."),
     VOTES("Waiting for votes, but majority still not reached.");
@@ -110,7 +113,7 @@ final class Candidacy {
       withdraw();
       return;
     }
-    Obstacle unfit = cluster.handover.isReady() ? Obstacle.NONE : dataObstacle();
+    Obstacle unfit = dataObstacle();
     if (unfit != Obstacle.NONE) {
       hindered(unfit);
       withdraw();
@@ -144,7 +147,9 @@ final class Candidacy {
 
   private boolean isWanted() {
     ClusterNode primary = map.myself().primary;
-    if (!map.myself().isReplica() || primary == null || primary.slotCount == 0) {
+    if (!map.myself().isReplica()
+        || primary == null
+        || (primary.slotCount == 0 && !cluster.strong.isActive())) {
       return false;
     }
     return cluster.handover.isReady()
@@ -152,6 +157,14 @@ final class Candidacy {
   }
 
   private Obstacle dataObstacle() {
+    if (cluster.strong.isActive()) {
+      // The winner catches up before it serves, so the age of its data does not matter.
+      boolean fit = cluster.strong.isMember() && (cluster.strong.consensus.canWin() || asked);
+      return fit ? Obstacle.NONE : Obstacle.NO_QUORUM;
+    }
+    if (cluster.handover.isReady()) {
+      return Obstacle.NONE;
+    }
     if (cluster.server.holdsOtherData()) {
       return Obstacle.OTHER_DATA;
     }
@@ -210,7 +223,8 @@ final class Candidacy {
             + ").");
     // A paused replica has received writes that it has not applied yet.
     cluster.server.resumeWrites(Purpose.CLIENT_COMMAND);
-    if (!cluster.handover.isReady() || cluster.handover.isForced()) {
+    if (!cluster.strong.isActive()
+        && (!cluster.handover.isReady() || cluster.handover.isForced())) {
       cluster.fencing.begin();
     }
     // The other replicas learn how far this one is, and answer how far they are.
@@ -222,7 +236,10 @@ final class Candidacy {
   private int rank() {
     int better = 0;
     for (ClusterNode replica : map.myself().primary.replicas) {
-      boolean competes = replica != map.myself() && !replica.is(NodeFlag.NO_FAILOVER);
+      boolean competes =
+          replica != map.myself()
+              && !(cluster.strong.isActive() && replica.isDoubted())
+              && !replica.is(NodeFlag.NO_FAILOVER);
       better += competes && isAhead(replica) ? 1 : 0;
     }
     return better;

@@ -79,6 +79,7 @@ public final class Cluster {
   final PendingElections elections;
   final RestartRecovery recovery;
   final SlotCleaner cleaner;
+  final StrongShard strong;
   final SlotMigrations migrations;
   final SlotUsage usage = new SlotUsage();
   private final Announcement announcement;
@@ -131,12 +132,17 @@ public final class Cluster {
     this.migration = new ReplicaMigration(this);
     this.migrations = new SlotMigrations(this);
     this.cleaner = new SlotCleaner(this);
+    this.strong = new StrongShard(this);
     map.onRelease(this::released);
   }
 
   /** For tests of the simulator: makes a mistake from now on. */
   public void plant(PlantedBug bug) {
     plantedBug = bug;
+  }
+
+  public StrongShard strongShard() {
+    return strong;
   }
 
   // ---- start and end
@@ -204,6 +210,7 @@ public final class Cluster {
     recovery.tick();
     adoptKeys();
     cleaner.resume();
+    strong.slotsChanged();
     timer = env.timers().schedule(TICK_MS, this::tick);
   }
 
@@ -290,7 +297,7 @@ public final class Cluster {
    * flagged as on its way, so that tools see what has to be mended.
    */
   private void adoptKeys() {
-    if (map.myself().isReplica()) {
+    if (map.myself().isReplica() || strong.isActive()) {
       return;
     }
     for (int slot = 0; slot < KeySlot.COUNT; slot++) {
@@ -429,6 +436,7 @@ public final class Cluster {
   private int stateMarks() {
     return BusMessage.READS_POSITION
         | (map.myself().isPrimary() && handover.isActive() ? BusMessage.PAUSED : 0)
+        | (strong.isMember() ? BusMessage.STRONG : 0)
         | (fencing.isActive() ? BusMessage.FENCING : 0)
         | (fencing.isActive() && handover.isForced() ? BusMessage.FORCED : 0)
         | (recovery.isSteppingDown() ? BusMessage.STEPPING_DOWN : 0)
@@ -691,6 +699,7 @@ public final class Cluster {
       server.resumeWrites(Purpose.CLIENT_COMMAND);
     }
     if (!sameShard) {
+      strong.leave();
       server.disownData();
       map.unserved.clear();
     }
@@ -719,6 +728,7 @@ public final class Cluster {
               map.release(slot);
               map.assign(slot, self);
             });
+    strong.slotsChanged();
     health.update();
     handover.end();
     cleaner.resume();
@@ -755,6 +765,10 @@ public final class Cluster {
   /** Forgets all other nodes and all slots; with {@code hard} also who this node was. */
   void reset(boolean hard) {
     ClusterNode self = map.myself();
+    if (strong.isActive()) {
+      self.shardId = randomId();
+    }
+    strong.leave();
     if (self.isReplica()) {
       becomePrimary();
       server.deleteAllKeys();
@@ -778,6 +792,7 @@ public final class Cluster {
       self.shardId = randomId();
       log.notice("Node hard reset, now I'm " + self);
     }
+    strong.slotsChanged();
     changed();
   }
 

@@ -347,9 +347,10 @@ public final class ClusterCommands {
       throw new CommandError(
           "ERR To set a master the node must be empty and without assigned slots.");
     }
+    refuseDuringTransfer();
     boolean wasEmptyPrimary = self.isPrimary();
     cluster.follow(primary);
-    if (wasEmptyPrimary) {
+    if (wasEmptyPrimary && !cluster.strong.isMember()) {
       // After CLUSTER RESET it may still have the shard's id, but none of its data.
       cluster.server.disownData();
     }
@@ -381,6 +382,11 @@ public final class ClusterCommands {
     if (!forced && (self.primary.is(NodeFlag.FAILED) || self.primary.link == null)) {
       throw new CommandError("ERR Master is down or failed, please use CLUSTER FAILOVER FORCE");
     }
+    if (takeover && (cluster.strong.isActive() || self.primary.has(BusMessage.STRONG))) {
+      throw new CommandError(
+          "ERR TAKEOVER could lose acknowledged writes under vigil-consistency strong. Use FORCE,"
+              + " or CONSISTENCY ACCEPT-LOSS");
+    }
     if (forced && !takeover && !cluster.isSynced() && hasLiveCopy(self.primary)) {
       throw new CommandError(
           "ERR This replica has never completed a sync and another node has the data. CLUSTER"
@@ -392,6 +398,12 @@ public final class ClusterCommands {
     } else {
       cluster.handover.begin(forced);
       in.reply().ok();
+    }
+  }
+
+  private void refuseDuringTransfer() {
+    if (cluster.map.myself().isPrimary() && !cluster.strong.ledger().transfers().isEmpty()) {
+      throw new CommandError("TRYAGAIN A slot migration of this shard has yet to finish");
     }
   }
 
@@ -421,6 +433,7 @@ public final class ClusterCommands {
     if (cluster.map.myself().isPrimary() && cluster.server.hasKeys()) {
       throw new CommandError("ERR CLUSTER RESET can't be called with master nodes containing keys");
     }
+    refuseDuringTransfer();
     cluster.reset(hard);
     okOnceSaved(in);
   }

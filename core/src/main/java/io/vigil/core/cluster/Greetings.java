@@ -66,6 +66,7 @@ final class Greetings {
     compareSlots(sender, header);
     cluster.gossip.heard(sender, greeting.rumours());
     learnNames(sender, header, greeting.extensions());
+    cluster.strong.heard(sender);
   }
 
   /** Somebody wants to be let in: this node calls it back to learn more. */

@@ -38,6 +38,10 @@ final class Health {
     return size;
   }
 
+  boolean hasMajority() {
+    return countReachable() >= quorum();
+  }
+
   /** So many primaries are more than half. */
   int quorum() {
     return size / 2 + 1;

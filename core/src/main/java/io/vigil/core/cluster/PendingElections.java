@@ -34,7 +34,7 @@ final class PendingElections {
 
   void heard(ClusterNode sender, BusMessage message) {
     Header header = message.header();
-    if (!map.myself().id.equals(header.primary())) {
+    if (!map.myself().id.equals(header.primary()) || cluster.strong.isActive()) {
       return;
     }
     if (message.type() == Type.VOTE_REQUEST || header.has(BusMessage.FENCING)) {

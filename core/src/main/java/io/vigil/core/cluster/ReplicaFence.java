@@ -37,7 +37,7 @@ final class ReplicaFence {
   /** Requests and withdrawals are both PINGs, which arrive in order. */
   void pinged(ClusterNode sender, Header header) {
     ClusterNode primary = cluster.map.myself().primary;
-    if (primary == null || !primary.id.equals(header.primary())) {
+    if (primary == null || cluster.strong.isMember() || !primary.id.equals(header.primary())) {
       return;
     }
     // A replica that alone cannot reach the primary must not stop the others from replicating.

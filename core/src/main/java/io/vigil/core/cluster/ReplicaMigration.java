@@ -21,7 +21,7 @@ final class ReplicaMigration {
 
   void tick() {
     ClusterNode self = map.myself();
-    if (!self.isReplica() || self.primary == null) {
+    if (!self.isReplica() || self.primary == null || cluster.strong.applies()) {
       return;
     }
     List<ClusterNode> nodes = map.nodes();

@@ -22,7 +22,8 @@ final class RestartRecovery {
 
   /** True while this primary waits to be replaced. */
   boolean isSteppingDown() {
-    return declaredMs != ClusterNode.NEVER && cluster.server.isBehindReplica();
+    return declaredMs != ClusterNode.NEVER
+        && (cluster.server.isBehindReplica() || cluster.strong.wantsReplacement());
   }
 
   void tick() {
@@ -33,9 +34,10 @@ final class RestartRecovery {
       // By now gossip has added the replicas that an outdated nodes.conf lacked.
       server.concludeRestart(self.replicas.size());
     }
-    if (!self.isPrimary() || !server.isBehindReplica()) {
+    boolean stuck = cluster.strong.wantsReplacement();
+    if (!self.isPrimary() || !(stuck || server.isBehindReplica())) {
       declaredMs = ClusterNode.NEVER;
-    } else if (self.slotCount == 0
+    } else if ((self.slotCount == 0 && !stuck)
         || cluster.plantedBug == PlantedBug.CLUSTER_RESTART_NOT_CHECKED) {
       // A shard without slots has no keys to keep, and holds no elections.
       server.acceptLoss();

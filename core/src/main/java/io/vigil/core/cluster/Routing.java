@@ -34,6 +34,8 @@ public final class Routing {
       Refusal.elsewhere("CROSSSLOT Keys in request don't hash to the same slot");
   private static final Refusal TRY_AGAIN =
       Refusal.elsewhere("TRYAGAIN Multiple keys request during rehashing of slot");
+  private static final Refusal IN_TRANSFER =
+      Refusal.elsewhere("TRYAGAIN The slot is moving to another shard");
   private static final Refusal DOWN = Refusal.elsewhere("CLUSTERDOWN The cluster is down");
   private static final Refusal DOWN_READ_ONLY =
       Refusal.elsewhere("CLUSTERDOWN The cluster is down and only accepts read commands");
@@ -207,6 +209,9 @@ public final class Routing {
     }
     if ((session.isReadOnly() || channel) && !writes && self.primary == owner) {
       return null;
+    }
+    if (owner == self && !channel && cluster.strong.withholds(slot)) {
+      return cluster.migrations.holdsWrites() ? Refusal.POSTPONE : IN_TRANSFER;
     }
     return owner == self ? null : sendTo("MOVED", owner, session);
   }

@@ -37,7 +37,9 @@ final class SlotClaims {
       }
       // A slot that keys come into is closed by hand, whatever its source says meanwhile.
       boolean newer = map.isFree(slot) || owner.configEpoch < epoch;
-      if (!newer || map.importingFrom(slot) != null) {
+      if (!newer
+          || map.importingFrom(slot) != null
+          || cluster.strong.rejectsClaim(claimant, slot)) {
         continue;
       }
       if (owner != null && owner == shard && cluster.server.keysIn(slot) > 0) {
@@ -53,7 +55,9 @@ final class SlotClaims {
     if (taken > 0) {
       cluster.migrations.review();
     }
-    if (isReplaced(shard, taken, slots.cardinality())) {
+    // A strong shard stays together without slots, since a transfer may depend on its majority.
+    boolean mayFollow = !cluster.strong.isMember() || cluster.strong.isOfThisShard(claimant);
+    if (mayFollow && isReplaced(shard, taken, slots.cardinality())) {
       cluster.reconfigureAsReplicaOf(claimant);
     } else {
       lostWithKeys.forEach(cluster.cleaner::add);
@@ -87,7 +91,9 @@ final class SlotClaims {
   void leaveReplica() {
     ClusterNode self = map.myself();
     ClusterNode grand = self.primary == null ? null : self.primary.primary;
-    if (grand != null && grand != self) {
+    if (grand != null
+        && grand != self
+        && (!cluster.strong.isMember() || cluster.strong.isOfThisShard(grand))) {
       cluster.log.warning(
           "I'm a sub-replica! Reconfiguring myself as a replica of grandmaster " + grand);
       cluster.follow(grand);

@@ -29,8 +29,13 @@ final class SlotCleaner {
   void resume() {
     if (!scheduled && next() >= 0) {
       scheduled = true;
-      cluster.env.timers().schedule(cluster.server.mayWrite() ? 0 : WAIT_MS, this::clean);
+      cluster.env.timers().schedule(mayDelete() ? 0 : WAIT_MS, this::clean);
     }
+  }
+
+  private boolean mayDelete() {
+    return cluster.server.mayWrite()
+        && (!cluster.strong.isActive() || cluster.strong.consensus.isViewFinal());
   }
 
   /** The next slot to be cleaned; -1 for none. */
@@ -39,7 +44,7 @@ final class SlotCleaner {
       return -1;
     }
     int slot = slots.nextSetBit(0);
-    while (slot >= 0 && cluster.migrations.fills(slot)) {
+    while (slot >= 0 && (cluster.migrations.fills(slot) || cluster.strong.needsKeysOf(slot))) {
       slot = slots.nextSetBit(slot + 1);
     }
     return slot;
@@ -47,7 +52,7 @@ final class SlotCleaner {
 
   private void clean() {
     scheduled = false;
-    int left = cluster.server.mayWrite() ? KEYS_PER_TURN : 0;
+    int left = mayDelete() ? KEYS_PER_TURN : 0;
     for (int slot = next(); slot >= 0 && left > 0; slot = next()) {
       int deleted = isForeign(slot) ? cluster.server.deleteKeysIn(slot, left) : 0;
       if (deleted < left) {
@@ -61,7 +66,8 @@ final class SlotCleaner {
 
   /** A tool moves keys by hand into a slot that is marked as importing. */
   private boolean isForeign(int slot) {
-    return cluster.map.owner(slot) != cluster.map.myself()
-        && cluster.map.importingFrom(slot) == null;
+    return cluster.strong.isActive()
+        || (cluster.map.owner(slot) != cluster.map.myself()
+            && cluster.map.importingFrom(slot) == null);
   }
 }

@@ -116,6 +116,7 @@ final class SlotCommands {
     }
 
     void apply(Invocation in) {
+      cluster.strong.assign(slots, add);
       slots.stream()
           .forEach(
               slot -> {
@@ -125,6 +126,7 @@ final class SlotCommands {
                   cluster.map.assign(slot, cluster.map.myself());
                 }
               });
+      cluster.strong.slotsChanged();
       common.okOnceSaved(in);
     }
   }
@@ -147,6 +149,7 @@ final class SlotCommands {
                   if (cluster.server.hasKeys()) {
                     throw new CommandError("ERR DB must be empty to perform CLUSTER FLUSHSLOTS.");
                   }
+                  cluster.strong.assign(cluster.map.myself().slots, false);
                   cluster.map.releaseAll(cluster.map.myself());
                   common.okOnceSaved(in);
                 }));
@@ -180,6 +183,11 @@ final class SlotCommands {
     if (cluster.migrations.takes(slot)) {
       throw new CommandError("ERR Slot import in progress.");
     }
+    if (named && cluster.strong.applies() && !(in.is(3, "NODE") && keepsOwnSlots(in, slot))) {
+      throw new CommandError(
+          "ERR Key-by-key slot migration can lose writes under vigil-consistency strong. Use"
+              + " CLUSTER MIGRATESLOTS");
+    }
     if (named && in.is(3, "MIGRATING")) {
       migrate(in, slot);
     } else if (named && in.is(3, "IMPORTING")) {
@@ -200,6 +208,11 @@ final class SlotCommands {
       cluster.changed();
       in.reply().ok();
     }
+  }
+
+  private boolean keepsOwnSlots(Invocation in, int slot) {
+    ClusterNode self = cluster.map.myself();
+    return (cluster.map.owner(slot) == self) == in.text(4).equals(self.id);
   }
 
   private void migrate(Invocation in, int slot) {

@@ -4,8 +4,11 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.cluster.SlotMigration.State;
 import io.vigil.core.env.Network.ConnectTarget;
+import io.vigil.core.propagation.Position;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.session.ClientPause.Purpose;
+import java.util.List;
+import java.util.Locale;
 
 /**
  * Slots of this node on their way to another one: its half of what {@link SlotMigrations} shows.
@@ -34,7 +37,11 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
   private final ClusterNode target;
   private final OutputBuffer changes = new OutputBuffer();
   private final ReplyWriter changeWriter = new ReplyWriter(changes);
+  private final boolean strong;
   private SlotLink link;
+
+  /** The ledger has given up the slots, which the target hears once that has committed. */
+  private boolean releasing;
 
   /** Answers that the target still owes: to AUTH, and to the announcement of the slots. */
   private int awaitedAnswers;
@@ -49,7 +56,12 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
     this.cluster = cluster;
     this.record = record;
     this.target = target;
+    this.strong = cluster.strong.isActive();
     this.heardMs = cluster.nowMs();
+  }
+
+  boolean isStrong() {
+    return strong;
   }
 
   SlotMigration record() {
@@ -91,7 +103,11 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
       }
     }
     awaitedAnswers++;
-    link.say(SlotMigrations.announcement(record));
+    List<String> announcement = SlotMigrations.announcement(record);
+    if (strong) {
+      announcement.addAll(List.of("STRONG", cluster.strong.consensus.view().group()));
+    }
+    link.say(announcement);
   }
 
   @Override
@@ -114,13 +130,17 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
   @Override
   public void said(String word) {
     heard();
+    if (word.startsWith(SlotImport.PREPARED)) {
+      grant(word.substring(SlotImport.PREPARED.length()).toLowerCase(Locale.ROOT));
+      return;
+    }
     switch (word) {
       case "ACK" -> {} // It is there, which is all it says.
       case "REQUEST-PAUSE" -> {
         pauseWanted = true;
         pauseWhenDue();
       }
-      case "REQUEST-FAILOVER" -> grant();
+      case "REQUEST-FAILOVER" -> grant("");
       default -> end(State.FAILED, "The target sent " + word + ", which is not a known message");
     }
   }
@@ -213,14 +233,27 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
     }
   }
 
-  private void grant() {
-    if (record.state() != State.PAUSED || !isOwner()) {
+  /** {@code targetGroup} is empty outside strong mode. */
+  private void grant(String targetGroup) {
+    if (record.state() != State.PAUSED || !isOwner() || strong != Position.isId(targetGroup)) {
       end(State.FAILED, "The target requested the slots at an unexpected stage");
       return;
     }
     cluster.server.pauseWrites(Purpose.SLOTS, 2 * silenceMs());
     become(State.GRANTED);
-    link.say("FAILOVER-GRANTED");
+    releasing = strong;
+    if (strong) {
+      cluster.strong.transfers.release(record, targetGroup);
+    } else {
+      link.say("FAILOVER-GRANTED");
+    }
+  }
+
+  void ledgerCommitted() {
+    if (releasing) {
+      releasing = false;
+      link.say("FAILOVER-GRANTED");
+    }
   }
 
   private long silenceMs() {
@@ -258,7 +291,12 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
       boolean fenced = nowMs - stepMs > 2 * SlotImport.TAKE_WITHIN_MS;
       boolean denied = target.dataReceivedMs - stepMs > 2 * SlotImport.TAKE_WITHIN_MS;
       if (fenced && (denied || nowMs - stepMs > silenceMs())) {
-        end(State.FAILED, "The target has not taken the slots");
+        end(
+            State.FAILED,
+            strong
+                ? "The target has not confirmed yet; it takes the slots once it can reach this"
+                    + " shard"
+                : "The target has not taken the slots");
       }
     } else if (state == State.PAUSED && nowMs - stepMs > PAUSE_MS) {
       end(State.FAILED, "The target did not ask for the slots in time");

@@ -20,6 +20,9 @@ final class SlotImport implements Dialog {
   /** A grant that comes later than this after the question is too old to be used. */
   static final int TAKE_WITHIN_MS = 2000;
 
+  /** In strong mode, asks for the slots; the target's group id follows. */
+  static final String PREPARED = "PREPARED=";
+
   private static final int CHECK_MS = 5;
 
   /** For so long a replica may keep the source waiting while its writes are stopped. */
@@ -29,6 +32,12 @@ final class SlotImport implements Dialog {
   private final SlotMigration record;
   private final Session session;
 
+  /** The source shard's group id in strong mode; else null. */
+  private final String sourceGroup;
+
+  /** Runs once the ledger's last change has committed; null if nothing waits. */
+  private Runnable afterCommit;
+
   /** True once the keys that were here before are gone. */
   private boolean prepared;
 
@@ -36,11 +45,24 @@ final class SlotImport implements Dialog {
   private long requestedMs;
   private long toldReplicas;
 
-  SlotImport(Cluster cluster, SlotMigration record, Session session) {
+  SlotImport(Cluster cluster, SlotMigration record, Session session, String sourceGroup) {
+    this.sourceGroup = sourceGroup;
     this.cluster = cluster;
     this.record = record;
     this.session = session;
     this.heardMs = cluster.nowMs();
+  }
+
+  boolean isStrong() {
+    return sourceGroup != null;
+  }
+
+  void ledgerCommitted() {
+    Runnable next = afterCommit;
+    afterCommit = null;
+    if (next != null) {
+      next.run();
+    }
   }
 
   SlotMigration record() {
@@ -63,7 +85,8 @@ final class SlotImport implements Dialog {
   private void awaitEmptySlots(Deferred answer) {
     if (record.isOver() || session.isClosing()) {
       end(State.FAILED, "The source disconnected");
-    } else if (record.slots.stream().anyMatch(slot -> cluster.server.keysIn(slot) > 0)) {
+    } else if ((isStrong() && !cluster.strong.consensus.isServing())
+        || record.slots.stream().anyMatch(slot -> cluster.server.keysIn(slot) > 0)) {
       cluster.env.timers().schedule(CHECK_MS, () -> awaitEmptySlots(answer));
     } else {
       prepared = true;
@@ -152,7 +175,12 @@ final class SlotImport implements Dialog {
   private void ask() {
     requestedMs = cluster.nowMs();
     become(State.REQUESTED);
-    say("REQUEST-FAILOVER");
+    if (isStrong()) {
+      cluster.strong.transfers.prepare(record, sourceGroup);
+      afterCommit = () -> say(PREPARED + cluster.strong.consensus.view().group());
+    } else {
+      say("REQUEST-FAILOVER");
+    }
   }
 
   private void say(String word) {
@@ -165,7 +193,7 @@ final class SlotImport implements Dialog {
   }
 
   private void takeSlots() {
-    boolean timely = cluster.nowMs() - requestedMs < TAKE_WITHIN_MS;
+    boolean timely = isStrong() || cluster.nowMs() - requestedMs < TAKE_WITHIN_MS;
     if (record.state() != State.REQUESTED || !timely) {
       end(State.FAILED, "The source granted the slots too late");
       return;
@@ -173,6 +201,11 @@ final class SlotImport implements Dialog {
     become(State.GRANTED);
     // In the stream right behind the last key: a replica that has this has them all.
     cluster.migrations.tellReplicas(List.of("FINISH", "STATE", "SUCCESS", "NAME", record.name));
+    if (isStrong()) {
+      cluster.strong.transfers.accept(record.name);
+      end(State.SUCCESS, ""); // The map follows the ledger.
+      return;
+    }
     ClusterNode self = cluster.map.myself();
     record.slots.stream()
         .forEach(
@@ -213,7 +246,10 @@ final class SlotImport implements Dialog {
     if (!prepared) {
       return;
     }
-    if (cluster.nowMs() - heardMs > cluster.settings.replTimeoutSeconds.get() * 1000) {
+    // A prepared strong shard must soon ask the source's successor instead.
+    boolean inDoubt = isStrong() && record.state() == State.REQUESTED;
+    if (cluster.nowMs() - heardMs
+        > (inDoubt ? TAKE_WITHIN_MS : cluster.settings.replTimeoutSeconds.get() * 1000)) {
       end(State.FAILED, "The source timed out");
       return;
     }

@@ -8,6 +8,7 @@ import static io.vigil.core.spec.ArgumentSpec.flag;
 
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.command.common.Invocation;
+import io.vigil.core.propagation.Position;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandSpec;
@@ -78,6 +79,11 @@ final class SlotMigrationCommands {
       at += 2;
     }
     all.stream().forEach(this::requireAtRest);
+    if (cluster.strong.applies()
+        && (!cluster.strong.consensus.isServing()
+            || all.stream().anyMatch(cluster.strong::withholds))) {
+      throw new CommandError("TRYAGAIN This primary does not serve these slots at the moment");
+    }
     moves.forEach(move -> cluster.migrations.give(move.slots, move.target));
     in.reply().ok();
   }
@@ -235,6 +241,8 @@ final class SlotMigrationCommands {
     boolean fromPrimary = in.origin() == Origin.PRIMARY_LINK;
     if (in.is(2, "ESTABLISH")) {
       establish(in, fromPrimary);
+    } else if (in.is(2, "OUTCOME") && in.count() == 5) {
+      in.reply().bulk(cluster.strong.transfers.outcome(in.text(3), in.text(4)));
     } else if (in.is(2, "FINISH") && fromPrimary) {
       finish(in);
     } else if (!isStep(in)) {
@@ -259,7 +267,7 @@ final class SlotMigrationCommands {
     return steps.stream().anyMatch(step -> in.is(2, step));
   }
 
-  /** ESTABLISH SOURCE id NAME name SLOTSRANGE start end ... */
+  /** ESTABLISH SOURCE id NAME name SLOTSRANGE start end ... [STRONG group] */
   private void establish(Invocation in, boolean fromPrimary) {
     boolean formed =
         in.count() >= 10
@@ -272,7 +280,10 @@ final class SlotMigrationCommands {
       throw CommandError.SYNTAX;
     }
     BitSet slots = new BitSet(KeySlot.COUNT);
-    if (readRanges(in, 8, slots) != in.count()) {
+    int end = readRanges(in, 8, slots);
+    boolean strong =
+        end + 2 == in.count() && in.is(end, "STRONG") && Position.isId(in.text(end + 1));
+    if (end != in.count() && !strong) {
       throw CommandError.SYNTAX;
     }
     String name = in.text(6);
@@ -284,7 +295,11 @@ final class SlotMigrationCommands {
     if (!in.mayBlock()) {
       throw new CommandError("ERR Slots cannot be imported inside a transaction or script");
     }
-    cluster.migrations.take(name, slots, source, in.session(), in.defer());
+    if (strong != cluster.strong.applies()) {
+      throw new CommandError("ERR Source and target must have the same vigil-consistency");
+    }
+    cluster.migrations.take(
+        name, slots, source, strong ? in.text(end + 1) : null, in.session(), in.defer());
   }
 
   private ClusterNode source(String id, BitSet slots) {
@@ -305,7 +320,10 @@ final class SlotMigrationCommands {
     boolean busy =
         slots.stream()
             .anyMatch(
-                slot -> cluster.migrations.takes(slot) || cluster.map.importingFrom(slot) != null);
+                slot ->
+                    cluster.migrations.takes(slot)
+                        || cluster.strong.needsKeysOf(slot)
+                        || cluster.map.importingFrom(slot) != null);
     if (busy) {
       throw new CommandError("ERR Slot import in progress.");
     }

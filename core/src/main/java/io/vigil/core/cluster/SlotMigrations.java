@@ -82,7 +82,13 @@ final class SlotMigrations implements LocalServer.Changes {
   }
 
   /** Lets {@code source}, which speaks through {@code session}, give slots to this node. */
-  void take(String name, BitSet slots, ClusterNode source, Session session, Deferred answer) {
+  void take(
+      String name,
+      BitSet slots,
+      ClusterNode source,
+      String sourceGroup,
+      Session session,
+      Deferred answer) {
     SlotMigration record =
         new SlotMigration(
             name,
@@ -93,8 +99,9 @@ final class SlotMigrations implements LocalServer.Changes {
             State.WAITING_FOR_ACK,
             nowSeconds());
     note(record);
-    SlotImport taken = new SlotImport(cluster, record, session);
+    SlotImport taken = new SlotImport(cluster, record, session, sourceGroup);
     imports.add(taken);
+    cluster.strong.slotsChanged();
     listen();
     taken.start(answer);
   }
@@ -217,6 +224,35 @@ final class SlotMigrations implements LocalServer.Changes {
     return false;
   }
 
+  boolean isRunning(String name) {
+    return exports.stream().anyMatch(each -> each.record().name.equals(name))
+        || imports.stream().anyMatch(each -> each.record().name.equals(name));
+  }
+
+  boolean isImporting() {
+    return !imports.isEmpty();
+  }
+
+  boolean isIdle() {
+    return exports.isEmpty() && imports.isEmpty();
+  }
+
+  /** True while a migration runs that does not go through the shards' ledgers. */
+  boolean hasAsynchronous() {
+    return !exports.stream().allMatch(SlotExport::isStrong)
+        || !imports.stream().allMatch(SlotImport::isStrong);
+  }
+
+  boolean holdsWrites() {
+    return exports.stream().anyMatch(SlotExport::holdsWrites);
+  }
+
+  /** All changes of this strong shard's ledger have committed. */
+  void ledgerCommitted() {
+    List.copyOf(exports).forEach(SlotExport::ledgerCommitted);
+    List.copyOf(imports).forEach(SlotImport::ledgerCommitted);
+  }
+
   /** True while the slot is on its way from this node. */
   boolean gives(int slot) {
     return exports.stream().anyMatch(export -> export.record().slots.get(slot));
@@ -244,7 +280,7 @@ final class SlotMigrations implements LocalServer.Changes {
 
   void ended(SlotExport export) {
     exports.remove(export);
-    if (exports.stream().noneMatch(SlotExport::holdsWrites)) {
+    if (!holdsWrites()) {
       cluster.server.resumeWrites(Purpose.SLOTS);
     }
     listen();

@@ -71,6 +71,15 @@ final class Voting {
     if (primary == null) {
       return "I don't know its master";
     }
+    boolean strong =
+        primary == map.myself() || primary.marks == 0
+            ? cluster.strong.isMember()
+            : primary.has(BusMessage.STRONG)
+                || primary.replicas.stream()
+                    .anyMatch(each -> each.has(BusMessage.STRONG) && !each.isDoubted());
+    if (strong && !request.has(BusMessage.STRONG)) {
+      return "its shard is strongly consistent and it is not";
+    }
     boolean failed =
         primary == map.myself() ? cluster.recovery.isSteppingDown() : primary.is(NodeFlag.FAILED);
     if (!failed && !request.has(BusMessage.FORCED)) {

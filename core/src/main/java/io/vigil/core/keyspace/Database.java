@@ -302,7 +302,7 @@ public final class Database {
       contents.sizes.lend(record);
     }
     if (record == 0 || !records.hasDeadline(record) || !isDue(record)) {
-      return record;
+      return contents.fieldDeadlines == 0 || record == 0 ? record : hashes.withoutDueFields(record);
     }
     return switch (keyspace.expiryMode()) {
       case KEEP -> record;

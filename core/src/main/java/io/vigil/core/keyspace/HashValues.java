@@ -421,6 +421,28 @@ public final class HashValues extends CollectionValues {
     return all ? 0 : current;
   }
 
+  /**
+   * Deletes the due fields of the record found last if they may not merely be hidden. Returns where
+   * it is now, or 0 if no field is left.
+   */
+  long withoutDueFields(long record) {
+    Keyspace keyspace = database.keyspace();
+    if (!records().hasFieldDeadlines(record)
+        || keyspace.expiryMode() != ExpiryMode.DELETE
+        || !keyspace.isLinearizable()) {
+      return record;
+    }
+    long current = record;
+    while (current != 0
+        && records().hasFieldDeadlines(current)
+        && earliestDeadlineMs(current) < keyspace.wallMs()) {
+      byte[] key = records().key(current);
+      removeDue(current);
+      current = database.peekStored(key, 0, key.length);
+    }
+    return current;
+  }
+
   /** Removes some of the due fields of the record found last; returns the work done. */
   long removeDue(long record) {
     long nowMs = database.keyspace().wallMs();

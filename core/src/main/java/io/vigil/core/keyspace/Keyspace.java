@@ -72,6 +72,7 @@ public final class Keyspace {
   private final BlockedKeys blockedKeys = new BlockedKeys();
   private Effects effects = Effects.NONE;
   private ExpiryMode expiryMode = ExpiryMode.DELETE;
+  private BooleanSupplier isLinearizable = () -> false;
   private SnapshotCursor snapshot;
   private BitSet unservedSlots = new BitSet();
   private int epoch = 1;
@@ -199,6 +200,18 @@ public final class Keyspace {
 
   public ExpiryMode expiryMode() {
     return expiryMode;
+  }
+
+  /**
+   * True in strong mode, where nothing may look expired unless its deletion is propagated: the next
+   * primary's clock may be behind.
+   */
+  public boolean isLinearizable() {
+    return isLinearizable.getAsBoolean();
+  }
+
+  public void linearizableWhile(BooleanSupplier condition) {
+    isLinearizable = condition;
   }
 
   /** Chance, for commands that leave a choice to it. */

@@ -165,7 +165,8 @@ final class CommandCore implements CommandRunner, LongCommands.Surroundings {
     clock.advance(dispatcher.boundaryNanos());
     keyspace.setWallMs(clock.wallMs());
     // They write, and to a writer no key may be missing that is stored.
-    if (keyspace.expiryMode() == ExpiryMode.HIDE) {
+    if (keyspace.expiryMode() == ExpiryMode.HIDE
+        || (pause.isActive() && keyspace.isLinearizable())) {
       keyspace.setExpiryMode(clientExpiry);
     }
     invocation.serveBlocked();
@@ -209,7 +210,10 @@ final class CommandCore implements CommandRunner, LongCommands.Surroundings {
       return ExpiryMode.KEEP;
     }
     boolean frozen = pause.isActive() && clientExpiry == ExpiryMode.DELETE;
-    return frozen ? ExpiryMode.HIDE : clientExpiry;
+    if (!frozen) {
+      return clientExpiry;
+    }
+    return keyspace.isLinearizable() ? ExpiryMode.KEEP : ExpiryMode.HIDE;
   }
 
   @Override

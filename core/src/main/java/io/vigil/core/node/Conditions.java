@@ -3,6 +3,7 @@ package io.vigil.core.node;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.script.ScriptConditions;
 import io.vigil.core.script.ScriptSlots;
+import io.vigil.core.session.Session;
 import io.vigil.core.spec.Refusal;
 
 /**
@@ -96,6 +97,21 @@ public interface Conditions extends ScriptConditions {
   /** This primary restarted with less data than one of its replicas holds. */
   default boolean isBehindReplica() {
     return false;
+  }
+
+  /** True for a member of a strongly consistent group. */
+  default boolean isStrongMember() {
+    return false;
+  }
+
+  /** True while strong mode does not let this node serve data. */
+  default boolean awaitsQuorum() {
+    return false;
+  }
+
+  /** What a client gets meanwhile. */
+  default Refusal quorumRefusal(Session session) {
+    return null;
   }
 
   /** Host and port of the primary whose replica this node is, or null. */

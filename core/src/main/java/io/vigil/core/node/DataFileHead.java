@@ -25,7 +25,11 @@ record DataFileHead(Env env, Keyspace keyspace, ReplicationStream stream, Replic
       facts.put("repl-id", stream.id());
       facts.put("repl-offset", Long.toString(stream.offset()));
     }
-    facts.put(Position.RDB_FIELD, replica.lineage().stored().encode());
+    Position position = replica.lineage().stored();
+    facts.put(Position.RDB_FIELD, position.encode());
+    if (position.has(Position.HAS_VIEW)) {
+      facts.put(Position.RDB_VIEW_FIELD, position.view());
+    }
     facts.put("aof-base", isBase ? "1" : "0");
     return facts;
   }

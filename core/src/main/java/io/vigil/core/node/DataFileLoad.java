@@ -126,7 +126,11 @@ final class DataFileLoad extends DataFileVisitor {
 
   @Override
   protected boolean wants(RdbEntry entry) {
-    if (!keepsExpired && entry.deadlineMs() != RdbEntry.NONE && entry.deadlineMs() < nowMs) {
+    // In strong mode only an elected primary may delete a key.
+    if (!keepsExpired
+        && facts().view().isEmpty()
+        && entry.deadlineMs() != RdbEntry.NONE
+        && entry.deadlineMs() < nowMs) {
       expired++;
       if (facts().knowsHistory()) {
         owner.expired(entry.database(), entry.key());

@@ -2,6 +2,7 @@ package io.vigil.core.node;
 
 import io.vigil.core.base.ByteString;
 import io.vigil.core.pubsub.PubSub;
+import io.vigil.core.replication.Failover;
 import io.vigil.core.replication.GroupMember;
 import io.vigil.core.replication.ReplicaSide;
 import java.util.function.LongSupplier;
@@ -18,7 +19,8 @@ final class GroupWiring {
         || (!node.isClustered() && node.replica().lineage().isManaged());
   }
 
-  static void bind(Node node, LongSupplier changes) {
+  static void bind(Node node, LongSupplier changes, Failover failover) {
+    ConsensusWiring.bind(node, failover);
     ReplicaSide replica = node.replica();
     PubSub pubSub = node.services().pubSub();
     replica.joinGroup(

@@ -62,6 +62,8 @@ final class Guards implements Guard {
   /** Replies to a Sentinel's PING that make it, stock or not, replace this primary. */
   private static final Refusal PING_BEHIND = Refusal.error("STALE A replica has newer data.");
 
+  private static final Refusal PING_NO_QUORUM =
+      Refusal.error("NOQUORUM This primary serves no data.");
   private static final Refusal PING_PAUSED = Refusal.error("PAUSED All clients are paused.");
 
   private final Conditions conditions;
@@ -85,7 +87,9 @@ final class Guards implements Guard {
       refusal = conditions.misplacement(in, flags);
     }
     if (refusal == null
-        && (in.services().sessions().pause().isActive() || conditions.isBehindReplica())) {
+        && (in.services().sessions().pause().isActive()
+            || conditions.isBehindReplica()
+            || conditions.awaitsQuorum())) {
       refusal = roleInDoubt(in, flags);
     }
     if (refusal == null && in.session().canBeRedirected()) {
@@ -165,9 +169,24 @@ final class Guards implements Guard {
       if (pingsPrimary && conditions.isBehindReplica()) {
         return PING_BEHIND;
       }
+      if (pingsPrimary && conditions.awaitsQuorum()) {
+        return PING_NO_QUORUM;
+      }
       return pingsPrimary && pause.mode() == ClientPause.Mode.ALL ? PING_PAUSED : null;
     }
     boolean usesKeys = usesKeys(in, flags);
+
+    if (usesKeys
+        && conditions.isStrongMember()
+        && (pause.isActive(ClientPause.Purpose.ROLE_SWITCH)
+            || pause.isActive(ClientPause.Purpose.FAILOVER))) {
+      return Refusal.POSTPONE;
+    }
+    if (conditions.awaitsQuorum()
+        && (usesKeys
+            || (has(flags, MAY_REPLICATE) && pause.isActive(ClientPause.Purpose.NO_QUORUM)))) {
+      return conditions.quorumRefusal(in.session());
+    }
     boolean switching =
         pause.isActive(ClientPause.Purpose.ROLE_SWITCH)
             || (pause.isActive(ClientPause.Purpose.FAILOVER)

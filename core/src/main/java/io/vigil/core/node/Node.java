@@ -369,7 +369,7 @@ public final class Node implements ServerRole {
     loading.onGrown(sessions.awaitingData()::releaseAll);
     loading.onStep(nanos -> observed.steps.add(StepTimes.Kind.LOAD, nanos));
     replica.primarySide(primary);
-    GroupWiring.bind(this, aftermath::changes);
+    GroupWiring.bind(this, aftermath::changes, failover);
     replica.onRoleChange(this::roleChanged);
     replica.onReplacement(this::allDataChange);
     effects.onServed(this::servedBlocked);
@@ -399,7 +399,13 @@ public final class Node implements ServerRole {
   private void bindGate() {
     ReplyGate gate =
         new ReplyGate(
-            env, primary, propagation, replicationSettings, lease, appendOnlyFile::beforeOutput);
+            env,
+            primary,
+            propagation,
+            replicationSettings,
+            lease,
+            appendOnlyFile::beforeOutput,
+            dispatcher::boundaryNanos);
     primary.gate(gate);
     core.gate(gate);
     aftermath.gate(gate);
@@ -975,7 +981,7 @@ public final class Node implements ServerRole {
 
   /** True while this node is a primary that Sentinels let write, or that need not ask them. */
   public boolean mayWrite() {
-    return !replica.isReplica() && lease.isHeld();
+    return !replica.isReplica() && lease.isHeld() && !replica.consensus().refusesClients();
   }
 
   /** The replication section of INFO. */

@@ -13,6 +13,7 @@ import io.vigil.core.replication.WriteLease;
 import io.vigil.core.script.ScriptSlots;
 import io.vigil.core.session.ClientPause;
 import io.vigil.core.session.Exclusive;
+import io.vigil.core.session.Session;
 import io.vigil.core.spec.Refusal;
 
 /** What the guards ask, answered by the parts of a server. */
@@ -141,7 +142,7 @@ final class NodeConditions implements Conditions {
   /** False on a node that leaves eviction to its primary, or to the source of an import. */
   boolean decidesEviction() {
     return !(replica.isReplica()
-        ? settings.replicaIgnoreMaxmemory.get()
+        ? settings.replicaIgnoreMaxmemory.get() || isStrongMember()
         : settings.importMode.get());
   }
 
@@ -216,7 +217,23 @@ final class NodeConditions implements Conditions {
 
   @Override
   public boolean isReadOnlyReplica() {
-    return replica.isReplica() && settings.replicaReadOnly.get();
+    // A local write would become part of the data if this voter were elected.
+    return replica.isReplica() && (settings.replicaReadOnly.get() || isStrongMember());
+  }
+
+  @Override
+  public boolean isStrongMember() {
+    return replica.consensus().isMember();
+  }
+
+  @Override
+  public boolean awaitsQuorum() {
+    return replica.consensus().refusesClients();
+  }
+
+  @Override
+  public Refusal quorumRefusal(Session session) {
+    return replica.consensus().refusal(session);
   }
 
   @Override

@@ -190,8 +190,10 @@ final class NodeEffects implements EffectSink, Effects {
   /** A key is gone because its time had come: replicas are told, since none expires by itself. */
   @Override
   public void expired(int database, byte[] key) {
+    gate.beginRemoval(key, 0, key.length);
     deleted(database, key, lazyExpiry);
     event(NotifyClass.EXPIRED, "expired", database, key, 0, key.length);
+    gate.end();
   }
 
   /** A key is gone with its slot: replicas are told, since they look after no slots themselves. */
@@ -214,6 +216,7 @@ final class NodeEffects implements EffectSink, Effects {
   /** Fields of a hash are gone because their time had come: replicas are told. */
   @Override
   public void fieldsExpired(int database, byte[] key, List<byte[]> fields, boolean all) {
+    gate.beginRemoval(key, 0, key.length);
     if (propagation.isActive()) {
       byte[][] words = new byte[2 + fields.size()][];
       words[0] = HDEL;
@@ -234,11 +237,13 @@ final class NodeEffects implements EffectSink, Effects {
     if (all) {
       event(NotifyClass.GENERIC, "del", database, key, 0, key.length);
     }
+    gate.end();
   }
 
   /** A key is gone to make room: replicas are told, since each keeps what its primary keeps. */
   @Override
   public void evicted(int database, byte[] key, int offset, int length) {
+    gate.beginRemoval(key, offset, length);
     touched(database, key, offset, length);
     if (!tracking.isIdle()) {
       tracking.removedBefore(key, offset, length);
@@ -251,5 +256,6 @@ final class NodeEffects implements EffectSink, Effects {
     if (alone) {
       propagation.flushOutsideUnit();
     }
+    gate.end();
   }
 }

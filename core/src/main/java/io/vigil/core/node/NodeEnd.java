@@ -122,6 +122,7 @@ final class NodeEnd implements ShutdownSequence.Owner {
   public void removeUnfinishedFiles() {
     persistence.end();
     succession.remember();
+    primary.consensus().shutDown();
   }
 
   @Override

@@ -77,6 +77,9 @@ public final class ServedNode implements Served {
     if (node.replica().member().restart().isBehind()) {
       return "it restarted with less data than a replica holds";
     }
+    if (!isReplica && node.replica().consensus().refusesClients()) {
+      return node.replica().consensus().problem();
+    }
     if (isReplica && !node.replica().isConnected()) {
       return "no link to its primary, " + node.replica().host() + ":" + node.replica().port();
     }

@@ -9,9 +9,19 @@ package io.vigil.core.propagation;
  * @param replicationId the history that {@code offset} counts in
  * @param database the database selected in the replication stream at {@code offset}
  * @param flags one letter for each of the constants that applies; unknown letters are ignored
+ * @param view in strong mode, the voters at this position; stored beside the token, never in it
  */
 public record Position(
-    String group, long epoch, String replicationId, long offset, int database, String flags) {
+    String group,
+    long epoch,
+    String replicationId,
+    long offset,
+    int database,
+    String flags,
+    String view) {
+  /** The name of the RDB auxiliary field for {@link #view}. */
+  public static final String RDB_VIEW_FIELD = "vigil-view";
+
   /** The name of the RDB auxiliary field. */
   public static final String RDB_FIELD = "vigil-position";
 
@@ -23,6 +33,9 @@ public record Position(
 
   /** Sentinels or a cluster manage the group. */
   public static final char MANAGED = 'm';
+
+  /** A view is stored with this position. */
+  public static final char HAS_VIEW = 'q';
 
   /** Handshake only: the group id is final. */
   public static final char ESTABLISHED = 'e';
@@ -47,6 +60,11 @@ public record Position(
 
   /** Leaves room for additions without overflow. */
   public static final long MAX_NUMBER = Long.MAX_VALUE / 2;
+
+  public Position(
+      String group, long epoch, String replicationId, long offset, int database, String flags) {
+    this(group, epoch, replicationId, offset, database, flags, "");
+  }
 
   /** Returns null for malformed text. Fields that a later version appends are ignored. */
   public static Position parse(String text) {
@@ -92,12 +110,16 @@ public record Position(
       return this;
     }
     String changed = set ? flags + flag : flags.replace(String.valueOf(flag), "");
-    return new Position(group, epoch, replicationId, offset, database, changed);
+    return new Position(group, epoch, replicationId, offset, database, changed, view);
   }
 
   /** A copy at another offset of the same history. */
   public Position at(long otherOffset) {
-    return new Position(group, epoch, replicationId, otherOffset, database, flags);
+    return new Position(group, epoch, replicationId, otherOffset, database, flags, view);
+  }
+
+  public Position withView(String otherView) {
+    return new Position(group, epoch, replicationId, offset, database, flags, otherView);
   }
 
   /** True if this position of a group is later than {@code other}. */

@@ -38,6 +38,7 @@ public final class Propagation {
 
   private Listener listener;
   private boolean primary = true;
+  private boolean sealed;
   private byte[] scratch = new byte[16 * 1024];
   private int scratchLength;
   private int depth;
@@ -103,6 +104,15 @@ public final class Propagation {
    */
   public void primary(boolean value) {
     primary = value;
+  }
+
+  /** While sealed, even a primary appends nothing to the stream. */
+  public void seal(boolean value) {
+    sealed = value;
+  }
+
+  public boolean isSealed() {
+    return sealed;
   }
 
   public boolean isPrimary() {
@@ -230,7 +240,7 @@ public final class Propagation {
     }
     toStream = false;
     toFile = false;
-    if (primary && stream.isActive() && recipients.includeReplicas()) {
+    if (primary && !sealed && stream.isActive() && recipients.includeReplicas()) {
       toStream = true;
       if (stream.database() != database) {
         encode(Arguments.of("SELECT", Integer.toString(database)));
@@ -250,7 +260,7 @@ public final class Propagation {
 
   /** Appends words that are no effect and belong to no database: PING, REPLCONF GETACK. */
   public void control(String... words) {
-    if (primary && stream.isActive()) {
+    if (primary && !sealed && stream.isActive()) {
       toStream = true;
       toFile = false;
       encode(Arguments.of(words));

@@ -1,5 +1,7 @@
 package io.vigil.core.replication;
 
+import io.vigil.core.consensus.Leadership;
+import io.vigil.core.consensus.View;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.session.ClientPause;
@@ -78,6 +80,9 @@ public final class Failover implements ReplicaSide.HandshakeObserver {
     if (primary.replicaCount() == 0) {
       throw new CommandError("ERR FAILOVER requires connected replicas.");
     }
+    if (replica.consensus().refusesClients()) {
+      throw new CommandError("ERR FAILOVER needs a majority: " + replica.consensus().problem());
+    }
     if (byForce && (timeoutMs == 0 || targetHost == null)) {
       throw new CommandError(
           "ERR FAILOVER with force option requires both a timeout and target HOST and IP.");
@@ -89,6 +94,10 @@ public final class Failover implements ReplicaSide.HandshakeObserver {
       }
       if (!target.isOnline()) {
         throw new CommandError("ERR FAILOVER target replica is not online.");
+      }
+      if (!maySucceed(target)) {
+        throw new CommandError(
+            "ERR FAILOVER target replica is no voter of this strongly consistent group.");
       }
       env.log().notice("FAILOVER requested to " + targetHost + ":" + targetPort + ".");
     } else {
@@ -136,7 +145,11 @@ public final class Failover implements ReplicaSide.HandshakeObserver {
       timeIsUp();
       return;
     }
-    Replica level = levelReplica();
+    Leadership leadership = replica.consensus().leadership();
+    // Replies that still wait for a majority would be lost with the role.
+    boolean settled =
+        leadership == null || leadership.committedOffset() == primary.stream().offset();
+    Replica level = settled ? levelReplica() : null;
     if (level == null) {
       timer = env.timers().schedule(CHECK_MS, this::check);
       return;
@@ -147,10 +160,18 @@ public final class Failover implements ReplicaSide.HandshakeObserver {
     handOver();
   }
 
+  private boolean maySucceed(Replica target) {
+    View view = replica.consensus().view();
+    return !view.isActive() || (target.voter != null && view.contains(target.voter.id()));
+  }
+
   private Replica levelReplica() {
     for (Replica each : primary.replicas()) {
       boolean wanted = host == null || each == find(host, port);
-      if (wanted && each.isOnline() && each.acknowledgedOffset == primary.stream().offset()) {
+      if (wanted
+          && maySucceed(each)
+          && each.isOnline()
+          && each.acknowledgedOffset == primary.stream().offset()) {
         return each;
       }
     }
@@ -181,6 +202,11 @@ public final class Failover implements ReplicaSide.HandshakeObserver {
       clear();
       replica.member().roleSwitch.cancel();
     }
+  }
+
+  /** In strong mode, a vote request shows that the hand-over has been accepted. */
+  void successorStands() {
+    answered(true);
   }
 
   /** Ends without a change of roles. */

@@ -164,7 +164,7 @@ final class FilePayload extends PayloadReceiver implements FileLoad.Outcome {
   public void loaded(FileFacts facts) {
     over = true;
     cleanUp(side.deletesSyncFiles() ? side.persistence.settings().dataFileName : null);
-    link.payloadLoaded(facts.streamDatabase());
+    link.payloadLoaded(facts);
   }
 
   @Override

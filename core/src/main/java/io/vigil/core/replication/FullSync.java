@@ -70,7 +70,8 @@ final class FullSync {
       }
     } else if (settings.disklessSync
         && replica.takesEndMark
-        && settings.disklessSyncDelaySeconds > 0) {
+        && settings.disklessSyncDelaySeconds > 0
+        && replica.voter == null) {
       env.log().notice("Delay next BGSAVE for diskless SYNC");
     } else {
       start();
@@ -95,9 +96,12 @@ final class FullSync {
     }
     int waiting = 0;
     long longestWaitMs = 0;
+    boolean voterWaits = false; // A majority may depend on it.
+
     for (Replica replica : primary.replicas()) {
       if (replica.state == Replica.State.WAITING_FOR_SNAPSHOT) {
         waiting++;
+        voterWaits |= replica.voter != null;
         longestWaitMs = Math.max(longestWaitMs, primary.nowMs() - replica.askedMs);
       }
     }
@@ -105,6 +109,7 @@ final class FullSync {
         settings.disklessSyncMaxReplicas > 0 && waiting >= settings.disklessSyncMaxReplicas;
     if (waiting > 0
         && (!settings.disklessSync
+            || voterWaits
             || enough
             || longestWaitMs >= settings.disklessSyncDelaySeconds * 1000L)) {
       start();
@@ -159,7 +164,9 @@ final class FullSync {
     replica.catchesUp = true;
     primary.cursorsChanged();
     // Whoever reads the stream from here on knows no selected database.
-    primary.stream().database(ReplicationStream.NO_DATABASE);
+    if (!primary.isSealed()) {
+      primary.stream().database(ReplicationStream.NO_DATABASE);
+    }
     if (!replica.isOld) {
       PrimarySide.say(replica, "+FULLRESYNC " + primary.stream().id() + " " + (place.offset() - 1));
     }

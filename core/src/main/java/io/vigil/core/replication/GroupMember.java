@@ -1,6 +1,8 @@
 package io.vigil.core.replication;
 
 import io.vigil.core.base.PlantedBug;
+import io.vigil.core.consensus.ConsensusInfo;
+import io.vigil.core.consensus.Handshakes;
 import io.vigil.core.observe.config.ConfigRewriter;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.ReplicationStream;
@@ -54,15 +56,36 @@ public final class GroupMember {
    * @param restored true if the operator chose them on purpose
    */
   public void loaded(Position stored, boolean restored) {
-    if (stored != null) {
+    String view = stored == null || restored ? "" : stored.view();
+    boolean strong =
+        side.consensus()
+            .open(view, stored == null ? 0 : stored.offset(), restored, side.settings.plantedBug);
+    if (strong) {
+      resumeUnchanged(stored);
+    } else if (stored != null) {
       resume(stored);
     }
     side.lineage().loaded(stored);
     if (restored) {
       side.lineage().makeProvisional();
     }
-    fence.load();
+    if (!strong) {
+      fence.load();
+    }
     restart.start(stored, restored);
+    if (strong) {
+      restart.roleChanged();
+    }
+    side.consensus().start();
+  }
+
+  /** In strong mode even a primary keeps its replication id until it has been elected. */
+  private void resumeUnchanged(Position stored) {
+    boolean exact =
+        stored.has(Position.EXACT) && stored.database() < side.persistence.settings().databases;
+    int database = exact ? stored.database() : 0;
+    side.resumeFrom(exact ? stored.replicationId() : side.stream.id(), stored.offset(), database);
+    side.stream.database(database);
   }
 
   private void resume(Position stored) {
@@ -97,8 +120,10 @@ public final class GroupMember {
   public void resumeAsPrimary() {
     Position held = side.lineage().stored();
     side.lead();
-    side.lineage().loaded(held);
-    restart.start(held, false);
+    if (!side.consensus().isMember()) {
+      side.lineage().loaded(held);
+      restart.start(held, false);
+    }
   }
 
   /** This primary's history outranks that of any replica promoted before {@code epoch}. */
@@ -110,6 +135,7 @@ public final class GroupMember {
   void stop() {
     restart.stop();
     fence.stop();
+    side.consensus().stop();
     roleSwitch.stop();
   }
 
@@ -126,17 +152,34 @@ public final class GroupMember {
     if (isStranger(theirs)) {
       throw refusal(RefusedSync.OTHER_GROUP, "this node holds the data of another group");
     }
+    Handshakes handshakes = side.consensus().handshakes();
+    String objection =
+        replica.voter == null
+            ? null
+            : handshakes.admit(replica.voter, new ConsensusLog.Link(replica));
+    if (objection != null) {
+      throw new CommandError("NOMASTERLINK Strong consistency: " + objection);
+    }
+    if (replica.voter == null && side.consensus().holdsNoGroupData()) {
+      throw new CommandError("NOMASTERLINK Can't SYNC before this node has been elected");
+    }
     if (restart.protects(theirs, replica)) {
       throw refusal(RefusedSync.STALE_PRIMARY, "this node restarted with less data than you hold");
     }
     refuseWhileBehind();
-    if (!side.isReplica()) {
+    if (!side.isReplica() && !side.consensus().isMember()) {
       lineage.synced(true);
     }
     if (replica.position != null) {
       long epochStart = Math.max(0, side.stream.secondIdLimit() - 1);
       String position = lineage.announced().at(epochStart).encode();
-      PrimarySide.say(replica, SyncOffer.PREFIX + position + " " + side.stream.secondId());
+      PrimarySide.say(
+          replica,
+          SyncOffer.PREFIX
+              + position
+              + " "
+              + side.stream.secondId()
+              + (replica.voter == null ? "" : " " + handshakes.offer()));
     }
   }
 
@@ -176,5 +219,6 @@ public final class GroupMember {
     out.field("vigil_synced", lineage.isSynced() ? 1 : 0);
     out.field("vigil_fence_epoch", fence.isActive() ? fence.epoch() : 0);
     out.field("vigil_restart_check", restart.wireName());
+    ConsensusInfo.write(side.consensus(), (name, value) -> out.field(name, value.toString()));
   }
 }

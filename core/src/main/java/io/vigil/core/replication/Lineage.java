@@ -40,6 +40,10 @@ public final class Lineage {
     watched = sentinelConnected;
   }
 
+  boolean isClustered() {
+    return clustered;
+  }
+
   /** True while a Sentinel is connected. */
   boolean isWatched() {
     return !clustered && watched.getAsBoolean();
@@ -47,7 +51,10 @@ public final class Lineage {
 
   /** True if Sentinels or a cluster can replace the primary. */
   public boolean isManaged() {
-    return clustered || side.nowMs() < managedUntilMs || isWatched();
+    return clustered
+        || side.nowMs() < managedUntilMs
+        || isWatched()
+        || side.consensus().takesPart();
   }
 
   /** Once a second. A partitioned replica must not conclude that its Sentinels are gone. */
@@ -118,6 +125,9 @@ public final class Lineage {
   }
 
   public long epoch() {
+    if (side.consensus().view().isActive()) {
+      return side.consensus().view().epoch();
+    }
     return side.stream.offset() >= epochStart ? epoch : previousEpoch;
   }
 
@@ -172,7 +182,9 @@ public final class Lineage {
 
   /** The position to store. An empty node's provisional id would make it a stranger next time. */
   public Position stored() {
-    return position(established || synced || !side.dataSet.isEmpty() ? group : "");
+    Position position = position(established || synced || !side.dataSet.isEmpty() ? group : "");
+    String view = side.consensus().storedView();
+    return view.isEmpty() ? position : position.withView(view).with(Position.HAS_VIEW, true);
   }
 
   /** The position to send in a handshake. */

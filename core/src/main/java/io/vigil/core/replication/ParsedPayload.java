@@ -115,7 +115,7 @@ final class ParsedPayload extends PayloadReceiver {
     side.log().notice("MASTER <-> REPLICA sync: Discarding old DB in background");
     visitor.report(side.persistence.state());
     side.loadState.end();
-    link.payloadLoaded(visitor.facts().streamDatabase());
+    link.payloadLoaded(visitor.facts());
   }
 
   @Override

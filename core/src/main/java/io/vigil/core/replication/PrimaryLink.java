@@ -5,12 +5,15 @@ import io.vigil.core.env.ConnectionEvents;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Network.ConnectTarget;
 import io.vigil.core.persist.rdb.RdbException;
+import io.vigil.core.persist.store.FileFacts;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.replication.ReplicaSide.LinkState;
 import io.vigil.core.session.Session;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -293,16 +296,23 @@ final class PrimaryLink implements ConnectionEvents {
       send("REPLCONF", "ip-address", settings.announcedAddress);
     }
     expected.add(Step.CAPABILITIES);
-    send(
-        "REPLCONF",
-        "capa",
-        "eof",
-        "capa",
-        "psync2",
-        "capa",
-        PrimarySide.READS_FIELD_DEADLINES,
-        "capa",
-        SyncOffer.CAPABILITY + side.claim().encode());
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "REPLCONF",
+                "capa",
+                "eof",
+                "capa",
+                "psync2",
+                "capa",
+                PrimarySide.READS_FIELD_DEADLINES,
+                "capa",
+                SyncOffer.CAPABILITY + side.claim().encode()));
+    String voter = side.consensus().handshakes().claim();
+    if (voter != null) {
+      command.addAll(List.of("capa", SyncOffer.VOTER_CAPABILITY + voter));
+    }
+    send(command.toArray(String[]::new));
   }
 
   private static byte[] bytes(String text) {
@@ -337,6 +347,10 @@ final class PrimaryLink implements ConnectionEvents {
     if (!side.handshakeObserver().answered(accepted)) {
       return;
     }
+    if ((accepted || text.startsWith("-ERR")) && !mayCopy(!text.startsWith("+CONTINUE"))) {
+      fail(false);
+      return;
+    }
     if (text.startsWith("+FULLRESYNC")) {
       fullResynchronization(text);
     } else if (text.startsWith("+CONTINUE")) {
@@ -356,6 +370,15 @@ final class PrimaryLink implements ConnectionEvents {
       log().warning("Unexpected reply to PSYNC from master: " + text);
       fail(false);
     }
+  }
+
+  private boolean mayCopy(boolean fullSync) {
+    String objection =
+        side.consensus().handshakes().accept(offer == null ? null : offer.voter(), fullSync);
+    if (objection != null) {
+      log().warning("Synchronization refused under strong consistency: " + objection + ".");
+    }
+    return objection == null;
   }
 
   private void fullResynchronization(String text) {
@@ -439,14 +462,15 @@ final class PrimaryLink implements ConnectionEvents {
   }
 
   /** The payload is loaded and has taken the place of the old data. */
-  void payloadLoaded(int selectedDatabase) {
+  void payloadLoaded(FileFacts facts) {
     if (phase == Phase.ENDED) {
       return;
     }
     side.newHistoryBegins(
         isOldPrimary ? Ids.random(side.env.entropy()) : id, Math.max(0, initialOffset));
-    database = Math.max(0, selectedDatabase);
+    database = Math.max(0, facts.streamDatabase());
     side.lineage().follows(offer == null ? null : offer.start(), true);
+    side.consensus().received(facts.view());
     if (phase == Phase.LOADING_UNCONNECTED) {
       goOnElsewhere();
       return;
@@ -519,7 +543,7 @@ final class PrimaryLink implements ConnectionEvents {
     if (isOldPrimary) {
       return;
     }
-    String offset = Long.toString(side.stream.offset());
+    String offset = Long.toString(side.consensus().handshakes().acknowledgement());
     long saved = side.savedOffset();
     if (saved < 0) {
       send("REPLCONF", "ACK", offset);

@@ -3,6 +3,8 @@ package io.vigil.core.replication;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.base.PlantedBug;
+import io.vigil.core.consensus.Consensus;
+import io.vigil.core.consensus.Status;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.persist.store.Persistence;
@@ -73,6 +75,8 @@ public final class PrimarySide {
 
     /** True while the link to its primary is up; false on a primary. */
     boolean isConnected();
+
+    Consensus consensus();
   }
 
   /** Says whether the stream may move on its own; not while writes are paused for a failover. */
@@ -128,6 +132,15 @@ public final class PrimarySide {
 
   public void pingGate(PingGate gate) {
     pingGate = gate;
+  }
+
+  public Consensus consensus() {
+    return upstream.consensus();
+  }
+
+  /** True while this node may not append to the stream. */
+  boolean isSealed() {
+    return propagation.isSealed();
   }
 
   ReplicationStream stream() {
@@ -225,6 +238,8 @@ public final class PrimarySide {
       of(session).takesNewIds = true;
     } else if (capability.startsWith(SyncOffer.CAPABILITY)) {
       of(session).position = Position.parse(capability.substring(SyncOffer.CAPABILITY.length()));
+    } else if (capability.startsWith(SyncOffer.VOTER_CAPABILITY)) {
+      of(session).voter = Status.parse(capability.substring(SyncOffer.VOTER_CAPABILITY.length()));
     } else if (capability.equalsIgnoreCase(READS_FIELD_DEADLINES)
         || capability.equalsIgnoreCase(REDIS_8)) {
       of(session).readsFieldDeadlines = true;
@@ -254,6 +269,7 @@ public final class PrimarySide {
     if (replica == null || !replica.counts()) {
       return;
     }
+    boolean first = replica.acknowledgedOffset == 0 && offset > 0;
     replica.acknowledgedOffset = Math.max(replica.acknowledgedOffset, offset);
     replica.savedOffset = Math.max(replica.savedOffset, savedOffset);
     replica.acknowledgedMs = nowMs();
@@ -264,6 +280,7 @@ public final class PrimarySide {
       replica.streamsOnAcknowledgement = false;
       scheduleFlush();
     }
+    consensus().acknowledged(first);
     waiting.acknowledged();
     gate.release();
     acknowledgementHook.run();
@@ -739,6 +756,7 @@ public final class PrimarySide {
 
   private void giveUpBacklog() {
     if (replicaCount() > 0
+        || consensus().takesPart()
         || settings.backlogTtlSeconds == 0
         || !stream.isActive()
         || upstream.isReplica()

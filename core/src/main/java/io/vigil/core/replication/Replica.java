@@ -1,5 +1,6 @@
 package io.vigil.core.replication;
 
+import io.vigil.core.consensus.Status;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.session.ClientType;
@@ -23,6 +24,9 @@ final class Replica implements Peer {
 
   /** What a Vigil replica says it holds; null for others. */
   Position position;
+
+  /** Its status if it takes part in strong mode; else null. */
+  Status voter;
 
   boolean takesEndMark;
   boolean takesNewIds;

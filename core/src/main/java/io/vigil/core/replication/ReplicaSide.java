@@ -1,5 +1,6 @@
 package io.vigil.core.replication;
 
+import io.vigil.core.consensus.Consensus;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Timers.Timer;
@@ -93,6 +94,7 @@ public final class ReplicaSide implements PrimarySide.Upstream {
   private final Lineage lineage = new Lineage(this);
   private final DivergedData diverged = new DivergedData(this);
   private GroupMember member;
+  private Consensus consensus;
   private SyncPermit syncPermit;
   private boolean suspended;
 
@@ -249,6 +251,16 @@ public final class ReplicaSide implements PrimarySide.Upstream {
     member = new GroupMember(this, context);
   }
 
+  /** Binds strong mode; once, before the data are loaded. */
+  public void consensus(Consensus value) {
+    consensus = value;
+  }
+
+  @Override
+  public Consensus consensus() {
+    return consensus;
+  }
+
   public GroupMember member() {
     return member;
   }
@@ -263,7 +275,8 @@ public final class ReplicaSide implements PrimarySide.Upstream {
   }
 
   void requestSync(String peerAddress, Runnable granted) {
-    if (syncPermit == null) {
+    // A member of a strong group checks the source by its view.
+    if (syncPermit == null || consensus.isCatchingUp() || consensus.isMember()) {
       granted.run();
     } else {
       syncPermit.request(peerAddress, granted);
@@ -376,12 +389,13 @@ public final class ReplicaSide implements PrimarySide.Upstream {
       heardMs = -1;
       resumable = true;
       tookWrites = true;
-      database = 0;
+      database = Math.max(0, stream.database());
       stream.database(ReplicationStream.NO_DATABASE);
       member.restart().restoreLoadedId();
     }
     member.restart().roleChanged();
     roleChange.changed();
+    consensus.roleChanged();
     downSinceMs = downSinceMs < 0 ? nowMs() : downSinceMs;
     state = LinkState.CONNECT;
     env.log().notice("Connecting to MASTER " + host + ":" + port);
@@ -457,8 +471,24 @@ public final class ReplicaSide implements PrimarySide.Upstream {
     host = null;
     dropLink("REPLICAOF NO ONE");
     forgetAttempts();
+    state = LinkState.NONE;
+    if (consensus.isMember()) {
+      // Its history changes hands only when it has been elected.
+      lineage.synced(lineage.isSynced());
+      stream.database(database);
+    } else {
+      takeOverHistory(leastEpoch);
+    }
     resumable = false;
     holdsOtherData = false;
+    primarySide.restartBacklogTtl();
+    downSinceMs = -1;
+    member.fence.lift();
+    roleChange.changed();
+    consensus.roleChanged();
+  }
+
+  private void takeOverHistory(long leastEpoch) {
     lineage.promoted(leastEpoch);
     tail.promoted();
     stream.takeOver(Ids.random(env.entropy()));
@@ -471,13 +501,8 @@ public final class ReplicaSide implements PrimarySide.Upstream {
                 stream.secondId(),
                 stream.secondIdLimit(),
                 stream.id()));
-    state = LinkState.NONE;
     primarySide.disconnectAll("the replication id has changed");
     stream.database(ReplicationStream.NO_DATABASE);
-    primarySide.restartBacklogTtl();
-    downSinceMs = -1;
-    member.fence.lift();
-    roleChange.changed();
   }
 
   /** An election has named this primary again: its replicas reconnect to learn the epoch. */
@@ -717,6 +742,9 @@ public final class ReplicaSide implements PrimarySide.Upstream {
     stream.newHistory(Ids.random(env.entropy()));
     link.fail(false);
     resumable = false;
+    if (consensus.isMember()) {
+      lineage.synced(false);
+    }
   }
 
   /** Ends the current link, if any, without connecting again. */
@@ -756,7 +784,7 @@ public final class ReplicaSide implements PrimarySide.Upstream {
             && !offeredId.equals(ReplicationStream.NO_ID)
             && !offeredId.equals(heldId)
             && !offeredId.equals(heldSecondId);
-    if (keys > 0 || !unrelated || dataSet.isEmpty()) {
+    if (keys > 0 || consensus.isMember() || !unrelated || dataSet.isEmpty()) {
       return false;
     }
     refusedSync = RefusedSync.EMPTY_PRIMARY;
@@ -881,7 +909,8 @@ public final class ReplicaSide implements PrimarySide.Upstream {
 
   /** A command of the primary has become part of the stream. */
   void passedOn() {
-    if (owesAcknowledgement && isConnected()) {
+    // A voter acknowledges once per batch, after its AOF.
+    if (owesAcknowledgement && isConnected() && !consensus.handshakes().isVoting()) {
       link.sendAcknowledgement();
     }
     owesAcknowledgement = false;

@@ -19,6 +19,9 @@ import static io.vigil.core.spec.CommandFlag.TELLS_OF_INPUT;
 import static io.vigil.core.spec.CommandSpec.command;
 
 import io.vigil.core.command.common.Invocation;
+import io.vigil.core.consensus.Consensus;
+import io.vigil.core.consensus.ConsensusRequests;
+import io.vigil.core.consensus.ConsistencyCommand;
 import io.vigil.core.env.Env;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.resp.ReplyWriter;
@@ -50,6 +53,7 @@ public final class ReplicationCommands {
   private final Failover failover;
   private final WriteLease lease;
   private final SentinelOrders orders;
+  private final ConsensusRequests requests;
 
   public ReplicationCommands(
       Env env,
@@ -65,6 +69,7 @@ public final class ReplicationCommands {
     this.failover = failover;
     this.lease = lease;
     this.orders = new SentinelOrders(replica, failover);
+    this.requests = new ConsensusRequests(replica.consensus());
   }
 
   /** All commands of this file. */
@@ -78,7 +83,8 @@ public final class ReplicationCommands {
         roleSpec(),
         waitSpec(),
         waitAofSpec(),
-        failoverSpec());
+        failoverSpec(),
+        new ConsistencyCommand(replica.consensus()).spec());
   }
 
   // ---- PSYNC and SYNC
@@ -146,7 +152,9 @@ public final class ReplicationCommands {
       throw new CommandError("NOMASTERLINK Can't SYNC while failing over");
     }
     // A fenced replica lets the one that is about to be promoted catch up.
-    boolean fenced = replica.isSuspended() && replica.isResumable();
+    boolean betweenVoters =
+        replica.consensus().isMember() && primary.of(in.session()).voter != null;
+    boolean fenced = (replica.isSuspended() || betweenVoters) && replica.isResumable();
     if (replica.isReplica() && !replica.isConnected() && !fenced) {
       throw new CommandError("NOMASTERLINK Can't SYNC while not connected with my master");
     }
@@ -196,7 +204,7 @@ public final class ReplicationCommands {
       lease(in);
       return;
     }
-    if (in.count() > 1 && orders.replconf(in)) {
+    if (in.count() > 1 && (orders.replconf(in) || requests.replconf(in))) {
       return;
     }
     for (int i = 1; i < in.count(); i += 2) {
@@ -212,6 +220,9 @@ public final class ReplicationCommands {
       if (in.is(i, "GETACK")) {
         if (in.origin() == Origin.PRIMARY_LINK) {
           replica.acknowledgementWanted();
+          if (i + 3 < in.count() && in.is(i + 2, "VIEW")) {
+            replica.consensus().received(in.text(i + 3));
+          }
         }
         return;
       }
@@ -312,6 +323,9 @@ public final class ReplicationCommands {
       throw new CommandError("ERR REPLICAOF not allowed while failing over.");
     }
     if (in.is(1, "NO") && in.is(2, "ONE")) {
+      if (!bySentinel && replica.consensus().isMember() && !replica.consensus().isServing()) {
+        leaveOrRefuse();
+      }
       boolean wasReplica = replica.isReplica();
       if (bySentinel) {
         orders.promote(0);
@@ -333,6 +347,7 @@ public final class ReplicationCommands {
     if (port < 0 || port > 65535) {
       throw WRONG_PORT;
     }
+    refuseIfNeededByGroup(host, (int) port, bySentinel);
     if (!(bySentinel ? orders.follow(host, (int) port) : follow(host, (int) port))) {
       env.log()
           .notice(
@@ -364,6 +379,36 @@ public final class ReplicationCommands {
     replica.member().fence.lift();
     replica.orderedAgain();
     return changes;
+  }
+
+  /** A node that was set to {@code async} but cannot be removed by its primary may simply leave. */
+  private void leaveOrRefuse() {
+    if (replica.consensus().isStrong() || replica.consensus().handshakes().isVoting()) {
+      throw new CommandError(
+          "ERR REPLICAOF could lose acknowledged writes under vigil-consistency strong. Use"
+              + " FAILOVER or Vigil's Sentinels, set this node to async to take it out of its"
+              + " group, or run CONSISTENCY ACCEPT-LOSS");
+    }
+    replica.consensus().leave();
+  }
+
+  /**
+   * Pointing a disconnected member elsewhere is safe: it copies only a later log of its own group.
+   */
+  private void refuseIfNeededByGroup(String host, int port, boolean bySentinel) {
+    Consensus consensus = replica.consensus();
+    if (consensus.isServing()) {
+      throw new CommandError(
+          "ERR REPLICAOF not allowed on the elected primary under vigil-consistency strong. Use"
+              + " FAILOVER");
+    }
+    boolean votes = consensus.isVoter() && consensus.handshakes().isVoting();
+    if (!bySentinel
+        && consensus.isMember()
+        && !replica.follows(host, port)
+        && (votes || !consensus.isStrong())) {
+      leaveOrRefuse();
+    }
   }
 
   // ---- ROLE

@@ -2,6 +2,7 @@ package io.vigil.core.replication;
 
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.consensus.Leadership;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers;
 import io.vigil.core.propagation.Propagation;
@@ -11,6 +12,7 @@ import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandSpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /**
  * Decides when output may leave the node. The transport calls {@link #beforeOutput} before it takes
@@ -31,19 +33,6 @@ public final class ReplyGate {
 
   private static final long MAY_WRITE = CommandFlag.WRITE.mask() | CommandFlag.MAY_REPLICATE.mask();
 
-  /** What output waits for, weakest first. */
-  private enum Dependency {
-    NONE,
-    /** The commit of all earlier writes. */
-    EARLIER_WRITES,
-    /** The commit of the current offset, and the lease. */
-    WRITE;
-
-    Dependency max(Dependency other) {
-      return compareTo(other) >= 0 ? this : other;
-    }
-  }
-
   /** A subscriber, and where in its output a message of the current scope starts. */
   private record Delivery(Session receiver, long position) {}
 
@@ -53,6 +42,7 @@ public final class ReplyGate {
   private final ReplicationSettings settings;
   private final WriteLease lease;
   private final Runnable writeAof;
+  private final LongSupplier commandNanos;
   private final HeldOutput held = new HeldOutput();
 
   // The scope between begin and end.
@@ -60,6 +50,12 @@ public final class ReplyGate {
   private int depth;
   private Session client;
   private long replyPosition;
+  private long startOffset;
+  private boolean removedKey;
+
+  /** The epoch in which the scope began; null outside strong mode. */
+  private Leadership leadership;
+
   private Dependency dependency = Dependency.NONE;
   private String abandonedBecause;
 
@@ -73,6 +69,7 @@ public final class ReplyGate {
 
   /**
    * @param writeAof writes pending effects to the AOF, and fsyncs them if the policy says so
+   * @param commandNanos a monotonic time after the running command was received
    */
   public ReplyGate(
       Env env,
@@ -80,7 +77,9 @@ public final class ReplyGate {
       Propagation propagation,
       ReplicationSettings settings,
       WriteLease lease,
-      Runnable writeAof) {
+      Runnable writeAof,
+      LongSupplier commandNanos) {
+    this.commandNanos = commandNanos;
     this.env = env;
     this.primary = primary;
     this.propagation = propagation;
@@ -96,20 +95,49 @@ public final class ReplyGate {
     if (depth > 0) {
       depth++;
     } else if (isEnabled() && session.type().isClient() && !session.origin().mustObey()) {
-      depth = 1;
-      client = session;
+      open(session);
       replyPosition = session.connection().written().writtenBytes();
+    }
+  }
+
+  private void open(Session session) {
+    depth = 1;
+    client = session;
+    leadership = primary.consensus().leadership();
+    startOffset = primary.stream().offset();
+    removedKey = false;
+  }
+
+  /** Opens a scope in which a key expires or is evicted, with or without a command. */
+  public void beginRemoval(byte[] key, int offset, int length) {
+    Leadership current = primary.consensus().leadership();
+    if (depth > 0) {
+      depth++;
+    } else if (current != null) {
+      open(null);
+    }
+    if (current != null) {
+      current.uncommitted().add(key, offset, length);
+      removedKey = true;
     }
   }
 
   private boolean isEnabled() {
     boolean configured = settings.minReplicasToAnswer > 0 || lease.needed() > 0;
-    return (configured && propagation.isPrimary()) || held.hasOpen();
+    return (configured && propagation.isPrimary())
+        || held.hasOpen()
+        || primary.consensus().leadership() != null;
   }
 
   /** Classifies a command that ran in the scope, directly or inside EXEC or a script. */
   public void executed(DataInvocation call) {
-    if (depth > 0 && dependency != Dependency.WRITE) {
+    if (depth > 0 && leadership != null) {
+      Dependency strong = Dependency.of(call, leadership.uncommitted());
+      boolean ignored =
+          strong == Dependency.EARLIER_WRITES
+              && settings.plantedBug == PlantedBug.STRONG_DIRTY_READ;
+      dependency = dependency.max(ignored ? Dependency.READ : strong);
+    } else if (depth > 0 && dependency != Dependency.WRITE) {
       dependency = dependency.max(dependencyOf(call));
     }
   }
@@ -131,6 +159,15 @@ public final class ReplyGate {
 
   /** Marks the scope as a write that completes outside a command handler. */
   void wrote() {
+    Leadership current = primary.consensus().leadership();
+    if (current != null) {
+      current.uncommitted().addAll();
+    }
+    confirm();
+  }
+
+  /** Makes the scope's output wait like that of a write. */
+  void confirm() {
     if (depth > 0) {
       dependency = Dependency.WRITE;
     }
@@ -140,7 +177,7 @@ public final class ReplyGate {
   public void beforeMessage(Session receiver) {
     if (depth > 0 && receiver != client) {
       deliveries.add(new Delivery(receiver, receiver.connection().written().writtenBytes()));
-      if (client.connection().written().isHeld()) {
+      if (removedKey || client.connection().written().isHeld()) {
         dependency = dependency.max(Dependency.EARLIER_WRITES);
       }
     }
@@ -151,6 +188,8 @@ public final class ReplyGate {
     if (depth > 0 && --depth == 0) {
       if (propagation.isInUnit()) {
         suspendScope();
+      } else if (leadership != null) {
+        completeStrongScope();
       } else {
         completeScope();
       }
@@ -164,7 +203,8 @@ public final class ReplyGate {
   private void suspendScope() {
     unitDependency = unitDependency.max(dependency);
     boolean partOfUnit =
-        dependency != Dependency.NONE || client.blockedReason() == BlockedReason.RUNNING;
+        client != null
+            && (dependency != Dependency.NONE || client.blockedReason() == BlockedReason.RUNNING);
     // The Lua debugger must be able to prompt in the middle of a script.
     if (partOfUnit && !client.hasDialog()) {
       held.open(client, replyPosition);
@@ -198,6 +238,41 @@ public final class ReplyGate {
     abandonedBecause = null;
   }
 
+  /** Even a blocked client is held, since its timeout will show that its keys were empty. */
+  private void completeStrongScope() {
+    Dependency total = dependency.max(unitDependency);
+    if (total != Dependency.NONE || held.hasOpen()) {
+      long nowMs =
+          (client == null ? env.clock().monotonicNanos() : commandNanos.getAsLong()) / 1_000_000;
+      long offset = strongOffset(total, nowMs);
+      if (offset > leadership.committedOffset()) {
+        if (client != null) {
+          held.open(client, replyPosition);
+        }
+        holdDeliveries();
+      }
+      if (held.hasOpen()) {
+        held.seal(offset, total == Dependency.WRITE, nowMs);
+      }
+      if (abandonedBecause != null && total != Dependency.NONE) {
+        held.closeAll(abandonedBecause);
+      }
+    }
+    unitDependency = Dependency.NONE;
+    abandonedBecause = null;
+  }
+
+  /** A write never relies on the lease, even if it changed nothing, so it depends on no clock. */
+  private long strongOffset(Dependency total, long nowMs) {
+    if (total == Dependency.NONE) {
+      return NO_OFFSET;
+    }
+    if (total == Dependency.WRITE || !leadership.holdsLease(nowMs)) {
+      return leadership.confirmation(startOffset);
+    }
+    return total == Dependency.READ ? NO_OFFSET : primary.stream().offset();
+  }
+
   private void holdDeliveries() {
     for (int i = 0; i < deliveries.size(); i++) {
       held.open(deliveries.get(i).receiver(), deliveries.get(i).position());
@@ -209,13 +284,20 @@ public final class ReplyGate {
   /** Runs each time before the transport takes output. */
   public void beforeOutput() {
     writeAof.run();
+    primary.consensus().beforeOutput();
     primary.beforeOutput();
     release();
   }
 
   /** The commit rule. */
   private boolean isCommitted(long offset) {
-    return offset == NO_OFFSET || primary.acknowledgedBy(offset) >= settings.minReplicasToAnswer;
+    if (offset == NO_OFFSET) {
+      return true;
+    }
+    Leadership current = primary.consensus().leadership();
+    int replicas = settings.minReplicasToAnswer;
+    return (current == null || offset <= current.committedOffset())
+        && (replicas == 0 || primary.acknowledgedBy(offset) >= replicas);
   }
 
   /** Releases committed output, and closes the connections whose output never will be released. */

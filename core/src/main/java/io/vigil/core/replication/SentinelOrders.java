@@ -47,6 +47,9 @@ final class SentinelOrders {
     if (side.member().restart().isLoading()) {
       throw new CommandError("LOADING Redis is loading the dataset in memory");
     }
+    if (side.consensus().isMember() && !in.is(1, "GROUP")) {
+      throw new CommandError("ERR Under strong consistency the data nodes elect their primary");
+    }
     if (resolves) {
       resolve(in);
     } else if (in.is(1, "GROUP")) {
@@ -127,6 +130,10 @@ final class SentinelOrders {
 
   /** Makes this node the primary; {@code epoch} is 0 if the Sentinel did not fence it. */
   void promote(long epoch) {
+    if (side.consensus().isMember()) {
+      side.consensus().nominate();
+      return;
+    }
     boolean wasReplica = side.isReplica();
     if (wasReplica
         && !side.lineage().isSynced()

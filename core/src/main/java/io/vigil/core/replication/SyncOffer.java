@@ -1,5 +1,6 @@
 package io.vigil.core.replication;
 
+import io.vigil.core.consensus.Status;
 import io.vigil.core.propagation.Position;
 
 /**
@@ -8,8 +9,10 @@ import io.vigil.core.propagation.Position;
  *
  * @param start the position at which its current replication id began
  * @param previousId the replication id up to there
+ * @param voter its status in strong mode, if the replica sent its own; else null
  */
-record SyncOffer(Position start, String previousId) {
+record SyncOffer(Position start, String previousId, Status voter) {
+  static final String VOTER_CAPABILITY = "vigil-voter=";
   static final String CAPABILITY = "vigil-position=";
   static final String PREFIX = "+POSITION ";
 
@@ -17,7 +20,9 @@ record SyncOffer(Position start, String previousId) {
   static SyncOffer parse(String line) {
     String[] fields = line.substring(PREFIX.length()).split(" ", -1);
     Position start = fields.length < 2 ? null : Position.parse(fields[0]);
-    return start == null ? null : new SyncOffer(start, fields[1]);
+    return start == null
+        ? null
+        : new SyncOffer(start, fields[1], fields.length > 2 ? Status.parse(fields[2]) : null);
   }
 
   /**

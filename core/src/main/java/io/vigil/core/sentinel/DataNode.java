@@ -104,6 +104,7 @@ abstract sealed class DataNode extends Instance permits MonitoredPrimary, Monito
     boolean unnamed = report.knowsPositions() && report.groupId == null && identity.isIntroduced();
     if (!identity.isChecked()
         || identity.awaitsReplicas()
+        || report.awaitsQuorum()
         || (unnamed && connectedForMs() < STARTING_MS)) {
       periodMs = Math.min(periodMs, report.knowsPositions() ? STARTING_INFO_PERIOD_MS : 1000);
     }
@@ -169,6 +170,7 @@ abstract sealed class DataNode extends Instance permits MonitoredPrimary, Monito
     primary().lendsWrites |= report.needsLease;
     takeReport(report, roleChanged, nowMs);
     if (!isReleased()) {
+      primary().strong.reported(this);
       step();
     }
   }

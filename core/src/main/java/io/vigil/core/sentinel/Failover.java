@@ -51,6 +51,11 @@ final class Failover {
   /** A fence this old has lost its leader. */
   private static final int ABANDONED_FENCE_MS = 5_000;
 
+  /**
+   * In strong mode a second leader can do no harm, so no step waits longer than this for another.
+   */
+  private static final int STRONG_WAIT_MS = 2_000;
+
   private final Sentinel sentinel;
   private final MonitoredPrimary primary;
 
@@ -73,6 +78,11 @@ final class Failover {
 
   /** This election finishes what an earlier leader began. */
   private boolean resolvesFence;
+
+  /**
+   * In strong mode, when the nominated replica last reported on its election; 0 if there is none.
+   */
+  private long nomineeHeardMs;
 
   private boolean voteDurable;
   private MonitoredReplica promoted;
@@ -143,6 +153,16 @@ final class Failover {
     return state == FailoverState.WAIT_START && voteDurable;
   }
 
+  /** True while the primary itself hands over. */
+  boolean isHandingOver() {
+    return handoverEndsMs != 0 && state == FailoverState.WAIT_PROMOTION;
+  }
+
+  /** True if the chosen replica is promoted once its INFO says so. A nominee has to be elected. */
+  boolean awaitsRole() {
+    return state == FailoverState.WAIT_PROMOTION && nomineeHeardMs == 0;
+  }
+
   MonitoredReplica promoted() {
     return promoted;
   }
@@ -209,6 +229,9 @@ final class Failover {
 
   private boolean waitsForOthers(long nowMs, Deadline deadline) {
     long dueMs = retryMs != 0 ? retryMs : lastAttemptMs + primary.failoverTimeoutMs * 2;
+    if (primary.strong.isActive()) {
+      dueMs = Math.min(dueMs, Math.max(lastAttemptMs, lastVoteMs) + STRONG_WAIT_MS);
+    }
     if (nowMs >= dueMs) {
       return false;
     }
@@ -303,12 +326,19 @@ final class Failover {
   }
 
   private long electionTimeoutMs() {
-    return Math.min(sentinel.timings().electionTimeoutMs, primary.failoverTimeoutMs);
+    return Math.min(sentinel.timings().electionTimeoutMs, stepTimeoutMs());
+  }
+
+  private long stepTimeoutMs() {
+    return primary.strong.isActive()
+        ? Math.min(STRONG_WAIT_MS, primary.failoverTimeoutMs)
+        : primary.failoverTimeoutMs;
   }
 
   private void enter(FailoverState next, long nowMs) {
     state = next;
     stateSinceMs = nowMs;
+    nomineeHeardMs = 0;
   }
 
   /** Takes every step that can be taken now. */
@@ -374,6 +404,8 @@ final class Failover {
     } else if (isPrimaryBack() && !resolvesFence) {
       abort("-failover-abort-master-is-back", nowMs);
       retryMs = nowMs; // should it go again, nobody else may stand for a while
+    } else if (primary.strong.isActive()) {
+      selectNominee(nowMs);
     } else {
       if (fencing == null) {
         fencing = new Fencing(primary, epoch, nowMs);
@@ -382,6 +414,50 @@ final class Failover {
         selectFenced(new Candidates(primary, nowMs), nowMs, deadline);
       }
     }
+  }
+
+  private void selectNominee(long nowMs) {
+    fencing = null;
+    MonitoredReplica best = bestReplica(nowMs);
+    boolean tried = best == null || best.lostElectionMs >= lastAttemptMs;
+    if (tried
+        && !primary.reportedPrimary
+        && primary.report.priority != 0
+        && primary.takesOrders()) {
+      // The node at the primary's address has come back as a replica.
+      primary.strong.nominate(primary, () -> true, won -> primary.requestInfo());
+    }
+    select(tried ? null : best, nowMs);
+  }
+
+  private void nominate(long nowMs) {
+    long orderedIn = epoch;
+    MonitoredReplica nominee = promoted;
+    sentinel.events().notice("+failover-state-wait-promotion", nominee, "");
+    enter(FailoverState.WAIT_PROMOTION, nowMs);
+    nomineeHeardMs = nowMs;
+    primary.strong.nominate(
+        nominee,
+        () -> {
+          boolean wanted = epoch == orderedIn && promoted == nominee && nomineeHeardMs != 0;
+          nomineeHeardMs = wanted ? sentinel.nowMs() : nomineeHeardMs;
+          return wanted;
+        },
+        won -> {
+          if (won) {
+            promotionSeen();
+          } else {
+            tryNextNominee(sentinel.nowMs());
+            primary.step();
+          }
+        });
+  }
+
+  private void tryNextNominee(long nowMs) {
+    promoted.lostElectionMs = nowMs;
+    promoted.promoted = false;
+    promoted = null;
+    enter(FailoverState.SELECT_REPLICA, nowMs);
   }
 
   private boolean isPrimaryBack() {
@@ -459,12 +535,17 @@ final class Failover {
 
   /** The replica to promote, or null when none is fit. */
   MonitoredReplica bestReplica(long nowMs) {
+    if (primary.strong.isActive()) {
+      return primary.strong.candidates(nowMs).stream().findFirst().orElse(null);
+    }
     return new Candidates(primary, nowMs).preferred();
   }
 
   /** How many replicas could be promoted now. */
   int fitReplicas(long nowMs) {
-    return new Candidates(primary, nowMs).count();
+    return primary.strong.isActive()
+        ? primary.strong.candidates(nowMs).size()
+        : new Candidates(primary, nowMs).count();
   }
 
   private void promotionRefused(long orderedIn) {
@@ -481,6 +562,8 @@ final class Failover {
       askForHandover(nowMs);
     } else if (triesHandover) {
       abort("-failover-abort-master-is-away", nowMs);
+    } else if (fencing == null) {
+      nominate(nowMs);
     } else if (fencing.promote(promoted, () -> promotionRefused(orderedIn))) {
       sentinel.events().notice("+failover-state-wait-promotion", promoted, "");
       enter(FailoverState.WAIT_PROMOTION, nowMs);
@@ -566,6 +649,13 @@ final class Failover {
   }
 
   private void awaitPromotion(long nowMs, Deadline deadline) {
+    if (nomineeHeardMs != 0) {
+      if (!promoted.answers(nowMs) || nowMs - nomineeHeardMs > STRONG_WAIT_MS) {
+        tryNextNominee(nowMs);
+      }
+      deadline.at(nowMs + REPORT_WAIT_MS);
+      return;
+    }
     if (handoverEndsMs != 0 && nowMs >= handoverEndsMs) {
       tellNoHandover("it takes too long");
       promoteAlone(nowMs);
@@ -659,7 +749,7 @@ final class Failover {
       busy += isBusy(replica) ? 1 : 0;
     }
     for (MonitoredReplica replica : primary.replicas.values()) {
-      if (busy >= primary.parallelSyncs) {
+      if (busy >= primary.parallelSyncs && !primary.strong.isActive()) {
         break;
       }
       boolean waiting =
@@ -678,7 +768,7 @@ final class Failover {
   }
 
   private void detectEnd(long nowMs, Deadline deadline) {
-    if (promoted.subjectivelyDown) {
+    if (promoted.subjectivelyDown && !primary.strong.isActive()) {
       return;
     }
     int left = 0;
@@ -689,7 +779,7 @@ final class Failover {
               || replica.subjectivelyDown;
       left += settled ? 0 : 1;
     }
-    boolean late = nowMs - stateSinceMs > primary.failoverTimeoutMs;
+    boolean late = nowMs - stateSinceMs > stepTimeoutMs();
     if (late) {
       sentinel.events().warning("+failover-end-for-timeout", primary, "");
     }
@@ -700,7 +790,7 @@ final class Failover {
     if (late) {
       tellTheRest(nowMs);
     }
-    deadline.at(stateSinceMs + primary.failoverTimeoutMs + 1);
+    deadline.at(stateSinceMs + stepTimeoutMs() + 1);
   }
 
   private void tellTheRest(long nowMs) {

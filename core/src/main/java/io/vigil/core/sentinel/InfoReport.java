@@ -1,5 +1,6 @@
 package io.vigil.core.sentinel;
 
+import io.vigil.core.consensus.ConsensusState;
 import io.vigil.core.propagation.Position;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,12 @@ final class InfoReport {
   /** The epoch of a fence that stands; 0 if there is none. */
   long fenceEpoch;
 
+  ConsensusState consensus = ConsensusState.OFF;
+  long voters;
+  long viewVersion;
+  long unavailableMs;
+  boolean isVoter;
+
   private long streamOffset;
   private boolean synced;
   private boolean hasKeys;
@@ -65,6 +72,26 @@ final class InfoReport {
   /** It has not loaded its files yet, so its group and position are unknown. */
   boolean isStarting() {
     return restartCheck.equals("loading");
+  }
+
+  boolean isStrongMember() {
+    return voters > 0 && consensus != ConsensusState.OFF;
+  }
+
+  /**
+   * Its group was switched back, or it serves replicas asynchronously after a change of its file.
+   */
+  boolean hasLeftStrongMode() {
+    return voters == 0
+        && consensus == ConsensusState.OFF
+        && (viewVersion > 0 || (!replicas.isEmpty() && !isBehind()));
+  }
+
+  /** It is a primary in strong mode that serves no data. */
+  boolean awaitsQuorum() {
+    return consensus != ConsensusState.OFF
+        && consensus != ConsensusState.FOLLOWING
+        && consensus != ConsensusState.SERVING;
   }
 
   boolean awaitsReplicas() {
@@ -107,6 +134,11 @@ final class InfoReport {
       case "vigil_group_id" -> groupId = Position.isId(value) ? value : null;
       case "vigil_epoch" -> epoch = number(value, 0);
       case "vigil_fence_epoch" -> fenceEpoch = number(value, 0);
+      case "vigil_consensus_state" -> consensus = ConsensusState.named(value);
+      case "vigil_voters" -> voters = number(value, 0);
+      case "vigil_view_version" -> viewVersion = number(value, 0);
+      case "vigil_unavailable_ms" -> unavailableMs = number(value, 0);
+      case "vigil_is_voter" -> isVoter = value.equals("1");
       case "vigil_synced" -> synced = value.equals("1");
       case "vigil_restart_check" -> restartCheck = value;
       case "replica_announced" -> announced = !value.equals("0");

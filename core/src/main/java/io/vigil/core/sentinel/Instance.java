@@ -141,7 +141,15 @@ abstract sealed class Instance permits DataNode, OtherSentinel {
     if (this instanceof DataNode node && node.identity.isStranger()) {
       return;
     }
-    if (text.startsWith("PONG") || text.startsWith("LOADING") || text.startsWith("MASTERDOWN")) {
+    if (text.startsWith("NOQUORUM")
+        && this instanceof DataNode node
+        && !node.report.awaitsQuorum()) {
+      node.requestInfo();
+    }
+    if (text.startsWith("PONG")
+        || text.startsWith("LOADING")
+        || text.startsWith("NOQUORUM")
+        || text.startsWith("MASTERDOWN")) {
       link.lastAvailableMs = nowMs;
       link.hasAnswered = true;
       link.activePingMs = 0;

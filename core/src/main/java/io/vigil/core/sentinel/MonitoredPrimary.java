@@ -1,5 +1,6 @@
 package io.vigil.core.sentinel;
 
+import io.vigil.core.consensus.ConsensusState;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -62,6 +63,7 @@ final class MonitoredPrimary extends DataNode {
   final Membership members = new Membership(this);
   final FormerPrimaries formerPrimaries = new FormerPrimaries(this);
   final QuorumCheck quorumCheck = new QuorumCheck(this);
+  final StrongGroup strong = new StrongGroup(this);
   final WriteLoans loans;
   final Failover failover;
   private long watchedSinceMs;
@@ -196,7 +198,8 @@ final class MonitoredPrimary extends DataNode {
 
   /** The node that may write, as far as this Sentinel knows; null while that changes. */
   DataNode writer() {
-    if (failover.promoted() == null) {
+    // A primary that hands over pauses its writers itself, and needs its lease until then.
+    if (failover.promoted() == null || (failover.isHandingOver() && reportedPrimary)) {
       return this;
     }
     return hasSwitched() ? failover.promoted() : null;
@@ -248,7 +251,10 @@ final class MonitoredPrimary extends DataNode {
    * whoever was behind it could have told. Null when there is none.
    */
   private MonitoredReplica successor(long nowMs, Deadline deadline) {
-    if (reportedPrimary || reportedSuccessor == null || failover.inProgress()) {
+    if (reportedPrimary
+        || reportedSuccessor == null
+        || report.awaitsQuorum()
+        || failover.inProgress()) {
       return null;
     }
     MonitoredReplica successor = findReplica(reportedSuccessor);
@@ -292,12 +298,17 @@ final class MonitoredPrimary extends DataNode {
   @Override
   boolean isWrong(long nowMs, Deadline deadline) {
     long wrongRoleMs = downAfterMs + infoPeriodMs() * 2;
-    boolean wrongRole = !reportedPrimary && nowMs - roleReportedSinceMs > wrongRoleMs;
+    boolean catchesUp = report.consensus == ConsensusState.SYNCING;
+    boolean wrongRole = !reportedPrimary && !catchesUp && nowMs - roleReportedSinceMs > wrongRoleMs;
     boolean rebootedTooLong = rebooting && nowMs - rebootSinceMs > rebootDownAfterMs;
     if (rebooting) {
       deadline.at(rebootSinceMs + rebootDownAfterMs + 1);
     }
-    return wrongRole || rebootedTooLong || report.isBehind() || super.isWrong(nowMs, deadline);
+    return wrongRole
+        || rebootedTooLong
+        || strong.isPrimaryStuck()
+        || report.isBehind()
+        || super.isWrong(nowMs, deadline);
   }
 
   @Override

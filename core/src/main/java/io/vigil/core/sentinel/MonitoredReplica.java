@@ -1,5 +1,6 @@
 package io.vigil.core.sentinel;
 
+import io.vigil.core.consensus.ConsensusState;
 import java.util.Objects;
 
 /** A replica of a monitored primary, or the instance that is being promoted in its place. */
@@ -18,6 +19,7 @@ final class MonitoredReplica extends DataNode {
   private long broughtBackMs = Long.MIN_VALUE / 2;
   private long reconfigurationSentMs;
   boolean promoted;
+  long lostElectionMs = Long.MIN_VALUE / 2;
 
   long linkDownMs;
   String reportedPrimaryHost;
@@ -78,6 +80,7 @@ final class MonitoredReplica extends DataNode {
             || primary.failover.inProgress()
             || linkDownMs != 0
             || (!linkUp && report.knowsPositions())
+            || (report.consensus != ConsensusState.OFF && !report.isVoter)
             || fenceEpoch != 0
             || primary.identity.awaitsReplicas()
             || reportedPrimary;
@@ -146,7 +149,7 @@ final class MonitoredReplica extends DataNode {
    */
   private void correct(InfoReport report, long nowMs) {
     if (report.isPrimary) {
-      if (promoted && primary.failover.state() == FailoverState.WAIT_PROMOTION) {
+      if (promoted && primary.failover.awaitsRole()) {
         primary.failover.promotionSeen();
       } else if (!promoted) {
         demoteWhenAstray(nowMs);
@@ -208,6 +211,7 @@ final class MonitoredReplica extends DataNode {
             && !primary.failover.inProgress()
             && !primary.hasUnresolvedFence(0, nowMs)
             && primary.looksSane(nowMs)
+            && report.consensus != ConsensusState.SERVING
             && noDownFor(patienceMs, nowMs)
             && nowMs - sinceMs > patienceMs
             && nowMs - broughtBackMs > againMs

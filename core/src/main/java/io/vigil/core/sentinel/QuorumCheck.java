@@ -53,6 +53,10 @@ final class QuorumCheck {
           "But no replica can be promoted: each is down, out of date, not yet synchronized or has"
               + " priority 0");
     }
+    String minority = group.strong.obstacle(sentinel.nowMs());
+    if (minority != null) {
+      notes.add(minority);
+    }
     boolean ok = sentences.isEmpty();
     if (ok) {
       sentences.add("Quorum and failover authorization can be reached");
@@ -98,7 +102,7 @@ final class QuorumCheck {
   /** Logs a lasting obstacle once, and its end. */
   void logChanges(long nowMs) {
     Result result = run();
-    if (result.ok && !lacksCandidate()) {
+    if (result.ok && !lacksCandidate() && group.strong.obstacle(nowMs) == null) {
       lastOkMs = nowMs;
       if (logged != null) {
         logged = null;

@@ -604,6 +604,7 @@ public final class Sentinel {
     primary.groupId = null;
     primary.restart(primary.currentAddress(), List.of());
     primary.members.reset();
+    primary.strong.formed = false;
     primary.formerPrimaries.clear();
     events.warning("+reset-master", primary, "");
     primary.step();

@@ -26,6 +26,10 @@ public final class ClientPause {
     STALE,
     /** Clients wait for the end of a role change; replication goes on. */
     ROLE_SWITCH,
+    /** In strong mode, clients wait briefly for an election; replication goes on. */
+    ELECTION,
+    /** In strong mode, a primary that may not serve changes no data. */
+    NO_QUORUM,
     /** A replica catches up: the stream may move on its own meanwhile. */
     BACKLOG
   }
@@ -82,7 +86,10 @@ public final class ClientPause {
 
   /** True while a pause stands in which neither blocked clients nor our own primary may write. */
   public boolean freezesStream() {
-    int flowing = (isActive(Purpose.BACKLOG) ? 1 : 0) + (isActive(Purpose.ROLE_SWITCH) ? 1 : 0);
+    int flowing =
+        (isActive(Purpose.BACKLOG) ? 1 : 0)
+            + (isActive(Purpose.ROLE_SWITCH) ? 1 : 0)
+            + (isActive(Purpose.ELECTION) ? 1 : 0);
     return holds.size() > flowing;
   }
 

@@ -164,7 +164,8 @@ public final class DataInvocation extends Invocation {
     begin(own, words, origin);
     become(words, command);
     client = caller;
-    this.recipients = recipients;
+    // In strong mode a write that is not replicated could be acknowledged and lost.
+    this.recipients = keyspace.isLinearizable() ? Recipients.ALL : recipients;
     dispatcher.beginBurst(); // The time of the script's own code is not this command's.
     return dispatcher.call(this);
   }

@@ -404,6 +404,13 @@ public final class Settings {
       number("vigil-min-replicas-to-answer", 0, INT_MAX, 0);
 
   /**
+   * With strong, commands on the primary are linearizable and a write is acknowledged only once a
+   * majority of the data nodes has it.
+   */
+  public final ChoiceDirective vigilConsistency =
+      choice("vigil-consistency", "async", "async", "strong");
+
+  /**
    * Sentinels that must grant a primary a lease before it accepts writes. A majority prevents split
    * brain; 0 disables leases. Not allowed in cluster mode.
    */

@@ -604,6 +604,17 @@ public final class AppendOnlyFile {
     return state == State.ON && writer.isSynced(mark);
   }
 
+  /** Writes what waits; true if all data and their view are then on the device. */
+  public boolean isDurable() {
+    writer.write(false);
+    return state == State.ON && writer.isFlushed();
+  }
+
+  /** Forces all data and their exact position to the device; false if that is not possible now. */
+  public boolean force() {
+    return state == State.ON && writer.finish();
+  }
+
   /** Offset of the replication stream up to which all is on the device; -1 while not on. */
   public long syncedOffset() {
     return state == State.ON ? writer.syncedOffset() : -1;

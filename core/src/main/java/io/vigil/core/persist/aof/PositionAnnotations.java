@@ -8,6 +8,7 @@ import io.vigil.core.propagation.Position;
  * <pre>
  *   #POS:group:epoch:id:offset:database:flags   first in a file, and when more than the offset changes
  *   #OFF:offset                                 after every other batch of commands
+ * #VIEW:text, then #VIEW+text ...            in strong mode, before a #POS with other voters
  * </pre>
  *
  * An annotation describes everything before it. Commands after the last one (a torn write, or
@@ -17,7 +18,17 @@ public final class PositionAnnotations {
   private static final String FULL = "#POS:";
   private static final String OFFSET = "#OFF:";
 
+  private static final String VIEW = "#VIEW:";
+  private static final String VIEW_CONTINUED = "#VIEW+";
+
+  /** Redis cannot load a line of 1,024 bytes. */
+  private static final int VIEW_LINE_CHARS = 900;
+
   private Position last;
+
+  /** The view that the next full position has; it counts only once that has been read. */
+  private final StringBuilder view = new StringBuilder();
+
   private boolean commandsFollow;
 
   /** The line that records {@code position}, or null if the file already ends with it. */
@@ -26,8 +37,26 @@ public final class PositionAnnotations {
       return null;
     }
     boolean offsetOnly = differsInOffsetOnly(position);
-    reset(position);
-    return (offsetOnly ? OFFSET + position.offset() : FULL + position.encode()) + "\r\n";
+    String voters = changesView(position) ? viewLines(position.view()) : "";
+    last = position;
+    commandsFollow = false;
+    return voters + (offsetOnly ? OFFSET + position.offset() : FULL + position.encode()) + "\r\n";
+  }
+
+  /** True if the annotation of {@code position} must be fsynced even without a command. */
+  boolean changesView(Position position) {
+    return !position.view().equals(last == null ? "" : last.view());
+  }
+
+  private static String viewLines(String text) {
+    StringBuilder lines = new StringBuilder();
+    for (int at = 0; at == 0 || at < text.length(); at += VIEW_LINE_CHARS) {
+      lines
+          .append(at == 0 ? VIEW : VIEW_CONTINUED)
+          .append(text, at, Math.min(text.length(), at + VIEW_LINE_CHARS))
+          .append("\r\n");
+    }
+    return lines.toString();
   }
 
   /** True if only PING, PUBLISH and the like have moved the stream since the last annotation. */
@@ -41,6 +70,7 @@ public final class PositionAnnotations {
 
   /** Starts over from {@code position}, which may be null. */
   public void reset(Position position) {
+    view.replace(0, view.length(), position == null ? "" : position.view());
     last = position;
     commandsFollow = false;
   }
@@ -53,11 +83,16 @@ public final class PositionAnnotations {
   /** An annotation was read. Malformed ones and those of other kinds are skipped. */
   public void read(String line) {
     if (line.startsWith(FULL)) {
-      reset(Position.parse(line.substring(FULL.length())));
+      Position read = Position.parse(line.substring(FULL.length()));
+      reset(read == null || !read.has(Position.HAS_VIEW) ? read : read.withView(view.toString()));
+    } else if (line.startsWith(VIEW) || line.startsWith(VIEW_CONTINUED)) {
+      view.setLength(line.startsWith(VIEW) ? 0 : view.length());
+      view.append(line, VIEW.length(), line.length());
     } else if (line.startsWith(OFFSET) && last != null) {
       long offset = Position.number(line.substring(OFFSET.length()));
       if (offset >= 0) {
-        reset(last.at(offset));
+        last = last.at(offset);
+        commandsFollow = false;
       }
     }
   }

@@ -228,7 +228,7 @@ final class SegmentWriter implements AofSink {
     // Losing an annotation alone loses no data, so it is not worth an fsync or a wait for one.
     boolean staysSynced = !hasEffects && syncedBytes == fileBytes;
     if (writeFailure == null && (hasEffects || force || pendingSyncs == 0)) {
-      annotate(force);
+      staysSynced &= !annotate(force);
     }
     if (!buffer.isEmpty() && !writeBuffer()) {
       return;
@@ -240,16 +240,19 @@ final class SegmentWriter implements AofSink {
     }
   }
 
-  private void annotate(boolean force) {
+  /** True if the annotation has a new view, which is as important as data. */
+  private boolean annotate(boolean force) {
     Position current = position.get();
     if (current == null
         || (!force && annotations.hasSameData(current) && !recordsEveryOffset.getAsBoolean())) {
-      return;
+      return false;
     }
+    boolean newView = annotations.changesView(current);
     String line = annotations.next(current);
     if (line != null) {
       buffer.write(line.getBytes(StandardCharsets.ISO_8859_1));
     }
+    return newView;
   }
 
   private boolean syncsAlways() {
@@ -457,6 +460,11 @@ final class SegmentWriter implements AofSink {
   /** Why changes cannot be made to last, or null. */
   String failure() {
     return writeFailure != null ? writeFailure : syncFailure;
+  }
+
+  /** True if nothing waits to be written or fsynced. */
+  boolean isFlushed() {
+    return buffer.isEmpty() && syncedBytes == fileBytes && pendingSyncs == 0;
   }
 
   /** Length of the file. */

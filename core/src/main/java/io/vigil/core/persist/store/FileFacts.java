@@ -15,6 +15,7 @@ public final class FileFacts {
   private int streamDatabase = -1;
   private long keysLoaded;
   private Position position;
+  private String view = "";
 
   public FileFacts(Log log, long nowMs) {
     this.log = log;
@@ -25,6 +26,7 @@ public final class FileFacts {
   public void aux(String name, String value) {
     switch (name) {
       case Position.RDB_FIELD -> position = Position.parse(value);
+      case Position.RDB_VIEW_FIELD -> view = value;
       case "repl-stream-db" -> streamDatabase = (int) number(value, -1);
       case "repl-id" -> replicationId = value.length() == 40 ? value : null;
       case "repl-offset" -> replicationOffset = number(value, -1);
@@ -76,11 +78,16 @@ public final class FileFacts {
   /** The position of the file's data; for a stock file without group and epoch. Null if unknown. */
   public Position position() {
     if (position != null || !knowsHistory()) {
-      return position;
+      return position == null ? null : position.withView(view);
     }
     return new Position("", 0, replicationId, replicationOffset, Math.max(0, streamDatabase), "")
         .with(Position.EXACT, true)
         .with(Position.SYNCED, true);
+  }
+
+  /** The voters of strong mode, or the empty string. */
+  public String view() {
+    return view;
   }
 
   /** The database selected in the stream; -1 when the file does not say. */

@@ -53,6 +53,9 @@ public final class ScanCommands {
     ReplyWriter.Deferred count = call.reply().deferred();
     long[] found = {0};
     Database database = call.database();
+    if (call.keyspace().isLinearizable()) {
+      deleteExpired(database);
+    }
     database.forEach(
         record -> {
           if (!database.isHidden(record) && database.slotKeys().isServed(record)) {
@@ -64,6 +67,20 @@ public final class ScanCommands {
           }
         });
     call.reply().setArray(count, found[0]);
+  }
+
+  private static void deleteExpired(Database database) {
+    List<byte[]> keys = new ArrayList<>();
+    long cursor = 0;
+    do {
+      keys.clear();
+      cursor = database.scan(cursor, 1024, keys);
+      for (byte[] key : keys) {
+        if (database.peek(key, 0, key.length) == 0) {
+          database.lookupWrite(key, 0, key.length);
+        }
+      }
+    } while (cursor != 0);
   }
 
   static final CommandSpec SCAN =

@@ -1,0 +1,168 @@
+package io.vigil.core.cluster;
+
+import io.vigil.core.consensus.Consensus;
+import io.vigil.core.link.RespLink;
+import io.vigil.core.resp.Reply;
+import io.vigil.core.spec.CommandError;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Moves slots between the ledgers of two strong shards by two-phase commit. Each step commits in
+ * its shard's log before the other shard hears of it, so any later primary can finish the transfer.
+ *
+ * <pre>
+ * 1. target: incoming, after the last key
+ * 2. source: outgoing, slots no longer owned        the decision
+ * 3. target: slots owned, incoming removed          or only removed, if the source knows nothing
+ * 4. source: outgoing removed
+ * </pre>
+ */
+final class SlotTransfers {
+  private static final long ASK_EVERY_MS = 100;
+  private static final long TIMEOUT_MS = 1_500;
+  private static final String OUTGOING = "outgoing";
+  private static final String PENDING = "pending";
+  private static final String UNKNOWN = "unknown";
+
+  private final Cluster cluster;
+  private final StrongShard shard;
+  private final Map<String, Inquiry> inquiries = new LinkedHashMap<>();
+
+  SlotTransfers(Cluster cluster, StrongShard shard) {
+    this.cluster = cluster;
+    this.shard = shard;
+  }
+
+  void prepare(SlotMigration migration, String sourceGroup) {
+    shard.record(
+        shard
+            .ledger()
+            .with(
+                new SlotLedger.Transfer(
+                    migration.name, true, sourceGroup, migration.sourceId, migration.slots)));
+  }
+
+  void release(SlotMigration migration, String targetGroup) {
+    SlotLedger.Transfer transfer =
+        new SlotLedger.Transfer(
+            migration.name, false, targetGroup, migration.targetId, migration.slots);
+    shard.record(shard.ledger().withOwned(migration.slots, false).with(transfer));
+  }
+
+  void accept(String name) {
+    SlotLedger.Transfer transfer = shard.ledger().find(name);
+    if (transfer != null) {
+      shard.record(shard.ledger().withOwned(transfer.slots(), true).without(transfer));
+    }
+  }
+
+  /** Answers the other shard. The reply waits for a commit, so a deposed primary sends none. */
+  String outcome(String group, String name) {
+    Consensus consensus = shard.consensus;
+    boolean dissolved = !consensus.view().isActive() && cluster.map.myself().isPrimary();
+    if (!consensus.view().group().equals(group) || !(consensus.isServing() || dissolved)) {
+      throw new CommandError("ERR This node is not the serving primary of that shard");
+    }
+    shard.log.holdReplyUntilCommit();
+    SlotLedger.Transfer transfer = shard.ledger().find(name);
+    if (transfer != null) {
+      return transfer.incoming() ? PENDING : OUTGOING;
+    }
+    return cluster.migrations.isRunning(name) ? PENDING : UNKNOWN;
+  }
+
+  /** Asks about the committed transfers whose migration link is gone. */
+  void resolve() {
+    List<SlotLedger.Transfer> open =
+        shard.consensus.isServing() ? shard.ledger().transfers() : List.of();
+    for (Inquiry inquiry : List.copyOf(inquiries.values())) {
+      if (!open.contains(inquiry.transfer)) {
+        inquiries.remove(inquiry.transfer.name()).close();
+      }
+    }
+    for (SlotLedger.Transfer transfer : open) {
+      if (shard.consensus.isViewFinal() && !cluster.migrations.isRunning(transfer.name())) {
+        inquiries.computeIfAbsent(transfer.name(), name -> new Inquiry(transfer)).ask();
+      }
+    }
+  }
+
+  private final class Inquiry implements RespLink.Events {
+    private final SlotLedger.Transfer transfer;
+    private RespLink link;
+    private long askedMs = ClusterNode.NEVER;
+    private int attempts;
+
+    Inquiry(SlotLedger.Transfer transfer) {
+      this.transfer = transfer;
+    }
+
+    void ask() {
+      if (cluster.nowMs() - askedMs < (link == null ? ASK_EVERY_MS : TIMEOUT_MS)) {
+        return;
+      }
+      close();
+      askedMs = cluster.nowMs();
+      ClusterNode node = nextNode();
+      if (node != null && node.hasAddress()) {
+        link = shard.log.connect(StrongShard.endpoint(node), this);
+      }
+    }
+
+    /** The recorded node may be gone, so every other attempt tries one of all primaries. */
+    private ClusterNode nextNode() {
+      ClusterNode known = cluster.map.find(transfer.node());
+      if (attempts++ % 2 == 0 && known != null && !known.isDoubted()) {
+        return known.shardPrimary();
+      }
+      List<ClusterNode> primaries =
+          cluster.map.nodes().stream()
+              .filter(node -> node.isPrimary() && node.isConnected() && !node.isDoubted())
+              .toList();
+      return primaries.isEmpty()
+          ? null
+          : primaries.get(Math.floorMod(attempts / 2, primaries.size()));
+    }
+
+    @Override
+    public void opened() {
+      List<String> authentication = shard.log.authentication();
+      if (!authentication.isEmpty()) {
+        // If this fails and matters, the question fails too.
+        link.send(reply -> {}, authentication.toArray(String[]::new));
+      }
+      link.send(
+          this::answered,
+          SlotMigrations.sentence(List.of("OUTCOME", transfer.group(), transfer.name())));
+    }
+
+    private void answered(Reply reply) {
+      close();
+      if (!(reply instanceof Reply.Bulk answer)) {
+        cluster.log.verbose(
+            "No outcome of the slot migration " + transfer.name() + " yet: " + reply);
+      } else if (shard.consensus.isServing() && shard.ledger().find(transfer.name()) != null) {
+        if (answer.text().equals(UNKNOWN)) {
+          shard.record(shard.ledger().without(transfer));
+        } else if (answer.text().equals(OUTGOING) && transfer.incoming()) {
+          cluster.log.notice("Completing the interrupted slot migration " + transfer.name() + ".");
+          accept(transfer.name());
+        }
+      }
+    }
+
+    @Override
+    public void closed(String reason) {
+      link = null;
+    }
+
+    void close() {
+      if (link != null) {
+        link.close();
+        link = null;
+      }
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package io.vigil.core.consensus;
+
+import static io.vigil.core.spec.ArgumentSpec.Type.STRING;
+import static io.vigil.core.spec.ArgumentSpec.arg;
+import static io.vigil.core.spec.CommandSpec.command;
+
+import io.vigil.core.command.common.Help;
+import io.vigil.core.command.common.Invocation;
+import io.vigil.core.spec.CommandError;
+import io.vigil.core.spec.CommandFlag;
+import io.vigil.core.spec.CommandGroup;
+import io.vigil.core.spec.CommandSpec;
+import java.util.List;
+
+/** CONSISTENCY: the two decisions that strong mode leaves to the operator. */
+public final class ConsistencyCommand {
+  private static final List<String> HELP =
+      List.of(
+          "ACCEPT-LOSS",
+          "    Make this node the primary and only voter. Writes that it lacks are lost.",
+          "REMOVE <voter>",
+          "    Remove a voter that is gone for good, by its id or name in INFO replication.");
+
+  private final Consensus node;
+
+  public ConsistencyCommand(Consensus node) {
+    this.node = node;
+  }
+
+  public CommandSpec spec() {
+    return declare("consistency", -2)
+        .summary("Manages the voters of a strongly consistent group.")
+        .container(
+            change("accept-loss", 2)
+                .summary("Forces a promotion without a majority, accepting data loss.")
+                .handler(this::acceptLoss),
+            declare("help", 2)
+                .flags(CommandFlag.LOADING, CommandFlag.STALE)
+                .summary("Lists the subcommands.")
+                .handler((Invocation in) -> Help.reply(in, HELP)),
+            change("remove", 3)
+                .arguments(arg("voter", STRING))
+                .summary("Removes an offline voter.")
+                .handler(this::remove));
+  }
+
+  private static CommandSpec.Builder declare(String name, int arity) {
+    return command(name).group(CommandGroup.SERVER).since("7.0.0").arity(arity).complexity("O(1)");
+  }
+
+  private static CommandSpec.Builder change(String name, int arity) {
+    return declare(name, arity)
+        .flags(
+            CommandFlag.ADMIN,
+            CommandFlag.NOSCRIPT,
+            CommandFlag.STALE,
+            CommandFlag.NO_MULTI,
+            CommandFlag.NO_ASYNC_LOADING);
+  }
+
+  private void acceptLoss(Invocation in) {
+    if (!node.takesPart()) {
+      throw new CommandError("ERR This node is not set to vigil-consistency strong");
+    }
+    if (node.isServing()) {
+      throw new CommandError("ERR This primary has a majority, so there is no loss to accept");
+    }
+    if (node.handshakes().isVoting() && node.log.isSourceResponsive()) {
+      throw new CommandError("ERR This replica is connected to its primary. Run the command there");
+    }
+    in.reply().ok(); // First, because a promotion disconnects the clients.
+    node.manager.takeOver();
+    node.acceptLoss();
+  }
+
+  private void remove(Invocation in) {
+    Leadership leadership = node.leadership();
+    if (leadership == null || !leadership.isEstablished()) {
+      throw new CommandError(
+          "ERR Only the elected primary of a strongly consistent group can remove a voter");
+    }
+    String wanted = in.text(2);
+    List<View.Voter> named =
+        node.view().voters().stream()
+            .filter(each -> each.id().equals(wanted) || each.name().equals(wanted))
+            .toList();
+    if (named.isEmpty()) {
+      throw new CommandError("ERR No such voter. INFO replication lists them");
+    }
+    View.Voter voter =
+        named.stream()
+            .filter(each -> !leadership.isOnItsWay(each.id()))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new CommandError(
+                        "ERR That voter is online. Set it to vigil-consistency async, or shut it"
+                            + " down first"));
+    View next = node.view().without(voter);
+    if (!next.hasMajority(leadership::isOnline)) {
+      throw new CommandError("ERR No majority of the remaining voters is online");
+    }
+    if (!leadership.isViewCommitted()) {
+      throw new CommandError("TRYAGAIN The previous change of voters has not committed yet");
+    }
+    node.change(next);
+    node.log.holdReplyUntilCommit();
+    in.reply().ok();
+  }
+}

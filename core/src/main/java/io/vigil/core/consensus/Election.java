@@ -1,0 +1,282 @@
+package io.vigil.core.consensus;
+
+import io.vigil.core.base.PlantedBug;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * One node's attempt to become the elected primary.
+ *
+ * <pre>
+ * poll the peers --a majority replies--> request votes --a majority is not ahead--> elected
+ *                                           |    ^
+ *                                           '----' catch up from a voter that is ahead
+ * </pre>
+ *
+ * The poll changes nothing, so a node that cannot win disturbs nobody. Only a nominated node
+ * catches up or competes with another candidate. Any other primary reports that it is behind.
+ */
+final class Election {
+  private static final long POLL_MS = 100;
+
+  /** An attempt ends after this long without progress. */
+  private static final long PATIENCE_MS = 1_500;
+
+  /** A primary that is behind leaves its manager this long to replace it, then catches up. */
+  private static final long REPLACEMENT_MS = 5_000;
+
+  /** A vote, with the time until which an earlier primary may still serve reads. */
+  private record Vote(Status voter, long leaseEndsMs) {}
+
+  private final Consensus node;
+  private final long startedMs;
+
+  /** Whom this node followed before; null if it was a primary. */
+  private final Endpoint formerSource;
+
+  private final Map<String, Vote> votes = new LinkedHashMap<>();
+  private boolean nominated;
+  private long progressMs;
+  private long lastOffset;
+  private long notBeforeMs;
+  private long behindSinceMs = Long.MAX_VALUE;
+
+  /** The epoch in which votes are being requested, or 0. */
+  private long epoch;
+
+  /** The view of a group that this election forms, or null. */
+  private View proposal;
+
+  private Endpoint catchUpSource;
+  private String obstacle = "an election is under way";
+
+  Election(Consensus node) {
+    this.node = node;
+    this.startedMs = node.nowMs();
+    this.notBeforeMs = startedMs;
+    this.formerSource = node.log.source();
+  }
+
+  void nominate() {
+    nominated = true;
+    progressMs = node.nowMs();
+    behindSinceMs = Long.MAX_VALUE;
+  }
+
+  boolean isRunning() {
+    return nominated || epoch != 0;
+  }
+
+  boolean isBehind() {
+    return behindSinceMs != Long.MAX_VALUE;
+  }
+
+  boolean isCatchingUp() {
+    return catchUpSource != null;
+  }
+
+  boolean startedAsPrimary() {
+    return formerSource == null;
+  }
+
+  /** What the election is waiting for. */
+  String obstacle() {
+    return obstacle;
+  }
+
+  /** Does what is possible now; false once a replica has given up. */
+  boolean step() {
+    node.peers.poll(POLL_MS, this::request);
+    noteProgress();
+    boolean groupDissolved = isCatchingUp() && node.log.isLinked() && !node.view().isActive();
+    if (isRunning() && (groupDissolved || node.nowMs() - progressMs > PATIENCE_MS)) {
+      nominated = false;
+      withdraw();
+      if (isCatchingUp()) {
+        catchUpSource = null;
+        node.changeSource(formerSource);
+      }
+      return startedAsPrimary();
+    }
+    if (epoch == 0 && mayStand()) {
+      stand();
+    }
+    if (epoch != 0) {
+      countVotes();
+    }
+    return true;
+  }
+
+  private void noteProgress() {
+    if (!isCatchingUp()) {
+      return;
+    }
+    boolean replies =
+        node.peers.members().stream().anyMatch(peer -> peer.address.equals(catchUpSource));
+    if (replies
+        && (node.log.isTransferring()
+            || (epoch != 0 && node.log.offset() != lastOffset && hasVoteAhead()))) {
+      progressMs = node.nowMs();
+    }
+    lastOffset = node.log.offset();
+  }
+
+  private boolean hasVoteAhead() {
+    Status own = node.status();
+    return votes.values().stream().anyMatch(vote -> vote.voter().isAheadOf(own));
+  }
+
+  private List<String> request(Status peer) {
+    // A former primary that is no voter is asked too, so that it stops at once.
+    boolean asked = epoch != 0 && (electorate().contains(peer.id()) || peer.has(Status.LEADING));
+    return asked ? List.of("ELECT", peer.id(), "EPOCH", Long.toString(epoch)) : List.of();
+  }
+
+  private View electorate() {
+    return proposal == null ? node.view() : proposal;
+  }
+
+  // ---- the poll
+
+  private boolean mayStand() {
+    Peers.Peer best = furthestAhead();
+    if (best != null && !nominated) {
+      fallBehind(best);
+      return false;
+    }
+    behindSinceMs = Long.MAX_VALUE;
+    if (!node.view().isActive() && best == null) {
+      String objection = Formation.obstacle(node, node.nowMs() - startedMs);
+      obstacle = objection == null ? obstacle : objection;
+      return objection == null && hasTurn();
+    }
+    if (!node.view().hasMajority(node::replies)) {
+      obstacle = node.describeMissing(node::replies);
+      catchUp(best); // Its view may have voters that this node does not know.
+      return false;
+    }
+    if (best == null && !node.status().has(Status.COMPLETE)) {
+      obstacle = "this node's data are incomplete, and no node that has them replies";
+      return false;
+    }
+    return hasTurn();
+  }
+
+  private boolean hasTurn() {
+    boolean contested = node.hasJustVoted() || node.peers.any(peer -> peer.has(Status.BUSY));
+    return node.nowMs() >= notBeforeMs && (nominated || !contested);
+  }
+
+  /** The peer with the latest log that this node lacks, or null. */
+  private Peers.Peer furthestAhead() {
+    Status own = node.status();
+    Peers.Peer best = null;
+    for (Peers.Peer peer : node.peers.members()) {
+      boolean repairs =
+          own.has(Status.ACTIVE)
+              && !own.has(Status.COMPLETE)
+              && own.objectionTo(peer.status) == null;
+      boolean better =
+          best == null ? repairs || peer.status.isAheadOf(own) : peer.status.isAheadOf(best.status);
+      best = better && peer.status.has(Status.COMPLETE) ? peer : best;
+    }
+    return node.hasBug(PlantedBug.STRONG_STALE_NODE_ELECTED) && node.view().isActive()
+        ? null
+        : best;
+  }
+
+  private void fallBehind(Peers.Peer best) {
+    obstacle = "the node at " + best.address + " has newer data";
+    behindSinceMs = Math.min(behindSinceMs, node.nowMs());
+    node.learnOfGroup(best.status);
+    long waitedMs = node.nowMs() - behindSinceMs;
+    boolean contested = node.peers.any(peer -> peer.has(Status.LEADING) || peer.has(Status.BUSY));
+    if (waitedMs > (contested ? 3 : 1) * REPLACEMENT_MS && node.manager.namesThisNode()) {
+      nominate();
+    }
+  }
+
+  private void catchUp(Peers.Peer best) {
+    if (best == null || !nominated || best.address.equals(catchUpSource)) {
+      return;
+    }
+    if (!isCatchingUp()) {
+      progressMs = node.nowMs();
+    }
+    node.env.log().notice("Catching up from " + best.address + " before this node can be elected.");
+    obstacle = "catching up from " + best.address;
+    catchUpSource = best.address;
+    node.learnOfGroup(best.status);
+    node.changeSource(catchUpSource);
+  }
+
+  // ---- the vote
+
+  private void stand() {
+    long next = node.highestKnownEpoch() + 1;
+    if (!node.promise(next, node.voter.id())) {
+      obstacle = "this node cannot save its vote";
+      withdraw();
+      return;
+    }
+    progressMs = nominated ? progressMs : node.nowMs();
+    epoch = next;
+    proposal = node.view().isActive() ? null : Formation.firstView(node);
+    obstacle = "waiting for votes in epoch " + epoch;
+    node.env.log().notice("Requesting the votes of the data nodes for epoch " + epoch + ".");
+    node.peers.poll(POLL_MS, this::request);
+  }
+
+  /** The random delay separates two candidates. */
+  private void withdraw() {
+    epoch = 0;
+    proposal = null;
+    votes.clear();
+    notBeforeMs = node.nowMs() + node.random().nextLong(3 * POLL_MS);
+  }
+
+  private void countVotes() {
+    Status own = node.status();
+    boolean lost =
+        own.promised() != epoch
+            || own.position().epoch() >= epoch
+            || (proposal != null && node.view().isActive());
+    for (Peers.Peer peer : node.peers.members()) {
+      Status status = peer.status;
+      if (status.promised() == epoch && status.has(Status.GRANTED)) {
+        votes.putIfAbsent(
+            status.id(), new Vote(status, peer.repliedMs + ReadLease.waitFor(status.leaseMs())));
+      } else {
+        lost |=
+            status.promised() > epoch || (status.promised() == epoch && status.has(Status.BUSY));
+      }
+    }
+    if (lost) {
+      withdraw();
+    } else if (hasWon(own)) {
+      long ownLeaseEndsMs = node.nowMs() + ReadLease.waitFor(own.leaseMs());
+      long leaseEndsMs =
+          votes.values().stream().mapToLong(Vote::leaseEndsMs).reduce(ownLeaseEndsMs, Math::max);
+      View elected =
+          proposal == null ? node.view() : proposal.withSlots(node.manager.initialSlots());
+      node.elected(elected.inEpoch(epoch), leaseEndsMs);
+    } else if (hasVoteAhead() || !own.has(Status.COMPLETE)) {
+      catchUp(furthestAhead());
+    }
+  }
+
+  private boolean hasWon(Status own) {
+    boolean anyLog = node.hasBug(PlantedBug.STRONG_STALE_NODE_ELECTED);
+    Predicate<String> supports =
+        id ->
+            id.equals(own.id())
+                || (votes.containsKey(id) && (anyLog || !votes.get(id).voter().isAheadOf(own)));
+    if (proposal != null) {
+      return proposal.count(supports) == proposal.voters().size();
+    }
+    return own.has(Status.COMPLETE)
+        && (node.view().hasMajority(supports) || node.hasBug(PlantedBug.STRONG_MINORITY_ELECTS));
+  }
+}

@@ -1,0 +1,72 @@
+package io.vigil.core.consensus;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Decides whether a primary without a view may form a group. It cannot tell a new installation from
+ * a lost disk, so its manager and its peers must confirm that there is no earlier group.
+ */
+final class Formation {
+  static final String LOST =
+      "this node has lost the data of its group, and no node that has them has taken over";
+
+  /** Replicas that no Sentinel knows have connected by then. */
+  private static final long DISCOVERY_MS = 1_200;
+
+  private static final long SILENT_PEER_MS = 500;
+
+  private Formation() {}
+
+  /** Why no group may form after {@code waitedMs}, or null if one may. */
+  static String obstacle(Consensus node, long waitedMs) {
+    Status own = node.status();
+    boolean earlier =
+        own.has(Status.FORMED)
+            || node.peers.any(peer -> peer.has(Status.FORMED) && !own.isAheadOf(peer));
+    if (earlier) {
+      return LOST;
+    }
+    String objection = node.manager.objectionToForming(node.switchedOnLive);
+    if (objection != null) {
+      return objection;
+    }
+    if (node.log.isInDoubt()) {
+      return "a replica may have newer data";
+    }
+    List<Endpoint> silent = node.peers.silent();
+    if (!silent.isEmpty()
+        && (waitedMs < SILENT_PEER_MS || !(node.switchedOnLive || hasIntactMajority(node, own)))) {
+      return "no reply from " + silent + ", which may hold the data of an earlier group";
+    }
+    boolean discovered = node.switchedOnLive || node.isClustered() || node.peers.size() > 1;
+    return discovered || waitedMs >= DISCOVERY_MS ? null : "waiting for replicas to connect";
+  }
+
+  /** Nodes that still hold asynchronous data have not lost their disks. */
+  private static boolean hasIntactMajority(Consensus node, Status own) {
+    long intact =
+        node.peers.members().stream().filter(peer -> peer.status.has(Status.COMPLETE)).count();
+    return node.wasPromoted && own.has(Status.COMPLETE) && 2 * (intact + 1) > node.peers.size() + 1;
+  }
+
+  /** All nodes in strong mode vote from the start, so that no write rests on this node alone. */
+  static View firstView(Consensus node) {
+    Map<String, View.Voter> voters = new LinkedHashMap<>();
+    voters.put(node.voter.id(), node.asVoter());
+    for (Peers.Peer peer : node.peers.members()) {
+      if (peer.status.has(Status.STRONG)) {
+        voters.putIfAbsent(peer.status.id(), Follower.voter(peer.status, peer.address));
+      }
+    }
+    View before = node.view();
+    boolean first = before.group().isEmpty();
+    return new View(
+        first ? node.randomId() : before.group(),
+        0,
+        first ? 0 : before.version() + 1,
+        List.copyOf(voters.values()),
+        "");
+  }
+}

@@ -1,0 +1,141 @@
+package io.vigil.core.consensus;
+
+import java.util.Collection;
+import java.util.LinkedHashSet;
+
+/** Strong mode's part in replication links: who may copy whom, and what a voter acknowledges. */
+public final class Handshakes {
+  /** Lets the primary tell an idle voter from a lost one. */
+  private static final long HEARTBEAT_MS = 250;
+
+  private static final int MAX_REFUSED = 16;
+
+  private final Consensus node;
+
+  /** Replicas that were refused, which may be the only hint where the data are. */
+  private final LinkedHashSet<Endpoint> refused = new LinkedHashSet<>();
+
+  /** The id in the current link's handshake, or null if it carried none. */
+  private String claimedId;
+
+  /** The epoch that the link's source leads, or 0 if it is no elected primary. */
+  private long leaderEpoch;
+
+  private long acknowledged;
+  private long sentMs;
+  private long advancedMs;
+
+  Handshakes(Consensus node) {
+    this.node = node;
+    this.advancedMs = node.nowMs(); // An earlier run may have acknowledged until now.
+  }
+
+  // ---- at the source
+
+  /** This node's status for a replica that sent its own. */
+  public String offer() {
+    return node.status().encode();
+  }
+
+  /** Why the replica may not synchronize from this node, or null if it may. */
+  public String admit(Status replica, ReplicaLink link) {
+    Status own = node.status();
+    String objection = replica.objectionTo(own);
+    if (objection == null) {
+      refused.remove(link.address());
+      Leadership leadership = node.leadership();
+      return leadership == null
+          ? null
+          : leadership.attach(new Follower(replica, link, node.nowMs()));
+    }
+    if (replica.isRelatedTo(own)) {
+      refused.add(link.address());
+      if (refused.size() > MAX_REFUSED) {
+        refused.removeFirst();
+      }
+      node.heardFrom(replica);
+    }
+    return objection;
+  }
+
+  Collection<Endpoint> refused() {
+    return refused;
+  }
+
+  // ---- at the replica
+
+  /** The status for a new link's handshake, or null outside strong mode. */
+  public String claim() {
+    leaderEpoch = 0;
+    acknowledged = 0;
+    claimedId = node.takesPart() ? node.status().id() : null;
+    return claimedId == null ? null : node.status().encode();
+  }
+
+  /**
+   * Why the source's data must be refused, or null. {@code source} is null if it sent no status.
+   */
+  public String accept(Status source, boolean fullSync) {
+    if (claimedId == null) {
+      return null;
+    }
+    String objection = node.status().objectionTo(source);
+    boolean elected = objection == null && source != null && source.has(Status.LEADING);
+    leaderEpoch = elected ? source.position().epoch() : 0;
+    if (objection == null && fullSync) {
+      node.voter.checkpoint(node.position());
+    }
+    return objection;
+  }
+
+  /** True if the current link's acknowledgements count towards commits. */
+  public boolean isVoting() {
+    return leaderEpoch != 0 && node.log.isLinked();
+  }
+
+  /** The offset for an acknowledgement that is sent now. */
+  public long acknowledgement() {
+    if (leaderEpoch == 0) {
+      return node.log.offset();
+    }
+    advance();
+    sentMs = node.nowMs();
+    return acknowledged;
+  }
+
+  private boolean advance() {
+    boolean advances =
+        acknowledged < node.log.offset()
+            && node.isRunning()
+            && node.voter.id().equals(claimedId)
+            && node.voter.acknowledge(node.position());
+    if (advances) {
+      acknowledged = node.log.offset();
+      advancedMs = node.nowMs();
+    }
+    return advances;
+  }
+
+  /** Acknowledges a batch of the stream. */
+  void flush() {
+    if (isVoting() && advance()) {
+      node.log.acknowledge();
+    }
+  }
+
+  void tick() {
+    if (node.log.isLinked() && !node.voter.id().equals(claimedId)) {
+      node.log.reconnect();
+    } else if (isVoting() && (advance() || node.nowMs() - sentMs >= HEARTBEAT_MS)) {
+      node.log.acknowledge();
+    }
+  }
+
+  long leaderEpoch() {
+    return leaderEpoch;
+  }
+
+  long leaseMs() {
+    return ReadLease.remainder(node.nowMs() - advancedMs);
+  }
+}

@@ -1,0 +1,219 @@
+package io.vigil.core.consensus;
+
+import io.vigil.core.base.PlantedBug;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The state of an elected primary for one epoch: its followers, the commit offset and the lease.
+ */
+public final class Leadership {
+  /** Voters acknowledge several times a second, even when the stream is idle. */
+  private static final long SILENCE_MS = 2_000;
+
+  private static final long MAX_ACKNOWLEDGEMENT_GAP_MS = 1_000;
+
+  private final Consensus node;
+  private final ReplicatedLog log;
+  private final ReadLease lease = new ReadLease();
+  private final UncommittedKeys uncommitted;
+  private final Map<String, Follower> followers = new LinkedHashMap<>();
+  private final long electedMs;
+
+  /** Until then an earlier primary may still serve reads. */
+  private final long leaseEndsMs;
+
+  private final long markerOffset;
+  private long viewOffset;
+  private long committed;
+  private long ownOffset;
+  private long wantedOffset;
+  private boolean established;
+
+  /** The links of the view's voters, for the commit rule; null for this node and absent ones. */
+  private ReplicaLink[] links;
+
+  private long[] offsets;
+  private int ownIndex;
+
+  Leadership(Consensus node, View marker, long leaseEndsMs) {
+    this.node = node;
+    this.log = node.log;
+    this.uncommitted = new UncommittedKeys(log);
+    this.electedMs = node.nowMs();
+    this.leaseEndsMs = node.hasBug(PlantedBug.STRONG_LEASE_NOT_AWAITED) ? electedMs : leaseEndsMs;
+    append(marker);
+    markerOffset = viewOffset;
+  }
+
+  // ---- what output waits for
+
+  public UncommittedKeys uncommitted() {
+    return uncommitted;
+  }
+
+  /** The offset up to which nothing can be lost any more. */
+  public long committedOffset() {
+    return committed;
+  }
+
+  /**
+   * An offset whose commit proves that this node still led when the stream was at {@code since},
+   * and that covers all writes so far. An empty entry is appended if no write reaches it.
+   */
+  public long confirmation(long since) {
+    long offset = Math.max(log.offset(), since + 1);
+    wantedOffset = Math.max(wantedOffset, offset);
+    return offset;
+  }
+
+  /** True if no other primary serves at {@code nowMs}. */
+  public boolean holdsLease(long nowMs) {
+    if (lease.isRenewalDue(nowMs)) {
+      lease.renewBy(confirmation(log.offset()), nowMs);
+    }
+    return lease.isHeld(nowMs) || node.hasBug(PlantedBug.STRONG_READ_WITHOUT_LEASE);
+  }
+
+  // ---- commit
+
+  void append(View next) {
+    if (!next.slots().equals(node.view().slots())) {
+      uncommitted.addAll();
+    }
+    node.install(next);
+    log.append(node.storedView());
+    viewOffset = log.offset();
+    indexVoters();
+  }
+
+  private void indexVoters() {
+    List<View.Voter> voters = node.view().voters();
+    links = new ReplicaLink[voters.size()];
+    offsets = new long[voters.size()];
+    ownIndex = -1;
+    for (int i = 0; i < links.length; i++) {
+      Follower follower = followers.get(voters.get(i).id());
+      links[i] = follower == null ? null : follower.link();
+      ownIndex = voters.get(i).id().equals(node.voter.id()) ? i : ownIndex;
+    }
+  }
+
+  /** Ends a batch of commands. */
+  void flush() {
+    if (wantedOffset > log.offset()) {
+      log.append(null);
+    }
+    if (ownOffset < log.offset() && node.voter.acknowledge(node.position())) {
+      ownOffset = log.offset();
+      advance();
+    }
+  }
+
+  /** Commits what a majority has, but entries of earlier epochs only along with the marker. */
+  void advance() {
+    for (int i = 0; i < links.length; i++) {
+      offsets[i] = i == ownIndex ? ownOffset : links[i] == null ? 0 : links[i].acknowledgedOffset();
+    }
+    Arrays.sort(offsets);
+    int needed = node.view().majority();
+    if (established && node.hasBug(PlantedBug.STRONG_MINORITY_COMMITS)) {
+      needed = Math.max(1, needed - 1);
+    }
+    long reached = Math.min(offsets[offsets.length - needed], log.offset());
+    if (reached > committed && reached >= markerOffset) {
+      if (committed < viewOffset) {
+        node.stepSoon();
+      }
+      committed = reached;
+      lease.committed(reached);
+      if (!log.isBusy()) {
+        uncommitted.advance(reached);
+      }
+    }
+  }
+
+  boolean isViewCommitted() {
+    return committed >= viewOffset;
+  }
+
+  /** True once the marker has committed and all earlier leases have ended. */
+  boolean isEstablished() {
+    if (!established && isViewCommitted() && node.nowMs() >= leaseEndsMs) {
+      established = node.view().isFormed();
+    }
+    return established;
+  }
+
+  // ---- followers
+
+  /** Returns why the replica cannot be a follower, or null. */
+  String attach(Follower follower) {
+    String id = follower.status().id();
+    Follower before = followers.get(id);
+    boolean taken =
+        before != null
+            && before.link().isOpen()
+            && !before.voter().equals(follower.voter())
+            && node.nowMs() - before.link().lastHeardMs() < MAX_ACKNOWLEDGEMENT_GAP_MS;
+    if (taken || id.equals(node.voter.id())) {
+      return "another node has the same voter id; delete the .voter file in a copied data"
+          + " directory";
+    }
+    if (before != null) {
+      before.link().close("the replica has reconnected");
+    }
+    followers
+        .values()
+        .removeIf(each -> !each.link().isOpen() && !node.view().contains(each.status().id()));
+    followers.put(id, follower);
+    indexVoters();
+    return null;
+  }
+
+  Collection<Follower> followers() {
+    return followers.values();
+  }
+
+  /** Null if that voter has not connected in this epoch. */
+  Follower follower(String id) {
+    return followers.get(id);
+  }
+
+  /** True if the node of this id is acknowledging entries of this epoch. */
+  boolean isOnline(String id) {
+    if (id.equals(node.voter.id())) {
+      return ownOffset >= markerOffset;
+    }
+    return isAttached(id)
+        && followers.get(id).link().acknowledgedOffset() >= markerOffset
+        && silentMs(id) < SILENCE_MS;
+  }
+
+  /** True if it is online, or will be once it has synchronized and rewritten its AOF. */
+  boolean isOnItsWay(String id) {
+    if (id.equals(node.voter.id()) || isOnline(id)) {
+      return true;
+    }
+    return isAttached(id)
+        && followers.get(id).link().acknowledgedOffset() < markerOffset
+        && node.replies(id);
+  }
+
+  private boolean isAttached(String id) {
+    return followers.containsKey(id) && followers.get(id).link().isOpen();
+  }
+
+  long attachedForMs(String id) {
+    Follower follower = followers.get(id);
+    return node.nowMs() - (follower == null ? electedMs : follower.attachedMs());
+  }
+
+  long silentMs(String id) {
+    Follower follower = followers.get(id);
+    return node.nowMs() - (follower == null ? electedMs : follower.link().lastHeardMs());
+  }
+}

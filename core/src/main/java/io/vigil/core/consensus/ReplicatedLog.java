@@ -1,0 +1,76 @@
+package io.vigil.core.consensus;
+
+import io.vigil.core.link.RespLink;
+import java.util.List;
+
+/** The local node's replication stream and role, as the consensus protocol uses them. */
+public interface ReplicatedLog {
+  long offset();
+
+  /** False while the data are no complete copy of the log up to {@link #offset}. */
+  boolean isIntact();
+
+  /** The node that this one replicates from, or null on a primary. */
+  Endpoint source();
+
+  /** True while the stream from {@link #source} is being applied. */
+  boolean isLinked();
+
+  /** True if the source has sent something within the last second. */
+  boolean isSourceResponsive();
+
+  /** True while a full sync from {@link #source} is under way. */
+  boolean isTransferring();
+
+  /** Replicates from {@code source}, or takes the primary's role if that is null. */
+  void replicateFrom(Endpoint source);
+
+  /** Starts a new handshake with the source; the old link carries nothing more. */
+  void reconnect();
+
+  /** Follows the winner of an election, as if a Sentinel had ordered it. */
+  void followWinner(Endpoint winner);
+
+  /**
+   * Prepares this primary's stream for a new epoch. All replicas reconnect.
+   *
+   * @param newHistory whether another node, or an earlier run, wrote the end of the log
+   */
+  void beginEpoch(long epoch, boolean newHistory);
+
+  /** Saves the new role and disconnects the clients that used this node as a replica. */
+  void finishPromotion();
+
+  /** While sealed, nothing is appended: only the elected primary may extend its epoch. */
+  void seal(boolean sealed);
+
+  /** Appends an entry that carries {@code view}, or nothing if that is null. */
+  void append(String view);
+
+  /** Sends the source an acknowledgement. */
+  void acknowledge();
+
+  /** True in the middle of a script or MIGRATE, whose effects have yet to be appended. */
+  boolean isBusy();
+
+  /** True while the asynchronous restart check suspects that a replica has newer data. */
+  boolean isInDoubt();
+
+  /** Ends that check, because positions in the log decide from now on. */
+  void endRestartCheck();
+
+  /** Closes the connections whose output waits for a commit. */
+  void abandonOutput(String reason);
+
+  /** Makes the reply of the running command wait like that of a write. */
+  void holdReplyUntilCommit();
+
+  /** The addresses that the attached replicas announce. */
+  List<Endpoint> replicas();
+
+  /** Connects to another data node with this node's replication settings. */
+  RespLink connect(Endpoint peer, RespLink.Events events);
+
+  /** The AUTH command for such a link; empty if there is no password. */
+  List<String> authentication();
+}

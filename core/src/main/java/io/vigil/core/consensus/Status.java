@@ -1,0 +1,118 @@
+package io.vigil.core.consensus;
+
+import io.vigil.core.propagation.Position;
+import java.util.Arrays;
+
+/**
+ * What a data node says about itself in an election and in the replication handshake.
+ *
+ * @param nodeId its cluster node id, or empty
+ * @param origin its shard id or replication group id, which identifies a node that has no view yet
+ * @param group that of its view, or empty
+ * @param promised it acknowledges nothing to a primary of a lower epoch
+ * @param position at least as far as anything it has acknowledged
+ * @param leaseMs for how much longer a read lease can rest on its acknowledgements
+ * @param flags one letter for each of the constants that applies
+ */
+public record Status(
+    String id,
+    String nodeId,
+    String origin,
+    String group,
+    long promised,
+    LogPosition position,
+    long leaseMs,
+    String flags) {
+  /** It is configured with {@code vigil-consistency strong}. */
+  static final char STRONG = 's';
+
+  /** Its view has voters. */
+  static final char ACTIVE = 'a';
+
+  /** It knows that its group has formed, even if it has lost the view. */
+  static final char FORMED = 'f';
+
+  /** It holds all data up to its position. */
+  static final char COMPLETE = 'c';
+
+  /** It was elected in its position's epoch and knows of no later one. */
+  static final char LEADING = 'l';
+
+  /** It is a candidate, or has just voted for one other than the node that asks. */
+  static final char BUSY = 'b';
+
+  /** It has promised its epoch to the node that asks. */
+  static final char GRANTED = 'g';
+
+  private static final int FIELDS = 9;
+
+  /** Returns null for malformed text. Fields that a later version appends are ignored. */
+  public static Status parse(String text) {
+    String[] fields = text.split(",", -1);
+    if (fields.length < FIELDS || !Position.isId(fields[0])) {
+      return null;
+    }
+    long[] numbers = Arrays.stream(fields, 4, 8).mapToLong(Position::number).toArray();
+    if (Arrays.stream(numbers).anyMatch(number -> number < 0)) {
+      return null;
+    }
+    LogPosition position = new LogPosition(numbers[1], numbers[2]);
+    return new Status(
+        fields[0], fields[1], fields[2], fields[3], numbers[0], position, numbers[3], fields[8]);
+  }
+
+  public String encode() {
+    String numbers = promised + "," + position.epoch() + "," + position.offset() + "," + leaseMs;
+    return String.join(",", id, nodeId, origin, group, numbers, flags);
+  }
+
+  boolean has(char flag) {
+    return flags.indexOf(flag) >= 0;
+  }
+
+  private boolean holdsFormedView() {
+    return has(ACTIVE) && has(FORMED);
+  }
+
+  boolean sharesGroupWith(Status other) {
+    return !group.isEmpty() && group.equals(other.group);
+  }
+
+  /** False if the two belong to different groups, as after the reuse of an address. */
+  boolean isRelatedTo(Status other) {
+    boolean sameOrigin = origin.isEmpty() || other.origin.isEmpty() || origin.equals(other.origin);
+    return sharesGroupWith(other)
+        || (sameOrigin && !(holdsFormedView() && other.holdsFormedView()));
+  }
+
+  /** True if this log is later than {@code other}'s, and so has all that can commit of that one. */
+  boolean isAheadOf(Status other) {
+    if (sharesGroupWith(other)) {
+      return position.isAfter(other.position);
+    }
+    return has(ACTIVE)
+        && !other.holdsFormedView()
+        && (has(FORMED) || !other.has(ACTIVE) || position.epoch() > other.position.epoch());
+  }
+
+  /**
+   * Why this node must not replicate from {@code source}, or null if it may.
+   *
+   * @param source null for a node that knows nothing of strong mode
+   */
+  String objectionTo(Status source) {
+    if (source != null && source.has(LEADING) && source.position.epoch() < promised) {
+      return "the replica has voted in a later epoch";
+    }
+    if (source != null && source.has(ACTIVE) && !source.has(COMPLETE)) {
+      return "the primary's data are incomplete";
+    }
+    if (!has(ACTIVE) || (source != null && source.isAheadOf(this))) {
+      return null;
+    }
+    if (source == null || !sharesGroupWith(source)) {
+      return "the primary holds no data of the replica's strongly consistent group";
+    }
+    return isAheadOf(source) ? "the replica has newer data" : null;
+  }
+}

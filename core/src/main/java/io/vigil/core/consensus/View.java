@@ -1,0 +1,115 @@
+package io.vigil.core.consensus;
+
+import io.vigil.core.propagation.Position;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * The replicated configuration of a group. Each change is an entry of the replication stream, takes
+ * effect when it is appended, and is stored with the data.
+ *
+ * @param group drawn when the group forms; empty in {@link #NONE}
+ * @param epoch that of the primary which wrote this entry and all after it
+ * @param version 0 until the first entry has committed, then one more for each change
+ * @param voters empty once the group has returned to asynchronous replication
+ * @param slots in a cluster, which slots the shard owns; opaque here
+ */
+public record View(String group, long epoch, long version, List<Voter> voters, String slots) {
+  public static final View NONE = new View("", 0, 0, List.of(), "");
+
+  private static final int FIELDS = 5;
+
+  /**
+   * A voting data node.
+   *
+   * @param id changes whenever the node may have lost state
+   * @param name its address, or in a cluster its node id; only a hint
+   */
+  public record Voter(String id, String name) {
+    /** Announced host names are arbitrary text, which must not break the encoding. */
+    static Voter of(String id, String name) {
+      return new Voter(id, name.replaceAll("[^A-Za-z0-9.:%_-]", "_"));
+    }
+
+    private String encode() {
+      return id + "=" + name;
+    }
+  }
+
+  /** Returns null for malformed text. Fields that a later version appends are ignored. */
+  public static View parse(String text) {
+    if (text.isEmpty()) {
+      return NONE;
+    }
+    String[] fields = text.split(";", -1);
+    if (fields.length < FIELDS || !Position.isId(fields[0])) {
+      return null;
+    }
+    List<Voter> voters = new ArrayList<>();
+    for (String voter : fields[3].isEmpty() ? new String[0] : fields[3].split(",", -1)) {
+      String[] parts = voter.split("=", -1);
+      if (parts.length < 2 || !Position.isId(parts[0])) {
+        return null;
+      }
+      voters.add(new Voter(parts[0], parts[1]));
+    }
+    long epoch = Position.number(fields[1]);
+    long version = Position.number(fields[2]);
+    return epoch < 0 || version < 0
+        ? null
+        : new View(fields[0], epoch, version, List.copyOf(voters), fields[4]);
+  }
+
+  public String encode() {
+    String list = voters.stream().map(Voter::encode).collect(Collectors.joining(","));
+    return group.isEmpty() ? "" : group + ";" + epoch + ";" + version + ";" + list + ";" + slots;
+  }
+
+  /** True while the group runs in strong mode. */
+  public boolean isActive() {
+    return !voters.isEmpty();
+  }
+
+  /** True once clients may have been served. Until then another group may replace this one. */
+  boolean isFormed() {
+    return isActive() && version > 0;
+  }
+
+  int majority() {
+    return voters.size() / 2 + 1;
+  }
+
+  int count(Predicate<String> byId) {
+    int count = 0;
+    for (Voter voter : voters) {
+      count += byId.test(voter.id()) ? 1 : 0;
+    }
+    return count;
+  }
+
+  boolean hasMajority(Predicate<String> byId) {
+    return count(byId) >= majority();
+  }
+
+  public boolean contains(String id) {
+    return count(id::equals) > 0;
+  }
+
+  View inEpoch(long next) {
+    return new View(group, next, version, voters, slots);
+  }
+
+  View withVoters(List<Voter> next) {
+    return new View(group, epoch, version + 1, List.copyOf(next), slots);
+  }
+
+  View without(Voter voter) {
+    return withVoters(voters.stream().filter(each -> !each.equals(voter)).toList());
+  }
+
+  View withSlots(String next) {
+    return new View(group, epoch, version == 0 ? 0 : version + 1, voters, next);
+  }
+}

@@ -1,0 +1,257 @@
+package io.vigil.core.consensus;
+
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.env.Env;
+import io.vigil.core.propagation.Position;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+
+/**
+ * A voter's identity and promises, and the file that says whether they survive a restart.
+ *
+ * <p>A node keeps its id only if it can prove that it forgot no vote and no acknowledged write.
+ * Otherwise it draws a new id, which counts in no majority until the primary has added it.
+ */
+final class VoterState {
+  private static final int FIELDS = 6;
+  private static final String NO_GROUP = "-";
+  private static final long RETRY_MS = 1_000;
+
+  /** The first field of the file. */
+  private enum Mode {
+    /** Acknowledgements do not wait for the disk. */
+    VOLATILE,
+    /** Every vote and acknowledged write is fsynced first. */
+    DURABLE,
+    /** The node shut down, and acknowledged nothing beyond the recorded position. */
+    STOPPED
+  }
+
+  private final Env env;
+  private final Storage storage;
+  private final PlantedBug bug;
+  private String path;
+  private String id = "";
+  private long promised;
+  private String group = "";
+
+  /** The furthest position acknowledged. A full sync can leave the data short of it for a while. */
+  private LogPosition floor = LogPosition.START;
+
+  // What the file says; the mode is null if there is no file.
+  private Mode savedMode;
+  private String savedId = "";
+  private String savedGroup = "";
+  private LogPosition savedFloor = LogPosition.START;
+
+  /** A failed write may or may not have replaced the file. */
+  private boolean uncertain;
+
+  private long retryMs = Long.MIN_VALUE;
+
+  VoterState(Env env, Storage storage, PlantedBug bug) {
+    this.env = env;
+    this.storage = storage;
+    this.bug = bug;
+    this.path = storage.voterFile();
+  }
+
+  /** Empty until the node takes part in strong mode. */
+  String id() {
+    return id;
+  }
+
+  long promised() {
+    return promised;
+  }
+
+  LogPosition floor() {
+    return floor;
+  }
+
+  /** The group that this node belongs to, or belonged to before it lost its data. */
+  String group() {
+    return group;
+  }
+
+  boolean isDurable() {
+    return savedMode == Mode.DURABLE;
+  }
+
+  /** Reads the file and compares it with the loaded data, unless those are a restored backup. */
+  void load(View view, LogPosition loaded, boolean restored) {
+    group = view.group();
+    floor = loaded;
+    if (!env.disk().exists(path)) {
+      return;
+    }
+    long savedPromise;
+    try {
+      savedPromise = read();
+    } catch (IOException | IllegalArgumentException e) {
+      env.log()
+          .warning(
+              "Cannot read " + path + ", so this node joins as a new voter: " + e.getMessage());
+      savedMode = Mode.VOLATILE;
+      return;
+    }
+    boolean complete =
+        savedGroup.isEmpty() || (savedGroup.equals(group) && !savedFloor.isAfter(loaded));
+    boolean kept = savedMode == Mode.STOPPED || (isDurable() && storage.isAppendOnly());
+    if ((kept && complete && !restored) || bug == PlantedBug.STRONG_LOST_STATE_IGNORED) {
+      id = savedId;
+      promised = bug == PlantedBug.STRONG_VOTE_NOT_SAVED ? 0 : savedPromise;
+    } else if (!savedGroup.isEmpty()) {
+      env.log()
+          .warning(
+              "This node may have lost acknowledged writes in its restart. It counts in no majority"
+                  + " until it has synchronized with an elected primary.");
+    }
+    group = group.isEmpty() ? savedGroup : group;
+  }
+
+  private long read() throws IOException {
+    String[] fields = env.disk().readText(path).strip().split(" ", -1);
+    if (fields.length < FIELDS
+        || !Position.isId(fields[1])
+        || !(fields[3].equals(NO_GROUP) || Position.isId(fields[3]))) {
+      throw new IOException("expected a mode, an id, an epoch, a group and a position");
+    }
+    savedMode = Mode.valueOf(fields[0].toUpperCase(Locale.ROOT));
+    savedFloor = new LogPosition(Long.parseLong(fields[4]), Long.parseLong(fields[5]));
+    long epoch = Long.parseLong(fields[2]);
+    savedId = fields[1];
+    savedGroup = fields[3].equals(NO_GROUP) ? "" : fields[3];
+    return epoch;
+  }
+
+  /** Becomes a voter that has promised and acknowledged nothing. */
+  void renew(String newId) {
+    id = newId;
+    promised = 0;
+    floor = LogPosition.START;
+  }
+
+  /** Positions of different groups do not compare. */
+  void enter(String next) {
+    if (!group.equals(next)) {
+      group = next;
+      floor = LogPosition.START;
+    }
+  }
+
+  /** Promises {@code epoch}; false if a restart could forget that and still keep the id. */
+  boolean promise(long epoch) {
+    promised = epoch;
+    if (isDurable()) {
+      return save(
+          Mode.DURABLE,
+          savedId.equals(id) && savedGroup.equals(group) ? savedFloor : LogPosition.START);
+    }
+    return update(null);
+  }
+
+  /** True if the data up to {@code current} may be acknowledged now, which the caller then does. */
+  boolean acknowledge(LogPosition current) {
+    boolean waitsForDisk = bug != PlantedBug.STRONG_ACKNOWLEDGED_BEFORE_FSYNC;
+    if (!update(current) || (isDurable() && waitsForDisk && !storage.isDurable())) {
+      return false;
+    }
+    floor = floor.max(current);
+    return true;
+  }
+
+  /**
+   * Brings the file in line with the configuration; false while it claims more than is true.
+   *
+   * @param current the position of the data, or null to leave a volatile node volatile
+   */
+  boolean update(LogPosition current) {
+    boolean identified = !uncertain && savedId.equals(id) && savedGroup.equals(group);
+    boolean wantsDurable = storage.fsyncsAlways();
+    if (identified && savedMode == (wantsDurable ? Mode.DURABLE : Mode.VOLATILE)) {
+      return true;
+    }
+    if (env.clock().monotonicMs() >= retryMs) {
+      if (wantsDurable && isDurable()) {
+        // The new group's data may not be on disk yet; any that are then prove the identity.
+        return current != null && storage.force() && save(Mode.DURABLE, floor.max(current));
+      }
+      if (wantsDurable && current != null && storage.force()) {
+        return save(Mode.DURABLE, floor.max(current));
+      }
+      if (!identified || savedMode != Mode.VOLATILE) {
+        save(Mode.VOLATILE, LogPosition.START);
+      }
+    }
+    return savedMode == null || savedMode == Mode.VOLATILE;
+  }
+
+  /** Records how far the AOF reaches, so that a restart notices if it has become shorter. */
+  void checkpoint(LogPosition current) {
+    if (isDurable() && storage.force()) {
+      save(Mode.DURABLE, floor.max(current));
+    }
+  }
+
+  /** The next start keeps the id if its files reach as far as what was acknowledged. */
+  void stop(LogPosition current) {
+    if (isDurable()) {
+      checkpoint(current);
+    } else {
+      save(Mode.STOPPED, floor);
+    }
+  }
+
+  /** The node has left strong mode. */
+  void delete() {
+    if (savedMode == null) {
+      return;
+    }
+    try {
+      env.disk().delete(path);
+      env.disk().syncDirectory(".");
+      savedMode = null;
+    } catch (IOException e) {
+      env.log().warning("Cannot delete " + path + ": " + e.getMessage());
+    }
+  }
+
+  /** Follows a change of {@code dbfilename}. */
+  void relocate() {
+    if (!path.equals(storage.voterFile())) {
+      delete();
+      path = savedMode == null ? storage.voterFile() : path;
+    }
+  }
+
+  /** Blocks, like an AOF manifest: votes are rare, and nothing may overtake one. */
+  private boolean save(Mode mode, LogPosition position) {
+    String line =
+        String.join(
+            " ",
+            mode.name().toLowerCase(Locale.ROOT),
+            id,
+            Long.toString(promised),
+            group.isEmpty() ? NO_GROUP : group,
+            position.epoch() + " " + position.offset() + "\n");
+    try {
+      env.disk().replace(path, path + ".tmp", line.getBytes(StandardCharsets.ISO_8859_1));
+    } catch (IOException e) {
+      if (!uncertain) {
+        env.log().warning("Cannot save " + path + ": " + e.getMessage());
+      }
+      uncertain = true;
+      savedMode = mode == Mode.DURABLE ? mode : savedMode;
+      retryMs = env.clock().monotonicMs() + RETRY_MS;
+      return false;
+    }
+    uncertain = false;
+    savedMode = mode;
+    savedId = id;
+    savedGroup = group;
+    savedFloor = position;
+    return true;
+  }
+}

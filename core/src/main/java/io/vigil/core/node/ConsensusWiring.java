@@ -1,0 +1,76 @@
+package io.vigil.core.node;
+
+import io.vigil.core.cluster.Cluster;
+import io.vigil.core.consensus.Consensus;
+import io.vigil.core.consensus.Storage;
+import io.vigil.core.observe.config.ConfigRegistry;
+import io.vigil.core.observe.config.Settings;
+import io.vigil.core.persist.aof.AppendOnlyFile;
+import io.vigil.core.replication.ConsensusLog;
+import io.vigil.core.replication.Failover;
+import java.util.function.BooleanSupplier;
+
+/** Connects strong mode to a node's configuration, replication and AOF. */
+final class ConsensusWiring {
+  private ConsensusWiring() {}
+
+  static void bind(Node node, Failover failover) {
+    Settings settings = node.observed().settings;
+    Cluster cluster = node.cluster();
+    ConsensusLog log =
+        new ConsensusLog(
+            node.replica(), node.propagation(), failover, settings.requirePass::orNull);
+    Consensus consensus =
+        new Consensus(
+            node.services().env(),
+            log,
+            new Files(settings, node.appendOnlyFile()),
+            cluster == null ? log.sentinels() : cluster.strongShard(),
+            node.sessions());
+    node.replica().consensus(consensus);
+    if (cluster != null) {
+      cluster.strongShard().bind(consensus, log);
+    }
+    node.keyspace().linearizableWhile(() -> consensus.leadership() != null);
+    BooleanSupplier strong = () -> settings.vigilConsistency.get().equals("strong");
+    Runnable apply = () -> consensus.configure(strong.getAsBoolean());
+    ConfigRegistry config = node.observed().config;
+    config.onChange(
+        "vigil-consistency",
+        () ->
+            cluster != null && strong.getAsBoolean()
+                ? cluster.strongShard().objectionToForming(true)
+                : null);
+    config.afterChange("vigil-consistency", apply);
+    apply.run();
+  }
+
+  private record Files(Settings settings, AppendOnlyFile aof) implements Storage {
+    @Override
+    public String voterFile() {
+      return settings.dbFilename.get() + ".voter";
+    }
+
+    @Override
+    public boolean isAppendOnly() {
+      return settings.appendOnly.get();
+    }
+
+    @Override
+    public boolean fsyncsAlways() {
+      return isAppendOnly()
+          && settings.appendFsync.get().equals("always")
+          && !settings.noAppendfsyncOnRewrite.get();
+    }
+
+    @Override
+    public boolean isDurable() {
+      return aof.isDurable();
+    }
+
+    @Override
+    public boolean force() {
+      return aof.force();
+    }
+  }
+}
