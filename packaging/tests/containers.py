@@ -1,5 +1,6 @@
 """Runs a root file system as a container engine would: read-only, as PID 1, under its own user."""
 
+import contextlib
 import functools
 import json
 import os
@@ -55,7 +56,8 @@ class Container:
 
     def send(self, number):
         if self.process.poll() is None:
-            os.kill(self.pid, number)
+            with contextlib.suppress(ProcessLookupError):  # it ends a moment before its parent
+                os.kill(self.pid, number)
 
     def stop(self, number=signal.SIGTERM):
         self.send(number)

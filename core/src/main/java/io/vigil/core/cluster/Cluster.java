@@ -691,8 +691,9 @@ public final class Cluster {
       server.reviewWaitingClients();
       server.closeBlockedClients();
     }
-    boolean sameShard = self.shardId.equals(primary.shardId);
-    self.shardId = primary.shardId.isEmpty() ? self.shardId : primary.shardId;
+    // Only the operator takes a node out of a strong shard.
+    boolean sameShard = strong.isMember() || self.shardId.equals(primary.shardId);
+    self.shardId = sameShard || primary.shardId.isEmpty() ? self.shardId : primary.shardId;
     upstream.update();
     if (demoted) {
       // A pause that prepared the failover would now hold up redirections and replication.

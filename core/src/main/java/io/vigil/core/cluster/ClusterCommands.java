@@ -349,6 +349,11 @@ public final class ClusterCommands {
     }
     refuseDuringTransfer();
     boolean wasEmptyPrimary = self.isPrimary();
+    if (cluster.strong.isMember()
+        && primary != self.primary
+        && !cluster.strong.isOfThisShard(primary)) {
+      cluster.strong.leave();
+    }
     cluster.follow(primary);
     if (wasEmptyPrimary && !cluster.strong.isMember()) {
       // After CLUSTER RESET it may still have the shard's id, but none of its data.

@@ -194,7 +194,7 @@ final class Greetings {
       sender.shardId = shardId;
       cluster.changed();
     }
-    if (self.primary == sender && !self.shardId.equals(shardId)) {
+    if (self.primary == sender && !cluster.strong.isMember() && !self.shardId.equals(shardId)) {
       self.shardId = shardId;
       cluster.changed();
     }

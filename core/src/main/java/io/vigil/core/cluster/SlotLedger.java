@@ -10,8 +10,10 @@ import java.util.stream.Stream;
 /**
  * Which slots a strong shard owns, as recorded in its replicated view. Gossip only tells clients
  * where to go; a slot is served only by the shard whose ledger has it.
+ *
+ * @param shardId kept here because gossip may not have reached a replica before its primary fails
  */
-record SlotLedger(BitSet owned, List<Transfer> transfers) {
+record SlotLedger(String shardId, BitSet owned, List<Transfer> transfers) {
   /**
    * A migration whose outcome one of the two shards has yet to record.
    *
@@ -26,7 +28,7 @@ record SlotLedger(BitSet owned, List<Transfer> transfers) {
    * @throws IllegalArgumentException if the text is malformed
    */
   static SlotLedger parse(String text) {
-    String[] parts = text.split("/", -1);
+    String[] parts = text.substring(text.indexOf('@') + 1).split("/", -1);
     List<Transfer> transfers = new ArrayList<>();
     for (int i = 1; i < parts.length; i++) {
       String[] fields = parts[i].split(":", -1);
@@ -36,7 +38,8 @@ record SlotLedger(BitSet owned, List<Transfer> transfers) {
       transfers.add(
           new Transfer(fields[0], fields[1].equals("in"), fields[2], fields[3], slots(fields[4])));
     }
-    return new SlotLedger(slots(parts[0]), List.copyOf(transfers));
+    return new SlotLedger(
+        text.substring(0, Math.max(0, text.indexOf('@'))), slots(parts[0]), List.copyOf(transfers));
   }
 
   private static BitSet slots(String text) {
@@ -54,7 +57,7 @@ record SlotLedger(BitSet owned, List<Transfer> transfers) {
   }
 
   String encode() {
-    StringBuilder text = new StringBuilder(ranges(owned));
+    StringBuilder text = new StringBuilder(shardId + "@" + ranges(owned));
     for (Transfer each : transfers) {
       text.append('/')
           .append(
@@ -93,15 +96,16 @@ record SlotLedger(BitSet owned, List<Transfer> transfers) {
     } else {
       next.andNot(slots);
     }
-    return new SlotLedger(next, transfers);
+    return new SlotLedger(shardId, next, transfers);
   }
 
   SlotLedger with(Transfer added) {
-    return new SlotLedger(owned, Stream.concat(transfers.stream(), Stream.of(added)).toList());
+    return new SlotLedger(
+        shardId, owned, Stream.concat(transfers.stream(), Stream.of(added)).toList());
   }
 
   SlotLedger without(Transfer ended) {
     return new SlotLedger(
-        owned, transfers.stream().filter(each -> !each.name.equals(ended.name)).toList());
+        shardId, owned, transfers.stream().filter(each -> !each.name.equals(ended.name)).toList());
   }
 }

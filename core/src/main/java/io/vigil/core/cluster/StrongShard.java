@@ -74,7 +74,7 @@ public final class StrongShard implements Manager {
         cluster.log.warning(
             "The slots stored with the data are damaged, so those of nodes.conf are used: "
                 + damaged.getMessage());
-        ledger = new SlotLedger(cluster.slots(), List.of());
+        ledger = new SlotLedger(origin(), cluster.slots(), List.of());
       }
     }
     return ledger;
@@ -129,7 +129,8 @@ public final class StrongShard implements Manager {
 
   /** A stock replica that took over has left the shard, since it cannot have been elected. */
   boolean isOfThisShard(ClusterNode node) {
-    return node.shardId.equals(map.myself().shardId)
+    return (node.shardId.equals(map.myself().shardId)
+            || (node.shardId.isEmpty() && isNamedVoter(node)))
         && (node.dataReceivedMs == ClusterNode.NEVER || node.has(BusMessage.READS_POSITION));
   }
 
@@ -182,10 +183,14 @@ public final class StrongShard implements Manager {
         .filter(
             node ->
                 node != map.myself()
-                    && mayBelong(node)
+                    && (mayBelong(node) || isNamedVoter(node))
                     && !node.lastKnownAddress().host().isEmpty())
         .map(StrongShard::endpoint)
         .toList();
+  }
+
+  private boolean isNamedVoter(ClusterNode node) {
+    return consensus.view().voters().stream().anyMatch(voter -> voter.name().equals(node.id));
   }
 
   private boolean mayBelong(ClusterNode node) {
@@ -243,7 +248,7 @@ public final class StrongShard implements Manager {
 
   @Override
   public String initialSlots() {
-    return new SlotLedger(cluster.slots(), ledger().transfers())
+    return new SlotLedger(origin(), cluster.slots(), ledger().transfers())
         .withOwned(ledger().moving(false), false)
         .encode();
   }
@@ -267,6 +272,11 @@ public final class StrongShard implements Manager {
     wasLeading = leading;
     if (!cluster.isRunning() || !isActive()) {
       return;
+    }
+    if (isMember() && ClusterNode.isId(ledger().shardId()) && !ledger.shardId().equals(origin())) {
+      map.myself().shardId = ledger.shardId();
+      cluster.changed();
+      cluster.gossip.announce(map.nodes());
     }
     transfers.resolve();
     if (map.myself().isReplica()) {

@@ -78,13 +78,12 @@ final class InfoReport {
     return voters > 0 && consensus != ConsensusState.OFF;
   }
 
-  /**
-   * Its group was switched back, or it serves replicas asynchronously after a change of its file.
-   */
-  boolean hasLeftStrongMode() {
-    return voters == 0
+  boolean servesAsynchronously() {
+    return isPrimary
+        && voters == 0
         && consensus == ConsensusState.OFF
-        && (viewVersion > 0 || (!replicas.isEmpty() && !isBehind()));
+        && !replicas.isEmpty()
+        && !isBehind();
   }
 
   /** It is a primary in strong mode that serves no data. */

@@ -23,6 +23,9 @@ final class StrongGroup {
   /** The data nodes have formed a group, so an empty primary must not form another. Persisted. */
   boolean formed;
 
+  /** The latest view that a data node has reported; older ones say nothing about the mode. */
+  private long viewVersion;
+
   StrongGroup(MonitoredPrimary group) {
     this.group = group;
   }
@@ -30,7 +33,9 @@ final class StrongGroup {
   /** True if a failover has to go through the data nodes' election. */
   boolean isActive() {
     return formed
-        || group.replicas.values().stream().anyMatch(each -> each.report.isStrongMember());
+        || group.replicas.values().stream()
+            .anyMatch(
+                each -> each.report.isStrongMember() && each.report.viewVersion >= viewVersion);
   }
 
   void reported(DataNode node) {
@@ -38,11 +43,18 @@ final class StrongGroup {
     if (!node.identity.isMember()) {
       return;
     }
-    // A replica that missed the return to asynchronous mode must not undo it here.
-    boolean primaryIsAsync =
-        group.info != null && group.report.isPrimary && group.report.hasLeftStrongMode();
-    boolean next =
-        !primaryIsAsync && (formed || (report.isStrongMember() && report.viewVersion > 0));
+    boolean next = formed;
+    if (report.viewVersion > 0
+        && (report.viewVersion >= viewVersion || report.consensus == ConsensusState.SERVING)) {
+      viewVersion = report.viewVersion;
+      next = report.isStrongMember() || (formed && report.voters > 0);
+    } else if (node == group
+        && report.servesAsynchronously()
+        && group.replicas.values().stream().noneMatch(each -> each.report.isStrongMember())) {
+      // All nodes were restarted with another configuration.
+      viewVersion = 0;
+      next = false;
+    }
     if (next != formed) {
       formed = next;
       group.sentinel.saveConfiguration();
