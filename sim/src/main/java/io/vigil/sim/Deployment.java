@@ -13,7 +13,7 @@ record Deployment(
     AOF("appendonly yes\nauto-aof-rewrite-min-size 4kb"),
     AOF_ALWAYS("appendonly yes\nappendfsync always");
 
-    private final String config;
+    final String config;
 
     Storage(String config) {
       this.config = config;

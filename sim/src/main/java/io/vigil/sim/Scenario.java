@@ -40,6 +40,9 @@ final class Scenario {
   /** The environment of the client machine. */
   final Env clients;
 
+  /** The clock of each new process runs up to so much too fast or too slow. */
+  int clockErrorPercent;
+
   private final long seed;
   private final Map<String, SimMachine> machines = new LinkedHashMap<>();
   private final List<BiConsumer<SimMachine, String>> logListeners = new ArrayList<>();
@@ -97,8 +100,13 @@ final class Scenario {
 
   SimProcess newProcess(String machine, SimDisk disk) {
     Rng rng = rng(machine + "/" + processes++);
-    return new SimProcess(
-        machine, scheduler, network, disk, trace, rng, totals, (_, line) -> log(machine, line));
+    SimProcess process =
+        new SimProcess(
+            machine, scheduler, network, disk, trace, rng, totals, (_, line) -> log(machine, line));
+    if (clockErrorPercent > 0) {
+      process.clockRate(100 - clockErrorPercent + rng.nextInt(2 * clockErrorPercent + 1));
+    }
+    return process;
   }
 
   /** Drops all traffic between the two sides for a while. Clients still reach both. */
@@ -111,7 +119,7 @@ final class Scenario {
     network.slow(ways(one, other), latencyMs * MS, durationMs);
   }
 
-  private static List<SimNetwork.Way> ways(List<SimMachine> one, List<SimMachine> other) {
+  static List<SimNetwork.Way> ways(List<SimMachine> one, List<SimMachine> other) {
     List<String> ids = other.stream().map(SimMachine::id).toList();
     return one.stream()
         .flatMap(machine -> SimNetwork.ways(machine.id(), ids, true, true).stream())

@@ -123,7 +123,10 @@ final class SentinelGroup {
 
   /** Asks the next Sentinel for the primary's host, as a client library does. It may not reply. */
   void locate(Consumer<String> found) {
-    String host = sentinel(lookups++ % sentinels.size()).address();
+    locate(scenario, sentinel(lookups++ % sentinels.size()).address(), found);
+  }
+
+  static void locate(Scenario scenario, String host, Consumer<String> found) {
     ClientLink link = new ClientLink(scenario.clients, host, SimMachine.SENTINEL_PORT, () -> {});
     link.send(
         reply -> {

@@ -105,6 +105,11 @@ final class SimMachine {
     process.stall(durationMs);
   }
 
+  /** Sets the wall clock forwards or backwards. */
+  void jumpClock(long byMs) {
+    process.jumpWallClock(byMs * 1_000);
+  }
+
   /** Ends a pause early. */
   void resume() {
     scenario.print(id, "-- resume");

@@ -17,6 +17,9 @@ import java.util.function.LongFunction;
  * Each seed is a primary with replicas and Sentinels; with {@code --cluster} before the rest, a
  * cluster. In a Sentinel group, odd seeds overlap faults ({@link World}) and even seeds run one
  * incident at a time ({@link IncidentWorld}).
+ *
+ * <p>{@code --strong} checks groups and clusters in strong mode for linearizability ({@link
+ * StrongWorld}). Its controls, {@code --async} and {@code --bug NAME}, must make seeds fail.
  */
 public final class SimMain {
   private static final String CLUSTER = "--cluster";
@@ -31,7 +34,8 @@ public final class SimMain {
     long[] range = range(words);
     if (range == null) {
       System.err.println(
-          "usage: sim [--cluster | --cluster-incidents] --seeds FIRST..LAST | --hashes FIRST..LAST"
+          "usage: sim [--cluster | --cluster-incidents | --strong [--async] [--bug NAME]]"
+              + " --seeds FIRST..LAST | --hashes FIRST..LAST"
               + " | --seed N [--loud]");
       System.exit(2);
       return;
@@ -39,11 +43,13 @@ public final class SimMain {
     boolean loud = words.contains("--loud");
     boolean hashes = words.contains("--hashes");
     Summary<?> summary =
-        words.contains(CLUSTER_INCIDENTS)
-            ? clusterIncidents(range[0], range[1], loud, hashes)
-            : words.contains(CLUSTER)
-                ? clusters(range[0], range[1], loud, hashes)
-                : groups(range[0], range[1], loud, hashes);
+        words.contains("--strong")
+            ? strong(range[0], range[1], words)
+            : words.contains(CLUSTER_INCIDENTS)
+                ? clusterIncidents(range[0], range[1], loud, hashes)
+                : words.contains(CLUSTER)
+                    ? clusters(range[0], range[1], loud, hashes)
+                    : groups(range[0], range[1], loud, hashes);
     if (!hashes) {
       System.out.println(summary);
     }
@@ -114,6 +120,24 @@ public final class SimMain {
             totals,
             printHashes);
     return new Summary<>(CLUSTER_INCIDENTS + " ", last - first + 1, totals, failures);
+  }
+
+  /** Runs seeds of groups and clusters in strong mode. */
+  static Summary<StrongTotals> strong(long first, long last, List<String> options) {
+    boolean async = options.contains("--async");
+    int named = options.indexOf("--bug") + 1;
+    PlantedBug bug = named == 0 ? PlantedBug.NONE : PlantedBug.valueOf(options.get(named));
+    LongFunction<Outcome<StrongTotals>> world =
+        seed -> {
+          StrongPlan plan =
+              async ? StrongPlan.draw(seed).in(StrongPlan.Mode.ASYNC) : StrongPlan.draw(seed);
+          return new StrongWorld(seed, plan, bug, options.contains("--loud")).run();
+        };
+    StrongTotals totals = new StrongTotals();
+    var failures = run(first, last, world, totals, options.contains("--hashes"));
+    String replay =
+        "--strong " + (async ? "--async " : "") + (named == 0 ? "" : "--bug " + bug + " ");
+    return new Summary<>(replay, last - first + 1, totals, failures);
   }
 
   /** Runs seeds of a cluster. */

@@ -62,12 +62,12 @@ final class SimNetwork {
   record Way(String from, String to) {}
 
   /** Bytes wait on this way from now on, until each cut of it is mended. */
-  private void cut(Way way) {
+  void cut(Way way) {
     cuts.merge(way, 1, Integer::sum);
   }
 
   /** Takes one cut of this way back. */
-  private void mend(Way way) {
+  void mend(Way way) {
     cuts.computeIfPresent(way, (_, count) -> count == 1 ? null : count - 1);
     pumpAll();
   }
@@ -99,12 +99,12 @@ final class SimNetwork {
   }
 
   /** Bytes take so much longer on this way, until it is quickened by as much. */
-  private void slow(Way way, long extraNanos) {
+  void slow(Way way, long extraNanos) {
     slowNanos.merge(way, extraNanos, Long::sum);
   }
 
   /** Takes one slowing of this way back. */
-  private void quicken(Way way, long extraNanos) {
+  void quicken(Way way, long extraNanos) {
     slowNanos.computeIfPresent(way, (_, sum) -> sum == extraNanos ? null : sum - extraNanos);
   }
 

@@ -38,6 +38,7 @@ final class SimProcess {
   private final LogSink log;
   private final SimScripts scripts;
   private final long driftPerMillion;
+  private int clockPercent = 100;
   private long wallSkewMicros;
   private long stalledUntilNanos;
   private final Set<SimNetwork.SimConnection> connections = new LinkedHashSet<>();
@@ -150,6 +151,11 @@ final class SimProcess {
     deferred.forEach(action -> scheduler.after(0, () -> runDeferred(action)));
   }
 
+  /** Sets the speed of both clocks; only before they are first read. */
+  void clockRate(int percent) {
+    clockPercent = percent;
+  }
+
   /** Somebody sets the wall clock, forwards or backwards. */
   void jumpWallClock(long byMicros) {
     wallSkewMicros += byMicros;
@@ -181,11 +187,13 @@ final class SimProcess {
 
   private long localNanos() {
     long now = scheduler.nowNanos();
-    return now + now / 1_000_000 * driftPerMillion;
+    return (now + now / 1_000_000 * driftPerMillion) * clockPercent / 100;
   }
 
   private Timers.Timer schedule(long delayMs, Runnable action) {
-    long delayNanos = Math.clamp(delayMs, 0, Long.MAX_VALUE / 4_000_000) * 1_000_000;
+    long delayNanos =
+        Math.clamp(delayMs, 0, Long.MAX_VALUE / 4_000_000)
+            * Math.ceilDiv(100_000_000, clockPercent);
     boolean[] cancelled = new boolean[1]; // perhaps after it became due, while nothing ran
     Runnable due =
         () -> {

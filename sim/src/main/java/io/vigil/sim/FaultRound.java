@@ -1,0 +1,314 @@
+package io.vigil.sim;
+
+import io.vigil.core.base.Rng;
+import io.vigil.sim.FaultStep.Fault;
+import io.vigil.sim.FaultStep.Target;
+import io.vigil.sim.SimNetwork.Way;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Injects overlapping faults into a healthy deployment, and repairs them. It keeps to strong mode's
+ * one assumption: a majority of each shard keeps its state.
+ */
+final class FaultRound {
+  private static final long SHUTDOWN_MS = 30_000;
+
+  private final Scenario scenario;
+  private final StrongDeployment deployment;
+  private final Rng rng;
+  private final List<SimMachine> shard;
+  private final SimMachine primary;
+  private final List<SimMachine> replicas;
+  private final List<SimMachine> managers;
+
+  /** How many more nodes of each shard may lose their state, by the shard's index. */
+  private final int[] tolerance;
+
+  private final Set<SimMachine> lost = new LinkedHashSet<>();
+  private final Set<Runnable> networkRepairs = new LinkedHashSet<>();
+  private final Map<SimMachine, Runnable> restarts = new LinkedHashMap<>();
+  private final Set<SimMachine> shuttingDown = new LinkedHashSet<>();
+  private boolean membershipChanged;
+
+  SimMachine actor;
+  SimMachine candidate;
+
+  FaultRound(StrongDeployment deployment) {
+    this.deployment = deployment;
+    scenario = deployment.scenario;
+    rng = deployment.rng;
+    shard = deployment.activeShard();
+    primary = deployment.primary(shard);
+    replicas = deployment.shuffled(shard);
+    replicas.remove(primary);
+    managers = deployment.managers(shard);
+    tolerance = deployment.shards.stream().mapToInt(each -> (each.size() - 1) / 2).toArray();
+    actor = primary;
+    candidate = replicas.getFirst();
+  }
+
+  /** False if the fault does not apply here and now. */
+  boolean inject(FaultStep step) {
+    boolean injected = false;
+    for (SimMachine machine : resolve(step.target())) {
+      if (deployment.machines().contains(machine)) {
+        scenario.print(machine.id(), "-- " + step);
+        injected |= inject(step.fault(), machine, step.durationMs());
+      }
+    }
+    return injected;
+  }
+
+  private List<SimMachine> resolve(Target target) {
+    return switch (target) {
+      case PRIMARY -> List.of(primary);
+      case LEFT -> replicas.subList(0, replicas.size() / 2);
+      case RIGHT -> replicas.subList(replicas.size() / 2, replicas.size());
+      case ACTOR -> List.of(actor);
+      case CANDIDATE -> List.of(candidate);
+      case ANY_SERVER -> List.of(deployment.any(deployment.servers()));
+      case MANAGER -> List.of(deployment.any(managers));
+    };
+  }
+
+  private boolean inject(Fault fault, SimMachine machine, long durationMs) {
+    List<SimMachine> one = List.of(machine);
+    List<SimMachine> all = deployment.machines();
+    switch (fault) {
+      case ISOLATE -> isolate(one, durationMs);
+      case SPLIT -> isolate(minorityWith(machine), durationMs);
+      case CUT_OUTGOING -> cut(oneWay(one, all), durationMs);
+      case CUT_INCOMING -> cut(oneWay(all, one), durationMs);
+      case CUT_FROM_PRIMARY -> cut(Scenario.ways(one, List.of(primary)), durationMs);
+      case CUT_FROM_MANAGERS -> cut(Scenario.ways(one, managers), durationMs);
+      case CUT_RANDOM_LINKS ->
+          cut(oneWay(all, all).stream().filter(_ -> rng.nextInt(5) == 0).toList(), durationMs);
+      case DELAY -> delay(Scenario.ways(one, all), durationMs);
+      case HEAL_NETWORK -> healNetwork();
+      case PAUSE -> machine.pause(durationMs);
+      case JUMP_CLOCK -> machine.jumpClock(rng.nextInt(20_000) - 10_000L);
+      case REWRITE_AOF -> deployment.send(machine, "BGREWRITEAOF");
+      case PLANNED_FAILOVER -> deployment.plannedFailover(machine);
+      case FORCE_PROMOTION -> deployment.forcePromotion(machine);
+      default -> {
+        return injectIfTolerated(fault, machine, durationMs);
+      }
+    }
+    return true;
+  }
+
+  private boolean injectIfTolerated(Fault fault, SimMachine machine, long durationMs) {
+    return switch (fault) {
+      case KILL, POWER_OFF, LOSE_DISK -> crash(fault, machine, durationMs);
+      case POWER_OFF_ALL ->
+          deployment.plan.isDurable()
+              && crashAll(Fault.POWER_OFF, deployment.machines(), durationMs);
+      case LOSE_SENTINEL_FILES ->
+          crashAll(
+              Fault.LOSE_DISK,
+              deployment.sentinels().stream().filter(_ -> rng.nextInt(3) != 0).toList(),
+              durationMs);
+      case SHUTDOWN -> shutDown(machine);
+      case ADD_REPLICA, REPLACE_REPLICA, REMOVE_REPLICA -> changeMembers(fault, machine);
+      case MIGRATE_SLOT -> migrateSlot();
+      default -> throw new IllegalArgumentException(fault.name());
+    };
+  }
+
+  // ---- the network
+
+  private List<SimMachine> minorityWith(SimMachine machine) {
+    List<SimMachine> side = new ArrayList<>(List.of(machine));
+    if (shard.size() > 3 || rng.nextInt(3) == 0) {
+      side.add(deployment.any(shard));
+    }
+    if (!deployment.plan.cluster()) {
+      side.add(deployment.any(managers));
+    }
+    return side;
+  }
+
+  private static List<Way> oneWay(List<SimMachine> from, List<SimMachine> to) {
+    List<String> ids = to.stream().map(SimMachine::id).toList();
+    return from.stream()
+        .flatMap(each -> SimNetwork.ways(each.id(), ids, true, false).stream())
+        .toList();
+  }
+
+  private void isolate(List<SimMachine> side, long durationMs) {
+    List<SimMachine> rest = deployment.machines();
+    rest.removeAll(side);
+    cut(Scenario.ways(side, rest), durationMs);
+  }
+
+  private void cut(List<Way> ways, long durationMs) {
+    ways.forEach(scenario.network::cut);
+    repairAfter(durationMs, () -> ways.forEach(scenario.network::mend));
+  }
+
+  private void delay(List<Way> ways, long durationMs) {
+    long nanos = 1 + rng.nextLong(rng.nextInt(2) == 0 ? 20_000_000 : 300_000_000);
+    ways.forEach(way -> scenario.network.slow(way, nanos));
+    repairAfter(durationMs, () -> ways.forEach(way -> scenario.network.quicken(way, nanos)));
+  }
+
+  private void repairAfter(long durationMs, Runnable repair) {
+    networkRepairs.add(repair);
+    scenario.after(
+        durationMs,
+        () -> {
+          if (networkRepairs.remove(repair)) {
+            repair.run();
+          }
+        });
+  }
+
+  private void healNetwork() {
+    networkRepairs.clear();
+    scenario.network.heal();
+  }
+
+  // ---- processes and disks
+
+  /** Counts the machine as having lost its state, unless its shard cannot tolerate that. */
+  private boolean tryLose(SimMachine machine) {
+    int index = deployment.shards.indexOf(deployment.shardOf(machine));
+    if (index >= 0 && !lost.contains(machine)) {
+      if (tolerance[index] == 0) {
+        return false;
+      }
+      tolerance[index]--;
+    }
+    lost.add(machine);
+    return true;
+  }
+
+  private boolean crash(Fault fault, SimMachine machine, long durationMs) {
+    boolean durable = deployment.plan.isDurable() || deployment.sentinels().contains(machine);
+    if ((fault == Fault.LOSE_DISK || !durable) && !tryLose(machine)) {
+      return false;
+    }
+    shuttingDown.remove(machine);
+    if (fault == Fault.KILL) {
+      machine.kill();
+    } else {
+      isolate(List.of(machine), durationMs); // A host without power resets no connection.
+      machine.powerOff();
+    }
+    if (fault == Fault.LOSE_DISK) {
+      deployment.loseDisk(machine);
+    }
+    Runnable restart = machine::start;
+    restarts.put(machine, restart);
+    scenario.after(
+        durationMs,
+        () -> {
+          if (restarts.remove(machine, restart)) {
+            restart.run();
+          }
+        });
+    return true;
+  }
+
+  /** They return in any order. */
+  private boolean crashAll(Fault fault, List<SimMachine> machines, long durationMs) {
+    machines.forEach(each -> crash(fault, each, 1 + rng.nextLong(Math.min(durationMs, 3_000))));
+    return !machines.isEmpty();
+  }
+
+  private boolean shutDown(SimMachine machine) {
+    if (!machine.isAlive() || deployment.shardOf(machine) == null || !shuttingDown.add(machine)) {
+      return false;
+    }
+    ClientLink link = new ClientLink(scenario.clients, machine.address(), machine.port(), () -> {});
+    link.send(
+        _ -> shuttingDown.remove(machine),
+        deployment.any(List.of("SHUTDOWN SAVE", "SHUTDOWN SAVE NOW")).split(" "));
+    return true;
+  }
+
+  /** Restarts nodes that were shut down. Any other exit is a violation. */
+  void supervise() {
+    for (SimMachine machine : deployment.machines()) {
+      if (!machine.isAlive() && !restarts.containsKey(machine)) {
+        Violation.check(
+            shuttingDown.remove(machine), machine + " has exited: " + machine.log().getLast());
+        machine.start();
+      }
+    }
+  }
+
+  // ---- the operator
+
+  private boolean changeMembers(Fault fault, SimMachine machine) {
+    if (fault != Fault.ADD_REPLICA) {
+      if (!replicas.contains(machine) || machine.isPrimary() || !tryLose(machine)) {
+        return false;
+      }
+      restarts.remove(machine);
+      shuttingDown.remove(machine);
+      deployment.remove(machine.kill(), fault == Fault.REPLACE_REPLICA);
+    }
+    if (fault != Fault.REMOVE_REPLICA) {
+      deployment.addReplica(shard);
+    }
+    membershipChanged = true;
+    return true;
+  }
+
+  private boolean migrateSlot() {
+    if (deployment instanceof StrongCluster cluster) {
+      cluster.migrateSlot();
+      return true;
+    }
+    return false;
+  }
+
+  // ---- the end
+
+  /** Ends every fault. */
+  void repair() {
+    scenario.print("--------", "repair");
+    healNetwork();
+    deployment.machines().stream().filter(SimMachine::isPaused).forEach(SimMachine::resume);
+    restarts.values().forEach(Runnable::run);
+    restarts.clear();
+  }
+
+  void awaitShutdowns() {
+    scenario.runUntil(SHUTDOWN_MS, shuttingDown::isEmpty);
+  }
+
+  /**
+   * Isolates as many data nodes and Sentinels as must be tolerated, counting those that lost their
+   * state. Returns them, or nothing if no majority is certain to remain.
+   */
+  List<SimMachine> isolateMinority(long durationMs) {
+    List<SimMachine> sentinels = deployment.sentinels();
+    List<SimMachine> minority = new ArrayList<>(sentinels.stream().filter(lost::contains).toList());
+    boolean otherShardLost =
+        lost.stream().anyMatch(each -> !shard.contains(each) && !sentinels.contains(each));
+    if (membershipChanged || otherShardLost || minority.size() > 1) {
+      return List.of();
+    }
+    if (minority.isEmpty() && !sentinels.isEmpty()) {
+      minority.add(deployment.any(sentinels));
+    }
+    shard.stream().filter(lost::contains).forEach(minority::add);
+    List<SimMachine> intact = deployment.shuffled(shard);
+    intact.add(rng.nextInt(2), deployment.primary(shard));
+    intact.stream()
+        .distinct()
+        .filter(each -> !lost.contains(each))
+        .limit(tolerance[deployment.shards.indexOf(shard)])
+        .forEach(minority::add);
+    scenario.print("--------", "isolate the minority " + minority);
+    isolate(minority, durationMs);
+    return minority;
+  }
+}

@@ -1,0 +1,50 @@
+package io.vigil.sim;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * How a round of a {@link StrongPlan} begins. Each script sets up a situation that a rule of the
+ * protocol exists for, and that uniform faults would rarely reach.
+ */
+enum FaultScript {
+  CRASH("SOON KILL PRIMARY"),
+  QUICK_RESTART("SOON POWER_OFF PRIMARY 20"),
+  EMPTY_PRIMARY("SOON LOSE_DISK PRIMARY 20"),
+  PAUSED_PRIMARY("SOON PAUSE PRIMARY 1500"),
+  ISOLATED_PRIMARY("SOON ISOLATE PRIMARY"),
+  PRIMARY_IN_MINORITY("SOON SPLIT PRIMARY"),
+  /** The primary keeps committing while the managers replace it. */
+  HIDDEN_PRIMARY(
+      "SOON CUT_FROM_PRIMARY LEFT", "NOW CUT_FROM_MANAGERS PRIMARY", "NOW CUT_FROM_MANAGERS RIGHT"),
+  /** The old primary has a fresh read lease when its successor is elected. */
+  FRESH_LEASE("SOON CUT_FROM_MANAGERS PRIMARY", "CANDIDACY ISOLATE PRIMARY"),
+  /** The managers can nominate only a replica that lacks committed writes. */
+  LAGGING_CANDIDATE(
+      "SOON CUT_FROM_PRIMARY LEFT", "NOW CUT_FROM_MANAGERS RIGHT", "SOON ISOLATE PRIMARY"),
+  /** No reachable node has the last writes. */
+  LAGGING_MINORITY("SOON CUT_FROM_PRIMARY LEFT", "SOON ISOLATE PRIMARY", "NOW ISOLATE RIGHT"),
+  /** The only replicas with the last writes lose what they had not fsynced. */
+  FORGOTTEN_WRITES("SOON CUT_FROM_PRIMARY LEFT", "SOON ISOLATE PRIMARY", "NOW POWER_OFF RIGHT 20"),
+  /** A voter restarts right after its vote and finds the old primary first. */
+  FORGOTTEN_VOTE(
+      "SOON CUT_FROM_PRIMARY LEFT",
+      "NOW CUT_FROM_MANAGERS PRIMARY",
+      "NOW CUT_FROM_MANAGERS RIGHT",
+      "ELECTION ISOLATE LEFT 300",
+      "NOW KILL RIGHT 1"),
+  POWER_CUT("SOON POWER_OFF_ALL PRIMARY 1500"),
+  POWER_CUT_IN_FAILOVER("SOON ISOLATE PRIMARY 1500", "VOTE POWER_OFF_ALL PRIMARY 1000"),
+  TWO_CANDIDATES("SOON ISOLATE PRIMARY", "VOTE HEAL_NETWORK PRIMARY", "NOW ISOLATE CANDIDATE"),
+  HANDOVER("SOON PLANNED_FAILOVER LEFT"),
+  GROWTH("SOON ADD_REPLICA LEFT", "NEW_VOTERS SPLIT PRIMARY"),
+  REPLACEMENT("SOON REPLACE_REPLICA LEFT"),
+  REJOIN("SOON LOSE_DISK LEFT 20"),
+  MIGRATION("SOON MIGRATE_SLOT PRIMARY");
+
+  final List<FaultStep> steps;
+
+  FaultScript(String... steps) {
+    this.steps = Stream.of(steps).map(FaultStep::parse).toList();
+  }
+}

@@ -1,0 +1,127 @@
+package io.vigil.sim;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Data nodes under three Sentinels. */
+final class StrongGroup extends StrongDeployment {
+  private static final String PORT = Integer.toString(SimMachine.SERVER_PORT);
+  private static final String TIMEOUTS =
+      """
+      sentinel down-after-milliseconds mymaster %d
+      sentinel failover-timeout mymaster 2000
+      """;
+
+  private final SentinelGroup group;
+  private final List<String> removedVoters = new ArrayList<>();
+
+  /** What a Sentinel without files is configured with; it may be out of date by then. */
+  private SimMachine knownPrimary;
+
+  StrongGroup(Scenario scenario, StrongPlan plan) {
+    super(scenario, plan);
+    group =
+        new SentinelGroup(
+            scenario,
+            plan.size(),
+            SentinelGroup.Addressing.IP,
+            plan.serverConfig(),
+            TIMEOUTS.formatted(plan.timeoutMs()));
+    shards.add(group.servers());
+  }
+
+  @Override
+  List<SimMachine> activeShard() {
+    return group.servers();
+  }
+
+  @Override
+  List<SimMachine> managers(List<SimMachine> shard) {
+    return sentinels();
+  }
+
+  @Override
+  List<SimMachine> sentinels() {
+    return group.sentinels();
+  }
+
+  @Override
+  void locate(Consumer<String> found) {
+    String host = any(sentinels()).address();
+    SentinelGroup.locate(scenario, host, found);
+  }
+
+  @Override
+  void addReplica(List<SimMachine> shard) {
+    SimMachine server = startServer("replicaof " + primary(shard).address() + " " + PORT);
+    shard.add(server);
+    joining.add(server);
+  }
+
+  @Override
+  void remove(SimMachine server, boolean replaced) {
+    group.servers().remove(server);
+    joining.remove(server);
+    if (!replaced) {
+      removedVoters.add(server.address() + ":" + PORT);
+    }
+  }
+
+  @Override
+  void loseDisk(SimMachine machine) {
+    machine.wipe();
+    if (sentinels().contains(machine)) {
+      machine.config(
+          "port %d\nprotected-mode no\nsentinel monitor mymaster %s %s 2\n%s"
+              .formatted(
+                  machine.port(),
+                  knownPrimary.address(),
+                  PORT,
+                  TIMEOUTS.formatted(plan.timeoutMs())));
+    }
+  }
+
+  @Override
+  void plannedFailover(SimMachine replica) {
+    SimMachine primary = primary(activeShard());
+    switch (rng.nextInt(4)) {
+      case 0 -> send(primary, "FAILOVER", "TIMEOUT", "1000");
+      case 1 -> send(primary, "FAILOVER", "TO", replica.address(), PORT, "TIMEOUT", "100", "FORCE");
+      default -> send(any(sentinels()), "SENTINEL", "FAILOVER", SentinelGroup.NAME);
+    }
+  }
+
+  @Override
+  void forcePromotion(SimMachine replica) {
+    send(replica, "REPLICAOF", "NO", "ONE");
+  }
+
+  @Override
+  void reconcile() {
+    SimMachine primary = primary(activeShard());
+    for (var voter : consensus(primary).view().voters()) {
+      if (removedVoters.contains(voter.name())) {
+        send(primary, "CONSISTENCY", "REMOVE", voter.id());
+      }
+    }
+    // Nobody else redirects a new replica whose primary was deposed before it was discovered.
+    for (SimMachine server : joining) {
+      if (!consensus(server).isVoter() && consensus(primary).isServing()) {
+        send(server, "REPLICAOF", primary.address(), PORT);
+      }
+    }
+  }
+
+  @Override
+  String managerProblem() {
+    SimMachine primary = primary(activeShard());
+    return group.primary() == primary ? null : "not all Sentinels name " + primary;
+  }
+
+  @Override
+  void awaitDiscovery() {
+    knownPrimary = group.awaitHealthy().primary();
+    joining.clear();
+  }
+}

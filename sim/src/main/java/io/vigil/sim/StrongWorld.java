@@ -1,0 +1,200 @@
+package io.vigil.sim;
+
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.base.Rng;
+import io.vigil.sim.FaultStep.Moment;
+import io.vigil.sim.StrongPlan.Mode;
+import io.vigil.sim.StrongTotals.Counter;
+import io.vigil.sim.history.History;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Runs a {@link StrongPlan} and checks what {@code vigil-consistency strong} promises:
+ *
+ * <ul>
+ *   <li>The clients' history, which ends with a read of every key, is linearizable.
+ *   <li>Writes succeed while only a majority is connected.
+ *   <li>After the repair every node votes again, and in the end all hold the same data.
+ * </ul>
+ */
+final class StrongWorld {
+  private static final long RECOVERY_MS = 40_000;
+  private static final long POLL_MS = 100;
+
+  /** Shorter than a network hop, so that a fault can fall between two messages. */
+  private static final long AIM_NANOS = 100_000;
+
+  private static final int MAX_CLOCK_ERROR_PERCENT = 10;
+
+  private final long seed;
+  private final StrongPlan plan;
+  private final Scenario scenario;
+  private final Rng rng;
+  private final StrongTotals totals = new StrongTotals();
+  private StrongDeployment deployment;
+  private HistoryWorkload workload;
+  private FaultRound round;
+  private Moment awaited;
+
+  StrongWorld(long seed, StrongPlan plan, PlantedBug bug, boolean loud) {
+    this.seed = seed;
+    this.plan = plan;
+    scenario = new Scenario(seed, bug, loud);
+    rng = scenario.rng("strong world");
+    scenario.clockErrorPercent = rng.nextInt(3) == 0 ? MAX_CLOCK_ERROR_PERCENT : 0;
+    scenario.onLog(this::logged);
+  }
+
+  Outcome<StrongTotals> run() {
+    scenario.print("plan", plan);
+    String violation = Violation.foundBy(this::runPlan);
+    if (workload != null) {
+      String anomaly = workload.history.violation();
+      violation = anomaly == null ? violation : anomaly;
+      History.Counts counts = workload.history.counts();
+      totals.count(Counter.COMPLETED_REQUESTS, counts.succeeded());
+      totals.count(Counter.REFUSED_REQUESTS, counts.refused());
+      totals.count(Counter.UNKNOWN_OUTCOMES, counts.unknown());
+    }
+    totals.count(
+        plan.cluster()
+            ? Counter.CLUSTERS
+            : plan.size() == 3 ? Counter.GROUPS_OF_3 : Counter.GROUPS_OF_5,
+        1);
+    totals.count(Counter.SIMULATED_SECONDS, scenario.nowMs() / 1_000);
+    return new Outcome<>(
+        seed,
+        scenario.trace.hash(),
+        scenario.scheduler.executed(),
+        totals,
+        violation == null ? null : violation + "\n  " + plan);
+  }
+
+  private void runPlan() {
+    deployment =
+        plan.cluster() ? new StrongCluster(scenario, plan) : new StrongGroup(scenario, plan);
+    workload = new HistoryWorkload(scenario, deployment);
+    scenario.after(POLL_MS, this::operate);
+    awaitHealthy("start");
+    if (plan.mode() == Mode.SWITCHED_OFF_AND_ON) {
+      switchMode(false);
+    }
+    if (plan.mode() == Mode.SWITCHED_OFF_AND_ON || plan.mode() == Mode.SWITCHED_ON) {
+      switchMode(true);
+    }
+    plan.rounds().forEach(this::runRound);
+    workload.finish(RECOVERY_MS);
+    for (List<SimMachine> shard : deployment.shards) {
+      scenario.await("equal data on " + shard, RECOVERY_MS, () -> hasEqualData(shard));
+    }
+  }
+
+  private static boolean hasEqualData(List<SimMachine> shard) {
+    byte[] digest = shard.getFirst().node().keyspace().digest();
+    return shard.stream()
+        .skip(1)
+        .allMatch(each -> Arrays.equals(digest, each.node().keyspace().digest()));
+  }
+
+  private void operate() {
+    if (round != null) {
+      round.supervise();
+    }
+    deployment.reconcile();
+    scenario.after(3 * POLL_MS, this::operate);
+  }
+
+  private void switchMode(boolean on) {
+    workload.startAt(deployment.primary(deployment.activeShard()));
+    deployment.switchMode(on);
+    awaitHealthy("switch");
+    totals.count(Counter.MODE_SWITCHES, 1);
+  }
+
+  private void runRound(List<FaultStep> steps) {
+    deployment.awaitDiscovery();
+    awaitHealthy("discovery");
+    List<SimMachine> shard = deployment.activeShard();
+    round = new FaultRound(deployment);
+    workload.startAt(deployment.primary(shard));
+    for (FaultStep step : steps) {
+      await(step.moment());
+      totals.count(step.fault(), round.inject(step) ? 1 : 0);
+    }
+    await(Moment.ELECTION);
+    scenario.run(rng.nextInt(800));
+    round.repair();
+    if (rng.nextInt(3) == 0) {
+      checkMajority();
+    }
+    round.awaitShutdowns();
+    awaitHealthy("repair");
+    requireWrite("after the repair");
+    totals.count(Counter.MOVED_SLOTS, deployment.activeShard() == shard ? 0 : 1);
+  }
+
+  private void checkMajority() {
+    List<SimMachine> minority = round.isolateMinority(RECOVERY_MS);
+    if (!minority.isEmpty()) {
+      requireWrite("with all connected but " + minority);
+      totals.count(Counter.MAJORITY_CHECKS, 1);
+      round.repair();
+    }
+  }
+
+  private void requireWrite(String situation) {
+    if (!workload.canWrite(RECOVERY_MS)) {
+      throw new Violation("Unavailable " + situation + deployment.describe());
+    }
+  }
+
+  private void awaitHealthy(String event) {
+    for (long waitedMs = 0; deployment.problem() != null; waitedMs += POLL_MS) {
+      if (waitedMs >= RECOVERY_MS) {
+        throw new Violation(
+            "Unhealthy after the " + event + ": " + deployment.problem() + deployment.describe());
+      }
+      scenario.run(POLL_MS);
+    }
+  }
+
+  private void await(Moment moment) {
+    switch (moment) {
+      case NOW -> {}
+      case SOON -> {
+        workload.burst();
+        scenario.run(5 + rng.nextInt(30));
+      }
+      case LATER -> scenario.run(rng.nextLong(3 * plan.timeoutMs()));
+      default -> awaitLog(moment);
+    }
+  }
+
+  /** Gives up after the time that a failover takes. */
+  private void awaitLog(Moment moment) {
+    Scheduler scheduler = scenario.scheduler;
+    long deadlineMs = scenario.nowMs() + 2 * plan.timeoutMs() + 300;
+    awaited = moment;
+    while (awaited != null && scenario.nowMs() < deadlineMs) {
+      scheduler.runUntil(scheduler.nowNanos() + AIM_NANOS);
+    }
+    awaited = null;
+    if (rng.nextInt(2) == 0) {
+      scheduler.runUntil(scheduler.nowNanos() + rng.nextLong(AIM_NANOS << (3 + rng.nextInt(6))));
+    }
+  }
+
+  private void logged(SimMachine machine, String line) {
+    Moment moment = round == null ? null : Moment.of(line);
+    if (moment == Moment.CANDIDACY) {
+      round.candidate = machine;
+    } else if (moment == Moment.ELECTION) {
+      totals.count(Counter.ELECTIONS, 1);
+    }
+    if (moment != null && (moment == awaited || awaited == Moment.NEXT_EVENT)) {
+      round.actor = machine;
+      awaited = null;
+    }
+  }
+}
