@@ -27,6 +27,47 @@ final class SimulatorFindingsTest {
     assertStaysWritable(group.server(0));
   }
 
+  @Test
+  void aFailedSaveIsRetriedAlthoughNoSavePointIsDue() {
+    SimMachine server = scenario.server("10.0.0.1", "save 3600 100");
+    server.disk().full(true);
+    server.call("BGSAVE");
+    scenario.run(500);
+    assertThat(server.call("PING")).startsWith("MISCONF");
+
+    server.disk().full(false);
+    scenario.run(7_000);
+
+    assertThat(server.call("PING")).isEqualTo("PONG");
+  }
+
+  @Test
+  void aPrimaryThatReturnsWhileItIsReplacedTakesNoWrite() {
+    SentinelGroup group = SentinelGroup.start(scenario, 3, "appendonly yes", "");
+    group.awaitGroupId();
+    SimMachine old = group.server(0);
+    scenario.delay(group.servers().subList(1, 2), group.servers().subList(2, 3), 200, 10_000);
+    old.call("SHUTDOWN", "NOW");
+    scenario.awaitLog("+slave-reconf-inprog", 5_000);
+
+    old.start();
+
+    assertThat(old.call("SET", "key", "value")).isNotEqualTo("OK");
+  }
+
+  @Test
+  void aPrimaryWithJustEnoughLeasesKeepsThemWhileItDrainsConsumers() {
+    SentinelGroup group = SentinelGroup.start(scenario, 2, "vigil-min-sentinels-to-write 3", "");
+    SimMachine old = group.server(0);
+    old.connect().send("BLPOP", "queue", "0");
+    scenario.run(100);
+
+    group.sentinel(0).require("SENTINEL", "FAILOVER", SentinelGroup.NAME);
+    scenario.await("the end of its lease", 2_000, () -> !old.node().mayWrite());
+
+    assertThat(old.isPrimary()).isFalse();
+  }
+
   private void assertStaysWritable(SimMachine primary) {
     assertThat(scenario.runUntil(3_000, () -> !primary.node().mayWrite())).isFalse();
   }

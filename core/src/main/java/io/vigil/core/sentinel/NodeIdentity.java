@@ -130,11 +130,14 @@ final class NodeIdentity {
     }
   }
 
-  /** A former primary is to wait for its demotion, so no number of replicas satisfies it. */
+  /**
+   * A primary that was or is being replaced is to wait for its demotion, so no number of replicas
+   * satisfies it.
+   */
   private long expectedReplicas() {
     MonitoredPrimary group = node.primary();
     boolean early = node.connectedForMs() < DOWN_REPLICAS_COUNT_MS;
-    return node != group
+    return node != group || group.failover.inProgress()
         ? Integer.MAX_VALUE
         : group.replicas.values().stream()
             .filter(each -> each.mayAttach() && (early || !each.subjectivelyDown))

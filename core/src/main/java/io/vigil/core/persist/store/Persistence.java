@@ -432,7 +432,8 @@ public final class Persistence {
         return;
       }
     }
-    if (scheduled && mayTry) {
+    // While writes are refused no save point may ever be reached, even once the disk has room.
+    if ((scheduled || refusesWrites()) && mayTry) {
       scheduled = false;
       startBackgroundSave((failure, cancelled) -> {});
     }
