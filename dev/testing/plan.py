@@ -67,6 +67,11 @@ def junit_command(module: str, report: str, selector: str, excluded_tags: list[s
     ]
 
 
+def model_jobs() -> Iterator[Job]:
+    """The Spin model of strong consistency."""
+    yield Job("simulator", "model", ["sim/model/check"], COMPUTES)
+
+
 def install_jobs() -> Iterator[Job]:
     """One job per way to install. They share target/dist and a Debian root, which the first of them builds."""
     for module in sorted(Path("packaging/tests").glob("test_*.py")):
