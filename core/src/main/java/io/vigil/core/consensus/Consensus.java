@@ -437,6 +437,9 @@ public final class Consensus {
     }
     boolean primary = log.source() == null;
     mayHaveDiverged = !primary && isMember() && (mayHaveDiverged || actsAsPrimary());
+    if (!primary && actsAsPrimary() && !voter.group().isEmpty()) {
+      env.timers().schedule(0, log::finishDemotion); // After the reply to a REPLICAOF.
+    }
     stepDown("it has become a replica");
     lastObstacle = "the node's role was changed";
     election = null;

@@ -2,16 +2,16 @@ package io.vigil.core.consensus;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 
 /**
  * Chooses a primary's next change of voters. Each adds or removes at most one, so that consecutive
  * majorities overlap, and none starts unless it can commit.
  */
 final class Membership {
-  /** A newcomer replaces a voter that has been silent for this long. */
+  /** A spare voter is removed once it has been silent for this long. */
   private static final long REPLACE_AFTER_MS = 2_000;
 
   private static final long FORGET_AFTER_MS = 3_600_000;
@@ -25,8 +25,8 @@ final class Membership {
   /** The commit offset of the last tick, which a newcomer under load can reach. */
   private long caughtUpOffset;
 
-  /** By id: each newcomer, and the voter that makes room for it. */
-  private final Map<String, String> predecessors = new LinkedHashMap<>();
+  /** The new ids of restarted nodes whose former id has been removed. */
+  private final Set<String> rejoining = new LinkedHashSet<>();
 
   Membership(Consensus node, Leadership leadership) {
     this.node = node;
@@ -40,7 +40,7 @@ final class Membership {
   /** The next view, or null if there is nothing to change. */
   View next() {
     View view = node.view();
-    predecessors.keySet().removeIf(view::contains);
+    rejoining.removeIf(view::contains);
     List<View> changes = new ArrayList<>();
     for (View.Voter voter : view.voters()) {
       if (isLeaving(voter)) {
@@ -49,16 +49,19 @@ final class Membership {
     }
     List<View.Voter> members = members();
     // A vacancy is filled before another is made.
-    members.sort(
-        Comparator.comparing(
-            member ->
-                !predecessors.containsKey(member.id())
-                    || view.contains(predecessors.get(member.id()))));
+    members.sort(Comparator.comparing(member -> !isRejoining(member)));
     for (View.Voter member : members) {
       if (!view.contains(member.id())) {
         changes.add(adding(member));
       } else if (!member.name().isEmpty() && !view.voters().contains(member) && changes.isEmpty()) {
         changes.add(view.withVoters(replacing(member)));
+      }
+    }
+    for (View.Voter voter : view.voters()) {
+      if (hasSpareVoter()
+          && !leadership.isOnItsWay(voter.id())
+          && leadership.silentMs(voter.id()) > REPLACE_AFTER_MS) {
+        changes.add(view.without(voter));
       }
     }
     return changes.stream()
@@ -92,32 +95,42 @@ final class Membership {
         || (silentMs > FORGET_AFTER_MS && node.view().voters().size() > MIN_VOTERS);
   }
 
+  /** An even number of voters tolerates no more failures than one voter less. */
+  private boolean hasSpareVoter() {
+    int voters = node.view().voters().size();
+    return voters % 2 == 0 && voters > MIN_VOTERS;
+  }
+
+  private boolean isRejoining(View.Voter member) {
+    return rejoining.contains(member.id())
+        && node.view().voters().stream().noneMatch(voter -> voter.name().equals(member.name()));
+  }
+
   /**
-   * The next step of adding {@code newcomer}; null while it is unclear whether it replaces a voter.
-   * That one goes first, or the majority would depend on a node that has just restarted.
+   * The next step of adding {@code newcomer}; null while a spare voter may have to go first.
+   *
+   * <p>A restarted node's former id goes first, or the majority would depend on that node. Any
+   * other absent voter may still have its state, so it goes only once it is spare.
    */
   private View adding(View.Voter newcomer) {
     View view = node.view();
-    String before = predecessors.get(newcomer.id());
-    View.Voter replaced = before != null && !view.contains(before) ? null : predecessor(newcomer);
-    if (replaced == null) {
-      List<View.Voter> voters = new ArrayList<>(view.voters());
-      voters.add(newcomer);
-      return view.withVoters(voters);
+    List<View.Voter> absent = absentSinceArrivalOf(newcomer);
+    for (View.Voter voter : absent) {
+      if (voter.name().equals(newcomer.name())) {
+        rejoining.add(newcomer.id());
+        return view.without(voter);
+      }
     }
-    if (!replaced.name().equals(newcomer.name())
-        && leadership.silentMs(replaced.id()) < REPLACE_AFTER_MS) {
+    if (hasSpareVoter() && !absent.isEmpty() && !isRejoining(newcomer)) {
       return null;
     }
-    predecessors.values().remove(replaced.id());
-    predecessors.put(newcomer.id(), replaced.id());
-    return view.without(replaced);
+    List<View.Voter> voters = new ArrayList<>(view.voters());
+    voters.add(newcomer);
+    return view.withVoters(voters);
   }
 
-  /** The absent voter with the newcomer's name, else the one absent for longest, or null. */
-  private View.Voter predecessor(View.Voter newcomer) {
-    // The link to a host that lost power stays open, so only newer traffic proves that a voter
-    // lives.
+  /** The link to a host that lost power stays open, so only newer traffic proves that it lives. */
+  private List<View.Voter> absentSinceArrivalOf(View.Voter newcomer) {
     long attachedForMs = leadership.attachedForMs(newcomer.id());
     return node.view().voters().stream()
         .filter(voter -> !voter.id().equals(node.voter.id()))
@@ -126,10 +139,7 @@ final class Membership {
                 leadership.isOnline(voter.id())
                     ? leadership.silentMs(voter.id()) > attachedForMs
                     : !leadership.isOnItsWay(voter.id()))
-        .max(
-            Comparator.comparing((View.Voter voter) -> voter.name().equals(newcomer.name()))
-                .thenComparingLong(voter -> leadership.silentMs(voter.id())))
-        .orElse(null);
+        .toList();
   }
 
   private List<View.Voter> replacing(View.Voter changed) {

@@ -41,6 +41,9 @@ public interface ReplicatedLog {
   /** Saves the new role and disconnects the clients that used this node as a replica. */
   void finishPromotion();
 
+  /** Disconnects the clients that take this replica for the primary. */
+  void finishDemotion();
+
   /** While sealed, nothing is appended: only the elected primary may extend its epoch. */
   void seal(boolean sealed);
 

@@ -99,8 +99,8 @@ public interface Conditions extends ScriptConditions {
     return false;
   }
 
-  /** True for a member of a strongly consistent group. */
-  default boolean isStrongMember() {
+  /** True if this node takes part in strong mode, even if it has lost its group's data. */
+  default boolean isInStrongMode() {
     return false;
   }
 

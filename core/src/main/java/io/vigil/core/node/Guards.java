@@ -177,7 +177,7 @@ final class Guards implements Guard {
     boolean usesKeys = usesKeys(in, flags);
 
     if (usesKeys
-        && conditions.isStrongMember()
+        && conditions.isInStrongMode()
         && (pause.isActive(ClientPause.Purpose.ROLE_SWITCH)
             || pause.isActive(ClientPause.Purpose.FAILOVER))) {
       return Refusal.POSTPONE;

@@ -222,7 +222,11 @@ final class NodeConditions implements Conditions {
   }
 
   @Override
-  public boolean isStrongMember() {
+  public boolean isInStrongMode() {
+    return replica.consensus().takesPart();
+  }
+
+  private boolean isStrongMember() {
     return replica.consensus().isMember();
   }
 

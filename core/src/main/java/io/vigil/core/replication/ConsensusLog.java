@@ -140,12 +140,22 @@ public final class ConsensusLog implements ReplicatedLog {
     stream.database(ReplicationStream.NO_DATABASE);
     side.tail().promoted();
     side.member().leadAgain(epoch);
+    if (!side.lineage().isClustered()) {
+      side.lineage().establish();
+    }
   }
 
   @Override
   public void finishPromotion() {
     if (!side.lineage().isClustered()) {
       side.member().roleSwitch.switched();
+    }
+  }
+
+  @Override
+  public void finishDemotion() {
+    if (!side.lineage().isClustered()) {
+      side.member().roleSwitch.demoted();
     }
   }
 

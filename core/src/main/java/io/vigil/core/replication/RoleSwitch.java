@@ -77,6 +77,13 @@ final class RoleSwitch {
     }
   }
 
+  /** In strong mode, no client of a primary may go on to read from it as a replica. */
+  void demoted() {
+    if (!handingOver) {
+      close(session -> !session.isSentinel());
+    }
+  }
+
   void promoted() {
     cancel();
     pauseUntilWritable(side.nowMs() + MAX_PAUSE_MS);

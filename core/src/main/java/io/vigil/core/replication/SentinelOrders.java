@@ -75,7 +75,10 @@ final class SentinelOrders {
     RestartCheck restart = side.member().restart();
     if (!unknown) {
       side.lineage().join(group);
-    } else if (!side.isReplica() && restart.uptimeMs() >= NEW_GROUP_AFTER_MS) {
+    } else if (!side.isReplica()
+        && !side.consensus().takesPart()
+        && restart.uptimeMs() >= NEW_GROUP_AFTER_MS) {
+      // In strong mode the first election does this, which a primary that lost its disk never wins.
       side.lineage().establish();
     }
     if (replicas >= 0) {
