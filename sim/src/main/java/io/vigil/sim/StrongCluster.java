@@ -137,10 +137,20 @@ final class StrongCluster extends StrongDeployment {
       }
     }
     for (String id : removedIds) {
+      if (servers().stream().anyMatch(node -> needsFailoverOf(node, id))) {
+        continue;
+      }
       servers().stream()
           .filter(node -> knows(node, id))
           .forEach(node -> send(node, "CLUSTER", "FORGET", id));
     }
+  }
+
+  /** A node that was promoted just before its removal must not be forgotten yet. */
+  private static boolean needsFailoverOf(SimMachine node, String id) {
+    return view(node).members().stream()
+            .anyMatch(member -> member.id().equals(id) && !member.slots().isEmpty())
+        || id.equals(view(node).self().primary());
   }
 
   private static boolean knows(SimMachine node, String id) {

@@ -1,7 +1,9 @@
 package io.vigil.sim;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Data nodes under three Sentinels. */
@@ -15,6 +17,7 @@ final class StrongGroup extends StrongDeployment {
 
   private final SentinelGroup group;
   private final List<String> removedVoters = new ArrayList<>();
+  private final Set<SimMachine> wipedSentinels = new LinkedHashSet<>();
 
   /** What a Sentinel without files is configured with; it may be out of date by then. */
   private SimMachine knownPrimary;
@@ -71,15 +74,20 @@ final class StrongGroup extends StrongDeployment {
   @Override
   void loseDisk(SimMachine machine) {
     machine.wipe();
-    if (sentinels().contains(machine)) {
-      machine.config(
-          "port %d\nprotected-mode no\nsentinel monitor mymaster %s %s 2\n%s"
-              .formatted(
-                  machine.port(),
-                  knownPrimary.address(),
-                  PORT,
-                  TIMEOUTS.formatted(plan.timeoutMs())));
+    if (!sentinels().contains(machine)) {
+      return;
     }
+    StringBuilder config = new StringBuilder("port " + machine.port() + "\nprotected-mode no\n");
+    config.append("sentinel monitor mymaster %s %s 2\n".formatted(knownPrimary.address(), PORT));
+    config.append(TIMEOUTS.formatted(plan.timeoutMs()));
+    wipedSentinels.add(machine);
+    // If that primary is empty too, nothing else leads a majority of new Sentinels to the data.
+    for (SimMachine server : servers()) {
+      if (wipedSentinels.size() > 1 && server != knownPrimary) {
+        config.append("sentinel known-replica mymaster %s %s\n".formatted(server.address(), PORT));
+      }
+    }
+    machine.config(config.toString());
   }
 
   @Override
@@ -123,5 +131,6 @@ final class StrongGroup extends StrongDeployment {
   void awaitDiscovery() {
     knownPrimary = group.awaitHealthy().primary();
     joining.clear();
+    wipedSentinels.clear();
   }
 }

@@ -79,13 +79,10 @@ final class Membership {
 
   /** True if the list lets these Sentinels elect a leader. It binds no group with stock ones. */
   boolean authorizes(Predicate<String> supports) {
-    List<String> voters = voters();
-    long votes =
-        voters.stream()
-            .map(id -> standIns.getOrDefault(id, id))
-            .distinct()
-            .filter(supports)
-            .count();
+    // During a replacement the list has both ids of one Sentinel, which still counts once.
+    List<String> voters =
+        voters().stream().map(id -> standIns.getOrDefault(id, id)).distinct().toList();
+    long votes = voters.stream().filter(supports).count();
     return !stock.isEmpty() || voters.isEmpty() || votes > voters.size() / 2;
   }
 
