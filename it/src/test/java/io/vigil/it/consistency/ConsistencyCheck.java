@@ -1,0 +1,112 @@
+package io.vigil.it.consistency;
+
+import io.vigil.core.base.Rng;
+import io.vigil.sim.history.History;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+
+/** Runs failovers under client load and checks the history; see {@link Options#USAGE}. */
+public final class ConsistencyCheck {
+  private final Options options;
+  private final Path programs;
+  private final Path directory;
+  private final long startNanos = System.nanoTime();
+  private final History history;
+
+  ConsistencyCheck(Options options, Path programs, Path directory) {
+    this.options = options;
+    this.programs = programs;
+    this.directory = directory;
+    history = new History(new Rng(options.seed()), List.of(Deployment.TAG), this::elapsedMs);
+  }
+
+  /** The working directory must be the root of the clone. */
+  public static void main(String[] arguments) throws IOException {
+    if (List.of(arguments).contains("--help")) {
+      System.out.print(Options.USAGE);
+      return;
+    }
+    Options options;
+    try {
+      options = Options.parse(arguments);
+    } catch (IllegalArgumentException e) {
+      System.err.println("vigil check-consistency: " + e.getMessage());
+      System.exit(2);
+      return;
+    }
+    Path directory = Files.createTempDirectory("vigil-consistency-");
+    String failure =
+        new ConsistencyCheck(options, Path.of("bin").toAbsolutePath(), directory).run();
+    if (failure != null) {
+      System.out.println("FAILED. " + failure + "\nThe history and the logs are in " + directory);
+      System.exit(1);
+    }
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    }
+    System.out.println(
+        "PASSED. The history of " + options.failovers() + " failovers is linearizable.");
+  }
+
+  /** Returns what went wrong, or null. */
+  String run() throws IOException {
+    System.out.println("Seed " + options.seed() + ", files in " + directory);
+    String outage = null;
+    try (Deployment deployment = new Deployment(options, programs, directory)) {
+      // A process under SIGSTOP would not notice that its parent has ended.
+      Runtime.getRuntime().addShutdownHook(new Thread(deployment::killAll));
+      deployment.start();
+      runFailovers(deployment);
+    } catch (IOException e) {
+      outage = e.getMessage();
+    }
+    History.Counts counts = history.counts();
+    System.out.printf(
+        "%d requests completed, %d refused, %d with unknown outcome%n",
+        counts.succeeded(), counts.refused(), counts.unknown());
+    String violation = history.violation();
+    String failure = violation == null ? outage : violation;
+    if (failure != null) {
+      Files.write(directory.resolve("history.txt"), history.lines());
+    }
+    return failure;
+  }
+
+  private void runFailovers(Deployment deployment) throws IOException {
+    Poll.value("the nodes to start", deployment::healthyPrimary);
+    try (Clients clients = new Clients(deployment, history)) {
+      Random random = new Random(options.seed());
+      Faults faults = new Faults(deployment, clients, random);
+
+      Member primary = awaitRecovery(deployment, clients);
+      for (int round = 0, failovers = 0; failovers < options.failovers(); round++) {
+
+        Faults.Kind kind = faults.choose(round);
+        faults.run(kind, primary);
+        Member next = awaitRecovery(deployment, clients);
+        failovers += next == primary ? 0 : 1;
+        System.out.printf(
+            "%7.1f s  %d/%d  %-17s %s -> %s%n",
+            elapsedMs() / 1e3, failovers, options.failovers(), kind, primary, next);
+        primary = next;
+      }
+      clients.finish();
+    }
+  }
+
+  private static Member awaitRecovery(Deployment deployment, Clients clients) throws IOException {
+    clients.awaitAll();
+    return Poll.value("all nodes to rejoin", deployment::healthyPrimary);
+  }
+
+  private long elapsedMs() {
+    return (System.nanoTime() - startNanos) / 1_000_000;
+  }
+}

@@ -1,0 +1,234 @@
+package io.vigil.it.consistency;
+
+import io.vigil.core.cluster.NewCluster;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+
+/** The processes under test: one replicated shard, and the managers that fail it over. */
+final class Deployment implements AutoCloseable {
+  static final String NAME = "mymaster";
+
+  /** A hash tag of a cluster's first shard. */
+  static final String TAG = "b";
+
+  final Options options;
+  final ProxyNetwork network = new ProxyNetwork();
+  final List<Member> servers = new ArrayList<>();
+
+  /** Three Sentinels, or the single nodes of two more shards. */
+  final List<Member> managers = new ArrayList<>();
+
+  private final Path programs;
+  private final Path directory;
+
+  /** Random, so that concurrent runs do not meet. */
+  private final String subnet =
+      "127.%d.%d."
+          .formatted(
+              ThreadLocalRandom.current().nextInt(64, 255),
+              ThreadLocalRandom.current().nextInt(256));
+
+  Deployment(Options options, Path programs, Path directory) {
+    this.options = options;
+    this.programs = programs;
+    this.directory = directory;
+  }
+
+  void start() throws IOException {
+    for (int i = 0; i < options.nodes(); i++) {
+      servers.add(newMember("vigil-server"));
+    }
+    for (int i = 0; i < (options.cluster() ? 2 : 3); i++) {
+      managers.add(newMember(options.cluster() ? "vigil-server" : "vigil-sentinel"));
+    }
+    if (options.cluster()) {
+      configureCluster();
+    } else {
+      configureGroup();
+    }
+    for (Member member : members()) {
+      member.start();
+    }
+  }
+
+  private Member newMember(String program) throws IOException {
+    InetAddress host = InetAddress.ofLiteral(subnet + (members().size() + 1));
+    return new Member(programs.resolve(program), directory, host, freePort(host, 7_000), network);
+  }
+
+  /** Below the ephemeral ports, so that no connection takes it during a restart. */
+  private static int freePort(InetAddress host, int first) throws IOException {
+    for (int port = first; ; port++) {
+      try (ServerSocket socket = new ServerSocket(port, 1, host)) {
+        return socket.getLocalPort();
+      } catch (IOException e) {
+        if (port == first + 999) {
+          throw new IOException("cannot listen on " + host.getHostAddress(), e);
+        }
+      }
+    }
+  }
+
+  private String serverConfig(Member server) {
+    return """
+    vigil-consistency %s
+    appendonly yes
+    appendfsync always
+    save ""
+    repl-diskless-sync-delay 0
+    replica-announce-ip %s
+    replica-announce-port %d
+    """
+        .formatted(options.strong() ? "strong" : "async", server.ip, server.port);
+  }
+
+  private void configureGroup() throws IOException {
+    Member primary = servers.getFirst();
+    String address = primary.ip + " " + primary.port;
+    for (Member server : servers) {
+      server.configure(
+          serverConfig(server) + (server == primary ? "" : "replicaof " + address + "\n"));
+    }
+    for (Member sentinel : managers) {
+      StringBuilder lines =
+          new StringBuilder(
+              """
+              sentinel myid %s
+              sentinel announce-ip %s
+              sentinel announce-port %d
+              sentinel monitor mymaster %s 2
+              sentinel down-after-milliseconds mymaster %d
+              sentinel failover-timeout mymaster %d
+              """
+                  .formatted(
+                      sentinel.id(),
+                      sentinel.ip,
+                      sentinel.port,
+                      address,
+                      options.downAfterMs(),
+                      2_000 + options.downAfterMs()));
+      for (Member replica : except(servers, primary)) {
+        lines.append("sentinel known-replica mymaster %s %d\n".formatted(replica.ip, replica.port));
+      }
+      for (Member peer : except(managers, sentinel)) {
+        lines.append(
+            "sentinel known-sentinel mymaster %s %d %s\n".formatted(peer.ip, peer.port, peer.id()));
+      }
+      sentinel.configure(lines.toString());
+    }
+  }
+
+  private void configureCluster() throws IOException {
+    List<NewCluster.Member> nodes = new ArrayList<>();
+    for (Member node : members()) {
+      int ownBusPort = freePort(node.host, 17_000);
+      int busPort = network.expose(node.host, ownBusPort);
+      nodes.add(
+          new NewCluster.Member(
+              node.id(), managers.indexOf(node) + 1, null, node.ip, node.port, busPort));
+      node.configure(
+          serverConfig(node)
+              + """
+              cluster-enabled yes
+              cluster-allow-replica-migration no
+              cluster-node-timeout %d
+              cluster-port %d
+              cluster-announce-ip %s
+              cluster-announce-port %d
+              cluster-announce-bus-port %d
+              """
+                  .formatted(options.downAfterMs(), ownBusPort, node.ip, node.port, busPort));
+    }
+    NewCluster cluster = new NewCluster(1 + managers.size(), nodes);
+    for (int i = 0; i < nodes.size(); i++) {
+      Files.write(members().get(i).directory.resolve("nodes.conf"), cluster.fileOf(i));
+    }
+  }
+
+  List<Member> members() {
+    return Stream.concat(servers.stream(), managers.stream()).toList();
+  }
+
+  static List<Member> except(List<Member> members, Member excluded) {
+    return members.stream().filter(member -> member != excluded).toList();
+  }
+
+  /** The primary according to a manager. */
+  Member primaryOf(Member manager) throws IOException {
+    for (String line : namedPrimaries(manager)) {
+      for (Member server : servers) {
+        if (line.contains(server.ip + ":")) {
+          return server;
+        }
+      }
+    }
+    throw new IOException(manager + " names no primary");
+  }
+
+  private List<String> namedPrimaries(Member manager) throws IOException {
+    if (options.cluster()) {
+      return manager
+          .call("CLUSTER", "NODES")
+          .text()
+          .lines()
+          .filter(line -> line.contains("connected 0-"))
+          .toList();
+    }
+    return List.of(
+        manager.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", NAME).elements().getFirst().text()
+            + ":");
+  }
+
+  /** Returns the primary if all agree on it and every node votes; otherwise throws the reason. */
+  Member healthyPrimary() throws IOException {
+    for (Member member : members()) {
+      if (!member.isAlive()) {
+        throw new IllegalStateException(member + " has exited");
+      }
+    }
+    Member primary = primaryOf(managers.getFirst());
+    Map<String, String> info = primary.info();
+    expect(primary, info, "role", "master");
+    if (options.strong()) {
+      expect(primary, info, "vigil_consensus_state", "serving");
+      expect(primary, info, "vigil_voters", Integer.toString(servers.size()));
+      expect(primary, info, "vigil_voters_online", Integer.toString(servers.size()));
+    }
+    for (Member replica : except(servers, primary)) {
+      info = replica.info();
+      expect(replica, info, "master_host", primary.ip);
+      expect(replica, info, "master_link_status", "up");
+    }
+    for (Member manager : managers) {
+      if (primaryOf(manager) != primary) {
+        throw new IOException(manager + " does not name " + primary);
+      }
+    }
+    return primary;
+  }
+
+  private static void expect(Member server, Map<String, String> info, String field, String value)
+      throws IOException {
+    if (!value.equals(info.get(field))) {
+      throw new IOException(server + " has no " + field + ":" + value + " in " + info);
+    }
+  }
+
+  void killAll() {
+    members().forEach(Member::kill);
+  }
+
+  @Override
+  public void close() throws IOException {
+    killAll();
+    network.close();
+  }
+}

@@ -1,0 +1,101 @@
+package io.vigil.it.consistency;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+
+/** Injects one fault into a healthy deployment, waits until clients write again, and repairs it. */
+final class Faults {
+  enum Kind {
+    KILL,
+    /** SIGSTOP, and SIGCONT after the failover. */
+    STOP,
+    /** Isolates the primary with as many replicas and Sentinels as stay a minority. */
+    PARTITION,
+    /** Kills the primary and starts it at once. */
+    RESTART,
+    /** The primary keeps its replicas and loses only the managers. */
+    PARTIAL_PARTITION,
+    /** Isolates the primary after a replica has missed some writes. */
+    LAGGING_REPLICA,
+    /** SIGTERM. */
+    SHUTDOWN,
+    /** Kills all nodes of the shard; the primary returns last. */
+    KILL_ALL
+  }
+
+  private static final List<Kind> QUICK =
+      List.of(Kind.STOP, Kind.PARTITION, Kind.PARTIAL_PARTITION, Kind.LAGGING_REPLICA);
+
+  private final Deployment deployment;
+  private final Clients clients;
+  private final Random random;
+
+  Faults(Deployment deployment, Clients clients, Random random) {
+    this.deployment = deployment;
+    this.clients = clients;
+    this.random = random;
+  }
+
+  /** Each kind runs once, then chance takes over. It prefers those that start no process. */
+  Kind choose(int round) {
+    List<Kind> kinds = List.of(Kind.values());
+    if (round < kinds.size()) {
+      return kinds.get(round);
+    }
+    List<Kind> choices = random.nextBoolean() ? kinds : QUICK;
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  void run(Kind kind, Member primary) throws IOException {
+    inject(kind, primary);
+    if (kind != Kind.RESTART) {
+      Poll.until(
+          "a failover from " + primary + " after " + kind,
+          () -> deployment.primaryOf(deployment.managers.getFirst()) != primary);
+    }
+    clients.awaitWrites();
+    switch (kind) {
+      case KILL, SHUTDOWN, KILL_ALL -> primary.start();
+      case STOP -> primary.signal("CONT");
+      default -> deployment.network.heal();
+    }
+  }
+
+  private void inject(Kind kind, Member primary) throws IOException {
+    ProxyNetwork network = deployment.network;
+    List<Member> replicas = Deployment.except(deployment.servers, primary);
+    switch (kind) {
+      case KILL -> primary.kill();
+      case STOP -> primary.signal("STOP");
+      case PARTITION -> network.cut(minority(primary, replicas), deployment.members());
+      case RESTART -> {
+        primary.kill();
+        primary.start();
+      }
+      case PARTIAL_PARTITION -> network.cut(List.of(primary), deployment.managers);
+      case LAGGING_REPLICA -> {
+        network.cut(List.of(primary), List.of(replicas.get(random.nextInt(replicas.size()))));
+        clients.awaitWrites();
+        network.cut(List.of(primary), deployment.members());
+      }
+      case SHUTDOWN -> primary.shutDown();
+      case KILL_ALL -> {
+        deployment.servers.forEach(Member::kill);
+        for (Member replica : replicas) {
+          replica.start();
+        }
+      }
+    }
+  }
+
+  private List<Member> minority(Member primary, List<Member> replicas) {
+    List<Member> side = new ArrayList<>(replicas.subList(0, replicas.size() / 2 - 1));
+    side.add(primary);
+    if (!deployment.options.cluster()) {
+      side.add(deployment.managers.getLast());
+    }
+    return side;
+  }
+}

@@ -1,0 +1,108 @@
+package io.vigil.it.consistency;
+
+import io.vigil.cli.client.Address;
+import io.vigil.cli.client.RedisConnection;
+import io.vigil.cli.client.Reply;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** A restartable server or Sentinel process behind a {@link ProxyNetwork}. */
+final class Member {
+  private static final int TIMEOUT_MS = 2_000;
+
+  final InetAddress host;
+  final String ip;
+  final Path directory;
+
+  /** The port that peers and clients use. */
+  final int port;
+
+  private final int ownPort;
+  private final Path program;
+  private Process process;
+
+  Member(Path program, Path parent, InetAddress host, int ownPort, ProxyNetwork network)
+      throws IOException {
+    this.program = program;
+    this.host = host;
+    this.ip = host.getHostAddress();
+    this.directory = Files.createDirectories(parent.resolve(ip));
+    this.ownPort = ownPort;
+    this.port = network.expose(host, ownPort);
+  }
+
+  /** A node id for the cluster bus or the Sentinels. */
+  String id() {
+    return "%040x".formatted(host.getAddress()[3]);
+  }
+
+  void configure(String lines) throws IOException {
+    Files.writeString(
+        directory.resolve("vigil.conf"),
+        "bind %s\nbind-source-addr %s\nport %d\nprotected-mode no\n%s"
+            .formatted(ip, ip, ownPort, lines));
+  }
+
+  void start() throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(program.toString(), "vigil.conf");
+    builder.directory(directory.toFile()).redirectErrorStream(true);
+    builder.redirectOutput(Redirect.appendTo(directory.resolve("log").toFile()));
+    builder.environment().put("VIGIL_EXIT_WHEN_STDIN_CLOSES", "1");
+    builder.environment().put("VIGIL_HEAP", "256");
+    // These processes are too short-lived to pay for the optimizing compiler.
+    builder.environment().putIfAbsent("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1");
+    process = builder.start();
+  }
+
+  boolean isAlive() {
+    return process != null && process.isAlive();
+  }
+
+  void kill() {
+    if (isAlive()) {
+      process.destroyForcibly().onExit().join();
+    }
+  }
+
+  void shutDown() throws IOException {
+    signal("TERM");
+    process.onExit().orTimeout(1, TimeUnit.MINUTES).join();
+  }
+
+  void signal(String name) throws IOException {
+    String command = "kill -" + name + " " + process.pid();
+    if (new ProcessBuilder("sh", "-c", command).start().onExit().join().exitValue() != 0) {
+      throw new IOException(command + " failed");
+    }
+  }
+
+  Reply call(String... command) throws IOException {
+    try (RedisConnection connection =
+        RedisConnection.open(new Address.Tcp(ip, ownPort), TIMEOUT_MS)) {
+      return connection.call(command);
+    }
+  }
+
+  /** The fields of INFO replication. */
+  Map<String, String> info() throws IOException {
+    Map<String, String> fields = new HashMap<>();
+    call("INFO", "replication")
+        .text()
+        .lines()
+        .map(line -> line.split(":", 2))
+        .filter(field -> field.length == 2)
+        .forEach(field -> fields.put(field[0], field[1]));
+    return fields;
+  }
+
+  @Override
+  public String toString() {
+    return ip;
+  }
+}

@@ -1,0 +1,56 @@
+package io.vigil.it.consistency;
+
+import java.util.Iterator;
+import java.util.List;
+
+/** The command line. */
+record Options(
+    boolean cluster, int nodes, int failovers, int downAfterMs, boolean strong, long seed) {
+  static final String USAGE =
+      """
+      Usage: ./vigil check-consistency [OPTIONS]
+        Starts servers on loopback and runs Jedis and Lettuce against them while it kills, stops, restarts and
+        partitions the primary. Then it checks that the clients' history is linearizable.
+
+        --failovers N     end after the primary has changed N times (default 10)
+        --cluster         use a cluster instead of Sentinels
+        --nodes N         data nodes of the group, or of the tested shard (3 to 9, default 3)
+        --down-after MS   down-after-milliseconds or cluster-node-timeout (default 500)
+        --async           run without strong consistency, to see the check fail
+        --seed N          seed for the order of faults
+
+      Exit status: 0 if the check passes, 1 if it fails, 2 for bad options. A failed run keeps its logs.
+      """;
+
+  static Options parse(String... arguments) {
+    boolean cluster = false;
+    boolean strong = true;
+    int nodes = 3;
+    int failovers = 10;
+    int downAfterMs = 500;
+    long seed = System.currentTimeMillis() % 1_000_000;
+    for (Iterator<String> rest = List.of(arguments).iterator(); rest.hasNext(); ) {
+      String name = rest.next();
+      switch (name) {
+        case "--cluster" -> cluster = true;
+        case "--async" -> strong = false;
+        case "--nodes" -> nodes = number(name, rest, 3, 9);
+        case "--failovers" -> failovers = number(name, rest, 1, 10_000);
+        case "--down-after" -> downAfterMs = number(name, rest, 100, 10_000);
+        case "--seed" -> seed = number(name, rest, 0, 999_999_999);
+        default -> throw new IllegalArgumentException("unknown option '" + name + "'; see --help");
+      }
+    }
+    return new Options(cluster, nodes, failovers, downAfterMs, strong, seed);
+  }
+
+  private static int number(String name, Iterator<String> rest, int min, int max) {
+    String text = rest.hasNext() ? rest.next() : "";
+    int number = text.matches("\\d{1,9}") ? Integer.parseInt(text) : -1;
+    if (number < min || number > max) {
+      throw new IllegalArgumentException(
+          "%s requires a number from %d to %d, not '%s'".formatted(name, min, max, text));
+    }
+    return number;
+  }
+}

@@ -1,0 +1,2 @@
+/** {@code ./vigil check-consistency}: strong mode with real processes and stock clients. */
+package io.vigil.it.consistency;
