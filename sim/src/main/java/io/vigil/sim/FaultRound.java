@@ -20,6 +20,7 @@ final class FaultRound {
 
   private final Scenario scenario;
   private final StrongDeployment deployment;
+  private final HistoryWorkload workload;
   private final Rng rng;
   private final List<SimMachine> shard;
   private final SimMachine primary;
@@ -38,7 +39,8 @@ final class FaultRound {
   SimMachine actor;
   SimMachine candidate;
 
-  FaultRound(StrongDeployment deployment) {
+  FaultRound(StrongDeployment deployment, HistoryWorkload workload) {
+    this.workload = workload;
     this.deployment = deployment;
     scenario = deployment.scenario;
     rng = deployment.rng;
@@ -91,6 +93,8 @@ final class FaultRound {
       case DELAY -> delay(Scenario.ways(one, all), durationMs);
       case HEAL_NETWORK -> healNetwork();
       case PAUSE -> machine.pause(durationMs);
+      case SLOW_DISK -> machine.slowDisk(20 + rng.nextInt(200));
+      case SUSPEND_WRITES -> workload.suspendWrites();
       case JUMP_CLOCK -> machine.jumpClock(rng.nextInt(20_000) - 10_000L);
       case REWRITE_AOF -> deployment.send(machine, "BGREWRITEAOF");
       case PLANNED_FAILOVER -> deployment.plannedFailover(machine);
@@ -276,6 +280,7 @@ final class FaultRound {
     scenario.print("--------", "repair");
     healNetwork();
     deployment.machines().stream().filter(SimMachine::isPaused).forEach(SimMachine::resume);
+    deployment.machines().forEach(machine -> machine.slowDisk(0));
     restarts.values().forEach(Runnable::run);
     restarts.clear();
   }

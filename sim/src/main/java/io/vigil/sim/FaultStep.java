@@ -17,7 +17,9 @@ record FaultStep(Moment moment, Fault fault, Target target, long durationMs) {
     CANDIDACY("Requesting the votes"),
     VOTE("Voted for the data node"),
     ELECTION("Elected primary"),
-    SYNC("Catching up from", "Full resync from", "MASTER <-> REPLICA sync: Finished"),
+    SYNC("Catching up from", "Full resync from"),
+    SYNCED("MASTER <-> REPLICA sync: Finished"),
+    SLOT_MOVED,
     NEW_VOTERS("Voters: "),
     /** Any of the above, or a step of a manager's failover or of a migration. */
     NEXT_EVENT(
@@ -35,6 +37,9 @@ record FaultStep(Moment moment, Fault fault, Target target, long durationMs) {
 
     /** The moment that a log line marks, or null. */
     static Moment of(String line) {
+      if (line.startsWith("Slot migration: ") && line.contains("has ended, success")) {
+        return SLOT_MOVED;
+      }
       for (Moment moment : values()) {
         for (String prefix : moment.prefixes) {
           if (line.startsWith(prefix)) {
@@ -64,7 +69,10 @@ record FaultStep(Moment moment, Fault fault, Target target, long durationMs) {
     SHUTDOWN,
     LOSE_DISK,
     LOSE_SENTINEL_FILES,
+    SLOW_DISK,
     JUMP_CLOCK,
+    /** Clients only read until the next election, so no open write holds up a stale read. */
+    SUSPEND_WRITES,
     REWRITE_AOF,
     PLANNED_FAILOVER,
     /** REPLICAOF NO ONE or TAKEOVER, which must do no harm. */

@@ -5,6 +5,7 @@ import io.vigil.sim.history.History;
 import io.vigil.sim.history.Request;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -14,6 +15,7 @@ import java.util.function.Consumer;
 final class HistoryClient {
   private static final int MAX_PENDING = 3;
   private static final long TIMEOUT_MS = 400;
+  private static final long OVERDUE_MS = 10;
   private static final long RECONNECT_MS = 200;
 
   private final Scenario scenario;
@@ -63,6 +65,19 @@ final class HistoryClient {
       }
     }
     return verified && pending < MAX_PENDING;
+  }
+
+  /** Sends a read if the connection is idle. Replaces one whose replies are overdue. */
+  void readNow(String object) {
+    if (verified && pending == 0) {
+      send(history.invokeRead(toString(), object), _ -> {});
+    } else if (verified && scenario.nowMs() - progressMs > OVERDUE_MS) {
+      connect(host);
+    }
+  }
+
+  boolean sharesNodeWith(HistoryClient other) {
+    return Objects.equals(host, other.host);
   }
 
   void connect(String address) {

@@ -2,6 +2,7 @@ package io.vigil.sim;
 
 import io.vigil.core.base.Rng;
 import io.vigil.sim.history.History;
+import io.vigil.sim.history.Request;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,6 +30,8 @@ final class HistoryWorkload {
 
   private Scheduler.Event next;
   private long gapMicros;
+  private boolean writesSuspended;
+  private boolean awaitsNewOwner;
 
   HistoryWorkload(Scenario scenario, StrongDeployment deployment) {
     this.scenario = scenario;
@@ -38,13 +41,20 @@ final class HistoryWorkload {
     eager = newClient("eager", false);
     reader = newClient("reader", true);
     clients.addAll(List.of(eager, reader, newClient("sticky", true), newClient("plain", false)));
-    scenario.onLog(
-        (machine, line) -> {
-          if (next != null && FaultStep.Moment.of(line) == FaultStep.Moment.ELECTION) {
-            eager.connect(machine.address());
-            burst();
-          }
-        });
+  }
+
+  /** A node has won an election or a slot. */
+  void tryNewOwner(SimMachine machine) {
+    if (next != null) {
+      eager.connect(machine.address());
+      awaitsNewOwner = true;
+      writesSuspended = false;
+      burst();
+    }
+  }
+
+  void suspendWrites() {
+    writesSuspended = true;
   }
 
   private HistoryClient newClient(String name, boolean sticky) {
@@ -53,6 +63,7 @@ final class HistoryWorkload {
 
   /** Starts all clients, or brings them back, at this primary. */
   void startAt(SimMachine primary) {
+    writesSuspended = false;
     clients.forEach(client -> client.connect(primary.address()));
     burst();
   }
@@ -69,11 +80,22 @@ final class HistoryWorkload {
   private void tick() {
     HistoryClient client = clients.get(rng.nextInt(clients.size()));
     if (client.prepare()) {
-      client.send(
-          history.invoke(client.toString(), client != reader && rng.nextInt(4) != 0), _ -> {});
+      boolean write = client != reader && !writesSuspended && rng.nextInt(4) != 0;
+      client.send(history.invoke(client.toString(), write), done -> succeeded(client, done));
     }
     gapMicros = Math.min(IDLE_GAP_MICROS, gapMicros + gapMicros / 6);
     next = scenario.scheduler.after(rng.nextLong(2_000 * gapMicros), this::tick);
+  }
+
+  private void succeeded(HistoryClient client, Request request) {
+    if (client == eager && awaitsNewOwner) {
+      awaitsNewOwner = false;
+      burst(); // The winner has waited out the old lease.
+    }
+    // The likeliest stale read is of what another node has just acknowledged.
+    if (request.writes() && !reader.sharesNodeWith(client)) {
+      reader.readNow(request.key());
+    }
   }
 
   /** True if a new client finds the primary and completes a write in time. */

@@ -105,6 +105,11 @@ final class SimMachine {
     process.stall(durationMs);
   }
 
+  /** Slows the background disk work of the running process; 0 ends that. */
+  void slowDisk(long delayMs) {
+    process.delayJobs(delayMs);
+  }
+
   /** Sets the wall clock forwards or backwards. */
   void jumpClock(long byMs) {
     process.jumpWallClock(byMs * 1_000);

@@ -39,6 +39,7 @@ final class SimProcess {
   private final SimScripts scripts;
   private final long driftPerMillion;
   private int clockPercent = 100;
+  private long jobDelayNanos;
   private long wallSkewMicros;
   private long stalledUntilNanos;
   private final Set<SimNetwork.SimConnection> connections = new LinkedHashSet<>();
@@ -149,6 +150,11 @@ final class SimProcess {
     stalledUntilNanos = 0;
     network.resume();
     deferred.forEach(action -> scheduler.after(0, () -> runDeferred(action)));
+  }
+
+  /** Makes each background job take so much longer. */
+  void delayJobs(long delayMs) {
+    jobDelayNanos = delayMs * 1_000_000;
   }
 
   /** Sets the speed of both clocks; only before they are first read. */
@@ -266,7 +272,8 @@ final class SimProcess {
 
     private void planNext(List<Runnable> queue) {
       scheduler.after(
-          20_000 + rng.nextLong(2_000_000), () -> SimProcess.this.run(queue.getFirst()));
+          jobDelayNanos + 20_000 + rng.nextLong(2_000_000),
+          () -> SimProcess.this.run(queue.getFirst()));
     }
 
     private <T> void runJob(List<Runnable> queue, Callable<T> job, Completion<T> completion) {

@@ -116,7 +116,7 @@ final class StrongWorld {
     deployment.awaitDiscovery();
     awaitHealthy("discovery");
     List<SimMachine> shard = deployment.activeShard();
-    round = new FaultRound(deployment);
+    round = new FaultRound(deployment, workload);
     workload.startAt(deployment.primary(shard));
     for (FaultStep step : steps) {
       await(step.moment());
@@ -191,6 +191,9 @@ final class StrongWorld {
       round.candidate = machine;
     } else if (moment == Moment.ELECTION) {
       totals.count(Counter.ELECTIONS, 1);
+    }
+    if (moment == Moment.ELECTION || moment == Moment.SLOT_MOVED) {
+      workload.tryNewOwner(machine);
     }
     if (moment != null && (moment == awaited || awaited == Moment.NEXT_EVENT)) {
       round.actor = machine;
