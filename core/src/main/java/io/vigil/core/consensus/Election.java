@@ -262,9 +262,21 @@ final class Election {
       View elected =
           proposal == null ? node.view() : proposal.withSlots(node.manager.initialSlots());
       node.elected(elected.inEpoch(epoch), leaseEndsMs);
+    } else if (isSplit()) {
+      withdraw();
     } else if (hasVoteAhead() || !own.has(Status.COMPLETE)) {
       catchUp(furthestAhead());
     }
+  }
+
+  /** True if the voters that reply have no majority left to give in this epoch. */
+  private boolean isSplit() {
+    Predicate<String> refuses =
+        id ->
+            !votes.containsKey(id)
+                && node.peers.any(peer -> peer.id().equals(id) && peer.promised() == epoch);
+    return electorate().count(refuses) > 0
+        && !electorate().hasMajority(refuses.negate().and(node::replies));
   }
 
   private boolean hasWon(Status own) {
