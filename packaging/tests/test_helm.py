@@ -81,9 +81,21 @@ class ManifestTest(InstallTest):
             run("helm", "upgrade", name, CHART, "--set", values + ",server.config=maxmemory 1gb", env=env)
             self.assertEqual(run(*get_password, env=env), password)
 
+    def test_strong_consistency_reaches_only_the_servers(self):
+        self.assertNotIn("vigil-consistency", run("helm", "template", CHART))
+        for values in "mode=sentinel", "mode=cluster,cluster.replicasPerShard=2":
+            rendered = run("helm", "template", CHART, "--set", "consistency=strong," + values)
+            for item in filter(None, yaml.safe_load_all(rendered)):
+                if item["kind"] == "ConfigMap":
+                    strong = "vigil-consistency strong\nappendfsync always\n" in item["data"]["vigil.conf"]
+                    self.assertEqual(strong, item["metadata"]["name"].endswith("server"))
+
     def test_bad_values_are_refused(self):
         for values, message in (
             ("mode=ring", "mode"),
+            ("consistency=eventual", "consistency"),
+            ("consistency=strong,server.count=2", "server.count >= 3"),
+            ("consistency=strong,mode=cluster", "replicasPerShard >= 2"),
             ("sentinel.count=2", "count"),
             ("tls.enabled=true", "existingSecret"),
         ):

@@ -1,6 +1,9 @@
 # sentinel: one primary, its replicas and Sentinels. cluster: sharded. Fixed after installation.
 mode: sentinel
 
+# async: as Redis. strong: linearizable, with appendfsync always. It needs three data nodes per group or shard.
+consistency: async
+
 image:
   # Required: where you pushed the image built from the Dockerfile.
   repository: localhost/vigil

@@ -59,6 +59,13 @@ appendonly yes
 repl-diskless-sync-delay 0
 vigil-hand-over-at-shutdown yes
 shutdown-timeout 30
+{{- if eq .Values.consistency "strong" }}
+{{- if lt (ternary (add1 .Values.cluster.replicasPerShard) .Values.server.count (eq .Values.mode "cluster") | int) 3 }}
+{{- fail "consistency=strong needs server.count >= 3, or in cluster mode cluster.replicasPerShard >= 2" }}
+{{- end }}
+vigil-consistency strong
+appendfsync always
+{{- end }}
 {{- if eq .Values.mode "cluster" }}
 cluster-node-timeout {{ int .Values.cluster.nodeTimeoutMilliseconds }}
 cluster-preferred-endpoint-type hostname

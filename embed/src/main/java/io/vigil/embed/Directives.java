@@ -15,6 +15,8 @@ final class Directives {
           "pidfile", "a node is part of your process",
           "logfile", "use log(...)");
 
+  private static final String STRONG = "vigil-consistency strong";
+
   private final List<String> lines = new ArrayList<>();
 
   /** Adds one; {@code others} are those that have a method of their own, and its name. */
@@ -26,6 +28,20 @@ final class Directives {
       throw new IllegalArgumentException(line + ": " + instead);
     }
     lines.add(line);
+  }
+
+  /** With the AOF, a node keeps its vote through {@code kill()} and {@code restart()}. */
+  void addStrongConsistency() {
+    lines.addAll(List.of(STRONG, "appendonly yes", "appendfsync always"));
+  }
+
+  /** True if the last {@code vigil-consistency} among the lines is {@code strong}. */
+  static boolean areStrong(List<String> lines) {
+    return lines.reversed().stream()
+        .map(line -> line.toLowerCase(Locale.ROOT))
+        .filter(line -> line.startsWith("vigil-consistency "))
+        .limit(1)
+        .anyMatch(STRONG::equals);
   }
 
   List<String> lines() {

@@ -45,9 +45,11 @@ public final class VigilCluster implements AutoCloseable {
   private final Faults faults = new Faults();
   private final List<Shard> shards = new ArrayList<>();
   private final List<Integer> busPorts;
+  private final boolean strong;
 
   private VigilCluster(ClusterPlan plan) {
     busPorts = plan.busPorts();
+    strong = Directives.areStrong(plan.directives());
     try {
       start(plan);
     } catch (VigilException e) {
@@ -82,7 +84,7 @@ public final class VigilCluster implements AutoCloseable {
     }
     awaitAll(node -> node.cluster().isWhole(), deadline, "the nodes of the cluster");
     for (Shard shard : shards) {
-      VigilServer primary = shard.servers().getFirst();
+      VigilServer primary = strong ? awaitAgreement(shard, deadline) : shard.servers().getFirst();
       primary.awaitReplicas(shard.others(primary), deadline);
     }
   }
@@ -159,7 +161,9 @@ public final class VigilCluster implements AutoCloseable {
     Predicate<Node> switched =
         node -> node.cluster().isOk() && node.cluster().ownerPort(slot) != former.port();
     awaitAll(switched, deadline, "a failover from " + former);
-    return ownerOf(slot);
+    VigilServer next = ownerOf(slot);
+    Waiting.all(List.of(next.whenPrimary()), deadline, "a failover from " + former);
+    return next;
   }
 
   private void awaitAll(Predicate<Node> condition, Deadline deadline, String what) {
@@ -198,7 +202,8 @@ public final class VigilCluster implements AutoCloseable {
 
   /**
    * Ends partitions and delays, restarts killed nodes, resumes suspended ones and waits until all
-   * replicas are in sync. A failed primary is first replaced by a replica, if one is left.
+   * replicas are in sync. A failed primary is first replaced by a replica, if one is left. With
+   * strong consistency, each shard elects its primary.
    *
    * @throws VigilException on timeout
    */
@@ -206,7 +211,9 @@ public final class VigilCluster implements AutoCloseable {
     faults.healNetwork();
     Deadline deadline = new Deadline(atMost);
     servers().forEach(VigilNode::resume);
-    shards.forEach(shard -> replaceStopped(shard, deadline));
+    if (!strong) {
+      shards.forEach(shard -> replaceStopped(shard, deadline));
+    }
     VigilNode.revive(servers());
     for (Shard shard : shards) {
       VigilServer primary = awaitAgreement(shard, deadline);
@@ -222,7 +229,11 @@ public final class VigilCluster implements AutoCloseable {
           node ->
               node.cluster().isWhole()
                   && node.cluster().ownerPort(shard.firstSlot()) == primary.port();
-      if (Waiting.allWithin(conditions(agrees), LONGEST_DOUBT)) {
+      List<CompletableFuture<Void>> ready = new ArrayList<>(conditions(agrees));
+      if (strong) {
+        ready.addAll(primary.whenAllVote(shard.others(primary)));
+      }
+      if (Waiting.allWithin(ready, LONGEST_DOUBT)) {
         return primary;
       }
     }
@@ -285,7 +296,7 @@ public final class VigilCluster implements AutoCloseable {
 
     private final Directives directives = new Directives();
     private int primaries = LEAST_PRIMARIES;
-    private int replicas = 1;
+    private int replicas = -1;
     private int nodeTimeoutMs = 2000;
     private String password;
     private long maxMemoryBytes;
@@ -302,7 +313,9 @@ public final class VigilCluster implements AutoCloseable {
       return this;
     }
 
-    /** Sets the number of replicas per primary: 0 or more, default 1. */
+    /**
+     * Sets the number of replicas per primary: 0 or more, default 1, or 2 with strong consistency.
+     */
     public Builder replicas(int count) {
       if (count < 0) {
         throw new IllegalArgumentException("replicas " + count + ": must be 0 or more");
@@ -317,6 +330,15 @@ public final class VigilCluster implements AutoCloseable {
         throw new IllegalArgumentException("nodeTimeoutMs " + value + ": must be 1 or more");
       }
       nodeTimeoutMs = value;
+      return this;
+    }
+
+    /**
+     * Sets {@code vigil-consistency strong}, with an in-memory AOF under {@code appendfsync
+     * always}. A failover then needs at least two replicas per primary.
+     */
+    public Builder strongConsistency() {
+      directives.addStrongConsistency();
       return this;
     }
 
@@ -351,14 +373,19 @@ public final class VigilCluster implements AutoCloseable {
      * @throws VigilException if startup fails; all resources are released
      */
     public VigilCluster start() {
-      int nodes = primaries * (1 + replicas);
+      int nodes = primaries * (1 + replicaCount());
       return Ports.startAtFree(2 * nodes, ports -> new VigilCluster(plan(ports, nodes)));
+    }
+
+    private int replicaCount() {
+      int usual = Directives.areStrong(directives.lines()) ? 2 : 1;
+      return replicas < 0 ? usual : replicas;
     }
 
     private ClusterPlan plan(List<Integer> ports, int nodes) {
       return new ClusterPlan(
           primaries,
-          replicas,
+          replicaCount(),
           nodeTimeoutMs,
           password,
           maxMemoryBytes > 0 ? maxMemoryBytes : GuestHost.defaultMaxMemoryBytes(nodes),

@@ -32,13 +32,18 @@ import java.util.function.Predicate;
 public final class VigilGroup implements AutoCloseable {
   private static final Duration LONGEST_START = Duration.ofSeconds(30);
 
+  /** An election may change the primary, so it is looked up again after this long. */
+  private static final Duration RECHECK = Duration.ofMillis(500);
+
   private final String name;
+  private final boolean strong;
   private final Faults faults = new Faults();
   private final List<VigilServer> servers = new ArrayList<>();
   private final List<VigilSentinel> sentinels = new ArrayList<>();
 
   private VigilGroup(GroupPlan plan) {
     name = plan.name();
+    strong = Directives.areStrong(plan.directives());
     try {
       start(plan);
     } catch (VigilException e) {
@@ -72,7 +77,27 @@ public final class VigilGroup implements AutoCloseable {
       sentinels.add(new VigilSentinel(blueprint, Life.begin(blueprint, faults), name));
     }
     sentinels.forEach(sentinel -> sentinel.life().awaitReady());
-    awaitSentinels(view -> isWhole(view, servers.getFirst()), deadline);
+    if (strong) {
+      awaitVoters(deadline);
+    } else {
+      awaitSentinels(view -> isWhole(view, servers.getFirst()), deadline);
+    }
+  }
+
+  /** In strong mode the servers find their primary by themselves, and take no orders. */
+  private void awaitVoters(Deadline deadline) {
+    while (!deadline.left().isZero()) {
+      VigilServer primary = primary();
+      List<CompletableFuture<Void>> ready = new ArrayList<>(primary.whenAllVote(others(primary)));
+      for (VigilSentinel sentinel : sentinels) {
+        sentinel.tell(node -> node.sentinel().lookNow(name));
+        ready.add(sentinel.when(view -> isWhole(view, primary)));
+      }
+      if (Waiting.allWithin(ready, RECHECK)) {
+        return;
+      }
+    }
+    throw new VigilException("timed out waiting for all servers of " + name + " to vote");
   }
 
   // ---- who is there
@@ -156,7 +181,7 @@ public final class VigilGroup implements AutoCloseable {
     }
     Waiting.all(switched, deadline, what);
     VigilServer next = primary();
-    Waiting.all(List.of(next.when(node -> !node.replica().isReplica())), deadline, what);
+    Waiting.all(List.of(next.whenPrimary()), deadline, what);
     return next;
   }
 
@@ -205,7 +230,7 @@ public final class VigilGroup implements AutoCloseable {
   /**
    * Ends partitions and delays, restarts killed nodes, resumes suspended ones and waits until all
    * replicas are in sync. A running primary keeps its role; a failed one is first replaced by a
-   * replica, if one is left.
+   * replica, if one is left. With strong consistency, the servers elect the primary.
    *
    * @throws VigilException on timeout
    */
@@ -213,6 +238,11 @@ public final class VigilGroup implements AutoCloseable {
     faults.healNetwork();
     Deadline deadline = new Deadline(atMost);
     VigilNode.revive(sentinels);
+    if (strong) {
+      VigilNode.revive(servers);
+      awaitVoters(deadline);
+      return;
+    }
     servers.forEach(VigilNode::resume);
     VigilServer last = primary();
     if (!last.isRunning() && servers.stream().anyMatch(VigilNode::isRunning)) {
@@ -317,6 +347,15 @@ public final class VigilGroup implements AutoCloseable {
         throw new IllegalArgumentException(what + " " + value + ": must be 1 or more");
       }
       return value;
+    }
+
+    /**
+     * Sets {@code vigil-consistency strong}, with an in-memory AOF under {@code appendfsync
+     * always}. A failover then needs at least two replicas.
+     */
+    public Builder strongConsistency() {
+      directives.addStrongConsistency();
+      return this;
     }
 
     /** Sets the password that the servers require. The Sentinels themselves require none. */

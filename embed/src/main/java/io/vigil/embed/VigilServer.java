@@ -87,6 +87,20 @@ public final class VigilServer extends VigilNode {
     Waiting.all(inSync, deadline, "the replicas of " + this);
   }
 
+  /** In strong mode, these complete once this primary serves and all its replicas vote. */
+  List<CompletableFuture<Void>> whenAllVote(List<VigilServer> replicas) {
+    List<CompletableFuture<Void>> voting = new ArrayList<>();
+    voting.add(when(node -> node.replica().consensus().servesWithAllOf(1 + replicas.size())));
+    replicas.forEach(replica -> voting.add(replica.when(this::isFollowedBy)));
+    return voting;
+  }
+
+  /** Completes once this node is a primary, and in strong mode an elected one. */
+  CompletableFuture<Void> whenPrimary() {
+    return when(
+        node -> !node.replica().isReplica() && !node.replica().consensus().refusesClients());
+  }
+
   private boolean isFollowedBy(Node node) {
     return node.replica().isConnected() && node.replica().port() == port();
   }

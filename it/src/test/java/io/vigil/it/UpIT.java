@@ -84,6 +84,23 @@ class UpIT {
   }
 
   @Test
+  @Tag("slow")
+  void aStrongGroupFormsAndResumes() throws Exception {
+    int port = Ports.block(3);
+    try (RunningUp up = up("up.log", "--port", Integer.toString(port), "--consistency", "strong")) {
+      up.awaitTable(MEMBERS);
+      Await.until("three voters", SOON, () -> Resp.info(port, "vigil_voters_online").equals("3"));
+      assertThat(Resp.text(port, "SET", "name", "vigil")).isEqualTo("OK");
+    }
+    try (RunningUp up = up("again.log")) {
+      up.awaitTable(MEMBERS);
+      up.awaitLine("strong consistency");
+      Await.until("the value", SOON, () -> "vigil".equals(Resp.text(port, "GET", "name")));
+      assertThat(Resp.info(port, "vigil_voter_durable")).isEqualTo("1");
+    }
+  }
+
+  @Test
   void aClusterReplacesAPrimaryAndGoesOnAsItWas() throws Exception {
     int port = Ports.block(6);
     String[] options = {"--port", Integer.toString(port), "--cluster", "3"};

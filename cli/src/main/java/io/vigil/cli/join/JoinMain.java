@@ -80,11 +80,12 @@ public final class JoinMain {
           .start(() -> joinCluster(options, peers, httpPort));
     } else {
       Tcp saved = configuration.savedPrimary();
+      boolean strong = configuration.settings().vigilConsistency.get().equals("strong");
       long start = System.nanoTime();
       Tcp primary =
           retry(
               () ->
-                  new PrimaryDiscovery(options, peers)
+                  new PrimaryDiscovery(options, peers, strong)
                       .find(saved, Duration.ofNanos(System.nanoTime() - start)));
       LOG.notice("the primary is " + primary);
       configuration.write(primary);

@@ -23,9 +23,11 @@ final class PrimaryDiscovery {
 
   private final JoinOptions options;
   private final Peers peers;
+  private final boolean strong;
   private final List<String> unreachable = new ArrayList<>();
 
-  PrimaryDiscovery(JoinOptions options, Peers peers) {
+  PrimaryDiscovery(JoinOptions options, Peers peers, boolean strong) {
+    this.strong = strong;
     this.options = options;
     this.peers = peers;
   }
@@ -57,6 +59,9 @@ final class PrimaryDiscovery {
         majority || saved == null
             ? newest(views).or(this::runningPrimary).orElse(options.servers().getFirst())
             : saved;
+    if (strong && saved != null) {
+      return primary; // An election protects the data, and it may need this node.
+    }
     if (!primary.equals(options.self())) {
       // After a restart of everything the old primary may have the most data, and the first replica
       // to start would be promoted over it.

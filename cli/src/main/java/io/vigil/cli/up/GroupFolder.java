@@ -29,7 +29,7 @@ import java.util.TreeMap;
  *
  * <pre>
  *   lock               held by the running `up`; its pid inside, empty after an orderly stop
- *   group.properties   ports, numbers and password, as first asked for
+ *   group.properties   ports, numbers, consistency and password, as first asked for
  *   node-PORT/         vigil.conf (rewritten by the node itself when its role changes), dump.rdb, server.log;
  *                      nodes.conf in a cluster
  *   sentinel-PORT/     sentinel.conf (rewritten by the Sentinel as it learns), sentinel.log
@@ -57,6 +57,7 @@ final class GroupFolder implements Closeable {
   private final boolean wasKilled;
   private final GroupLayout layout;
   private final String password;
+  private final boolean strong;
   private final boolean isNew;
 
   private GroupFolder(UpOptions options, FileChannel lockFile) throws IOException {
@@ -66,7 +67,8 @@ final class GroupFolder implements Closeable {
     Path file = directory.resolve("group.properties");
     this.isNew = !Files.exists(file);
     if (isNew) {
-      this.layout = newLayout(options);
+      this.strong = "strong".equals(options.consistency());
+      this.layout = newLayout(options, strong);
       this.password = options.password();
     } else {
       Properties stored = new Properties();
@@ -74,6 +76,10 @@ final class GroupFolder implements Closeable {
         stored.load(in);
       }
       stored.putIfAbsent("cluster", "1");
+      stored.putIfAbsent("consistency", "async");
+      this.strong =
+          UpOptions.consistency(file + ": 'consistency'", stored.getProperty("consistency"))
+              .equals("strong");
       checkSame(options, stored);
       this.layout =
           new GroupLayout(
@@ -86,12 +92,15 @@ final class GroupFolder implements Closeable {
     }
   }
 
-  private static GroupLayout newLayout(UpOptions options) {
+  private static GroupLayout newLayout(UpOptions options, boolean strong) {
     boolean cluster = options.cluster() > 0;
     if (cluster && options.sentinels() > 0) {
       throw new UpException("A cluster does not use Sentinels: omit --sentinels.");
     }
-    int usualReplicas = cluster ? 1 : 2;
+    if (strong && !cluster && options.sentinels() == 0) {
+      throw new UpException("--consistency strong needs Sentinels, or --cluster.");
+    }
+    int usualReplicas = cluster && !strong ? 1 : 2;
     int usualSentinels = cluster ? 0 : 3;
     return new GroupLayout(
         options.directory(),
@@ -142,6 +151,10 @@ final class GroupFolder implements Closeable {
     check("cluster", options.cluster(), stored);
     check("replicas", options.replicas(), stored);
     check("sentinels", options.sentinels(), stored);
+    if (options.consistency() != null
+        && !options.consistency().equals(stored.getProperty("consistency"))) {
+      throw mismatch("consistency", options.consistency(), stored);
+    }
     if (options.password() != null && !options.password().equals(stored.getProperty("password"))) {
       throw new UpException(
           "The group in "
@@ -152,10 +165,14 @@ final class GroupFolder implements Closeable {
 
   private void check(String name, int asked, Properties stored) {
     if (asked >= 0 && asked != number(stored, name)) {
-      throw new UpException(
-          "The group in %s was created with --%s %s, not %d. Omit --%s, or choose another directory with --dir."
-              .formatted(directory, name, stored.getProperty(name), asked, name));
+      throw mismatch(name, Integer.toString(asked), stored);
     }
+  }
+
+  private UpException mismatch(String name, String asked, Properties stored) {
+    return new UpException(
+        "The group in %s was created with --%s %s, not %s. Omit --%s, or choose another directory with --dir."
+            .formatted(directory, name, stored.getProperty(name), asked, name));
   }
 
   private int number(Properties stored, String name) {
@@ -170,6 +187,10 @@ final class GroupFolder implements Closeable {
 
   GroupLayout layout() {
     return layout;
+  }
+
+  boolean isStrong() {
+    return strong;
   }
 
   /** The password of every member, or null. */
@@ -242,6 +263,9 @@ final class GroupFolder implements Closeable {
     text.append("cluster=").append(layout.primaries()).append('\n');
     text.append("replicas=").append(layout.replicas()).append('\n');
     text.append("sentinels=").append(layout.sentinels().size()).append('\n');
+    if (strong) {
+      text.append("consistency=strong\n");
+    }
     if (password != null) {
       text.append("password=").append(password.replace("\\", "\\\\")).append('\n');
     }
@@ -348,6 +372,9 @@ final class GroupFolder implements Closeable {
     text.append("port ").append(node.port()).append('\n');
     text.append("dir ").append(quoted(node.directory().toString())).append('\n');
     text.append("repl-diskless-sync-delay 0\n");
+    if (strong) {
+      text.append("vigil-consistency strong\nappendonly yes\nappendfsync always\n");
+    }
     if (layout.isCluster()) {
       text.append("cluster-enabled yes\n");
       text.append("cluster-node-timeout ").append(CLUSTER_TIMEOUT_MS).append('\n');

@@ -215,9 +215,11 @@ final class Supervisor {
 
   private String contents() {
     String replicas = counted(layout.replicas(), "replica");
-    return layout.isCluster()
-        ? "a cluster of " + layout.primaries() + " primaries with " + replicas + " each"
-        : "a primary, " + replicas + ", " + counted(layout.sentinels().size(), "Sentinel");
+    String members =
+        layout.isCluster()
+            ? "a cluster of " + layout.primaries() + " primaries with " + replicas + " each"
+            : "a primary, " + replicas + ", " + counted(layout.sentinels().size(), "Sentinel");
+    return members + (folder.isStrong() ? ", strong consistency" : "");
   }
 
   private static String counted(int number, String noun) {
@@ -330,7 +332,8 @@ final class Supervisor {
 
   private void restart(Restart restart) throws IOException {
     Member member = restart.member;
-    if (member.isNode() && !layout.sentinels().isEmpty()) {
+    // In strong mode any role is safe to start in, and the majority may need this node.
+    if (member.isNode() && !layout.sentinels().isEmpty() && !folder.isStrong()) {
       int primary = admin.primaryPort(layout.sentinels());
       Duration dead = Duration.ofNanos(System.nanoTime() - restart.diedNanos);
       boolean undecided = primary == 0 || primary == member.port();

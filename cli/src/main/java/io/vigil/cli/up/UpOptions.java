@@ -14,6 +14,7 @@ import java.util.Set;
  * @param port port of the first node, from which the others are counted, or -1 if not said
  * @param directory where the group lives
  * @param password password of nodes and Sentinels, or null if not said
+ * @param consistency {@code async} or {@code strong}, or null if not given
  * @param serverCommand words that start a node; its configuration file is added
  * @param sentinelCommand words that start a Sentinel; its configuration file is added
  */
@@ -24,6 +25,7 @@ record UpOptions(
     int port,
     Path directory,
     String password,
+    String consistency,
     List<String> serverCommand,
     List<String> sentinelCommand) {
 
@@ -44,6 +46,8 @@ record UpOptions(
         --dir PATH      directory for data, configuration and logs; an existing group is resumed
                         (default: P or P-cluster-N under ~/.local/state/vigil, or under .vigil of a clone)
         --password X    password of every node and Sentinel
+        --consistency M async (default) or strong: linearizable, with an AOF that is fsynced before each reply;
+                        a strong cluster has 2 replicas per primary by default
         --help          this help
       """;
 
@@ -55,6 +59,7 @@ record UpOptions(
           "--port",
           "--dir",
           "--password",
+          "--consistency",
           "--server-command",
           "--sentinel-command");
 
@@ -75,6 +80,7 @@ record UpOptions(
     int port = -1;
     String directory = null;
     String password = null;
+    String consistency = null;
     String serverCommand = null;
     String sentinelCommand = null;
     for (int i = 0; i < arguments.length; i++) {
@@ -85,7 +91,7 @@ record UpOptions(
             "Unknown option '"
                 + arguments[i]
                 + "' of vigil up. Options are --cluster, --replicas, --sentinels, --port, --dir,"
-                + " --password and --help.");
+                + " --password, --consistency and --help.");
       }
       if (equals < 0 && i + 1 == arguments.length) {
         throw new UpException("The option " + name + " needs a value.");
@@ -98,6 +104,7 @@ record UpOptions(
         case "--port" -> port = number(name, value, 1, 65_535 - SENTINEL_PORT_DISTANCE);
         case "--dir" -> directory = nonEmpty(name, value);
         case "--password" -> password = nonEmpty(name, value);
+        case "--consistency" -> consistency = consistency(name, value);
         case "--server-command" -> serverCommand = nonEmpty(name, value);
         default -> sentinelCommand = nonEmpty(name, value);
       }
@@ -112,6 +119,7 @@ record UpOptions(
             : DefaultDirectory.choose(
                 Installation.stateDirectory(), port < 0 ? DEFAULT_PORT : port, cluster),
         password,
+        consistency,
         words(serverCommand, "server"),
         words(sentinelCommand, "sentinel"));
   }
@@ -127,6 +135,13 @@ record UpOptions(
     }
     throw new UpException(
         name + " requires a number from " + min + " to " + max + ", not '" + value + "'.");
+  }
+
+  static String consistency(String name, String value) {
+    if (!value.equals("async") && !value.equals("strong")) {
+      throw new UpException(name + " must be async or strong, not '" + value + "'.");
+    }
+    return value;
   }
 
   private static String nonEmpty(String name, String value) {

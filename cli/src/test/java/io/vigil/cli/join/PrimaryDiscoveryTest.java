@@ -21,6 +21,7 @@ class PrimaryDiscoveryTest {
 
   private final Map<String, Reply> running = new HashMap<>();
   private Duration waited = Duration.ZERO;
+  private boolean strong;
 
   private Tcp find(String mode, String self, Tcp saved) throws IOException {
     JoinOptions options =
@@ -30,7 +31,7 @@ class PrimaryDiscoveryTest {
         (node, command) ->
             Optional.ofNullable(running.get(node.host()))
                 .orElseThrow(() -> new IOException(node + " is down"));
-    return new PrimaryDiscovery(options, peers).find(saved, waited);
+    return new PrimaryDiscovery(options, peers, strong).find(saved, waited);
   }
 
   private static Reply bulk(String text) {
@@ -48,6 +49,14 @@ class PrimaryDiscoveryTest {
 
   private void replicaOfA(String host, String more) {
     running.put(host, bulk("master_host:a\r\nmaster_port:1\r\n" + more));
+  }
+
+  @Test
+  void inStrongModeOnlyANewPrimaryWaits() throws IOException {
+    strong = true;
+    assertThat(find("server", "a", A)).isEqualTo(A);
+    assertThat(find("server", "b", A)).isEqualTo(A);
+    assertThatThrownBy(() -> find("server", "a", null)).hasMessage("b:1 is down");
   }
 
   @Test

@@ -33,6 +33,36 @@ class GroupFolderTest {
   }
 
   @Test
+  void strongConsistencyIsStoredWithTheGroup() throws IOException {
+    try (GroupFolder folder = open("--cluster", "3", "--consistency", "strong")) {
+      folder.prepare();
+      assertThat(folder.layout().replicas()).isEqualTo(2);
+    }
+    Files.delete(node(6380));
+    try (GroupFolder folder = open()) {
+      folder.prepare();
+    }
+    assertThat(node(6380))
+        .content()
+        .contains("vigil-consistency strong\n", "appendonly yes\n", "appendfsync always\n");
+    assertThatThrownBy(() -> open("--consistency", "async"))
+        .hasMessageContaining("created with --consistency strong, not async");
+  }
+
+  @Test
+  void anImpossibleConsistencyIsRefused() throws IOException {
+    assertThatThrownBy(() -> open("--consistency", "yes"))
+        .hasMessage("--consistency must be async or strong, not 'yes'.");
+    assertThatThrownBy(() -> open("--consistency", "strong", "--sentinels", "0"))
+        .hasMessageContaining("needs Sentinels");
+    try (GroupFolder folder = open()) {
+      folder.prepare();
+    }
+    assertThatThrownBy(() -> open("--consistency", "strong"))
+        .hasMessageContaining("created with --consistency async, not strong");
+  }
+
+  @Test
   void aNewGroupHasOnePrimaryAndAMajorityAsQuorum() throws IOException {
     try (GroupFolder folder = open("--port", "7000", "--sentinels", "5", "--password", "a b\"c")) {
       folder.prepare();

@@ -236,6 +236,13 @@ public final class Consensus {
     return serving && leadership.isViewCommitted();
   }
 
+  /** True if the final view has {@code count} voters, and all are online. */
+  public boolean servesWithAllOf(int count) {
+    return isViewFinal()
+        && view.voters().size() == count
+        && view.count(leadership::isOnline) == count;
+  }
+
   /** True while a candidate replicates from a peer that its manager did not choose. */
   public boolean isCatchingUp() {
     return election != null && election.isCatchingUp();
