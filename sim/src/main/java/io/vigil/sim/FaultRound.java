@@ -204,6 +204,9 @@ final class FaultRound {
       isolate(List.of(machine), durationMs); // A host without power resets no connection.
       machine.powerOff();
     }
+    if (machine.isPaused()) {
+      machine.resume(); // Fails the connections that waited to be accepted.
+    }
     if (fault == Fault.LOSE_DISK) {
       deployment.loseDisk(machine);
     }

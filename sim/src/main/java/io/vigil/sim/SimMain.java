@@ -158,6 +158,7 @@ public final class SimMain {
         System.out.printf("%d %016x %d%n", seed, outcome.traceHash(), outcome.events());
       }
       if (outcome.violation() != null) {
+        System.err.println("seed " + seed + " fails"); // A long run reports only at its end.
         failures.add(outcome);
       }
     }
