@@ -22,6 +22,8 @@ final class StrongGroup extends StrongDeployment {
   /** What a Sentinel without files is configured with; it may be out of date by then. */
   private SimMachine knownPrimary;
 
+  private boolean removedOutright;
+
   StrongGroup(Scenario scenario, StrongPlan plan) {
     super(scenario, plan);
     group =
@@ -66,9 +68,8 @@ final class StrongGroup extends StrongDeployment {
   void remove(SimMachine server, boolean replaced) {
     group.servers().remove(server);
     joining.remove(server);
-    if (!replaced) {
-      removedVoters.add(server.address() + ":" + PORT);
-    }
+    removedVoters.add(server.address() + ":" + PORT);
+    removedOutright |= !replaced;
   }
 
   @Override
@@ -108,8 +109,10 @@ final class StrongGroup extends StrongDeployment {
   @Override
   void reconcile() {
     SimMachine primary = primary(activeShard());
+    // A single replacement must need no command. Among other changes it can look like growth.
+    boolean manual = removedOutright || joining.size() > 1;
     for (var voter : consensus(primary).view().voters()) {
-      if (removedVoters.contains(voter.name())) {
+      if (manual && removedVoters.contains(voter.name())) {
         send(primary, "CONSISTENCY", "REMOVE", voter.id());
       }
     }
@@ -131,6 +134,7 @@ final class StrongGroup extends StrongDeployment {
   void awaitDiscovery() {
     knownPrimary = group.awaitHealthy().primary();
     joining.clear();
+    removedOutright = false;
     wipedSentinels.clear();
   }
 }

@@ -70,6 +70,35 @@ final class StrongGroupTest {
   }
 
   @Test
+  void aPrimaryThatWaitedForItsSentinelsIsNotReportedStuck() {
+    SimMachine primary = scenario.server("10.0.0.1", STRONG);
+    SimMachine replica = scenario.server("10.0.0.2", STRONG, "replicaof 10.0.0.1 6379");
+    scenario.run(2_000);
+    scenario.delay(List.of(primary), List.of(replica), 20, 60_000);
+    SimClient early = primary.connect().send("SET", "key", "value");
+    scenario.sentinel("10.0.1.1", "sentinel monitor mymaster 10.0.0.1 6379 1");
+    scenario.awaitLog("Elected primary", 5_000);
+
+    assertThat(primary.info("vigil_consensus_state")).isEqualTo("syncing");
+    assertThat(SimClient.text(early.read())).isEqualTo("OK");
+  }
+
+  @Test
+  void aSentinelIgnoresAReplayedHelloOfItsPredecessor() {
+    SimMachine primary = start(3, STRONG);
+    primary.call(
+        "PUBLISH",
+        "__sentinel__:hello",
+        "10.0.1.1,26379," + "a".repeat(40) + ",0,mymaster,10.0.0.1,6379,0");
+    scenario.run(5_000);
+
+    for (SimMachine sentinel : group.sentinels()) {
+      assertThat(sentinel.call("SENTINEL", "MASTER", SentinelGroup.NAME))
+          .contains("num-other-sentinels, 2,");
+    }
+  }
+
+  @Test
   void aReadOfACommittedKeyDoesNotWait() {
     SimMachine primary = start(3, STRONG);
     SimClient reader = primary.connect();

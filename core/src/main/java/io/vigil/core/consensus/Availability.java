@@ -62,6 +62,7 @@ final class Availability {
       logged = null;
     }
     if (!expired
+        && (node.leadership() == null || !node.leadership().isTakingOffice())
         && interruptedForMs() > (node.voter.group().isEmpty() ? FORMING_GRACE_MS : GRACE_MS)) {
       expire();
     }

@@ -252,7 +252,7 @@ public final class Consensus {
     if (leadership != null) {
       return serving
           ? ConsensusState.SERVING
-          : view.hasMajority(leadership::isOnItsWay)
+          : leadership.isTakingOffice() || view.hasMajority(leadership::isOnItsWay)
               ? ConsensusState.SYNCING
               : ConsensusState.NO_QUORUM;
     }

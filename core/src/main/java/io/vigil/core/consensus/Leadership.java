@@ -14,6 +14,7 @@ public final class Leadership {
   /** Voters acknowledge several times a second, even when the stream is idle. */
   private static final long SILENCE_MS = 2_000;
 
+  private static final long TAKE_OFFICE_MS = 500;
   private static final long MAX_ACKNOWLEDGEMENT_GAP_MS = 1_000;
 
   private final Consensus node;
@@ -134,6 +135,11 @@ public final class Leadership {
         uncommitted.advance(reached);
       }
     }
+  }
+
+  /** True just after the election, while the voters reconnect. */
+  boolean isTakingOffice() {
+    return !established && node.nowMs() - electedMs < TAKE_OFFICE_MS;
   }
 
   boolean isViewCommitted() {

@@ -49,6 +49,10 @@ public final class Sentinel {
   private String myId = "";
   private long currentEpoch;
   private boolean running;
+
+  /** The address in this Sentinel's last hello, or null. */
+  private Address announced;
+
   private boolean tilted;
   private long tiltedSinceMs;
   private long lastTimeMs;
@@ -332,13 +336,9 @@ public final class Sentinel {
    */
   HelloMessage helloFor(MonitoredPrimary primary, String localHost) {
     String host = settings.announceIp != null ? settings.announceIp : localHost;
+    announced = new Address(host, settings.announcedPort());
     return new HelloMessage(
-        new Address(host, settings.announcedPort()),
-        myId,
-        currentEpoch,
-        primary.name,
-        primary.currentAddress(),
-        primary.configEpoch);
+        announced, myId, currentEpoch, primary.name, primary.currentAddress(), primary.configEpoch);
   }
 
   void receivedHello(String text) {
@@ -352,6 +352,10 @@ public final class Sentinel {
     }
     MonitoredPrimary primary = primaries.get(hello.primaryName());
     if (primary == null) {
+      return;
+    }
+    // A replica that catches up replays the hellos of this Sentinel's predecessor.
+    if (hello.speaker().equals(announced)) {
       return;
     }
     primary.members.heardHello(hello.speakerId());
