@@ -4,6 +4,9 @@ import static io.vigil.sim.StrongGroupTest.DURABLE;
 import static io.vigil.sim.StrongGroupTest.hasVoters;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.cluster.NewCluster;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +44,34 @@ final class StrongShardTest {
 
   private static String ledger(SimMachine node) {
     return node.node().replica().consensus().view().slots();
+  }
+
+  @Test
+  void aReplicaWithoutAShardIdWaitsForItsOwnPrimary() {
+    List<NewCluster.Member> members = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      members.add(
+          new NewCluster.Member(
+              "%040d".formatted(i + 1), i % 3, null, "10.0.0." + (i + 1), 6379, 16379));
+    }
+    List<SimMachine> nodes = new ArrayList<>();
+    for (int i = 0; i < members.size(); i++) {
+      SimMachine node =
+          scenario
+              .server(members.get(i).host(), "cluster-enabled yes", StrongGroupTest.DURABLE)
+              .kill()
+              .wipe();
+      String file = String.join("\n", new NewCluster(3, members).fileOf(i)) + "\n";
+      node.disk().install("nodes.conf", file.getBytes(StandardCharsets.US_ASCII));
+      nodes.add(node);
+    }
+    for (int index : new int[] {1, 2, 3, 0}) {
+      nodes.get(index).start();
+      scenario.run(1_000);
+    }
+
+    scenario.await("two voters", 20_000, () -> StrongGroupTest.hasVoters(nodes.getFirst(), 2));
+    assertThat(nodes.getLast().info("master_host")).isEqualTo("10.0.0.1");
   }
 
   @Test

@@ -129,8 +129,7 @@ public final class StrongShard implements Manager {
 
   /** A stock replica that took over has left the shard, since it cannot have been elected. */
   boolean isOfThisShard(ClusterNode node) {
-    return (node.shardId.equals(map.myself().shardId)
-            || (node.shardId.isEmpty() && isNamedVoter(node)))
+    return (hasOwnShardId(node) || (node.shardId.isEmpty() && isNamedVoter(node)))
         && (node.dataReceivedMs == ClusterNode.NEVER || node.has(BusMessage.READS_POSITION));
   }
 
@@ -189,13 +188,18 @@ public final class StrongShard implements Manager {
         .toList();
   }
 
+  /** Ids that nodes.conf lacks are empty until gossip brings them. */
+  private boolean hasOwnShardId(ClusterNode node) {
+    return !node.shardId.isEmpty() && node.shardId.equals(origin());
+  }
+
   private boolean isNamedVoter(ClusterNode node) {
     return consensus.view().voters().stream().anyMatch(voter -> voter.name().equals(node.id));
   }
 
   private boolean mayBelong(ClusterNode node) {
     ClusterNode self = map.myself();
-    return node.shardId.equals(self.shardId)
+    return hasOwnShardId(node)
         || (self.shardPrimary() != null && node.shardPrimary() == self.shardPrimary());
   }
 
