@@ -52,7 +52,7 @@ final class StrongShardTest {
     for (int i = 0; i < 4; i++) {
       members.add(
           new NewCluster.Member(
-              "%040d".formatted(i + 1), i % 3, null, "10.0.0." + (i + 1), 6379, 16379));
+              "%040d".formatted(i + 1), i % 3, null, "10.0.3." + (i + 1), 6379, 16379));
     }
     List<SimMachine> nodes = new ArrayList<>();
     for (int i = 0; i < members.size(); i++) {
@@ -71,7 +71,7 @@ final class StrongShardTest {
     }
 
     scenario.await("two voters", 20_000, () -> StrongGroupTest.hasVoters(nodes.getFirst(), 2));
-    assertThat(nodes.getLast().info("master_host")).isEqualTo("10.0.0.1");
+    assertThat(nodes.getLast().info("master_host")).isEqualTo("10.0.3.1");
   }
 
   @Test
