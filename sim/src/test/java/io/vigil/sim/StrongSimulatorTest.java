@@ -83,16 +83,14 @@ final class StrongSimulatorTest {
       delimiter = '|',
       textBlock =
           """
-          an empty primary is demoted | false | SOON POWER_OFF PRIMARY 20, NOW LOSE_DISK PRIMARY 20, ELECTION CUT_FROM_PRIMARY CANDIDATE
-          a disk is lost while a newcomer replaces a silent voter | false | SOON ADD_REPLICA LEFT, NEW_VOTERS ISOLATE PRIMARY, NOW CUT_FROM_MANAGERS RIGHT, ELECTION REWRITE_AOF LEFT, SYNC LOSE_DISK RIGHT
-          a Sentinel is replaced during a partition | false | SOON SPLIT PRIMARY, NEXT_EVENT LOSE_DISK ACTOR 70, SYNC REWRITE_AOF LEFT
+          an empty primary is demoted | SOON POWER_OFF PRIMARY 20, NOW LOSE_DISK PRIMARY 20, ELECTION CUT_FROM_PRIMARY CANDIDATE
+          a disk is lost while a newcomer replaces a silent voter | SOON ADD_REPLICA LEFT, NEW_VOTERS ISOLATE PRIMARY, NOW CUT_FROM_MANAGERS RIGHT, ELECTION REWRITE_AOF LEFT, SYNC LOSE_DISK RIGHT
+          a Sentinel is replaced during a partition | SOON SPLIT PRIMARY, NEXT_EVENT LOSE_DISK ACTOR 70, SYNC REWRITE_AOF LEFT
           """)
-  void aSequenceThatOnceFailedHolds(String name, boolean cluster, String steps) {
+  void aSequenceThatOnceFailedHolds(String name, String steps) {
     StrongPlan plan =
         plan(
-            cluster,
-            Storage.AOF_ALWAYS,
-            Stream.of(steps.split(", ")).map(FaultStep::parse).toList());
+            false, Storage.AOF_ALWAYS, Stream.of(steps.split(", ")).map(FaultStep::parse).toList());
     for (long seed = 1; seed <= 40; seed++) {
       assertThat(run(seed, plan, PlantedBug.NONE).violation()).as("seed %d", seed).isNull();
     }

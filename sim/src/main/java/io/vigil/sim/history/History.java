@@ -141,11 +141,6 @@ public final class History {
     return !failed;
   }
 
-  /** Records that no byte of the request was sent. */
-  public synchronized void cancel(Request request) {
-    end(request, "not sent", true);
-  }
-
   private void end(Request request, String reply, boolean wasRefused) {
     request.reply = reply;
     request.refused = wasRefused;

@@ -47,7 +47,7 @@ final class HistoryTest {
       if (request.action == action) {
         return request;
       }
-      history.cancel(request);
+      history.complete(request, List.of("-LOADING"));
     }
   }
 
