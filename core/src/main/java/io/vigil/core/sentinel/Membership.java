@@ -77,13 +77,19 @@ final class Membership {
     return voters.stream().filter(counts).count() > voters.size() / 2;
   }
 
-  /** True if the list lets these Sentinels elect a leader. It binds no group with stock ones. */
+  /**
+   * True if the list lets these Sentinels elect a leader. It binds no group with stock ones, and
+   * none in strong mode, where a second leader can do no harm.
+   */
   boolean authorizes(Predicate<String> supports) {
     // During a replacement the list has both ids of one Sentinel, which still counts once.
     List<String> voters =
         voters().stream().map(id -> standIns.getOrDefault(id, id)).distinct().toList();
     long votes = voters.stream().filter(supports).count();
-    return !stock.isEmpty() || voters.isEmpty() || votes > voters.size() / 2;
+    return !stock.isEmpty()
+        || group.strong.isActive()
+        || voters.isEmpty()
+        || votes > voters.size() / 2;
   }
 
   /** True if a majority of the list voted for this Sentinel, a candidate in {@code epoch}. */
