@@ -228,6 +228,11 @@ final class StreamConnection implements Connection, EventLoop.Ready {
     return tls != null;
   }
 
+  @Override
+  public int partialRecordBytes() {
+    return tls == null ? 0 : tls.keptBytes();
+  }
+
   /** Inside the core, after each read: what the handshake has come to. */
   void noteHandshake() {
     if (state == State.CLOSED || handshaken) {

@@ -58,6 +58,13 @@ final class TlsStream {
     return keptOut != null;
   }
 
+  /** An estimate when called from another thread than the connection's. */
+  int keptBytes() {
+    byte[] in = keptIn;
+    byte[] out = keptOut;
+    return (in == null ? 0 : in.length) + (out == null ? 0 : out.length);
+  }
+
   /** True when {@link #work} is to be done now, and nothing before it. */
   boolean needsWork() {
     return !working && engine.getHandshakeStatus() == HandshakeStatus.NEED_TASK;

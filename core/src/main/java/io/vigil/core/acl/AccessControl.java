@@ -2,6 +2,7 @@ package io.vigil.core.acl;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Ascii;
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.Quote;
 import io.vigil.core.env.Env;
 import io.vigil.core.observe.config.ConfigError;
@@ -55,7 +56,12 @@ public final class AccessControl {
     this.settings = settings;
     this.rules = new Rules(table, () -> settings.aclPubsubDefault.is("allchannels"), env.log());
     this.text = new RuleText(table);
-    this.log = new AclLog(settings.aclLogMaxLen::get);
+    this.log =
+        new AclLog(
+            () ->
+                Math.min(
+                    settings.aclLogMaxLen.get(),
+                    sessions.budget().logBytes() / (3 * AclLog.MOST_CHARACTERS)));
     User initial = rules.newUser(Users.DEFAULT);
     initial.become(rules.newDefaultUser());
     this.users = new Users(sessions, initial);
@@ -118,6 +124,14 @@ public final class AccessControl {
       } catch (RuleException e) {
         return "Error in ACL SETUSER modifier '" + Ascii.untilNul(rule) + "': " + e.getMessage();
       }
+    }
+    MemoryBudget budget = users.budget();
+    long growth = changed.heapBytes() - (user == null ? 0 : user.heapBytes());
+    if (self != null
+        && growth > 0
+        && (users.heapBytes() + growth > budget.capacityBytes() / 4
+            || growth > budget.freeBytes())) {
+      return "The ACL users do not fit in their quarter of vigil_memory_budget";
     }
     users.set(changed.copy(), self);
     return null;

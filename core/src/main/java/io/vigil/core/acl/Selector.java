@@ -26,6 +26,8 @@ final class Selector {
   private static final int COMMAND_BITS = 1024;
 
   private static final int FUTURE = COMMAND_BITS - 1;
+  private static final int OBJECT_BYTES = 1024;
+  private static final int RULE_BYTES = 128;
 
   private boolean allCommands;
   private boolean allKeys;
@@ -64,6 +66,16 @@ final class Selector {
   }
 
   // ---- what it is
+
+  long heapBytes() {
+    return OBJECT_BYTES
+        + keys.stream().mapToLong(key -> RULE_BYTES + 3L * key.bytes().length).sum()
+        + channels.stream().mapToLong(channel -> RULE_BYTES + 2L * channel.length()).sum()
+        + firstWords.values().stream()
+            .flatMap(List::stream)
+            .mapToLong(word -> RULE_BYTES + 3L * word.length())
+            .sum();
+  }
 
   boolean allowsEverything() {
     return allCommands && allKeys && allChannels;

@@ -29,6 +29,8 @@ public final class User implements Identity {
     }
   }
 
+  private static final long PASSWORD_BYTES = 256;
+
   private final String name;
   private final FoundKeys found = new FoundKeys();
   private final Set<String> passwords = new LinkedHashSet<>();
@@ -104,6 +106,13 @@ public final class User implements Identity {
       flags.add(sanitizing.rule);
     }
     return flags;
+  }
+
+  /** About what it takes in memory, with its cached description. */
+  long heapBytes() {
+    return name.length() * 2L
+        + passwords.size() * PASSWORD_BYTES
+        + selectors.stream().mapToLong(Selector::heapBytes).sum();
   }
 
   /** The selector of the user itself. */

@@ -1,6 +1,7 @@
 package io.vigil.core.acl;
 
 import io.vigil.core.base.ByteString;
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.session.ClientType;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
@@ -20,6 +21,7 @@ final class Users {
   private final Map<ByteString, User> byName = new TreeMap<>();
   private final Sessions sessions;
   private final User defaultUser;
+  private long heapBytes;
 
   Users(Sessions sessions, User defaultUser) {
     this.sessions = sessions;
@@ -29,6 +31,20 @@ final class Users {
 
   private void put(User user) {
     byName.put(ByteString.of(user.name()), user);
+    charge(user == defaultUser ? 0 : user.heapBytes());
+  }
+
+  MemoryBudget budget() {
+    return sessions.budget();
+  }
+
+  long heapBytes() {
+    return heapBytes;
+  }
+
+  private void charge(long bytes) {
+    heapBytes += bytes;
+    budget().charge(bytes);
   }
 
   User defaultUser() {
@@ -51,6 +67,7 @@ final class Users {
       put(changed);
     } else {
       closeSubscribers(user, changed, self);
+      charge(changed.heapBytes() - user.heapBytes());
       user.become(changed);
     }
   }
@@ -59,6 +76,7 @@ final class Users {
   boolean remove(String name, Session self) {
     User user = byName.remove(ByteString.of(name));
     if (user != null) {
+      charge(-user.heapBytes());
       closeClients(List.of(user), self);
     }
     return user != null;
@@ -72,6 +90,7 @@ final class Users {
     List<User> old = new ArrayList<>(byName.values());
     old.remove(defaultUser);
     byName.clear();
+    charge(-heapBytes);
     User newDefault = initialDefault;
     for (User user : fresh) {
       if (user.name().equals(DEFAULT)) {

@@ -95,6 +95,11 @@ public final class MemoryBudget {
     return capacityBytes() - bufferBytes();
   }
 
+  /** The most that the slow log or another in-memory log may hold, whatever its length limit. */
+  public long logBytes() {
+    return reserveBytes() / 4;
+  }
+
   /** Free memory that is kept for small requests. */
   public long floorBytes() {
     return reserveBytes() / 8;

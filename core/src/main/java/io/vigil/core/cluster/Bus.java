@@ -1,5 +1,6 @@
 package io.vigil.core.cluster;
 
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
 import io.vigil.core.env.Env;
@@ -23,6 +24,7 @@ final class Bus implements BusLink.Events {
   /** Links whose other side has not said who it is. */
   private final List<BusLink> strangers = new ArrayList<>();
 
+  MemoryBudget budget = new MemoryBudget();
   private int droppedType = NO_TYPE;
   private boolean closesOnDrop;
   private long overflown;
@@ -173,6 +175,11 @@ final class Bus implements BusLink.Events {
   }
 
   // ---- what links tell
+
+  @Override
+  public MemoryBudget budget() {
+    return budget;
+  }
 
   @Override
   public void opened(BusLink link) {

@@ -1,5 +1,6 @@
 package io.vigil.core.cluster;
 
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
 import java.util.Arrays;
@@ -17,6 +18,8 @@ final class BusLink implements ConnectionEvents {
   /** The longest message at all: a channel and a message at the default limit of clients. */
   private static final int MOST = 1 << 30;
 
+  private static final int UNRESERVED_BYTES = 128 << 10;
+
   /** Kept between messages. */
   private static final int IDLE_BYTES = 16 << 10;
 
@@ -26,6 +29,11 @@ final class BusLink implements ConnectionEvents {
   private Connection connection;
   private byte[] input = NOTHING;
   private int inputBytes;
+
+  /** What is still to come of a message for which there is no memory. */
+  private long skippedBytes;
+
+  private long chargedBytes;
   private boolean closed;
 
   /** Whose link it is; null while the other side has not said who it is. */
@@ -38,6 +46,8 @@ final class BusLink implements ConnectionEvents {
   interface Events {
     /** A link that this node makes is up. */
     void opened(BusLink link);
+
+    MemoryBudget budget();
 
     void received(BusLink link, BusMessage message);
 
@@ -104,6 +114,7 @@ final class BusLink implements ConnectionEvents {
     if (!closed) {
       closed = true;
       connection.close(reason);
+      recharge();
     }
   }
 
@@ -121,12 +132,41 @@ final class BusLink implements ConnectionEvents {
     if (closed) {
       return;
     }
-    append(buffer, offset, length);
+    int skipped = (int) Math.min(skippedBytes, length);
+    skippedBytes -= skipped;
+    append(buffer, offset + skipped, length - skipped);
     try {
       takeMessages();
     } catch (MalformedMessage malformed) {
       fail(malformed.getMessage());
     }
+    recharge();
+  }
+
+  private void recharge() {
+    long bytes = closed ? 0 : MemoryBudget.arrayBytes(input.length);
+    events.budget().charge(bytes - chargedBytes);
+    chargedBytes = bytes;
+  }
+
+  /** Allocates a long message at once. Only publications are long, and one may be lost. */
+  private void reserve(long length) {
+    if (length <= Math.max(input.length, UNRESERVED_BYTES)) {
+      return;
+    }
+    // It is copied when it is decoded, and again for the subscribers.
+    if (3 * MemoryBudget.arrayBytes(length) <= events.budget().availableBytes()) {
+      input = Arrays.copyOf(input, (int) length + UNRESERVED_BYTES);
+      return;
+    }
+    events.refused(
+        this,
+        "A cluster bus message of "
+            + length
+            + " bytes does not fit in vigil_memory_budget and is dropped");
+    skippedBytes = length - inputBytes;
+    inputBytes = 0;
+    input = NOTHING;
   }
 
   private void append(byte[] buffer, int offset, int length) {
@@ -155,8 +195,19 @@ final class BusLink implements ConnectionEvents {
     if (inputBytes == 0 && input.length > IDLE_BYTES) {
       input = NOTHING;
     } else if (at > 0) {
-      System.arraycopy(input, at, input, 0, inputBytes);
+      input =
+          input.length > 4 * UNRESERVED_BYTES
+              ? Arrays.copyOfRange(input, at, at + inputBytes)
+              : moveToFront(at);
     }
+    if (!closed && inputBytes >= BusCodec.PREFIX_BYTES) {
+      reserve(BusCodec.lengthOf(input, 0));
+    }
+  }
+
+  private byte[] moveToFront(int from) {
+    System.arraycopy(input, from, input, 0, inputBytes);
+    return input;
   }
 
   private void take(int at, int length) {
@@ -182,6 +233,7 @@ final class BusLink implements ConnectionEvents {
   public void closed(String reason) {
     if (!closed) {
       closed = true;
+      recharge();
       events.closed(this, reason);
     }
   }

@@ -2,6 +2,7 @@ package io.vigil.core.cluster;
 
 import io.vigil.core.base.Hex;
 import io.vigil.core.base.KeySlot;
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.core.cluster.BusMessage.Body;
@@ -139,6 +140,11 @@ public final class Cluster {
   /** For tests of the simulator: makes a mistake from now on. */
   public void plant(PlantedBug bug) {
     plantedBug = bug;
+  }
+
+  /** Counts arriving messages against the node's budget; once, before the start. */
+  public void budget(MemoryBudget budget) {
+    bus.budget = budget;
   }
 
   public StrongShard strongShard() {

@@ -61,6 +61,11 @@ public interface Connection {
     return false;
   }
 
+  /** Bytes of TLS records that have been received or sent only in part. */
+  default int partialRecordBytes() {
+    return 0;
+  }
+
   /** The file descriptor number where there is one, else -1; shown by CLIENT LIST. */
   int descriptor();
 

@@ -45,6 +45,8 @@ final class Contents {
   /** True once the pages have been given back: what belonged to these contents is gone. */
   private boolean discarded;
 
+  private long objectBytes;
+
   Contents(Keyspace keyspace, Records records) {
     this.keyspace = keyspace;
     this.records = records;
@@ -63,8 +65,16 @@ final class Contents {
     return takenBytes - records.allocator.sharedBytes();
   }
 
+  void chargeObjects(long bytes) {
+    if (!discarded) {
+      objectBytes += bytes;
+      keyspace.memory().chargeObjects(bytes);
+    }
+  }
+
   /** Drops everything at once, with its pages. */
   void discard() {
+    chargeObjects(-objectBytes);
     discarded = true;
     records.allocator.discard();
   }

@@ -20,6 +20,7 @@ import java.util.function.Predicate;
  * </pre>
  */
 final class DeliveryOrder {
+  private static final int DELIVERY_BYTES = 80;
   private static final int MIN_KEPT = 512;
   private static final int MAX_KEPT = 16_384;
 
@@ -41,6 +42,10 @@ final class DeliveryOrder {
 
   DeliveryOrder(PendingList pending) {
     this.pending = pending;
+  }
+
+  long objectBytes() {
+    return (first.size() + 2L) * DELIVERY_BYTES;
   }
 
   private int kept() {

@@ -477,8 +477,8 @@ class ElementTable extends Structure {
   }
 
   @Override
-  long objectBytes() {
-    return 160 + table.directoryBytes();
+  long fixedObjectBytes() {
+    return 768;
   }
 
   @Override

@@ -81,11 +81,6 @@ final class IdRow {
     return blockBytes;
   }
 
-  /** Bytes of the segments, about. */
-  long objectBytes() {
-    return 64L + segmentCount * 56L + blockCount * 9;
-  }
-
   // ---- Places ----
 
   private static long place(int segment, int slot) {

@@ -855,8 +855,8 @@ final class Quicklist extends Structure {
   }
 
   @Override
-  long objectBytes() {
-    return 120 + 12L * nodes.length;
+  long fixedObjectBytes() {
+    return 320;
   }
 
   @Override

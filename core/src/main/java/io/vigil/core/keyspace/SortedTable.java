@@ -133,8 +133,8 @@ final class SortedTable extends ElementTable {
   }
 
   @Override
-  long objectBytes() {
-    return super.objectBytes() + 1200;
+  long fixedObjectBytes() {
+    return super.fixedObjectBytes() + 1200;
   }
 
   @Override

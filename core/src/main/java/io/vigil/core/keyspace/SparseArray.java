@@ -461,8 +461,8 @@ final class SparseArray extends Structure {
   }
 
   @Override
-  long objectBytes() {
-    return 150 + nodes.objectBytes();
+  long fixedObjectBytes() {
+    return 448;
   }
 
   @Override

@@ -742,7 +742,7 @@ public final class Stream extends Structure {
   /** What is known of its producers, to be changed; no snapshot reads it. */
   public StreamProducers changeProducers() {
     if (producers == null) {
-      producers = new StreamProducers(settings());
+      producers = new StreamProducers(this);
     }
     return producers;
   }
@@ -801,10 +801,8 @@ public final class Stream extends Structure {
   }
 
   @Override
-  long objectBytes() {
-    long[] sum = {200};
-    forEachRow(row -> sum[0] += row.objectBytes() + 100);
-    return sum[0];
+  long fixedObjectBytes() {
+    return 512;
   }
 
   @Override
@@ -819,7 +817,7 @@ public final class Stream extends Structure {
       copy.groups = new TreeMap<>();
       groups.forEach((name, group) -> copy.groups.put(name, group.copyTo(copy)));
     }
-    copy.producers = producers == null ? null : producers.copy(settings());
+    copy.producers = producers == null ? null : producers.copyTo(copy);
     return copy;
   }
 

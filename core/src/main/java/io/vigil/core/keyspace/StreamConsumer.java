@@ -1,6 +1,7 @@
 package io.vigil.core.keyspace;
 
 import io.vigil.core.base.ByteString;
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.StreamId;
 
 /** A consumer of a group of a stream, with the IDs that wait for its acknowledgement. */
@@ -14,6 +15,8 @@ public final class StreamConsumer {
    */
   public static final byte[] NOBODY = {};
 
+  private static final int OBJECT_BYTES = 448;
+
   private final ByteString name;
   final int number;
   final PendingList pending;
@@ -25,6 +28,11 @@ public final class StreamConsumer {
     this.number = number;
     this.pending = new PendingList(owner, PendingList.ID_ONLY);
     this.seenAtMs = seenAtMs;
+    owner.chargeObjects(objectBytes());
+  }
+
+  long objectBytes() {
+    return OBJECT_BYTES + MemoryBudget.arrayBytes(name.length());
   }
 
   /** Its name; the array must not be changed. */

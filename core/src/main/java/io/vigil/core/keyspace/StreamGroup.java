@@ -2,6 +2,7 @@ package io.vigil.core.keyspace;
 
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.Invariant;
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.StreamId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -22,6 +23,8 @@ public final class StreamGroup {
   /** How many entries a group has read is not known. */
   public static final long UNKNOWN = -1;
 
+  private static final int OBJECT_BYTES = 640;
+
   private final Structure owner;
   private final ByteString name;
   private final TreeMap<ByteString, StreamConsumer> consumers = new TreeMap<>();
@@ -36,11 +39,14 @@ public final class StreamGroup {
   /** Null until somebody asks for it. */
   private DeliveryOrder order;
 
+  private long orderBytes;
+
   private StreamId lastId;
   private long entriesRead;
 
   StreamGroup(Structure owner, ByteString name, StreamId lastId, long entriesRead) {
     this.owner = owner;
+    owner.chargeObjects(OBJECT_BYTES + MemoryBudget.arrayBytes(name.length()));
     this.name = name;
     this.pending = new PendingList(owner, PendingList.WITH_DELIVERY);
     this.lastId = lastId;
@@ -121,6 +127,7 @@ public final class StreamGroup {
     byNumber.set(consumer.number, null);
     freeNumbers.push(consumer.number);
     drop(own);
+    owner.chargeObjects(-consumer.objectBytes());
   }
 
   // ---- Pending entries ----
@@ -171,7 +178,14 @@ public final class StreamGroup {
     if (order == null) {
       order = new DeliveryOrder(pending);
     }
-    return order.until(untilMs, most, counts);
+    List<StreamId> found = order.until(untilMs, most, counts);
+    chargeOrder();
+    return found;
+  }
+
+  private void chargeOrder() {
+    owner.chargeObjects(order.objectBytes() - orderBytes);
+    orderBytes = order.objectBytes();
   }
 
   /** No entry that {@link #deliveredUntil} last counted was delivered before this time. */
@@ -184,6 +198,7 @@ public final class StreamGroup {
     owner.preserves();
     if (order != null) {
       order.delivered(id, nowMs);
+      chargeOrder();
     }
     if (pending.seek(id.ms(), id.seq())) {
       StreamConsumer from = holder();
@@ -236,9 +251,11 @@ public final class StreamGroup {
 
   /** Gives everything back. */
   void drop() {
+    owner.chargeObjects(-OBJECT_BYTES - MemoryBudget.arrayBytes(name.length()) - orderBytes);
     drop(pending);
     for (StreamConsumer consumer : consumers.values()) {
       drop(consumer.pending);
+      owner.chargeObjects(-consumer.objectBytes());
     }
   }
 

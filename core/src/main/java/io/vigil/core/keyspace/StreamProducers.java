@@ -13,24 +13,29 @@ import java.util.Map;
  * added again. No data file has them.
  */
 public final class StreamProducers {
+  private static final int PRODUCER_BYTES = 160;
   private static final SipHash ONE = new SipHash(1, 2);
   private static final SipHash OTHER = new SipHash(3, 4);
 
   /**
    * So many producers of a stream are known, the last ones: some 20 MB. Else clients that take a
-   * new name for each message would fill the heap, where {@code maxmemory} does not count it.
+   * new name for each message would fill the memory.
    */
   static final int MOST_PRODUCERS = 100_000;
 
   /** Whoever added a message last comes last. */
   private final Map<Mark, Sent> producers = new LinkedHashMap<>();
 
+  private final Structure owner;
   private long seconds;
   private long most;
   private long added;
   private long repeated;
 
-  StreamProducers(KeyspaceSettings settings) {
+  StreamProducers(Structure owner) {
+    KeyspaceSettings settings = owner.contents.keyspace.settings();
+    this.owner = owner;
+    owner.chargeObjects(PRODUCER_BYTES);
     this.seconds = settings.streamIdmpSeconds;
     this.most = settings.streamIdmpMost;
   }
@@ -91,6 +96,10 @@ public final class StreamProducers {
     private long[] messages = new long[STEP];
     private int start;
     private int end;
+
+    long objectBytes() {
+      return PRODUCER_BYTES + (long) Long.BYTES * messages.length;
+    }
 
     int count() {
       return (end - start) / STEP;
@@ -156,6 +165,7 @@ public final class StreamProducers {
   /** Remembers a message that is not known. */
   public void add(Message message, StreamId id, long nowMs) {
     Sent sent = producers.remove(message.producer);
+    long bytesBefore = sent == null ? 0 : sent.objectBytes();
     if (sent == null) {
       sent = new Sent();
     } else if (sent.count() >= most) {
@@ -164,11 +174,18 @@ public final class StreamProducers {
     sent.add(message.mark, id);
     producers.put(message.producer, sent);
     added++;
+    owner.chargeObjects(sent.objectBytes() - bytesBefore);
     Iterator<Sent> longestSilent = producers.values().iterator();
-    while (longestSilent.hasNext()
-        && (longestSilent.next().forget(untilMs(nowMs)) || producers.size() > MOST_PRODUCERS)) {
+    while (longestSilent.hasNext() && release(longestSilent.next(), nowMs)) {
       longestSilent.remove();
     }
+  }
+
+  /** True if the producer is to be forgotten, whose memory then no longer counts. */
+  private boolean release(Sent sent, long nowMs) {
+    boolean gone = sent.forget(untilMs(nowMs)) || producers.size() > MOST_PRODUCERS;
+    owner.chargeObjects(gone ? -sent.objectBytes() : 0);
+    return gone;
   }
 
   /** Counts a message that was sent again. */
@@ -181,6 +198,7 @@ public final class StreamProducers {
     if (newSeconds != seconds || newMost != most) {
       seconds = newSeconds;
       most = newMost;
+      owner.chargeObjects(-objectBytes());
       producers.clear();
     }
   }
@@ -209,7 +227,7 @@ public final class StreamProducers {
 
   /** Forgets all that is no longer to be known, so that the counts are right. */
   public void forget(long nowMs) {
-    producers.values().removeIf(sent -> sent.forget(untilMs(nowMs)));
+    producers.values().removeIf(sent -> release(sent, nowMs));
   }
 
   /** Number of producers of whom messages are known. */
@@ -222,12 +240,17 @@ public final class StreamProducers {
     return producers.values().stream().mapToLong(Sent::count).sum();
   }
 
-  StreamProducers copy(KeyspaceSettings settings) {
-    StreamProducers copy = new StreamProducers(settings);
+  private long objectBytes() {
+    return producers.values().stream().mapToLong(Sent::objectBytes).sum();
+  }
+
+  StreamProducers copyTo(Structure other) {
+    StreamProducers copy = new StreamProducers(other);
     copy.limit(seconds, most);
     copy.added = added;
     copy.repeated = repeated;
     producers.forEach((name, sent) -> copy.producers.put(name, sent.copy()));
+    other.chargeObjects(copy.objectBytes());
     return copy;
   }
 }

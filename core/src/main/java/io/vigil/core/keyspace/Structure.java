@@ -28,6 +28,7 @@ abstract class Structure {
   final Contents contents;
   private int owners = 1;
   private long handle;
+  private long chargedBytes;
 
   /** As a record's epoch. */
   private int epoch;
@@ -62,8 +63,8 @@ abstract class Structure {
   /** Bytes of the blocks it owns now, those preserved for a snapshot not included. */
   abstract long blockBytes();
 
-  /** Bytes of its objects outside the pages, about. */
-  abstract long objectBytes();
+  /** About what it takes outside the pages, however few its elements. */
+  abstract long fixedObjectBytes();
 
   /** A copy in other contents. */
   abstract Structure copyTo(Contents other);
@@ -115,6 +116,13 @@ abstract class Structure {
 
   final void setHandle(long newHandle) {
     handle = newHandle;
+    chargeObjects(fixedObjectBytes());
+  }
+
+  /** Counts Java objects as data until the last owner is gone; negative gives some back. */
+  final void chargeObjects(long bytes) {
+    chargedBytes += bytes;
+    contents.chargeObjects(bytes);
   }
 
   final boolean isOwned() {
@@ -138,6 +146,7 @@ abstract class Structure {
     } else {
       contents.takeOver(-leftBytes);
       contents.structures.remove(handle);
+      chargeObjects(-chargedBytes);
       contents.keyspace.reclaimer().take(this);
     }
   }

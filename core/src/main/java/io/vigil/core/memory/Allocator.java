@@ -38,6 +38,8 @@ public final class Allocator {
   /** The smallest block, in bytes. */
   public static final int MIN_BLOCK_BYTES = 16;
 
+  private static final int OBJECT_OVERDRAFT_BYTES = 1 << 20;
+
   private static final int SLABS_PER_PAGE = 64;
   private static final int NONE = -1;
   private static final byte FREE = -1;
@@ -131,8 +133,11 @@ public final class Allocator {
    * be asked before the first mutation of a command, so that nothing fails after it.
    */
   public boolean canAllocate(long bytes) {
-    long pagesLeft = (account.limitBytes() - account.committedBytes()) / Pages.PAGE_BYTES;
-    return freeSlabCount + pagesLeft * SLABS_PER_PAGE >= slabsFor(bytes);
+    long bytesLeft = account.limitBytes() - account.committedBytes();
+    long pagesLeft = bytesLeft / Pages.PAGE_BYTES;
+    // Java objects can exceed the limit while slabs are still free.
+    return bytesLeft > -OBJECT_OVERDRAFT_BYTES
+        && freeSlabCount + pagesLeft * SLABS_PER_PAGE >= slabsFor(bytes);
   }
 
   /** Bytes of the pages that allocating blocks of {@code bytes} altogether may add. */

@@ -25,7 +25,7 @@ public final class MemoryAccount {
     return usedBytes;
   }
 
-  /** Bytes of pages held, in use or not. */
+  /** Bytes of pages held, in use or not, and of the data's Java objects. */
   public long committedBytes() {
     return committedBytes;
   }
@@ -49,6 +49,12 @@ public final class MemoryAccount {
 
   byte[] newArray(int bytes) {
     return source.apply(bytes);
+  }
+
+  /** Counts Java objects that are part of the data, or gives them back if negative. */
+  public void chargeObjects(long bytes) {
+    use(bytes);
+    commit(bytes);
   }
 
   void use(long bytes) {

@@ -10,9 +10,11 @@ import static io.vigil.core.spec.CommandFlag.WRITE;
 import static io.vigil.core.spec.CommandSpec.has;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.ByteString;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.command.common.Invocation;
+import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.propagation.Propagation;
 import io.vigil.core.session.MemoryDemand;
 import io.vigil.core.session.Session;
@@ -22,6 +24,8 @@ import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Origin;
 import io.vigil.core.spec.Refusal;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
 
 /** Estimates the memory that a command needs, and lets it start only when that is free. */
 final class MemoryAdmission {
@@ -44,6 +48,7 @@ final class MemoryAdmission {
   private final int databases;
   private final boolean clustered;
   private final MemoryUse memory;
+  private final Keyspace keyspace;
 
   MemoryAdmission(Node node) {
     this.budget = node.sessions().budget();
@@ -53,9 +58,13 @@ final class MemoryAdmission {
     this.databases = node.databases();
     this.clustered = node.isClustered();
     this.memory = node.memory();
+    this.keyspace = node.keyspace();
     node.sessions().backpressure().supply(reclaim);
     node.primary().budget(budget);
     propagation.budget(budget);
+    if (clustered) {
+      node.cluster().budget(budget);
+    }
     node.services().tracking().budget(budget);
   }
 
@@ -148,10 +157,16 @@ final class MemoryAdmission {
     long data = has(flags, DENYOOM) ? EXTRA_DATA_BYTES : 0;
     long buffers = floor;
     boolean scripts = false;
+    // Many commands may pad or replace one key, which then grows only once.
+    Map<ByteString, Long> growth = new HashMap<>();
+    int database = session.database();
     for (Transaction.Queued queued : transaction.commands()) {
       CommandSpec spec = queued.command().spec();
       long bytes = sizeOf(queued.arguments());
-      data += spec.has(DENYOOM) ? bytes : 0;
+      database = selectedBy(queued, database);
+      if (spec.has(DENYOOM)) {
+        data += bytes + furtherGrowth(in, queued, database, growth);
+      }
       scripts |= spec.has(RUNS_SCRIPT);
       if ((spec.flags() & PROPAGATES) != 0 && propagation.copies() > 0) {
         buffers += bytes * propagation.copies() + queued.arguments().retainedBytes();
@@ -164,18 +179,39 @@ final class MemoryAdmission {
     return require(session, buffers + pagesOfSelectedDatabases(transaction, data), data);
   }
 
+  private long furtherGrowth(
+      Invocation in, Transaction.Queued queued, int database, Map<ByteString, Long> growth) {
+    long longest = in.services().sessions().limits().maxBulkBytes;
+    long bytes =
+        CommandGrowth.of(
+            queued.command(), queued.arguments(), keyspace.database(database), longest);
+    if (bytes == 0) {
+      return 0;
+    }
+    ByteString key =
+        ByteString.copyOf(queued.arguments(), CommandGrowth.destination(queued.command()));
+    long before = growth.getOrDefault(key, 0L);
+    return growth.merge(key, bytes, Math::max) - before;
+  }
+
+  /** The database that a queued SELECT names; {@code otherwise} for any other command. */
+  private int selectedBy(Transaction.Queued queued, int otherwise) {
+    if (!queued.command().spec().name().equals("select")) {
+      return otherwise;
+    }
+    Arguments select = queued.arguments();
+    long index = Numbers.parseLong(select.array(1), select.offset(1), select.length(1), -1);
+    return index >= 0 && index < databases ? (int) index : otherwise;
+  }
+
   private long pagesOfSelectedDatabases(Transaction transaction, long dataBytes) {
     long bytes = 0;
-    BitSet seen = null;
+    BitSet seen = new BitSet(0);
     for (Transaction.Queued queued : transaction.commands()) {
-      if (queued.command().spec().name().equals("select")) {
-        Arguments select = queued.arguments();
-        long index = Numbers.parseLong(select.array(1), select.offset(1), select.length(1), -1);
-        seen = seen == null ? new BitSet() : seen;
-        if (index >= 0 && index < databases && !seen.get((int) index)) {
-          seen.set((int) index);
-          bytes += reclaim.newPageBytes(dataBytes, (int) index);
-        }
+      int index = selectedBy(queued, -1);
+      if (index >= 0 && !seen.get(index)) {
+        seen.set(index);
+        bytes += reclaim.newPageBytes(dataBytes, index);
       }
     }
     return bytes;

@@ -20,6 +20,7 @@ final class MemoryReclaim implements MemorySupply {
   private static final long BACKPRESSURE_MS = 100;
 
   private static final long STALL_MS = 2000;
+  private static final long SNAPSHOT_WAIT_MS = 10_000;
   private static final long STEP_UNITS = 16_384;
 
   /** One pass to free slabs and one to free pages. */
@@ -57,7 +58,7 @@ final class MemoryReclaim implements MemorySupply {
   long shortfall(long bufferBytes, long dataBytes, int database) {
     long pages = newPageBytes(dataBytes, database);
     long missing = bufferBytes - budget.freeBytes();
-    return pages == 0
+    return pages == 0 && (dataBytes == 0 || beyondDataLimit(0) <= 0)
         ? missing
         : Math.max(
             missing + MemoryBudget.borrowable(pages) + 2 * budget.floorBytes(),
@@ -125,7 +126,8 @@ final class MemoryReclaim implements MemorySupply {
         nextDropMs = clock.monotonicMs() + STALL_MS;
         primary.dropSlowestReceiver();
       }
-      return Progress.PENDING;
+      boolean overdue = demand.dataBytes() == 0 && waitedMs >= SNAPSHOT_WAIT_MS;
+      return overdue ? Progress.EXHAUSTED : Progress.PENDING;
     }
     return evictStep(demand);
   }

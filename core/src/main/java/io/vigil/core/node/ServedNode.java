@@ -11,6 +11,11 @@ import java.util.List;
 
 /** A server with data. */
 public final class ServedNode implements Served {
+  /** An empty database, and its twin during a load. */
+  private static final long DATABASE_BYTES = 12 * 1024;
+
+  private static final long FREE_DATABASES = 64;
+
   private final StartedFrom from;
   private final Node node;
   private final StaleFiles staleFiles;
@@ -27,7 +32,16 @@ public final class ServedNode implements Served {
   /** The same with a planted bug, for the simulator. */
   public ServedNode(Env env, StartedFrom from, PlantedBug bug) throws ConfigError {
     this.from = from;
+    long tableBytes =
+        Math.max(0, from.registry().settings().databases.get() - FREE_DATABASES) * DATABASE_BYTES;
+    if (tableBytes > env.host().dataLimitBytes() / 4 * 3) {
+      throw new ConfigError(
+          "So many 'databases' need "
+              + (tableBytes >> 20)
+              + " MiB even when empty. Use fewer, or raise VIGIL_HEAP.");
+    }
     this.node = new Node(env, from.registry(), bug);
+    node.keyspace().memory().setLimitBytes(node.keyspace().memory().limitBytes() - tableBytes);
     this.staleFiles = new StaleFiles(env, from.registry().settings());
     rename();
     node.loadUsers();

@@ -142,5 +142,6 @@ final class Statistics implements AfterCommand {
         session.connection().remoteAddress(),
         session.name() == null ? "" : session.name().toString(),
         mostEntries.get());
+    log.trimBytes(invocation.services().sessions().budget().logBytes());
   }
 }

@@ -12,12 +12,15 @@ import java.util.function.IntPredicate;
  * the reply. Long ones are kept shortened.
  */
 public final class CommandLog {
+  private static final int ENTRY_BYTES = 256;
+  private static final int ARGUMENT_BYTES = 24;
   private static final int MOST_WORDS = 32;
   private static final int LONGEST_WORD = 128;
   private static final byte[] REDACTED = Ascii.bytes("(redacted)");
 
   private final ArrayDeque<Entry> entries = new ArrayDeque<>();
   private long nextId;
+  private long bytes;
 
   /**
    * One command.
@@ -43,13 +46,27 @@ public final class CommandLog {
       long mostEntries) {
     List<byte[]> words = words(arguments, redacted);
     entries.addFirst(new Entry(nextId++, seconds, measure, words, address, clientName));
+    bytes += sizeOf(entries.getFirst());
     trim(mostEntries);
+  }
+
+  private static long sizeOf(Entry entry) {
+    return ENTRY_BYTES
+        + entry.clientName().length()
+        + entry.words().stream().mapToLong(word -> word.length + ARGUMENT_BYTES).sum();
+  }
+
+  /** Drops the oldest entries beyond {@code mostBytes}. */
+  public void trimBytes(long mostBytes) {
+    while (bytes > mostBytes) {
+      trim(entries.size() - 1L);
+    }
   }
 
   /** Drops the oldest entries beyond {@code mostEntries}. */
   public void trim(long mostEntries) {
     while (entries.size() > mostEntries) {
-      entries.removeLast();
+      bytes -= sizeOf(entries.removeLast());
     }
   }
 
@@ -90,5 +107,6 @@ public final class CommandLog {
 
   public void reset() {
     entries.clear();
+    bytes = 0;
   }
 }

@@ -1,5 +1,6 @@
 package io.vigil.core.replication;
 
+import io.vigil.core.persist.rdb.RdbEntry;
 import io.vigil.core.persist.rdb.RdbException;
 import io.vigil.core.persist.rdb.RdbReader;
 import io.vigil.core.persist.rdb.RdbVisitor;
@@ -211,8 +212,16 @@ final class FileLoad {
                 + " checked first, then the old data are dropped");
     read(
         temporaryPath,
-        entry -> {
-          // Whatever the reader hands over is well formed; nothing of it is kept.
+        new RdbVisitor() {
+          @Override
+          public void entry(RdbEntry entry) {
+            // Whatever the reader hands over is well formed; nothing of it is kept.
+          }
+
+          @Override
+          public boolean takesStringParts() {
+            return true;
+          }
         },
         failure -> {
           if (failure != null) {

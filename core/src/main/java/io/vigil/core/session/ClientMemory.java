@@ -132,7 +132,11 @@ public final class ClientMemory {
     Share share = session;
     long outputBytes = outputBytes(session);
     share.bytes = outputBytes + besideOutputBytes(session);
-    share.chargedBytes = share.bytes - outputBytes + overheadBytes(session);
+    share.chargedBytes =
+        share.bytes
+            - outputBytes
+            + overheadBytes(session)
+            + session.connection().partialRecordBytes();
     share.connectionBytes =
         session.connection().isEncrypted() ? TLS_CONNECTION_BYTES : CONNECTION_BYTES;
     connectionBytes += share.connectionBytes;

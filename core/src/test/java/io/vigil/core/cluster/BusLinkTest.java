@@ -2,6 +2,7 @@ package io.vigil.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Connection;
 import java.lang.reflect.Proxy;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Bytes that come in pieces, and bytes that are no messages. */
 final class BusLinkTest implements BusLink.Events {
+  private final MemoryBudget budget = new MemoryBudget();
   private final List<String> heard = new ArrayList<>();
   private final OutputBuffer output = new OutputBuffer();
   private final BusLink link = new BusLink(this, connection(), null, 0);
@@ -29,6 +31,11 @@ final class BusLinkTest implements BusLink.Events {
                   case "close" -> heard.add("close");
                   default -> null;
                 });
+  }
+
+  @Override
+  public MemoryBudget budget() {
+    return budget;
   }
 
   @Override

@@ -16,7 +16,12 @@ class StreamProducersTest {
 
   @Test
   void producersThatComeOnceGiveWayToOthers() {
-    StreamProducers producers = new StreamProducers(new KeyspaceSettings());
+    StreamProducers producers =
+        new Stream(
+                new Keyspace(new Keyspace.Options(1, 1, Long.MAX_VALUE, true))
+                    .database(0)
+                    .contents())
+            .changeProducers();
     int more = 10;
     for (int i = 0; i < StreamProducers.MOST_PRODUCERS + more; i++) {
       producers.add(message(i), new StreamId(NOW_MS, i), NOW_MS);

@@ -17,6 +17,7 @@ final class ElementReader {
   private int type;
   private long left;
   private boolean second;
+  private boolean stringsInParts;
 
   /** What the deadlines of a hash's fields are counted from. */
   private long earliestDeadlineMs;
@@ -25,6 +26,11 @@ final class ElementReader {
     this.input = input;
     this.stream = new StreamReader(input);
     this.elementsOfArray = new ArrayReader(input);
+  }
+
+  /** See {@link RdbVisitor#takesStringParts}. */
+  void stringsInParts(boolean value) {
+    stringsInParts = value;
   }
 
   /** True when the type is one we have. */
@@ -91,6 +97,10 @@ final class ElementReader {
         return input.starved() ? null : new RdbValue.Elements(type, count);
       }
       default -> {
+        left = stringsInParts && type == RdbFormat.TYPE_STRING ? input.longStringLength() : 0;
+        if (left > 0) {
+          return new RdbValue.Elements(type, left);
+        }
         input.string();
         if (input.starved()) {
           return null;
@@ -124,6 +134,13 @@ final class ElementReader {
       case RdbFormat.TYPE_ARRAY -> {
         elementsOfArray.next(visitor);
         left = elementsOfArray.isDone() ? 0 : 1;
+      }
+      case RdbFormat.TYPE_STRING -> {
+        input.stringPart(left);
+        if (!input.starved()) {
+          visitor.element(input.stringArray, input.stringOffset, input.stringLength);
+          left -= input.stringLength;
+        }
       }
       case RdbFormat.TYPE_LIST_QUICKLIST -> node(RdbFormat.TYPE_LIST_ZIPLIST, visitor);
       case RdbFormat.TYPE_LIST_QUICKLIST_2 -> {

@@ -15,6 +15,16 @@ public abstract class ForwardingVisitor implements RdbVisitor {
   }
 
   @Override
+  public final boolean takesStringParts() {
+    return next.takesStringParts();
+  }
+
+  @Override
+  public final long longestStringBytes() {
+    return next.longestStringBytes();
+  }
+
+  @Override
   public void library(byte[] source) throws RdbException {
     next.library(source);
   }

@@ -5,6 +5,7 @@ import io.vigil.core.base.Lzf;
 import io.vigil.core.base.Numbers;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.function.LongSupplier;
 
 /**
  * Bytes of an RDB as they arrive, read element by element.
@@ -36,10 +37,11 @@ final class RdbInput {
   private int position;
   private int limit;
   private boolean starved;
+  private boolean complete;
   private int missing;
   private long committedBytes;
   private long checksum;
-  private long longestStringBytes = Long.MAX_VALUE;
+  private LongSupplier longestStringBytes = () -> Long.MAX_VALUE;
 
   /** Strings made since the last commit, one behind the other. */
   private byte[] shared = EMPTY;
@@ -54,11 +56,47 @@ final class RdbInput {
 
   /** Reads complete input in place; nothing may be appended. */
   void wrap(byte[] source, int offset, int length, long longestString) {
+    complete = true;
     buffer = source;
     mark = offset;
     position = offset;
     limit = offset + length;
-    longestStringBytes = longestString;
+    longestStringBytes = () -> longestString;
+  }
+
+  void limitStrings(LongSupplier longest) {
+    longestStringBytes = longest;
+  }
+
+  private void requireMemory(long at, long bytes) throws RdbException {
+    if (bytes > LONGEST_SHARED && bytes > longestStringBytes.getAsLong()) {
+      throw new RdbException(
+          RdbException.Kind.NO_ROOM, at, "no memory for a string of " + bytes + " bytes");
+    }
+  }
+
+  /** Reads the length of a long, uncompressed string. Otherwise reads nothing and returns 0. */
+  long longStringLength() throws RdbException {
+    if (!has(1) || (buffer[position] & 0xC0) != RdbFormat.LENGTH_32_BITS) {
+      return 0;
+    }
+    int start = position;
+    long length = length();
+    if (length < LONG_ELEMENT / 4 || length > Integer.MAX_VALUE - 64) {
+      position = start;
+      return 0;
+    }
+    return length;
+  }
+
+  /** Takes what has arrived of the next {@code most} bytes as a string, at least one byte. */
+  void stringPart(long most) {
+    if (has(1)) {
+      stringArray = buffer;
+      stringOffset = position;
+      stringLength = (int) Math.min(most, limit - position);
+      position += stringLength;
+    }
   }
 
   /** Adds bytes that have arrived. */
@@ -227,6 +265,7 @@ final class RdbInput {
       stringLength = (int) length;
       position += (int) length;
     } else {
+      requireMemory(at, complete ? 0 : length);
       useString(EMPTY);
     }
   }
@@ -280,16 +319,14 @@ final class RdbInput {
       throw corrupt(at, "a compressed string of " + packed + " bytes for " + plain);
     }
     if (!has(packed)) {
+      requireMemory(at, complete ? 0 : packed);
       useString(EMPTY);
       return;
     }
     if (plain == 0 || plain > packed * LARGEST_LZF_RATIO) {
       throw corrupt(at, "a compressed string of " + packed + " bytes cannot hold " + plain);
     }
-    if (plain > longestStringBytes) {
-      throw new RdbException(
-          RdbException.Kind.NO_ROOM, at, "no memory for a string of " + plain + " bytes");
-    }
+    requireMemory(at, plain);
     makeString((int) plain);
     if (!Lzf.expand(buffer, position, (int) packed, stringArray, stringOffset, (int) plain)) {
       throw corrupt(at, "Invalid LZF compressed string");

@@ -52,6 +52,8 @@ public final class RdbReader {
     this.visitor = visitor;
     this.databases = databases;
     this.verifies = verifies;
+    input.limitStrings(visitor::longestStringBytes);
+    elements.stringsInParts(visitor.takesStringParts());
   }
 
   /** Takes bytes that have arrived; bytes after the end are kept for {@link #surplus}. */

@@ -12,6 +12,19 @@ public interface RdbVisitor extends ValueVisitor {
    */
   default void library(byte[] source) throws RdbException {}
 
+  /**
+   * True if a long string may come as {@link RdbValue.Elements} whose count is its length, followed
+   * by its parts.
+   */
+  default boolean takesStringParts() {
+    return false;
+  }
+
+  /** The longest string that there is memory to read in one piece now. */
+  default long longestStringBytes() {
+    return Long.MAX_VALUE;
+  }
+
   /** What follows belongs to database {@code index}. */
   default void database(int index) {}
 

@@ -3,9 +3,11 @@ package io.vigil.core.persist.store;
 import io.vigil.core.env.Log;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.memory.MemoryAccount;
 import io.vigil.core.memory.Pages;
 import io.vigil.core.persist.rdb.RdbEntry;
 import io.vigil.core.persist.rdb.RdbException;
+import io.vigil.core.persist.rdb.RdbFormat;
 import io.vigil.core.persist.rdb.RdbValue;
 import io.vigil.core.persist.rdb.StreamPart;
 import java.nio.charset.StandardCharsets;
@@ -80,6 +82,9 @@ public final class KeyspaceDataSet implements DataSet {
     /** The entry whose elements are being told, or null. */
     private RdbEntry open;
 
+    /** That entry is a long string, whose parts go straight into the data. */
+    private boolean inString;
+
     Load(Keyspace keyspace, Keyspace beside, LibraryStore.Loading libraries, Log log) {
       this.log = log;
       this.keyspace = keyspace;
@@ -93,6 +98,19 @@ public final class KeyspaceDataSet implements DataSet {
     }
 
     @Override
+    public boolean takesStringParts() {
+      return true;
+    }
+
+    /** A string is held once for reading and once as data. Buffers are idle during a load. */
+    @Override
+    public long longestStringBytes() {
+      MemoryAccount memory = keyspace.memory();
+      long beyondLimit = Math.clamp(memory.limitBytes() / 10, 4L << 20, 100L << 20);
+      return (memory.limitBytes() - memory.committedBytes()) / 2 + beyondLimit / 2;
+    }
+
+    @Override
     public void sizes(int database, long keys, long keysWithDeadline) {
       beside.database(database).expect(keys);
     }
@@ -101,7 +119,21 @@ public final class KeyspaceDataSet implements DataSet {
     public void entry(RdbEntry entry) throws RdbException {
       Database database = beside.database(entry.database());
       requireNew(database, entry);
-      value.begin(database, entry.value());
+      inString = isLongString(entry.value());
+      if (inString) {
+        database
+            .strings()
+            .setText(
+                entry.keyArray(),
+                entry.keyOffset(),
+                entry.keyLength(),
+                entry.keyArray(),
+                0,
+                0,
+                deadlineOf(entry));
+      } else {
+        value.begin(database, entry.value());
+      }
       if (open != entry) {
         open = entry;
       }
@@ -112,7 +144,14 @@ public final class KeyspaceDataSet implements DataSet {
 
     @Override
     public void element(byte[] array, int offset, int length) throws RdbException {
-      value.element(array, offset, length);
+      if (inString) {
+        beside
+            .database(open.database())
+            .strings()
+            .append(open.keyArray(), open.keyOffset(), open.keyLength(), array, offset, length);
+      } else {
+        value.element(array, offset, length);
+      }
     }
 
     @Override
@@ -147,6 +186,10 @@ public final class KeyspaceDataSet implements DataSet {
 
     @Override
     public void elementsEnd() {
+      if (inString) {
+        restoreUse(beside.database(open.database()), open);
+        return;
+      }
       // Old versions of Redis could leave keys without elements: they are dropped, as it does.
       if (value.isEmpty()) {
         value.abandon();
@@ -184,7 +227,10 @@ public final class KeyspaceDataSet implements DataSet {
               + "' in DB "
               + entry.database());
     }
-    int bytes = entry.value() instanceof RdbValue.Text text ? text.length() : 0;
+    long bytes =
+        entry.value() instanceof RdbValue.Text text
+            ? text.length()
+            : isLongString(entry.value()) ? ((RdbValue.Elements) entry.value()).count() : 0;
     if (!database.keyspace().canTake(database, (long) entry.keyLength() + bytes + RECORD_BYTES)) {
       throw new RdbException(
           RdbException.Kind.NO_ROOM,
@@ -195,13 +241,23 @@ public final class KeyspaceDataSet implements DataSet {
     }
   }
 
+  private static boolean isLongString(RdbValue value) {
+    return value instanceof RdbValue.Elements parts && parts.type() == RdbFormat.TYPE_STRING;
+  }
+
+  private static long deadlineOf(RdbEntry entry) {
+    return entry.deadlineMs() == RdbEntry.NONE ? Database.NO_DEADLINE : entry.deadlineMs();
+  }
+
   private static void store(Database database, RdbEntry entry, ValueLoader value) {
-    long deadlineMs =
-        entry.deadlineMs() == RdbEntry.NONE ? Database.NO_DEADLINE : entry.deadlineMs();
+    value.attachNew(entry.keyArray(), entry.keyOffset(), entry.keyLength(), deadlineOf(entry));
+    restoreUse(database, entry);
+  }
+
+  private static void restoreUse(Database database, RdbEntry entry) {
     byte[] key = entry.keyArray();
     int offset = entry.keyOffset();
     int length = entry.keyLength();
-    value.attachNew(key, offset, length, deadlineMs);
     if (entry.idleSeconds() != RdbEntry.NONE) {
       database.setIdleSeconds(database.peek(key, offset, length), entry.idleSeconds());
     } else if (entry.frequency() != RdbEntry.NONE) {

@@ -90,6 +90,7 @@ final class ValueLoader implements ValueVisitor {
   @Override
   public void stream(StreamPart part) throws RdbException {
     StreamBuilder stream = (StreamBuilder) builder;
+    requireRoom(0);
     switch (part) {
       case StreamPart.Node node -> {
         requireRoom(node.listpack().length);
@@ -110,7 +111,6 @@ final class ValueLoader implements ValueVisitor {
       case StreamPart.OldGroup group ->
           require(stream.group(group.name(), group.last()), "Duplicated consumer group name");
       case StreamPart.Pending pending -> {
-        requireRoom(0);
         require(
             stream.pending(pending.id(), pending.deliveredAtMs(), pending.deliveries()),
             "Duplicated global PEL entry loading stream consumer group");
@@ -120,11 +120,9 @@ final class ValueLoader implements ValueVisitor {
               stream.consumer(consumer.name(), consumer.seenAtMs(), consumer.activeAtMs()),
               "Duplicate stream consumer detected.");
       case StreamPart.Owned owned -> {
-        requireRoom(0);
         require(stream.owned(owned.id()), "Consumer entry not found in group global PEL, or owned");
       }
       case StreamPart.Ownerless entry -> {
-        requireRoom(0);
         require(
             stream.ownerless(entry.id()), "NACKed entry not found in group global PEL, or owned");
       }

@@ -110,10 +110,16 @@ public final class SetRandomCommands {
       call.requireRoom(count * 2 * (memberBytes + OBJECT_BYTES));
       call.requireBuffer(count * 3 * (memberBytes + OBJECT_BYTES));
     }
+    if (count >= size) {
+      SetCommands.replyAll(call, record);
+      call.requireReplyFits();
+    } else {
+      // Members are removed as they are chosen, so the reply must be known to fit.
+      call.requireBuffer(call.database().memoryUsageBytes(record) / size * count / 8 * 9);
+    }
     call.event(NotifyClass.SET, "spop", 1);
     call.dirty(Math.min(count, size));
     if (count >= size) {
-      SetCommands.replyAll(call, record);
       call.database().delete(call.arguments(), 1);
       call.event(NotifyClass.GENERIC, "del", 1);
       call.rewrite(DEL, call.arguments().copy(1));

@@ -65,7 +65,7 @@ final class Deliveries {
   /** Refuses a command that may make so many entries pending where there is no room for them. */
   static void requireRoom(DataInvocation call, long entries) {
     long entryBytes = ENTRY_BYTES + (call.keepsEffects() ? EFFECT_BYTES : 0);
-    call.requireRoom(CHUNK_BYTES + entries * entryBytes);
+    call.requireRoom(CHUNK_BYTES + call.arguments().totalBytes() + entries * entryBytes);
     call.requireBuffer(call.keepsEffects() ? entries * EFFECT_BYTES : 0);
   }
 

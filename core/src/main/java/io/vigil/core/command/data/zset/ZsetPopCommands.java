@@ -102,6 +102,7 @@ public final class ZsetPopCommands {
           member.writeTo(call.reply());
           call.reply().doubleValue(score);
         });
+    call.requireReplyFits();
     zsets.removeRange(record, from, from + count);
     Zsets.removed(call, keyIndex, highest ? "zpopmax" : "zpopmin", count);
   }
