@@ -200,7 +200,7 @@ final class BusLink implements ConnectionEvents {
               ? Arrays.copyOfRange(input, at, at + inputBytes)
               : moveToFront(at);
     }
-    if (!closed && inputBytes >= BusCodec.PREFIX_BYTES) {
+    if (!closed && inputBytes >= UNRESERVED_BYTES) { // A header alone reserves nothing.
       reserve(BusCodec.lengthOf(input, 0));
     }
   }

@@ -12,6 +12,10 @@ class RoomTest {
       "-OOM command not allowed when used memory > 'maxmemory'.\r\n";
   private static final int MEMBERS = 40_000;
   private static final int ENTRIES = 20_000;
+
+  /** For the Java objects of a few new keys. */
+  private static final int OBJECT_BYTES = 4096;
+
   private static final String LONG = "a long name ".repeat(16);
 
   private final CommandTester tester = new CommandTester("enable-debug-command yes\n");
@@ -20,7 +24,7 @@ class RoomTest {
   /** Lets the data take so many pages more. */
   private void leavePages(long pages) {
     long committedBytes = keyspace.memory().committedBytes();
-    keyspace.memory().setLimitBytes(committedBytes + pages * Pages.PAGE_BYTES);
+    keyspace.memory().setLimitBytes(committedBytes + pages * Pages.PAGE_BYTES + OBJECT_BYTES);
   }
 
   /** Calls {@code command} with many elements, {@code each} of which is made of its number. */
