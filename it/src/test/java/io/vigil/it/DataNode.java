@@ -58,6 +58,11 @@ public final class DataNode implements AutoCloseable {
     return start(List.of(), "redis-server", parent, options).awaitAnswer();
   }
 
+  /** Starts a current Redis or Valkey and waits until it replies. */
+  public static DataNode of(Peer peer, Path parent, String... options) throws IOException {
+    return start(List.of(), peer.server(), parent, options).awaitAnswer();
+  }
+
   private static DataNode start(
       List<String> environment, String program, Path parent, String... options) throws IOException {
     int port = Ports.block(1);
