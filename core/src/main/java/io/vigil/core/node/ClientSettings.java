@@ -16,6 +16,7 @@ final class ClientSettings {
     "client-query-buffer-limit",
     "proto-max-bulk-len",
     "protected-mode",
+    "vigil-redis-version",
     "client-output-buffer-limit",
     "maxmemory-clients"
   };
@@ -41,6 +42,7 @@ final class ClientSettings {
     clients.queryBufferBytes = settings.clientQueryBufferLimitBytes.get();
     clients.maxBulkBytes = settings.protoMaxBulkBytes.get();
     clients.protectedMode = settings.protectedMode.get();
+    clients.redisVersion = settings.redisVersion();
     clients.clientMemoryBytes = clientMemoryBytes(settings);
     clients.output(ClientType.NORMAL, limits(settings.outputLimits.normal()));
     clients.output(ClientType.REPLICA, limits(settings.outputLimits.replica()));

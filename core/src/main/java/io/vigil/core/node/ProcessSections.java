@@ -30,7 +30,7 @@ final class ProcessSections {
   void server(InfoText out) {
     long nowMicros = env.clock().wallMicros();
     long uptime = nowMicros / 1_000_000 - startedSeconds;
-    out.field("redis_version", Version.REDIS);
+    out.field("redis_version", settings.redisVersion().text());
     out.field("redis_git_sha1", "00000000");
     out.field("redis_git_dirty", 0);
     out.field("redis_build_id", "0");

@@ -1,5 +1,7 @@
 package io.vigil.core.session;
 
+import io.vigil.core.base.RedisVersion;
+
 /** What the configuration says of clients: plain values that the node keeps up to date. */
 public final class SessionLimits {
   /** {@code maxclients}. */
@@ -19,6 +21,9 @@ public final class SessionLimits {
 
   /** {@code protected-mode}. */
   public boolean protectedMode = true;
+
+  /** {@code vigil-redis-version}. */
+  public RedisVersion redisVersion = RedisVersion.V7;
 
   /** What {@code maxmemory-clients} comes to, in bytes; 0 for no limit. */
   public long clientMemoryBytes;

@@ -19,7 +19,6 @@ import static io.vigil.core.spec.CommandSpec.command;
 
 import io.vigil.core.acl.AccessControl;
 import io.vigil.core.base.ByteString;
-import io.vigil.core.base.Version;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.session.ClientType;
 import io.vigil.core.session.Session;
@@ -151,7 +150,7 @@ public final class ConnectionCommands {
     reply.bulk("server");
     reply.bulk("redis");
     reply.bulk("version");
-    reply.bulk(Version.REDIS);
+    reply.bulk(in.redisVersion().text());
     reply.bulk("proto");
     reply.integer(in.session().protocol());
     reply.bulk("id");

@@ -3,6 +3,7 @@ package io.vigil.core.command.common;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.Numbers;
+import io.vigil.core.base.RedisVersion;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.Command;
@@ -51,6 +52,11 @@ public class Invocation extends CommandContext {
 
   public final Session session() {
     return session;
+  }
+
+  /** The version whose spelling replies use. */
+  public final RedisVersion redisVersion() {
+    return services.sessions().limits().redisVersion;
   }
 
   /** Where the reply goes. */

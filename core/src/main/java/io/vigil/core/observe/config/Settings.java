@@ -8,6 +8,7 @@ import static io.vigil.core.observe.config.Directive.Rule.PROTECTED;
 import static io.vigil.core.observe.config.Directive.Rule.SENSITIVE;
 import static io.vigil.core.observe.config.Directive.Rule.VOLATILE;
 
+import io.vigil.core.base.RedisVersion;
 import io.vigil.core.base.Version;
 import io.vigil.core.env.Host;
 import java.util.ArrayList;
@@ -411,6 +412,12 @@ public final class Settings {
       choice("vigil-consistency", "async", "async", "strong");
 
   /**
+   * The Redis version to report: 7.2 or 8.8. It also selects the spelling of doubles, encoding
+   * names, ACL rules and errors.
+   */
+  public final ChoiceDirective vigilRedisVersion = choice("vigil-redis-version", "7", "7", "8");
+
+  /**
    * Sentinels that must grant a primary a lease before it accepts writes. A majority prevents split
    * brain; 0 disables leases. Not allowed in cluster mode.
    */
@@ -468,6 +475,11 @@ public final class Settings {
   /** All directives, in the order of their declaration. */
   List<Directive> all() {
     return all;
+  }
+
+  /** The value of {@code vigil-redis-version}. */
+  public RedisVersion redisVersion() {
+    return vigilRedisVersion.is("8") ? RedisVersion.V8 : RedisVersion.V7;
   }
 
   /** The port that clients may be told of: that without TLS if there is one. */
