@@ -55,7 +55,7 @@ public final class AccessControl {
     this.env = env;
     this.settings = settings;
     this.rules = new Rules(table, () -> settings.aclPubsubDefault.is("allchannels"), env.log());
-    this.text = new RuleText(table);
+    this.text = new RuleText(table, settings::redisVersion);
     this.log =
         new AclLog(
             () ->
@@ -94,12 +94,18 @@ public final class AccessControl {
   /** What a user's selectors allow, in rules; the user's own comes first. */
   public List<Permissions> permissions(User user) {
     return user.selectors().stream()
-        .map(each -> new Permissions(text.commands(each), text.keys(each), text.channels(each)))
+        .map(
+            each ->
+                new Permissions(
+                    text.commands(each),
+                    text.keys(each),
+                    text.channels(each),
+                    each.databases().all() ? null : each.databases().text()))
         .toList();
   }
 
-  /** Rules of one selector, with blanks between. */
-  public record Permissions(String commands, String keys, String channels) {}
+  /** Rules of one selector, with blanks between; {@code databases} is null if all are allowed. */
+  public record Permissions(String commands, String keys, String channels, String databases) {}
 
   /**
    * Makes or changes a user; {@code self} asks for it. Returns what is wrong, and then nothing has
@@ -182,14 +188,15 @@ public final class AccessControl {
    * Why the user of {@code session} may not run {@code command} with {@code words}, or null; a
    * denial is kept in the log.
    */
-  public Denial judge(Session session, Command command, Arguments words, AclLog.Context context) {
+  public Denial judge(
+      Session session, int database, Command command, Arguments words, AclLog.Context context) {
     if (session.identity().isUnrestricted()) {
       return null;
     }
-    Denial denial = session.identity().check(command, words, 0);
+    Denial denial = session.identity().check(command, words, 0, database);
     if (denial != null) {
       String object =
-          denial.kind() == Denial.Kind.COMMAND
+          denial.position() == 0
               ? command.fullName()
               : words.text(denial.position(), AclLog.MOST_CHARACTERS);
       record(denial.kind().wireName(), context, object, session.identity().name(), session);

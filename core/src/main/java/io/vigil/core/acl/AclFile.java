@@ -42,7 +42,7 @@ final class AclFile {
     String[] lines = text.split("\n", -1);
     for (int i = 0; i < lines.length; i++) {
       String line = trim(lines[i], " \t\r\n");
-      if (!line.isEmpty()) {
+      if (!line.isEmpty() && !line.startsWith("#")) {
         line(List.of(line.split(" ", -1)), path + ":" + (i + 1), i + 1);
       }
     }

@@ -8,6 +8,7 @@ final class RuleException extends Exception {
   enum Problem {
     UNKNOWN_COMMAND("Unknown command or category name in ACL"),
     SYNTAX("Syntax error"),
+    DATABASE_OUT_OF_RANGE("The provided database ID is out of range"),
     KEY_AFTER_ALL(
         "Adding a pattern after the * pattern (or the 'allkeys' flag) is not valid and does not"
             + " have any effect. Try 'resetkeys' to start with an empty list of patterns"),

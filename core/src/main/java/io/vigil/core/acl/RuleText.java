@@ -1,19 +1,24 @@
 package io.vigil.core.acl;
 
 import io.vigil.core.base.ByteString;
+import io.vigil.core.base.Quote;
+import io.vigil.core.base.RedisVersion;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandTable;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
- * Users as rules that would make them again. Which rules made them is forgotten, so commands are
- * described anew: from all or none, category by category as long as one fits more commands than it
- * misses, then the commands that are still wrong one by one.
+ * Users as rules that would make them again. For version 7, commands are described anew: from all
+ * or none, category by category as long as one fits more commands than it misses, then the commands
+ * that are still wrong one by one.
  *
  * <p>Redis 7.0 does the same, and goes by the same rule for which category comes next, since
  * clients see the text; the order of single commands, random there, is that of the declarations
@@ -21,20 +26,37 @@ import java.util.Set;
  */
 final class RuleText {
   private final CommandTable table;
+  private final Supplier<RedisVersion> version;
 
-  RuleText(CommandTable table) {
+  RuleText(CommandTable table, Supplier<RedisVersion> version) {
     this.table = table;
+    this.version = version;
+  }
+
+  RedisVersion version() {
+    return version.get();
   }
 
   /** All rules of a user, without its name. */
   String user(User user) {
-    List<String> words = new ArrayList<>(user.flags());
+    List<String> words = new ArrayList<>(user.flags(version()));
     user.passwords().forEach(hash -> words.add("#" + hash));
     for (Selector selector : user.selectors()) {
       String text = selector(selector);
-      words.add(selector == user.root() ? text : "(" + text + ")");
+      words.add(selector == user.root() ? text : parenthesized(text));
     }
     return String.join(" ", words);
+  }
+
+  /** Inside parentheses, quotes and a closing parenthesis have a meaning of their own. */
+  private static String parenthesized(String rules) {
+    return Arrays.stream(rules.split(" "))
+        .map(
+            rule ->
+                rule.endsWith(")") || rule.contains("\"") || rule.contains("'")
+                    ? Quote.of(rule)
+                    : rule)
+        .collect(Collectors.joining(" ", "(", ")"));
   }
 
   private String selector(Selector selector) {
@@ -49,6 +71,9 @@ final class RuleText {
     String channels = channels(selector);
     if (!channels.isEmpty()) {
       words.add(channels);
+    }
+    if (!selector.databases().all()) { // Redis does not read alldbs.
+      words.add(selector.databases().text());
     }
     words.add(commands(selector));
     return String.join(" ", words);
@@ -74,6 +99,11 @@ final class RuleText {
 
   /** The rules about commands, with blanks between. */
   String commands(Selector selector) {
+    if (version().showsAclRulesAsGiven()) {
+      List<String> rules = new ArrayList<>(selector.commandRules());
+      rules.addFirst(selector.allowsFutureCommands() ? "+@all" : "-@all");
+      return String.join(" ", rules);
+    }
     return new Description(selector).words();
   }
 

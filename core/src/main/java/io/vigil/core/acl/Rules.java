@@ -137,6 +137,7 @@ final class Rules {
     user.root().allKeys(false);
     user.root().allChannels(allChannelsByDefault.getAsBoolean());
     user.root().denyAllCommands();
+    user.root().databases(DatabaseRule.ALL);
   }
 
   private static String hashOf(String rule) throws RuleException {
@@ -168,6 +169,8 @@ final class Rules {
   private void apply(Selector selector, String rule) throws RuleException {
     switch (Ascii.untilNul(rule).toLowerCase(Locale.ROOT)) {
       case "allkeys", "~*" -> selector.allKeys(true);
+      case "alldbs" -> selector.databases(DatabaseRule.ALL);
+      case "resetdbs" -> selector.databases(DatabaseRule.NONE);
       case "resetkeys" -> selector.allKeys(false);
       case "allchannels", "&*" -> selector.allChannels(true);
       case "resetchannels" -> selector.allChannels(false);
@@ -178,6 +181,10 @@ final class Rules {
   }
 
   private void applyOther(Selector selector, String rule) throws RuleException {
+    if (rule.regionMatches(true, 0, DatabaseRule.PREFIX, 0, DatabaseRule.PREFIX.length())) {
+      selector.databases(DatabaseRule.parse(rule));
+      return;
+    }
     char mark = rule.isEmpty() ? 0 : rule.charAt(0);
     boolean category = rule.length() > 1 && rule.charAt(1) == '@';
     switch (mark) {
@@ -192,6 +199,7 @@ final class Rules {
         } else {
           selector.command(command(name), false);
         }
+        selector.remember(Ascii.untilNul(rule).toLowerCase(Locale.ROOT));
       }
       default -> throw new RuleException(Problem.SYNTAX);
     }
@@ -224,7 +232,7 @@ final class Rules {
     if (container.parent() != null) {
       throw new RuleException(Problem.FIRST_WORD_OF_SUBCOMMAND);
     }
-    if (bar + 1 == name.length()) {
+    if (bar + 1 == name.length() || !container.isContainer() && hasBlanks(name)) {
       throw new RuleException(Problem.SYNTAX);
     }
     if (container.isContainer()) {

@@ -39,6 +39,10 @@ final class Selector {
 
   private final List<KeyPattern> keys;
   private final List<ByteString> channels;
+  private DatabaseRule databases = DatabaseRule.ALL;
+
+  /** The command rules since the last {@code @all} that no later rule has replaced. */
+  private final List<String> commandRules = new ArrayList<>();
 
   /** Nothing is allowed but, with {@code allChannels}, every channel. */
   Selector(boolean allChannels) {
@@ -59,6 +63,8 @@ final class Selector {
     other.firstWords.forEach((id, words) -> firstWords.put(id, new ArrayList<>(words)));
     keys = new ArrayList<>(other.keys);
     channels = new ArrayList<>(other.channels);
+    databases = other.databases;
+    commandRules.addAll(other.commandRules);
   }
 
   static byte[] bytes(String text) {
@@ -69,6 +75,7 @@ final class Selector {
 
   long heapBytes() {
     return OBJECT_BYTES
+        + (long) RULE_BYTES * (commandRules.size() + databases.indexes().size())
         + keys.stream().mapToLong(key -> RULE_BYTES + 3L * key.bytes().length).sum()
         + channels.stream().mapToLong(channel -> RULE_BYTES + 2L * channel.length()).sum()
         + firstWords.values().stream()
@@ -78,7 +85,7 @@ final class Selector {
   }
 
   boolean allowsEverything() {
-    return allCommands && allKeys && allChannels;
+    return allCommands && allKeys && allChannels && databases.all();
   }
 
   boolean allowsAllKeys() {
@@ -103,6 +110,18 @@ final class Selector {
     return firstWords.getOrDefault(command.id(), List.of());
   }
 
+  DatabaseRule databases() {
+    return databases;
+  }
+
+  void databases(DatabaseRule rule) {
+    databases = rule;
+  }
+
+  List<String> commandRules() {
+    return commandRules;
+  }
+
   List<KeyPattern> keys() {
     return keys;
   }
@@ -116,13 +135,22 @@ final class Selector {
   void allowAllCommands() {
     allCommands = true;
     commands.set(0, COMMAND_BITS);
+    commandRules.clear();
     firstWords.clear();
   }
 
   void denyAllCommands() {
     allCommands = false;
     commands.clear();
+    commandRules.clear();
     firstWords.clear();
+  }
+
+  /** Records an applied rule such as {@code +get} in place of those that it overrides. */
+  void remember(String rule) {
+    String name = rule.substring(1);
+    commandRules.removeIf(old -> old.substring(1).equals(name) || old.startsWith(name + "|", 1));
+    commandRules.add(rule);
   }
 
   /** Allows or denies a command with its subcommands. */
@@ -193,11 +221,14 @@ final class Selector {
   // ---- what it allows
 
   /** Why this selector does not allow the command; {@code found} is the user's place for keys. */
-  Denial check(Command command, Arguments words, int base, FoundKeys found) {
+  Denial check(Command command, Arguments words, int base, int database, FoundKeys found) {
     if (!allowsCommand(command, words, base)) {
       return Denial.OF_COMMAND;
     }
-    Denial denial = allKeys ? null : checkKeys(found.of(command, words, base), words);
+    Denial denial = databases.check(command, words, base, database);
+    if (denial == null && !allKeys) {
+      denial = checkKeys(found.of(command, words, base), words);
+    }
     if (denial == null && !allChannels) {
       denial = checkChannels(command.spec().channels(), words, base);
     }

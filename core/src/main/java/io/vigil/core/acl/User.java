@@ -1,6 +1,7 @@
 package io.vigil.core.acl;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.RedisVersion;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.Denial;
 import io.vigil.core.spec.Identity;
@@ -40,6 +41,7 @@ public final class User implements Identity {
   private Sanitizing sanitizing = Sanitizing.UNSAID;
   private boolean unrestricted;
   private String description;
+  private RedisVersion descriptionVersion;
 
   /** A user that is off and may do nothing but, with {@code allChannels}, use every channel. */
   User(String name, boolean allChannels) {
@@ -96,7 +98,7 @@ public final class User implements Identity {
   }
 
   /** The words of its state, as ACL GETUSER shows them. */
-  public List<String> flags() {
+  public List<String> flags(RedisVersion version) {
     List<String> flags = new ArrayList<>(3);
     flags.add(enabled ? "on" : "off");
     if (noPassword) {
@@ -104,6 +106,8 @@ public final class User implements Identity {
     }
     if (sanitizing.rule != null) {
       flags.add(sanitizing.rule);
+    } else if (version.showsAclRulesAsGiven()) {
+      flags.add(Sanitizing.CHECK.rule);
     }
     return flags;
   }
@@ -127,7 +131,8 @@ public final class User implements Identity {
 
   /** The rules that make this user, as they stand in files behind its name. */
   String description(RuleText text) {
-    if (description == null) {
+    if (description == null || descriptionVersion != text.version()) {
+      descriptionVersion = text.version();
       description = text.user(this);
     }
     return description;
@@ -177,14 +182,14 @@ public final class User implements Identity {
   }
 
   @Override
-  public Denial check(Command command, Arguments words, int base) {
+  public Denial check(Command command, Arguments words, int base, int database) {
     if (unrestricted) {
       return null;
     }
     found.forget();
     Denial telling = null;
     for (Selector selector : selectors) {
-      Denial denial = selector.check(command, words, base, found);
+      Denial denial = selector.check(command, words, base, database, found);
       if (denial == null) {
         return null;
       }
@@ -194,14 +199,14 @@ public final class User implements Identity {
   }
 
   @Override
-  public boolean mayUseEveryKey(Command command, Arguments words, int base, int keyFlags) {
+  public boolean mayUseEveryKey(Command command, Arguments words, int database, int keyFlags) {
     if (unrestricted) {
       return true;
     }
     found.forget();
     for (Selector selector : selectors) {
       if (selector.allowsEveryKey(keyFlags)
-          && selector.check(command, words, base, found) == null) {
+          && selector.check(command, words, 0, database, found) == null) {
         return true;
       }
     }

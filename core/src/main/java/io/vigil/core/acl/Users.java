@@ -7,6 +7,7 @@ import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -84,24 +85,21 @@ final class Users {
 
   /**
    * Replaces all users by {@code fresh}; without a default user among them it is as at first. The
-   * clients of the old ones are closed, even where a new one has the name.
+   * clients of the old ones are closed, in version 7 even where a new one has the name.
    */
   void replaceAll(Collection<User> fresh, User initialDefault, Session self) {
-    List<User> old = new ArrayList<>(byName.values());
-    old.remove(defaultUser);
-    byName.clear();
-    charge(-heapBytes);
-    User newDefault = initialDefault;
-    for (User user : fresh) {
-      if (user.name().equals(DEFAULT)) {
-        newDefault = user;
-      } else {
-        put(user);
-      }
+    Map<String, User> next = new LinkedHashMap<>();
+    next.put(DEFAULT, initialDefault);
+    fresh.forEach(user -> next.put(user.name(), user));
+    boolean keepsClients = sessions.limits().redisVersion.keepsClientsOnAclLoad();
+    List<User> removed = new ArrayList<>(byName.values());
+    removed.removeIf(user -> user == defaultUser || keepsClients && next.containsKey(user.name()));
+    for (User user : removed) {
+      byName.remove(ByteString.of(user.name()));
+      charge(-user.heapBytes());
     }
-    defaultUser.become(newDefault);
-    put(defaultUser);
-    closeClients(old, self);
+    next.values().forEach(user -> set(user, self));
+    closeClients(removed, self);
   }
 
   /** {@code self} is answered before it is closed. */

@@ -23,6 +23,20 @@ public enum RedisVersion {
     return text;
   }
 
+  /** Whether ACL LIST and GETUSER repeat command rules instead of summarizing them. */
+  public boolean showsAclRulesAsGiven() {
+    return this == V8;
+  }
+
+  public boolean namesUserInAclErrors() {
+    return this == V8;
+  }
+
+  /** Whether clients of a user that is still in the file stay connected. */
+  public boolean keepsClientsOnAclLoad() {
+    return this == V8;
+  }
+
   /** A double in a reply: 17 significant digits, or the shortest form that reads back the same. */
   public String doubleText(double value) {
     if (this == V7) {

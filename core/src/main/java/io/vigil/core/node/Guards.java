@@ -148,14 +148,19 @@ final class Guards implements Guard {
         script
             ? AclLog.Context.SCRIPT
             : session.inTransaction() ? AclLog.Context.MULTI : AclLog.Context.TOPLEVEL;
-    Denial denial = in.services().access().judge(session, in.command(), in.arguments(), context);
+    int database =
+        context == AclLog.Context.MULTI
+            ? session.transaction().database(session.database())
+            : session.database();
+    Denial denial =
+        in.services().access().judge(session, database, in.command(), in.arguments(), context);
     if (denial == null) {
       return null;
     }
     return Refusal.error(
         script
-            ? "ERR The user executing the script " + denial.kind().sentence()
-            : denial.error(in.command()));
+            ? denial.errorInScript(in.command(), session.identity(), in.redisVersion())
+            : denial.error(in.command(), session.identity(), in.redisVersion()));
   }
 
   /** While the role may be about to change, clients wait instead of getting its errors. */

@@ -58,6 +58,8 @@ final class StatsSection {
     out.field("io_threaded_writes_processed", 0);
     out.field("reply_buffer_shrinks", 0);
     out.field("reply_buffer_expands", 0);
+    out.field("client_query_buffer_limit_disconnections", clients.queryLimitDisconnections);
+    out.field("client_output_buffer_limit_disconnections", clients.outputLimitDisconnections);
     denied(out, node.services().access().log());
     observed.steps.write(out);
   }
@@ -97,6 +99,7 @@ final class StatsSection {
   private void keys(InfoText out, Stats stats, KeyspaceStats keys) {
     out.field("expired_keys", keys.expiredKeys);
     out.field("expired_subkeys", keys.expiredFields);
+    out.field("expired_fields", keys.expiredFields);
     out.field("expired_stale_perc", "0.00");
     out.field("expired_time_cap_reached_count", 0);
     out.field("expire_cycle_cpu_milliseconds", stats.expireCycleMicros / 1000);
@@ -119,6 +122,7 @@ final class StatsSection {
     out.field("acl_access_denied_cmd", log.denied("command"));
     out.field("acl_access_denied_key", log.denied("key"));
     out.field("acl_access_denied_channel", log.denied("channel"));
+    out.field("acl_access_denied_db", log.denied("database"));
   }
 
   /** The moving of records, under the names of Redis's defragmenter. */

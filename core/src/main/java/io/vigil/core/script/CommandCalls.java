@@ -110,7 +110,7 @@ final class CommandCalls {
   }
 
   boolean isPermitted(ScriptRun run, Arguments words) {
-    return run.caller().identity().check(find(words), words, 0) == null;
+    return run.caller().identity().check(find(words), words, 0, session.database()) == null;
   }
 
   /** Runs a command; null when it ran, else why it was refused, or has no reply. */
@@ -175,9 +175,11 @@ final class CommandCalls {
       return "ERR Can not execute the command on a stale replica";
     }
     if (!run.mustObey()) {
-      Denial denial = access.judge(run.caller(), command, words, AclLog.Context.SCRIPT);
+      Denial denial =
+          access.judge(run.caller(), session.database(), command, words, AclLog.Context.SCRIPT);
       if (denial != null) {
-        return "ERR The user executing the script " + denial.kind().sentence();
+        return denial.errorInScript(
+            command, run.caller().identity(), sessions.limits().redisVersion);
       }
     }
     if ((flags & WRITES) != 0) {

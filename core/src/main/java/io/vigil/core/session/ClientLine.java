@@ -8,7 +8,7 @@ import io.vigil.core.base.ByteString;
  */
 public final class ClientLine {
   /** All letters of {@link #flags}. */
-  public static final String FLAG_LETTERS = "OSMPxbtRBdcAUreTN";
+  public static final String FLAG_LETTERS = "OSMPxbtRBdcAUreTIN";
 
   private ClientLine() {}
 
@@ -77,7 +77,22 @@ public final class ClientLine {
         + " lib-name="
         + orNothing(session.libraryName())
         + " lib-ver="
-        + orNothing(session.libraryVersion());
+        + orNothing(session.libraryVersion())
+        + newerFields(session);
+  }
+
+  /** Last in the line, since programs may read the older fields by position. */
+  private static String newerFields(Session session) {
+    return " watch="
+        + (session.isWatching() ? session.watched().size() : 0)
+        + " capa="
+        + (session.canBeRedirected() ? "r" : "")
+        + " tot-net-in="
+        + session.receivedBytes
+        + " tot-net-out="
+        + session.connection().written().consumedBytes()
+        + " tot-cmds="
+        + session.commandCount;
   }
 
   private static String orNothing(ByteString label) {

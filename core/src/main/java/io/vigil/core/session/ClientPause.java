@@ -5,6 +5,7 @@ import io.vigil.core.env.Timers;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -91,6 +92,23 @@ public final class ClientPause {
             + (isActive(Purpose.ROLE_SWITCH) ? 1 : 0)
             + (isActive(Purpose.ELECTION) ? 1 : 0);
     return holds.size() > flowing;
+  }
+
+  /** The purpose of the strictest pause, as INFO names it. */
+  public String reason() {
+    return holds.entrySet().stream()
+        .filter(hold -> hold.getValue().mode == mode)
+        .findFirst()
+        .map(
+            hold ->
+                switch (hold.getKey()) {
+                  case CLIENT_COMMAND -> "client_pause";
+                  case SHUTDOWN -> "shutdown_in_progress";
+                  case FAILOVER -> "failover_in_progress";
+                  case SLOTS -> "slot_migration_in_progress";
+                  default -> hold.getKey().name().toLowerCase(Locale.ROOT);
+                })
+        .orElse("none");
   }
 
   /** Milliseconds until the last pause ends; 0 when none stands. */

@@ -266,7 +266,7 @@ public abstract class ClientState extends ClientMemory.Share {
     dirty = false;
   }
 
-  final boolean isWatching() {
+  public final boolean isWatching() {
     return !watched.isEmpty();
   }
 

@@ -90,6 +90,11 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
   private long sentBytes;
   private long sentMs;
 
+  /** Totals for CLIENT LIST. */
+  long receivedBytes;
+
+  long commandCount;
+
   /** CLIENT REPLY. */
   public enum ReplyMode {
     ON,
@@ -117,6 +122,7 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
       return;
     }
     sessions.countInput(this, length);
+    receivedBytes += length;
     if (parser == sessions.silentParser()) {
       beginToListen();
     }
@@ -297,6 +303,7 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
     OutputBuffer output = connection.output();
     output.mark();
     boolean wasAsking = isAsking();
+    boolean wasAfterInput = afterInput;
     runner.run(this, arguments);
     if (output.isOverflown() && !closing) {
       memory.recoverFromOverflow(output);
@@ -308,6 +315,7 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
       return;
     }
     memory.requestEnded();
+    commandCount += blocked == BlockedReason.POSTPONED || afterInput != wasAfterInput ? 0 : 1;
     if (blocked == null) {
       runningBytes = 0;
     }

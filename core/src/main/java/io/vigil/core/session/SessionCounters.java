@@ -18,6 +18,7 @@ public final class SessionCounters {
 
   public long writes;
   public long outputLimitDisconnections;
+  public long queryLimitDisconnections;
 
   /** Closed since clients held more memory than they may. */
   public long evictedClients;
@@ -36,6 +37,7 @@ public final class SessionCounters {
     reads = 0;
     writes = 0;
     outputLimitDisconnections = 0;
+    queryLimitDisconnections = 0;
     evictedClients = 0;
     memoryWaits = 0;
   }

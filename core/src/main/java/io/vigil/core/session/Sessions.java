@@ -472,6 +472,7 @@ public final class Sessions {
             + " (qbuf initial bytes: "
             + quoted(query, LOGGED_QUERY_BYTES)
             + ")");
+    counters.queryLimitDisconnections++;
     session.close("query buffer limit");
   }
 

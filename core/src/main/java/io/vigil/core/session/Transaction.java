@@ -2,6 +2,7 @@ package io.vigil.core.session;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.base.Numbers;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandFlag;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ public final class Transaction {
   private long argumentBytes;
   private long heapBytes;
   private boolean failed;
+  private long selected = -1;
 
   /** One queued command; the words own their bytes. */
   public record Queued(Command command, Arguments arguments) {}
@@ -26,9 +28,18 @@ public final class Transaction {
     commands.add(new Queued(command, arguments.retain()));
     long flags = command.spec().flagsOf(arguments);
     union |= flags;
+    if (command.fullName().equals("select")) {
+      selected =
+          Numbers.parseLong(arguments.array(1), arguments.offset(1), arguments.length(1), selected);
+    }
     heapBytes += arguments.retainedBytes();
     intersection &= flags;
     argumentBytes += arguments.totalBytes() + (long) WORD_OVERHEAD_BYTES * arguments.count();
+  }
+
+  /** The database in which the next queued command is expected to run. */
+  public int database(int current) {
+    return selected < 0 || selected > Integer.MAX_VALUE ? current : (int) selected;
   }
 
   public List<Queued> commands() {

@@ -101,6 +101,11 @@ public final class Watches {
     return false;
   }
 
+  /** The number of distinct watched keys. */
+  public int keyCount() {
+    return databases.stream().mapToInt(Map::size).sum();
+  }
+
   /** True when nobody watches anything: the usual case, which must cost nothing. */
   public boolean isEmpty() {
     return watched == 0;

@@ -1,5 +1,7 @@
 package io.vigil.core.spec;
 
+import io.vigil.core.base.RedisVersion;
+
 /**
  * Why an {@link Identity} may not run a command.
  *
@@ -9,6 +11,7 @@ package io.vigil.core.spec;
 public record Denial(Kind kind, int position) {
   /** What is not allowed, the more telling later: of several denials the last is told. */
   public enum Kind {
+    DATABASE("database", "can't access the database"),
     COMMAND("command", "can't run this command or subcommand"),
     KEY("key", "can't access at least one of the keys mentioned in the command arguments"),
     CHANNEL("channel", "can't publish to the channel mentioned in the command");
@@ -43,8 +46,12 @@ public record Denial(Kind kind, int position) {
   }
 
   /** The error for {@code command}, refused when it was sent. */
-  public String error(Command command) {
+  public String error(Command command, Identity user, RedisVersion version) {
+    if (version.namesUserInAclErrors()) {
+      return "NOPERM " + reason(command, user);
+    }
     return switch (kind) {
+      case DATABASE -> "NOPERM " + reason(command, user);
       case COMMAND ->
           "NOPERM this user has no permissions to run the '" + command.fullName() + "' command";
       case KEY -> "NOPERM this user has no permissions to access one of the keys used as arguments";
@@ -53,10 +60,31 @@ public record Denial(Kind kind, int position) {
     };
   }
 
+  /** The error for a command that a script called. */
+  public String errorInScript(Command command, Identity user, RedisVersion version) {
+    return version.namesUserInAclErrors()
+        ? "ERR ACL failure in script: " + reason(command, user)
+        : "ERR The user executing the script " + kind.sentence();
+  }
+
+  private String reason(Command command, Identity user) {
+    return switch (kind) {
+      case DATABASE -> "No permissions to access database";
+      case COMMAND ->
+          "User "
+              + user.name()
+              + " has no permissions to run the '"
+              + command.fullName()
+              + "' command";
+      case KEY, CHANNEL -> "No permissions to access a " + kind.wireName();
+    };
+  }
+
   /** The error for a command that was queued and is refused by EXEC. */
   public String errorInExec() {
     String reason =
         switch (kind) {
+          case DATABASE -> "no permission to access the database";
           case COMMAND -> "no permission to execute the command or subcommand";
           case KEY -> "no permission to touch the specified keys";
           case CHANNEL -> "no permission to access one of the channels used as arguments";

@@ -26,13 +26,13 @@ public interface Identity {
    * Why {@code command}, whose words begin at {@code base}, may not be run; null when it may.
    * Nothing is recorded of the question.
    */
-  Denial check(Command command, Arguments words, int base);
+  Denial check(Command command, Arguments words, int base, int database);
 
   /**
    * True when {@code command} may be run and, besides, any key may be used as {@code keyFlags} (a
    * set of {@link KeyFlag} masks) say.
    */
-  boolean mayUseEveryKey(Command command, Arguments words, int base, int keyFlags);
+  boolean mayUseEveryKey(Command command, Arguments words, int database, int keyFlags);
 
   /** Allowed everything. */
   final class Unbounded implements Identity {
@@ -59,12 +59,12 @@ public interface Identity {
     }
 
     @Override
-    public Denial check(Command command, Arguments words, int base) {
+    public Denial check(Command command, Arguments words, int base, int database) {
       return null;
     }
 
     @Override
-    public boolean mayUseEveryKey(Command command, Arguments words, int base, int keyFlags) {
+    public boolean mayUseEveryKey(Command command, Arguments words, int database, int keyFlags) {
       return true;
     }
   }

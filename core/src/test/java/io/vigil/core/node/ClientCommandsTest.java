@@ -21,7 +21,7 @@ class ClientCommandsTest {
     assertThat(tester.text("CLIENT", "INFO"))
         .contains("id=1 addr=127.0.0.1:50000 laddr=127.0.0.1:6379 fd=8 name=me age=3 idle=0")
         .contains(" flags=N db=0 sub=0 psub=0 ssub=0 multi=-1 qbuf=")
-        .contains(" cmd=client|info user=default redir=-1 resp=2 lib-name= lib-ver=\n");
+        .contains(" cmd=client|info user=default redir=-1 resp=2 lib-name= lib-ver= watch=0");
     TestClient other = tester.connect();
     other.send("SUBSCRIBE", "x");
     assertThat(tester.text("CLIENT", "LIST").lines().filter(l -> l.startsWith("id="))).hasSize(2);
@@ -57,7 +57,27 @@ class ClientCommandsTest {
     assertThat(tester.text("CLIENT", "SETINFO", "os", "x"))
         .isEqualTo("-ERR Unrecognized option 'os'\r\n");
     tester.run("RESET");
-    assertThat(tester.text("CLIENT", "INFO")).endsWith(" lib-name=jedis lib-ver=7.0\n\r\n");
+    assertThat(tester.text("CLIENT", "INFO")).contains(" lib-name=jedis lib-ver=7.0 ");
+  }
+
+  @Test
+  void newerFieldsCountWhatAClientDid() {
+    TestClient other = tester.connect();
+    other.raw("WATCH", "a", "b");
+    other.raw("CLIENT", "CAPA", "redirect");
+    assertThat(tester.text("CLIENT", "LIST", "CAPA", "r"))
+        .containsOnlyOnce("laddr=")
+        .endsWith(" watch=2 capa=r tot-net-in=69 tot-net-out=10 tot-cmds=2\n\r\n");
+    tester.connect().raw("SUBSCRIBE", "news");
+    tester.run("CLIENT", "PAUSE", "500", "WRITE");
+    assertThat(tester.text("INFO", "clients").lines())
+        .contains(
+            "pubsub_clients:1",
+            "watching_clients:1",
+            "total_watched_keys:2",
+            "paused_reason:client_pause",
+            "paused_actions:write",
+            "paused_timeout_milliseconds:500");
   }
 
   /** The IDs of the clients that CLIENT LIST shows under {@code filter}, or its error. */

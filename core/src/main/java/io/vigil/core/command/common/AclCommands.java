@@ -123,19 +123,20 @@ public final class AclCommands {
       reply.nil();
       return;
     }
-    reply.map(6);
+    List<AccessControl.Permissions> all = access(in).permissions(user);
+    List<String> flags = user.flags(in.redisVersion());
+    reply.map(3 + fieldCount(all.getFirst()));
     reply.bulk("flags");
-    reply.set(user.flags().size());
-    user.flags().forEach(reply::bulk);
+    reply.set(flags.size());
+    flags.forEach(reply::bulk);
     reply.bulk("passwords");
     reply.array(user.passwords().size());
     user.passwords().forEach(reply::bulk);
-    List<AccessControl.Permissions> permissions = access(in).permissions(user);
-    permissions(reply, permissions.getFirst());
+    permissions(reply, all.getFirst());
     reply.bulk("selectors");
-    reply.array(permissions.size() - 1L);
-    for (AccessControl.Permissions each : permissions.subList(1, permissions.size())) {
-      reply.map(3);
+    reply.array(all.size() - 1L);
+    for (AccessControl.Permissions each : all.subList(1, all.size())) {
+      reply.map(fieldCount(each));
       permissions(reply, each);
     }
   }
@@ -147,6 +148,14 @@ public final class AclCommands {
     reply.bulk(permissions.keys());
     reply.bulk("channels");
     reply.bulk(permissions.channels());
+    if (permissions.databases() != null) {
+      reply.bulk("databases");
+      reply.bulk(permissions.databases());
+    }
+  }
+
+  private static long fieldCount(AccessControl.Permissions permissions) {
+    return permissions.databases() == null ? 3 : 4;
   }
 
   private static final CommandSpec LIST =
@@ -237,26 +246,22 @@ public final class AclCommands {
       throw new CommandError(
           "ERR wrong number of arguments for '" + command.fullName() + "' command");
     }
-    Denial denial = user.check(command, in.arguments(), 3);
+    Denial denial = user.check(command, in.arguments(), 3, in.session().database());
     if (denial == null) {
       in.reply().ok();
       return;
     }
-    in.reply()
-        .bulk(
-            switch (denial.kind()) {
-              case COMMAND ->
-                  "This user has no permissions to run the '" + command.fullName() + "' command";
-              case KEY -> noAccess(in, denial, "key");
-              case CHANNEL -> noAccess(in, denial, "channel");
-            });
-  }
-
-  private static String noAccess(Invocation in, Denial denial, String kind) {
-    return "This user has no permissions to access the '"
-        + Ascii.untilNul(in.text(denial.position()))
-        + "' "
-        + kind;
+    String argument = Ascii.untilNul(in.text(denial.position()));
+    String action =
+        switch (denial.kind()) {
+          case COMMAND -> "run the '" + command.fullName() + "' command";
+          case DATABASE ->
+              "access database "
+                  + (denial.position() == 3 ? "for '" + command.fullName() + "'" : argument);
+          case KEY, CHANNEL -> "access the '" + argument + "' " + denial.kind().wireName();
+        };
+    String subject = in.redisVersion().namesUserInAclErrors() ? "User " + user.name() : "This user";
+    in.reply().bulk(subject + " has no permissions to " + action);
   }
 
   private static final CommandSpec GENPASS =

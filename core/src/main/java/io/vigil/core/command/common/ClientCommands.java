@@ -499,11 +499,11 @@ public final class ClientCommands {
 
   public static final CommandSpec CLIENT = client(SUBCOMMANDS);
 
-  /** CLIENT of a Sentinel, which has what Redis 7.0 has: tools count its commands. */
+  /** CLIENT of a Sentinel, without the subcommands that concern data. */
   public static CommandSpec ofSentinel() {
     return client(
         SUBCOMMANDS.stream()
-            .filter(each -> !List.of(NO_TOUCH, SETINFO, CAPA, IMPORT_SOURCE).contains(each))
+            .filter(each -> !List.of(NO_TOUCH, CAPA, IMPORT_SOURCE).contains(each))
             .toList());
   }
 

@@ -51,6 +51,7 @@ final class ClientFilter {
       case "LIB-NAME" -> label(Session::libraryName);
       case "LIB-VER" -> label(Session::libraryVersion);
       case "FLAGS" -> ClientFilter::flags;
+      case "CAPA" -> ClientFilter::capabilities;
       case "DB" -> ClientFilter::database;
       case "MAXAGE" -> seconds("maxage", Session::createdMs);
       case "IDLE" -> seconds("idle", Session::lastInteractionMs);
@@ -69,6 +70,7 @@ final class ClientFilter {
               arg("lib-name", STRING).token("LIB-NAME"),
               arg("lib-ver", STRING).token("LIB-VER"),
               arg("db", INTEGER).token("DB"),
+              arg("capa", STRING).token("CAPA"),
               arg("ip", STRING).token("IP"))
           .since("7.2.0")
           .optional()
@@ -220,6 +222,14 @@ final class ClientFilter {
       String flags = ClientLine.flags(each);
       return wanted.chars().allMatch(letter -> flags.indexOf(letter) >= 0);
     };
+  }
+
+  private static Predicate<Session> capabilities(Invocation in, int at) {
+    String wanted = in.text(at);
+    if (!wanted.chars().allMatch(letter -> letter == 'r')) {
+      throw new CommandError("ERR Unknown capa found in the provided filter: " + wanted);
+    }
+    return each -> wanted.isEmpty() || each.canBeRedirected();
   }
 
   private static Predicate<Session> database(Invocation in, int at) {

@@ -94,7 +94,7 @@ public class Invocation extends CommandContext {
    */
   public final boolean mayUseEveryKey(int keyFlags) {
     return origin().mustObey()
-        || session.identity().mayUseEveryKey(command(), arguments(), 0, keyFlags);
+        || session.identity().mayUseEveryKey(command(), arguments(), session.database(), keyFlags);
   }
 
   /**

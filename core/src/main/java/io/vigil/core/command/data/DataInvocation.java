@@ -288,6 +288,15 @@ public final class DataInvocation extends Invocation {
   private boolean retry(Session client, Command command, Arguments words, ByteString key) {
     begin(client, words, Origin.CLIENT);
     become(words, command);
+    // The user's rights may have been revoked while it waited.
+    Denial denial =
+        services()
+            .access()
+            .judge(client, client.database(), command, words, AclLog.Context.TOPLEVEL);
+    if (denial != null) {
+      reply().error(denial.error(command, client.identity(), redisVersion()));
+      return true;
+    }
     retrying = true;
     keyspace.countUses(!client.isNoTouch());
     stillWaits = false;
@@ -761,7 +770,9 @@ public final class DataInvocation extends Invocation {
       return true;
     }
     Denial denial =
-        services().access().judge(session(), command(), arguments(), AclLog.Context.MULTI);
+        services()
+            .access()
+            .judge(session(), session().database(), command(), arguments(), AclLog.Context.MULTI);
     if (denial != null) {
       reply().error(denial.errorInExec());
     }
