@@ -148,6 +148,7 @@ public final class CliMain {
         addInput(options.cluster.arguments(), options);
         yield new ClusterMode(options, environment, in, out, err).run(inputIsTerminal);
       }
+      case DOCTOR -> DoctorMode.run(options, environment, out);
       case SCRIPT_FILE -> issue(options, session, ScriptFile.call(options));
       default -> isShell ? shell(session) : oneShot(options, session);
     };

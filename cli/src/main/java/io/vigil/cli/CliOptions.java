@@ -39,6 +39,7 @@ final class CliOptions {
     LATENCY_SPECTRUM,
     INTRINSIC_LATENCY,
     STATISTICS,
+    DOCTOR,
     CLUSTER
   }
 
@@ -123,9 +124,15 @@ final class CliOptions {
    * @throws IOException saying what cannot be used
    */
   TlsClient tlsClient() throws IOException {
-    if (!tls) {
-      return null;
-    }
+    return tls ? tlsClient(trustsAnybody) : null;
+  }
+
+  /** A client that accepts any certificate, in order to read it. */
+  TlsClient certificateInspector() throws IOException {
+    return tlsClient(true);
+  }
+
+  private TlsClient tlsClient(boolean insecure) throws IOException {
     if ((certificateFile == null) != (keyFile == null)) {
       throw new IOException("Client cert and key must both be specified or skipped");
     }
@@ -134,7 +141,7 @@ final class CliOptions {
             keyFile == null ? null : new TlsOptions.KeyPair(certificateFile, keyFile, null),
             authorityFile,
             authorityDirectory,
-            trustsAnybody,
+            insecure,
             serverName,
             tlsCiphers,
             tlsCipherSuites));

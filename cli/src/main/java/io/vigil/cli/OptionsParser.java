@@ -116,6 +116,7 @@ final class OptionsParser {
       case "--hotkeys" -> options.mode = CliOptions.Mode.HOT_KEYS;
       case "--pipe" -> options.mode = CliOptions.Mode.PIPE;
       case "--replica", "--slave" -> options.mode = CliOptions.Mode.REPLICA;
+      case "--doctor" -> options.mode = CliOptions.Mode.DOCTOR;
       case "--stat" -> options.mode = CliOptions.Mode.STATISTICS;
       case "--latency" -> options.mode = CliOptions.Mode.LATENCY;
       case "--latency-history" -> {

@@ -56,6 +56,10 @@ final class Usage {
         --json             Replies as JSON (asks for RESP3 unless -2 is given).
         --quoted-json      The same in printable ASCII only.
         --show-pushes <yn> Whether to print RESP3 push messages.
+        --doctor           Find this node's group or cluster and report what would break or lose
+                           data in a failover. Changes nothing; accepts --json. Exits with 0,
+                           1 (warnings) or 2 (a failover would fail). If Sentinels have their own
+                           login, set VIGIL_SENTINEL_AUTH and VIGIL_SENTINEL_USER.
         --stat             Print server statistics every second (see -i).
         --latency          Measure round-trip latency, in milliseconds. With --raw, --csv or
                            --json, or when standard output is not a terminal: sample for one second (see -i).

@@ -1,0 +1,46 @@
+package io.vigil.cli.doctor;
+
+import io.vigil.cli.client.Address;
+import io.vigil.cli.client.RedisConnection;
+import io.vigil.cli.client.Reply;
+import io.vigil.transport.TlsClient;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * How the doctor connects.
+ *
+ * @param tls null for plain TCP
+ * @param inspector accepts any certificate, so that an expired one can be read; carries no commands
+ * @param authorityFile the CA certificates, or null
+ */
+public record Access(
+    Login login, Login sentinelLogin, TlsClient tls, TlsClient inspector, String authorityFile) {
+  static final int TIMEOUT_MS = 3000;
+
+  /** Both may be null. */
+  public record Login(String user, byte[] password) {}
+
+  /** A refused login shows at the first command, since some members may need no password. */
+  RedisConnection open(Address address, boolean sentinel) throws IOException {
+    RedisConnection connection =
+        tls != null && address instanceof Address.Tcp tcp
+            ? RedisConnection.open(tcp, tls, TIMEOUT_MS)
+            : RedisConnection.open(address, TIMEOUT_MS);
+    try {
+      for (Login each :
+          sentinel ? List.of(sentinelLogin) : Stream.of(login, sentinelLogin).distinct().toList()) {
+        if (each.password != null
+            && connection.call(RedisConnection.authentication(each.user, each.password))
+                instanceof Reply.Status) {
+          break;
+        }
+      }
+      return connection;
+    } catch (IOException e) {
+      connection.close();
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,222 @@
+package io.vigil.cli.doctor;
+
+import io.vigil.cli.client.Address;
+import io.vigil.cli.client.RedisConnection;
+import io.vigil.cli.client.Reply;
+import io.vigil.core.observe.InfoFields;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** One process, and what it has reported. Used by one thread at a time. */
+final class Member implements AutoCloseable {
+  private static final InfoFields NONE = new InfoFields(Map.of());
+
+  final Address address;
+  InfoFields info = NONE;
+  InfoFields config = NONE;
+  List<Watch> watches = List.of();
+  List<ClusterEntry> clusterView = List.of();
+
+  /** The Sentinels that publish on this node, with the names of their groups. */
+  final Map<Address, Set<String>> hellos = new LinkedHashMap<>();
+
+  /** What could not be read from it, and why. */
+  final Set<String> gaps = new LinkedHashSet<>();
+
+  /** Why it is unreachable; null if it replied, even with an error. */
+  String failure;
+
+  long firstOffset;
+  long writtenBytesPerSecond;
+  private long sampledNanos;
+  private RedisConnection connection;
+  private final Map<List<String>, Reply> replies = new LinkedHashMap<>();
+
+  Member(Address address) {
+    this.address = address;
+  }
+
+  void read(Access access, boolean expectSentinel) {
+    try {
+      connection = access.open(address, expectSentinel);
+      sample();
+      firstOffset = offset();
+    } catch (IOException e) {
+      failure = String.valueOf(e.getMessage());
+    }
+    if (isSentinel()) {
+      watches =
+          ask("SENTINEL", "MASTERS").elements().stream()
+              .map(each -> Watch.read(this, each))
+              .toList();
+    } else if (isKnown()) {
+      config = fields(ask("CONFIG", "GET", "*"));
+      if (isClustered()) {
+        clusterView = ClusterEntry.parse(askText("CLUSTER", "NODES"), address);
+      }
+    }
+  }
+
+  private void sample() throws IOException {
+    Reply reply = connection.call("INFO");
+    sampledNanos = System.nanoTime();
+    InfoFields fields = reply instanceof Reply.Bulk ? InfoFields.parse(reply.text()) : NONE;
+    if (fields.has("run_id")) {
+      info = fields;
+    } else {
+      gaps.add("INFO failed: " + reply.text());
+    }
+  }
+
+  /** Reads INFO again, to measure the write rate. */
+  void resample() {
+    long firstNanos = sampledNanos;
+    String history = info.text("master_replid");
+    try {
+      sample();
+      if (info.is("master_replid", history)) {
+        writtenBytesPerSecond =
+            (long) ((offset() - firstOffset) * 1e9 / (sampledNanos - firstNanos));
+      }
+    } catch (IOException e) {
+      failure = String.valueOf(e.getMessage());
+    }
+  }
+
+  /**
+   * Errors are replies. After a timeout nothing more is sent, since replies would be mismatched.
+   */
+  Reply call(List<byte[]> words) {
+    try {
+      return failure == null ? connection.call(words) : Reply.NIL;
+    } catch (IOException e) {
+      failure = String.valueOf(e.getMessage());
+      return Reply.NIL;
+    }
+  }
+
+  /** Sends a command and subcommand once. An error is noted as a gap. */
+  Reply ask(String... words) {
+    return replies.computeIfAbsent(
+        List.of(words),
+        any -> noteError(words[0] + " " + words[1], call(RedisConnection.words(words))));
+  }
+
+  Reply noteError(String command, Reply reply) {
+    if (reply instanceof Reply.Failure) {
+      gaps.add(command + " failed: " + reply.text());
+    }
+    return reply;
+  }
+
+  String askText(String... words) {
+    return ask(words) instanceof Reply.Bulk bulk ? bulk.text() : "";
+  }
+
+  /** A flat map reply; nested lists are joined with spaces. */
+  static InfoFields fields(Reply reply) {
+    Map<String, String> fields = new LinkedHashMap<>();
+    List<Reply> elements = reply.elements();
+    for (int i = 0; i + 1 < elements.size(); i += 2) {
+      Reply value = elements.get(i + 1);
+      fields.put(
+          elements.get(i).text(),
+          value.text() != null
+              ? value.text()
+              : value.elements().stream().map(Reply::text).collect(Collectors.joining(" ")));
+    }
+    return new InfoFields(fields);
+  }
+
+  /** An invalid port becomes 0, which is unreachable. */
+  static Address address(String host, long port) {
+    return new Address.Tcp(host, port < 0 || port > 65_535 ? 0 : (int) port);
+  }
+
+  static Address address(InfoFields fields) {
+    return address(fields.text("ip"), fields.number("port"));
+  }
+
+  Address source() {
+    return address(info.text("master_host"), info.number("master_port"));
+  }
+
+  boolean isReachable() {
+    return failure == null;
+  }
+
+  /** It is reachable and has allowed INFO. */
+  boolean isKnown() {
+    return isReachable() && info.has("run_id");
+  }
+
+  boolean isSentinel() {
+    return info.has("sentinel_masters");
+  }
+
+  boolean isDataNode() {
+    return isKnown() && !isSentinel();
+  }
+
+  boolean isReplica() {
+    return info.has("master_host");
+  }
+
+  boolean isLinked() {
+    return info.is("master_link_status", "up");
+  }
+
+  boolean isClustered() {
+    return info.is("cluster_enabled", "1");
+  }
+
+  boolean isVigil() {
+    return info.has("vigil_version");
+  }
+
+  boolean isStock() {
+    return isKnown() && !isVigil();
+  }
+
+  long offset() {
+    return info.number("master_repl_offset");
+  }
+
+  String role() {
+    if (!isKnown()) {
+      return isReachable() ? "unknown" : "unreachable";
+    }
+    if (isSentinel()) {
+      return "sentinel";
+    }
+    return isReplica() ? "replica" : "primary";
+  }
+
+  String version() {
+    for (String product : List.of("Vigil", "Valkey", "Redis")) {
+      String version = info.text(product.toLowerCase(Locale.ROOT) + "_version");
+      if (!version.isEmpty()) {
+        return product + " " + version;
+      }
+    }
+    return "";
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (connection != null) {
+      connection.close();
+    }
+  }
+
+  @Override
+  public String toString() {
+    return address.toString();
+  }
+}

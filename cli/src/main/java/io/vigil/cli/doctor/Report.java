@@ -1,0 +1,134 @@
+package io.vigil.cli.doctor;
+
+import io.vigil.core.base.JsonObject;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The doctor's findings, as text or JSON. */
+public final class Report {
+  private static final List<String> STATUSES = List.of("ok", "warning", "critical");
+  private static final List<String> VERDICTS =
+      List.of(
+          "No problems found.",
+          "Found warnings, but nothing that is known to prevent a failover.",
+          "A failover would fail.");
+
+  /** {@code level} is the exit code that it causes. */
+  private record Finding(int level, Check check, String message) {}
+
+  private final List<Member> members = new ArrayList<>();
+  private final Map<Finding, Set<String>> findings = new LinkedHashMap<>();
+  private final Map<String, List<String>> guarantees = new LinkedHashMap<>();
+  private final Set<String> notes = new LinkedHashSet<>();
+
+  Report() {}
+
+  void examined(Member member) {
+    members.add(member);
+  }
+
+  /** Equal findings about several subjects are shown once. */
+  void add(boolean critical, Check check, Object subject, String message) {
+    findings
+        .computeIfAbsent(
+            new Finding(critical ? 2 : 1, check, message), any -> new LinkedHashSet<>())
+        .add(subject.toString());
+  }
+
+  void warning(Check check, Object subject, String message) {
+    add(false, check, subject, message);
+  }
+
+  void critical(Check check, Object subject, String message) {
+    add(true, check, subject, message);
+  }
+
+  /** A limit of the examination that the user cannot remove. */
+  void note(String text) {
+    notes.add(text);
+  }
+
+  void guarantee(Group group, String text) {
+    guarantees.computeIfAbsent(text, any -> new ArrayList<>()).add(group.name());
+  }
+
+  /** 0 without findings, 1 with warnings, 2 if a failover would fail. */
+  public int exitCode() {
+    return findings.keySet().stream().mapToInt(Finding::level).max().orElse(0);
+  }
+
+  private List<Finding> worstFirst() {
+    return findings.keySet().stream().sorted(Comparator.comparingInt(each -> -each.level)).toList();
+  }
+
+  public String text() {
+    List<String> lines = new ArrayList<>();
+    members.forEach(
+        each -> lines.add(String.format("%-12s %-22s %s", each.role(), each, each.version())));
+    for (Finding finding : worstFirst()) {
+      lines.add("");
+      lines.add(
+          STATUSES.get(finding.level).toUpperCase(Locale.ROOT)
+              + " "
+              + finding.check.code()
+              + ": "
+              + String.join(", ", findings.get(finding)));
+      lines.add("  " + finding.message);
+      lines.add("  Remedy: " + finding.check.remedy);
+    }
+    lines.add("");
+    notes.forEach(note -> lines.add("Note: " + note));
+    lines.add(VERDICTS.get(exitCode()));
+    String condition = exitCode() == 2 ? ", once the critical findings are fixed:" : ":";
+    guarantees.forEach(
+        (text, groups) -> {
+          lines.add("");
+          lines.add("Guarantee for " + String.join(", ", groups) + condition);
+          Stream.of(text.split("(?<=\\.) ", -1)).forEach(sentence -> lines.add("  " + sentence));
+        });
+    // Names come from the servers and must not control the terminal.
+    return lines.stream()
+        .map(line -> line.replaceAll("\\p{Cc}", "?").stripTrailing() + "\n")
+        .collect(Collectors.joining());
+  }
+
+  public String json() {
+    return new JsonObject()
+        .put("status", STATUSES.get(exitCode()))
+        .put("nodes", members.stream().map(Report::json).toList())
+        .put("findings", worstFirst().stream().map(this::json).toList())
+        .put("notes", notes)
+        .put(
+            "guarantees",
+            guarantees.entrySet().stream()
+                .map(
+                    each ->
+                        new JsonObject().put("groups", each.getValue()).put("text", each.getKey()))
+                .toList())
+        .toString();
+  }
+
+  private static JsonObject json(Member member) {
+    return new JsonObject()
+        .put("address", member.toString())
+        .put("role", member.role())
+        .put("version", member.version());
+  }
+
+  private JsonObject json(Finding finding) {
+    return new JsonObject()
+        .put("severity", STATUSES.get(finding.level))
+        .put("code", finding.check.code())
+        .put("subjects", findings.get(finding))
+        .put("message", finding.message)
+        .put("remedy", finding.check.remedy);
+  }
+}
