@@ -60,7 +60,10 @@ class HttpIT {
         assertThat(answer(ofReplica, "/primary")).isEqualTo("503 this is a replica\n");
         primary.call("SET", "name", "vigil");
         assertThat(answer(ofPrimary, "/metrics"))
-            .startsWith("200 # TYPE redis_up gauge\nredis_up 1\n")
+            .startsWith(
+                "200 # HELP redis_up 1 while the process responds.\n"
+                    + "# TYPE redis_up gauge\n"
+                    + "redis_up 1\n")
             .contains("\nredis_db_keys{db=\"db0\"} 1\n")
             .contains("\nredis_commands_total{cmd=\"set\"} 1\n")
             .contains("\nredis_connected_slaves 1\n");
@@ -90,6 +93,17 @@ class HttpIT {
               "\n"
                   + "redis_sentinel_master_sentinels{master_name=\"group\",master_address=\"127.0.0.1:1\"}"
                   + " 1\n");
+      assertThat(answer(port, "/ready")).isEqualTo("200 sentinel\n");
+      assertThat(
+              Resp.text(
+                  sentinel.port(), "SENTINEL", "MONITOR", "é,status=x", "127.0.0.1", "1", "2"))
+          .isEqualTo("OK");
+      assertThat(answer(port, "/ready")).startsWith("503 sentinel: é,status=x: NOQUORUM");
+      assertThat(answer(port, "/health")).isEqualTo("200 sentinel\n");
+      assertThat(answer(port, "/metrics"))
+          .contains(
+              "_ckquorum_status{master_name=\"group\"} 1\n",
+              "_ckquorum_status{master_name=\"é,status=x\"} 0\n");
     }
   }
 
@@ -99,7 +113,9 @@ class HttpIT {
     int second = Ports.block(1);
     try (DataNode server = DataNode.ours(folder, "--save", "")) {
       assertThat(server.call("CONFIG", "SET", "vigil-http-port", "" + first)).isEqualTo("OK");
-      assertThat(answer(first, "/")).startsWith("404 the paths are /metrics, /health,");
+      assertThat(answer(first, "/")).startsWith("200 <!doctype html>");
+      assertThat(answer(first, "/console/../console/main.js")).startsWith("404");
+      assertThat(answer(first, "/other")).startsWith("404 the paths are /metrics, /health,");
       assertThat(ask("POST", first, "/health").statusCode()).isEqualTo(405);
       assertThat(ask("HEAD", first, "/health").body()).isEmpty();
       assertThat(server.call("CONFIG", "SET", "vigil-http-port", "" + server.port()))

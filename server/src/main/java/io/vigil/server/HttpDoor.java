@@ -2,29 +2,40 @@ package io.vigil.server;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.vigil.core.base.ByteText;
+import io.vigil.core.base.JsonObject;
+import io.vigil.core.base.Version;
 import io.vigil.core.env.Host;
 import io.vigil.core.env.Log;
 import io.vigil.core.node.Health;
 import io.vigil.core.node.Served;
+import io.vigil.core.node.Telemetry;
 import io.vigil.core.observe.Exposition;
+import io.vigil.core.observe.Metrics;
 import io.vigil.core.observe.config.ConfigRegistry;
 import io.vigil.core.observe.config.Settings;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.channels.UnsupportedAddressTypeException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Answers by HTTP what other machines ask of a process, on {@code vigil-http-port}.
  *
  * <pre>
+ *   GET /          the web console, with its files and status under /console/
+ *   GET /ready     as /health, but 503 on a Sentinel without a quorum
  *   GET /metrics   INFO for Prometheus
  *   GET /health    200 while it can do its work, 503 with the reason while it cannot
  *   GET /primary   200 on a primary that takes writes, else 503: for a load balancer
@@ -37,13 +48,19 @@ import java.util.function.Consumer;
 final class HttpDoor {
   private static final long PATIENCE_SECONDS = 5;
   private static final String PLAIN = "text/plain; charset=utf-8";
-  private static final String PATHS = "the paths are /metrics, /health, /primary and /replica\n";
+  private static final String PATHS =
+      "the paths are /metrics, /health, /ready, /primary, /replica and /\n";
+
+  private static final Answer TIMEOUT =
+      new Answer(503, PLAIN, "no response within " + PATIENCE_SECONDS + " seconds\n");
 
   private final Settings settings;
   private final Log log;
   private final Served served;
+  private final Telemetry telemetry;
   private final Consumer<Runnable> core;
   private final HttpWorkers threads = new HttpWorkers();
+  private final ScrapeStats scrapes = new ScrapeStats();
   private List<HttpServer> servers = List.of();
 
   static {
@@ -67,6 +84,8 @@ final class HttpDoor {
 
   private record Answer(int status, String type, String text) {}
 
+  private record Scrape(long startedNanos, String info, Metrics others) {}
+
   /**
    * @param core runs a task in the core soon, from any thread
    */
@@ -74,6 +93,7 @@ final class HttpDoor {
     this.settings = registry.settings();
     this.log = log;
     this.served = served;
+    this.telemetry = Telemetry.of(served);
     this.core = core;
     registry.onChange(
         "vigil-http-port",
@@ -144,10 +164,15 @@ final class HttpDoor {
       boolean head = method.equals("HEAD");
       Answer answer =
           head || method.equals("GET")
-              ? threads.respond(() -> answer(exchange.getRequestURI().getPath()))
+              ? answer(exchange.getRequestURI())
               : new Answer(405, PLAIN, "only GET and HEAD are allowed\n");
       byte[] body = answer.text.getBytes(StandardCharsets.UTF_8);
       exchange.getResponseHeaders().set("Content-Type", answer.type);
+      exchange
+          .getResponseHeaders()
+          .set("Content-Security-Policy", ConsoleFiles.CONTENT_SECURITY_POLICY);
+      exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
+      exchange.getResponseHeaders().set("Cache-Control", "no-store");
       exchange.sendResponseHeaders(answer.status, head ? -1 : body.length);
       if (!head) {
         exchange.getResponseBody().write(body);
@@ -155,35 +180,82 @@ final class HttpDoor {
     }
   }
 
-  private Answer answer(String path) {
-    CompletableFuture<Answer> answer = new CompletableFuture<>();
-    core.accept(() -> answer.complete(answerInCore(path)));
-    return answer
-        .completeOnTimeout(
-            new Answer(503, PLAIN, "no response within " + PATIENCE_SECONDS + " seconds\n"),
-            PATIENCE_SECONDS,
-            TimeUnit.SECONDS)
-        .join();
-  }
-
-  private Answer answerInCore(String path) {
-    return switch (path) {
-      case "/metrics" -> new Answer(200, Exposition.CONTENT_TYPE, Exposition.of(served.figures()));
-      case "/health" -> health(null);
-      case "/primary" -> health("primary");
-      case "/replica" -> health("replica");
-      default -> new Answer(404, PLAIN, PATHS);
+  private Answer answer(URI request) throws IOException {
+    return switch (request.getPath()) {
+      case "/metrics" -> metrics();
+      case "/health" -> check(served::health, null);
+      case "/ready" -> check(telemetry::readiness, null);
+      case "/primary" -> check(served::health, "primary");
+      case "/replica" -> check(served::health, "replica");
+      case "/console/status" -> status(Objects.requireNonNullElse(request.getQuery(), ""));
+      default -> {
+        ConsoleFiles.Content file = ConsoleFiles.find(request.getPath());
+        yield file == null
+            ? new Answer(404, PLAIN, PATHS)
+            : new Answer(200, file.type(), file.text());
+      }
     };
   }
 
+  /**
+   * Empty on a timeout. Callers format the result afterwards, so that commands do not wait for
+   * that.
+   */
+  private <T> Optional<T> inCore(Supplier<T> task) {
+    CompletableFuture<Optional<T>> result = new CompletableFuture<>();
+    return threads.respond(
+        () -> {
+          core.accept(() -> result.complete(Optional.of(task.get())));
+          return result
+              .completeOnTimeout(Optional.empty(), PATIENCE_SECONDS, TimeUnit.SECONDS)
+              .join();
+        });
+  }
+
+  private Answer metrics() {
+    long requestedNanos = System.nanoTime();
+    Scrape scrape = inCore(this::scrape).orElse(null);
+    if (scrape == null) {
+      scrapes.timedOut();
+      return TIMEOUT;
+    }
+    Metrics metrics = new Metrics();
+    Exposition.add(scrape.info, metrics);
+    scrapes.finished(
+        metrics, scrape.startedNanos - requestedNanos, System.nanoTime() - requestedNanos);
+    return new Answer(200, Exposition.CONTENT_TYPE, metrics.text() + scrape.others.text());
+  }
+
+  private Scrape scrape() {
+    Scrape scrape = new Scrape(System.nanoTime(), telemetry.info(), new Metrics());
+    telemetry.addMetrics(scrape.others);
+    return scrape;
+  }
+
+  private Answer status(String group) {
+    Supplier<JsonObject> collect =
+        () -> {
+          JsonObject status =
+              new JsonObject().put("version", Version.VIGIL).put("mode", served.mode());
+          telemetry.writeStatus(status, group);
+          return status.put("wallMs", System.currentTimeMillis());
+        };
+    return inCore(collect)
+        .map(status -> new Answer(200, "application/json", status.toString()))
+        .orElse(TIMEOUT);
+  }
+
+  private Answer check(Supplier<Health> check, String role) {
+    return inCore(check).map(health -> health(health, role)).orElse(TIMEOUT);
+  }
+
   /** Well, and of the role that is asked for, if any. */
-  private Answer health(String role) {
-    Health health = served.health();
+  private static Answer health(Health health, String role) {
     if (role != null && !role.equals(health.role())) {
       return new Answer(503, PLAIN, "this is a " + health.role() + "\n");
     }
     return health.isWell()
         ? new Answer(200, PLAIN, health.role() + "\n")
-        : new Answer(503, PLAIN, health.role() + ": " + health.problem() + "\n");
+        : new Answer(503, PLAIN, health.role() + ": " + ByteText.decode(health.problem()) + "\n");
   }
 }

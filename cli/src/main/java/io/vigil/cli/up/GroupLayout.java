@@ -95,7 +95,7 @@ final class GroupLayout {
     return taken;
   }
 
-  private static boolean isTaken(int port) {
+  static boolean isTaken(int port) {
     try (ServerSocket socket = new ServerSocket()) {
       socket.setReuseAddress(
           true); // as servers do: connections of an earlier run that linger are no obstacle

@@ -48,10 +48,12 @@ final class MemberProcess {
   }
 
   /** Starts a member; its output goes to the end of its log, and line by line to {@code lines}. */
-  static MemberProcess start(Member member, List<String> command, Consumer<String> lines)
+  static MemberProcess start(
+      Member member, List<String> command, List<String> options, Consumer<String> lines)
       throws IOException {
     List<String> words = new ArrayList<>(command);
     words.add(member.configuration().toString());
+    words.addAll(options);
     ProcessBuilder builder = new ProcessBuilder(words);
     builder.directory(member.directory().toFile());
     builder.environment().put(EXIT_WITH_PARENT, "1");

@@ -48,6 +48,7 @@ final class Supervisor {
   private final Announcer announcer;
   private final Admin admin;
   private final SentinelEvents sentinelEvents = new SentinelEvents();
+  private final ConsolePorts consoles = new ConsolePorts();
   private final ResyncReport resyncs;
   private final ClusterEvents clusterEvents;
   private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
@@ -152,14 +153,16 @@ final class Supervisor {
     if (stopping) {
       return;
     }
+    List<String> command = member.isNode() ? options.serverCommand() : options.sentinelCommand();
+    List<String> console = consoles.options(member, command);
     MemberProcess process;
     if (member.isNode()) {
       resyncs.restarted(member);
       process =
           MemberProcess.start(
-              member, options.serverCommand(), line -> events.add(new Event.LogLine(member, line)));
+              member, command, console, line -> events.add(new Event.LogLine(member, line)));
     } else {
-      process = MemberProcess.start(member, options.sentinelCommand(), line -> {});
+      process = MemberProcess.start(member, command, console, line -> {});
     }
     processes.put(member.port(), process);
     process.ended().thenRun(() -> events.add(new Event.Died(process)));
@@ -202,6 +205,7 @@ final class Supervisor {
     }
     Set<Integer> primaries = primaryPorts();
     announcer.plain("Vigil %s: %s; Ctrl-C stops them all".formatted(Version.VIGIL, contents()));
+    consoles.url(layout).ifPresent(url -> announcer.plain("Console: " + url));
     announcer.plain("%-9s %-16s %8s  %s".formatted("role", "address", "pid", "folder"));
     for (Member member : layout.all()) {
       String role =

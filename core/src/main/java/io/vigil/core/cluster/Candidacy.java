@@ -281,6 +281,7 @@ final class Candidacy {
     map.currentEpoch++;
     epoch = map.currentEpoch;
     asking = true;
+    cluster.failures.recorder.electionStarted(epoch);
     cluster.log.warning("Starting a failover election for epoch " + epoch + ".");
     int marks = cluster.handover.isActive() ? BusMessage.FORCED : 0;
     request = cluster.message(BusMessage.Type.VOTE_REQUEST, marks);
@@ -317,7 +318,9 @@ final class Candidacy {
   /** A primary has voted. */
   void voted(ClusterNode voter, long voterEpoch) {
     if (asked && voter.isPrimary() && voter.slotCount > 0 && voterEpoch >= epoch) {
-      voters.add(voter);
+      if (voters.add(voter)) {
+        cluster.failures.recorder.voted(voter, map.myself());
+      }
       step();
     }
   }

@@ -17,10 +17,12 @@ final class FailureDetector {
   /** A primary that nobody replaces counts again after so many times the node timeout. */
   private static final int UNDO_TIMEOUTS = 2;
 
+  final FailoverRecorder recorder;
   private final Cluster cluster;
 
   FailureDetector(Cluster cluster) {
     this.cluster = cluster;
+    this.recorder = new FailoverRecorder(cluster);
   }
 
   /** Primaries that lately said that they cannot reach {@code node}. */
@@ -35,6 +37,7 @@ final class FailureDetector {
     }
     cluster.log.debug("*** NODE " + node + " possibly failing");
     node.set(NodeFlag.SUSPECTED, true);
+    recorder.suspected(node);
     judge(node);
     return true;
   }
@@ -75,6 +78,7 @@ final class FailureDetector {
   private void fail(ClusterNode node) {
     node.set(NodeFlag.SUSPECTED, false);
     node.set(NodeFlag.FAILED, true);
+    recorder.failed(node);
     node.failedMs = cluster.nowMs();
     cluster.changed();
     if (node == cluster.map.myself().primary) {

@@ -61,6 +61,7 @@ final class Health {
 
   /** Looks at everything anew. */
   void update() {
+    cluster.failures.recorder.review();
     long nowMs = cluster.nowMs();
     if (firstLookMs == ClusterNode.NEVER) {
       firstLookMs = nowMs;

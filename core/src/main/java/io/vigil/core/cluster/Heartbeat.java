@@ -42,6 +42,7 @@ final class Heartbeat {
    * Does what is due, a tenth of a second after the last time; true when a node is suspected now.
    */
   boolean tick() {
+    cluster.failures.recorder.tick();
     ticks++;
     keepLinks();
     if (ticks % TICKS_PER_SECOND == 0) {

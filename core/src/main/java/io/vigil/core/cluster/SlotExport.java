@@ -166,6 +166,7 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
     if (record.isOver()) {
       return true;
     }
+    record.copiedBytes += commands.length;
     link.output().writeShared(commands, 0, commands.length);
     link.flush();
     resumeCopy = link.unsentBytes() > COPY_AHEAD_BYTES ? resume : null;

@@ -26,6 +26,9 @@ final class SlotMigration {
   /** When the other node was last heard of. */
   long heardSeconds;
 
+  /** Bytes of the snapshot that the source has sent. */
+  long copiedBytes;
+
   private State state;
   private String message = "";
 

@@ -40,6 +40,7 @@ final class Voting {
     Runnable give =
         () -> {
           log.warning("Failover auth granted to " + candidate + " for epoch " + epoch);
+          cluster.failures.recorder.voted(self, candidate);
           // A vote is sent only once, so not into a connection attempt that may fail.
           boolean inbound = !candidate.isConnected() && candidate.inboundLink != null;
           cluster.bus.send(inbound ? candidate.inboundLink : candidate.link, vote);

@@ -3,6 +3,7 @@ package io.vigil.core.node;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Network.Acceptor;
+import io.vigil.core.observe.InfoText;
 import io.vigil.core.observe.config.ConfigError;
 import io.vigil.core.observe.config.ConfigLoader;
 import io.vigil.core.observe.config.ConfigLoader.SentinelLine;
@@ -70,7 +71,9 @@ public final class ServedSentinel implements Served {
 
   @Override
   public String figures() {
-    return node.observed().info.render(List.of());
+    InfoText own = new InfoText();
+    node.sentinel().writeProcessInfo(own::field);
+    return node.observed().info.render(List.of("server", "clients", "stats", "cpu")) + own;
   }
 
   @Override

@@ -1,9 +1,6 @@
 package io.vigil.core.observe;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * INFO as metrics, in the text format that Prometheus reads.
@@ -21,65 +18,85 @@ import java.util.Map;
 public final class Exposition {
   public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
-  private static final String GAUGE = "gauge";
-  private static final String COUNTER = "counter";
+  private static final String PERCENTILES = "latency_percentiles_usec_";
+  private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?");
+  private static final Pattern DATABASE = Pattern.compile("db\\d+");
+  private static final Pattern OWN_FIELD = Pattern.compile("vigil_\\w+");
 
-  /** Samples by metric: all of one stand together. */
-  private final Map<String, List<String>> samples = new LinkedHashMap<>();
+  private final InfoFields fields;
+  private final Metrics out;
 
-  private final Map<String, String> types = new LinkedHashMap<>();
-  private final Map<String, String> fields = new LinkedHashMap<>();
+  private Exposition(InfoFields fields, Metrics out) {
+    this.fields = fields;
+    this.out = out;
+  }
 
-  private Exposition() {}
-
-  /**
-   * The metrics of a server or a Sentinel.
-   *
-   * @param info the answer to INFO, of as many sections as there shall be metrics of
-   */
-  public static String of(String info) {
-    Exposition exposition = new Exposition();
-    for (String line : info.split("\r\n")) {
-      int colon = line.indexOf(':');
-      if (colon > 0 && !line.startsWith("#")) {
-        exposition.fields.put(line.substring(0, colon), line.substring(colon + 1));
-      }
-    }
-    exposition.gauge("redis_up", "1");
+  /** Adds the metrics in an INFO reply to {@code out}. */
+  public static void add(String info, Metrics out) {
+    Exposition exposition = new Exposition(InfoFields.parse(info), out);
+    out.gauge("redis_up", "1 while the process responds.", 1);
     exposition.instance();
-    exposition.fields.forEach(exposition::field);
-    return exposition.text();
+    exposition.fields.all().forEach(exposition::field);
+    exposition.fields.replicas().forEach(exposition::replica);
   }
 
   private void field(String name, String value) {
     if (MetricNames.GAUGES.containsKey(name)) {
-      gauge(MetricNames.GAUGES.get(name), number(value));
+      out.gauge(MetricNames.GAUGES.get(name), help(name), number(value));
     } else if (MetricNames.COUNTERS.containsKey(name)) {
-      counter(MetricNames.COUNTERS.get(name), number(value));
-    } else if (name.startsWith("vigil_")) {
-      gauge(name, number(value));
+      out.counter(MetricNames.COUNTERS.get(name), help(name), number(value));
+    } else if (OWN_FIELD.matcher(name).matches()) {
+      ownField(name, value);
     } else if (name.startsWith("cmdstat_")) {
-      command(name.substring("cmdstat_".length()), parts(value));
+      command(name.substring("cmdstat_".length()), fields.parts(name));
+    } else if (name.startsWith(PERCENTILES)) {
+      percentiles(name.substring(PERCENTILES.length()), fields.parts(name));
     } else if (name.startsWith("errorstat_")) {
       String error = name.substring("errorstat_".length());
-      counter("redis_errors_total", parts(value).get("count"), "err", error);
-    } else if (name.matches("db\\d+")) {
-      database(name, parts(value));
-    } else if (name.matches("slave\\d+")) {
-      replica(parts(value));
-    } else if (name.matches("master\\d+")) {
-      watched(parts(value));
+      out.counter(
+          "redis_errors_total",
+          "Error replies by code.",
+          fields.parts(name).number("count"),
+          "err",
+          error);
+    } else if (DATABASE.matcher(name).matches()) {
+      database(name, fields.parts(name));
     } else {
       link(name, value);
+    }
+  }
+
+  private static String help(String field) {
+    return "The "
+        + field
+        + " field of INFO"
+        + (field.startsWith("cluster_") ? " or CLUSTER INFO." : ".");
+  }
+
+  private void ownField(String name, String value) {
+    switch (name) {
+      case "vigil_group_id" -> {} // Hexadecimal, even if it has only digits.
+      case "vigil_unavailable_ms" ->
+          out.gauge(
+              "vigil_unavailable_seconds",
+              "How long this primary has not served, in strong mode.",
+              fields.number(name) / 1e3);
+      case "vigil_consistency",
+          "vigil_consensus_state",
+          "vigil_restart_check",
+          "vigil_full_sync_refused" ->
+          out.gauge(name, help(name), 1, "state", value);
+      default -> out.gauge(name, help(name), number(value));
     }
   }
 
   // ---- fields that tell several things
 
   private void instance() {
-    gauge(
+    out.gauge(
         "redis_instance_info",
-        "1",
+        "Role, version and identity of the process.",
+        1,
         labels(
             "role",
             "redis_version",
@@ -90,26 +107,31 @@ public final class Exposition {
             "tcp_port",
             "run_id",
             "process_id"));
-    String microseconds = fields.get("server_time_usec");
-    if (microseconds != null) {
+    if (fields.has("server_time_usec")) {
       long startedSeconds =
-          Long.parseLong(microseconds) / 1_000_000
-              - Long.parseLong(fields.get("uptime_in_seconds"));
-      gauge("redis_start_time_seconds", Long.toString(startedSeconds));
+          fields.number("server_time_usec") / 1_000_000 - fields.number("uptime_in_seconds");
+      out.gauge(
+          "redis_start_time_seconds", "Unix time at which the process started.", startedSeconds);
     }
-    if (fields.containsKey("maxmemory")) {
-      gauge("redis_config_maxmemory", fields.get("maxmemory"));
+    out.gauge(
+        "redis_config_maxmemory", "The maxmemory directive.", number(fields.text("maxmemory")));
+    if (fields.has("latest_fork_usec")) {
+      out.gauge(
+          "redis_latest_fork_seconds",
+          help("latest_fork_usec"),
+          fields.number("latest_fork_usec") / 1e6);
     }
-    if (fields.containsKey("master_host")) {
-      gauge(
+    if (fields.has("master_host")) {
+      out.gauge(
           "redis_slave_info",
-          "1",
+          "The primary of this replica.",
+          1,
           "master_host",
-          fields.get("master_host"),
+          fields.text("master_host"),
           "master_port",
-          fields.get("master_port"),
+          fields.text("master_port"),
           "read_only",
-          fields.get("slave_read_only"));
+          fields.text("slave_read_only"));
     }
   }
 
@@ -118,7 +140,7 @@ public final class Exposition {
     String[] labels = new String[2 * names.length];
     for (int i = 0; i < names.length; i++) {
       labels[2 * i] = names[i];
-      labels[2 * i + 1] = fields.getOrDefault(names[i], "");
+      labels[2 * i + 1] = fields.text(names[i]);
     }
     return labels;
   }
@@ -133,110 +155,84 @@ public final class Exposition {
           default -> null;
         };
     if (metric != null) {
-      gauge(metric, number(value), labels("master_host", "master_port"));
+      out.gauge(metric, help(name), number(value), labels("master_host", "master_port"));
     }
   }
 
-  private void command(String name, Map<String, String> parts) {
-    counter("redis_commands_total", parts.get("calls"), "cmd", name);
-    double seconds = Long.parseLong(parts.get("usec")) / 1e6;
-    counter("redis_commands_duration_seconds_total", Double.toString(seconds), "cmd", name);
-    counter("redis_commands_rejected_calls_total", parts.get("rejected_calls"), "cmd", name);
-    counter("redis_commands_failed_calls_total", parts.get("failed_calls"), "cmd", name);
+  private void command(String name, InfoFields parts) {
+    String[] labels = {"cmd", name};
+    out.counter("redis_commands_total", "Calls by command.", parts.number("calls"), labels);
+    out.counter(
+        "redis_commands_duration_seconds_total",
+        "Execution time by command.",
+        parts.number("usec") / 1e6,
+        labels);
+    out.counter(
+        "redis_commands_rejected_calls_total",
+        "Calls refused before execution.",
+        parts.number("rejected_calls"),
+        labels);
+    out.counter(
+        "redis_commands_failed_calls_total",
+        "Calls that ran and returned an error.",
+        parts.number("failed_calls"),
+        labels);
   }
 
-  private void database(String name, Map<String, String> parts) {
-    gauge("redis_db_keys", parts.get("keys"), "db", name);
-    gauge("redis_db_keys_expiring", parts.get("expires"), "db", name);
-    double seconds = Long.parseLong(parts.get("avg_ttl")) / 1e3;
-    gauge("redis_db_avg_ttl_seconds", Double.toString(seconds), "db", name);
+  private void percentiles(String command, InfoFields parts) {
+    String metric = "redis_latency_percentiles_usec";
+    String help = "Execution time by command since CONFIG RESETSTAT. Quantiles are in percent.";
+    parts
+        .all()
+        .forEach(
+            (percentile, micros) ->
+                out.quantile(
+                    metric,
+                    help,
+                    number(micros),
+                    "cmd",
+                    command,
+                    "quantile",
+                    percentile.substring(1)));
+    InfoFields totals = fields.parts("cmdstat_" + command);
+    out.summary(metric, help, totals.number("usec"), totals.number("calls"), "cmd", command);
   }
 
-  private void replica(Map<String, String> parts) {
+  private void database(String name, InfoFields parts) {
+    out.gauge("redis_db_keys", "Keys by database.", parts.number("keys"), "db", name);
+    out.gauge("redis_db_keys_expiring", "Keys with a TTL.", parts.number("expires"), "db", name);
+    out.gauge(
+        "redis_db_avg_ttl_seconds",
+        "Estimated mean TTL.",
+        parts.number("avg_ttl") / 1e3,
+        "db",
+        name);
+  }
+
+  private void replica(InfoFields parts) {
     String[] labels = {
-      "slave_ip", parts.get("ip"),
-      "slave_port", parts.get("port"),
-      "slave_state", parts.get("state")
+      "slave_ip", parts.text("ip"),
+      "slave_port", parts.text("port"),
+      "slave_state", parts.text("state")
     };
-    gauge("redis_connected_slave_offset_bytes", parts.get("offset"), labels);
-    gauge("redis_connected_slave_lag_seconds", parts.get("lag"), labels);
+    out.gauge(
+        "redis_connected_slave_offset_bytes",
+        "Offset that a replica has acknowledged.",
+        parts.number("offset"),
+        labels);
+    out.gauge(
+        "redis_connected_slave_lag_seconds",
+        "Time since a replica's last acknowledgement.",
+        parts.number("lag"),
+        labels);
   }
-
-  /** A primary that a Sentinel watches. */
-  private void watched(Map<String, String> parts) {
-    String name = parts.get("name");
-    String address = parts.get("address");
-    String status = parts.get("status");
-    gauge(
-        "redis_sentinel_master_status",
-        number(status),
-        "master_name",
-        name,
-        "master_address",
-        address,
-        "master_status",
-        status);
-    String[] labels = {"master_name", name, "master_address", address};
-    gauge("redis_sentinel_master_slaves", parts.get("slaves"), labels);
-    gauge("redis_sentinel_master_sentinels", parts.get("sentinels"), labels);
-  }
-
-  private static Map<String, String> parts(String value) {
-    Map<String, String> parts = new LinkedHashMap<>();
-    for (String part : value.split(",")) {
-      int equals = part.indexOf('=');
-      if (equals > 0) {
-        parts.put(part.substring(0, equals), part.substring(equals + 1));
-      }
-    }
-    return parts;
-  }
-
-  // ---- samples
 
   /** A value as a number, or null: what is well is 1, what is not 0. */
   private static String number(String value) {
     return switch (value) {
       case "ok", "up" -> "1";
-      case "err", "fail", "down", "sdown", "odown" -> "0";
-      default -> value.matches("-?\\d+(\\.\\d+)?") ? value : null;
+      case "err", "fail", "down" -> "0";
+      default -> NUMBER.matcher(value).matches() ? value : null;
     };
-  }
-
-  private void gauge(String metric, String value, String... labels) {
-    add(GAUGE, metric, value, labels);
-  }
-
-  private void counter(String metric, String value, String... labels) {
-    add(COUNTER, metric, value, labels);
-  }
-
-  /** {@code labels} are names and values in turn; nothing is added where there is no value. */
-  private void add(String type, String metric, String value, String... labels) {
-    if (value == null) {
-      return;
-    }
-    StringBuilder sample = new StringBuilder(metric);
-    for (int i = 0; i < labels.length; i += 2) {
-      sample.append(i == 0 ? '{' : ',').append(labels[i]).append("=\"");
-      sample.append(escaped(labels[i + 1])).append('"');
-    }
-    sample.append(labels.length == 0 ? " " : "} ").append(value);
-    types.put(metric, type);
-    samples.computeIfAbsent(metric, any -> new ArrayList<>()).add(sample.toString());
-  }
-
-  private static String escaped(String value) {
-    return value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
-  }
-
-  private String text() {
-    StringBuilder text = new StringBuilder();
-    samples.forEach(
-        (metric, lines) -> {
-          text.append("# TYPE ").append(metric).append(' ').append(types.get(metric)).append('\n');
-          lines.forEach(line -> text.append(line).append('\n'));
-        });
-    return text.toString();
   }
 }

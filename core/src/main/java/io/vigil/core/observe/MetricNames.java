@@ -37,6 +37,7 @@ final class MetricNames {
           used_memory_startup memory_used_startup_bytes
           used_memory_dataset memory_used_dataset_bytes
           used_memory_scripts memory_used_scripts_bytes
+          total_system_memory total_system_memory_bytes
           number_of_cached_scripts
           maxmemory memory_max_bytes
           mem_fragmentation_ratio
@@ -96,6 +97,7 @@ final class MetricNames {
           sync_partial_ok replica_partial_resync_accepted
           sync_partial_err replica_partial_resync_denied
           cluster_enabled
+          cluster_connections
           cluster_state
           cluster_slots_assigned
           cluster_slots_ok

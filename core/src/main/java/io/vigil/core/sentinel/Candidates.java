@@ -47,6 +47,10 @@ final class Candidates {
     return first(promotable(), MOST_DATA.thenComparing(BY_PRIORITY));
   }
 
+  boolean isPromotable(MonitoredReplica replica) {
+    return promotable().anyMatch(each -> each == replica);
+  }
+
   int count() {
     return (int) promotable().count();
   }

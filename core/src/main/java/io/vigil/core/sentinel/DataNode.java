@@ -18,6 +18,7 @@ abstract sealed class DataNode extends Instance permits MonitoredPrimary, Monito
   /** The fields of {@link #info}. */
   InfoReport report = new InfoReport();
 
+  final InfoSampler sampler = new InfoSampler(this);
   NodeIdentity identity;
   private long connectedMs;
 

@@ -63,6 +63,7 @@ final class MonitoredPrimary extends DataNode {
   final Membership members = new Membership(this);
   final FormerPrimaries formerPrimaries = new FormerPrimaries(this);
   final QuorumCheck quorumCheck = new QuorumCheck(this);
+  final FailoverRecorder recorder = new FailoverRecorder(this);
   final StrongGroup strong = new StrongGroup(this);
   final WriteLoans loans;
   final Failover failover;

@@ -319,6 +319,7 @@ public final class Sentinel {
   }
 
   void logVote(Instance voter, String leader, long epoch) {
+    voter.primary().recorder.voted(voter, leader);
     String text = leader + " " + Long.toUnsignedString(epoch);
     if (voter instanceof OtherSentinel other) {
       env.log().warning(other.name + " voted for " + text);
@@ -517,6 +518,7 @@ public final class Sentinel {
 
   private void announceSwitch(MonitoredPrimary primary, Address from, Address target) {
     String text = primary.name + " " + announced(from) + " " + announced(target);
+    primary.recorder.switched(target);
     events.plain(Level.WARNING, "+switch-master", primary, text);
   }
 

@@ -338,7 +338,20 @@ final class SentinelCommands {
             "Exchanges a group's member list with another Sentinel.",
             this::syncMembers,
             groupName(),
-            ArgumentSpec.arg("report", Type.STRING)));
+            ArgumentSpec.arg("report", Type.STRING)),
+        sub(
+            "timeline",
+            "7.0.0",
+            4,
+            "Sends another Sentinel the steps of a failover that this one led.",
+            this::timeline,
+            groupName(),
+            ArgumentSpec.arg("epoch", Type.INTEGER)));
+  }
+
+  private void timeline(Invocation call) {
+    long epoch = number(call.arguments(), 3, "Invalid epoch");
+    call.reply().bulk(group(call).recorder.exchange.encode(epoch));
   }
 
   private void syncMembers(Invocation call) {

@@ -49,6 +49,9 @@ final class SentinelEvents {
   }
 
   private void tell(Level level, String event, Instance about, String text) {
+    if (about != null) {
+      about.primary().recorder.event(event, about, text);
+    }
     if (log.isEnabled(level)) {
       log.log(level, event + " " + text);
     }

@@ -3,9 +3,12 @@ package io.vigil.core.sentinel;
 import static io.vigil.core.spec.ArgumentSpec.arg;
 import static io.vigil.core.spec.CommandSpec.command;
 
+import io.vigil.core.base.ByteText;
+import io.vigil.core.base.JsonObject;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.env.Env;
+import io.vigil.core.observe.Metrics;
 import io.vigil.core.sentinel.ConfigurationReader.Refused;
 import io.vigil.core.sentinel.ConfigurationReader.Statement;
 import io.vigil.core.spec.AclCategory;
@@ -132,14 +135,48 @@ public final class SentinelService {
     void field(String name, String value);
   }
 
-  /** Writes INFO's Sentinel section. */
-  public void writeInfo(FieldWriter out) {
+  public void addMetrics(Metrics out) {
+    out.gauge(
+        "vigil_sentinel_config_writable",
+        "1 if this Sentinel can save its configuration.",
+        sentinel.saveFailure() == null ? 1 : 0);
+    sentinel.primaries.values().forEach(group -> GroupMetrics.add(group, out));
+  }
+
+  /** The first group for which SENTINEL CKQUORUM fails, with the reason; null if there is none. */
+  public String quorumProblem() {
+    for (MonitoredPrimary group : sentinel.primaries.values()) {
+      QuorumCheck.Result quorum = group.quorumCheck.run();
+      if (!quorum.ok()) {
+        return group.name + ": " + quorum.text();
+      }
+    }
+    return null;
+  }
+
+  /** Writes the web console's view of the group whose decoded name is given, or of the first. */
+  public void writeStatus(JsonObject out, String name) {
+    List<MonitoredPrimary> groups = List.copyOf(sentinel.primaries.values());
+    List<String> names = groups.stream().map(group -> ByteText.decode(group.name)).toList();
+    out.put("nowMs", sentinel.nowMs()).put("groups", names).put("nodes", List.of());
+    if (!groups.isEmpty()) {
+      new GroupStatus(groups.get(Math.max(0, names.indexOf(name)))).write(out);
+    }
+  }
+
+  /** Writes the fields of INFO's Sentinel section that belong to no group. */
+  public void writeProcessInfo(FieldWriter out) {
     out.field("sentinel_masters", Integer.toString(sentinel.primaries.size()));
     out.field("sentinel_tilt", sentinel.isTilted() ? "1" : "0");
     out.field("sentinel_tilt_since_seconds", Long.toString(sentinel.tiltSeconds()));
     out.field("sentinel_running_scripts", Integer.toString(sentinel.scripts().runningCount()));
     out.field("sentinel_scripts_queue_length", Integer.toString(sentinel.scripts().jobs().size()));
     out.field("sentinel_simulate_failure_flags", Integer.toString(sentinel.simulatedFailures()));
+  }
+
+  /** Writes INFO's Sentinel section. */
+  public void writeInfo(FieldWriter out) {
+    writeProcessInfo(out);
     int index = 0;
     for (MonitoredPrimary primary : sentinel.primaries.values()) {
       String status = primary.objectivelyDown ? "odown" : primary.subjectivelyDown ? "sdown" : "ok";

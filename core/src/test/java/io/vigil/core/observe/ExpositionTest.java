@@ -14,7 +14,31 @@ class ExpositionTest {
   private static final String OF_SENTINELS = "sentinel_";
 
   private static String exposed(String... lines) {
-    return Exposition.of(String.join("\r\n", lines) + "\r\n");
+    Metrics metrics = new Metrics();
+    Exposition.add(String.join("\r\n", lines) + "\r\n", metrics);
+    return metrics.text();
+  }
+
+  @Test
+  void labelsKeepUnusualCharacters() {
+    assertThat(
+            exposed(
+                "slave0:ip=a,port=1,b=\u00c3\u00a9,port=7,state=online,offset=9,lag=1",
+                "errorstat_A:\u00ff:count=4"))
+        .contains("{slave_ip=\"a,port=1,b=é\",slave_port=\"7\",slave_state=\"online\"} 9\n")
+        .contains("redis_errors_total{err=\"A:\\\\xff\"} 4\n");
+  }
+
+  @Test
+  void percentilesFormASummary() {
+    assertThat(exposed("cmdstat_get:calls=2,usec=9", "latency_percentiles_usec_get:p99.9=5.023"))
+        .contains(
+            """
+            # TYPE redis_latency_percentiles_usec summary
+            redis_latency_percentiles_usec{cmd="get",quantile="99.9"} 5.023
+            redis_latency_percentiles_usec_sum{cmd="get"} 9
+            redis_latency_percentiles_usec_count{cmd="get"} 2
+            """);
   }
 
   @Test

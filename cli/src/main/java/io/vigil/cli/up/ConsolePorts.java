@@ -1,0 +1,57 @@
+package io.vigil.cli.up;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Chooses the members' HTTP ports. A port that is taken never keeps a member from starting. */
+final class ConsolePorts {
+  /** Not a multiple of 1,000, where users put a second group. */
+  private static final int DISTANCE = 3100;
+
+  private static final Pattern DIRECTIVE =
+      Pattern.compile("(?im)^\\s*vigil-http-port\\s+\"?(\\d{1,5})\\b");
+
+  private final Map<Member, Integer> ports = new LinkedHashMap<>();
+
+  /** The options that turn on the console; none for another program, which may be stock Redis. */
+  List<String> options(Member member, List<String> command) throws IOException {
+    if (!command.equals(Installation.command(member.isNode() ? "server" : "sentinel"))) {
+      return List.of();
+    }
+    int port = ports.containsKey(member) ? ports.remove(member) : preferred(member);
+    while (port != 0 && port < 65_535 && (ports.containsValue(port) || GroupLayout.isTaken(port))) {
+      port++;
+    }
+    ports.put(member, port);
+    return List.of("--vigil-http-port", Integer.toString(port));
+  }
+
+  private static int preferred(Member member) throws IOException {
+    int offset = member.isNode() ? 0 : UpOptions.MAX_MEMBERS - UpOptions.SENTINEL_PORT_DISTANCE;
+    return DIRECTIVE
+        .matcher(Files.readString(member.configuration(), StandardCharsets.ISO_8859_1))
+        .results()
+        .map(match -> Integer.parseInt(match.group(1)))
+        .reduce(member.port() + DISTANCE + offset, (earlier, later) -> later);
+  }
+
+  /**
+   * Prefers a Sentinel, which sees the whole group. In a cluster, the last node outlives a killed
+   * first one.
+   */
+  Optional<String> url(GroupLayout layout) {
+    List<Member> nodes = layout.isCluster() ? layout.nodes().reversed() : layout.nodes();
+    return Stream.concat(layout.sentinels().stream(), nodes.stream())
+        .map(member -> ports.getOrDefault(member, 0))
+        .filter(port -> port != 0)
+        .findFirst()
+        .map(port -> "http://" + Member.HOST + ":" + port + "/");
+  }
+}

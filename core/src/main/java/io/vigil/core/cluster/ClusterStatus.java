@@ -1,0 +1,119 @@
+package io.vigil.core.cluster;
+
+import io.vigil.core.base.JsonObject;
+import io.vigil.core.base.KeySlot;
+import io.vigil.core.base.SlotRanges;
+import io.vigil.core.observe.InfoFields;
+import io.vigil.core.observe.Metrics;
+import io.vigil.core.observe.NodeStatus;
+import java.util.ArrayList;
+import java.util.List;
+
+/** This node's view of the cluster, for the web console and metrics. */
+public final class ClusterStatus {
+  private static final int MAX_MIGRATIONS = 32;
+  private static final long SHOW_FINISHED_SECONDS = 300;
+
+  private final Cluster cluster;
+
+  public ClusterStatus(Cluster cluster) {
+    this.cluster = cluster;
+  }
+
+  static String address(ClusterNode node) {
+    return NodeStatus.address(node.lastKnownAddress().host(), node.lastKnownAddress().port());
+  }
+
+  static long offset(Cluster cluster, ClusterNode node) {
+    return node == cluster.map.myself() ? cluster.server.offset() : node.offset;
+  }
+
+  public void addMetrics(Metrics out) {
+    cluster.failures.recorder.history.addMetrics(out);
+  }
+
+  /** {@code info} is this node's INFO. */
+  public void write(JsonObject out, InfoFields info) {
+    out.put(
+            "nodes",
+            cluster.map.nodes().stream()
+                .filter(node -> !node.is(NodeFlag.HANDSHAKE))
+                .map(node -> describe(node, info))
+                .toList())
+        .put("migrations", migrations())
+        .put("failovers", cluster.failures.recorder.history.toJson());
+    if (!cluster.isOk()) {
+      out.put("problem", "the cluster is down");
+    }
+  }
+
+  private JsonObject describe(ClusterNode node, InfoFields info) {
+    String state = node.is(NodeFlag.FAILED) ? "down" : node.isDoubted() ? "suspected" : "up";
+    List<List<Integer>> slots = new ArrayList<>();
+    SlotRanges.forEach(node.slots, (first, last) -> slots.add(List.of(first, last)));
+    JsonObject out =
+        NodeStatus.node(address(node), node.isReplica() ? "replica" : "primary", state)
+            .put("id", node.id)
+            .putBytes("name", node.humanName.isEmpty() ? node.hostname : node.humanName)
+            .put("slots", slots);
+    if (node.primary == cluster.map.myself()) {
+      out.put("link", info.replicas().isEmpty() ? "down" : null);
+      for (InfoFields replica : info.replicas()) {
+        if (replica.is("ip", node.address.host())
+            && replica.number("port") == node.address.port()) {
+          NodeStatus.describeReplica(out, info, replica);
+        }
+      }
+    }
+    if (node.primary != null) {
+      // Gossip reports the two offsets at different times.
+      out.put("parent", node.primary.id)
+          .put(
+              "estimatedLagBytes",
+              Math.max(0, offset(cluster, node.primary) - offset(cluster, node)));
+      if (node.primary.isDoubted()) {
+        out.put("link", "down");
+      }
+    }
+    return node == cluster.map.myself() ? NodeStatus.describe(out, info).put("self", true) : out;
+  }
+
+  private List<JsonObject> migrations() {
+    List<JsonObject> all = new ArrayList<>();
+    long oldestSeconds = cluster.migrations.nowSeconds() - SHOW_FINISHED_SECONDS;
+    cluster.migrations.records().stream()
+        .filter(each -> !each.isOver() || each.updatedSeconds > oldestSeconds)
+        .limit(MAX_MIGRATIONS)
+        .forEach(each -> all.add(describe(each)));
+    String self = cluster.map.myself().id;
+    for (int slot = 0; slot < KeySlot.COUNT && all.size() < MAX_MIGRATIONS; slot++) {
+      ClusterNode target = cluster.map.migratingTo(slot);
+      ClusterNode source = cluster.map.importingFrom(slot);
+      if (target != null || source != null) {
+        all.add(
+            new JsonObject()
+                .put("slots", Integer.toString(slot))
+                .put("from", source == null ? self : source.id)
+                .put("to", target == null ? self : target.id)
+                .put("state", target == null ? "importing" : "migrating")
+                .put("keys", cluster.server.keysIn(slot)));
+      }
+    }
+    return all;
+  }
+
+  /** Leaves out the failure message, which can quote a command. */
+  private JsonObject describe(SlotMigration migration) {
+    return new JsonObject()
+        .put("slots", migration.ranges())
+        .put("from", migration.sourceId)
+        .put("to", migration.targetId)
+        .put("state", migration.state().word())
+        .put("sentBytes", migration.export ? migration.copiedBytes : null)
+        .put(
+            "keys",
+            migration.isOver()
+                ? null
+                : migration.slots.stream().mapToLong(cluster.server::keysIn).sum());
+  }
+}

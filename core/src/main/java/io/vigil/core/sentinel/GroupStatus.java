@@ -1,0 +1,121 @@
+package io.vigil.core.sentinel;
+
+import io.vigil.core.base.JsonObject;
+import io.vigil.core.observe.InfoFields;
+import io.vigil.core.observe.NodeStatus;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** One group as the web console shows it. */
+final class GroupStatus {
+  private final MonitoredPrimary group;
+  private final Map<DataNode, InfoFields> members = new LinkedHashMap<>();
+  private final Map<String, JsonObject> nodes = new LinkedHashMap<>();
+
+  /** The promoted replica while the others are still being reconfigured. */
+  private final DataNode primary;
+
+  GroupStatus(MonitoredPrimary group) {
+    this.group = group;
+    this.primary = group.currentAddress().equals(group.address) ? group : group.failover.promoted();
+    members.put(group, group.sampler.info());
+    group.replicas.values().forEach(replica -> members.put(replica, replica.sampler.info()));
+  }
+
+  /** This Sentinel's address as it announces it. */
+  static String ownAddress(MonitoredPrimary group) {
+    // This runs during the first election, which a cold stream pipeline would delay.
+    List<Instance> peers = new ArrayList<>(group.replicas.values());
+    peers.add(group);
+    peers.addAll(group.sentinels.values());
+    String host = "";
+    for (Instance peer : peers) {
+      host = peer.link.isConnected() ? peer.link.localHost() : host;
+    }
+    return group.sentinel.helloFor(group, host).speaker().joined();
+  }
+
+  /** Writes the status, and requests what the next one will show. */
+  void write(JsonObject out) {
+    members.forEach(this::addMember);
+    members.forEach(this::addReplicasOf);
+    // A primary lists a replica as online while that is still loading, so the replica's word
+    // counts.
+    members.forEach(
+        (member, info) -> {
+          if (isCurrent(member)) {
+            NodeStatus.describe(nodes.get(member.address.joined()), info);
+          }
+        });
+    List<JsonObject> all = new ArrayList<>(nodes.values());
+    all.add(NodeStatus.node(ownAddress(group), "sentinel", "up").put("self", true));
+    for (OtherSentinel other : group.sentinels.values()) {
+      all.add(NodeStatus.node(other.address.joined(), "sentinel", state(other)));
+    }
+    JsonObject consensus = NodeStatus.consensus(members.get(primary));
+    out.putBytes("group", group.name)
+        .put("quorum", group.quorum)
+        .putBytes("obstacle", GroupMetrics.obstacle(group))
+        .put("nodes", all)
+        .put("sample", primary.sampler.sample())
+        .put(
+            "consensus",
+            consensus == null && group.strong.isActive() ? new JsonObject() : consensus)
+        .put("failovers", group.recorder.history.toJson());
+    members.keySet().forEach(node -> node.sampler.refresh(node == primary));
+    group.recorder.exchange.fetch();
+  }
+
+  private void addMember(DataNode member, InfoFields info) {
+    JsonObject node =
+        NodeStatus.node(
+            member.address.joined(), member == primary ? "primary" : "replica", state(member));
+    if (member != primary) {
+      node.put("link", "down")
+          .putBytes(
+              "parent",
+              isCurrent(member) && info.has("master_host")
+                  ? id(info.text("master_host"), info.number("master_port"))
+                  : primary.address.joined());
+    }
+    nodes.put(member.address.joined(), node);
+  }
+
+  /** Adds lag, and the chained replicas that Sentinels do not monitor. */
+  private void addReplicasOf(DataNode member, InfoFields info) {
+    if (!isCurrent(member)) {
+      return;
+    }
+    for (InfoFields replica : info.replicas()) {
+      JsonObject node =
+          nodes.computeIfAbsent(
+              id(replica.text("ip"), replica.number("port")),
+              id ->
+                  NodeStatus.node(id, "replica", "up").putBytes("parent", member.address.joined()));
+      NodeStatus.describeReplica(node, info, replica);
+    }
+  }
+
+  private String id(String host, long port) {
+    Address address = new Address(host, (int) port);
+    return members.keySet().stream()
+        .map(each -> each.address)
+        .filter(each -> group.sentinel.names().areSame(each, address))
+        .findFirst()
+        .orElse(address)
+        .joined();
+  }
+
+  private static boolean isCurrent(DataNode member) {
+    return member.takesOrders() && !member.subjectivelyDown;
+  }
+
+  private static String state(Instance instance) {
+    if (instance.subjectivelyDown) {
+      return "down";
+    }
+    return instance.link.isConnected() ? "up" : "suspected";
+  }
+}

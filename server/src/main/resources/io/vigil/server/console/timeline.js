@@ -1,0 +1,69 @@
+import { byId, clock, el, millis, place, render } from "./view.js";
+
+const TONES = {
+  "Last reply": "quiet",
+  SDOWN: "warn",
+  PFAIL: "warn",
+  Timeout: "warn",
+  ODOWN: "bad",
+  FAIL: "bad",
+  Aborted: "bad",
+  Promoted: "good",
+  Reconfigured: "good",
+  Recovered: "good",
+  Finished: "good",
+};
+
+/** Failovers that the user has opened or closed. By default only the newest is open. */
+const expanded = new Map();
+
+function outcomeBadge({ outcome, steps }, nowMs) {
+  if (outcome === "running") return el("span.badge.warn", `running for ${millis(nowMs - steps[0].atMs)}`);
+  if (outcome === "abandoned") return el("span.badge", "abandoned");
+  const index = steps.findIndex((step) => step.label === "Promoted");
+  return el("span.badge.good", index > 0 ? `promoted in ${millis(steps[index].atMs - steps[0].atMs)}` : "promoted");
+}
+
+function stepRow(step, index, steps) {
+  const start = steps[0].atMs;
+  const span = steps.at(-1).atMs - start || 1;
+  const before = steps[Math.max(0, index - 1)].atMs;
+  return el(
+    `li.${TONES[step.label] ?? "info"}`,
+    el("b", step.label),
+    el("span.detail", step.detail),
+    el("div.track", place(el("i"), (before - start) / span, (step.atMs - before) / span)),
+    el("span.gap", index > 0 && `+${millis(step.atMs - before)}`),
+  );
+}
+
+function timeline(failover, index, { nowMs, wallMs }) {
+  const { from, to, steps, reason, leader } = failover;
+  const startedAt = wallMs - nowMs + steps[0].atMs;
+  const key = `${from} ${steps[0].atMs}`;
+  const when = `${new Date(startedAt).toLocaleDateString([], { dateStyle: "medium" })}, ${clock(startedAt)}`;
+  const summary = el(
+    "summary",
+    el("span", el("b", to ? `${from} → ${to}` : from), el("span.muted", when, leader && ` · recorded by the leader, ${leader}`)),
+    outcomeBadge(failover, nowMs),
+  );
+  const details = el(
+    "details",
+    summary,
+    el("ol", steps.map(stepRow)),
+    to && el("p.reason", el("b", `Why ${to}? `), reason || "It was chosen elsewhere, and this node has no record of why."),
+  );
+  details.dataset.key = key;
+  details.open = expanded.get(key) ?? index === 0;
+  summary.addEventListener("click", () => expanded.set(key, !details.open));
+  return details;
+}
+
+export function showFailovers(status) {
+  const timelines = (status.failovers ?? []).map((each, index) => timeline(each, index, status));
+  const empty =
+    status.mode === "standalone"
+      ? "Sentinels record failovers. Open a Sentinel's console to see them and the whole group."
+      : "None since this node started.";
+  render(byId("failovers"), timelines.length > 0 ? timelines : el("p.muted", empty));
+}

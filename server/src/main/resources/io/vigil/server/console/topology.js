@@ -1,0 +1,91 @@
+import { address, byId, bytes, el, place, render } from "./view.js";
+
+const SLOTS = 16384;
+const STATES = { down: "down", suspected: "not replying", unknown: "state unknown" };
+
+const byAddress = (a, b) => a.address.localeCompare(b.address, "en", { numeric: true });
+const firstSlot = (node) => node.slots?.[0]?.[0] ?? SLOTS;
+const slotCount = (node) => node.slots.reduce((sum, [first, last]) => sum + last - first + 1, 0);
+const shardColor = (index) => `hsl(${150 + ((75 + index * 57) % 150)} 58% 56%)`;
+
+function linkText(node) {
+  if (node.state !== "up") return STATES[node.state];
+  if (node.role !== "replica") return "";
+  if (node.link === "down") return "link down";
+  if (node.link === "syncing") return "full sync";
+  if (node.lagSeconds > 1) return `no ack for ${node.lagSeconds} s`;
+  if (node.lagBytes !== undefined) return `lag ${bytes(node.lagBytes)}`;
+  return node.estimatedLagBytes === undefined ? "link up" : `lag ≈ ${bytes(node.estimatedLagBytes)}`;
+}
+
+function tone(node) {
+  if (node.state === "down") return "bad";
+  const impaired = node.role === "replica" && (node.link === "down" || node.link === "syncing" || node.lagSeconds > 2);
+  return node.state !== "up" || impaired ? "warn" : "good";
+}
+
+/** Gossip says nothing about the replication links of other nodes. */
+const linkTone = (node) => (node.link || node.state !== "up" ? tone(node) : "quiet");
+
+function box(node) {
+  const facts = [node.role, node.voter && "voter", node.self && "this node", linkText(node)];
+  return el(
+    `div.node.${node.role}.${tone(node)}`,
+    el("bdi.address", address(node.address)),
+    node.name && el("bdi.muted", node.name),
+    el("span.facts", facts.filter(Boolean).join(" · ")),
+  );
+}
+
+/** Takes the nodes that it draws out of `pending`, so a replication cycle ends. */
+function tree(node, pending) {
+  pending.delete(node);
+  const children = [...pending].filter((each) => each.parent === node.id);
+  children.forEach((child) => pending.delete(child));
+  const branches = children.map((child) => el(`li.${linkTone(child)}`, tree(child, pending)));
+  return [box(node), branches.length > 0 && el(branches.length > 8 ? "ul.many" : "ul", branches)];
+}
+
+function slotMap(owners) {
+  const ranges = owners.flatMap((node, index) =>
+    node.slots.map(([first, last]) => {
+      const range = place(el("i"), first / SLOTS, (last - first + 1) / SLOTS);
+      range.style.background = node.state === "down" ? "var(--bad)" : shardColor(index);
+      range.title = `${first}–${last}: ${address(node.address)}`;
+      return range;
+    }),
+  );
+  const served = owners.filter((node) => node.state !== "down").reduce((sum, node) => sum + slotCount(node), 0);
+  return [el("div.track.slots", ranges), el("p.muted", `${served} of ${SLOTS} slots served`)];
+}
+
+function shardTitle(node, index) {
+  const ranges = node.slots.map(([first, last]) => (first === last ? first : `${first}–${last}`));
+  if (ranges.length === 0) return el("h3", "No slots");
+  const swatch = el("i.swatch");
+  swatch.style.background = shardColor(index);
+  return el("h3", swatch, ranges.length > 2 ? `${slotCount(node)} slots in ${ranges.length} ranges` : `Slots ${ranges.join(", ")}`);
+}
+
+export function showTopology({ nodes, mode, quorum }) {
+  const cluster = mode === "cluster";
+  const sorted = [...nodes].sort((a, b) => firstSlot(a) - firstSlot(b) || byAddress(a, b));
+  const sentinels = sorted.filter((node) => node.role === "sentinel");
+  const primaries = sorted.filter((node) => node.role === "primary");
+  const pending = new Set(sorted.filter((node) => node.role === "replica"));
+  const fansOut = !cluster && pending.size <= 3;
+  const trees = primaries.map((node, index) =>
+    el(fansOut ? "div.tree.fan" : "div.tree", cluster && shardTitle(node, index), tree(node, pending)),
+  );
+  for (const stray of pending) {
+    trees.push(el("div.tree", el("h3", `Replicates from ${stray.parent ?? "an unknown node"}`), tree(stray, pending)));
+  }
+  render(
+    byId("topology"),
+    nodes.length === 0 && el("p.muted", "This Sentinel monitors no group."),
+    cluster && slotMap(primaries),
+    el(cluster ? "div.shards" : "div.stack", trees),
+    sentinels.length > 0 &&
+      el("div.sentinels", el("h3", quorum ? `Sentinels · quorum ${quorum}` : "Connected Sentinels"), el("div", sentinels.map(box))),
+  );
+}

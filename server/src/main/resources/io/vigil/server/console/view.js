@@ -1,0 +1,46 @@
+// DOM and formatting helpers. Strings only ever become text nodes.
+
+export const byId = (id) => document.getElementById(id);
+
+/** Creates an element from "tag.class.class". Children that are false, null or empty are skipped. */
+export function el(selector, ...children) {
+  const [tag, ...classes] = selector.split(".");
+  const element = document.createElement(tag);
+  element.className = classes.join(" ");
+  element.append(...children.flat().filter(Boolean));
+  return element;
+}
+
+/** Updates a container in place, so that focus, selected text and open panels survive a refresh. */
+export function render(container, ...children) {
+  const wanted = children.flat().filter(Boolean);
+  wanted.forEach((next, index) => {
+    const current = container.childNodes[index];
+    if (!current) container.append(next);
+    else if (current.cloneNode().isEqualNode(next.cloneNode())) render(current, ...next.childNodes);
+    else current.replaceWith(next);
+  });
+  while (container.childNodes.length > wanted.length) container.lastChild.remove();
+}
+
+/** Positions an element on a track; both arguments are fractions of its width. */
+export function place(element, start, width) {
+  element.style.left = `${100 * start}%`;
+  element.style.width = `${100 * width}%`;
+  return element;
+}
+
+function scaled(value, base, units) {
+  let unit = 0;
+  for (; value >= base && unit < units.length - 1; unit++) value /= base;
+  return `${value >= 100 ? Math.round(value) : Number(value.toPrecision(3))}${units[unit]}`;
+}
+
+export const bytes = (value) => scaled(value, 1024, [" B", " KiB", " MiB", " GiB", " TiB"]);
+export const count = (value) => scaled(value, 1000, ["", "k", "M", "G"]);
+export const micros = (value) => scaled(value, 1000, [" µs", " ms", " s"]);
+export const millis = (value) => scaled(value, 1000, [" ms", " s"]);
+export const clock = (ms) => new Date(ms).toLocaleTimeString([], { hourCycle: "h23" });
+
+/** A node that does not know its own host reports only ":port". */
+export const address = (text) => (text.startsWith(":") ? location.hostname + text : text);
