@@ -248,7 +248,7 @@ class StartIT {
     for (String[] option :
         new String[][] {
           {"--loadmodule", "/x.so"},
-          {"--syslog-enabled", "yes"},
+          {"--mptcp", "yes"},
         }) {
       try (ServerProcess server =
           ServerProcess.start(folder, "--port", portText(), option[0], option[1])) {

@@ -9,6 +9,8 @@ public enum EvictionPolicy {
   VOLATILE_LRU("volatile-lru", true, Ranking.IDLENESS),
   VOLATILE_LFU("volatile-lfu", true, Ranking.FREQUENCY),
   VOLATILE_RANDOM("volatile-random", true, Ranking.CHANCE),
+  ALLKEYS_LRM("allkeys-lrm", false, Ranking.IDLENESS),
+  VOLATILE_LRM("volatile-lrm", true, Ranking.IDLENESS),
   VOLATILE_TTL("volatile-ttl", true, Ranking.DEADLINE);
 
   /** What makes one key go before another. */
@@ -62,5 +64,10 @@ public enum EvictionPolicy {
 
   Ranking ranking() {
     return ranking;
+  }
+
+  /** False for the least-recently-modified policies, where only writes count as use. */
+  boolean countsReads() {
+    return this != ALLKEYS_LRM && this != VOLATILE_LRM;
   }
 }

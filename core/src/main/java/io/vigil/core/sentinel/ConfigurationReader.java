@@ -1,5 +1,7 @@
 package io.vigil.core.sentinel;
 
+import io.vigil.core.base.SplitArguments;
+import io.vigil.core.observe.config.NonBreakingSpaces;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -55,6 +57,7 @@ public final class ConfigurationReader {
     usage.put("myid", "ID");
     usage.put("notification-script", "NAME PATH");
     usage.put("parallel-syncs", "NAME NUMBER");
+    usage.put("primary-reboot-down-after-period", "NAME MILLISECONDS");
     usage.put("rename-command", "NAME COMMAND NEW-NAME");
     usage.put("resolve-hostnames", "yes|no");
     usage.put("sentinel-pass", "PASSWORD");
@@ -89,7 +92,7 @@ public final class ConfigurationReader {
       for (Statement statement : statements) {
         if (phaseOf(statement) == phase) {
           try {
-            take(statement.words());
+            take(statement);
           } catch (SentinelException wrong) {
             throw new Refused(statement, wrong.getMessage());
           }
@@ -108,6 +111,19 @@ public final class ConfigurationReader {
 
   private static String lower(String word) {
     return word.toLowerCase(Locale.ROOT);
+  }
+
+  private void take(Statement statement) throws SentinelException {
+    try {
+      take(statement.words());
+    } catch (SentinelException wrong) {
+      String spaced = NonBreakingSpaces.replaceUnquoted(statement.line());
+      List<String> words = SplitArguments.of(spaced);
+      if (words == null || spaced.equals(statement.line())) {
+        throw wrong;
+      }
+      take(words.subList(1, words.size()));
+    }
   }
 
   private void take(List<String> words) throws SentinelException {

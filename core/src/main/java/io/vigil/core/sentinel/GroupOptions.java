@@ -22,7 +22,8 @@ final class GroupOptions {
           "known-replica",
           "known-sentinel",
           "rename-command",
-          "master-reboot-down-after-period");
+          "master-reboot-down-after-period",
+          "primary-reboot-down-after-period");
 
   private GroupOptions() {}
 
@@ -52,7 +53,7 @@ final class GroupOptions {
       }
       case "auth-pass" -> primary.authPassword = value;
       case "auth-user" -> primary.authUser = value;
-      case "master-reboot-down-after-period" -> {
+      case "master-reboot-down-after-period", "primary-reboot-down-after-period" -> {
         primary.rebootDownAfterMs = ConfigurationReader.number(value);
         if (primary.rebootDownAfterMs < 0) {
           throw new SentinelException("negative time parameter.");

@@ -90,7 +90,7 @@ final class GroupSettingCommand {
         primary.quorum = value > 0 ? (int) Math.min(value, Integer.MAX_VALUE) : primary.quorum;
         yield value > 0 ? accept() : invalid(option);
       }
-      case "master-reboot-down-after-period" -> {
+      case "master-reboot-down-after-period", "primary-reboot-down-after-period" -> {
         long value = number(0);
         primary.rebootDownAfterMs = value >= 0 ? value : primary.rebootDownAfterMs;
         yield value >= 0 ? accept() : invalid(option);

@@ -11,6 +11,7 @@ import java.util.Set;
  */
 public final class ChoiceDirective extends Directive {
   private final List<String> choices;
+  private final String invalidChoice;
   private final String initial;
   private String value;
   private List<String> synonym = List.of();
@@ -19,7 +20,8 @@ public final class ChoiceDirective extends Directive {
 
   ChoiceDirective(String name, String initial, String... choices) {
     super(name);
-    this.choices = List.of(choices);
+    this.choices = new ArrayList<>(List.of(choices));
+    this.invalidChoice = "argument(s) must be one of the following: " + String.join(", ", choices);
     this.initial = initial;
     this.value = initial;
   }
@@ -27,6 +29,14 @@ public final class ChoiceDirective extends Directive {
   /** Declares that {@code word} means {@code same}, which stands before it in the choices. */
   ChoiceDirective synonym(String word, String same) {
     synonym = List.of(word, same);
+    return this;
+  }
+
+  /**
+   * Adds choices from Redis 8 or Valkey. The error text stays Redis 7's, which programs may match.
+   */
+  ChoiceDirective withNewer(String... words) {
+    choices.addAll(List.of(words));
     return this;
   }
 
@@ -68,12 +78,12 @@ public final class ChoiceDirective extends Directive {
     for (String word : words) {
       String found = find(word);
       if (found == null) {
-        return oneOf();
+        return invalidChoice;
       }
       chosen.add(found);
     }
     if (chosen.isEmpty()) {
-      return oneOf();
+      return invalidChoice;
     }
     if (!exclusive.isEmpty() && chosen.containsAll(exclusive)) {
       return exclusiveError;
@@ -94,10 +104,6 @@ public final class ChoiceDirective extends Directive {
       }
     }
     return null;
-  }
-
-  private String oneOf() {
-    return "argument(s) must be one of the following: " + String.join(", ", choices);
   }
 
   @Override

@@ -46,7 +46,11 @@ public final class ConfigLoader {
 
   /** Directives of older versions that are read and forgotten. */
   private static final List<String> FORGOTTEN =
-      List.of("list-max-ziplist-entries", "list-max-ziplist-value", "lua-replicate-commands");
+      List.of(
+          "list-max-ziplist-entries",
+          "list-max-ziplist-value",
+          "lua-replicate-commands",
+          "events-per-io-thread");
 
   private final ConfigRegistry registry;
   private final Settings settings;
@@ -97,7 +101,7 @@ public final class ConfigLoader {
     long linesOfFile = text.chars().filter(c -> c == '\n').count() + 1;
     if (standardInput != null) {
       log.warning("Reading config from stdin");
-      appendLines(text, standardInput);
+      appendLines(text, ConfigText.normalize(standardInput));
     }
     text.append('\n').append(options);
     settings.savePoints.startLoading();
@@ -164,20 +168,42 @@ public final class ConfigLoader {
     String[] lines = text.split("\n", -1);
     for (int i = 0; i < lines.length; i++) {
       String line = ConfigText.trim(lines[i]);
-      if (line.isEmpty() || line.startsWith("#")) {
-        continue;
-      }
       Place place = new Place(i < linesOfFile ? file : null, i + 1, line);
-      try {
-        line(place);
-      } catch (Malformed e) {
-        throw fatal(place, e.getMessage());
+      if (line.startsWith("#")) {
+        if (line.indexOf('\r') >= 0) {
+          warn(place, "The text after a carriage return is part of the comment; use LF line ends.");
+        }
+      } else if (!line.isEmpty()) {
+        parseLine(place);
       }
     }
   }
 
+  private void parseLine(Place place) throws ConfigError {
+    try {
+      line(place);
+    } catch (Malformed e) {
+      if (!NonBreakingSpaces.occurIn(place.line())) {
+        throw fatal(place, e.getMessage());
+      }
+      parseLine(place.showing(NonBreakingSpaces.replaceUnquoted(place.line())));
+      return;
+    }
+    String hint = LineHints.of(place.line());
+    if (hint != null) {
+      warn(place, hint);
+    }
+  }
+
+  private void warn(Place place, String hint) {
+    String source = place.file() == null ? "the configuration" : place.file();
+    log.warning("Check line " + place.number() + " of " + source + ". " + hint);
+  }
+
   /** What to print when the line at {@code place} (null: the whole) cannot be used. */
-  public static ConfigError fatal(Place place, String why) {
+  public static ConfigError fatal(Place place, String reason) {
+    String hint = place == null ? null : LineHints.of(place.line());
+    String why = hint == null ? reason : reason + (reason.endsWith(".") ? " " : ". ") + hint;
     String where =
         place == null
             ? ""

@@ -49,7 +49,7 @@ public final class NotifyEvents extends Directive {
     for (char c : words.getFirst().toCharArray()) {
       int index = CLASSES.indexOf(c);
       if (c != 'A' && index < 0) {
-        return "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.";
+        return refusal(words.getFirst());
       }
       given |= c == 'A' ? ALL : 1 << index;
     }
@@ -70,5 +70,12 @@ public final class NotifyEvents extends Directive {
   @Override
   void rewrite(ConfigFile file) {
     file.put(name(), name() + " \"" + text() + "\"", mask != 0);
+  }
+
+  private String refusal(String value) {
+    boolean publishesInRedis8 = value.matches("(?=.*[KESTIV])[AocSTIV" + CLASSES + "]+");
+    return publishesInRedis8
+        ? Settings.missing(name() + " " + value, "overwrite, type-change or subkey events (ocSTIV)")
+        : "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.";
   }
 }

@@ -15,9 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Every directive of Redis 7.2.4 that has a value, declared once: name, older name, type, range,
- * initial value and rules. Names, ranges and initial values are those of Redis; a field's name ends
- * in its unit where it has one. {@link ConfigRegistry} reads and changes them by name.
+ * Every directive that has a value, declared once: name, older name, type, range, initial value and
+ * rules. Names, ranges and initial values are those of Redis; a field's name ends in its unit where
+ * it has one. {@link ConfigRegistry} reads and changes them by name.
  *
  * <p>Some directives steer what this version does not have. Their initial values are taken, and so
  * is any value that changes nothing; a value that asks for the missing thing is refused (see {@link
@@ -29,6 +29,7 @@ import java.util.List;
 public final class Settings {
   private static final long INT_MAX = Integer.MAX_VALUE;
   private static final long LONG_MAX = Long.MAX_VALUE;
+  private static final String CPU_AFFINITY = "CPU affinity (use taskset instead)";
   private static final String SAVE_AND_NOSAVE =
       "shutdown options SAVE and NOSAVE can't be used simultaneously";
 
@@ -96,7 +97,9 @@ public final class Settings {
   public final FlagDirective replicaIgnoreDiskWriteErrors =
       flag("replica-ignore-disk-write-errors", false);
   public final FlagDirective luaEnableDeprecatedApi =
-      with(flag("lua-enable-deprecated-api", false), IMMUTABLE, HIDDEN);
+      alias(
+          with(flag("lua-enable-deprecated-api", false), IMMUTABLE, HIDDEN),
+          "lua-enable-insecure-api");
 
   // ---- text
 
@@ -105,7 +108,8 @@ public final class Settings {
   public final TextDirective pidFile = with(text("pidfile", null), IMMUTABLE);
   public final TextDirective replicaAnnounceIp =
       alias(text("replica-announce-ip", null), "slave-announce-ip");
-  public final TextDirective masterUser = with(text("masteruser", null), SENSITIVE);
+  public final TextDirective masterUser =
+      alias(with(text("masteruser", null), SENSITIVE), "primaryuser");
   public final TextDirective clusterAnnounceIp = text("cluster-announce-ip", null);
   public final TextDirective clusterConfigFile =
       with(text("cluster-config-file", "nodes.conf"), IMMUTABLE);
@@ -138,7 +142,8 @@ public final class Settings {
 
   // ---- secrets
 
-  public final TextDirective masterAuth = with(text("masterauth", null), SENSITIVE);
+  public final TextDirective masterAuth =
+      alias(with(text("masterauth", null), SENSITIVE), "primaryauth");
   public final TextDirective requirePass = with(text("requirepass", null), SENSITIVE);
 
   // ---- one of a few words
@@ -162,22 +167,24 @@ public final class Settings {
           IMMUTABLE);
   public final ChoiceDirective replDisklessLoad =
       with(
-          choice("repl-diskless-load", "disabled", "disabled", "on-empty-db", "swapdb"),
+          choice("repl-diskless-load", "disabled", "disabled", "on-empty-db", "swapdb")
+              .withNewer("flushdb", "flush-before-load"),
           DENY_LOADING);
   public final ChoiceDirective logLevel =
       choice("loglevel", "notice", "debug", "verbose", "notice", "warning", "nothing");
   public final ChoiceDirective maxMemoryPolicy =
       choice(
-          "maxmemory-policy",
-          "noeviction",
-          "volatile-lru",
-          "volatile-lfu",
-          "volatile-random",
-          "volatile-ttl",
-          "allkeys-lru",
-          "allkeys-lfu",
-          "allkeys-random",
-          "noeviction");
+              "maxmemory-policy",
+              "noeviction",
+              "volatile-lru",
+              "volatile-lfu",
+              "volatile-random",
+              "volatile-ttl",
+              "allkeys-lru",
+              "allkeys-lfu",
+              "allkeys-random",
+              "noeviction")
+          .withNewer("volatile-lrm", "allkeys-lrm");
   public final ChoiceDirective appendFsync =
       choice("appendfsync", "everysec", "everysec", "always", "no");
   public final ChoiceDirective oomScoreAdj =
@@ -199,11 +206,13 @@ public final class Settings {
   public final ChoiceDirective shutdownOnSigint =
       with(
           choice("shutdown-on-sigint", "default", "default", "save", "nosave", "now", "force")
+              .withNewer("safe", "failover")
               .exclusive("save", "nosave", SAVE_AND_NOSAVE),
           MULTIPLE);
   public final ChoiceDirective shutdownOnSigterm =
       with(
           choice("shutdown-on-sigterm", "default", "default", "save", "nosave", "now", "force")
+              .withNewer("safe", "failover")
               .exclusive("save", "nosave", SAVE_AND_NOSAVE),
           MULTIPLE);
 
@@ -382,6 +391,37 @@ public final class Settings {
   public final TextDirective tlsCiphers = text("tls-ciphers", null);
   public final TextDirective tlsCiphersuites = text("tls-ciphersuites", null);
 
+  // ---- from Redis 8 and Valkey. Immutable ones are hidden, because tools written for Redis 7 pass
+  // all of CONFIG GET * to CONFIG SET, except the immutable names that they know.
+
+  public final FlagDirective hideUserDataFromLog = flag("hide-user-data-from-log", false);
+  public final ChoiceDirective logFormat =
+      choice("log-format", "legacy", "legacy", "logfmt", "json");
+  public final ChoiceDirective logTimestampFormat =
+      choice("log-timestamp-format", "legacy", "legacy", "iso8601", "milliseconds");
+  public final ChoiceDirective tlsAuthClientsUser =
+      choice("tls-auth-clients-user", "off", "CN", "URI", "off");
+  public final NumberDirective tlsAutoReloadSeconds =
+      number("tls-auto-reload-interval", 0, INT_MAX, 0);
+  public final TextDirective unixSocketGroup =
+      with(text("unixsocketgroup", null), IMMUTABLE, HIDDEN);
+  public final TextDirective availabilityZone =
+      text("availability-zone", null).check(TextRules::singleLine);
+  public final TextDirective clusterAnnounceClientIpv4 =
+      text("cluster-announce-client-ipv4", null).check(TextRules::ipv4);
+  public final TextDirective clusterAnnounceClientIpv6 =
+      text("cluster-announce-client-ipv6", null).check(TextRules::ipv6);
+  public final NumberDirective clusterAnnounceClientPort =
+      number("cluster-announce-client-port", 0, 65535, 0);
+  public final NumberDirective clusterAnnounceClientTlsPort =
+      number("cluster-announce-client-tls-port", 0, 65535, 0);
+  public final NumberDirective clusterBlacklistSeconds =
+      number("cluster-blacklist-ttl", 0, LONG_MAX, 60).clamped(0, INT_MAX);
+  public final NumberDirective slowlogEntryMaxArgc =
+      number("slowlog-entry-max-argc", 2, INT_MAX, 32);
+  public final NumberDirective slowlogEntryMaxStringLen =
+      number("slowlog-entry-max-string-len", 1, LONG_MAX, 128).clamped(1, INT_MAX);
+
   // ---- Vigil's own; each field's Javadoc is its description in docs/configuration.md
 
   /** Port for Prometheus metrics and health checks over HTTP. 0 disables it. */
@@ -469,6 +509,8 @@ public final class Settings {
   /** The initial values; {@code host} holds the working directory that {@code dir} shows. */
   public Settings(Host host) {
     workingDirectory = declare(new WorkingDirectory(host));
+    declareWithoutEffect();
+    declareUnsupported();
     refuseWhatIsMissing();
   }
 
@@ -496,8 +538,67 @@ public final class Settings {
 
   // ---- what this version does not have
 
+  /** Tuning of Redis 8 and Valkey internals: validated and stored, so that their files load. */
+  private void declareWithoutEffect() {
+    flag("dual-channel-replication-enabled", false);
+    flag("extended-redis-compatibility", false);
+    flag("vset-force-single-threaded-execution", false);
+    choice("cluster-config-save-behavior", "sync", "sync", "best-effort");
+    choice("rdb-version-check", "strict", "strict", "relaxed");
+    number("active-defrag-cycle-us", 0, 100_000, 500);
+    number("cluster-manual-failover-timeout", 1, INT_MAX, 5000);
+    number("cluster-slot-migration-write-pause-timeout", 0, LONG_MAX, 10_000);
+    number("lookahead", 1, INT_MAX, 16);
+    number("max-new-connections-per-cycle", 1, 1000, 10);
+    number("max-new-tls-connections-per-cycle", 1, 1000, 1);
+    number("prefetch-batch-max-size", 0, 128, 16);
+    bytes("cluster-slot-migration-handoff-max-lag-bytes", 0, LONG_MAX, 1L << 20);
+    bytes("replica-full-sync-buffer-limit", 0, LONG_MAX, 0);
+    for (Directive directive :
+        List.of(
+            flag("enable-debug-assert", false),
+            flag("io-threads-always-active", false),
+            flag("lazyexpire-nested-arbitrary-keys", true),
+            flag("repl-rdb-channel", true),
+            number("cluster-message-gossip-perc", 1, 100, 10),
+            number("cluster-ping-interval", 0, LONG_MAX, 0),
+            number("cluster-slot-migration-max-archived-tasks", 1, INT_MAX, 32),
+            number("cluster-slot-migration-sync-buffer-drain-timeout", 0, LONG_MAX, 60_000),
+            number("min-io-threads-avoid-copy-reply", 0, INT_MAX, 7),
+            number("min-string-size-avoid-copy-reply", 0, INT_MAX, 16_384),
+            number("min-string-size-avoid-copy-reply-threaded", 0, INT_MAX, 65_536),
+            number("rdma-completion-vector", -1, INT_MAX, -1),
+            bytes("rdma-rx-size", 0, INT_MAX, 1L << 20),
+            text("debug-context", null))) {
+      directive.add(HIDDEN);
+    }
+  }
+
+  /** Features of Redis 8 and Valkey that Vigil lacks: only the value that disables them loads. */
+  private void declareUnsupported() {
+    missing(
+        number("aof-load-corrupt-tail-max-size", 0, LONG_MAX, 0),
+        "automatic repair of a corrupt AOF (use vigil-check-aof --fix instead)");
+    missing(number("cluster-compatibility-sample-ratio", 0, 100, 0), "cross-slot sampling");
+    missing(flag("key-memory-histograms", false), "histograms of key memory");
+    missing(text("hash-seed", null), "SCAN cursors that are valid across nodes");
+    missing(flag("mptcp", false), "Multipath TCP");
+    missing(flag("repl-mptcp", false), "Multipath TCP");
+    missing(number("rdma-port", 0, 65535, 0), "RDMA");
+    missing(text("rdma-bind", null), "RDMA");
+    for (String threads : List.of("server", "bio", "aof-rewrite", "bgsave")) {
+      missing(text(threads + "-cpulist", null), CPU_AFFINITY);
+    }
+    NumberDirective count = with(number("cluster-databases", 1, INT_MAX, 1), IMMUTABLE, HIDDEN);
+    count.setUnavailable(
+        () ->
+            count.get() > 1 && clusterEnabled.get()
+                ? needs(count, "multiple databases in cluster mode")
+                : null);
+  }
+
   private void refuseWhatIsMissing() {
-    missing(syslogEnabled, "logging to syslog");
+
     missing(socketMarkId, "marking of sockets");
     vigilMinSentinelsToWrite.setUnavailable(
         () ->
@@ -506,7 +607,7 @@ public final class Settings {
                 : null);
     for (TextDirective list :
         List.of(serverCpulist, bioCpulist, aofRewriteCpulist, bgsaveCpulist)) {
-      missing(list, "CPU affinity (use taskset instead)");
+      missing(list, CPU_AFFINITY);
     }
   }
 

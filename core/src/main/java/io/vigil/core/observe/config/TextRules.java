@@ -1,5 +1,6 @@
 package io.vigil.core.observe.config;
 
+import io.vigil.core.base.NumericAddress;
 import java.util.List;
 
 /** What the values of some text directives must satisfy: each returns what is wrong, or null. */
@@ -106,5 +107,23 @@ final class TextRules {
     return valid && !shown.toString().isBlank()
         ? null
         : "template format is invalid or contains unknown variables";
+  }
+
+  static String singleLine(String text) {
+    return text.chars().allMatch(c -> c >= ' ')
+        ? null
+        : "argument must not contain control characters";
+  }
+
+  static String ipv4(String text) {
+    return text.isEmpty() || NumericAddress.isValid(text) && !text.contains(":")
+        ? null
+        : "Invalid IPv4 address";
+  }
+
+  static String ipv6(String text) {
+    return text.isEmpty() || NumericAddress.isValid(text) && text.contains(":")
+        ? null
+        : "Invalid IPv6 address";
   }
 }

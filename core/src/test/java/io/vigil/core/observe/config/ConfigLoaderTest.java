@@ -91,14 +91,21 @@ class ConfigLoaderTest {
   /** What this version lacks is refused, unless a later line takes it back. */
   @Test
   void missingPartsAreRefused() throws ConfigError {
-    List<String> lines = List.of("syslog-enabled yes", "loadmodule /m.so", "server_cpulist 0-1");
+    List<String> lines =
+        List.of(
+            "mptcp yes",
+            "rdma-port 1",
+            "bio-cpulist 1",
+            "notify-keyspace-events KEo",
+            "loadmodule /m.so",
+            "server_cpulist 0-1");
     for (String line : lines) {
       assertThatThrownBy(() -> new ConfigLoaderTest().load("# x\n" + line + "\n"))
           .as(line)
           .hasMessageStartingWith(FATAL + "Reading the configuration file, at line 2\n>>> '" + line)
           .hasMessageContaining("which vigil");
     }
-    load("syslog-enabled yes\nsyslog-enabled no\nmaxmemory 1gb");
+    load("mptcp yes\nmptcp no\nmaxmemory 1gb");
     assertThat(settings.maxMemoryBytes.get()).isEqualTo(1L << 30);
   }
 

@@ -34,11 +34,14 @@ class ConfigRegistryTest {
     }
   }
 
-  /** CONFIG GET * of redis-server 7.0.15 without a file. */
+  /**
+   * CONFIG GET * of redis-server 7.0.15 without a file, plus additions of Redis 8.8 and Valkey 9.1.
+   */
   @Test
   void namesAndInitialValuesAreThoseOfRedis() throws IOException {
     Map<String, String> all = registry.get(List.of("*"));
-    List<String[]> expected = rows("/config/initial.tsv");
+    List<String[]> expected = new ArrayList<>(rows("/config/initial.tsv"));
+    expected.addAll(rows("/config/initial-newer.tsv"));
     // Those of COMMANDLOG and of imports are Valkey's, of producers and backups Redis 8's, that of
     // slots both
     // have.
