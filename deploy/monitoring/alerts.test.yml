@@ -1,0 +1,197 @@
+# Run with: promtool test rules alerts.test.yml
+# Each alert must fire for the instance "bad" and not for "good".
+rule_files: [alerts.yml]
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'up{instance="good"}', values: 1x30}
+      - {series: 'up{instance="bad"}', values: 1 0+0x29}
+      - {series: 'redis_up{instance="good"}', values: 1x30}
+      - {series: 'redis_up{instance="bad"}', values: 1 stale}
+    alert_rule_test:
+      - alertname: VigilDown
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: bad}
+            exp_annotations: {summary: "bad does not answer scrapes."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'redis_sentinel_master_status{instance="good", master_name="g"}', values: 1x30}
+      - {series: 'redis_sentinel_master_status{instance="bad", master_name="g"}', values: 0+0x30}
+    alert_rule_test:
+      - alertname: VigilPrimaryDown
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: bad, master_name: g}
+            exp_annotations: {summary: "The primary of g is down and has not been replaced."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'redis_sentinel_master_ckquorum_status{instance="good", master_name="g"}', values: 1x30}
+      - {series: 'redis_sentinel_master_ckquorum_status{instance="bad", master_name="g"}', values: 0+0x30}
+    alert_rule_test:
+      - alertname: VigilNoQuorum
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: bad, master_name: g}
+            exp_annotations: {summary: "SENTINEL CKQUORUM g fails on bad."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'vigil_sentinel_failover_possible{instance="good", master_name="g"}', values: 1x30}
+      - {series: 'vigil_sentinel_failover_possible{instance="bad", master_name="g"}', values: 0+0x30}
+      - {series: 'redis_sentinel_master_ckquorum_status{instance="good", master_name="g"}', values: 1x30}
+      - {series: 'redis_sentinel_master_ckquorum_status{instance="bad", master_name="g"}', values: 1x30}
+    alert_rule_test:
+      - alertname: VigilCannotFailOver
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: bad, master_name: g}
+            exp_annotations: {summary: "bad could not fail over g. Run vigil-cli --doctor."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'redis_sentinel_master_ok_sentinels{instance="good", master_name="g"}', values: 3x30}
+      - {series: 'redis_sentinel_master_ok_sentinels{instance="bad", master_name="g"}', values: 2x30}
+      - {series: 'redis_sentinel_master_sentinels{instance="good", master_name="g"}', values: 3x30}
+      - {series: 'redis_sentinel_master_sentinels{instance="bad", master_name="g"}', values: 3x30}
+    alert_rule_test:
+      - alertname: VigilSentinelMissing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad, master_name: g}
+            exp_annotations: {summary: "A dead Sentinel still counts toward the majority of g."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'vigil_sentinel_config_writable{instance="good"}', values: 1x30}
+      - {series: 'vigil_sentinel_config_writable{instance="bad"}', values: 0+0x30}
+    alert_rule_test:
+      - alertname: VigilSentinelCannotSave
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad}
+            exp_annotations: {summary: "bad cannot save its configuration, so it cannot vote."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'vigil_failovers_total{instance="good"}', values: 1x30}
+      - {series: 'vigil_failovers_total{instance="bad"}', values: 0+0x15 1x15}
+    alert_rule_test:
+      - alertname: VigilFailover
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: info, instance: bad}
+            exp_annotations: {summary: "bad saw a failover. Its console has the timeline."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'redis_master_link_up{instance="good"}', values: 1x30}
+      - {series: 'redis_master_link_up{instance="bad"}', values: 0+0x30}
+    alert_rule_test:
+      - alertname: VigilReplicationDown
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad}
+            exp_annotations: {summary: "bad has no link to its primary."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'redis_connected_slave_offset_bytes{instance="good", slave_state="online"}', values: 90+100x30}
+      - {series: 'redis_connected_slave_offset_bytes{instance="bad", slave_state="online"}', values: 0+50x30}
+      - {series: 'redis_master_repl_offset{instance="good"}', values: 100+100x30}
+      - {series: 'redis_master_repl_offset{instance="bad"}', values: 100+100x30}
+    alert_rule_test:
+      - alertname: VigilReplicaLag
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad, slave_state: online}
+            exp_annotations: {summary: "A replica of bad is more than 30 seconds behind."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'vigil_kept_tail_bytes{instance="good"}', values: 0+0x30}
+      - {series: 'vigil_kept_tail_bytes{instance="bad"}', values: 0+0x15 70x15}
+    alert_rule_test:
+      - alertname: VigilWritesLost
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad}
+            exp_annotations: {summary: "bad was demoted and saved writes that the new primary may lack. See vigil_kept_tail in INFO."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'vigil_unavailable_seconds{instance="good"}', values: 0+0x30}
+      - {series: 'vigil_unavailable_seconds{instance="bad"}', values: 0+60x30}
+    alert_rule_test:
+      - alertname: VigilNoVoterMajority
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: bad}
+            exp_annotations: {summary: "The strongly consistent primary bad is not serving."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'vigil_voters_online{instance="good"}', values: 3x30}
+      - {series: 'vigil_voters_online{instance="bad"}', values: 2x30}
+      - {series: 'vigil_voters{instance="good"}', values: 3x30}
+      - {series: 'vigil_voters{instance="bad"}', values: 3x30}
+    alert_rule_test:
+      - alertname: VigilVoterOffline
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad}
+            exp_annotations: {summary: "A voter of bad is offline."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'redis_cluster_state{instance="good"}', values: 1x30}
+      - {series: 'redis_cluster_state{instance="bad"}', values: 1x30}
+      - {series: 'redis_cluster_slots_ok{instance="good"}', values: 16384x30}
+      - {series: 'redis_cluster_slots_ok{instance="bad"}', values: 16000x30}
+    alert_rule_test:
+      - alertname: VigilClusterDown
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: bad}
+            exp_annotations: {summary: "bad sees slots that are not served."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'redis_rdb_last_bgsave_status{instance="good"}', values: 1x30}
+      - {series: 'redis_rdb_last_bgsave_status{instance="bad"}', values: 1x30}
+      - {series: 'redis_aof_last_write_status{instance="good"}', values: 1x30}
+      - {series: 'redis_aof_last_write_status{instance="bad"}', values: 0+0x30}
+    alert_rule_test:
+      - alertname: VigilPersistenceFailing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: bad}
+            exp_annotations: {summary: "bad cannot write its snapshot or AOF."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'redis_memory_used_bytes{instance="good"}', values: 80x30}
+      - {series: 'redis_memory_used_bytes{instance="bad"}', values: 95x30}
+      - {series: 'vigil_maxmemory_effective{instance="good"}', values: 100x30}
+      - {series: 'vigil_maxmemory_effective{instance="bad"}', values: 100x30}
+      - {series: 'redis_instance_info{instance="good", maxmemory_policy="noeviction"}', values: 1x30}
+      - {series: 'redis_instance_info{instance="bad", maxmemory_policy="noeviction"}', values: 1x30}
+    alert_rule_test:
+      - alertname: VigilMemoryNearLimit
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad}
+            exp_annotations: {summary: "bad uses over 90% of its memory and does not evict."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'redis_rejected_connections_total{instance="good"}', values: 4x30}
+      - {series: 'redis_rejected_connections_total{instance="bad"}', values: 0+1x30}
+    alert_rule_test:
+      - alertname: VigilRejectedConnections
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad}
+            exp_annotations: {summary: "bad is rejecting connections."}

@@ -1,0 +1,111 @@
+# Prometheus alert rules. Scrape vigil-http-port of every data node and Sentinel.
+groups:
+  - name: vigil
+    rules:
+      - alert: VigilDown
+        expr: up == 0 and on (job, instance) last_over_time(redis_up[1d])
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} does not answer scrapes."
+
+      - alert: VigilPrimaryDown
+        expr: max without (master_address, master_status) (redis_sentinel_master_status) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The primary of {{ $labels.master_name }} is down and has not been replaced."
+
+      - alert: VigilNoQuorum
+        expr: redis_sentinel_master_ckquorum_status == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "SENTINEL CKQUORUM {{ $labels.master_name }} fails on {{ $labels.instance }}."
+
+      - alert: VigilCannotFailOver
+        expr: vigil_sentinel_failover_possible == 0 and redis_sentinel_master_ckquorum_status == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} could not fail over {{ $labels.master_name }}. Run vigil-cli --doctor."
+
+      - alert: VigilSentinelMissing
+        expr: redis_sentinel_master_ok_sentinels < redis_sentinel_master_sentinels
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "A dead Sentinel still counts toward the majority of {{ $labels.master_name }}."
+
+      - alert: VigilSentinelCannotSave
+        expr: vigil_sentinel_config_writable == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot save its configuration, so it cannot vote."
+
+      - alert: VigilFailover
+        expr: increase(vigil_failovers_total[10m]) > 0
+        labels: {severity: info}
+        annotations:
+          summary: "{{ $labels.instance }} saw a failover. Its console has the timeline."
+
+      - alert: VigilReplicationDown
+        expr: redis_master_link_up == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has no link to its primary."
+
+      - alert: VigilReplicaLag
+        expr: redis_connected_slave_offset_bytes{slave_state="online"} < on (job, instance) group_left () (redis_master_repl_offset offset 30s)
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A replica of {{ $labels.instance }} is more than 30 seconds behind."
+
+      - alert: VigilWritesLost
+        expr: vigil_kept_tail_bytes > 0 and (changes(vigil_kept_tail_bytes[1h]) > 0 or redis_uptime_in_seconds < 3600)
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} was demoted and saved writes that the new primary may lack. See vigil_kept_tail in INFO."
+
+      - alert: VigilNoVoterMajority
+        expr: vigil_unavailable_seconds > 10
+        labels: {severity: critical}
+        annotations:
+          summary: "The strongly consistent primary {{ $labels.instance }} is not serving."
+
+      - alert: VigilVoterOffline
+        expr: vigil_voters_online < vigil_voters
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A voter of {{ $labels.instance }} is offline."
+
+      - alert: VigilClusterDown
+        expr: redis_cluster_state == 0 or redis_cluster_slots_ok < 16384
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} sees slots that are not served."
+
+      - alert: VigilPersistenceFailing
+        expr: redis_rdb_last_bgsave_status == 0 or redis_aof_last_write_status == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot write its snapshot or AOF."
+
+      - alert: VigilMemoryNearLimit
+        expr: redis_memory_used_bytes / vigil_maxmemory_effective > 0.9 and on (job, instance) redis_instance_info{maxmemory_policy="noeviction"}
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} uses over 90% of its memory and does not evict."
+
+      - alert: VigilRejectedConnections
+        expr: increase(redis_rejected_connections_total[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is rejecting connections."

@@ -1,0 +1,162 @@
+// Drives the console of a running `vigil up`. Usage: console.js SCENARIO URL FIRST-PORT SCREENSHOT-DIRECTORY
+const assert = require("node:assert/strict");
+const { execFileSync, execSync, spawn } = require("node:child_process");
+const { chromium } = require("playwright-core");
+
+const [scenario, url, firstPort, screenshots] = process.argv.slice(2);
+const first = Number(firstPort);
+const sentinel = first + 20000;
+const PASSWORD = "secret-password";
+const MARKUP = "<img/src=x/onerror=alert(1)>é,&";
+const WIDE = { width: 1360, height: 760 };
+const children = [];
+process.env.REDISCLI_AUTH = PASSWORD;
+
+const cli = (port, ...words) => execFileSync("redis-cli", ["-p", port, ...words], { encoding: "utf8" }).trim();
+const ok = (port, ...words) => assert.equal(cli(port, ...words), "OK");
+const pid = (port) => Number(cli(port, "info", "server").match(/process_id:(\d+)/)[1]);
+const background = (program, ...words) => children.push(spawn(program, words, { stdio: "ignore" }));
+const write = (port) => background("redis-cli", "-p", port, "-r", "-1", "-i", "0.002", "rpush", "secret-key", "secret-value");
+const see = (page, selector, hasText, index = 0) => page.locator(selector, { hasText }).nth(index).waitFor();
+const openNode = (page, port) => page.goto(`http://127.0.0.1:${port + 3100}/`);
+
+async function polls(page, count) {
+  for (let i = 0; i < count; i++) await page.waitForResponse(/status/);
+}
+
+async function capture(page, name, colorScheme = "light", viewport = WIDE) {
+  await page.emulateMedia({ colorScheme });
+  await page.setViewportSize(viewport);
+  await page.screenshot({ path: `${screenshots}/${name}.png`, fullPage: true });
+  assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), `${name} overflows`);
+}
+
+async function seeSteps(page, labels) {
+  await see(page, "details li b", labels.at(-1));
+  const shown = await page.locator("details[open] li b").allTextContents();
+  assert.match(shown.join(), new RegExp(labels.join(".*")));
+}
+
+async function group(page) {
+  ok(first + 1, "config", "set", "replica-priority", "10");
+  await see(page, ".badge", "Ready to fail over");
+  await see(page, ".node.replica", "lag", 1);
+  write(first);
+  await polls(page, 8);
+  await see(page, "#charts strong", /\d/, 3);
+  process.kill(pid(first), "SIGKILL");
+  await see(page, ".node.primary", `:${first + 1}`);
+  write(first + 1);
+  await see(page, ".node.bad", `:${first}`);
+  await capture(page, "failover-dark", "dark");
+  await see(page, ".badge", "6 of 6 nodes up");
+  await polls(page, 8);
+  await capture(page, "group");
+  await capture(page, "narrow", "light", { width: 360, height: 700 });
+
+  // Every Sentinel shows the whole timeline, whichever of them led.
+  for (const index of [2, 1, 0]) {
+    await openNode(page, first + 100 + index);
+    await seeSteps(page, ["Last reply", "SDOWN", "ODOWN", "Vote", "Vote", "Promoted", "Reconfigured", "Finished"]);
+    await see(page, ".reason", `:${first + 2} had a less preferred priority, 100`);
+  }
+  await chainedSync(page);
+
+  ok(sentinel, "sentinel", "monitor", MARKUP, "127.0.0.1", first + 7, "2");
+  await page.selectOption("#groups", MARKUP);
+  await see(page, "#problems", "NOQUORUM");
+  assert.equal(await page.title(), `${MARKUP} · Vigil`);
+
+  await openNode(page, first + 2);
+  await see(page, ".node.sentinel", "id ", 2);
+  const frozen = pid(first + 2);
+  process.kill(frozen, "SIGSTOP");
+  try {
+    await see(page, "#offline", "not answering");
+    await capture(page, "offline");
+  } finally {
+    process.kill(frozen, "SIGCONT");
+  }
+  await page.locator("#offline").waitFor({ state: "hidden" });
+}
+
+async function chainedSync(page) {
+  cli(first + 1, "eval", "for i = 1, 500 do redis.call('set', 'secret' .. i, i) end", "0");
+  ok(first + 2, "config", "set", "rdb-key-save-delay", "20000");
+  const source = ["--replicaof", "127.0.0.1", first + 2, "--masterauth", PASSWORD, "--replica-announce-ip", MARKUP];
+  background("redis-server", "--bind", "127.0.0.1", "--port", first + 6, ...source);
+  await see(page, ".transfer", `Full sync to ${MARKUP}`);
+  await see(page, ".transfer", /snapshot at \d+ of 501 keys/);
+  await see(page, ".tree li li .node", MARKUP);
+  assert.equal(await page.locator("main img").count(), 0);
+  await capture(page, "sync");
+  ok(first + 2, "config", "set", "rdb-key-save-delay", "0");
+}
+
+async function strong(page) {
+  await see(page, ".badge", "3 of 3 voters");
+  await see(page, ".badge", "Ready to fail over");
+  await see(page, ".node", "voter", 2);
+  process.kill(pid(first), "SIGKILL");
+  await seeSteps(page, ["Last reply", "ODOWN", "Replica chosen", "Promoted", "Finished"]);
+  await see(page, ".reason", "strong mode");
+  await capture(page, "strong", "dark");
+}
+
+async function cluster(page) {
+  await see(page, "#topology", "16384 of 16384 slots served");
+  await openNode(page, first + 3);
+  await see(page, ".node.good", "this node");
+  const primary = Number(cli(first + 3, "role").split("\n")[2]);
+  assert.equal(primary, first);
+  await page.locator("#problems").waitFor({ state: "hidden" });
+  process.kill(pid(primary), "SIGKILL");
+  await seeSteps(page, ["Last reply", "FAIL", "Election", "Vote", "Vote", "Promoted"]);
+  ok(first + 3, "set", "secret-key{b}", "secret-value");
+  ok(first + 3, "cluster", "migrateslots", "slotsrange", "3000", "3999", "node", cli(first + 1, "cluster", "myid"));
+  await see(page, ".transfer", /Slots 3000-3999.*success.*sent/);
+  await capture(page, "cluster", "dark");
+  await hundredNodes(page);
+}
+
+/** Checks the layout only: one real shard is repeated. */
+async function hundredNodes(page) {
+  const status = await (await fetch(`${url}console/status`)).json();
+  const [primary, replica] = ["primary", "replica"].map((role) => status.nodes.find((node) => node.role === role && node.state === "up"));
+  status.nodes = Array.from({ length: 50 }, (_, i) => [
+    { ...primary, id: `p${i}`, address: `10.20.100.${i}:6379`, slots: [[i * 328, Math.min(16383, i * 328 + 327)]] },
+    { ...replica, id: `r${i}`, address: `10.20.101.${i}:6379`, parent: `p${i}`, self: false, state: i === 7 ? "down" : "up" },
+  ]).flat();
+  await page.route(/status/, (route) => route.fulfill({ json: status }));
+  await see(page, ".node", "10.20.", 99);
+  await capture(page, "hundred");
+  await capture(page, "hundred-narrow", "light", { width: 360, height: 700 });
+}
+
+async function main() {
+  const browser = await chromium.launch({
+    executablePath: execSync("command -v chromium", { encoding: "utf8" }).trim(),
+    args: ["--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync"],
+  });
+  const page = await browser.newPage({ viewport: WIDE });
+  const faults = [];
+  page.on("pageerror", (error) => faults.push(error.stack));
+  page.on("console", (message) => /Content.Security|Trusted|404/.test(message.text()) && faults.push(message.text()));
+  page.on("request", (request) => new URL(request.url()).hostname !== "127.0.0.1" && faults.push(request.url()));
+  try {
+    assert.match((await page.goto(url)).headers()["content-security-policy"], /^default-src 'none'/);
+    await { group, strong, cluster }[scenario](page);
+    for (const base of [url, `http://127.0.0.1:${first + 3101}/`]) {
+      for (const path of ["console/status", "metrics"]) assert.doesNotMatch(await (await fetch(base + path)).text(), /secret/);
+    }
+    assert.deepEqual(faults, []);
+  } catch (error) {
+    console.error(new Set(faults), await page.innerText("body"));
+    throw error;
+  } finally {
+    children.forEach((child) => child.kill());
+    await browser.close();
+  }
+}
+
+main();
