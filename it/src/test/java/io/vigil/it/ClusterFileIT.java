@@ -71,4 +71,15 @@ class ClusterFileIT {
       assertThat(stock.call("CLUSTER", "INFO")).contains("cluster_current_epoch:6");
     }
   }
+
+  @Test
+  void theFileOfARunningRedisIsRefused() throws Exception {
+    Path file = folder.resolve("nodes.conf");
+    try (DataNode stock = DataNode.stock(folder, options(file));
+        DataNode ours = DataNode.oursThatFails(folder, options(file))) {
+      ours.awaitOutput("is already used by a different Redis Cluster node");
+      assertThat(ours.process().waitFor()).isEqualTo(1);
+      assertThat(Files.readString(file)).contains(":" + stock.port() + "@");
+    }
+  }
 }

@@ -48,9 +48,7 @@ final class ConfigFiles {
       overwrite(file, content);
       return;
     }
-    try (FileChannel directory = FileChannel.open(file.getParent(), READ)) {
-      directory.force(true);
-    }
+    DirectorySync.sync(file.getParent());
   }
 
   /** A prediction from permissions and free space; writes nothing. */

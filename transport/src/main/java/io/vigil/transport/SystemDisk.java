@@ -143,6 +143,11 @@ public final class SystemDisk implements Disk, Closeable {
   }
 
   @Override
+  public boolean isLockedByRedis(String path) throws IOException {
+    return Flock.isHeld(path(path));
+  }
+
+  @Override
   public void delete(String path) throws IOException {
     try {
       Files.deleteIfExists(path(path));
@@ -154,7 +159,7 @@ public final class SystemDisk implements Disk, Closeable {
   @Override
   public void createDirectory(String path) throws IOException {
     try {
-      Files.createDirectory(path(path));
+      DirectorySync.sync(Files.createDirectory(path(path)).toAbsolutePath().getParent());
     } catch (FileAlreadyExistsException e) {
       if (!Files.isDirectory(path(path))) {
         throw new IOException("File exists", e);
@@ -180,11 +185,8 @@ public final class SystemDisk implements Disk, Closeable {
 
   @Override
   public void syncDirectory(String directory) throws IOException {
-    if (!Platform.POSIX) {
-      return; // Windows cannot open a directory as a file.
-    }
-    try (FileChannel channel = FileChannel.open(path(directory), StandardOpenOption.READ)) {
-      channel.force(true);
+    try {
+      DirectorySync.sync(path(directory));
     } catch (IOException e) {
       throw SystemErrors.plain(e);
     }

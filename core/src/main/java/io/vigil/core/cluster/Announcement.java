@@ -54,19 +54,22 @@ final class Announcement {
   NodeAddress address() {
     boolean tls = settings.tlsCluster.get();
     int port = tls ? settings.tlsPort.getInt() : settings.port.getInt();
-    int plainPort = tls ? settings.port.getInt() : 0;
+    int otherPort = tls ? settings.port.getInt() : settings.tlsPort.getInt();
     int busPort = busPort();
     int announcedPort = settings.clusterAnnouncePort.getInt();
     if (tls && settings.clusterAnnounceTlsPort.getInt() != 0) {
       port = settings.clusterAnnounceTlsPort.getInt();
-      plainPort = announcedPort;
+      otherPort = announcedPort;
     } else if (announcedPort != 0) {
       port = announcedPort;
+    }
+    if (!tls && settings.clusterAnnounceTlsPort.getInt() != 0) {
+      otherPort = settings.clusterAnnounceTlsPort.getInt();
     }
     if (settings.clusterAnnounceBusPort.getInt() != 0) {
       busPort = settings.clusterAnnounceBusPort.getInt();
     }
-    return new NodeAddress(orEmpty(settings.clusterAnnounceIp.orNull()), port, plainPort, busPort);
+    return new NodeAddress(orEmpty(settings.clusterAnnounceIp.orNull()), port, otherPort, busPort);
   }
 
   /** The port that this node's bus listens on. */

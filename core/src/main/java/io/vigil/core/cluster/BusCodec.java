@@ -28,8 +28,8 @@ import java.util.List;
  *      0  "RCmb"  length:4  version:2  port:2  type:2  count:2
  *     16  currentEpoch:8  configEpoch:8  offset:8  sender:40
  *     80  slots:2048 (a bit each, the lowest first)  primary:40  host:46
- *   2214  extensions:2  -:30  plainPort:2  busPort:2  flags:2  state:1  marks:3
- *   2256  ping, pong, meet:  count times {id:40 ping:4 pong:4 host:46 port:2 busPort:2 flags:2 plainPort:2 -:2}
+ *   2214  extensions:2  -:30  otherPort:2  busPort:2  flags:2  state:1  marks:3
+ *   2256  ping, pong, meet:  count times {id:40 ping:4 pong:4 host:46 port:2 busPort:2 flags:2 otherPort:2 -:2}
  *                            extensions times {length:4 type:2 -:2 data, to a multiple of 8}
  *         fail:  id:40       publish:  channel length:4  message length:4  channel  message
  *         update:  configEpoch:8  id:40  slots:2048
@@ -79,7 +79,7 @@ final class BusCodec {
     putText(out, header.primary() == null ? "" : header.primary(), ClusterNode.ID_LENGTH);
     putText(out, header.address().host(), HOST_BYTES);
     out.position(EXTENSIONS_AT + 32);
-    out.putShort((short) header.address().plainPort());
+    out.putShort((short) header.address().otherPort());
     out.putShort((short) header.address().busPort());
     out.putShort((short) header.flags());
     out.put((byte) (header.failing() ? 1 : 0)).put((byte) header.marks());
@@ -127,7 +127,7 @@ final class BusCodec {
     out.putInt((int) rumour.pingSentSeconds()).putInt((int) rumour.pongReceivedSeconds());
     putText(out, address.host(), HOST_BYTES);
     out.putShort((short) address.port()).putShort((short) address.busPort());
-    out.putShort((short) rumour.flags()).putShort((short) address.plainPort()).putShort((short) 0);
+    out.putShort((short) rumour.flags()).putShort((short) address.otherPort()).putShort((short) 0);
   }
 
   /** The text in {@code length} bytes, the rest of them zero. */
@@ -333,9 +333,9 @@ final class BusCodec {
     int port = in.getShort() & 0xffff;
     int busPort = in.getShort() & 0xffff;
     int flags = in.getShort() & 0xffff;
-    int plainPort = in.getShort() & 0xffff;
+    int otherPort = in.getShort() & 0xffff;
     in.getShort();
-    NodeAddress address = new NodeAddress(host, port, plainPort, busPort);
+    NodeAddress address = new NodeAddress(host, port, otherPort, busPort);
     return new Rumour(id, pingSent, pongReceived, address, flags);
   }
 

@@ -329,9 +329,9 @@ public final class Cluster {
     }
   }
 
-  /** True where the cluster speaks TLS and this client does not. */
-  boolean isPlain(Session session) {
-    return settings.tlsCluster.get() && !session.connection().isEncrypted();
+  /** True if only one of the cluster and this client uses TLS. */
+  boolean usesOtherTransport(Session session) {
+    return settings.tlsCluster.get() != session.connection().isEncrypted();
   }
 
   // ---- time
@@ -814,6 +814,6 @@ public final class Cluster {
   }
 
   NodesText nodesText() {
-    return new NodesText(map, nowMs(), env.clock().wallMs());
+    return new NodesText(map, nowMs(), env.clock().wallMs(), settings.tlsCluster.get());
   }
 }

@@ -158,7 +158,7 @@ public final class ClusterCommands {
   }
 
   private ClusterReplies replies(Invocation in) {
-    return new ClusterReplies(cluster, in.reply(), cluster.isPlain(in.session()));
+    return new ClusterReplies(cluster, in.reply(), cluster.usesOtherTransport(in.session()));
   }
 
   // ---- looking at the cluster
@@ -181,7 +181,10 @@ public final class ClusterCommands {
                 in ->
                     in.reply()
                         .verbatim(
-                            "txt", cluster.nodesText().forClient(cluster.isPlain(in.session())))));
+                            "txt",
+                            cluster
+                                .nodesText()
+                                .forClient(cluster.usesOtherTransport(in.session())))));
   }
 
   private CommandSpec slots() {
@@ -248,7 +251,7 @@ public final class ClusterCommands {
     NodesText text = cluster.nodesText();
     in.reply().array(node.replicas.size());
     for (ClusterNode replica : node.replicas) {
-      in.reply().bulk(text.line(replica, cluster.isPlain(in.session())));
+      in.reply().bulk(text.line(replica, cluster.usesOtherTransport(in.session())));
     }
   }
 

@@ -15,12 +15,12 @@ final class ClusterReplies {
   private final ReplyWriter reply;
 
   /** True where the client has no use for ports with TLS. */
-  private final boolean plain;
+  private final boolean otherTransport;
 
-  ClusterReplies(Cluster cluster, ReplyWriter reply, boolean plain) {
+  ClusterReplies(Cluster cluster, ReplyWriter reply, boolean otherTransport) {
     this.cluster = cluster;
     this.reply = reply;
-    this.plain = plain;
+    this.otherTransport = otherTransport;
   }
 
   /** The host that clients are told, by {@code cluster-preferred-endpoint-type}. */
@@ -72,7 +72,7 @@ final class ClusterReplies {
     } else {
       reply.bulk(endpoint(cluster, node));
     }
-    reply.integer(node.address.portFor(plain));
+    reply.integer(node.address.portFor(otherTransport));
     reply.bulk(node.id);
     boolean host = !preferred.equals("ip");
     boolean hostname = !preferred.equals("hostname") && !node.hostname.isEmpty();
@@ -130,8 +130,8 @@ final class ClusterReplies {
 
   private void member(ClusterNode node) {
     boolean tls = cluster.settings.tlsCluster.get();
-    int plainPort = tls ? node.address.plainPort() : node.address.port();
-    int tlsPort = tls ? node.address.port() : 0;
+    int plainPort = tls ? node.address.otherPort() : node.address.port();
+    int tlsPort = tls ? node.address.port() : node.address.otherPort();
     boolean named = !node.hostname.isEmpty();
     reply.map(6 + (plainPort != 0 ? 1 : 0) + (tlsPort != 0 ? 1 : 0) + (named ? 1 : 0));
     field("id", node.id);

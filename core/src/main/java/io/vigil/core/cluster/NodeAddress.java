@@ -5,10 +5,10 @@ package io.vigil.core.cluster;
  *
  * @param host a numeric address; empty where it is not known
  * @param port for clients: that with TLS in a cluster that is encrypted
- * @param plainPort for clients without TLS, where {@code port} is with it; else 0
+ * @param otherPort the plain port if {@code port} uses TLS, else the TLS port; 0 for none
  * @param busPort for other nodes
  */
-record NodeAddress(String host, int port, int plainPort, int busPort) {
+record NodeAddress(String host, int port, int otherPort, int busPort) {
   static final int MOST_PORT = 65_535;
 
   static final NodeAddress NONE = new NodeAddress("", 0, 0, 0);
@@ -16,9 +16,9 @@ record NodeAddress(String host, int port, int plainPort, int busPort) {
   /** The bus listens so far above the port for clients, unless told otherwise. */
   static final int BUS_OFFSET = 10_000;
 
-  /** The port to tell a client of, which may be one without TLS. */
-  int portFor(boolean plain) {
-    return plain && plainPort != 0 ? plainPort : port;
+  /** The port for a client, whose transport (TLS or plain) may differ from the cluster's. */
+  int portFor(boolean otherTransport) {
+    return otherTransport && otherPort != 0 ? otherPort : port;
   }
 
   /** The host of {@code ip:port} or {@code [ipv6]:port}. */
@@ -28,6 +28,6 @@ record NodeAddress(String host, int port, int plainPort, int busPort) {
   }
 
   NodeAddress withHost(String other) {
-    return new NodeAddress(other, port, plainPort, busPort);
+    return new NodeAddress(other, port, otherPort, busPort);
   }
 }

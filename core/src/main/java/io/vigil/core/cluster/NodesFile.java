@@ -52,8 +52,6 @@ final class NodesFile {
               + path
               + " is already used by a different Redis Cluster node. Please make sure that"
               + " different nodes use different cluster configuration files. ("
-              + path
-              + ".lock: "
               + e.getMessage()
               + ")",
           e);
@@ -66,11 +64,14 @@ final class NodesFile {
   }
 
   private void lock(Disk disk) throws IOException {
+    if (disk.isLockedByRedis(path)) {
+      throw new IOException("locked by another process");
+    }
     try {
       disk.lock(path + ".lock");
     } catch (IOException e) {
       if (disk.exists(path + ".lock") || !disk.exists(path)) {
-        throw e;
+        throw new IOException(path + ".lock: " + e.getMessage(), e);
       }
       // The directory is read-only, so the file is saved in place and can carry the lock itself.
       disk.lock(path);

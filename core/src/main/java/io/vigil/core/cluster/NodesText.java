@@ -24,10 +24,13 @@ import java.util.List;
 final class NodesText {
   private static final String SHARD_ID = "shard-id=";
   private static final String HUMAN_NAME = "nodename=";
+  private static final String TCP_PORT = "tcp-port=";
+  private static final String TLS_PORT = "tls-port=";
   private static final String LEFTOVERS = "leftovers";
 
   private final ClusterMap map;
   private final long nowMs;
+  private final boolean tlsCluster;
 
   /** Wall time minus monotonic time: nodes are shown times of the Unix epoch. */
   private final long toWallMs;
@@ -36,7 +39,8 @@ final class NodesText {
    * @param nowMs monotonic
    * @param wallMs the same moment on the wall clock
    */
-  NodesText(ClusterMap map, long nowMs, long wallMs) {
+  NodesText(ClusterMap map, long nowMs, long wallMs, boolean tlsCluster) {
+    this.tlsCluster = tlsCluster;
     this.map = map;
     this.nowMs = nowMs;
     this.toWallMs = wallMs - nowMs;
@@ -44,11 +48,11 @@ final class NodesText {
 
   // ---- writing
 
-  /** Every node's line, for a client; {@code plain} where it has no use for ports with TLS. */
-  String forClient(boolean plain) {
+  /** Every node's line, for a client; see {@link NodeAddress#portFor}. */
+  String forClient(boolean otherTransport) {
     StringBuilder text = new StringBuilder();
     for (ClusterNode node : map.nodes()) {
-      text.append(line(node, plain)).append('\n');
+      text.append(line(node, otherTransport)).append('\n');
     }
     return text.toString();
   }
@@ -83,10 +87,10 @@ final class NodesText {
   }
 
   /** A node's line, for a client. */
-  String line(ClusterNode node, boolean plain) {
+  String line(ClusterNode node, boolean otherTransport) {
     StringBuilder text = new StringBuilder();
     String hostname = node.hostname.isEmpty() ? "" : "," + node.hostname;
-    write(text, node, endpoint(node.address, plain) + hostname, node.flags);
+    write(text, node, endpoint(node.address, otherTransport) + hostname, node.flags);
     return text.toString();
   }
 
@@ -95,16 +99,18 @@ final class NodesText {
     return name.chars().allMatch(c -> c > ' ' && c != 0x7f && ",\"'\\".indexOf(c) < 0);
   }
 
-  private static String extras(ClusterNode node) {
+  private String extras(ClusterNode node) {
     String shard = node.shardId.isEmpty() ? "" : "," + SHARD_ID + node.shardId;
     boolean named = !node.humanName.isEmpty() && isWord(node.humanName);
     String name = named ? "," + HUMAN_NAME + node.humanName : "";
-    boolean any = !node.hostname.isEmpty() || !shard.isEmpty() || !name.isEmpty();
-    return any ? "," + node.hostname + name + shard : "";
+    int otherPort = node.lastKnownAddress().otherPort();
+    String port = otherPort == 0 ? "" : "," + (tlsCluster ? TCP_PORT : TLS_PORT) + otherPort;
+    String extras = node.hostname + name + port + shard;
+    return extras.isEmpty() ? "" : "," + extras;
   }
 
-  private static String endpoint(NodeAddress address, boolean plain) {
-    return address.host() + ":" + address.portFor(plain) + "@" + address.busPort();
+  private static String endpoint(NodeAddress address, boolean otherTransport) {
+    return address.host() + ":" + address.portFor(otherTransport) + "@" + address.busPort();
   }
 
   private void write(StringBuilder text, ClusterNode node, String endpoint, int flags) {
@@ -263,7 +269,7 @@ final class NodesText {
     return node;
   }
 
-  private static void readAddress(ClusterNode node, String word) throws Damaged {
+  private void readAddress(ClusterNode node, String word) throws Damaged {
     String[] parts = word.split(",", -1);
     int colon = parts[0].lastIndexOf(':');
     if (colon < 0) {
@@ -284,6 +290,14 @@ final class NodesText {
         node.shardId = parts[i].substring(SHARD_ID.length());
       } else if (parts[i].startsWith(HUMAN_NAME)) {
         node.humanName = parts[i].substring(HUMAN_NAME.length());
+      } else if (parts[i].startsWith(TCP_PORT) || parts[i].startsWith(TLS_PORT)) {
+        // Redis saves the plain port first even in a TLS cluster.
+        int named = number(parts[i].substring(TLS_PORT.length()), NodeAddress.MOST_PORT, word);
+        String host = node.address.host();
+        node.address =
+            named != 0 && parts[i].startsWith(TLS_PORT) == tlsCluster
+                ? new NodeAddress(host, named, port, busPort)
+                : new NodeAddress(host, port, named, busPort);
       }
     }
   }

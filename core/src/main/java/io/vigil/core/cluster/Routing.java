@@ -267,7 +267,7 @@ public final class Routing {
             + " "
             + ClusterReplies.endpoint(cluster, node)
             + ":"
-            + node.address.portFor(cluster.isPlain(session)));
+            + node.address.portFor(cluster.usesOtherTransport(session)));
   }
 
   /**

@@ -76,10 +76,15 @@ public interface Disk {
    */
   default void lock(String path) throws IOException {}
 
+  /** True if a Redis process holds its kind of lock on this file. */
+  default boolean isLockedByRedis(String path) throws IOException {
+    return false;
+  }
+
   /** Removes a file; no error when there is none. */
   void delete(String path) throws IOException;
 
-  /** Makes a directory; no error when there is one. Its parent must exist. */
+  /** Makes a directory durably; no error when there is one. Its parent must exist. */
   void createDirectory(String path) throws IOException;
 
   /** Names, not paths, of the entries of a directory, sorted. */

@@ -138,7 +138,7 @@ public final class BusTarget implements FuzzTarget {
     server.assertNoUnexpectedFailure();
     String saved = new String(disk.bytes("nodes.conf"), ISO_8859_1);
     try {
-      new NodesText(new ClusterMap(), 0, 0).read(saved);
+      new NodesText(new ClusterMap(), 0, 0, false).read(saved);
     } catch (NodesText.Damaged e) {
       throw new AssertionError("Cannot read back\n" + saved, e);
     }

@@ -17,11 +17,11 @@ final class NodesTextTest {
   private final ClusterMap map = new ClusterMap();
 
   private void read(String text) throws Damaged {
-    new NodesText(map, 1000, 5000).read(text);
+    new NodesText(map, 1000, 5000, false).read(text);
   }
 
   private String written() {
-    return new NodesText(map, 1000, 5000).forFile();
+    return new NodesText(map, 1000, 5000, false).forFile();
   }
 
   /** Lines without what a new process cannot know: times and links; replicas name nodes early. */
@@ -72,12 +72,12 @@ final class NodesTextTest {
     assertThat(replica.humanName).isEqualTo("m");
     assertThat(replica.primary).isSameAs(map.myself());
     ClusterMap again = new ClusterMap();
-    new NodesText(again, 1000, 5000).read(written());
-    assertThat(new NodesText(again, 1000, 5000).forFile()).isEqualTo(written());
+    new NodesText(again, 1000, 5000, false).read(written());
+    assertThat(new NodesText(again, 1000, 5000, false).forFile()).isEqualTo(written());
   }
 
   private void refused(String text, String... says) {
-    assertThatThrownBy(() -> new NodesText(new ClusterMap(), 0, 0).read(text))
+    assertThatThrownBy(() -> new NodesText(new ClusterMap(), 0, 0, false).read(text))
         .isInstanceOf(Damaged.class)
         .hasMessageContainingAll(says);
   }
@@ -107,7 +107,7 @@ final class NodesTextTest {
     String file = Resource.text("/cluster/nodes-moving.conf");
     for (int end = 0; end < file.length(); end++) {
       try {
-        new NodesText(new ClusterMap(), 0, 0).read(file.substring(0, end));
+        new NodesText(new ClusterMap(), 0, 0, false).read(file.substring(0, end));
       } catch (Damaged damaged) {
         assertThat(damaged.getMessage()).isNotEmpty();
       }
@@ -124,5 +124,20 @@ final class NodesTextTest {
     }
     map.myself().humanName = "node-1";
     assertThat(written()).contains("@17000,,nodename=node-1 myself");
+  }
+
+  @Test
+  void bothPortsOfARedisFileSurviveSaving() throws Exception {
+    for (boolean tls : new boolean[] {false, true}) {
+      String file =
+          "a".repeat(40) + " 10.0.0.1:7000@17000,,tls-port=8000 myself,master - 0 0 1 connected";
+      for (int restarts = 0; restarts < 2; restarts++) {
+        NodesText nodes = new NodesText(new ClusterMap(), 0, 0, tls);
+        nodes.read(file);
+        assertThat(nodes.forClient(tls)).as("plain client").contains(":7000@");
+        assertThat(nodes.forClient(!tls)).as("TLS client").contains(":8000@");
+        file = nodes.forFile();
+      }
+    }
   }
 }
