@@ -5,15 +5,20 @@ public final class Version {
   /** Our own version: {@code vigil_version} of INFO. */
   public static final String VIGIL = "0.1.0";
 
-  /** The release that clients and peers see in {@code redis_version} of INFO and in HELLO. */
+  /** The release that INFO and HELLO report by default; see {@link RedisVersion}. */
   public static final String REDIS = "7.2.4";
 
   private Version() {}
 
   /** {@link #REDIS} as one number, a byte for each part: 0x070204 for 7.2.4. */
   public static int redisNumber() {
+    return number(REDIS);
+  }
+
+  /** Any version in the form of {@link #redisNumber}. */
+  public static int number(String version) {
     int number = 0;
-    for (String part : REDIS.split("\\.")) {
+    for (String part : version.split("\\.")) {
       number = number << 8 | Integer.parseInt(part);
     }
     return number;

@@ -1,12 +1,14 @@
 package io.vigil.core.keyspace;
 
+import io.vigil.core.base.Ascii;
+import io.vigil.core.base.RedisVersion;
 import io.vigil.core.base.Sha1;
 import io.vigil.core.base.StreamId;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The digest of data that DEBUG DIGEST prints, bit for bit as Redis 7.0 computes it, so that a data
- * set can be compared with one of a Redis. Two ways to add bytes to a digest of 20 bytes:
+ * The digest of data that DEBUG DIGEST prints, bit for bit as Redis 7.0 or 8.8 computes it, so that
+ * a data set can be compared with one of a Redis. Two ways to add bytes to a digest of 20 bytes:
  *
  * <pre>
  *   combine   digest = digest xor SHA1(bytes)              order does not matter
@@ -87,13 +89,15 @@ final class Digest {
                   });
       case ZSET -> {
         Item text = new Item();
+        RedisVersion version = database.contents().keyspace.settings().redisVersion;
         database
             .zsets()
             .forEach(
                 record,
                 (member, score) -> {
                   pairItem(digest, member);
-                  pairItem(digest, ZsetText.score(score, text));
+                  byte[] digits = Ascii.bytes(version.digestText(score));
+                  pairItem(digest, text.text(digits, 0, digits.length));
                 });
       }
       case HASH ->

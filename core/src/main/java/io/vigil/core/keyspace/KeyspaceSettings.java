@@ -1,5 +1,7 @@
 package io.vigil.core.keyspace;
 
+import io.vigil.core.base.RedisVersion;
+
 /** The settings that the keyspace reads; whoever owns the configuration keeps them current. */
 public final class KeyspaceSettings {
   /** False when due keys are deleted only where they are looked at: DEBUG SET-ACTIVE-EXPIRE. */
@@ -37,6 +39,9 @@ public final class KeyspaceSettings {
 
   /** And at least so many bytes, likewise. */
   public long moveFloorBytes = Long.MAX_VALUE;
+
+  /** {@code vigil-redis-version}. */
+  public RedisVersion redisVersion = RedisVersion.V7;
 
   /** {@code lfu-log-factor}. */
   public int lfuLogFactor = 10;

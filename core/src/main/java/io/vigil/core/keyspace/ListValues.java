@@ -84,6 +84,16 @@ public final class ListValues extends CollectionValues {
     return list(record).nodeCount();
   }
 
+  /** True of a list that never outgrew one node, or has shrunk to half of one. */
+  public boolean fitsListpack(long record) {
+    if (!isBig(record)) {
+      return true;
+    }
+    Quicklist list = list(record);
+    return list.nodeCount() == 1
+        && settings().lists.admits(2 * (int) count(record) - 1, 2 * list.unpackedBytes());
+  }
+
   /** What DEBUG OBJECT tells of a list. */
   public record Nodes(long count, boolean packed, long unpackedBytes) {}
 

@@ -656,11 +656,8 @@ public final class Stream extends Structure {
   }
 
   /** True when an entry with an ID of at least this one has been deleted, as far as is known. */
-  public boolean hasGapsFrom(StreamId id) {
-    return length > 0
-        && !maxDeletedId.isZero()
-        && firstId.compareTo(maxDeletedId) <= 0
-        && id.compareTo(maxDeletedId) <= 0;
+  private boolean hasGapsFrom(StreamId id) {
+    return length > 0 && !maxDeletedId.isZero() && id.compareTo(maxDeletedId) <= 0;
   }
 
   /**
@@ -675,7 +672,7 @@ public final class Stream extends Structure {
     if (order == 0 || length == 0 && order < 0) {
       return entriesAdded;
     }
-    if (order > 0) {
+    if (order > 0 || !id.isZero() && id.compareTo(maxDeletedId) < 0) {
       return StreamGroup.UNKNOWN;
     }
     if (maxDeletedId.isZero() || maxDeletedId.compareTo(firstId) < 0) {
@@ -687,15 +684,22 @@ public final class Stream extends Structure {
     return StreamGroup.UNKNOWN;
   }
 
+  /** True when a group's read count is known, and nothing ahead of it was deleted or trimmed. */
+  public boolean hasExactCount(StreamGroup group) {
+    return group.entriesRead() != StreamGroup.UNKNOWN
+        && group.lastId().compareTo(firstId) >= 0
+        && !hasGapsFrom(group.lastId());
+  }
+
   /** How many entries a group has yet to read, if that can be told. */
   public OptionalLong lag(StreamGroup group) {
-    if (entriesAdded == 0) {
+    if (entriesAdded == 0 || length == 0) {
       return OptionalLong.of(0);
     }
-    long read =
-        group.entriesRead() != StreamGroup.UNKNOWN && !hasGapsFrom(group.lastId())
-            ? group.entriesRead()
-            : entriesUpTo(group.lastId());
+    if (group.lastId().compareTo(firstId) < 0 && maxDeletedId.compareTo(firstId) < 0) {
+      return OptionalLong.of(length);
+    }
+    long read = hasExactCount(group) ? group.entriesRead() : entriesUpTo(group.lastId());
     return read == StreamGroup.UNKNOWN
         ? OptionalLong.empty()
         : OptionalLong.of(entriesAdded - read);

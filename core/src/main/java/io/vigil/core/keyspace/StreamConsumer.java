@@ -44,7 +44,7 @@ public final class StreamConsumer {
     return name;
   }
 
-  /** When it last asked for entries and there were any, in milliseconds since 1970. */
+  /** When it last asked for entries, in milliseconds since 1970. */
   public long seenAtMs() {
     return seenAtMs;
   }

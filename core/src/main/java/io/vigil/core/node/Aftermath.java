@@ -87,7 +87,7 @@ final class Aftermath implements AfterCommand {
     }
   }
 
-  /** A script remembers the keys that it has declared, once it reads, whichever it reads. */
+  /** The keys of a script are tracked as it calls commands. */
   private static boolean isAboutScript(DataInvocation invocation) {
     return invocation.session() != invocation.client()
         || invocation.spec().group() == CommandGroup.SCRIPTING;

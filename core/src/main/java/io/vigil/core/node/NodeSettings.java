@@ -101,6 +101,7 @@ final class NodeSettings {
     follow(registry, this::applyClients, ClientSettings.NAMES);
     registry.onChange("maxclients", () -> applyMostClients(host));
     follow(registry, this::applyData, DATA);
+    registry.afterChange("vigil-redis-version", this::applyThresholds);
     follow(registry, this::applyReplication, REPLICATION);
     follow(registry, this::applyMemoryLimit, new String[] {"maxmemory"});
     applyClients();
@@ -195,6 +196,8 @@ final class NodeSettings {
   }
 
   private void applyThresholds() {
+    keyspace.settings().redisVersion = settings.redisVersion();
+    settings.setMaxListpackEntries.defaultTo(settings.redisVersion().setMaxListpackEntries());
     keyspace.settings().hashMaxListpackEntries = settings.hashMaxListpackEntries.get();
     keyspace.settings().hashMaxListpackValue = settings.hashMaxListpackValue.get();
     keyspace.settings().setMaxIntsetEntries = settings.setMaxIntsetEntries.get();

@@ -456,7 +456,7 @@ public final class ReplicationCommands {
         .group(CommandGroup.GENERIC)
         .since("3.0.0")
         .arity(3)
-        .flags(NOSCRIPT, BARRIER)
+        .flags(BARRIER)
         .categories(AclCategory.CONNECTION)
         .arguments(arg("numreplicas", INTEGER), arg("timeout", INTEGER))
         .tips("request_policy:all_shards", "response_policy:agg_min")
@@ -501,7 +501,7 @@ public final class ReplicationCommands {
   }
 
   private void waitFor(Invocation in, long timeoutMs, WaitingClients.Goal goal) {
-    if (goal.isReached() || in.session().inTransaction()) {
+    if (goal.isReached() || !in.mayBlock()) {
       goal.answer(in.reply());
     } else {
       primary.waiting().add(in.session(), goal, timeoutMs);
@@ -513,7 +513,7 @@ public final class ReplicationCommands {
         .group(CommandGroup.GENERIC)
         .since("7.2.0")
         .arity(4)
-        .flags(NOSCRIPT, BARRIER)
+        .flags(BARRIER)
         .categories(AclCategory.CONNECTION)
         .arguments(arg("numlocal", INTEGER), arg("numreplicas", INTEGER), arg("timeout", INTEGER))
         .tips("request_policy:all_shards", "response_policy:agg_min")

@@ -131,7 +131,10 @@ final class CommandCalls {
     durationNanos = runWhole(run, words, command);
     run.changed(invocation.dirtyCount());
     if (tracking.concerns(run.caller(), command.spec().flags())) {
-      tracking.remember(run.caller(), run.command(), run.commandWords());
+      tracking.remember(run.caller(), command, words);
+      if (invocation.redisVersion().tracksDeclaredKeys()) {
+        tracking.remember(run.caller(), run.command(), run.commandWords());
+      }
     }
     if (session.hasFailed()) {
       throw new IllegalStateException("a call of the script failed: " + session.failure());

@@ -42,7 +42,7 @@ public final class Functions {
     this.clock = clock;
     LuaEngine lua = machine.lua();
     RedisLibrary library = new RedisLibrary(machine, calls, log);
-    lua.globals().set(lua.name("redis"), library.open());
+    machine.exposeApi(lua.globals(), library.open());
     whole = moveGlobals(lua);
     machine.refuseMissing(whole);
     ScriptMachine.protect(whole);
@@ -51,7 +51,7 @@ public final class Functions {
     library.openLog(redis);
     lua.register(redis, "register_function", new Registration(machine, library)::register);
     machine.refuseMissing(redis);
-    loading.set(lua.name("redis"), redis);
+    machine.exposeApi(loading, redis);
     machine.refuseMissing(loading);
     ScriptMachine.protect(loading);
     metatable = lua.newTable(0, 1);

@@ -1,10 +1,11 @@
 package io.vigil.core.script;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Ascii;
 import io.vigil.core.base.Hex;
 import io.vigil.core.base.Numbers;
+import io.vigil.core.base.RedisVersion.Message;
 import io.vigil.core.base.Sha1;
-import io.vigil.core.base.Version;
 import io.vigil.core.command.data.Recipients;
 import io.vigil.core.env.Log;
 import io.vigil.lua.Call;
@@ -76,8 +77,7 @@ final class RedisLibrary {
     for (Log.Level level : Log.Level.values()) {
       redis.set(lua.name("LOG_" + level.name()), (double) level.ordinal());
     }
-    redis.set(lua.name("REDIS_VERSION_NUM"), (double) Version.redisNumber());
-    redis.set(lua.name("REDIS_VERSION"), lua.name(Version.REDIS));
+    machine.exposeVersion(redis);
   }
 
   /** Registers one more function. */
@@ -157,9 +157,12 @@ final class RedisLibrary {
     return null;
   }
 
-  private static byte[] numberWord(double number) {
+  private byte[] numberWord(double number) {
     if (number == (long) number && Math.abs(number) < 1e17 && number != 0) {
       return Numbers.longBytes((long) number);
+    }
+    if (machine.version().hasOneDoubleFormat()) {
+      return Ascii.bytes(number == 0 ? "0" : machine.version().doubleText(number));
     }
     return NumberText.general(number, 17).getBytes(StandardCharsets.ISO_8859_1);
   }
@@ -172,6 +175,9 @@ final class RedisLibrary {
     }
     if (calls.find(words) == null) {
       throw error("Invalid command passed to redis.acl_check_cmd()");
+    }
+    if (machine.version().validatesStrictly() && !calls.find(words).acceptsCount(words.count())) {
+      throw error("Wrong number of args for redis.acl_check_cmd()");
     }
     return call.one(calls.isPermitted(run, words));
   }
@@ -235,7 +241,7 @@ final class RedisLibrary {
   private int setReplication(Call call) {
     ScriptRun run = requireRun("set_repl");
     if (call.argumentCount() != 1) {
-      throw error("redis.set_repl() requires two arguments.");
+      throw error(Message.LUA_SET_REPL.in(machine.version()));
     }
     long targets = number(call, 1);
     if ((targets & ~TO_ALL) != 0) {
@@ -287,7 +293,7 @@ final class RedisLibrary {
     long level = number(call, 1);
     Log.Level[] levels = Log.Level.values();
     if (level < 0 || level >= levels.length) {
-      throw error("Invalid debug level.");
+      throw error(Message.LUA_LOG_LEVEL.in(machine.version()));
     }
     if (log.isEnabled(levels[(int) level])) {
       log.log(levels[(int) level], message(call));

@@ -1,6 +1,7 @@
 package io.vigil.core.script;
 
-import io.vigil.core.base.Numbers;
+import io.vigil.core.base.RedisVersion;
+import io.vigil.core.base.RedisVersion.Message;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.lua.LuaEngine;
 import io.vigil.lua.LuaTable;
@@ -8,6 +9,7 @@ import io.vigil.lua.value.LuaString;
 import io.vigil.lua.value.Numerics;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.function.Supplier;
 
 /**
  * What a script returned, as a reply: the other direction of {@link ReplyReading}. A table is what
@@ -42,6 +44,7 @@ final class ResultWriting {
   private final LuaString set;
   private final LuaString counted;
   private final ArrayDeque<Level> open = new ArrayDeque<>();
+  private final Supplier<RedisVersion> version;
   private ReplyWriter out;
   private int scriptProtocol;
   private int stepsLeft;
@@ -67,7 +70,8 @@ final class ResultWriting {
     }
   }
 
-  ResultWriting(LuaEngine engine) {
+  ResultWriting(LuaEngine engine, Supplier<RedisVersion> version) {
+    this.version = version;
     err = engine.name("err");
     ok = engine.name("ok");
     real = engine.name("double");
@@ -197,7 +201,8 @@ final class ResultWriting {
       out.simple(withoutLineEnds(ErrorTexts.upToZero(text(text))));
     } else if (table.get(real) instanceof Double number) {
       // What 0/0 gives prints so wherever Lua itself makes text of it.
-      out.doubleText(number.isNaN() ? "-nan" : Numbers.doubleText(number));
+      out.doubleText(
+          number.isNaN() ? Message.LUA_NAN.in(version.get()) : version.get().doubleText(number));
     } else if (table.get(big) instanceof LuaString digits) {
       out.bigNumber(withoutLineEnds(text(digits)));
     } else if (table.get(verbatim) instanceof LuaTable parts

@@ -1,5 +1,7 @@
 package io.vigil.core.script;
 
+import io.vigil.core.base.RedisVersion;
+import io.vigil.core.base.Version;
 import io.vigil.lua.Background;
 import io.vigil.lua.Call;
 import io.vigil.lua.LuaEngine;
@@ -7,7 +9,10 @@ import io.vigil.lua.LuaTable;
 import io.vigil.lua.lib.Libraries;
 import io.vigil.lua.value.LuaString;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * A Lua machine as scripts find it: the libraries and {@code redis}, and no way to change what
@@ -23,16 +28,28 @@ final class ScriptMachine {
   private final ResultWriting results;
   private final LuaString keys;
   private final LuaString arguments;
+  private final Supplier<RedisVersion> configuredVersion;
+  private final List<LuaTable> versionTables = new ArrayList<>();
+  private RedisVersion version;
   private ScriptRun run;
   private Library loading;
 
-  ScriptMachine(long memoryLimitBytes, LongSupplier nanos, Background background) {
+  ScriptMachine(
+      Supplier<RedisVersion> configuredVersion,
+      long memoryLimitBytes,
+      LongSupplier nanos,
+      Background background) {
+    this.configuredVersion = configuredVersion;
+    version = configuredVersion.get();
     lua = new LuaEngine(memoryLimitBytes);
     lua.translateIn(background);
     Libraries.openStandard(lua, nanos);
+    Object os = lua.globals().get(lua.name("os"));
     Libraries.openRedis(lua);
+    lua.globals().set(lua.name("os"), os); // It has only os.clock.
+
     replies = new ReplyReading(lua);
-    results = new ResultWriting(lua);
+    results = new ResultWriting(lua, configuredVersion);
     keys = lua.name("KEYS");
     arguments = lua.name("ARGV");
   }
@@ -56,6 +73,7 @@ final class ScriptMachine {
 
   void run(ScriptRun value) {
     run = value;
+    refreshVersion();
   }
 
   /** The library that is being loaded, or null. */
@@ -65,6 +83,35 @@ final class ScriptMachine {
 
   void loading(Library value) {
     loading = value;
+    refreshVersion();
+  }
+
+  RedisVersion version() {
+    return version;
+  }
+
+  /** Puts the reported version into a table, and keeps it up to date there. */
+  void exposeVersion(LuaTable table) {
+    versionTables.add(table);
+    writeVersion(table);
+  }
+
+  private void refreshVersion() {
+    if (version != configuredVersion.get()) {
+      version = configuredVersion.get();
+      versionTables.forEach(this::writeVersion);
+    }
+  }
+
+  private void writeVersion(LuaTable table) {
+    table.set(lua.name("REDIS_VERSION_NUM"), (double) Version.number(version.text()));
+    table.set(lua.name("REDIS_VERSION"), lua.name(version.text()));
+  }
+
+  /** Makes the server API available under Redis's name and Valkey's. */
+  void exposeApi(LuaTable globals, LuaTable api) {
+    globals.set(lua.name("redis"), api);
+    globals.set(lua.name("server"), api);
   }
 
   /** Gives the script that runs next its keys and arguments as global variables. */

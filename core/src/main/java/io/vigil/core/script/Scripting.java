@@ -112,7 +112,7 @@ public final class Scripting {
     LuaTable redis = library.open();
     library.openForScripts(redis);
     LuaEngine lua = made.lua();
-    lua.globals().set(lua.name("redis"), redis);
+    made.exposeApi(lua.globals(), redis);
     made.refuseMissing(lua.globals());
     ScriptMachine.protect(lua.globals());
     made.protectStrings();
@@ -165,6 +165,7 @@ public final class Scripting {
 
   private ScriptMachine newMachine() {
     return new ScriptMachine(
+        settings::redisVersion,
         memoryLimitBytes(),
         services.env().clock()::monotonicNanos,
         new ScriptTranslation(services.env()));

@@ -53,10 +53,19 @@ class SandboxTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"io", "os", "package", "require", "dofile", "loadfile", "debug", "print", "java"})
+      strings = {"io", "package", "require", "dofile", "loadfile", "debug", "print", "java"})
   void thereIsNoWayOut(String name) {
     assertThat(eval("return " + name))
         .contains("Script attempted to access nonexistent global variable '" + name + "'");
+  }
+
+  @Test
+  void osHasOnlyTheClock() {
+    assertThat(
+            eval(
+                "local names = '' for name in pairs(os) do names = names .. name end return names"))
+        .isEqualTo("$5\r\nclock\r\n");
+    assertThat(eval("os.clock = nil")).contains("readonly table");
   }
 
   @ParameterizedTest

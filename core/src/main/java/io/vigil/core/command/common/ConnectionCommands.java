@@ -124,21 +124,31 @@ public final class ConnectionCommands {
     greet(in);
   }
 
+  /** Applies AUTH and SETNAME only once all options are known to be valid. */
   private static void helloOptions(Invocation in) {
+    int userAt = 0;
+    int nameAt = 0;
     int at = 2;
     while (at < in.count()) {
       int more = in.count() - 1 - at;
       if (in.is(at, "AUTH") && more >= 2) {
         in.redact(at + 1);
         in.redact(at + 2);
-        authenticate(in, in.text(at + 1), at + 2);
+        userAt = at + 1;
         at += 3;
       } else if (in.is(at, "SETNAME") && more >= 1) {
-        setName(in, at + 1);
+        nameAt = at + 1;
+        labelAt(in, nameAt, "Client names");
         at += 2;
       } else {
         throw new CommandError("ERR Syntax error in HELLO option '" + in.text(at) + "'");
       }
+    }
+    if (userAt != 0) {
+      authenticate(in, in.text(userAt), userAt + 1);
+    }
+    if (nameAt != 0 && !in.session().needsAuthentication()) {
+      setName(in, nameAt);
     }
   }
 

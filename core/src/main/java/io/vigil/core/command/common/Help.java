@@ -1,5 +1,6 @@
 package io.vigil.core.command.common;
 
+import io.vigil.core.base.RedisVersion.Message;
 import io.vigil.core.resp.ReplyWriter;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +20,6 @@ public final class Help {
       reply.simple(line);
     }
     reply.simple("HELP");
-    reply.simple("    Prints this help.");
+    reply.simple(Message.HELP.in(in.redisVersion()));
   }
 }

@@ -6,6 +6,7 @@ import io.vigil.core.base.ByteString;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.base.RedisVersion.Message;
 import io.vigil.core.base.Rng;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.command.common.Services;
@@ -188,7 +189,10 @@ public final class DataInvocation extends Invocation {
       throw new CommandError("ERR timeout is not a float or out of range");
     }
     double ms = Math.ceil(seconds * 1000);
-    if (ms < 0 || ms >= Long.MAX_VALUE) {
+    if (ms >= Long.MAX_VALUE) {
+      throw new CommandError(Message.HUGE_TIMEOUT.in(redisVersion()));
+    }
+    if (ms < 0) {
       throw new CommandError("ERR timeout is negative");
     }
     return (long) ms;
@@ -259,6 +263,7 @@ public final class DataInvocation extends Invocation {
   public boolean mayTakeFrom(int index) {
     Arguments words = arguments();
     return wokenBy == null
+        || redisVersion().retriesAllKeys()
         || wokenBy.contentEquals(words.array(index), words.offset(index), words.length(index));
   }
 

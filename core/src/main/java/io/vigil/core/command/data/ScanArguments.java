@@ -2,6 +2,7 @@ package io.vigil.core.command.data;
 
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.Glob;
+import io.vigil.core.base.RedisVersion.Message;
 import io.vigil.core.keyspace.Item;
 import io.vigil.core.spec.CommandError;
 
@@ -9,7 +10,7 @@ import io.vigil.core.spec.CommandError;
  * The arguments of HSCAN, SSCAN and ZSCAN; the cursor of SCAN too.
  *
  * @param pattern null for none
- * @param withoutValues NOVALUES, which only HSCAN knows
+ * @param withoutValues NOVALUES of HSCAN, or NOSCORES of ZSCAN
  */
 public record ScanArguments(byte[] pattern, int count, boolean withoutValues) {
   private static final int DEFAULT_COUNT = 10;
@@ -21,6 +22,12 @@ public record ScanArguments(byte[] pattern, int count, boolean withoutValues) {
    */
   public static long cursor(DataInvocation call, int index) {
     String digits = Ascii.untilNul(call.text(index));
+    if (call.redisVersion().validatesStrictly()) {
+      if (digits.isEmpty() || call.isInteger(index) && call.integer(index) < 0) {
+        throw INVALID_CURSOR;
+      }
+      digits = digits.isBlank() ? digits : digits.stripLeading();
+    }
     if (digits.isEmpty()) {
       return 0;
     }
@@ -41,17 +48,19 @@ public record ScanArguments(byte[] pattern, int count, boolean withoutValues) {
 
   /** The options from {@code first} on. */
   public static ScanArguments of(DataInvocation in, int first) {
-    return of(in, first, false);
+    return of(in, first, null);
   }
 
-  /** As {@link #of(DataInvocation, int)}, of a collection that may have values. */
-  public static ScanArguments of(DataInvocation in, int first, boolean hasValues) {
+  /** As {@link #of(DataInvocation, int)}, with the option that omits values, or null. */
+  public static ScanArguments of(DataInvocation in, int first, String omitValues) {
     byte[] pattern = null;
     long count = DEFAULT_COUNT;
     boolean withoutValues = false;
     for (int i = first; i < in.count(); i++) {
-      if (hasValues && in.is(i, "NOVALUES")) {
+      if (omitValues != null && in.is(i, omitValues)) {
         withoutValues = true;
+      } else if (in.is(i, "NOVALUES")) {
+        throw new CommandError(Message.MISPLACED_NOVALUES.in(in.redisVersion()));
       } else if (i + 1 >= in.count()) {
         throw CommandError.SYNTAX;
       } else if (in.is(i, "COUNT")) {

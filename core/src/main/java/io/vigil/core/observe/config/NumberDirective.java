@@ -20,7 +20,8 @@ public final class NumberDirective extends Directive {
   private final long low;
   private final long high;
   private final boolean unsigned;
-  private final long initial;
+  private long initial;
+  private boolean assigned;
   private long least = Long.MIN_VALUE;
   private long most = Long.MAX_VALUE;
   private long value;
@@ -49,6 +50,14 @@ public final class NumberDirective extends Directive {
   /** The value as an int; for directives whose range allows no more. */
   public int getInt() {
     return Math.toIntExact(value);
+  }
+
+  /** Changes the default, and with it the value unless one was configured. */
+  public void defaultTo(long newDefault) {
+    initial = newDefault;
+    if (!assigned) {
+      value = newDefault;
+    }
   }
 
   /** Sets the value without any check: for what a node adjusts itself. */
@@ -95,6 +104,7 @@ public final class NumberDirective extends Directive {
     String error = range(parsed.getAsLong());
     if (error == null) {
       value = Math.clamp(parsed.getAsLong(), least, most);
+      assigned = true;
     }
     return error;
   }

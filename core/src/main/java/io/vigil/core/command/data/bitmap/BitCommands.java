@@ -12,6 +12,7 @@ import static io.vigil.core.spec.KeySpec.key;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.NotifyClass;
+import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.ArgumentSpec.Type;
 import io.vigil.core.spec.CommandError;
@@ -129,6 +130,9 @@ public final class BitCommands {
           .handler((DataInvocation call) -> bitCount(call));
 
   static void bitCount(DataInvocation call) {
+    if (call.redisVersion().validatesStrictly() && call.count() > 2) {
+      validateRange(call);
+    }
     long record = call.database().lookupRead(call.arguments(), 1);
     if (record == 0) {
       call.reply().integer(0);
@@ -151,6 +155,17 @@ public final class BitCommands {
     }
     BitScan.Range range = BitScan.Range.of(start, end, inBits, length);
     call.reply().integer(range.isEmpty() ? 0 : new BitScan(call.strings(), record).count(range));
+  }
+
+  private static void validateRange(DataInvocation call) {
+    if (call.count() != 4 && call.count() != 5) {
+      throw CommandError.SYNTAX;
+    }
+    call.integer(2);
+    call.integer(3);
+    if (call.count() == 5) {
+      BitScan.inBits(call, 4);
+    }
   }
 
   static final CommandSpec BITPOS =
@@ -186,11 +201,10 @@ public final class BitCommands {
       throw new CommandError("ERR The bit argument must be 1 or 0.");
     }
     long record = call.database().lookupRead(call.arguments(), 1);
-    if (record == 0) {
+    if (!call.redisVersion().validatesStrictly() && call.require(record, ValueType.STRING) == 0) {
       call.reply().integer(-bit);
       return;
     }
-    long length = call.strings().length(call.requireString(record));
     if (call.count() > 6) {
       throw CommandError.SYNTAX;
     }
@@ -198,6 +212,11 @@ public final class BitCommands {
     boolean inBits = call.count() > 5 && BitScan.inBits(call, 5);
     boolean hasEnd = call.count() > 4;
     long end = hasEnd ? call.integer(4) : -1;
+    if (record == 0) {
+      call.reply().integer(-bit);
+      return;
+    }
+    long length = call.strings().length(call.requireString(record));
     BitScan.Range range = BitScan.Range.of(start, end, inBits, length);
     long found = -1;
     if (!range.isEmpty()) {

@@ -5,7 +5,11 @@ import static io.vigil.core.spec.CommandSpec.command;
 import static io.vigil.core.spec.KeySpec.key;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.command.common.Help;
 import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.keyspace.Database;
+import io.vigil.core.keyspace.Encoding;
+import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
@@ -16,7 +20,6 @@ import java.util.List;
 /** OBJECT: what lies behind a value. */
 public final class ObjectCommands {
   private static final String[] HELP_LINES = {
-    "OBJECT <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
     "ENCODING <key>",
     "    Return the kind of internal representation used in order to store the value",
     "    associated with a <key>.",
@@ -28,9 +31,7 @@ public final class ObjectCommands {
     "    seconds elapsed since the last access to the key.",
     "REFCOUNT <key>",
     "    Return the number of references of the value associated with the specified",
-    "    <key>.",
-    "HELP",
-    "    Prints this help."
+    "    <key>."
   };
 
   private ObjectCommands() {}
@@ -57,8 +58,18 @@ public final class ObjectCommands {
   static void encoding(DataInvocation call) {
     long record = lookup(call);
     if (record != 0) {
-      call.reply().bulk(call.database().encodingName(record));
+      call.reply().bulk(encodingName(call, record));
     }
+  }
+
+  /** What the reported Redis version calls the encoding of a value. */
+  public static String encodingName(DataInvocation call, long record) {
+    Database database = call.database();
+    boolean listpack =
+        call.redisVersion().hasListpackLists()
+            && database.type(record) == ValueType.LIST
+            && database.lists().fitsListpack(record);
+    return listpack ? Encoding.LISTPACK.redisName() : database.encodingName(record);
   }
 
   /** The record at the key, without touching it; answers nil for none. */
@@ -160,10 +171,7 @@ public final class ObjectCommands {
           .handler((DataInvocation call) -> help(call));
 
   static void help(DataInvocation call) {
-    call.reply().array(HELP_LINES.length);
-    for (String line : HELP_LINES) {
-      call.reply().simple(line);
-    }
+    Help.reply(call, List.of(HELP_LINES));
   }
 
   static final CommandSpec OBJECT =

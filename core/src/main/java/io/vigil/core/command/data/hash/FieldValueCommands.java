@@ -71,6 +71,12 @@ public final class FieldValueCommands {
     /** FXX: all of them must. */
     boolean onlyOld;
 
+    /** NX: the key must not exist. */
+    boolean onlyNewKey;
+
+    /** XX: the key must exist. */
+    boolean onlyOldKey;
+
     /**
      * Nothing has been read yet.
      *
@@ -105,6 +111,14 @@ public final class FieldValueCommands {
     }
 
     private int condition(int index) {
+      if (call.is(index, "NX") || call.is(index, "XX")) {
+        onlyNewKey |= call.is(index, "NX");
+        onlyOldKey |= call.is(index, "XX");
+        if (onlyNewKey && onlyOldKey) {
+          throw CommandError.SYNTAX;
+        }
+        return index + 1;
+      }
       boolean isNew = call.is(index, "FNX");
       if (!isNew && !call.is(index, "FXX")) {
         return index;
@@ -119,6 +133,9 @@ public final class FieldValueCommands {
 
     /** True when the fields that are there let the others be set. */
     boolean allow(FieldArguments fields, long record) {
+      if (record == 0 ? onlyOldKey : onlyNewKey) {
+        return false;
+      }
       HashValues hashes = call.database().hashes();
       for (int i = fields.first(); i < fields.end() && (onlyNew || onlyOld); i += fields.step()) {
         boolean there = record != 0 && hashes.get(record, call.arguments(), i) != null;
@@ -196,6 +213,7 @@ public final class FieldValueCommands {
           .keys(key(1).rw().update())
           .arguments(
               keyArg("key"),
+              oneOf("key-condition", flag("nx", "NX"), flag("xx", "XX")).optional(),
               oneOf("condition", flag("fnx", "FNX"), flag("fxx", "FXX")).optional(),
               expiration(flag("keepttl", "KEEPTTL")),
               block(

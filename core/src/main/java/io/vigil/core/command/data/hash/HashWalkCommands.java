@@ -65,7 +65,7 @@ public final class HashWalkCommands {
       ScanArguments.replyEmpty(call);
       return;
     }
-    ScanArguments options = ScanArguments.of(call, 3, true);
+    ScanArguments options = ScanArguments.of(call, 3, "NOVALUES");
     ReplyWriter reply = call.reply();
     reply.array(2);
     // The cursor stands before what it is known after.

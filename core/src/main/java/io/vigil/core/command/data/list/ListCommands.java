@@ -314,7 +314,7 @@ public final class ListCommands {
           .handler((DataInvocation call) -> remove(call));
 
   static void remove(DataInvocation call) {
-    long wanted = call.integer(2);
+    long wanted = signedCount(call, 2);
     long record = lookupWrite(call, 1);
     if (record == 0) {
       call.reply().integer(0);
@@ -428,5 +428,20 @@ public final class ListCommands {
     } else {
       ListPops.replyRange(call, record, first, last - first + 1, false);
     }
+  }
+
+  /** An argument whose sign gives the direction, so that it must be possible to negate it. */
+  static long signedCount(DataInvocation call, int index) {
+    long count = call.integer(index);
+    if (count == Long.MIN_VALUE
+        && call.redisVersion().validatesStrictly()
+        && !call.origin().mustObey()) {
+      throw new CommandError(
+          "ERR value is out of range, value must between "
+              + -Long.MAX_VALUE
+              + " and "
+              + Long.MAX_VALUE);
+    }
+    return count;
   }
 }

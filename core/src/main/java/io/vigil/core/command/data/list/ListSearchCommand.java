@@ -67,7 +67,7 @@ public final class ListSearchCommand {
     }
 
     private static long rank(DataInvocation call, int index) {
-      long rank = call.integer(index);
+      long rank = ListCommands.signedCount(call, index);
       if (rank == 0) {
         throw new CommandError(
             "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ..."

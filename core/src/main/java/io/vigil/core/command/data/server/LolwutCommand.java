@@ -6,7 +6,6 @@ import static io.vigil.core.spec.CommandFlag.FAST;
 import static io.vigil.core.spec.CommandFlag.READONLY;
 import static io.vigil.core.spec.CommandSpec.command;
 
-import io.vigil.core.base.Version;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
@@ -46,7 +45,7 @@ public final class LolwutCommand {
     if (in.count() > 2 && in.is(1, "VERSION")) {
       in.integer(2);
     }
-    in.reply().verbatim("txt", moon(in.nowMs()) + "Redis ver. " + Version.REDIS + "\n");
+    in.reply().verbatim("txt", moon(in.nowMs()) + "Redis ver. " + in.redisVersion().text() + "\n");
   }
 
   /** The moon at {@code wallMs}: waxing it is lit from the right, waning from the left. */

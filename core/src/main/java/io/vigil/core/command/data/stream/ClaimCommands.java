@@ -125,10 +125,14 @@ public final class ClaimCommands {
     long minIdleMs = Math.max(0, call.integer(4, invalid("min-idle-time", "XCLAIM")));
     ClaimOptions options = new ClaimOptions(call);
     Deliveries.requireRoom(call, options.ids.size());
-    boolean propagatesPlace = false;
-    if (options.lastId.compareTo(group.lastId()) > 0) {
+    boolean propagatesPlace = options.lastId.compareTo(group.lastId()) > 0;
+    if (propagatesPlace
+        && call.origin().mustObey()
+        && options.ids.equals(List.of(options.lastId))) {
+      // A replicated XREADGROUP. Older primaries and AOFs do not send the read count after it.
+      to.readTo(options.lastId);
+    } else if (propagatesPlace) {
       group.setLastId(options.lastId);
-      propagatesPlace = true;
     }
     Claimer claimer = new Claimer(call, to, options.justIds);
     for (StreamId id : options.ids) {
@@ -136,7 +140,6 @@ public final class ClaimCommands {
       if (!to.stream.contains(id)) {
         if (pending) {
           to.forget(id);
-          propagatesPlace = false;
         }
         continue;
       }
@@ -149,7 +152,6 @@ public final class ClaimCommands {
         long after = options.justIds ? before : Deliveries.oneMore(before);
         long deliveries = options.deliveries >= 0 ? options.deliveries : after;
         claimer.claim(id, options.deliveredAtMs, deliveries);
-        propagatesPlace = false;
       }
     }
     if (propagatesPlace) {
@@ -193,6 +195,9 @@ public final class ClaimCommands {
     }
 
     void end() {
+      if (consumer == null) {
+        to.pollingConsumer(call.arguments().copy(3));
+      }
       call.reply().setArray(answer, claimed);
     }
   }

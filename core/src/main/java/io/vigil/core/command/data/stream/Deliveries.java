@@ -92,9 +92,19 @@ final class Deliveries {
     return consumer != null ? consumer : newConsumer(name);
   }
 
+  /** As {@link #consumer}, when no delivery follows that would create it on replicas. */
+  StreamConsumer pollingConsumer(byte[] name) {
+    StreamConsumer consumer = activeConsumer(name);
+    if (consumer == null) {
+      consumer = newConsumer(name);
+      propagateNew(consumer);
+    }
+    return consumer;
+  }
+
   /** The group reads an entry; what it knows of its place in the stream follows. */
   void readTo(StreamId id) {
-    if (group.entriesRead() != StreamGroup.UNKNOWN && !stream.hasGapsFrom(id)) {
+    if (stream.hasExactCount(group)) {
       group.setEntriesRead(group.entriesRead() + 1);
     } else if (stream.entriesAdded() != 0) {
       group.setEntriesRead(stream.entriesUpTo(id));

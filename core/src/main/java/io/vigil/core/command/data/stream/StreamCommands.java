@@ -376,7 +376,14 @@ public final class StreamCommands {
     if (stream == null) {
       throw CommandError.NO_SUCH_KEY;
     }
-    requireFit(stream, id, entriesAdded);
+    boolean reusesIds = id.compareTo(stream.maxDeletedId()) < 0 && !call.origin().mustObey();
+    if (!reusesIds || !call.redisVersion().validatesStrictly()) {
+      requireFit(stream, id, entriesAdded);
+    }
+    if (reusesIds) {
+      throw new CommandError(
+          "ERR The ID specified in XSETID is smaller than current max_deleted_entry_id");
+    }
     stream.setLastId(id);
     if (entriesAdded != -1) {
       stream.setEntriesAdded(entriesAdded);

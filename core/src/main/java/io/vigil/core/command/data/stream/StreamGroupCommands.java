@@ -7,6 +7,7 @@ import static io.vigil.core.spec.ArgumentSpec.oneOf;
 import static io.vigil.core.spec.CommandSpec.command;
 import static io.vigil.core.spec.KeySpec.key;
 
+import io.vigil.core.base.Numbers;
 import io.vigil.core.base.StreamId;
 import io.vigil.core.command.common.Help;
 import io.vigil.core.command.data.DataInvocation;
@@ -110,6 +111,20 @@ public final class StreamGroupCommands {
     }
   }
 
+  /** Caps ENTRIESREAD at the entries ever added, also for replicas: more means a negative lag. */
+  private static long entriesRead(DataInvocation call, Stream stream, Options options) {
+    if (options.entriesRead <= stream.entriesAdded() || call.origin().mustObey()) {
+      return options.entriesRead;
+    }
+    byte[][] capped = new byte[call.count()][];
+    for (int i = 0; i < capped.length; i++) {
+      boolean isCount = i > 5 && call.is(i - 1, "ENTRIESREAD");
+      capped[i] = isCount ? Numbers.longBytes(stream.entriesAdded()) : call.arguments().copy(i);
+    }
+    call.rewrite(capped);
+    return stream.entriesAdded();
+  }
+
   private static final int CREATE_WORDS = 8;
   private static final int SETID_WORDS = 7;
 
@@ -154,7 +169,7 @@ public final class StreamGroupCommands {
     } else if (stream.group(name) != null) {
       throw BUSY;
     }
-    stream.addGroup(name, id, options.entriesRead);
+    stream.addGroup(name, id, entriesRead(call, stream, options));
     call.reply().ok();
     call.dirty(1);
     call.event(NotifyClass.STREAM, "xgroup-create", 2);
@@ -187,7 +202,7 @@ public final class StreamGroupCommands {
     StreamId id =
         Streams.word(call, 4).equals("$") ? stream(call).lastId() : Streams.idOrEnd(call, 4, 0);
     group.setLastId(id);
-    group.setEntriesRead(options.entriesRead);
+    group.setEntriesRead(entriesRead(call, stream(call), options));
     call.reply().ok();
     call.dirty(1);
     call.event(NotifyClass.STREAM, "xgroup-setid", 2);

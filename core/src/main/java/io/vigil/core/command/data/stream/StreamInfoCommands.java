@@ -91,10 +91,16 @@ public final class StreamInfoCommands {
     }
     ReplyWriter reply = call.reply();
     StreamProducers producers = stream.producers();
-    reply.map((full ? 9 : 10) + (producers == null ? 0 : 6));
+    boolean showsProducers = producers != null || call.redisVersion().hasAllStreamFields();
+    reply.map((full ? 9 : 10) + (showsProducers ? 6 : 0));
     facts(call, stream);
     if (producers != null) {
       producerFacts(call, producers);
+    } else if (showsProducers) {
+      fact(call, "idmp-duration", call.keyspace().settings().streamIdmpSeconds);
+      fact(call, "idmp-maxsize", call.keyspace().settings().streamIdmpMost);
+      List.of("pids-tracked", "iids-tracked", "iids-added", "iids-duplicates")
+          .forEach(name -> fact(call, name, 0));
     }
     if (full) {
       reply.bulk("entries");
@@ -181,7 +187,8 @@ public final class StreamInfoCommands {
       DataInvocation call, Stream stream, StreamGroup group, long count) {
     ReplyWriter reply = call.reply();
     Streams.EntryReply out = new Streams.EntryReply(reply);
-    reply.map(7);
+    boolean showsReleased = call.redisVersion().hasAllStreamFields();
+    reply.map(showsReleased ? 8 : 7);
     reply.bulk("name");
     reply.bulk(group.name());
     id(call, "last-delivered-id", group.lastId());
@@ -189,6 +196,10 @@ public final class StreamInfoCommands {
     lag(call, stream, group);
     reply.bulk("pel-count");
     reply.integer(group.pendingCount());
+    if (showsReleased) {
+      StreamConsumer nobody = group.consumer(StreamConsumer.NOBODY);
+      fact(call, "nacked-count", nobody == null ? 0 : nobody.pendingCount());
+    }
     reply.bulk("pending");
     reply.array(shown(group.pendingCount(), count));
     StreamId id = group.pendingFrom(StreamId.MIN);

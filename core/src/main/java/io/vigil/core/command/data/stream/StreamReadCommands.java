@@ -8,6 +8,7 @@ import static io.vigil.core.spec.CommandSpec.command;
 import static io.vigil.core.spec.KeySpec.keyword;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.RedisVersion.Message;
 import io.vigil.core.base.StreamId;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.Stream;
@@ -23,7 +24,6 @@ import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.KeyFlag;
 import io.vigil.core.spec.KeyPositions;
-import io.vigil.core.spec.Origin;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -33,10 +33,6 @@ public final class StreamReadCommands {
   /** Most entries for one who has waited and named no count: it may have named a low ID. */
   private static final long COUNT_AFTER_WAIT = 1000;
 
-  private static final CommandError UNBALANCED =
-      new CommandError(
-          "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be"
-              + " specified.");
   private static final CommandError GROUP_IN_XREAD =
       new CommandError(
           "ERR The GROUP option is only supported by XREADGROUP. You called XREAD instead.");
@@ -176,7 +172,8 @@ public final class StreamReadCommands {
           maxBytes = positive(call.integer(++i), ReadLimits.BAD_MAX_BYTES);
         } else if (call.is(i, "STREAMS") && more > 0) {
           if (more % 2 != 0) {
-            throw UNBALANCED;
+            Message error = grouped ? Message.UNBALANCED_XREADGROUP : Message.UNBALANCED_XREAD;
+            throw new CommandError(error.in(call.redisVersion()));
           }
           if (grouped && group == 0) {
             throw NO_GROUP_OPTION;
@@ -217,15 +214,15 @@ public final class StreamReadCommands {
     }
 
     private static long timeoutMs(DataInvocation call, int index) {
-      if (call.origin() == Origin.SCRIPT) {
-        throw new CommandError(
-            "ERR " + call.text(0) + " command is not allowed with BLOCK option from scripts");
-      }
+
       long timeoutMs = call.integer(index, BAD_TIMEOUT);
       if (timeoutMs < 0) {
         throw NEGATIVE_TIMEOUT;
       }
       boolean beyondTheClock = timeoutMs > Long.MAX_VALUE - call.nowMs();
+      if (beyondTheClock && call.redisVersion().validatesStrictly()) {
+        throw new CommandError(Message.HUGE_TIMEOUT.in(call.redisVersion()));
+      }
       return beyondTheClock ? 0 : timeoutMs;
     }
 
@@ -306,7 +303,7 @@ public final class StreamReadCommands {
         }
         case "+" -> {
           if (query.grouped()) {
-            throw Streams.INVALID_ID;
+            throw new CommandError(Message.LAST_ENTRY_IN_XREADGROUP.in(call.redisVersion()));
           }
           after[i] = beforeLast(streams[i]);
         }
@@ -401,7 +398,7 @@ public final class StreamReadCommands {
 
   private static void read(DataInvocation call, Query query) {
     call.preventPropagation();
-    if (call.isRunAgain() && !query.claims()) {
+    if (call.isRunAgain() && !query.claims() && !call.redisVersion().retriesAllKeys()) {
       readAfterWait(call, query);
       return;
     }
@@ -415,6 +412,10 @@ public final class StreamReadCommands {
     for (int i = 0; i < query.keys && !left.isSpent(); i++) {
       List<StreamId> claimed = places.claimed(i);
       if (claimed.isEmpty() && !places.isReady(i)) {
+        if (query.grouped() && !call.isRunAgain()) {
+          new Deliveries(call, query.firstKey + i, places.streams[i], places.groups[i])
+              .pollingConsumer(call.arguments().copy(query.group + 1));
+        }
         continue;
       }
       if (answered++ == 0) {
@@ -548,13 +549,7 @@ public final class StreamReadCommands {
       List<StreamId> claimed,
       ReadLimits.Left left) {
     byte[] name = call.arguments().copy(query.group + 1);
-    StreamConsumer consumer = to.activeConsumer(name);
-    if (consumer == null) {
-      consumer = to.newConsumer(name);
-      if (query.acknowledged) {
-        to.propagateNew(consumer);
-      }
-    }
+    StreamConsumer consumer = query.acknowledged ? to.pollingConsumer(name) : to.consumer(name);
     Streams.EntryReply out = new Streams.EntryReply(call.reply());
     ReplyWriter.Deferred answer = call.reply().deferred();
     long told = 0;
@@ -584,7 +579,7 @@ public final class StreamReadCommands {
       anyNew = true;
       told++;
     }
-    if (query.acknowledged && anyNew) {
+    if (anyNew) {
       to.propagatePlace();
     }
     call.reply().setArray(answer, told);
@@ -608,12 +603,7 @@ public final class StreamReadCommands {
   private static void tellHistory(
       DataInvocation call, Query query, Deliveries to, StreamId after, ReadLimits.Left left) {
     byte[] name = call.arguments().copy(query.group + 1);
-    StreamConsumer consumer = to.activeConsumer(name);
-    if (consumer == null) {
-      consumer = to.newConsumer(name);
-      // Nothing else will tell replicas of one that has been given nothing.
-      to.propagateNew(consumer);
-    }
+    StreamConsumer consumer = to.pollingConsumer(name);
     Streams.EntryReply out = new Streams.EntryReply(call.reply());
     ReplyWriter.Deferred answer = call.reply().deferred();
     long told = 0;

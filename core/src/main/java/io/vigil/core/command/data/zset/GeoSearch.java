@@ -1,6 +1,7 @@
 package io.vigil.core.command.data.zset;
 
 import io.vigil.core.base.Numbers;
+import io.vigil.core.base.RedisVersion;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.zset.Geohash.Point;
 import io.vigil.core.keyspace.CollectionBuilder;
@@ -351,11 +352,14 @@ final class GeoSearch {
   /** Answers with longitude and latitude. */
   static void answerPoint(DataInvocation call, Point point) {
     call.reply().array(2);
-    call.reply().doubleText(degrees(point.longitude()));
-    call.reply().doubleText(degrees(point.latitude()));
+    call.reply().doubleText(degrees(call.redisVersion(), point.longitude()));
+    call.reply().doubleText(degrees(call.redisVersion(), point.latitude()));
   }
 
-  private static String degrees(double value) {
+  private static String degrees(RedisVersion version, double value) {
+    if (version.hasOneDoubleFormat()) {
+      return version.doubleText(value);
+    }
     String text = Numbers.fixed(value, 17);
     int end = text.length();
     while (text.charAt(end - 1) == '0') {

@@ -111,7 +111,7 @@ public final class ZsetAlgebraCommands {
       }
       call.reply().bulk(each.member());
       if (withScores) {
-        call.reply().doubleValue(each.score());
+        Zsets.replyScore(call, each.score());
       }
     }
   }

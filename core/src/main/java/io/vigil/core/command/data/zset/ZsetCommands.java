@@ -128,7 +128,7 @@ public final class ZsetCommands {
     } else if (Double.isNaN(result)) {
       call.reply().nil();
     } else {
-      call.reply().doubleValue(result);
+      Zsets.replyScore(call, result);
     }
   }
 
@@ -224,7 +224,7 @@ public final class ZsetCommands {
     if (Double.isNaN(score)) {
       call.reply().nil();
     } else {
-      call.reply().doubleValue(score);
+      Zsets.replyScore(call, score);
     }
   }
 
@@ -287,7 +287,7 @@ public final class ZsetCommands {
     }
     call.reply().integer(shown);
     if (withScore) {
-      call.reply().doubleValue(zsets.score(record, call.arguments(), 2));
+      Zsets.replyScore(call, zsets.score(record, call.arguments(), 2));
     }
   }
 }

@@ -100,7 +100,7 @@ public final class ZsetPopCommands {
             call.reply().array(2);
           }
           member.writeTo(call.reply());
-          call.reply().doubleValue(score);
+          Zsets.replyScore(call, score);
         });
     call.requireReplyFits();
     zsets.removeRange(record, from, from + count);
@@ -178,7 +178,7 @@ public final class ZsetPopCommands {
           .group(CommandGroup.SORTED_SET)
           .since("5.0.0")
           .arity(-3)
-          .flags(CommandFlag.WRITE, CommandFlag.NOSCRIPT, CommandFlag.FAST, CommandFlag.BLOCKING)
+          .flags(CommandFlag.WRITE, CommandFlag.FAST, CommandFlag.BLOCKING)
           .categories(AclCategory.SORTEDSET)
           .keys(key(1).range(-2, 1, 0).rw().access().delete())
           .history("6.0.0", "The timeout may be fractional.")
@@ -192,7 +192,7 @@ public final class ZsetPopCommands {
           .group(CommandGroup.SORTED_SET)
           .since("5.0.0")
           .arity(-3)
-          .flags(CommandFlag.WRITE, CommandFlag.NOSCRIPT, CommandFlag.FAST, CommandFlag.BLOCKING)
+          .flags(CommandFlag.WRITE, CommandFlag.FAST, CommandFlag.BLOCKING)
           .categories(AclCategory.SORTEDSET)
           .keys(key(1).range(-2, 1, 0).rw().access().delete())
           .history("6.0.0", "The timeout may be fractional.")

@@ -9,6 +9,7 @@ import static io.vigil.core.spec.KeySpec.key;
 
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.Numbers;
+import io.vigil.core.base.RedisVersion;
 import io.vigil.core.base.Rng;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.RandomChoice;
@@ -49,7 +50,8 @@ public final class ZsetWalkCommands {
               keyArg("key"),
               arg("cursor", Type.INTEGER),
               arg("pattern", Type.PATTERN).token("MATCH").optional(),
-              arg("count", Type.INTEGER).token("COUNT").optional())
+              arg("count", Type.INTEGER).token("COUNT").optional(),
+              flag("noscores", "NOSCORES").optional())
           .summary("Iterates over a sorted set's members and scores with a cursor.")
           .complexity(
               "O(1) for every call. O(N) for a complete iteration, including enough command calls"
@@ -64,7 +66,7 @@ public final class ZsetWalkCommands {
       ScanArguments.replyEmpty(call);
       return;
     }
-    ScanArguments options = ScanArguments.of(call, 3);
+    ScanArguments options = ScanArguments.of(call, 3, "NOSCORES");
     ReplyWriter reply = call.reply();
     // The cursor stands before the elements in the reply, and is known after them.
     List<ScoredMember> shown = new ArrayList<>();
@@ -81,13 +83,21 @@ public final class ZsetWalkCommands {
                 });
     reply.array(2);
     reply.bulk(Long.toUnsignedString(next));
+    if (options.withoutValues()) {
+      reply.array(shown.size());
+      shown.forEach(each -> reply.bulk(each.member()));
+      return;
+    }
     reply.array(2L * shown.size());
+    RedisVersion version = call.redisVersion();
     boolean packed = call.database().encoding(record) == Encoding.LISTPACK;
     for (ScoredMember each : shown) {
       reply.bulk(each.member());
       // Scores show as they are kept: in a listpack integers as such, however large.
       reply.bulk(
-          packed ? Numbers.storedDoubleText(each.score()) : Numbers.doubleText(each.score()));
+          packed && !version.hasOneDoubleFormat()
+              ? Numbers.storedDoubleText(each.score())
+              : version.doubleText(each.score()));
     }
   }
 

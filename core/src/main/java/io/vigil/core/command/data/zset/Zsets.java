@@ -76,7 +76,7 @@ public final class Zsets {
     }
     member.writeTo(call.reply());
     if (withScores) {
-      call.reply().doubleValue(score);
+      replyScore(call, score);
     }
   }
 
@@ -148,5 +148,9 @@ public final class Zsets {
       call.dirty(1);
     }
     call.reply().integer(count);
+  }
+
+  static void replyScore(DataInvocation call, double score) {
+    call.reply().doubleText(call.redisVersion().doubleText(score));
   }
 }

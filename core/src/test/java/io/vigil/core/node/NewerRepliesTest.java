@@ -1,0 +1,92 @@
+package io.vigil.core.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.core.base.SplitArguments;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What Redis 7.2 to 8.8 and Valkey added, corrected or spell differently. */
+class NewerRepliesTest {
+  private final CommandTester tester = new CommandTester();
+
+  /** The reply to the last of several commands, on one line. */
+  private String run(String commands) {
+    String reply = "";
+    for (String command : commands.split("; ")) {
+      reply = tester.text(SplitArguments.of(command).toArray(String[]::new));
+    }
+    return reply.replace("\r\n", " ").strip();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          ZADD z 3.1 m; ZSCORE z m | $18 3.1000000000000001 | $3 3.1
+          RPUSH l a; OBJECT ENCODING l | $9 quicklist | $8 listpack
+          SADD s a; OBJECT ENCODING s | $9 hashtable | $8 listpack
+          EVAL "return redis.REDIS_VERSION" 0 | $5 7.2.4 | $5 8.8.0
+          EVAL "return redis.call('ECHO', 1e18)" 0 | $5 1e+18 | $19 1000000000000000000
+          EVAL "return {double=0.1}" 0 | $19 0.10000000000000001 | $3 0.1
+          BLPOP l inf | -ERR timeout is negative | -ERR timeout is out of range
+          BITCOUNT missing 0 | :0 | -ERR syntax error
+          """)
+  void spellingFollowsTheVersion(String commands, String v7, String v8) {
+    assertThat(run(commands)).isEqualTo(v7);
+    assertThat(run("FLUSHALL; CONFIG SET vigil-redis-version 8; " + commands)).isEqualTo(v8);
+    assertThat(run("FLUSHALL; CONFIG SET vigil-redis-version 7; " + commands)).isEqualTo(v7);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          RPUSH l a; EVAL "return redis.call('BLPOP', 'l', 0)" 0 | *2 $1 l $1 a
+          EVAL "return redis.call('BLPOP', 'l', 0)" 0 | $-1
+          EVAL "return redis.call('BRPOP', 'l', 0)" 0 | $-1
+          EVAL "return redis.call('BRPOPLPUSH', 'l', 'm', 0)" 0 | $-1
+          EVAL "return redis.call('BLMOVE', 'l', 'm', 'LEFT', 'LEFT', 0)" 0 | $-1
+          EVAL "return redis.call('BZPOPMIN', 'z', 0)" 0 | $-1
+          EVAL "return redis.call('BZPOPMAX', 'z', 0)" 0 | $-1
+          EVAL "return redis.call('XREAD', 'BLOCK', 0, 'STREAMS', 's', '$')" 0 | $-1
+          XGROUP CREATE s g 0 MKSTREAM; EVAL "return redis.call(unpack(ARGV))" 0 \
+          XREADGROUP GROUP g c BLOCK 0 STREAMS s > | $-1
+          EVAL "return redis.call('WAIT', 1, 0)" 0 | :0
+          EVAL "return redis.call('WAITAOF', 0, 1, 0)" 0 | *2 :0 :0
+          EVAL "return server.call('PING')" 0 | +PONG
+          EVAL "return {type(os.clock()), next(os, (next(os)))}" 0 | *1 $6 number
+          HSETEX h XX FIELDS 1 a b; EXISTS h | :0
+          HSETEX h NX FIELDS 1 a b; HSETEX h NX FIELDS 1 c d; HKEYS h | *1 $1 a
+          HSET h a b; HSETEX h XX FNX FIELDS 1 c d | :1
+          HSETEX h NX XX FIELDS 1 a b | -ERR syntax error
+          ZADD z 1 m; ZSCAN z 0 NOSCORES | *2 $1 0 *1 $1 m
+          HELLO 2 SETNAME a BOGUS; CLIENT GETNAME | $-1
+          HELLO 2 SETNAME a AUTH no no; CLIENT GETNAME | $-1
+          ACL SETUSER u on nopass; HELLO 2 AUTH u x SETNAME "a b"; ACL WHOAMI | $7 default
+          """)
+  void additionsAndCorrectionsNeedNoDirective(String commands, String expected) {
+    assertThat(run(commands)).isEqualTo(expected);
+  }
+
+  @Test
+  void configuredSetLimitOverridesTheVersionsDefault() {
+    CommandTester node = new CommandTester("set-max-listpack-entries 0\nvigil-redis-version 8\n");
+    node.run("SADD", "s", "a");
+    assertThat(node.text("OBJECT", "ENCODING", "s")).contains("hashtable");
+    assertThat(node.text("INFO", "server")).contains("redis_version:8.8.0");
+  }
+
+  @Test
+  void undeclaredKeyThatScriptReadIsInvalidated() {
+    run("HELLO 3; CLIENT TRACKING ON; EVAL_RO \"return redis.call('GET', 'price')\" 0");
+    tester.connect().raw("SET", "price", "2");
+    tester.client().pump();
+    assertThat(tester.client().takeText()).contains("invalidate", "price");
+  }
+}
