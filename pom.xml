@@ -41,6 +41,7 @@
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <jline.version>4.4.8</jline.version>
     <archunit.version>1.5.0</archunit.version>
     <jcstress.version>0.16</jcstress.version>
@@ -104,6 +105,11 @@
         <groupId>org.openjdk.jmh</groupId>
         <artifactId>jmh-core</artifactId>
         <version>${jmh.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jline</groupId>

@@ -41,13 +41,13 @@
         <version>3.9.0</version>
         <executions>
           <execution>
-            <!-- The line editor, for bin/vigil-cli to find beside its own jar. -->
+            <!-- Runtime libraries, which the programs find beside their own jars. -->
             <phase>package</phase>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
-              <includeGroupIds>org.jline</includeGroupIds>
+              <includeGroupIds>org.jline,org.bouncycastle</includeGroupIds>
               <outputDirectory>${project.build.directory}/libraries</outputDirectory>
             </configuration>
           </execution>

@@ -20,6 +20,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.vigil</groupId>
       <artifactId>core</artifactId>
     </dependency>

@@ -23,6 +23,8 @@ final class SensitiveCommands {
   private static boolean setsPassword(List<byte[]> command) {
     return names(command, 2, "masterauth")
         || names(command, 2, "masteruser")
+        || names(command, 2, "primaryauth")
+        || names(command, 2, "primaryuser")
         || names(command, 2, "requirepass");
   }
 

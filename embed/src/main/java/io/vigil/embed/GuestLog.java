@@ -30,6 +30,7 @@ final class GuestLog implements Log {
   private final ArrayDeque<String> warnings = new ArrayDeque<>();
   private volatile Consumer<String> lines;
   private volatile int least = WORDS.indexOf("notice");
+  private volatile boolean hidesUserData;
   private volatile Role role = () -> 'C';
 
   /** {@code lines} is null for silence. */
@@ -45,6 +46,15 @@ final class GuestLog implements Log {
   /** Lines below the level that {@code loglevel} names are dropped from now on. */
   void level(String word) {
     least = WORDS.indexOf(word);
+  }
+
+  void hideUserData(boolean hide) {
+    hidesUserData = hide;
+  }
+
+  @Override
+  public boolean hidesUserData() {
+    return hidesUserData;
   }
 
   @Override

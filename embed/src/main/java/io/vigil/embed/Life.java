@@ -176,6 +176,9 @@ final class Life {
     Settings settings = registry.settings();
     log.level(settings.logLevel.get());
     registry.afterChange("loglevel", () -> log.level(settings.logLevel.get()));
+    Runnable hide = () -> log.hideUserData(settings.hideUserDataFromLog.get());
+    hide.run();
+    registry.afterChange("hide-user-data-from-log", hide);
     host.maxMemory(settings.maxMemoryBytes.get());
     transport = new Transport(host, log, settings.ioThreads.getInt(), this::failed);
     Watches watches = new Watches();
@@ -185,7 +188,7 @@ final class Life {
     Served served =
         blueprint.sentinel() ? new ServedSentinel(env, from) : new ServedNode(env, from);
     log.role(served::role);
-    Doors doors = new Doors(registry, env.network(), log, served);
+    Doors doors = new Doors(registry, env, served);
     ShutdownSequence shutdown = new ShutdownSequence(env, served.owner(doors::close));
     if (!doors.open()) {
       throw new Ended();

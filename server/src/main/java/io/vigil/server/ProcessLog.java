@@ -6,13 +6,16 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
+import java.util.Locale;
 import java.util.TimeZone;
 
 /**
- * Log lines exactly as Redis writes them: {@code pid:role 20 Nov 2026 13:01:14.723 * text}. The
+ * Log lines, by default as Redis writes them: {@code pid:role 20 Nov 2026 13:01:14.723 * text}. The
  * file is opened for each line, so that a rotated or deleted one comes back by itself, and what
  * another process appends to it stays whole. Safe for use by several threads.
  */
@@ -20,7 +23,6 @@ final class ProcessLog implements Log {
   private static final String[] MONTHS = {
     "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"
   };
-  private static final char[] MARKS = {'.', '-', '*', '#'};
 
   /** The words of {@code loglevel}, in the order of {@link Log.Level}, and the one for none. */
   private static final List<String> WORDS =
@@ -35,6 +37,11 @@ final class ProcessLog implements Log {
   private volatile int least = WORDS.indexOf("notice");
   private volatile Role role = () -> 'C';
   private volatile boolean toStandardOutput = true;
+  private volatile boolean hidesUserData;
+  private LogFormat format = LogFormat.LEGACY;
+  private String timestampFormat = "legacy";
+  private Syslog syslog;
+  private boolean syslogFailing;
   private String file = "";
   private long cachedSecond = Long.MIN_VALUE;
   private String cachedTime;
@@ -69,6 +76,26 @@ final class ProcessLog implements Log {
     toStandardOutput = allowed;
   }
 
+  /** Takes the values of {@code log-format} and {@code log-timestamp-format}. */
+  synchronized void format(String record, String timestamp) {
+    format = LogFormat.valueOf(record.toUpperCase(Locale.ROOT));
+    timestampFormat = timestamp;
+  }
+
+  /** Also sends every message to {@code target}. */
+  synchronized void syslog(Syslog target) {
+    syslog = target;
+  }
+
+  void hideUserData(boolean hide) {
+    hidesUserData = hide;
+  }
+
+  @Override
+  public boolean hidesUserData() {
+    return hidesUserData;
+  }
+
   @Override
   public boolean isEnabled(Level asked) {
     return asked.ordinal() >= least;
@@ -77,31 +104,66 @@ final class ProcessLog implements Log {
   @Override
   public void log(Level asked, String message) {
     if (isEnabled(asked)) {
-      write(prefix(MARKS[asked.ordinal()]) + message + "\n");
+      writeRecord(asked, message);
+      sendToSyslog(asked, message);
     }
   }
 
   /** Several lines as they are, without prefix, at level notice: the logo. */
-  void raw(String text) {
-    if (isEnabled(Level.NOTICE)) {
+  synchronized void raw(String text) {
+    if (isEnabled(Level.NOTICE) && format == LogFormat.LEGACY) {
       write(text);
     }
   }
 
   /** A line in the form of Redis's signal handlers, which may not use the usual one. */
-  void fromSignalHandler(String message) {
+  synchronized void fromSignalHandler(String message) {
+    sendToSyslog(Level.WARNING, message);
+    if (format != LogFormat.LEGACY) {
+      writeRecord(Level.WARNING, message);
+      return;
+    }
     write(pid + ":signal-handler (" + System.currentTimeMillis() / 1000 + ") " + message + "\n");
   }
 
-  private synchronized String prefix(char mark) {
+  private synchronized void writeRecord(Level level, String message) {
+    write(format.record(pid, role.letter(), timestamp(), level, message));
+  }
+
+  private synchronized void sendToSyslog(Level level, String message) {
+    if (syslog == null) {
+      return;
+    }
+    try {
+      syslog.send(level, message);
+      syslogFailing = false;
+    } catch (IOException e) {
+      if (!syslogFailing) {
+        writeRecord(Level.WARNING, "Logging to syslog failed: " + e.getMessage());
+      }
+      syslogFailing = true;
+    }
+  }
+
+  private String timestamp() {
     long nowMs = System.currentTimeMillis();
+    return switch (timestampFormat) {
+      case "milliseconds" -> Long.toString(nowMs);
+      case "iso8601" ->
+          DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSxxx", Locale.ROOT)
+              .format(Instant.ofEpochMilli(nowMs).atZone(zone.toZoneId()));
+      default -> legacyTimestamp(nowMs);
+    };
+  }
+
+  private String legacyTimestamp(long nowMs) {
     long second = Math.floorDiv(nowMs, 1000);
     if (second != cachedSecond) {
       cachedSecond = second;
       cachedTime = time(second);
     }
     String milli = Long.toString(1000 + Math.floorMod(nowMs, 1000)).substring(1);
-    return pid + ":" + role.letter() + " " + cachedTime + milli + " " + mark + " ";
+    return cachedTime + milli;
   }
 
   private String time(long second) {

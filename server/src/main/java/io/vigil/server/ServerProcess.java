@@ -127,7 +127,7 @@ final class ServerProcess {
     served = sentinel ? new ServedSentinel(env, from) : new ServedNode(env, from);
     log.role(served::role);
     log.notice("monotonic clock: POSIX clock_gettime");
-    doors = new Doors(configuration.registry, env.network(), log, served);
+    doors = new Doors(configuration.registry, env, served);
     shutdown = new ShutdownSequence(env, served.owner(this::stopListening));
     HttpDoor.limitConnections(host.openFilesLimit(), settings.maxClients.get());
     httpDoor = new HttpDoor(configuration.registry, log, served, transport::execute);
@@ -229,7 +229,9 @@ final class ServerProcess {
             how.includes("save"),
             how.includes("nosave"),
             now || how.includes("now"),
-            how.includes("force"));
+            how.includes("force"),
+            !now && how.includes("safe"),
+            !now && how.includes("failover"));
     supervision.stopping();
     shutdown.request(options, () -> interrupted = false);
   }

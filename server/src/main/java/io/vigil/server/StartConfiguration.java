@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** The configuration of a process as it starts: arguments, standard input, file, settings. */
 final class StartConfiguration {
@@ -58,15 +59,27 @@ final class StartConfiguration {
       fromInput = new String(standardInput, StandardCharsets.ISO_8859_1);
     }
     loader.load(file, fromInput, commandLine.options());
-    log.level(settings.logLevel.get());
+    configure(log);
     log.file(settings.logFile.isSet() ? resolve(settings.logFile.get()).toString() : "");
-    registry.onChange(
-        "loglevel",
-        () -> {
-          log.level(settings.logLevel.get());
-          return null;
-        });
+    for (String name :
+        List.of("loglevel", "log-format", "log-timestamp-format", "hide-user-data-from-log")) {
+      registry.afterChange(name, () -> configure(log));
+    }
+    if (settings.syslogEnabled.get()) {
+      if (Runtime.version().feature() < 25) {
+        throw ConfigLoader.fatal(null, "'syslog-enabled yes' needs Java 25");
+      }
+      log.syslog(
+          new Syslog(
+              new DatagramNotifier(), settings.syslogIdent.get(), settings.syslogFacility.get()));
+    }
     warnOfUnwritableDirectory(log);
+  }
+
+  private void configure(ProcessLog log) {
+    log.level(settings.logLevel.get());
+    log.format(settings.logFormat.get(), settings.logTimestampFormat.get());
+    log.hideUserData(settings.hideUserDataFromLog.get());
   }
 
   /** Only a warning: as in Redis, a server that cannot save may still serve reads. */

@@ -12,8 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Sends datagrams over unix sockets, which the JDK has not, by the C library's own functions. Used
- * a few times in the life of a process that systemd supervises, and never loaded otherwise.
+ * Sends datagrams over unix sockets, which the JDK has not, by the C library's own functions.
+ * Loaded only for systemd supervision and syslog.
  */
 @SuppressWarnings("restricted") // Native functions are the point of it.
 final class NativeNotifier implements Supervision.Notifier {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,5 +56,50 @@ class ProcessLogTest {
     assertThat(lines(folder.resolve("log.1"))).hasSize(1);
     assertThat(lines(file)).hasSize(1);
     assertThat(lines(file).get(0)).endsWith("* after");
+  }
+
+  @Test
+  void structuredRecordsAreOneLineOfUtf8() throws IOException {
+    Path file = folder.resolve("log");
+    ProcessLog log = new ProcessLog();
+    log.file(file.toString());
+    log.role(() -> 'S');
+    log.format("json", "iso8601");
+    log.raw("logo\n");
+    log.notice("\"a\"\n\u00ff");
+    log.format("logfmt", "milliseconds");
+    log.fromSignalHandler("bye");
+    List<String> lines = Files.readAllLines(file);
+    assertThat(lines).hasSize(2);
+    assertThat(lines.get(0))
+        .containsPattern(
+            "\"role\":\"replica\",\"timestamp\":\"[-\\d]{10}T[:.\\d]{12}[-+][:\\d]{5}\"")
+        .endsWith("\"level\":\"notice\",\"message\":\"\\\"a\\\"\\u000a\u00ff\"}");
+    assertThat(lines.get(1))
+        .matches("pid=\\d+ role=replica timestamp=\"\\d{13}\" level=warning message=\"bye\"");
+  }
+
+  @Test
+  void syslogGetsEachMessageAndItsFailureIsLoggedOnce() throws IOException {
+    Path file = folder.resolve("log");
+    List<String> sent = new ArrayList<>();
+    ProcessLog log = new ProcessLog();
+    log.file(file.toString());
+    log.syslog(new Syslog((_, message) -> sent.add(message), "cache", "local3"));
+    log.warning("one");
+    assertThat(sent)
+        .singleElement()
+        .asString()
+        .matches("<156>\\w{3} [ \\d]\\d [:\\d]{8} cache\\[\\d+]: one");
+    log.syslog(
+        new Syslog(
+            (_, _) -> {
+              throw new IOException("down");
+            },
+            "cache",
+            "user"));
+    log.notice("two");
+    log.notice("three");
+    assertThat(lines(file)).hasSize(4).filteredOn(line -> line.endsWith("failed: down")).hasSize(1);
   }
 }

@@ -1,6 +1,7 @@
 package io.vigil.transport;
 
 import io.vigil.core.base.Hex;
+import io.vigil.core.observe.config.ConfigText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.ServiceLoader;
 import javax.crypto.Cipher;
 import javax.crypto.EncryptedPrivateKeyInfo;
 import javax.crypto.SecretKeyFactory;
@@ -53,7 +55,7 @@ final class Pem {
     String label = null;
     List<String> headers = new ArrayList<>();
     StringBuilder body = new StringBuilder();
-    for (String raw : text.split("\n", -1)) {
+    for (String raw : ConfigText.toUtf8(text).lines().toList()) {
       String line = raw.strip();
       if (line.startsWith("-----BEGIN ") && line.endsWith("-----")) {
         label = line.substring(11, line.length() - 5);
@@ -91,7 +93,7 @@ final class Pem {
     try {
       CertificateFactory factory = CertificateFactory.getInstance("X.509");
       for (Block block : blocks(new String(text, StandardCharsets.ISO_8859_1))) {
-        if (block.label.equals("CERTIFICATE") || block.label.equals("TRUSTED CERTIFICATE")) {
+        if (block.label.matches("(TRUSTED |X509 )?CERTIFICATE")) {
           found.add(
               (X509Certificate) factory.generateCertificate(new ByteArrayInputStream(block.bytes)));
         }
@@ -105,7 +107,7 @@ final class Pem {
   /**
    * The first private key in the text.
    *
-   * @param password what it is encrypted with, or null
+   * @param password what it is encrypted with, one character per byte, or null
    */
   static PrivateKey privateKey(byte[] text, String password) throws IOException {
     for (Block block : blocks(new String(text, StandardCharsets.ISO_8859_1))) {
@@ -155,13 +157,26 @@ final class Pem {
 
   private static byte[] decrypt(byte[] bytes, String password)
       throws IOException, GeneralSecurityException {
+    try {
+      return decryptWithJdk(bytes, password);
+    } catch (IOException | GeneralSecurityException e) {
+      KeyDecryptor fallback = ServiceLoader.load(KeyDecryptor.class).findFirst().orElse(null);
+      if (fallback == null) {
+        throw e;
+      }
+      return fallback.decrypt(bytes, SystemText.decoded(password));
+    }
+  }
+
+  private static byte[] decryptWithJdk(byte[] bytes, String password)
+      throws IOException, GeneralSecurityException {
     EncryptedPrivateKeyInfo info = new EncryptedPrivateKeyInfo(bytes);
     // The parameters of PBES2 print as the name of the whole method.
     String name =
         info.getAlgName().equals("PBES2") || info.getAlgName().equals("1.2.840.113549.1.5.13")
             ? info.getAlgParameters().toString()
             : info.getAlgName();
-    PBEKeySpec spec = new PBEKeySpec(password.toCharArray());
+    PBEKeySpec spec = new PBEKeySpec(SystemText.decoded(password).toCharArray());
     return info.getKeySpec(SecretKeyFactory.getInstance(name).generateSecret(spec)).getEncoded();
   }
 
@@ -182,7 +197,7 @@ final class Pem {
     byte[] round = new byte[0];
     while (derived.length < keyBytes) {
       md5.update(round);
-      md5.update(password.getBytes(StandardCharsets.UTF_8));
+      md5.update(password.getBytes(StandardCharsets.ISO_8859_1));
       md5.update(vector, 0, 8);
       round = md5.digest();
       derived = concat(derived, round);

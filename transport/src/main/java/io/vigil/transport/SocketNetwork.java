@@ -20,9 +20,12 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.channels.spi.SelectorProvider;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.GroupPrincipal;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -244,6 +247,18 @@ final class SocketNetwork implements Network {
     SocketListener listener = listener(acceptor, address.unixPath(), () -> deleteSocketFile(path));
     listener.attach(channel);
     return listener;
+  }
+
+  @Override
+  public void setSocketGroup(String path, String group) throws IOException {
+    Path socket = SystemHost.resolve(host, path);
+    try {
+      GroupPrincipal owner =
+          socket.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByGroupName(group);
+      Files.setAttribute(socket, "posix:group", owner, LinkOption.NOFOLLOW_LINKS);
+    } catch (UserPrincipalNotFoundException e) {
+      throw new IOException("no such group", e);
+    }
   }
 
   private static void bindWithMode(ServerSocketChannel channel, Path path, ListenAddress address)

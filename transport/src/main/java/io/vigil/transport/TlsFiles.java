@@ -43,7 +43,7 @@ record TlsFiles(Function<String, Path> locate) {
   KeyManager[] keys(TlsOptions.KeyPair pair) throws IOException {
     List<X509Certificate> chain;
     try {
-      chain = Pem.certificates(read(pair.certificateFile()));
+      chain = Pem.certificates(read(pair.certificateFile())).stream().distinct().toList();
       if (chain.isEmpty()) {
         throw new IOException("no start line: there is no certificate");
       }
@@ -110,7 +110,9 @@ record TlsFiles(Function<String, Path> locate) {
   }
 
   static KeyStore emptyStore() throws IOException, GeneralSecurityException {
-    KeyStore store = KeyStore.getInstance("PKCS12");
+    // Unlike PKCS12, JKS takes a chain that is unordered or has extra certificates, as OpenSSL
+    // does.
+    KeyStore store = KeyStore.getInstance("JKS");
     store.load(null, null);
     return store;
   }

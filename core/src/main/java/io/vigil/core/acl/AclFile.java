@@ -3,6 +3,8 @@ package io.vigil.core.acl;
 import io.vigil.core.acl.RuleException.Problem;
 import io.vigil.core.base.SplitArguments;
 import io.vigil.core.env.Disk;
+import io.vigil.core.observe.config.ConfigText;
+import io.vigil.core.observe.config.LineHints;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -35,7 +37,7 @@ final class AclFile {
   String read(Disk disk) {
     String text;
     try {
-      text = disk.readText(path);
+      text = ConfigText.read(disk, path);
     } catch (IOException e) {
       return "Error loading ACLs, opening file '" + path + "': " + e.getMessage();
     }
@@ -43,7 +45,12 @@ final class AclFile {
     for (int i = 0; i < lines.length; i++) {
       String line = trim(lines[i], " \t\r\n");
       if (!line.isEmpty() && !line.startsWith("#")) {
+        int before = errors.length();
         line(List.of(line.split(" ", -1)), path + ":" + (i + 1), i + 1);
+        String hint = errors.length() > before ? LineHints.of(line) : null;
+        if (hint != null) {
+          errors.append(hint).append(' ');
+        }
       }
     }
     if (errors.isEmpty()) {

@@ -251,7 +251,11 @@ public final class Cluster {
 
   /** Has a replica take this primary's place, if there is one that can; false where not. */
   public boolean offerPlace() {
-    return map.myself().slotCount > 0 && handover.offer();
+    return ownsSlots() && handover.offer();
+  }
+
+  public boolean ownsSlots() {
+    return map.myself().slotCount > 0;
   }
 
   /** True while it may still come to that. */

@@ -8,6 +8,9 @@ public interface Log {
    */
   String NO_CHILD_PID = "none (no fork)";
 
+  /** Stands in for hidden user data. */
+  String REDACTED = "*redacted*";
+
   /** Severity, in Redis's words. */
   enum Level {
     DEBUG,
@@ -35,5 +38,15 @@ public interface Log {
 
   default void debug(String message) {
     log(Level.DEBUG, message);
+  }
+
+  /** Whether {@code hide-user-data-from-log} is on. */
+  default boolean hidesUserData() {
+    return false;
+  }
+
+  /** Wraps every key, value or name from a client that goes into a message. */
+  default String userData(String text) {
+    return hidesUserData() ? REDACTED : text;
   }
 }

@@ -34,6 +34,11 @@ public interface Network {
    */
   void beforeOutput(Runnable gate);
 
+  /** Changes the group that owns a Unix socket; {@code group} is a name or a number. */
+  default void setSocketGroup(String path, String group) throws IOException {
+    throw new IOException("Unix sockets are not available");
+  }
+
   /** Where to connect to; {@code bindAddress} is null for any source address. */
   record ConnectTarget(String host, int port, String bindAddress, long timeoutMs, boolean tls) {}
 

@@ -182,7 +182,7 @@ public final class Database {
   /** The record of a key for reading, or 0. Counts a hit or a miss and marks the key as used. */
   public long lookupRead(byte[] key, int offset, int length) {
     long record = lookupReadNoTouch(key, offset, length);
-    if (record != 0) {
+    if (record != 0 && keyspace.settings().evictionPolicy.countsReads()) {
       touch(record);
     }
     return record;

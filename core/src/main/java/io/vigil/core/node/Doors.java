@@ -1,9 +1,11 @@
 package io.vigil.core.node;
 
+import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Network;
 import io.vigil.core.observe.config.ConfigRegistry;
 import io.vigil.core.observe.config.Settings;
+import java.io.IOException;
 
 /**
  * All sockets that a node listens on, as its configuration says: for clients, for clients with TLS,
@@ -22,19 +24,21 @@ public final class Doors {
   private final Listeners listeners;
   private final Listeners tlsListeners;
   private final TlsSetup tls;
+  private final TlsReload tlsReload;
 
   /** Null where there is no cluster. */
   private Listeners busListeners;
 
-  public Doors(ConfigRegistry registry, Network network, Log log, Served served) {
+  public Doors(ConfigRegistry registry, Env env, Served served) {
     this.registry = registry;
     this.settings = registry.settings();
-    this.network = network;
-    this.log = log;
+    this.network = env.network();
+    this.log = env.log();
     this.served = served;
     listeners = new Listeners(network, log, served.acceptor());
     tlsListeners = new Listeners(network, log, served.acceptor(), true);
     tls = new TlsSetup(settings, network, log);
+    tlsReload = new TlsReload(env, settings, tls);
   }
 
   /**
@@ -65,12 +69,27 @@ public final class Doors {
             settings.unixSocket.get(), settings.unixSocketPermissions.getInt(), backlog)) {
       return false;
     }
+    if (hasUnix() && settings.unixSocketGroup.isSet() && !setSocketGroup()) {
+      return false;
+    }
     if (!hasTcp() && !hasUnix()) {
       log.warning("Configured to not listen anywhere, exiting.");
       return false;
     }
+    tlsReload.schedule();
     followChanges();
     return true;
+  }
+
+  private boolean setSocketGroup() {
+    String group = settings.unixSocketGroup.get();
+    try {
+      network.setSocketGroup(settings.unixSocket.get(), group);
+      return true;
+    } catch (IOException e) {
+      log.warning("Cannot apply 'unixsocketgroup " + group + "': " + e.getMessage());
+      return false;
+    }
   }
 
   private boolean openToBus(int backlog) {
@@ -99,6 +118,7 @@ public final class Doors {
     registry.onChange(
         "bind", () -> moved() && tlsMoved() ? null : "Failed to bind to specified addresses.");
     registry.onChange("tls-port", this::tlsPortChanged);
+    registry.afterChange("tls-auto-reload-interval", tlsReload::schedule);
     ConfigRegistry.ChangeHook reload = () -> !tls.isWanted() || tls.apply() ? null : TLS_FAILED;
     for (String name : TlsSetup.NAMES) {
       registry.onChange(name, reload);

@@ -75,8 +75,13 @@ final class NodeEnd implements ShutdownSequence.Owner {
   }
 
   @Override
-  public boolean askForSuccessor() {
-    return succession.ask();
+  public boolean askForSuccessor(boolean requested) {
+    return succession.ask(requested);
+  }
+
+  @Override
+  public boolean ownsSlots() {
+    return succession.ownsSlots();
   }
 
   @Override

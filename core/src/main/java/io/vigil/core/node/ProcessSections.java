@@ -53,6 +53,9 @@ final class ProcessSections {
     out.field("executable", observed.executable);
     out.field("config_file", observed.rewriter() == null ? "" : observed.rewriter().path());
     out.field("io_threads_active", settings.ioThreads.get() > 1 ? 1 : 0);
+    if (settings.availabilityZone.isSet()) {
+      out.field("availability_zone", settings.availabilityZone.get());
+    }
     listeners(out);
     out.field("vigil_version", Version.VIGIL);
   }

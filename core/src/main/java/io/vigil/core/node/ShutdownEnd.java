@@ -41,7 +41,12 @@ final class ShutdownEnd {
     session.block(BlockedReason.SHUTDOWN, 0, NEVER);
     sequence.request(
         new ShutdownSequence.Options(
-            request.save(), request.noSave(), request.now(), request.force()),
+            request.save(),
+            request.noSave(),
+            request.now(),
+            request.force(),
+            request.safe(),
+            request.failover()),
         () -> session.unblockWithError("ERR Errors trying to SHUTDOWN. Check logs."));
   }
 }

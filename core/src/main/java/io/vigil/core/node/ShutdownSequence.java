@@ -30,8 +30,15 @@ public final class ShutdownSequence {
    * @param noSave do not save even with save points
    * @param now do not wait for replicas
    * @param force end even if the data set cannot be saved
+   * @param safe do not end while this node owns cluster slots, unless forced
+   * @param failover promote a replica first
    */
-  public record Options(boolean save, boolean noSave, boolean now, boolean force) {}
+  public record Options(
+      boolean save, boolean noSave, boolean now, boolean force, boolean safe, boolean failover) {
+    public Options(boolean save, boolean noSave, boolean now, boolean force) {
+      this(save, noSave, now, force, false, false);
+    }
+  }
 
   /** The node, as far as its end goes. */
   public interface Owner {
@@ -53,13 +60,21 @@ public final class ShutdownSequence {
     /** Milliseconds to wait for a script and for replicas at most. */
     long patienceMs();
 
-    /** Has a replica put in this node's place; false when there is nobody to ask for that. */
-    default boolean askForSuccessor() {
+    /**
+     * Has a replica put in this node's place; false when there is nobody to ask for that, or when
+     * it is neither {@code requested} nor configured.
+     */
+    default boolean askForSuccessor(boolean requested) {
       return false;
     }
 
     /** True while the successor that was asked for may still come. */
     default boolean awaitsSuccessor() {
+      return false;
+    }
+
+    /** True for a cluster primary with slots. */
+    default boolean ownsSlots() {
       return false;
     }
 
@@ -135,7 +150,11 @@ public final class ShutdownSequence {
     if (isUnderWay()) {
       return;
     }
-    options = owner.isLoading() ? new Options(false, true, wanted.now(), wanted.force()) : wanted;
+    options =
+        owner.isLoading()
+            ? new Options(
+                false, true, wanted.now(), wanted.force(), wanted.safe(), wanted.failover())
+            : wanted;
     log().warning("User requested shutdown...");
     deadlineMs = env.clock().monotonicMs() + owner.patienceMs();
     if (owner.runsScript() && !options.noSave()) {
@@ -157,7 +176,7 @@ public final class ShutdownSequence {
   }
 
   private void lookForSuccessor() {
-    if (!options.now() && owner.askForSuccessor()) {
+    if ((options.failover() || !options.now()) && owner.askForSuccessor(options.failover())) {
       log().notice("Asked for a replica to take over before shutting down.");
       successorDueMs = env.clock().monotonicMs() + owner.patienceMs() / 2;
       timer = env.timers().schedule(LOOK_AGAIN_MS, this::awaitSuccessor);
@@ -197,6 +216,11 @@ public final class ShutdownSequence {
   }
 
   private void finish() {
+    if (options.safe() && !options.force() && owner.ownsSlots()) {
+      log().warning("Refusing a safe shutdown: this primary still owns slots. Fail over first.");
+      fail();
+      return;
+    }
     owner.reportReplicas();
     if (!owner.finishFile(options.force())) {
       fail();

@@ -134,6 +134,8 @@ final class Statistics implements AfterCommand {
       return;
     }
     Session session = invocation.session();
+    log.truncateAt(
+        settings.slowlogEntryMaxArgc.getInt(), settings.slowlogEntryMaxStringLen.getInt());
     log.add(
         invocation.arguments(),
         invocation::isRedacted,

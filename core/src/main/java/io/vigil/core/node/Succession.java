@@ -53,8 +53,8 @@ final class Succession {
   }
 
   /** Asks for a successor; false when there is none, or nobody who would see to it. */
-  boolean ask() {
-    if (!wanted.get() || replica.isReplica() || primary.replicaCount() == 0) {
+  boolean ask(boolean requested) {
+    if (!(requested || wanted.get()) || replica.isReplica() || primary.replicaCount() == 0) {
       return false;
     }
     if (cluster != null) {
@@ -63,6 +63,10 @@ final class Succession {
     byte[] id = services.runId().getBytes(StandardCharsets.ISO_8859_1);
     asked = services.pubSub().publish(CHANNEL, id, 0, id.length) > 0;
     return asked;
+  }
+
+  boolean ownsSlots() {
+    return cluster != null && cluster.ownsSlots();
   }
 
   /** True until it serves in this node's place, or cannot come any more. */

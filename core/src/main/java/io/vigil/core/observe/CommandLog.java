@@ -14,12 +14,13 @@ import java.util.function.IntPredicate;
 public final class CommandLog {
   private static final int ENTRY_BYTES = 256;
   private static final int ARGUMENT_BYTES = 24;
-  private static final int MOST_WORDS = 32;
-  private static final int LONGEST_WORD = 128;
+
   private static final byte[] REDACTED = Ascii.bytes("(redacted)");
 
   private final ArrayDeque<Entry> entries = new ArrayDeque<>();
   private long nextId;
+  private int maxArguments = 32;
+  private int maxArgumentBytes = 128;
   private long bytes;
 
   /**
@@ -70,9 +71,9 @@ public final class CommandLog {
     }
   }
 
-  private static List<byte[]> words(Arguments arguments, IntPredicate redacted) {
+  private List<byte[]> words(Arguments arguments, IntPredicate redacted) {
     int count = arguments.count();
-    int kept = Math.min(count, MOST_WORDS);
+    int kept = Math.min(count, maxArguments);
     List<byte[]> words = new ArrayList<>(kept);
     for (int i = 0; i < kept; i++) {
       if (kept < count && i == kept - 1) {
@@ -84,16 +85,22 @@ public final class CommandLog {
     return words;
   }
 
-  private static byte[] shortened(Arguments arguments, int index) {
+  private byte[] shortened(Arguments arguments, int index) {
     int length = arguments.length(index);
-    if (length <= LONGEST_WORD) {
+    if (length <= maxArgumentBytes) {
       return arguments.copy(index);
     }
-    byte[] more = Ascii.bytes("... (" + (length - LONGEST_WORD) + " more bytes)");
-    byte[] word = new byte[LONGEST_WORD + more.length];
-    System.arraycopy(arguments.array(index), arguments.offset(index), word, 0, LONGEST_WORD);
-    System.arraycopy(more, 0, word, LONGEST_WORD, more.length);
+    byte[] more = Ascii.bytes("... (" + (length - maxArgumentBytes) + " more bytes)");
+    byte[] word = new byte[maxArgumentBytes + more.length];
+    System.arraycopy(arguments.array(index), arguments.offset(index), word, 0, maxArgumentBytes);
+    System.arraycopy(more, 0, word, maxArgumentBytes, more.length);
     return word;
+  }
+
+  /** Sets where later entries are truncated. */
+  public void truncateAt(int arguments, int argumentBytes) {
+    maxArguments = arguments;
+    maxArgumentBytes = argumentBytes;
   }
 
   /** Entries, newest first. */

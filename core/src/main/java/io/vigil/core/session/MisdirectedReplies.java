@@ -40,11 +40,11 @@ final class MisdirectedReplies {
         "Replica generated a reply to command '"
             + command
             + "', disconnecting it: "
-            + ClientLine.of(session, clock.monotonicMs()));
+            + LoggedClient.of(log, session, clock.monotonicMs()));
     if (text.startsWith("-")) {
       log.warning(
           "== CRITICAL == This master is sending an error to its replica: '"
-              + text.strip()
+              + log.userData(text.strip())
               + "' after processing the command '"
               + command
               + "'");

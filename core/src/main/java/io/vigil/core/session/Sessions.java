@@ -440,7 +440,7 @@ public final class Sessions {
 
   /** Closes a client to free the memory it holds. */
   public void evictClient(Session session) {
-    log.notice("Evicting client: " + ClientLine.of(session, nowMs()));
+    log.notice("Evicting client: " + LoggedClient.of(log, session, nowMs()));
     counters.evictedClients++;
     session.close("evicted");
   }
@@ -448,7 +448,7 @@ public final class Sessions {
   // ---- what is said when a client is cut
 
   void outputExceeded(Session session, boolean async) {
-    String line = ClientLine.of(session, nowMs());
+    String line = LoggedClient.of(log, session, nowMs());
     log.warning(
         "Client "
             + line
@@ -461,14 +461,14 @@ public final class Sessions {
   void inputFindsNoRoom(Session session) {
     log.warning(
         "Closing client that sends more than there is memory for: "
-            + ClientLine.of(session, nowMs()));
+            + LoggedClient.of(log, session, nowMs()));
     session.close("out of memory");
   }
 
   void queryBufferExceeded(Session session, byte[] query) {
     log.warning(
         "Closing client that reached max query buffer length: "
-            + ClientLine.of(session, nowMs())
+            + LoggedClient.of(log, session, nowMs())
             + " (qbuf initial bytes: "
             + quoted(query, LOGGED_QUERY_BYTES)
             + ")");
@@ -484,13 +484,13 @@ public final class Sessions {
           "Protocol error ("
               + error.logText()
               + ") from client: "
-              + ClientLine.of(session, nowMs())
+              + LoggedClient.of(log, session, nowMs())
               + ". Query buffer during protocol error: "
               + quoted(query, 128));
     }
   }
 
-  private static String quoted(byte[] bytes, int maximum) {
-    return Quote.of(Arrays.copyOf(bytes, Math.min(bytes.length, maximum)));
+  private String quoted(byte[] bytes, int maximum) {
+    return log.userData(Quote.of(Arrays.copyOf(bytes, Math.min(bytes.length, maximum))));
   }
 }

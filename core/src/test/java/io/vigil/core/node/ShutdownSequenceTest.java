@@ -54,7 +54,7 @@ class ShutdownSequenceTest {
             }
 
             @Override
-            public boolean askForSuccessor() {
+            public boolean askForSuccessor(boolean requested) {
               return someoneListens;
             }
 

@@ -41,6 +41,8 @@ public final class ShutdownCommand {
     boolean save = false;
     boolean now = false;
     boolean force = false;
+    boolean safe = false;
+    boolean failover = false;
     boolean abort = false;
     for (int i = 1; i < in.count(); i++) {
       if (in.is(i, "NOSAVE")) {
@@ -51,13 +53,17 @@ public final class ShutdownCommand {
         now = true;
       } else if (in.is(i, "FORCE")) {
         force = true;
+      } else if (in.is(i, "SAFE")) {
+        safe = true;
+      } else if (in.is(i, "FAILOVER")) {
+        failover = true;
       } else if (in.is(i, "ABORT")) {
         abort = true;
       } else {
         throw CommandError.SYNTAX;
       }
     }
-    if ((abort && (noSave || save || now || force)) || (noSave && save)) {
+    if ((abort && (noSave || save || now || force || safe || failover)) || (noSave && save)) {
       throw CommandError.SYNTAX;
     }
     Exclusive exclusive = in.services().sessions().exclusive();
@@ -69,6 +75,8 @@ public final class ShutdownCommand {
       in.session().hold(in.arguments());
       return;
     }
-    in.services().role().shutdown(new ShutdownRequest(noSave, save, now, force, abort), in);
+    in.services()
+        .role()
+        .shutdown(new ShutdownRequest(noSave, save, now, force, safe, failover, abort), in);
   }
 }

@@ -2,4 +2,10 @@ package io.vigil.core.command.common;
 
 /** The options of SHUTDOWN. */
 public record ShutdownRequest(
-    boolean noSave, boolean save, boolean now, boolean force, boolean abort) {}
+    boolean noSave,
+    boolean save,
+    boolean now,
+    boolean force,
+    boolean safe,
+    boolean failover,
+    boolean abort) {}

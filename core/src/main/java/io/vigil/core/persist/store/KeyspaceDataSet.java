@@ -118,7 +118,7 @@ public final class KeyspaceDataSet implements DataSet {
     @Override
     public void entry(RdbEntry entry) throws RdbException {
       Database database = beside.database(entry.database());
-      requireNew(database, entry);
+      requireNew(database, entry, log);
       inString = isLongString(entry.value());
       if (inString) {
         database
@@ -194,7 +194,9 @@ public final class KeyspaceDataSet implements DataSet {
       if (value.isEmpty()) {
         value.abandon();
         if (emptyKeys++ < NAMED_EMPTY_KEYS) {
-          log.notice("skipping empty key: " + new String(open.key(), StandardCharsets.ISO_8859_1));
+          log.notice(
+              "skipping empty key: "
+                  + log.userData(new String(open.key(), StandardCharsets.ISO_8859_1)));
         }
       } else {
         store(beside.database(open.database()), open, value);
@@ -217,13 +219,13 @@ public final class KeyspaceDataSet implements DataSet {
     }
   }
 
-  private static void requireNew(Database database, RdbEntry entry) throws RdbException {
+  private static void requireNew(Database database, RdbEntry entry, Log log) throws RdbException {
     if (database.peekStored(entry.keyArray(), entry.keyOffset(), entry.keyLength()) != 0) {
       throw new RdbException(
           RdbException.Kind.CORRUPT,
           0,
           "RDB has duplicated key '"
-              + new String(entry.key(), StandardCharsets.ISO_8859_1)
+              + log.userData(new String(entry.key(), StandardCharsets.ISO_8859_1))
               + "' in DB "
               + entry.database());
     }
