@@ -99,6 +99,24 @@ final class StrongGroupTest {
   }
 
   @Test
+  void aWipedNodeWithWipedSentinelsFormsNoSecondGroup() {
+    SimMachine first = start(3, DURABLE);
+    first.kill();
+    scenario.await(
+        "a successor", 20_000, () -> group.primary() != null && group.primary() != first);
+    SimMachine successor = group.primary();
+    group.sentinels().forEach(SimMachine::kill);
+    first.wipe().config(DURABLE + "\nprotected-mode no").start();
+    group
+        .sentinels()
+        .forEach(each -> each.wipe().config("sentinel monitor mymaster 10.0.0.1 6379 2").start());
+    scenario.run(20_000);
+
+    assertThat(first.call("GET", "key")).contains("MASTERDOWN", "an existing group");
+    assertThat(successor.call("GET", "key")).isEqualTo("value");
+  }
+
+  @Test
   void aReadOfACommittedKeyDoesNotWait() {
     SimMachine primary = start(3, STRONG);
     SimClient reader = primary.connect();

@@ -74,7 +74,7 @@ final class RebalanceCommand {
     report.plain(
         "Moving " + transfer.slots() + " slots from " + transfer.source() + " to " + target + "\n");
     List<ReshardPlan.Move> moves = ReshardPlan.of(List.of(transfer.source()), transfer.slots());
-    if (options.atomic && !options.simulate) {
+    if (!options.simulate && (options.atomic || manager.migrator.isRequiredBy(target))) {
       return migrate(transfer.source(), target, moves);
     }
     for (ReshardPlan.Move move : moves) {

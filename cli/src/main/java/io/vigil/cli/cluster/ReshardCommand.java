@@ -130,7 +130,7 @@ final class ReshardCommand {
   private boolean carryOut(Cluster cluster, Node target, List<ReshardPlan.Move> moves)
       throws IOException {
     try {
-      if (options.atomic) {
+      if (options.atomic || manager.migrator.isRequiredBy(target)) {
         for (Map.Entry<Node, List<Integer>> each : ReshardPlan.bySource(moves).entrySet()) {
           manager.migrator.move(each.getKey(), target, each.getValue());
         }

@@ -28,6 +28,12 @@ final class SlotMigrator {
     this.pause = pause;
   }
 
+  /** True for a node in strong mode, which refuses key-by-key migration. */
+  boolean isRequiredBy(Node node) throws Refusal {
+    String info = links.ask(node, "INFO", "replication").text();
+    return info != null && info.contains("vigil_consistency:strong");
+  }
+
   /** Moves slots, and returns once they are the target's. */
   void move(Node source, Node target, List<Integer> numbers) throws IOException {
     BitSet slots = new BitSet();

@@ -47,6 +47,9 @@ public final class Consensus {
   /** This primary was a replica earlier in this run. */
   boolean wasPromoted;
 
+  /** When a member of a formed group last asked for this node's status. */
+  long soughtMs = Long.MIN_VALUE / 2;
+
   private PlantedBug bug = PlantedBug.NONE;
   private boolean strong;
   private boolean running;

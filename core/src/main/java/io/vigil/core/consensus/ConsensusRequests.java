@@ -70,6 +70,12 @@ public final class ConsensusRequests {
       throw CommandError.SYNTAX;
     }
     Status own = node.status();
+    if (sender.has(Status.ACTIVE)
+        && sender.has(Status.FORMED)
+        && sender.isRelatedTo(own)
+        && !sender.sharesGroupWith(own)) {
+      node.soughtMs = node.nowMs();
+    }
     if (in.count() == 7 && in.text(4).equals(own.id()) && sender.isRelatedTo(own)) {
       if (in.is(3, "ELECT")) {
         node.voteRequested(sender, number(option(in, 5, "EPOCH")));

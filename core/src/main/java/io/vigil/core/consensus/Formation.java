@@ -17,6 +17,9 @@ final class Formation {
 
   private static final long SILENT_PEER_MS = 500;
 
+  /** A primary asks for a missing voter several times a second. */
+  private static final long SOUGHT_MS = 5_000;
+
   private Formation() {}
 
   /** Why no group may form after {@code waitedMs}, or null if one may. */
@@ -31,6 +34,10 @@ final class Formation {
     String objection = node.manager.objectionToForming(node.switchedOnLive);
     if (objection != null) {
       return objection;
+    }
+    if (!node.switchedOnLive && !node.isClustered() && node.nowMs() - node.soughtMs < SOUGHT_MS) {
+      return "an existing group expects a member at this address; point the Sentinels at its"
+          + " primary";
     }
     if (node.log.isInDoubt()) {
       return "a replica may have newer data";
