@@ -30,4 +30,9 @@ record FaultyNetwork(Env real, Faults faults, int node) implements Network {
   public void secure(TlsOptions options) throws IOException {
     real.network().secure(options);
   }
+
+  @Override
+  public void setSocketGroup(String path, String group) throws IOException {
+    real.network().setSocketGroup(path, group);
+  }
 }

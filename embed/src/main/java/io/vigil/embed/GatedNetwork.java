@@ -35,4 +35,9 @@ record GatedNetwork(Network network, Runnable after) implements Network {
   public void secure(TlsOptions options) throws IOException {
     network.secure(options);
   }
+
+  @Override
+  public void setSocketGroup(String path, String group) throws IOException {
+    network.setSocketGroup(path, group);
+  }
 }

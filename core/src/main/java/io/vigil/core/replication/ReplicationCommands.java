@@ -25,7 +25,7 @@ import io.vigil.core.consensus.ConsistencyCommand;
 import io.vigil.core.env.Env;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.resp.ReplyWriter;
-import io.vigil.core.session.ClientLine;
+import io.vigil.core.session.LoggedClient;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.CommandError;
@@ -144,7 +144,7 @@ public final class ReplicationCommands {
   }
 
   private String lineOf(Session session) {
-    return ClientLine.of(session, env.clock().monotonicMs());
+    return LoggedClient.of(env.log(), session, env.clock().monotonicMs());
   }
 
   private void refuseUnlessServing(Invocation in) {

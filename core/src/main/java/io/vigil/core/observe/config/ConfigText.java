@@ -9,6 +9,7 @@ import io.vigil.core.base.SplitArguments;
 import io.vigil.core.env.Disk;
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.util.Arrays;
 import java.util.List;
 import java.util.StringJoiner;
 
@@ -45,7 +46,9 @@ public final class ConfigText {
     Charset utf16 = detectUtf16(raw);
     String text = raw;
     if (utf16 != null) {
-      String decoded = new String(raw.getBytes(ISO_8859_1), utf16);
+      // Disk.readText takes a final zero byte for a torn write, and a torn write may add one byte.
+      int length = (raw.length() + (utf16.equals(UTF_16LE) ? 1 : 0)) / 2 * 2;
+      String decoded = new String(Arrays.copyOf(raw.getBytes(ISO_8859_1), length), utf16);
       text = new String(decoded.getBytes(UTF_8), ISO_8859_1);
     }
     return (text.startsWith(BOM) ? text.substring(BOM.length()) : text).replace("\n" + BOM, "\n");
