@@ -3,6 +3,7 @@ package io.vigil.core.session;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.env.Timers;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -254,9 +255,41 @@ public final class Backpressure {
     if (nowMs - Math.max(sinceMs, reclaimedMs) < (othersMayFinish ? TIMEOUT_MS : STALL_MS)) {
       return false;
     }
-    remove(wait.session);
-    wait.session.memory().endWait(false);
+    giveUp(wait);
     return true;
+  }
+
+  /**
+   * Nothing more can be freed for {@code wait}. If clients that wait themselves hold the memory,
+   * the largest has to yield: refusing small requests one by one would keep it waiting forever.
+   */
+  private void giveUp(Wait wait) {
+    Session largest =
+        Collections.max(waiting.keySet(), Comparator.comparingLong(Session::footprintBytes));
+    boolean holdsMemory = largest.footprintBytes() > budget.floorBytes();
+    boolean queues = largest.inTransaction() && !largest.transaction().failed();
+    if (holdsMemory
+        && !queues
+        && largest.stateBytes() > largest.footprintBytes() / 2
+        && waiting.size() > 1
+        && !largest.isNoEvict()) {
+      sessions.evictClient(largest); // No refusal frees subscriptions or watched keys.
+      return;
+    }
+    refuse(holdsMemory ? largest : wait.session);
+    for (Wait other : List.copyOf(waiting.values())) {
+      if (!other.forInput
+          && waiting.get(other.session) == other
+          && wait.sinceMs - other.sinceMs >= TIMEOUT_MS
+          && supply.shortfall(other.demand) > 0) {
+        refuse(other.session);
+      }
+    }
+  }
+
+  private void refuse(Session session) {
+    remove(session);
+    session.memory().endWait(false);
   }
 
   private boolean closeStalledClientsFor(Wait wait) {

@@ -115,6 +115,34 @@ class MemoryPressureTest {
   }
 
   @Test
+  void aWaitingTransactionYieldsToSmallerRequests() {
+    write(28, 8000);
+    TestClient queuer = connect(1).getFirst();
+    queuer.raw("MULTI");
+    assertThat(sendUntilWaiting(queuer, "ECHO")).isGreaterThan(50);
+    assertThat(call("SET", "8000:0", "v".repeat(30_000))).isEqualTo(OK);
+    assertThat(queuer.takeText()).contains(REFUSED);
+    assertThat(queuer.raw("EXEC")).startsWith("-EXECABORT");
+  }
+
+  @Test
+  void aWaitingClientWhoseWatchedKeysFillTheBudgetIsClosed() {
+    write(28, 8000);
+    TestClient watcher = connect(1).getFirst();
+    assertThat(sendUntilWaiting(watcher, "WATCH")).isGreaterThan(50);
+    assertThat(call("EXISTS", "k".repeat(60_000))).isEqualTo(":0\r\n");
+    assertThat(watcher.isClosed()).isTrue();
+  }
+
+  private static int sendUntilWaiting(TestClient client, String command) {
+    int count = 0;
+    while (!client.send(command, count + "k".repeat(40_000)).takeText().isEmpty()) {
+      count++;
+    }
+    return count;
+  }
+
+  @Test
   void slowReadersAreThrottledAndLoseNothing() {
     call("SET", "k", "v".repeat(100_000));
     for (TestClient reader : connect(10)) {
