@@ -5,6 +5,7 @@ import io.vigil.core.persist.aof.Manifest;
 import io.vigil.core.persist.aof.Manifest.Kind;
 import io.vigil.core.persist.aof.Manifest.Segment;
 import io.vigil.core.persist.aof.ManifestException;
+import io.vigil.core.persist.rdb.RdbFormat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -28,7 +29,6 @@ import java.util.List;
  * nothing.
  */
 final class AofCheck {
-  private static final String DATA_FILE_HEAD = "REDIS";
   private static final int LEAST_DATA_FILE_BYTES = 8;
   private static final String TIMESTAMP = "#TS:";
 
@@ -90,7 +90,7 @@ final class AofCheck {
     try (InputStream file = Files.newInputStream(path)) {
       byte[] head = file.readNBytes(LEAST_DATA_FILE_BYTES);
       return head.length == LEAST_DATA_FILE_BYTES
-          && new String(head, StandardCharsets.ISO_8859_1).startsWith(DATA_FILE_HEAD);
+          && RdbFormat.hasSignature(new String(head, StandardCharsets.ISO_8859_1));
     }
   }
 

@@ -2,6 +2,7 @@ package io.vigil.cli.check;
 
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.List;
 
 /** vigil-check-rdb: takes what redis-check-rdb takes, and exits 0 if the data file is sound. */
 public final class CheckRdbMain {
@@ -13,8 +14,12 @@ public final class CheckRdbMain {
   }
 
   static int run(PrintStream out, PrintStream err, long nowMs, String... arguments) {
+    if (List.of(arguments).contains("--target")) {
+      return RdbExport.run(out, err, List.of(arguments));
+    }
     if (arguments.length != 1) {
       err.println("Usage: " + Programs.name("vigil-check-rdb") + " <rdb-file-name>");
+      err.println("       " + Programs.name("vigil-check-rdb") + " " + RdbExport.USAGE);
       return 1;
     }
     if (arguments[0].equals("-v") || arguments[0].equals("--version")) {

@@ -82,7 +82,11 @@ public final class ClusterCommands {
             .summary("Inspects and manages the cluster.")
             .complexity("Depends on subcommand.")
             .container(parts.toArray(CommandSpec[]::new));
-    return List.of(container, asking(), new ClusterScanCommand(cluster, this).spec());
+    return List.of(
+        container,
+        asking(),
+        RedisSlotMigration.trimSlots(cluster, this),
+        new ClusterScanCommand(cluster, this).spec());
   }
 
   private CommandSpec asking() {

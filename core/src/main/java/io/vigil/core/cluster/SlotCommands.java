@@ -171,6 +171,9 @@ final class SlotCommands {
   }
 
   private void setSlot(Invocation in) {
+    if (in.origin().mustObey()) {
+      return; // Valkey replicates SETSLOT. Here, as in Redis, replicas learn of slots by gossip.
+    }
     if (cluster.map.myself().isReplica()) {
       throw new CommandError("ERR Please use SETSLOT only with masters.");
     }

@@ -239,7 +239,14 @@ final class SlotMigrationCommands {
 
   private void synchronise(Invocation in) {
     boolean fromPrimary = in.origin() == Origin.PRIMARY_LINK;
-    if (in.is(2, "ESTABLISH")) {
+    if (in.origin() == Origin.LOADING) {
+      return; // Valkey logs these in its AOF, but a migration does not survive a restart.
+    }
+    if (in.is(2, "CONF") && fromPrimary) {
+      if (in.count() == 5 && in.is(3, "ASM-TASK")) {
+        RedisSlotMigration.taskChanged(cluster, in.text(4));
+      }
+    } else if (in.is(2, "ESTABLISH")) {
       establish(in, fromPrimary);
     } else if (in.is(2, "OUTCOME") && in.count() == 5) {
       in.reply().bulk(cluster.strong.transfers.outcome(in.text(3), in.text(4)));

@@ -6,6 +6,7 @@ import io.vigil.core.persist.aof.AofFiles;
 import io.vigil.core.persist.aof.Manifest;
 import io.vigil.core.persist.aof.Manifest.Segment;
 import io.vigil.core.persist.rdb.RdbException;
+import io.vigil.core.persist.rdb.RdbFormat;
 import io.vigil.core.persist.rdb.RdbReader;
 import io.vigil.core.persist.store.DataFileVisitor;
 import io.vigil.core.persist.store.DataSet;
@@ -22,7 +23,7 @@ import java.util.Locale;
  * Loads the append-only file, a piece per turn of the loop: the base, then the increments in order.
  *
  * <pre>
- *   begins with "REDIS"   RdbReader -> new data, which take the place of the old
+ *   begins with an RDB    RdbReader -> new data, which take the place of the old
  *                         (a file of Redis 4 to 6 goes on with commands)
  *   else                  {@link FileCommands} -> the dispatcher, as {@code Origin.LOADING}
  * </pre>
@@ -34,7 +35,6 @@ import java.util.Locale;
  * <p>Keys that have expired stay until the end, since later commands may rest on them.
  */
 final class AofLoad {
-  private static final String DATA_FILE_HEAD = "REDIS";
   private static final byte[] NOTHING = new byte[0];
 
   private final Env env;
@@ -153,7 +153,7 @@ final class AofLoad {
     segmentStartedNanos = env.clock().monotonicNanos();
     try {
       segmentBytes = steps.open(files.path(segment.name()));
-      base = steps.head(DATA_FILE_HEAD.length()).equals(DATA_FILE_HEAD) ? new Base() : null;
+      base = RdbFormat.hasSignature(steps.head(RdbFormat.SIGNATURE_BYTES)) ? new Base() : null;
     } catch (IOException e) {
       fail(
           "Fatal error: can't open the append log file "

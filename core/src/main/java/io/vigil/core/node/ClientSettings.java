@@ -41,6 +41,8 @@ final class ClientSettings {
     clients.keepAliveSeconds = settings.tcpKeepaliveSeconds.getInt();
     clients.queryBufferBytes = settings.clientQueryBufferLimitBytes.get();
     clients.maxBulkBytes = settings.protoMaxBulkBytes.get();
+    clients.replicaMayDiverge =
+        () -> !settings.replicaReadOnly.get() && settings.vigilConsistency.is("async");
     clients.protectedMode = settings.protectedMode.get();
     clients.redisVersion = settings.redisVersion();
     clients.clientMemoryBytes = clientMemoryBytes(settings);

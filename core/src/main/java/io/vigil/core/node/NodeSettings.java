@@ -7,6 +7,7 @@ import io.vigil.core.keyspace.ListLimits;
 import io.vigil.core.keyspace.NotifyClass;
 import io.vigil.core.observe.config.ConfigRegistry;
 import io.vigil.core.observe.config.Settings;
+import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.store.PersistenceSettings;
 import io.vigil.core.propagation.KeyspaceEvents;
 import io.vigil.core.propagation.ReplicationStream;
@@ -42,6 +43,7 @@ final class NodeSettings {
     "save",
     "dbfilename",
     "rdbcompression",
+    "vigil-rdb-format",
     "stop-writes-on-bgsave-error",
     "rdb-key-save-delay"
   };
@@ -167,6 +169,8 @@ final class NodeSettings {
     keyspace.settings().tellsMisses = (classes & NotifyClass.KEY_MISS.mask()) != 0;
     persistence.dataFileName = settings.dbFilename.get();
     persistence.packsStrings = settings.rdbCompression.get();
+    persistence.fieldTtls =
+        settings.vigilRdbFormat.is("valkey") ? FieldTtlFormat.VALKEY : FieldTtlFormat.REDIS;
     persistence.checksums = settings.rdbChecksum.get();
     persistence.stopsWritesOnError = settings.stopWritesOnBgsaveError.get();
     persistence.keySaveDelayMicros = settings.rdbKeySaveDelayMicros.getInt();

@@ -94,6 +94,9 @@ public final class ServedNode implements Served {
     if (!isReplica && node.replica().consensus().refusesClients()) {
       return node.replica().consensus().problem();
     }
+    if (isReplica && !node.replica().syncError().isEmpty()) {
+      return "out of sync with its primary: " + node.replica().syncError();
+    }
     if (isReplica && !node.replica().isConnected()) {
       return "no link to its primary, " + node.replica().host() + ":" + node.replica().port();
     }

@@ -49,7 +49,7 @@ final class StatsSection {
     out.field("tracking_total_keys", tracking.keys());
     out.field("tracking_total_items", tracking.items());
     out.field("tracking_total_prefixes", tracking.prefixes());
-    out.field("unexpected_error_replies", 0);
+    out.field("unexpected_error_replies", clients.unexpectedErrorReplies);
     out.field("total_error_replies", observed.errors.total());
     out.field("dump_payload_sanitizations", 0);
     out.field("total_reads_processed", clients.reads);

@@ -2,6 +2,7 @@ package io.vigil.core.replication;
 
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
+import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.propagation.ReplicationStream;
 import java.io.IOException;
@@ -22,10 +23,9 @@ import java.util.Locale;
  * by its cursor. One that comes while a snapshot for replicas is being written to disk joins it, at
  * the offset where that snapshot began.
  *
- * <p>The data file says deadlines of fields of hashes, if there are any, in a version that servers
- * before Redis 7.4 refuse. Replicas that do not say that they read it then get a stream of their
- * own without those deadlines, whatever {@code repl-diskless-sync} says; the deletions that follow
- * in time keep their data right.
+ * <p>If there are hash field TTLs, each {@link FieldTtlFormat} gets a snapshot of its own, one
+ * after the other. Formats other than the RDB file's are streamed, whatever {@code
+ * repl-diskless-sync} says.
  */
 final class FullSync {
   private final Env env;
@@ -39,8 +39,8 @@ final class FullSync {
    */
   private ReplicationStream.Cursor startOfDiskSnapshot;
 
-  /** Whether that snapshot says deadlines of fields. */
-  private boolean diskSaysFieldDeadlines;
+  /** How that snapshot stores field TTLs; NONE if it has none. */
+  private FieldTtlFormat diskTtls = FieldTtlFormat.NONE;
 
   /** The running stream; null when none runs. */
   private StreamTarget streaming;
@@ -60,7 +60,8 @@ final class FullSync {
     } else if (streaming != null) {
       env.log().notice("Current BGSAVE has socket target. Waiting for next BGSAVE for SYNC");
     } else if (persistence.isRunning()) {
-      if (startOfDiskSnapshot != null && (replica.readsFieldDeadlines || !diskSaysFieldDeadlines)) {
+      if (startOfDiskSnapshot != null
+          && (diskTtls == FieldTtlFormat.NONE || replica.fieldTtls(diskTtls) == diskTtls)) {
         begin(replica, startOfDiskSnapshot.copy());
         env.log().notice("Waiting for end of BGSAVE for SYNC");
       } else {
@@ -117,22 +118,20 @@ final class FullSync {
   }
 
   private void start() {
-    List<Replica> waiting = new ArrayList<>();
-    boolean allTakeEndMark = true;
-    boolean allReadFieldDeadlines = true;
-    for (Replica replica : primary.replicas()) {
-      if (replica.state == Replica.State.WAITING_FOR_SNAPSHOT) {
-        waiting.add(replica);
-        allTakeEndMark &= replica.takesEndMark;
-        allReadFieldDeadlines &= replica.readsFieldDeadlines;
-      }
-    }
-    boolean without = !allReadFieldDeadlines && persistence.hasFieldDeadlines();
-    boolean diskless = (settings.disklessSync || without) && allTakeEndMark;
-    if (without && diskless) {
+    List<Replica> waiting = new ArrayList<>(primary.replicas());
+    waiting.removeIf(each -> each.state != Replica.State.WAITING_FOR_SNAPSHOT);
+    boolean hasTtls = persistence.hasFieldDeadlines();
+    FieldTtlFormat fileTtls = persistence.settings().fieldTtls;
+    FieldTtlFormat ttls = hasTtls ? waiting.getFirst().fieldTtls(fileTtls) : fileTtls;
+    waiting.removeIf(each -> hasTtls && each.fieldTtls(fileTtls) != ttls);
+    boolean diskless =
+        (settings.disklessSync || ttls != fileTtls)
+            && waiting.stream().allMatch(each -> each.takesEndMark);
+    if (ttls == FieldTtlFormat.NONE && diskless) {
       env.log().warning("A waiting replica cannot read hash field TTLs: the full sync omits them");
     }
-    if (!allReadFieldDeadlines && persistence.hasArrays()) {
+    if (persistence.hasArrays()
+        && waiting.stream().anyMatch(each -> !each.readsFieldDeadlines && !each.onlyDataFile)) {
       env.log()
           .warning(
               "The dataset contains arrays: replicas older than Redis 8.8 will reject this"
@@ -148,11 +147,11 @@ final class FullSync {
     }
     if (diskless) {
       streaming = new StreamTarget(waiting, Ids.random(env.entropy()));
-      persistence.startStream(streaming, allReadFieldDeadlines, this::streamEnded);
+      persistence.startStream(streaming, ttls, this::streamEnded);
       env.log().notice("Background RDB transfer started by pid " + Log.NO_CHILD_PID);
     } else {
       startOfDiskSnapshot = here;
-      diskSaysFieldDeadlines = persistence.hasFieldDeadlines();
+      diskTtls = hasTtls ? fileTtls : FieldTtlFormat.NONE;
       persistence.startBackgroundSave(this::fileEnded);
     }
   }

@@ -10,6 +10,7 @@ import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.NotifyClass;
 import io.vigil.core.link.RespLink;
+import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.store.DumpCommands;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.session.ClientPause;
@@ -98,16 +99,16 @@ final class Migration implements RespLink.Events {
     if (kept.database != request.database()) {
       link.send(this::preludeReply, "SELECT", Long.toString(request.database()));
     }
-    sendKeys(link);
+    sendKeys(link, request.keys(), command.settings.fieldTtls);
     if (left == 0) {
       finish();
     }
   }
 
-  private void sendKeys(RespLink link) {
+  private void sendKeys(RespLink link, List<byte[]> keys, FieldTtlFormat ttls) {
     Database database = command.keyspace.database(request.sourceDatabase());
     long nowMs = command.env.clock().wallMs();
-    for (byte[] key : request.keys()) {
+    for (byte[] key : keys) {
       long record = database.peek(key, 0, key.length);
       long deadlineMs = record == 0 ? 0 : database.deadlineMs(record);
       boolean expired = record != 0 && deadlineMs != Database.NO_DEADLINE && deadlineMs < nowMs;
@@ -117,14 +118,17 @@ final class Migration implements RespLink.Events {
       long ttl = deadlineMs == Database.NO_DEADLINE ? 0 : Math.max(1, deadlineMs - nowMs);
       OutputBuffer payload =
           DumpCommands.payload(
-              database, record, command.settings.packsStrings, budget.availableBytes());
+              database, record, command.settings.packsStrings, ttls, budget.availableBytes());
       if (payload.isOverflown()) {
         error = budget.refusal();
         return;
       }
       left++;
+      boolean hasOtherFormat =
+          ttls == command.settings.fieldTtls
+              && payload.headArray()[payload.headOffset()] == ttls.hashType();
       link.send(
-          answer -> restored(key, answer),
+          answer -> restored(key, answer, hasOtherFormat),
           List.of(bytes(command.restore), key, bytes(Long.toString(ttl))),
           payload,
           request.replace() ? List.of(bytes("REPLACE")) : List.of(),
@@ -142,7 +146,7 @@ final class Migration implements RespLink.Events {
     }
   }
 
-  private void restored(byte[] key, Reply answer) {
+  private void restored(byte[] key, Reply answer, boolean hasOtherFormat) {
     answered = true;
     left--;
     String problem = prelude;
@@ -151,6 +155,9 @@ final class Migration implements RespLink.Events {
     }
     if (problem == null) {
       moved.add(key);
+    } else if (hasOtherFormat && problem.startsWith("ERR DUMP payload version")) {
+      boolean sentRedis = command.settings.fieldTtls == FieldTtlFormat.REDIS;
+      sendKeys(kept.link(), List.of(key), sentRedis ? FieldTtlFormat.VALKEY : FieldTtlFormat.REDIS);
     } else if (error == null) {
       error = "ERR Target instance replied with error: " + problem;
     }

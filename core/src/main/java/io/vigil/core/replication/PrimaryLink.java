@@ -257,7 +257,7 @@ final class PrimaryLink implements ConnectionEvents {
       case LISTENING_PORT -> optional(error, "listening-port", text);
       case IP_ADDRESS -> optional(error, "ip-address", text);
       case CAPABILITIES -> {
-        optional(error, "capa", text);
+        optional(error && !text.endsWith("option: version"), "capa", text);
         side.requestSync(connection.remoteAddress(), this::sendPsync);
       }
       case PSYNC -> psyncAnswered(text);
@@ -312,6 +312,8 @@ final class PrimaryLink implements ConnectionEvents {
     if (voter != null) {
       command.addAll(List.of("capa", SyncOffer.VOTER_CAPABILITY + voter));
     }
+    // Valkey picks the RDB format by this. It goes last: Redis applies the rest, then rejects it.
+    command.addAll(List.of("version", "9.0.0"));
     send(command.toArray(String[]::new));
   }
 

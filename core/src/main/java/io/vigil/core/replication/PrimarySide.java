@@ -1,6 +1,7 @@
 package io.vigil.core.replication;
 
 import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.base.Numbers;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.Consensus;
@@ -246,11 +247,14 @@ public final class PrimarySide {
     }
   }
 
+  /** REPLCONF version, which Valkey and Vigil send and Redis does not. */
+  void version(Session session, String version) {
+    of(session).readsValkeyFormat = Numbers.parseLong(version.split("\\.", -1)[0]).orElse(0) >= 9;
+  }
+
   /** REPLCONF rdb-only. */
   void onlyDataFile(Session session, boolean only) {
     of(session).onlyDataFile = only;
-    // Whoever keeps a file wants it whole, and does not read it.
-    of(session).readsFieldDeadlines |= only;
   }
 
   /** REPLCONF rdb-filter-only, with {@code functions} or without any word. */

@@ -81,6 +81,7 @@ public final class ReplicaSide implements PrimarySide.Upstream {
   private boolean needsDisk;
 
   private boolean owesAcknowledgement;
+  private String syncError = "";
 
   private final LostTail tail;
   private final List<Runnable> afterScript = new ArrayList<>();
@@ -481,6 +482,7 @@ public final class ReplicaSide implements PrimarySide.Upstream {
     }
     resumable = false;
     holdsOtherData = false;
+    syncError = "";
     primarySide.restartBacklogTtl();
     downSinceMs = -1;
     member.fence.lift();
@@ -667,6 +669,7 @@ public final class ReplicaSide implements PrimarySide.Upstream {
 
   /** The data are the primary's up to the stream's offset: a link may go on from there. */
   void historyHeld() {
+    syncError = "";
     resumable = true;
     holdsOtherData = false;
     heldId = stream.id();
@@ -729,6 +732,7 @@ public final class ReplicaSide implements PrimarySide.Upstream {
    */
   void streamFailed(String reason) {
     counters.streamFailures++;
+    syncError = reason.replaceAll("[^ -~]|[,=]", "?");
     long delayMs = backoff.failed(nowMs());
     env.log()
         .warning(
@@ -882,9 +886,17 @@ public final class ReplicaSide implements PrimarySide.Upstream {
                   + delayMs
                   + " ms.");
     }
+    if (failure instanceof RdbException rdb) {
+      syncError = "cannot load its RDB (" + rdb.kind() + ")";
+    }
     if (noDisk || noRoom) {
       refusedSync = RefusedSync.NO_ROOM;
     }
+  }
+
+  /** Why the primary's data could not be applied; empty once this replica is in sync again. */
+  public String syncError() {
+    return syncError;
   }
 
   /** Why the last full synchronisation was refused. */

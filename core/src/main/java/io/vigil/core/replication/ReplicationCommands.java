@@ -288,8 +288,9 @@ public final class ReplicationCommands {
         throw new CommandError("ERR Unsupported rdb-filter-only option: " + wanted);
       }
       primary.withoutKeys(session, !wanted.isEmpty());
-    } else if (!in.is(i, "VERSION")) {
-      // Replicas since 7.2 tell their version; nothing of it matters for what is sent to them.
+    } else if (in.is(i, "VERSION")) {
+      primary.version(session, in.text(i + 1));
+    } else {
       throw new CommandError("ERR Unrecognized REPLCONF option: " + in.text(i));
     }
   }

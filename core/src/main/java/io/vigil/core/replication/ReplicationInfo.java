@@ -95,6 +95,7 @@ public final class ReplicationInfo {
     out.field("vigil_kept_tail_bytes", replica.tail().lastBytes());
     if (replica.isReplica()) {
       out.field("vigil_full_sync_refused", replica.refusedSync().wireName());
+      out.field("vigil_sync_error", replica.syncError());
     }
     replica.member().writeInfo(out);
   }

@@ -26,6 +26,9 @@ public final class SessionCounters {
   /** Times that a client had to wait for memory. */
   public long memoryWaits;
 
+  /** Commands from a primary or the AOF that failed. */
+  public long unexpectedErrorReplies;
+
   /** Zeroes every counter, as CONFIG RESETSTAT does. */
   public void reset() {
     connectionsReceived = 0;
@@ -40,6 +43,7 @@ public final class SessionCounters {
     queryLimitDisconnections = 0;
     evictedClients = 0;
     memoryWaits = 0;
+    unexpectedErrorReplies = 0;
   }
 
   /** Clients closed because a command failed in a way it never should: any is a bug. */

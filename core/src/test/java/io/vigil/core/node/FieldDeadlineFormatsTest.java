@@ -21,7 +21,11 @@ class FieldDeadlineFormatsTest {
 
   /** A payload of DUMP: type and value, version 12, checksum. */
   private static String payload(String hex) {
-    byte[] body = HexFormat.of().parseHex((hex + "0c00").replace(" ", ""));
+    return payload(hex, "0c00");
+  }
+
+  private static String payload(String hex, String version) {
+    byte[] body = HexFormat.of().parseHex((hex + version).replace(" ", ""));
     long checksum = Crc64.update(0, body, 0, body.length);
     StringBuilder text = new StringBuilder(new String(body, StandardCharsets.ISO_8859_1));
     for (int i = 0; i < 8; i++) {
@@ -80,5 +84,20 @@ class FieldDeadlineFormatsTest {
       assertThat(tester.text("EXISTS", "h")).isEqualTo(":0\r\n");
     }
     tester.node().keyspace().verify();
+  }
+
+  @Test
+  void theValkeyFormatIsReadAndWritten() {
+    String payload = payload("16 02 0166 0176" + DEADLINE + "0167 0177 ffffffffffffffff", "5000");
+    assertThat(tester.text("RESTORE", "h", "0", payload)).isEqualTo("+OK\r\n");
+    tester.configure("vigil-rdb-format", "valkey");
+    assertThat(tester.text("DUMP", "h")).contains(payload);
+    tester.run("SAVE");
+    assertThat(
+            new CommandTester("", tester.disk()).text("HPEXPIRETIME", "h", "FIELDS", "2", "f", "g"))
+        .isEqualTo("*2\r\n:" + DEADLINE_MS + "\r\n:-1\r\n");
+    assertThat(
+            tester.text("RESTORE", "bad", "0", payload("16 01 0166 0176 feffffffffffffff", "5000")))
+        .isEqualTo("-ERR Bad data format\r\n");
   }
 }

@@ -67,4 +67,16 @@ class FlushSlotTest {
     assertThat(new CommandTester().text("CLUSTER", "FLUSHSLOT", "1"))
         .isEqualTo("-ERR This instance has cluster support disabled\r\n");
   }
+
+  @Test
+  void trimSlotsDeletesOnlyUnservedSlots() {
+    run("SET b 1");
+    run("SET c 1");
+    run("CLUSTER DELSLOTS 3300");
+    assertThat(run("TRIMSLOTS RANGES 2 3300 3300 7365 7365")).contains("slot 7365 is served");
+    assertThat(run("TRIMSLOTS RANGES 2 3300 3300")).contains("invalid number of ranges");
+    assertThat(run("DBSIZE")).isEqualTo(":2\r\n");
+    assertThat(run("TRIMSLOTS RANGES 1 3300 3300")).isEqualTo("+OK\r\n");
+    assertThat(run("KEYS *")).isEqualTo("*1\r\n$1\r\nc\r\n");
+  }
 }

@@ -71,6 +71,8 @@ class OlderReplicaTest {
     String plain = dumped("h");
     tester.run("HEXPIRE", "h", "1000", "FIELDS", "1", "a");
     String newer = dumped("h");
+    tester.configure("vigil-rdb-format", "valkey");
+    String valkey = dumped("h");
     // Without them the fields are written one by one, as those of a table are.
     tester.configure("hash-max-listpack-entries", "0");
     tester.run("HSET", "table", "a", "1");
@@ -82,6 +84,9 @@ class OlderReplicaTest {
         .isEqualTo(
             transaction(
                 encode("RESTORE", "copy", "0", older, "ABSTTL"),
+                encode(
+                    "EVAL", SCRIPT, "1", "copy", "RESTORE", "copy", "0", valkey, "ABSTTL",
+                    "REPLACE"),
                 encode(
                     "EVAL", SCRIPT, "1", "copy", "RESTORE", "copy", "0", newer, "ABSTTL",
                     "REPLACE")));

@@ -91,4 +91,26 @@ class FieldDeadlineReplicationTest extends PlayedPrimary {
     String redis8 = payloadFor("eof", "psync2", "rdb-channel-repl");
     assertThat(redis8).contains("REDIS0012").contains("field");
   }
+
+  @Test
+  void replicasThatWaitTogetherEachGetTheirFormat() {
+    tester.configure("repl-diskless-sync-delay", "1");
+    tester.run("HSETEX", "h", "EX", "100", "FIELDS", "1", "field", "value");
+    String[][] kinds = {
+      {"version", "8.1.0", "REDIS0010"},
+      {"version", "9.1.0", "VALKEY080"},
+      {"capa", "rdb-channel-repl", "REDIS0012"}
+    };
+    TestClient[] replicas = new TestClient[kinds.length];
+    for (int i = 0; i < kinds.length; i++) {
+      replicas[i] = tester.connect();
+      replicas[i].send("REPLCONF", "capa", "eof", kinds[i][0], kinds[i][1]);
+      replicas[i].send("PSYNC", "?", "-1");
+    }
+    tester.world().advanceMs(3000);
+    for (int i = 0; i < kinds.length; i++) {
+      replicas[i].pump();
+      assertThat(replicas[i].takeText()).contains(kinds[i][2], "field");
+    }
+  }
 }

@@ -378,7 +378,56 @@ class ReplicaSideTest extends PlayedPrimary {
         .contains(
             "== CRITICAL == This replica is sending an error to its master: '-ERR value is not an"
                 + " integer or out of range' after processing the command 'incr'");
+    assertThat(lastLink().isClosed()).isTrue();
+  }
+
+  @Test
+  void aWriteThatFailsIsNeverAcknowledged() {
+    String incr = TestClient.encode("INCR", "text");
+    String transaction = TestClient.encode("MULTI") + incr + TestClient.encode("EXEC");
+    follow();
+    for (String bad :
+        new String[] {
+          incr,
+          transaction,
+          TestClient.encode("JSON.SET", "k"),
+          TestClient.encode("SET", "k"),
+          TestClient.encode("SELECT", "99")
+        }) {
+      assertThat(handshake()).contains("PSYNC");
+      synchronise("text", "yes");
+      assertThat(tester.text("INFO", "replication")).contains("vigil_sync_error:\r\n");
+      lastLink().takeText();
+      lastLink().sendRaw(bad + TestClient.encode("REPLCONF", "GETACK", "*"));
+      assertThat(lastLink().takeText()).isEmpty();
+      assertThat(tester.text("INFO", "replication"))
+          .contains("master_link_status:down", "master_repl_offset:0")
+          .containsPattern("vigil_sync_error:(unknown command JSON.SET|\\w+ failed with ERR)");
+      tester.world().advanceMs(20_000);
+    }
+  }
+
+  @Test
+  void aWritableReplicaCountsAConflictAndKeepsItsOwnKeys() {
+    tester.configure("replica-read-only", "no");
+    follow();
+    handshake();
+    synchronise();
+    tester.run("SET", "text", "local");
+    lastLink().sendRaw(TestClient.encode("INCR", "text"));
     assertThat(lastLink().isClosed()).isFalse();
+    assertThat(tester.text("INFO", "stats")).contains("unexpected_error_replies:1");
+  }
+
+  @Test
+  void onlyThePrimaryMayRestoreWithoutAChecksum() {
+    String payload = "\0\1v\16\0" + "\0".repeat(8);
+    assertThat(tester.text("RESTORE", "k", "0", payload)).contains("checksum are wrong");
+    follow();
+    handshake();
+    synchronise();
+    lastLink().sendRaw(TestClient.encode("RESTORE", "k", "0", payload, "ABSTTL"));
+    assertThat(get("k")).isEqualTo(bulk("v"));
   }
 
   @Test

@@ -9,6 +9,8 @@ import io.vigil.core.session.Session;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandContext;
 import io.vigil.core.spec.CommandError;
+import io.vigil.core.spec.CommandFlag;
+import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.Origin;
 
 /**
@@ -220,6 +222,7 @@ public class Invocation extends CommandContext {
   protected void replyError(String text) {
     if (origin().mustObey()) {
       // It ran elsewhere, or earlier, and does not here: from now on the data may differ.
+      services.sessions().counters().unexpectedErrorReplies++;
       services
           .env()
           .log()
@@ -237,6 +240,24 @@ public class Invocation extends CommandContext {
                   + "'");
     }
     reply.error(text);
+    if (origin() == Origin.PRIMARY_LINK && !session.hasFailed() && !maySkip()) {
+      // The reason is shown in INFO and /health, so it leaves out the arguments.
+      String name = text(0).replaceAll("[^\\w.-]", "?");
+      session.fail(
+          command() == null
+              ? "unknown command " + name
+              : command().fullName() + " failed with " + text.split(" ", 2)[0]);
+    }
+  }
+
+  /** True if replication may continue although this command of the primary failed. */
+  private boolean maySkip() {
+    if (command() == null) {
+      return false;
+    }
+    return spec().has(CommandFlag.WRITE)
+        ? services.sessions().limits().replicaMayDiverge.getAsBoolean()
+        : spec().group() == CommandGroup.CLUSTER;
   }
 
   @Override

@@ -452,6 +452,13 @@ public final class Settings {
       choice("vigil-consistency", "async", "async", "strong");
 
   /**
+   * Whose encoding of hash field TTLs is used in RDB files, the AOF base and DUMP payloads. Vigil
+   * reads both.
+   */
+  public final ChoiceDirective vigilRdbFormat =
+      choice("vigil-rdb-format", "redis", "redis", "valkey");
+
+  /**
    * The Redis version to report: 7.2 or 8.8. It also selects the spelling of doubles, encoding
    * names, ACL rules and errors.
    */

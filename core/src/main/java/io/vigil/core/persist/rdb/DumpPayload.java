@@ -40,6 +40,7 @@ public final class DumpPayload {
   private static int versionOf(int type) {
     return switch (type) {
       case RdbFormat.TYPE_HASH_DEADLINES -> RdbFormat.FIELD_DEADLINES_VERSION;
+      case RdbFormat.TYPE_VALKEY_HASH -> RdbFormat.VALKEY_VERSION;
       case RdbFormat.TYPE_ARRAY -> RdbFormat.ARRAYS_VERSION;
       default -> RdbFormat.WRITTEN_VERSION;
     };
@@ -63,7 +64,8 @@ public final class DumpPayload {
     if (length < FOOTER_BYTES) {
       return false;
     }
-    if (version(array, offset, length) > RdbFormat.NEWEST_VERSION) {
+    int version = version(array, offset, length);
+    if (version > RdbFormat.NEWEST_VERSION && version != RdbFormat.VALKEY_VERSION) {
       return false;
     }
     int footer = offset + length - FOOTER_BYTES;
@@ -72,6 +74,14 @@ public final class DumpPayload {
       stored |= (array[footer + 2 + i] & 0xFFL) << (8 * i);
     }
     return skipChecksum || stored == Crc64.update(0, array, offset, length - CHECKSUM_BYTES);
+  }
+
+  /** True if the checksum is zero, as in the payloads of a Redis 8 slot migration. */
+  public static boolean lacksChecksum(byte[] array, int offset, int length) {
+    int end = offset + length;
+    return length >= FOOTER_BYTES
+        && Arrays.equals(
+            array, end - CHECKSUM_BYTES, end, new byte[CHECKSUM_BYTES], 0, CHECKSUM_BYTES);
   }
 
   /** The payload of libraries of functions: what a data file has of them, and the footer. */
@@ -129,10 +139,16 @@ public final class DumpPayload {
     RdbInput input = new RdbInput();
     input.wrap(array, offset, length - FOOTER_BYTES, receiver.longestStringBytes());
     int type = input.octet();
-    if (!ElementReader.knows(type)) {
-      throw RdbInput.corrupt(0, "type " + type);
+    if (type == RdbFormat.TYPE_MODULE || type == RdbFormat.TYPE_MODULE_2) {
+      String module = RdbReader.moduleName(input.identifier());
+      requireFed(input);
+      throw new RdbException(RdbException.Kind.UNSUPPORTED, 0, "needs the module '" + module + "'");
     }
     ElementReader elements = new ElementReader(input);
+    elements.version(version(array, offset, length));
+    if (!elements.knows(type)) {
+      throw RdbInput.corrupt(0, "type " + type);
+    }
     RdbValue value = elements.begin(type);
     requireFed(input);
     receiver.value(value);

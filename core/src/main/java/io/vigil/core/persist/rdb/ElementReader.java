@@ -17,6 +17,7 @@ final class ElementReader {
   private int type;
   private long left;
   private boolean second;
+  private boolean valkey;
   private boolean stringsInParts;
 
   /** What the deadlines of a hash's fields are counted from. */
@@ -33,8 +34,16 @@ final class ElementReader {
     stringsInParts = value;
   }
 
+  /** Sets the RDB version, which decides what the types above 21 mean. */
+  void version(int version) {
+    valkey = version == RdbFormat.VALKEY_VERSION;
+  }
+
   /** True when the type is one we have. */
-  static boolean knows(int type) {
+  boolean knows(int type) {
+    if (valkey && type > RdbFormat.TYPE_VALKEY_HASH) {
+      return false;
+    }
     return switch (type) {
       case RdbFormat.TYPE_STRING,
           RdbFormat.TYPE_LIST,
@@ -162,7 +171,9 @@ final class ElementReader {
       }
       case RdbFormat.TYPE_HASH -> element(visitor, second);
       case RdbFormat.TYPE_HASH_DEADLINES_EARLY, RdbFormat.TYPE_HASH_DEADLINES -> {
-        if (second) {
+        if (valkey) {
+          valkeyField(visitor);
+        } else if (second) {
           element(visitor, true);
         } else {
           fieldWithDeadline(visitor);
@@ -209,6 +220,30 @@ final class ElementReader {
     }
     visitor.element(input.stringArray, input.stringOffset, input.stringLength);
     told(false);
+  }
+
+  /** The expiry time comes last, but visitors need it first. */
+  private void valkeyField(ValueVisitor visitor) throws RdbException {
+    long at = input.offset();
+    input.string();
+    byte[] field = input.stringArray;
+    int fieldOffset = input.stringOffset;
+    int fieldLength = input.stringLength;
+    input.string();
+    long expiryMs = input.littleEndian(8);
+    if (input.starved()) {
+      return;
+    }
+    if (expiryMs < FieldTtlFormat.NO_TTL) {
+      throw RdbInput.corrupt(at, "a field expiry time that is out of range");
+    }
+    if (expiryMs != FieldTtlFormat.NO_TTL) {
+      // The keyspace reserves both ends of the range for "no TTL".
+      visitor.fieldDeadline(Math.clamp(expiryMs, 1L, Long.MAX_VALUE - 1));
+    }
+    visitor.element(field, fieldOffset, fieldLength);
+    visitor.element(input.stringArray, input.stringOffset, input.stringLength);
+    left--;
   }
 
   private void told(boolean last) {

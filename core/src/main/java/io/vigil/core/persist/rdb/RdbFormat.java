@@ -28,9 +28,25 @@ public final class RdbFormat {
   /** What it writes where there are arrays, which no earlier version has. */
   public static final int ARRAYS_VERSION = 14;
 
+  /**
+   * Valkey 9's version, with the signature {@code VALKEY080}. It shares types 0 to 21 with Redis.
+   */
+  public static final int VALKEY_VERSION = 80;
+
+  /**
+   * In Valkey's version: a count, then each field, value and expiry time (8 bytes, -1 for none).
+   */
+  public static final int TYPE_VALKEY_HASH = 22;
+
+  /** The length of the signature, including the version. */
+  public static final int SIGNATURE_BYTES = 9;
+
   /** First version that ends in a checksum. */
   static final int CHECKSUM_SINCE = 5;
 
+  static final int TYPE_MODULE = 6;
+  static final int TYPE_MODULE_2 = 7;
+  static final int VALKEY_SLOT_IMPORT = 243;
   static final int SLOT_INFO = 244;
   static final int FUNCTION2 = 245;
   static final int FUNCTION_PRE_RELEASE = 246;
@@ -170,6 +186,11 @@ public final class RdbFormat {
   };
 
   private RdbFormat() {}
+
+  /** True if a file that begins with {@code head} is an RDB of Redis or Valkey. */
+  public static boolean hasSignature(String head) {
+    return head.startsWith("REDIS") || head.startsWith("VALKEY");
+  }
 
   /** True of a stream in any of its forms. */
   public static boolean isStream(int type) {

@@ -4,9 +4,9 @@ import io.vigil.core.persist.rdb.RdbException.Kind;
 import java.util.Arrays;
 
 /**
- * Reads an RDB of version 1 to 14 as its bytes arrive, from a file or a socket: {@link #feed} takes
- * any piece and hands what became whole to the visitor. It never waits, and never takes memory on
- * the word of a length.
+ * Reads an RDB of version 1 to 14, or Valkey's 80, as its bytes arrive, from a file or a socket:
+ * {@link #feed} takes any piece and hands what became whole to the visitor. It never waits, and
+ * never takes memory on the word of a length.
  *
  * <pre>
  *   SIGNATURE --> ITEMS --(EOF)--> CHECKSUM --> DONE
@@ -109,26 +109,25 @@ public final class RdbReader {
   }
 
   private void signature() throws RdbException {
-    int digits = 0;
-    boolean ours = true;
-    for (int i = 0; i < 5; i++) {
-      ours &= input.octet() == "REDIS".charAt(i);
-    }
-    for (int i = 0; i < 4; i++) {
-      int digit = input.octet() - '0';
-      ours &= digit >= 0 && digit <= 9;
-      digits = digits * 10 + digit;
+    StringBuilder head = new StringBuilder();
+    for (int i = 0; i < RdbFormat.SIGNATURE_BYTES; i++) {
+      head.append((char) input.octet());
     }
     if (input.starved()) {
       return;
     }
-    if (!ours) {
+    if (!head.toString().matches("REDIS[0-9]{4}|VALKEY[0-9]{3}")) {
       throw new RdbException(Kind.SIGNATURE, 0, "Wrong signature trying to load DB from file");
     }
-    if (digits < RdbFormat.OLDEST_VERSION || digits > RdbFormat.NEWEST_VERSION) {
+    boolean valkey = head.charAt(0) == 'V';
+    int digits = Integer.parseInt(head.substring(valkey ? 6 : 5));
+    if (valkey
+        ? digits != RdbFormat.VALKEY_VERSION
+        : digits < RdbFormat.OLDEST_VERSION || digits > RdbFormat.NEWEST_VERSION) {
       throw new RdbException(Kind.VERSION, 5, "Can't handle RDB format version " + digits);
     }
     version = digits;
+    elements.version(version);
     state = State.ITEMS;
   }
 
@@ -154,6 +153,8 @@ public final class RdbReader {
       case RdbFormat.FUNCTION2 -> library();
       case RdbFormat.FUNCTION_PRE_RELEASE ->
           throw unsupported(at, "Pre-release function format not supported.");
+      case RdbFormat.VALKEY_SLOT_IMPORT -> skipSlotImport(at);
+      case RdbFormat.TYPE_MODULE, RdbFormat.TYPE_MODULE_2 -> moduleValue(at, code);
       case RdbFormat.MODULE_AUX -> moduleAux(at);
       case RdbFormat.EOF ->
           state = version >= RdbFormat.CHECKSUM_SINCE ? State.CHECKSUM : State.DONE;
@@ -230,7 +231,40 @@ public final class RdbReader {
     }
   }
 
-  private static String moduleName(long id) {
+  private void moduleValue(long at, int type) throws RdbException {
+    input.string();
+    String key = input.text();
+    long id = input.identifier();
+    if (!input.starved()) {
+      throw unsupported(
+          at,
+          "The key '"
+              + key
+              + "' in database "
+              + entry.database
+              + " has type "
+              + type
+              + " ("
+              + RdbFormat.typeName(type)
+              + ") of the module '"
+              + moduleName(id)
+              + "'. Vigil does not support modules");
+    }
+  }
+
+  /** The name and slot ranges of an unfinished import. Its keys are ordinary entries. */
+  private void skipSlotImport(long at) throws RdbException {
+    if (version != RdbFormat.VALKEY_VERSION) {
+      throw unknownType(at, RdbFormat.VALKEY_SLOT_IMPORT);
+    }
+    input.string();
+    for (long ranges = input.length(); ranges > 0 && !input.starved(); ranges--) {
+      input.length();
+      input.length();
+    }
+  }
+
+  static String moduleName(long id) {
     StringBuilder name = new StringBuilder();
     for (int shift = 58; shift >= 10; shift -= 6) {
       name.append(MODULE_NAME_CHARACTERS.charAt((int) (id >>> shift) & 63));
@@ -239,7 +273,7 @@ public final class RdbReader {
   }
 
   private void keyAndValue(long at, int type) throws RdbException {
-    if (!ElementReader.knows(type)) {
+    if (!elements.knows(type)) {
       throw unknownType(at, type);
     }
     input.string();
@@ -278,8 +312,8 @@ public final class RdbReader {
     }
   }
 
-  private static RdbException unknownType(long at, int type) {
-    String name = RdbFormat.typeName(type);
+  private RdbException unknownType(long at, int type) {
+    String name = version == RdbFormat.VALKEY_VERSION ? null : RdbFormat.typeName(type);
     return name == null
         ? RdbInput.corrupt(at, "Unknown RDB encoding type " + type)
         : unsupported(

@@ -24,9 +24,7 @@ public final class RdbWriter {
    * @param packs see {@link RdbEncoder}
    * @param checksums whether the file ends in its checksum ({@code rdbchecksum}); 0 stands there
    *     otherwise
-   * @param version the oldest that has all that is to be written: {@link
-   *     RdbFormat#WRITTEN_VERSION}, {@link RdbFormat#FIELD_DEADLINES_VERSION} or {@link
-   *     RdbFormat#ARRAYS_VERSION}
+   * @param version must have all the types that are written
    */
   public RdbWriter(ByteSink sink, boolean packs, boolean checksums, int version) {
     this.version = version;
@@ -37,8 +35,9 @@ public final class RdbWriter {
 
   /** Writes the signature and the facts about the file, in the order of {@code facts}. */
   public void begin(Map<String, String> facts) throws IOException {
+    String pattern = version == RdbFormat.VALKEY_VERSION ? "VALKEY%03d" : "REDIS%04d";
     byte[] signature =
-        String.format(Locale.ROOT, "REDIS%04d", version).getBytes(StandardCharsets.ISO_8859_1);
+        String.format(Locale.ROOT, pattern, version).getBytes(StandardCharsets.ISO_8859_1);
     encoder.raw(signature, 0, signature.length);
     for (Map.Entry<String, String> fact : facts.entrySet()) {
       encoder.octet(RdbFormat.AUX);
@@ -48,9 +47,9 @@ public final class RdbWriter {
     flush();
   }
 
-  /** True when it may write {@link RdbFormat#TYPE_HASH_DEADLINES}. */
-  public boolean saysFieldDeadlines() {
-    return version >= RdbFormat.FIELD_DEADLINES_VERSION;
+  /** How this version stores hash field TTLs. */
+  public FieldTtlFormat fieldTtls() {
+    return FieldTtlFormat.of(version);
   }
 
   /** A library of functions; they stand before the first database. */

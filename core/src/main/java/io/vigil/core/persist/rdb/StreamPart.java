@@ -8,7 +8,7 @@ public sealed interface StreamPart {
   record Node(StreamId id, byte[] listpack) implements StreamPart {}
 
   /** What is known of the whole stream, behind all nodes. */
-  record Facts(long length, StreamId last, StreamId maxDeleted, long entriesAdded)
+  record Facts(long length, StreamId last, StreamId first, StreamId maxDeleted, long entriesAdded)
       implements StreamPart {}
 
   /** What old files know of the whole stream. */

@@ -125,10 +125,7 @@ final class StreamReader {
     long length = input.length();
     StreamId last = id();
     boolean old = type == RdbFormat.TYPE_STREAM;
-    if (!old) {
-      // The first entry's ID, which the nodes tell as well.
-      id();
-    }
+    StreamId first = old ? null : id();
     StreamId maxDeleted = old ? null : id();
     long added = old ? 0 : input.identifier();
     long groupCount = input.length();
@@ -139,7 +136,7 @@ final class StreamReader {
     groupsGoOn();
     return old
         ? new StreamPart.OldFacts(length, last)
-        : new StreamPart.Facts(length, last, maxDeleted, added);
+        : new StreamPart.Facts(length, last, first, maxDeleted, added);
   }
 
   private void groupsGoOn() {

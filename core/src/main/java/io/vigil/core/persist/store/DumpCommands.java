@@ -21,6 +21,7 @@ import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.NotifyClass;
 import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.persist.rdb.DumpPayload;
+import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.rdb.RdbEncoder;
 import io.vigil.core.persist.rdb.RdbException;
 import io.vigil.core.persist.rdb.RdbValue;
@@ -47,8 +48,8 @@ public final class DumpCommands {
   private static final CommandError WRONG_FREQUENCY =
       new CommandError("ERR Invalid FREQ value, must be >= 0 and <= 255");
 
-  /** A payload of a newer version is encoded again for replicas, and both are propagated. */
-  private static final long REENCODING_COPIES = 6;
+  /** A payload of a newer version is encoded again for replicas, in up to three formats. */
+  private static final long REENCODING_COPIES = 8;
 
   private static final byte[] DEL = bytes("DEL");
   private static final byte[] ABSTTL = bytes("ABSTTL");
@@ -93,7 +94,12 @@ public final class DumpCommands {
       in.reply().nil();
     } else {
       OutputBuffer payload =
-          payload(in.database(), record, settings.packsStrings, in.budget().availableBytes());
+          payload(
+              in.database(),
+              record,
+              settings.packsStrings,
+              settings.fieldTtls,
+              in.budget().availableBytes());
       if (payload.isOverflown()) {
         throw in.noBuffer(payload.droppedBytes());
       }
@@ -105,10 +111,10 @@ public final class DumpCommands {
 
   /** The payload of a record, in blocks. It overflows if it needs more than {@code mostBytes}. */
   public static OutputBuffer payload(
-      Database database, long record, boolean packs, long mostBytes) {
+      Database database, long record, boolean packs, FieldTtlFormat ttls, long mostBytes) {
     OutputBuffer payload = new OutputBuffer();
     payload.bound(() -> mostBytes);
-    encode(database, record, packs, mostBytes, payload);
+    encode(database, record, packs, ttls, mostBytes, payload);
     return payload;
   }
 
@@ -116,21 +122,26 @@ public final class DumpCommands {
   public static long serializedBytes(Database database, long record, long freeBytes) {
     OutputBuffer counter = new OutputBuffer();
     counter.discard();
-    encode(database, record, true, freeBytes, counter);
+    encode(database, record, true, FieldTtlFormat.REDIS, freeBytes, counter);
     return counter.droppedBytes();
   }
 
   private static void encode(
-      Database database, long record, boolean packs, long freeBytes, OutputBuffer target) {
+      Database database,
+      long record,
+      boolean packs,
+      FieldTtlFormat ttls,
+      long freeBytes,
+      OutputBuffer target) {
     RdbEncoder encoder = new RdbEncoder(packs);
     encoder.streamTo(target, Math.max(MemoryBudget.SMALL_BYTES, freeBytes / 8));
-    ValueEncoder.record(encoder, database, record, true);
+    ValueEncoder.record(encoder, database, record, ttls);
     DumpPayload.finish(encoder);
   }
 
-  private static byte[] payloadWithoutFieldTtls(Database database, long record, boolean packs) {
-    RdbEncoder encoder = new RdbEncoder(packs);
-    ValueEncoder.record(encoder, database, record, false);
+  private byte[] reencode(Database database, long record, FieldTtlFormat ttls) {
+    RdbEncoder encoder = new RdbEncoder(settings.packsStrings);
+    ValueEncoder.record(encoder, database, record, ttls);
     return DumpPayload.of(encoder);
   }
 
@@ -237,7 +248,8 @@ public final class DumpCommands {
     byte[] array = words.array(3);
     int offset = words.offset(3);
     int length = words.length(3);
-    if (!DumpPayload.isIntact(array, offset, length, settings.skipsChecksums)) {
+    boolean unchecked = in.origin().mustObey() && DumpPayload.lacksChecksum(array, offset, length);
+    if (!DumpPayload.isIntact(array, offset, length, settings.skipsChecksums || unchecked)) {
       throw WRONG_PAYLOAD;
     }
     ValueLoader loader = new ValueLoader();
@@ -253,6 +265,10 @@ public final class DumpCommands {
       DumpPayload.read(array, offset, length, new Payload(in.database(), loader, longest));
     } catch (RdbException e) {
       loader.abandon();
+      if (e.kind() == RdbException.Kind.UNSUPPORTED) {
+        throw new CommandError(
+            "ERR Bad data format: the key '" + in.text(1) + "' " + e.getMessage());
+      }
       if (e.kind() == RdbException.Kind.NO_ROOM) {
         throw in.noRoom(in.database(), length);
       }
@@ -328,7 +344,8 @@ public final class DumpCommands {
 
   /**
    * A payload that a Redis 7.0 refuses goes to replicas in the version that it reads, without the
-   * deadlines of fields. Who knows these gets the payload as well.
+   * deadlines of fields. These follow in Valkey's format and in Redis's; a replica skips what it
+   * cannot read.
    *
    * @param words RESTORE with a deadline that is a point in time
    */
@@ -336,13 +353,16 @@ public final class DumpCommands {
     Database database = in.database();
     long record = database.peekStored(words[1], 0, words[1].length);
     byte[][] older = words.clone();
-    older[3] = payloadWithoutFieldTtls(database, record, settings.packsStrings);
+    older[3] = reencode(database, record, FieldTtlFormat.NONE);
     in.preventPropagation();
     in.alsoPropagate(older);
     if (database.type(record) == ValueType.HASH && database.hashes().mayHaveDeadlines(record)) {
-      List<byte[]> again = new ArrayList<>(List.of(words));
-      again.add(REPLACE);
-      NewerCommand.propagate(in, words[1], again);
+      for (FieldTtlFormat ttls : List.of(FieldTtlFormat.VALKEY, FieldTtlFormat.REDIS)) {
+        List<byte[]> again = new ArrayList<>(List.of(words));
+        again.set(3, reencode(database, record, ttls));
+        again.add(REPLACE);
+        NewerCommand.propagate(in, words[1], again);
+      }
     }
   }
 

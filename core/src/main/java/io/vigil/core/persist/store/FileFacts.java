@@ -31,6 +31,7 @@ public final class FileFacts {
       case "repl-id" -> replicationId = value.length() == 40 ? value : null;
       case "repl-offset" -> replicationOffset = number(value, -1);
       case "redis-ver" -> log.notice("Loading RDB produced by version " + value);
+      case "valkey-ver" -> log.notice("Loading RDB produced by Valkey version " + value);
       case "ctime" ->
           log.notice(
               String.format(

@@ -5,6 +5,7 @@ import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.keyspace.ValueType;
+import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.rdb.RdbEncoder;
 import io.vigil.core.persist.rdb.RdbEntry;
 import io.vigil.core.persist.rdb.RdbFormat;
@@ -62,14 +63,15 @@ final class ImageEncoder {
         format.usage() == SnapshotRun.Usage.IDLE_TIME ? image.idleSeconds() : RdbEntry.NONE,
         format.usage() == SnapshotRun.Usage.FREQUENCY ? image.frequency() : (int) RdbEntry.NONE);
     if (image.packsDeadlines()) {
-      ValueEncoder.withDeadlines(out, image, writer.saysFieldDeadlines());
+      ValueEncoder.withDeadlines(out, image, writer.fieldTtls());
       return;
     }
     long earliestMs = image.earliestFieldDeadlineMs();
-    boolean deadlines = earliestMs != Database.NO_DEADLINE && writer.saysFieldDeadlines();
+    FieldTtlFormat ttls =
+        earliestMs == Database.NO_DEADLINE ? FieldTtlFormat.NONE : writer.fieldTtls();
     int rdbType =
-        deadlines
-            ? RdbFormat.TYPE_HASH_DEADLINES
+        ttls != FieldTtlFormat.NONE
+            ? ttls.hashType()
             : image.hasItems()
                 ? ValueEncoder.bigType(image.type())
                 : ValueEncoder.smallType(image.type(), image.encoding());
@@ -78,11 +80,8 @@ final class ImageEncoder {
     if (rdbType == RdbFormat.TYPE_STRING) {
       text(image, out);
     } else if (image.hasItems()) {
-      if (deadlines) {
-        out.milliseconds(earliestMs);
-      }
-      out.length(image.valueLength());
-      items = new ItemReader(out, rdbType, earliestMs, packedBytes);
+      ttls.header(out, earliestMs, image.valueLength());
+      items = new ItemReader(out, rdbType, ttls, earliestMs, packedBytes);
     } else {
       items = null;
       ValueEncoder.small(out, rdbType, image.array(), image.valueOffset(), image.pieceLength());

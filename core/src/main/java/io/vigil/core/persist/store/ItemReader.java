@@ -1,6 +1,7 @@
 package io.vigil.core.persist.store;
 
 import io.vigil.core.keyspace.Database;
+import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.rdb.RdbEncoder;
 import io.vigil.core.persist.rdb.RdbFormat;
 
@@ -34,6 +35,8 @@ final class ItemReader {
   private int collected;
   private boolean score;
   private boolean isLength;
+  private final FieldTtlFormat ttls;
+  private long fieldExpiryMs;
 
   /** Of a hash whose fields have deadlines: a moment no later than any of them. */
   private final long earliestMs;
@@ -45,7 +48,8 @@ final class ItemReader {
    * @param earliestMs of a hash whose fields have deadlines, a moment no later than any of them;
    *     else {@link Database#NO_DEADLINE}
    */
-  ItemReader(RdbEncoder out, int rdbType, long earliestMs, int packedBytes) {
+  ItemReader(RdbEncoder out, int rdbType, FieldTtlFormat ttls, long earliestMs, int packedBytes) {
+    this.ttls = ttls;
     this.packedBytes = packedBytes;
     this.out = out;
     this.rdbType = rdbType;
@@ -121,9 +125,8 @@ final class ItemReader {
 
   private void end() {
     if (isDeadline()) {
-      if (rdbType == RdbFormat.TYPE_HASH_DEADLINES) {
-        ValueEncoder.fieldDeadline(out, earliestMs, littleEndian(whole));
-      }
+      fieldExpiryMs = littleEndian(whole);
+      ttls.beforeField(out, earliestMs, fieldExpiryMs);
     } else if (isLength) {
       out.length(littleEndian(whole));
     } else if (!passesThrough) {
@@ -151,6 +154,9 @@ final class ItemReader {
   private void ended() {
     headBytes = 0;
     isLength = false;
+    if (untilDeadline == 1) {
+      ttls.afterValue(out, fieldExpiryMs);
+    }
     untilDeadline = untilDeadline == 0 ? 2 : untilDeadline - 1;
     score = rdbType == RdbFormat.TYPE_ZSET_2 && !score;
   }

@@ -3,6 +3,7 @@ package io.vigil.core.persist.store;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
 import io.vigil.core.keyspace.ImageBuffer;
+import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.rdb.RdbFormat;
 import io.vigil.core.persist.rdb.RdbWriter;
 import java.io.ByteArrayOutputStream;
@@ -172,12 +173,12 @@ public final class Persistence {
     return env.clock().wallMs() / 1000;
   }
 
-  private SnapshotRun.Format format(boolean fieldDeadlines) {
+  private SnapshotRun.Format format(FieldTtlFormat fieldTtls) {
     return new SnapshotRun.Format(
         settings.packsStrings,
         settings.checksums,
         settings.usage,
-        fieldDeadlines,
+        fieldTtls,
         settings.keySaveDelayMicros);
   }
 
@@ -223,13 +224,14 @@ public final class Persistence {
   public void writeNow(SnapshotTarget target, Purpose wanted) throws IOException {
     SnapshotSource source = sources.get();
     try {
-      RdbWriter writer = format(true).writer(target::write, source);
+      RdbWriter writer = format(settings.fieldTtls).writer(target::write, source);
       writer.begin(facts.apply(wanted));
       for (byte[] library : source.libraries()) {
         writer.library(library);
       }
       ImageEncoder encoder =
-          new ImageEncoder(writer, source.sizes(), format(true), env.host().dataLimitBytes());
+          new ImageEncoder(
+              writer, source.sizes(), format(settings.fieldTtls), env.host().dataLimitBytes());
       ImageBuffer image = new ImageBuffer(SnapshotRun.STEP_BYTES);
       boolean more = true;
       while (more) {
@@ -286,7 +288,7 @@ public final class Persistence {
     start(
         Purpose.DATA_FILE,
         target,
-        true,
+        settings.fieldTtls,
         (failure, cancelled) -> {
           fileEnded(failure, cancelled);
           then.ended(failure, cancelled);
@@ -315,33 +317,33 @@ public final class Persistence {
   /**
    * Starts a snapshot to a target of the caller's; only while nothing {@linkplain #isRunning runs}.
    *
-   * @param fieldDeadlines see {@link SnapshotRun.Format}
+   * @param fieldTtls see {@link SnapshotRun.Format}
    */
-  public void startStream(SnapshotTarget target, boolean fieldDeadlines, SnapshotRun.Done then) {
+  public void startStream(SnapshotTarget target, FieldTtlFormat fieldTtls, SnapshotRun.Done then) {
     state.saves++;
-    start(Purpose.STREAM, target, fieldDeadlines, then);
+    start(Purpose.STREAM, target, fieldTtls, then);
   }
 
   /** Starts to hand {@code part} of the data to a target; only while nothing runs. */
   public void startSlots(SnapshotSource part, SnapshotTarget target, SnapshotRun.Done then) {
-    start(Purpose.SLOTS, part, target, true, then);
+    start(Purpose.SLOTS, part, target, settings.fieldTtls, then);
   }
 
   /** Starts to write the base of the append-only file; only while nothing runs. */
   public void startBase(SnapshotTarget target, SnapshotRun.Done then) {
-    start(Purpose.BASE, target, true, then);
+    start(Purpose.BASE, target, settings.fieldTtls, then);
   }
 
   private void start(
-      Purpose wanted, SnapshotTarget target, boolean fieldDeadlines, SnapshotRun.Done then) {
-    start(wanted, sources.get(), target, fieldDeadlines, then);
+      Purpose wanted, SnapshotTarget target, FieldTtlFormat fieldTtls, SnapshotRun.Done then) {
+    start(wanted, sources.get(), target, fieldTtls, then);
   }
 
   private void start(
       Purpose wanted,
       SnapshotSource source,
       SnapshotTarget target,
-      boolean fieldDeadlines,
+      FieldTtlFormat fieldTtls,
       SnapshotRun.Done then) {
     purpose = wanted;
     startedSeconds = nowSeconds();
@@ -351,7 +353,7 @@ public final class Persistence {
             LANE,
             source,
             target,
-            format(fieldDeadlines),
+            format(fieldTtls),
             facts.apply(wanted),
             stepTimes,
             (failure, cancelled) -> {

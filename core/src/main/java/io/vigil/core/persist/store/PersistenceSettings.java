@@ -1,5 +1,6 @@
 package io.vigil.core.persist.store;
 
+import io.vigil.core.persist.rdb.FieldTtlFormat;
 import java.util.List;
 
 /** What the configuration says of the data file: plain values that the node keeps up to date. */
@@ -9,6 +10,9 @@ public final class PersistenceSettings {
 
   /** {@code rdbcompression}. */
   public boolean packsStrings = true;
+
+  /** {@code vigil-rdb-format}. */
+  public FieldTtlFormat fieldTtls = FieldTtlFormat.REDIS;
 
   /** {@code rdbchecksum}. */
   public boolean checksums = true;

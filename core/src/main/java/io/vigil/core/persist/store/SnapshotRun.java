@@ -4,6 +4,7 @@ import io.vigil.core.base.Pace;
 import io.vigil.core.env.Env;
 import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.persist.rdb.ByteSink;
+import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.rdb.RdbFormat;
 import io.vigil.core.persist.rdb.RdbWriter;
 import java.io.IOException;
@@ -112,20 +113,21 @@ public final class SnapshotRun {
    * @param packs {@code rdbcompression}
    * @param checksums {@code rdbchecksum}
    * @param usage what is said of the use of keys
-   * @param fieldDeadlines whether its readers know deadlines of fields of hashes; those that do not
-   *     get the fields without them
+   * @param fieldTtls how hash field TTLs are written, unless arrays require the Redis format
    * @param keyDelayMicros slow motion: how long to wait per key; a lever of tests
    */
   public record Format(
-      boolean packs, boolean checksums, Usage usage, boolean fieldDeadlines, long keyDelayMicros) {
+      boolean packs,
+      boolean checksums,
+      Usage usage,
+      FieldTtlFormat fieldTtls,
+      long keyDelayMicros) {
     /** Writes what {@code source} has in this format. */
     RdbWriter writer(ByteSink sink, SnapshotSource source) {
       int version =
           source.hasArrays()
               ? RdbFormat.ARRAYS_VERSION
-              : fieldDeadlines && source.hasFieldDeadlines()
-                  ? RdbFormat.FIELD_DEADLINES_VERSION
-                  : RdbFormat.WRITTEN_VERSION;
+              : source.hasFieldDeadlines() ? fieldTtls.version() : RdbFormat.WRITTEN_VERSION;
       return new RdbWriter(sink, packs, checksums, version);
     }
   }

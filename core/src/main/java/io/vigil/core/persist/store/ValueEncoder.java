@@ -13,6 +13,7 @@ import io.vigil.core.keyspace.ItemParts;
 import io.vigil.core.keyspace.StreamParts;
 import io.vigil.core.keyspace.StreamValues;
 import io.vigil.core.keyspace.ValueType;
+import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.rdb.RdbEncoder;
 import io.vigil.core.persist.rdb.RdbFormat;
 import io.vigil.core.structure.Listpack;
@@ -98,12 +99,8 @@ final class ValueEncoder {
     }
   }
 
-  /**
-   * Writes type and value of a record as it is now.
-   *
-   * @param deadlines false leaves out those of the fields of a hash
-   */
-  static void record(RdbEncoder out, Database database, long record, boolean deadlines) {
+  /** Writes type and value of a record as it is now. */
+  static void record(RdbEncoder out, Database database, long record, FieldTtlFormat ttls) {
     ValueType type = database.type(record);
     if (type == ValueType.STRING) {
       out.octet(RdbFormat.TYPE_STRING);
@@ -118,7 +115,7 @@ final class ValueEncoder {
       return;
     }
     if (type == ValueType.HASH && database.hashes().mayHaveDeadlines(record)) {
-      hashWithDeadlines(out, database.hashes(), record, deadlines);
+      hashWithDeadlines(out, database.hashes(), record, ttls);
       return;
     }
     CollectionValues values = database.collections(type);
@@ -151,31 +148,23 @@ final class ValueEncoder {
   }
 
   private static void hashWithDeadlines(
-      RdbEncoder out, HashValues hashes, long record, boolean said) {
+      RdbEncoder out, HashValues hashes, long record, FieldTtlFormat wanted) {
     long earliestMs = hashes.earliestDeadlineMs(record);
-    boolean deadlines = said && earliestMs != Long.MAX_VALUE;
-    out.octet(deadlines ? RdbFormat.TYPE_HASH_DEADLINES : RdbFormat.TYPE_HASH);
-    if (deadlines) {
-      out.milliseconds(earliestMs);
-    }
-    out.length(hashes.count(record));
+    FieldTtlFormat ttls = earliestMs == Long.MAX_VALUE ? FieldTtlFormat.NONE : wanted;
+    out.octet(ttls.hashType());
+    ttls.header(out, earliestMs, hashes.count(record));
     hashes.forEachStored(
         record,
         (field, value, deadlineMs) -> {
-          if (deadlines) {
-            fieldDeadline(out, earliestMs, deadlineMs);
-          }
+          ttls.beforeField(out, earliestMs, deadlineMs);
           element(out, field, false);
           element(out, value, false);
+          ttls.afterValue(out, deadlineMs);
         });
   }
 
-  /**
-   * Writes type, key and value of a small hash whose listpack has a deadline behind each value.
-   *
-   * @param said false where the RDB cannot say them: they are left out
-   */
-  static void withDeadlines(RdbEncoder out, ImageBuffer image, boolean said) {
+  /** Writes type, key and value of a small hash whose listpack has a deadline behind each value. */
+  static void withDeadlines(RdbEncoder out, ImageBuffer image, FieldTtlFormat wanted) {
     byte[] array = image.array();
     int first = Listpack.first(array, image.valueOffset());
     long earliestMs = Long.MAX_VALUE;
@@ -184,30 +173,22 @@ final class ValueEncoder {
       long deadlineMs = Listpack.integer(array, entry);
       earliestMs = deadlineMs == 0 ? earliestMs : Math.min(earliestMs, deadlineMs);
     }
-    boolean deadlines = said && earliestMs != Long.MAX_VALUE;
-    out.octet(deadlines ? RdbFormat.TYPE_HASH_DEADLINES : RdbFormat.TYPE_HASH);
+    FieldTtlFormat ttls = earliestMs == Long.MAX_VALUE ? FieldTtlFormat.NONE : wanted;
+    out.octet(ttls.hashType());
     out.string(array, image.keyOffset(), image.keyLength());
-    if (deadlines) {
-      out.milliseconds(earliestMs);
-    }
-    out.length(Listpack.count(array, image.valueOffset()) / 3);
+    ttls.header(out, earliestMs, Listpack.count(array, image.valueOffset()) / 3);
     for (int entry = first; entry != Listpack.NONE; entry = Listpack.next(array, entry)) {
       byte[] field = Listpack.element(array, entry);
       entry = Listpack.end(array, entry);
       byte[] value = Listpack.element(array, entry);
       entry = Listpack.end(array, entry);
-      if (deadlines) {
-        long number = Listpack.integer(array, entry);
-        fieldDeadline(out, earliestMs, number == 0 ? Database.NO_DEADLINE : number);
-      }
+      long number = Listpack.integer(array, entry);
+      long expiryMs = number == 0 ? FieldTtlFormat.NO_TTL : number;
+      ttls.beforeField(out, earliestMs, expiryMs);
       out.string(field, 0, field.length);
       out.string(value, 0, value.length);
+      ttls.afterValue(out, expiryMs);
     }
-  }
-
-  /** Writes the deadline that stands before a field, counted from the earliest of its hash. */
-  static void fieldDeadline(RdbEncoder out, long earliestMs, long deadlineMs) {
-    out.length(deadlineMs == Database.NO_DEADLINE ? 0 : deadlineMs - earliestMs + 1);
   }
 
   /** Writes the parts of a stream or an array. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.node.CommandTester;
 import io.vigil.core.node.TestClient;
+import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.store.FileTarget;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +29,7 @@ class CommandsTargetTest {
         .persistence()
         .startStream(
             new CommandsTarget(file, "#TS:5\r\n".getBytes(StandardCharsets.ISO_8859_1)),
-            true,
+            FieldTtlFormat.REDIS,
             (failure, cancelled) -> {
               assertThat(failure).isNull();
               ended[0] = true;

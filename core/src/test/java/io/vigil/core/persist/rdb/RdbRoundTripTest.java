@@ -160,10 +160,10 @@ class RdbRoundTripTest {
         "524544495330303135ff", RdbException.Kind.VERSION, 5, "Can't handle RDB format version 15");
     assertRefused("474554202f20485454", RdbException.Kind.SIGNATURE, 0, "Wrong signature");
     assertRefused(
-        "524544495330303130" + "06",
+        "524544495330303130" + "06016b8145e25238df912c03",
         RdbException.Kind.UNSUPPORTED,
         9,
-        "type 6 (module value (version 1))");
+        "'k' in database 0 has type 6 (module value (version 1)) of the module 'ReJSON-RL'");
     assertRefused(
         "524544495330303130" + "dc", RdbException.Kind.CORRUPT, 9, "Unknown RDB encoding type 220");
     assertRefused(

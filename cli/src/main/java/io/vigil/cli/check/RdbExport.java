@@ -1,0 +1,103 @@
+package io.vigil.cli.check;
+
+import io.vigil.cli.Reasons;
+import io.vigil.core.persist.rdb.RdbException;
+import io.vigil.core.persist.rdb.RdbReader;
+import io.vigil.core.persist.rdb.RdbWriter;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** {@code vigil-check-rdb --target}: writes a copy of an RDB file that another server can load. */
+final class RdbExport {
+  static final String USAGE = "--target redis-X.Y|valkey-X.Y [--drop-unsupported] <input> <output>";
+
+  private final PrintStream err;
+  private final RdbTarget target;
+  private final boolean mayDrop;
+  private long unsupported;
+
+  private RdbExport(PrintStream err, RdbTarget target, boolean mayDrop) {
+    this.err = err;
+    this.target = target;
+    this.mayDrop = mayDrop;
+  }
+
+  /** Returns the exit status. */
+  static int run(PrintStream out, PrintStream err, List<String> arguments) {
+    List<String> rest = new ArrayList<>(arguments);
+    boolean mayDrop = rest.remove("--drop-unsupported");
+    if (rest.size() != 4 || !rest.getFirst().equals("--target")) {
+      err.println("Usage: " + Programs.name("vigil-check-rdb") + " " + USAGE);
+      return 1;
+    }
+    RdbTarget target = RdbTarget.parse(rest.get(1));
+    if (target == null) {
+      err.println("Unknown target '" + rest.get(1) + "': use redis-6.2, valkey-7.2 or later");
+      return 1;
+    }
+    String failure = "Cannot convert " + rest.get(2) + " to " + rest.get(3) + ": ";
+    try {
+      new RdbExport(err, target, mayDrop).export(Path.of(rest.get(2)), Path.of(rest.get(3)));
+      out.println("Wrote " + rest.get(3) + " in RDB version " + target.version());
+      return 0;
+    } catch (IOException e) {
+      err.println(failure + Reasons.of(e));
+    } catch (UncheckedIOException e) {
+      err.println(failure + Reasons.of(e.getCause()));
+    } catch (RdbException e) {
+      err.println(failure + e.getMessage() + " (offset " + e.offset() + ")");
+    }
+    return 1;
+  }
+
+  private void export(Path input, Path output) throws IOException, RdbException {
+    if (Files.exists(output)) {
+      throw new IOException("the output file exists");
+    }
+    Path temporary =
+        Files.createFile(output.resolveSibling("temp-" + ProcessHandle.current().pid() + ".rdb"));
+    try {
+      convert(input, temporary);
+      if (unsupported > 0 && !mayDrop) {
+        throw new IOException("data would be lost; --drop-unsupported leaves out the items above");
+      }
+      Files.move(temporary, output);
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
+  }
+
+  private void convert(Path input, Path output) throws IOException, RdbException {
+    try (InputStream source = Files.newInputStream(input);
+        FileOutputStream sink = new FileOutputStream(output.toFile())) {
+      RdbWriter writer = new RdbWriter(sink::write, true, true, target.version());
+      // No replication id: a copy that lacks data must not qualify for a partial resync.
+      writer.begin(Map.of());
+      RdbReader reader =
+          new RdbReader(new RdbConverter(writer, target, this::report), Integer.MAX_VALUE, true);
+      byte[] piece = new byte[64 * 1024];
+      for (int got = source.read(piece); got > 0; got = source.read(piece)) {
+        reader.feed(piece, 0, got);
+        if (reader.surplusBytes() > 0) {
+          throw new IOException("more data follows the RDB; if this is an AOF, load it and SAVE");
+        }
+      }
+      reader.end();
+      writer.finish();
+      sink.getFD().sync();
+    }
+  }
+
+  private void report(String item) {
+    unsupported++;
+    err.println(target.name() + " cannot hold " + item);
+  }
+}

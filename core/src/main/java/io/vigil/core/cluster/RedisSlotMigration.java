@@ -1,0 +1,123 @@
+package io.vigil.core.cluster;
+
+import static io.vigil.core.spec.ArgumentSpec.Type.INTEGER;
+import static io.vigil.core.spec.ArgumentSpec.arg;
+import static io.vigil.core.spec.ArgumentSpec.block;
+import static io.vigil.core.spec.CommandSpec.command;
+
+import io.vigil.core.base.KeySlot;
+import io.vigil.core.base.Numbers;
+import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.spec.AclCategory;
+import io.vigil.core.spec.CommandError;
+import io.vigil.core.spec.CommandFlag;
+import io.vigil.core.spec.CommandGroup;
+import io.vigil.core.spec.CommandSpec;
+import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
+
+/** What a Redis 8 primary propagates while CLUSTER MIGRATION moves slots to or from it. */
+final class RedisSlotMigration {
+  private static final byte[] DEL = "DEL".getBytes(StandardCharsets.ISO_8859_1);
+
+  private RedisSlotMigration() {}
+
+  static CommandSpec trimSlots(Cluster cluster, ClusterCommands common) {
+    return command("trimslots")
+        .group(CommandGroup.SERVER)
+        .since("8.4.0")
+        .arity(-5)
+        .flags(CommandFlag.WRITE)
+        .categories(AclCategory.KEYSPACE, AclCategory.DANGEROUS)
+        .arguments(
+            arg("numranges", INTEGER).token("RANGES"),
+            block("slots", arg("startslot", INTEGER), arg("endslot", INTEGER)).multiple())
+        .summary("Deletes the keys of slots that this node does not serve.")
+        .complexity("O(N) where N is the number of keys in the slots")
+        .handler(common.guarded((DataInvocation in) -> trim(cluster, in)));
+  }
+
+  private static void trim(Cluster cluster, DataInvocation in) {
+    BitSet slots = ranges(in);
+    // A primary's command can arrive before the gossip that reassigns the slots.
+    boolean fromClient = !in.origin().mustObey();
+    if (fromClient) {
+      slots.stream().forEach(slot -> requireUnserved(cluster, slot));
+      in.preventPropagation(); // Valkey and older replicas do not know the command.
+    }
+    for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
+      in.dirty(
+          in.database()
+              .slotKeys()
+              .delete(
+                  slot,
+                  Integer.MAX_VALUE,
+                  key -> {
+                    in.modified(key);
+                    if (fromClient) {
+                      in.alsoPropagate(DEL, key);
+                    }
+                  }));
+    }
+    in.reply().ok();
+  }
+
+  private static void requireUnserved(Cluster cluster, int slot) {
+    if (cluster.map.owner(slot) == cluster.map.myself().shardPrimary()
+        || cluster.map.importingFrom(slot) != null
+        || cluster.migrations.takes(slot)
+        || cluster.strong.needsKeysOf(slot)) {
+      throw new CommandError("ERR the slot " + slot + " is served by this node");
+    }
+  }
+
+  private static BitSet ranges(DataInvocation in) {
+    if (!in.is(1, "RANGES")) {
+      throw new CommandError("ERR missing ranges argument");
+    }
+    if (in.integer(2) != (in.count() - 3) / 2 || in.count() % 2 == 0) {
+      throw new CommandError("ERR invalid number of ranges");
+    }
+    BitSet slots = new BitSet(KeySlot.COUNT);
+    for (int i = 3; i < in.count(); i += 2) {
+      int first = SlotCommands.slot(in, i);
+      int last = SlotCommands.slot(in, i + 1);
+      if (first > last) {
+        throw new CommandError(
+            "ERR start slot number " + first + " is greater than end slot number " + last);
+      }
+      slots.set(first, last + 1);
+    }
+    return slots;
+  }
+
+  /**
+   * Marks the keys of an unfinished import as unserved, so that a promoted replica deletes them.
+   *
+   * @param task {@code id:source:target:operation:state:first-last first-last ...}
+   */
+  static void taskChanged(Cluster cluster, String task) {
+    String[] fields = task.split(":", -1);
+    if (fields.length < 6 || !fields[3].equals("import")) {
+      return;
+    }
+    boolean unfinished = !fields[4].equals("completed");
+    ClusterNode primary = cluster.map.myself().shardPrimary();
+    for (String range : fields[5].split(" ")) {
+      String[] ends = range.split("-", -1);
+      int last = slot(ends[ends.length - 1]);
+      for (int slot = slot(ends[0]); slot <= last; slot++) {
+        cluster.map.unserved.set(slot, unfinished && cluster.map.owner(slot) != primary);
+      }
+    }
+    cluster.changed();
+  }
+
+  private static int slot(String text) {
+    long slot = Numbers.parseLong(text).orElse(-1);
+    if (slot < 0 || slot >= KeySlot.COUNT) {
+      throw CommandError.SYNTAX;
+    }
+    return (int) slot;
+  }
+}
