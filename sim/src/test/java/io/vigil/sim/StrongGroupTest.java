@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.consensus.Consensus;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -114,6 +115,21 @@ final class StrongGroupTest {
 
     assertThat(first.call("GET", "key")).contains("MASTERDOWN", "an existing group");
     assertThat(successor.call("GET", "key")).isEqualTo("value");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void manyWritersGoOnWhicheverReplicaStalls(int stalled) {
+    SimMachine primary = start(3, STRONG);
+    List<SimClient> writers = IntStream.range(0, 30).mapToObj(i -> primary.connect()).toList();
+    scenario.run(100);
+    group.server(stalled).pause(500);
+    for (int round = 0; round < 3; round++) {
+      writers.forEach(writer -> writer.send("INCR", "count"));
+      assertThat(writers).allMatch(writer -> SimClient.text(writer.read(50)).matches("[0-9]+"));
+    }
+    scenario.run(600);
+    assertThat(group.servers()).allMatch(each -> each.call("GET", "count").equals("90"));
   }
 
   @Test

@@ -137,6 +137,20 @@ public final class Leadership {
     }
   }
 
+  /** True for the first up-to-date voters that make a majority with this node. */
+  public boolean isInQuorum(ReplicaLink link) {
+    int needed = node.view().majority() - (ownIndex < 0 ? 0 : 1);
+    for (int i = 0; i < links.length && needed > 0; i++) {
+      if (links[i] != null && links[i].acknowledgedOffset() >= committed) {
+        if (links[i].equals(link)) {
+          return true;
+        }
+        needed--;
+      }
+    }
+    return false;
+  }
+
   /** True just after the election, while the voters reconnect. */
   boolean isTakingOffice() {
     return !established && node.nowMs() - electedMs < TAKE_OFFICE_MS;

@@ -62,6 +62,7 @@ public final class PrimarySide {
   private long loops;
   private ReplyGate gate;
   private boolean flushScheduled;
+  private final GroupCommit groupCommit;
   private boolean acknowledgementsWanted;
   private Runnable acknowledgementHook = () -> {};
   private Timer timer;
@@ -95,6 +96,7 @@ public final class PrimarySide {
       Persistence persistence,
       Upstream upstream) {
     this.env = env;
+    this.groupCommit = new GroupCommit(env.timers(), this::feed, this::feedAll);
     this.propagation = propagation;
     this.stream = stream;
     this.settings = settings;
@@ -447,7 +449,7 @@ public final class PrimarySide {
   public void beforeOutput() {
     if (flushScheduled) {
       flushScheduled = false;
-      feedAll();
+      groupCommit.send(consensus().leadership(), gate.heldCount(), replicas.values());
     }
   }
 
