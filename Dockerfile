@@ -13,6 +13,7 @@ RUN groupadd --system --non-unique --gid 999 redis \
 
 # As in the official image: a container's port is reachable from outside only if it is published.
 ENV VIGIL_PROTECTED_MODE=no
+ENV VIGIL_REDIS_VERSION=8
 # No USER: the entrypoint makes /data writable, then runs Vigil as user 999.
 VOLUME /data
 WORKDIR /data

@@ -43,6 +43,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- define "vigil.config.common" -}}
 protected-mode no
 vigil-http-port 9121
+vigil-redis-version 8
 {{- if .Values.tls.enabled }}
 port 0
 tls-cert-file /etc/vigil-tls/tls.crt

@@ -46,6 +46,9 @@ final class StartConfiguration {
       settings.port.adjust(SENTINEL_PORT);
       settings.protectedMode.adjust(false);
     }
+    if ("8".equals(System.getenv("VIGIL_REDIS_VERSION"))) {
+      settings.vigilRedisVersion.defaultTo("8");
+    }
     if ("no".equals(System.getenv("VIGIL_PROTECTED_MODE"))) {
       // Set by the container image, which has the same default as the official Redis image.
       settings.protectedMode.adjust(false);

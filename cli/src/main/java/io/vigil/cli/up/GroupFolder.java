@@ -372,6 +372,7 @@ final class GroupFolder implements Closeable {
     text.append("port ").append(node.port()).append('\n');
     text.append("dir ").append(quoted(node.directory().toString())).append('\n');
     text.append("repl-diskless-sync-delay 0\n");
+    text.append("vigil-redis-version 8\n");
     if (strong) {
       text.append("vigil-consistency strong\nappendonly yes\nappendfsync always\n");
     }
@@ -397,6 +398,7 @@ final class GroupFolder implements Closeable {
     text.append("bind ").append(Member.HOST).append('\n');
     text.append("port ").append(sentinel.port()).append('\n');
     text.append("dir ").append(quoted(sentinel.directory().toString())).append('\n');
+    text.append("vigil-redis-version 8\n");
     if (password != null) {
       text.append("requirepass ").append(quoted(password)).append('\n');
       text.append("sentinel sentinel-pass ").append(quoted(password)).append('\n');

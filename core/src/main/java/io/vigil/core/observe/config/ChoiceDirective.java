@@ -12,7 +12,7 @@ import java.util.Set;
 public final class ChoiceDirective extends Directive {
   private final List<String> choices;
   private final String invalidChoice;
-  private final String initial;
+  private String initial;
   private String value;
   private List<String> synonym = List.of();
   private List<String> exclusive = List.of();
@@ -45,6 +45,12 @@ public final class ChoiceDirective extends Directive {
     exclusive = List.of(one, other);
     exclusiveError = error;
     return this;
+  }
+
+  /** Changes the default. Call before the configuration is read. */
+  public void defaultTo(String choice) {
+    initial = choice;
+    value = choice;
   }
 
   /** The chosen word or words, separated by a blank. */
