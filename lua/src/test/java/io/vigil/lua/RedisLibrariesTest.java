@@ -60,7 +60,9 @@ class RedisLibrariesTest {
   private static final String[] FIXED = {
     "(function() local all = {} for _, n in"
         + " ipairs({'string','table','math','coroutine','bit','struct','cjson','cmsgpack'}) do for"
-        + " k in pairs(_G[n]) do all[#all+1] = n .. '.' .. k end end table.sort(all) return"
+        + " k in pairs(_G[n]) do"
+        + " if k ~= 'decode_array_with_array_mt' then" // Added after Redis 7.0.
+        + " all[#all+1] = n .. '.' .. k end end end table.sort(all) return"
         + " table.concat(all, ' ') end)()",
     "cjson.encode({})",
     "cjson.encode({1,2,3})",

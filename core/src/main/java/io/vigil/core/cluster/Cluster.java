@@ -807,6 +807,18 @@ public final class Cluster {
     changed();
   }
 
+  /** Turns this replica into an empty primary of a new shard. It stays in the cluster. */
+  void leaveShard() {
+    map.myself().shardId = randomId();
+    strong.leave();
+    becomePrimary();
+    server.deleteAllKeys();
+    map.closeSlots();
+    handover.end();
+    strong.slotsChanged();
+    changed();
+  }
+
   ClusterNode newNode(int flags) {
     return new ClusterNode(randomId(), flags, nowMs());
   }

@@ -3,6 +3,7 @@ package io.vigil.core.cluster;
 import static io.vigil.core.spec.ArgumentSpec.Type.INTEGER;
 import static io.vigil.core.spec.ArgumentSpec.Type.STRING;
 import static io.vigil.core.spec.ArgumentSpec.arg;
+import static io.vigil.core.spec.ArgumentSpec.block;
 import static io.vigil.core.spec.ArgumentSpec.flag;
 import static io.vigil.core.spec.ArgumentSpec.oneOf;
 import static io.vigil.core.spec.CommandFlag.ADMIN;
@@ -334,14 +335,33 @@ public final class ClusterCommands {
   }
 
   private CommandSpec replicate() {
-    return change("replicate", "3.0.0", 3)
-        .arguments(arg("node-id", STRING))
+    return change("replicate", "3.0.0", -3)
+        .arguments(
+            oneOf(
+                "primary",
+                arg("node-id", STRING),
+                block("no-one", flag("no", "NO"), flag("one", "ONE"))))
         .summary("Makes this node a replica of a primary.")
         .complexity("O(1)")
         .handler(guarded(this::replicate));
   }
 
+  private void replicateNoOne(Invocation in) {
+    if (in.count() != 4 || !in.is(2, "NO") || !in.is(3, "ONE")) {
+      throw new CommandError("ERR wrong number of arguments for 'cluster|replicate' command");
+    }
+    if (cluster.map.myself().isReplica()) {
+      refuseDuringTransfer();
+      cluster.leaveShard();
+    }
+    okOnceSaved(in);
+  }
+
   private void replicate(Invocation in) {
+    if (in.count() > 3) {
+      replicateNoOne(in);
+      return;
+    }
     ClusterNode self = cluster.map.myself();
     ClusterNode primary = node(in, 2, "Unknown node");
     if (primary == self) {

@@ -42,6 +42,8 @@ final class ClusterHelp {
           "    <id> <ip:port> <flags> <master> <pings> <pongs> <epoch> <link> <slot> ...",
           "REPLICATE <node-id>",
           "    Configure current node as replica to <node-id>.",
+          "REPLICATE NO ONE",
+          "    Turn this replica into an empty primary.",
           "RESET [HARD|SOFT]",
           "    Reset current node (default: soft).",
           "SET-CONFIG-EPOCH <epoch>",

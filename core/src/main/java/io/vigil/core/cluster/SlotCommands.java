@@ -164,7 +164,8 @@ final class SlotCommands {
                 arg("node-id", STRING).token("IMPORTING"),
                 arg("node-id", STRING).token("MIGRATING"),
                 arg("node-id", STRING).token("NODE"),
-                flag("stable", "STABLE")))
+                flag("stable", "STABLE")),
+            arg("timeout", INTEGER).token("TIMEOUT").optional())
         .summary("Sets a slot's migration state or owner.")
         .complexity("O(1)")
         .handler(common.guarded(this::setSlot));
@@ -178,7 +179,8 @@ final class SlotCommands {
       throw new CommandError("ERR Please use SETSLOT only with masters.");
     }
     int slot = slot(in, 2);
-    boolean named = in.count() == 5;
+    int count = countWithoutTimeout(in);
+    boolean named = count == 5;
     boolean waitsForDisk = false;
     if (cluster.migrations.gives(slot)) {
       throw new CommandError("ERR Slot export in progress.");
@@ -197,7 +199,7 @@ final class SlotCommands {
       importSlot(in, slot);
     } else if (named && in.is(3, "NODE")) {
       waitsForDisk = give(in, slot);
-    } else if (in.count() == 4 && in.is(3, "STABLE")) {
+    } else if (count == 4 && in.is(3, "STABLE")) {
       cluster.map.importingFrom(slot, null);
       cluster.map.migratingTo(slot, null);
     } else {
@@ -211,6 +213,18 @@ final class SlotCommands {
       cluster.changed();
       in.reply().ok();
     }
+  }
+
+  /** Valkey's TIMEOUT limits a wait for replicas. There is no such wait here. */
+  private static int countWithoutTimeout(Invocation in) {
+    int at = in.count() - 2;
+    if (at < 4 || !in.is(at, "TIMEOUT")) {
+      return in.count();
+    }
+    if (in.integer(at + 1, new CommandError("ERR timeout is not an integer or out of range")) < 0) {
+      throw new CommandError("ERR timeout is negative");
+    }
+    return at;
   }
 
   private boolean keepsOwnSlots(Invocation in, int slot) {

@@ -89,4 +89,29 @@ class NewerRepliesTest {
     tester.client().pump();
     assertThat(tester.client().takeText()).contains("invalidate", "price");
   }
+
+  @Test
+  void backgroundSaveCanBeCancelled() {
+    assertThat(run("MULTI; BGSAVE; BGSAVE CANCEL; EXEC"))
+        .endsWith("+Scheduled background saving cancelled");
+    assertThat(run("BGSAVE CANCEL")).startsWith("-ERR Background saving is currently not");
+    run("SET a 1");
+    tester.client().sendRaw("BGSAVE\r\nBGSAVE CANCEL\r\n");
+    tester.client().pump();
+    assertThat(tester.client().takeText()).endsWith("+Background saving cancelled\r\n");
+    tester.world().advanceMs(1000);
+    assertThat(run("INFO persistence"))
+        .contains(
+            "rdb_changes_since_last_save:1 ",
+            "rdb_bgsave_in_progress:0",
+            "rdb_last_bgsave_status:ok");
+  }
+
+  @Test
+  void jsonCanKeepEmptyArrays() {
+    String roundTrip = "return cjson.encode(cjson.decode('[[],{},[1]]'))\" 0";
+    assertThat(run("EVAL \"" + roundTrip)).isEqualTo("$11 [{},{},[1]]");
+    assertThat(run("EVAL \"cjson.decode_array_with_array_mt(true) " + roundTrip))
+        .isEqualTo("$11 [[],{},[1]]");
+  }
 }

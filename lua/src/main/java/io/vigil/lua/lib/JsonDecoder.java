@@ -126,7 +126,14 @@ final class JsonDecoder {
       throw call.error("Found too many nested data structures (" + depth + ") at character " + at);
     }
     slots++;
-    return new Level(call.newTable(0, 0));
+    LuaTable table = call.newTable(0, 0);
+    if (!object && settings.marksArrays) {
+      LuaTable mark = call.newTable(0, 1);
+      mark.set(call.engine().name(JsonLibrary.ARRAY_MARK), (Object) true);
+      mark.setReadOnly(true);
+      table.setMetatable(mark);
+    }
+    return new Level(table);
   }
 
   private LuaString key() {

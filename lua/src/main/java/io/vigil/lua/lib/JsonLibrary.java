@@ -17,6 +17,9 @@ final class JsonLibrary {
   /** Slots of Lua's stack that the original could have: they bound the depth in any case. */
   static final int MAX_SLOTS = 8000;
 
+  /** The metatable field that makes a table an array even when it is empty. */
+  static final String ARRAY_MARK = "__is_cjson_array";
+
   private JsonLibrary() {}
 
   static void open(LuaEngine engine) {
@@ -35,6 +38,7 @@ final class JsonLibrary {
     engine.register(module, "encode_keep_buffer", settings::keepBuffer);
     engine.register(module, "encode_invalid_numbers", settings::encodeInvalid);
     engine.register(module, "decode_invalid_numbers", settings::decodeInvalid);
+    engine.register(module, "decode_array_with_array_mt", settings::markArrays);
     engine.register(module, "new", call -> call.one((Object) newModule(engine)));
     module.set(engine.name("null"), engine.nullPointer());
     module.set(engine.name("_NAME"), engine.name("cjson"));
@@ -132,7 +136,14 @@ final class JsonLibrary {
         throw call.error("Cannot serialise, excessive nesting (" + depth + ")");
       }
       work.add(table.positions());
-      int length = arrayLength(table);
+      boolean marked =
+          table.metatable() != null
+              && Boolean.TRUE.equals(table.metatable().get(call.engine().name(ARRAY_MARK)));
+      int length = marked ? table.length() : arrayLength(table);
+      if (marked && length == 0) {
+        out.add("[]");
+        return;
+      }
       Level level = new Level(table, length > 0 ? length : -1);
       levels.addLast(level);
       slots += level.slots();

@@ -14,6 +14,7 @@ final class JsonSettings {
   int decodeMaxDepth = 1000;
   int precision = 14;
   boolean keepBuffer = true;
+  boolean marksArrays;
   boolean decodeInvalidNumbers = true;
 
   /** 0: an error, 1: as C prints them, 2: null. */
@@ -100,5 +101,11 @@ final class JsonSettings {
     arguments(call, 1);
     decodeInvalidNumbers = choice(call, 1, decodeInvalidNumbers ? 1 : 0, OFF_ON) == 1;
     return call.one(decodeInvalidNumbers);
+  }
+
+  int markArrays(Call call) {
+    arguments(call, 1);
+    marksArrays = choice(call, 1, marksArrays ? 1 : 0, OFF_ON) == 1;
+    return call.one(marksArrays);
   }
 }

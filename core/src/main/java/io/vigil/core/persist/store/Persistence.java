@@ -274,6 +274,13 @@ public final class Persistence {
     scheduled = true;
   }
 
+  /** Undoes {@link #schedule}; false if no save was scheduled. */
+  public boolean unschedule() {
+    boolean was = scheduled;
+    scheduled = false;
+    return was;
+  }
+
   /**
    * Starts to save to the data file in the background; only while nothing {@linkplain #isRunning
    * runs}.

@@ -1,6 +1,7 @@
 package io.vigil.core.persist.store;
 
 import static io.vigil.core.spec.ArgumentSpec.flag;
+import static io.vigil.core.spec.ArgumentSpec.oneOf;
 import static io.vigil.core.spec.CommandFlag.ADMIN;
 import static io.vigil.core.spec.CommandFlag.FAST;
 import static io.vigil.core.spec.CommandFlag.LOADING;
@@ -61,13 +62,33 @@ public final class SaveCommands {
         .arity(-1)
         .flags(NO_ASYNC_LOADING, ADMIN, NOSCRIPT)
         .history("3.2.2", "Takes `SCHEDULE`.")
-        .arguments(flag("schedule", "SCHEDULE").since("3.2.2").optional())
+        .arguments(
+            oneOf(
+                    "operation",
+                    flag("schedule", "SCHEDULE").since("3.2.2"),
+                    flag("cancel", "CANCEL"))
+                .optional())
         .summary("Saves an RDB snapshot in the background.")
         .complexity("O(1)")
         .handler(this::backgroundSave);
   }
 
+  private void cancel(Invocation in) {
+    if (persistence.isRunningToFile()) {
+      persistence.cancel();
+      in.reply().simple("Background saving cancelled");
+    } else if (persistence.unschedule()) {
+      in.reply().simple("Scheduled background saving cancelled");
+    } else {
+      throw new CommandError("ERR Background saving is currently not in progress or scheduled");
+    }
+  }
+
   private void backgroundSave(Invocation in) {
+    if (in.count() == 2 && in.is(1, "CANCEL")) {
+      cancel(in);
+      return;
+    }
     boolean schedule = in.count() == 2 && in.is(1, "SCHEDULE");
     if (in.count() > 1 && !schedule) {
       throw CommandError.SYNTAX;
