@@ -217,16 +217,26 @@ final class CallGenerator {
       switch (argument.type()) {
         case "pure-token" -> {}
         case "oneof" -> add(words, pick(choices(argument)), group);
-        case "block" -> argument.arguments().forEach(part -> add(words, part, group));
+        case "block" -> addBlock(words, argument.arguments(), group);
         default -> words.add(word(argument, group));
       }
+    }
+  }
+
+  /** A block that starts with the number of its fields or IDs usually gets the right number. */
+  private void addBlock(List<String> words, List<Argument> parts, String group) {
+    int start = words.size();
+    parts.forEach(part -> add(words, part, group));
+    if (List.of("numfields", "numids").contains(parts.getFirst().name()) && random.nextInt(8) > 0) {
+      int width = Math.max(1, parts.getLast().arguments().size());
+      words.set(start, Integer.toString((words.size() - start - 1) / width));
     }
   }
 
   /** But for IDs that the server makes, another one on each, and orders that Redis leaves open. */
   private static List<Argument> choices(Argument argument) {
     return argument.arguments().stream()
-        .filter(one -> !one.name().equals("auto_id") && !one.name().equals("bylex"))
+        .filter(one -> !"*".equals(one.token()) && !one.name().equals("bylex"))
         .toList();
   }
 

@@ -5,6 +5,7 @@ import io.vigil.it.differential.RawClient.Answer;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -35,6 +36,10 @@ final class Comparison implements Closeable {
   /** What of two answers must be equal; errors must be to the byte but where both may be any. */
   enum Exactness {
     BYTES,
+    /** Bytes; but Redis keeps calling a hash {@code listpackex} once it has no field TTL. */
+    ENCODING,
+    /** Bytes, except the read count and lag of consumer groups, which Redis 7.0 gets wrong. */
+    WITHOUT_LAG,
     /** The same elements in any order. */
     ELEMENTS,
     /** As above; integers are moments or ages of milliseconds. */
@@ -92,30 +97,43 @@ final class Comparison implements Closeable {
     return switch (exactness) {
       case BYTES, BYTES_OR_ERRORS -> false;
       case ELEMENTS -> leaves(our.reply()).equals(leaves(their.reply()));
-      case TIMES -> areNear(our.reply(), their.reply());
+      case TIMES -> areNear(flat(our.reply()).toList(), flat(their.reply()).toList());
       case SUCCESS -> true;
+      case WITHOUT_LAG -> withoutLag(our).equals(withoutLag(their));
+      case ENCODING ->
+          our.bytes().equals(their.bytes().replace("$10\r\nlistpackex", "$8\r\nlistpack"));
     };
   }
 
+  private static boolean areNear(List<Reply> our, List<Reply> their) {
+    return our.size() == their.size()
+        && IntStream.range(0, our.size()).allMatch(i -> areNear(our.get(i), their.get(i)));
+  }
+
   private static boolean areNear(Reply our, Reply their) {
-    return our instanceof Reply.Int(long first)
-        && their instanceof Reply.Int(long second)
-        && first >= 0
-        && second >= 0
-        && Math.abs(first - second) <= NEAR_MS;
+    return our.toString().equals(their.toString())
+        || our instanceof Reply.Int(long first)
+            && their instanceof Reply.Int(long second)
+            && first >= 0
+            && second >= 0
+            && Math.abs(first - second) <= NEAR_MS;
+  }
+
+  private static String withoutLag(Answer answer) {
+    return answer.bytes().replaceAll("\n(entries-read|lag)\r\n[^\r]*", "$1");
   }
 
   private static List<String> leaves(Reply reply) {
-    return stream(reply).sorted().toList();
+    return flat(reply).map(Reply::toString).sorted().toList();
   }
 
-  private static Stream<String> stream(Reply reply) {
+  private static Stream<Reply> flat(Reply reply) {
     return switch (reply) {
-      case Reply.Array array -> array.elements().stream().flatMap(Comparison::stream);
-      case Reply.SetReply set -> set.elements().stream().flatMap(Comparison::stream);
+      case Reply.Array array -> array.elements().stream().flatMap(Comparison::flat);
+      case Reply.SetReply set -> set.elements().stream().flatMap(Comparison::flat);
       case Reply.MapReply map ->
-          Stream.concat(map.keys().stream(), map.values().stream()).flatMap(Comparison::stream);
-      default -> Stream.of(reply.toString());
+          Stream.concat(map.keys().stream(), map.values().stream()).flatMap(Comparison::flat);
+      default -> Stream.of(reply);
     };
   }
 
@@ -131,10 +149,21 @@ final class Comparison implements Closeable {
       Reply keys = stock.call(List.of("KEYS", "*")).reply();
       for (Reply key : ((Reply.Array) keys).elements()) {
         difference = difference != null ? difference : compareTime(key.asText());
-        difference =
-            difference != null ? difference : compareExactly("OBJECT", "ENCODING", key.asText());
+        difference = difference != null ? difference : compareEncoding(key.asText());
       }
       difference = difference != null ? difference : compareExactly("DBSIZE");
+    }
+    return difference;
+  }
+
+  /** Compares data and consumer groups where the first server is a replica of the second. */
+  Difference compareReplica() {
+    removeExpired(stock);
+    stock.call(List.of("WAIT", "1", "0"));
+    Difference difference = compareExactly("DEBUG", "DIGEST");
+    for (String key : List.of("stream:0", "stream:1", "stream:2")) {
+      difference = difference != null ? difference : compareExactly("XINFO", "GROUPS", key);
+      difference = difference != null ? difference : compareExactly("XPENDING", key, "g");
     }
     return difference;
   }
@@ -146,6 +175,10 @@ final class Comparison implements Closeable {
       server.call(List.of("SCAN", "0", "COUNT", "10000"));
     }
     server.call(List.of("SELECT", "0"));
+  }
+
+  private Difference compareEncoding(String key) {
+    return compare(new Call(List.of("OBJECT", "ENCODING", key), Exactness.ENCODING));
   }
 
   private Difference compareTime(String key) {

@@ -32,8 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("peer")
 class DifferentialIT {
   private static final int CALLS = setting("VIGIL_DIFFERENTIAL_CALLS", 20_000);
-  private static final int SEED = setting("VIGIL_DIFFERENTIAL_SEED", 1);
-  private static final int SCRIPT_CALLS = 250;
+  static final int SEED = setting("VIGIL_DIFFERENTIAL_SEED", 1);
+  static final int SCRIPT_CALLS = 250;
 
   /** Calls of several clients, which take longer; and how many clients. */
   private static final int CROWD_CALLS = CALLS / 4;
@@ -45,12 +45,13 @@ class DifferentialIT {
       Set.of("list", "sorted-set", "stream", "generic", "transactions");
 
   /** Commands that answer the same to the byte there, though not everywhere. */
-  private static final Set<String> EXACT_IN_CROWDS = Set.of("xadd", "exec");
+  private static final Set<String> EXACT_IN_CROWDS =
+      Set.of("xadd", "exec", "object encoding", "xinfo groups");
 
   /** How many differences, each of another command, a long run gathers before it ends. */
   private static final int MOST_DIFFERENCES = 12;
 
-  private static final Set<String> GROUPS =
+  static final Set<String> GROUPS =
       Set.of(
           "string",
           "bitmap",
@@ -68,7 +69,7 @@ class DifferentialIT {
    * Commands whose effects are chosen at random, that wait for other servers, or that ask for an
    * order of members whose scores differ, which Redis leaves open.
    */
-  private static final Set<String> LEFT_OUT =
+  static final Set<String> LEFT_OUT =
       Set.of(
           "spop",
           "migrate",
@@ -92,8 +93,9 @@ class DifferentialIT {
           Map.entry("expiretime", Exactness.TIMES),
           Map.entry("pexpiretime", Exactness.TIMES),
           Map.entry("object idletime", Exactness.TIMES),
+          Map.entry("xinfo groups", Exactness.WITHOUT_LAG),
           Map.entry("xinfo stream", Exactness.SUCCESS),
-          Map.entry("object encoding", Exactness.BYTES),
+          Map.entry("object encoding", Exactness.ENCODING),
           Map.entry("object refcount", Exactness.SUCCESS),
           Map.entry("set", Exactness.BYTES_OR_ERRORS),
           Map.entry("zrank", Exactness.BYTES_OR_ERRORS),
@@ -104,16 +106,16 @@ class DifferentialIT {
   /**
    * Strings end at 16 MiB: a far offset would else make one of half a gigabyte, again and again.
    */
-  private static final String[] OPTIONS = {"--save", "", "--proto-max-bulk-len", "16mb"};
+  static final String[] OPTIONS = {"--save", "", "--proto-max-bulk-len", "16mb"};
 
   @TempDir Path folder;
 
   /** Runs a script on empty data; null when both servers agree. */
-  private interface Runner {
+  interface Runner {
     Difference run(List<Call> script) throws IOException;
   }
 
-  private static int setting(String name, int usual) {
+  static int setting(String name, int usual) {
     String value = System.getenv(name);
     return value == null ? usual : Integer.parseInt(value);
   }
@@ -164,14 +166,14 @@ class DifferentialIT {
   }
 
   /** Those whose answers follow from the calls before them. */
-  private static boolean isForCrowds(Grammar command) {
+  static boolean isForCrowds(Grammar command) {
     return CROWD_GROUPS.contains(command.group())
         && (exactness(command) == Exactness.BYTES || EXACT_IN_CROWDS.contains(command.name()))
         && !command.name().startsWith("sort");
   }
 
   /** The first client never waits, so that there is always one who serves the others. */
-  private static List<Call> crowdScript(List<Grammar> grammars, Random random) {
+  static List<Call> crowdScript(List<Grammar> grammars, Random random) {
     Map<Boolean, List<Grammar>> byPatience =
         grammars.stream()
             .collect(partitioningBy(command -> CallGenerator.mayWait(command.arguments())));
@@ -186,7 +188,7 @@ class DifferentialIT {
     return calls;
   }
 
-  private static Difference runCrowds(int oursPort, int stockPort, List<Call> calls, int protocol)
+  static Difference runCrowds(int oursPort, int stockPort, List<Call> calls, int protocol)
       throws IOException {
     try (Crowd ours = new Crowd(oursPort, CROWD, protocol);
         Crowd stock = new Crowd(stockPort, CROWD, protocol)) {
@@ -234,7 +236,7 @@ class DifferentialIT {
   }
 
   /** SORT of a set in no order: which of its elements a LIMIT leaves is open. */
-  private static boolean takesAnyElements(List<String> words) {
+  static boolean takesAnyElements(List<String> words) {
     List<String> upper = words.stream().map(word -> word.toUpperCase(Locale.ROOT)).toList();
     int by = upper.indexOf("BY");
     return upper.getFirst().startsWith("SORT")
@@ -244,7 +246,7 @@ class DifferentialIT {
         && !words.get(by + 1).contains("*");
   }
 
-  private static boolean isFit(Grammar command, List<String> groups) {
+  static boolean isFit(Grammar command, List<String> groups) {
     // A stock server turns a small sorted set that is sorted into a skiplist; ours leaves it.
     boolean scores = groups.contains("sorted-set") || groups.contains("geo");
     if (scores && command.name().startsWith("sort")) {
@@ -258,7 +260,7 @@ class DifferentialIT {
             && exactness != Exactness.SUCCESS;
   }
 
-  private static Exactness exactness(Grammar command) {
+  static Exactness exactness(Grammar command) {
     if (EXACTNESS.containsKey(command.name())) {
       return EXACTNESS.get(command.name());
     }
@@ -269,8 +271,7 @@ class DifferentialIT {
   }
 
   /** The script without calls, first many at once, that are not needed to find a difference. */
-  private static String shortest(Runner runner, List<Call> script, int protocol)
-      throws IOException {
+  static String shortest(Runner runner, List<Call> script, int protocol) throws IOException {
     List<Call> calls = script;
     for (int size = calls.size() / 2; size > 0; size /= 2) {
       for (int start = 0; start < calls.size(); ) {
