@@ -7,6 +7,7 @@ import io.vigil.core.env.Network;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -206,6 +207,16 @@ final class FaultyConnection implements Connection, ConnectionEvents {
   @Override
   public boolean isUnixSocket() {
     return socket.isUnixSocket();
+  }
+
+  @Override
+  public List<String> certificateNames(String field) {
+    return socket.certificateNames(field);
+  }
+
+  @Override
+  public void secured() {
+    events.secured();
   }
 
   @Override

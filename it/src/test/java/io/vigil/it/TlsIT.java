@@ -375,4 +375,66 @@ class TlsIT {
         .extracting(writer -> writer.get(20, TimeUnit.SECONDS))
         .containsExactlyInAnyOrder("1", "2", "3", "4");
   }
+
+  @Test
+  void acceptsTheFilesThatOpenSslAccepts() throws Exception {
+    DataNode node =
+        keep(
+            DataNode.ours(
+                directory.resolve("a"), options(tlsPort, "node", "--tls-key-file-pass", "secret")));
+    openssl("pkey -in node.key -des3 -passout pass:secret -out des3.key");
+    assertThat(node.call("CONFIG", "SET", "tls-key-file", file("des3.key"))).contains("OK");
+    assertThat(node.call("CONFIG", "SET", "tls-key-file-pass", "wrong"))
+        .contains("Unable to update");
+    StringBuilder chain = new StringBuilder();
+    for (String name : List.of("node.crt", "ec.crt", "ca.crt", "ca.crt")) {
+      chain.append('\ufeff').append(Files.readString(directory.resolve(name)));
+    }
+    Files.writeString(directory.resolve("chain.crt"), chain);
+    assertThat(
+            node.call(
+                "CONFIG",
+                "SET",
+                "tls-key-file",
+                file("node.key"),
+                "tls-cert-file",
+                file("chain.crt")))
+        .contains("OK");
+    assertThat(cli(tlsPort, "ping")).isEqualTo("PONG");
+  }
+
+  @Test
+  void aCertificateLogsInItsEnabledUser() throws Exception {
+    DataNode node = keep(DataNode.ours(directory.resolve("a"), options(tlsPort, "ec")));
+    node.call("ACL", "SETUSER", "node", "on", "+@all");
+    assertThat(cli(tlsPort, "acl", "whoami")).isEqualTo("default");
+    node.call("CONFIG", "SET", "tls-auth-clients-user", "CN");
+    assertThat(cli(tlsPort, "acl", "whoami")).isEqualTo("node");
+    node.call("ACL", "SETUSER", "node", "off");
+    assertThat(cli(tlsPort, "acl", "whoami")).isEqualTo("default");
+
+    Files.writeString(directory.resolve("san"), "subjectAltName=URI:urn:nobody,URI:urn:app");
+    openssl("x509 -req -in node.csr -CA ca.crt -CAkey ca.key -extfile san -out node.crt");
+    node.call("ACL", "SETUSER", "urn:app", "on", "+@all");
+    node.call("CONFIG", "SET", "tls-auth-clients-user", "URI", "requirepass", "secret");
+    assertThat(cli(tlsPort, "acl", "whoami")).isEqualTo("urn:app");
+    assertThat(cli(tlsPort, "--cert", file("ec.crt"), "--key", file("ec.key"), "ping"))
+        .contains("NOAUTH");
+  }
+
+  @Test
+  void changedFilesAreReloadedOnceTheyMatch() throws Exception {
+    DataNode node =
+        keep(
+            DataNode.ours(
+                directory.resolve("a"), options(tlsPort, "ec", "--tls-auto-reload-interval", "1")));
+    openssl("req -x509 -key node.key -out ec.crt -subj /CN=renewed");
+    node.awaitOutput("The previous TLS files stay in use");
+    assertThat(cli(tlsPort, "ping")).isEqualTo("PONG");
+    openssl("pkey -in node.key -out ec.key");
+    Await.until(
+        "the new certificate is served",
+        PATIENCE,
+        () -> cli(tlsPort, "--cacert", file("ec.crt"), "ping").equals("PONG"));
+  }
 }

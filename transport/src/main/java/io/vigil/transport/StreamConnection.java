@@ -15,6 +15,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.channels.UnsupportedAddressTypeException;
+import java.util.List;
 import javax.net.ssl.SSLEngine;
 import jdk.net.ExtendedSocketOptions;
 
@@ -224,6 +225,11 @@ final class StreamConnection implements Connection, EventLoop.Ready {
   }
 
   @Override
+  public List<String> certificateNames(String field) {
+    return tls == null ? List.of() : CertificateNames.of(tls.session(), field);
+  }
+
+  @Override
   public boolean isEncrypted() {
     return tls != null;
   }
@@ -243,6 +249,9 @@ final class StreamConnection implements Connection, EventLoop.Ready {
       loop.work(tls::work, this::workDone);
     }
     handshaken = tls.isEstablished();
+    if (handshaken && state == State.OPEN && events != null) {
+      events.secured();
+    }
     if (handshaken && state == State.CONNECTING) {
       state = State.OPEN;
       events.opened();

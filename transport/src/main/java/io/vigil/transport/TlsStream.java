@@ -7,6 +7,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
 
 /**
  * TLS between a channel and its connection: the JDK's engine, and what of its records is under way.
@@ -46,6 +47,10 @@ final class TlsStream {
   /** Starts to shake hands: who connects speaks first, by the next {@link #write}. */
   void begin() throws IOException {
     engine.beginHandshake();
+  }
+
+  SSLSession session() {
+    return engine.getSession();
   }
 
   /** True once hands are shaken. */

@@ -94,7 +94,7 @@ final class SlotStatsCommand {
   }
 
   private List<Metric> metrics() {
-    return cluster.settings.clusterSlotStatsEnabled.get() ? Metric.ALL : Metric.FREE;
+    return cluster.settings.clusterSlotStatsEnabled.is("no") ? Metric.FREE : Metric.ALL;
   }
 
   // ---- SLOTSRANGE

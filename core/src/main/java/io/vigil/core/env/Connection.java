@@ -1,6 +1,7 @@
 package io.vigil.core.env;
 
 import io.vigil.core.base.OutputBuffer;
+import java.util.List;
 
 /**
  * One byte stream. The core appends to {@link #output} and says {@link #flush}; the transport
@@ -64,6 +65,11 @@ public interface Connection {
   /** Bytes of TLS records that have been received or sent only in part. */
   default int partialRecordBytes() {
     return 0;
+  }
+
+  /** The names in the peer's verified certificate: {@code field} is CN, or URI for those SANs. */
+  default List<String> certificateNames(String field) {
+    return List.of();
   }
 
   /** The file descriptor number where there is one, else -1; shown by CLIENT LIST. */

@@ -5,6 +5,9 @@ public interface ConnectionEvents {
   /** An outgoing connection is up. Not called for accepted ones. */
   default void opened() {}
 
+  /** An accepted connection has completed its TLS handshake; precedes {@link #received}. */
+  default void secured() {}
+
   /** Bytes arrived: {@code buffer[offset, offset+length)}, valid only during the call. */
   void received(byte[] buffer, int offset, int length);
 

@@ -16,6 +16,7 @@ final class ClientSettings {
     "client-query-buffer-limit",
     "proto-max-bulk-len",
     "protected-mode",
+    "availability-zone",
     "vigil-redis-version",
     "client-output-buffer-limit",
     "maxmemory-clients"
@@ -43,6 +44,7 @@ final class ClientSettings {
     clients.maxBulkBytes = settings.protoMaxBulkBytes.get();
     clients.replicaMayDiverge =
         () -> !settings.replicaReadOnly.get() && settings.vigilConsistency.is("async");
+    clients.availabilityZone = settings.availabilityZone.get();
     clients.protectedMode = settings.protectedMode.get();
     clients.redisVersion = settings.redisVersion();
     clients.clientMemoryBytes = clientMemoryBytes(settings);

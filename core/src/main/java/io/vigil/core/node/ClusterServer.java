@@ -10,7 +10,7 @@ import io.vigil.core.command.common.CommandMeters;
 import io.vigil.core.env.Env;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.observe.Observations;
-import io.vigil.core.observe.config.FlagDirective;
+import io.vigil.core.observe.config.ChoiceDirective;
 import io.vigil.core.observe.config.Settings;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.propagation.Position;
@@ -77,8 +77,8 @@ final class ClusterServer implements LocalServer {
   /** Does what the configuration says, and goes on to when it changes. */
   void follow(Observations observed, CommandMeters meters) {
     cluster.announceFrom(observed.config);
-    FlagDirective counted = observed.settings.clusterSlotStatsEnabled;
-    Runnable count = () -> meters.set(cluster.usage(), counted.get());
+    ChoiceDirective counted = observed.settings.clusterSlotStatsEnabled;
+    Runnable count = () -> meters.set(cluster.usage(), !counted.is("no"));
     observed.config.afterChange(counted.name(), count);
     observed.onReset(cluster.usage()::reset);
     count.run();

@@ -82,6 +82,7 @@ public final class SentinelNode implements ServerRole {
     CommandTable table = new CommandTable(new Guards(new Conditions() {}, (in, spec) -> null));
     this.access = new AccessControl(env, settings, table, sessions);
     Node.followRequiredPassword(config, access);
+    sessions.onSecured(new CertificateLogin(settings, access)::attempt);
     this.services =
         new Services(
             env,

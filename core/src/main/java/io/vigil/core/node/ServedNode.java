@@ -49,6 +49,9 @@ public final class ServedNode implements Served {
       node.openCluster();
     }
     node.observed().executable = from.executable();
+    node.services()
+        .sessions()
+        .onSecured(new CertificateLogin(from.registry().settings(), node.access())::attempt);
     if (from.file() != null) {
       node.observed()
           .rewriter(

@@ -117,6 +117,11 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
   // ---- bytes in
 
   @Override
+  public void secured() {
+    sessions.secured(this);
+  }
+
+  @Override
   public void received(byte[] buffer, int offset, int length) {
     if (closing || closeAfterReply) {
       return;

@@ -5,6 +5,9 @@ import java.util.function.BooleanSupplier;
 
 /** What the configuration says of clients: plain values that the node keeps up to date. */
 public final class SessionLimits {
+  /** {@code availability-zone}, which HELLO reports unless it is empty. */
+  public String availabilityZone = "";
+
   /** {@code maxclients}. */
   public int maxClients = 10000;
 

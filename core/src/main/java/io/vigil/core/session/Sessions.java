@@ -64,6 +64,7 @@ public final class Sessions {
   private CommandRunner runner;
   private Identity defaultIdentity = Identity.ANYTHING;
   private ReplyWriter.ErrorListener errorListener = unused -> {};
+  private Consumer<Session> securedListener = unused -> {};
   private Session first;
   private Session last;
   private int count;
@@ -114,6 +115,15 @@ public final class Sessions {
 
   Identity defaultIdentity() {
     return defaultIdentity;
+  }
+
+  /** Sets what runs when a client completes its TLS handshake. */
+  public void onSecured(Consumer<Session> listener) {
+    securedListener = listener;
+  }
+
+  void secured(Session session) {
+    securedListener.accept(session);
   }
 
   /** Says who counts the errors that clients are answered; once, before the first connection. */

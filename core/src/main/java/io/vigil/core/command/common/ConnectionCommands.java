@@ -156,7 +156,8 @@ public final class ConnectionCommands {
     ReplyWriter reply = in.reply();
     String mode = in.services().role().mode();
     boolean sentinel = mode.equals("sentinel");
-    reply.map(sentinel ? 6 : 7);
+    String zone = in.services().sessions().limits().availabilityZone;
+    reply.map((sentinel ? 6 : 7) + (zone.isEmpty() ? 0 : 1));
     reply.bulk("server");
     reply.bulk("redis");
     reply.bulk("version");
@@ -173,6 +174,10 @@ public final class ConnectionCommands {
     }
     reply.bulk("modules");
     reply.emptyArray();
+    if (!zone.isEmpty()) {
+      reply.bulk("availability_zone");
+      reply.bulk(zone);
+    }
   }
 
   /** Gives the client the name in word {@code index}; an empty one takes it away. */

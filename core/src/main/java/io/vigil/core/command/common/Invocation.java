@@ -234,7 +234,7 @@ public class Invocation extends CommandContext {
                     case SLOT_SOURCE -> "A command of a slot import failed: '-";
                     default -> "== CRITICAL == This replica is sending an error to its master: '-";
                   }
-                  + text
+                  + services.env().log().userData(text)
                   + "' after processing the command '"
                   + text(0)
                   + "'");

@@ -84,7 +84,8 @@ public final class Settings {
   public final FlagDirective clusterAllowPubsubshardWhenDown =
       flag("cluster-allow-pubsubshard-when-down", true);
   public final FlagDirective importMode = flag("import-mode", false);
-  public final FlagDirective clusterSlotStatsEnabled = flag("cluster-slot-stats-enabled", false);
+  public final ChoiceDirective clusterSlotStatsEnabled =
+      with(choice("cluster-slot-stats-enabled", "no", "no", "yes", "cpu", "net", "mem"), MULTIPLE);
   public final FlagDirective crashLogEnabled = flag("crash-log-enabled", true);
   public final FlagDirective crashMemcheckEnabled = flag("crash-memcheck-enabled", true);
   public final FlagDirective useExitOnPanic = with(flag("use-exit-on-panic", false), HIDDEN);
@@ -596,6 +597,11 @@ public final class Settings {
     for (String threads : List.of("server", "bio", "aof-rewrite", "bgsave")) {
       missing(text(threads + "-cpulist", null), CPU_AFFINITY);
     }
+    clusterSlotStatsEnabled.setUnavailable(
+        () ->
+            clusterSlotStatsEnabled.includes("mem")
+                ? needs(clusterSlotStatsEnabled, "memory statistics per slot")
+                : null);
     NumberDirective count = with(number("cluster-databases", 1, INT_MAX, 1), IMMUTABLE, HIDDEN);
     count.setUnavailable(
         () ->
