@@ -15,6 +15,11 @@ final class Announcement {
           "cluster-announce-tls-port",
           "cluster-announce-bus-port",
           "cluster-announce-hostname",
+          "cluster-announce-client-ipv4",
+          "cluster-announce-client-ipv6",
+          "cluster-announce-client-port",
+          "cluster-announce-client-tls-port",
+          "availability-zone",
           "cluster-announce-human-nodename",
           "cluster-replica-no-failover",
           "port",
@@ -42,6 +47,7 @@ final class Announcement {
     self.address = told ? address.withHost(self.address.host()) : address;
     self.hostname = orEmpty(settings.clusterAnnounceHostname.orNull());
     self.humanName = orEmpty(settings.clusterAnnounceHumanNodename.orNull());
+    self.clientEndpoint = ClientEndpoint.of(settings);
     self.set(NodeFlag.NO_FAILOVER, settings.clusterReplicaNoFailover.get());
     cluster.changed();
   }

@@ -1,6 +1,7 @@
 package io.vigil.core.cluster;
 
 import io.vigil.core.base.KeySlot;
+import io.vigil.core.base.NumericAddress;
 import io.vigil.core.cluster.BusMessage.Body;
 import io.vigil.core.cluster.BusMessage.Claim;
 import io.vigil.core.cluster.BusMessage.Extensions;
@@ -59,6 +60,13 @@ final class BusCodec {
   private static final int HUMAN_NAME = 1;
   private static final int FORGOTTEN = 2;
   private static final int SHARD_ID = 3;
+
+  // Valkey's. Redis 8 uses type 4 for its internal secret, which must not be taken for an address.
+  private static final int CLIENT_IPV4 = 4;
+  private static final int CLIENT_IPV6 = 5;
+  private static final int CLIENT_PORT = 6;
+  private static final int CLIENT_TLS_PORT = 7;
+  private static final int ZONE = 8;
 
   /** Vigil's own, far from the numbers that Redis and Valkey assign. */
   private static final int POSITION = 0x5601;
@@ -147,10 +155,20 @@ final class BusCodec {
   private static int extensionBytes(Extensions extensions) {
     int bytes = textExtensionBytes(extensions.hostname());
     bytes += textExtensionBytes(extensions.humanName());
+    ClientEndpoint client = extensions.clientEndpoint();
+    bytes += textExtensionBytes(client.ipv4()) + textExtensionBytes(client.ipv6());
+    bytes += textExtensionBytes(portBytes(client.port()));
+    bytes += textExtensionBytes(portBytes(client.tlsPort()));
+    bytes += textExtensionBytes(client.zone());
     bytes += textExtensionBytes(positionText(extensions));
     bytes += extensions.shardId() == null ? 0 : EXTENSION_HEAD_BYTES + ClusterNode.ID_LENGTH;
     int forgotten = EXTENSION_HEAD_BYTES + ClusterNode.ID_LENGTH + Long.BYTES;
     return bytes + forgotten * extensions.forgotten().size();
+  }
+
+  /** Two big-endian bytes, or none for port 0. */
+  private static String portBytes(int port) {
+    return port == 0 ? "" : new String(new char[] {(char) (port >> 8), (char) (port & 0xff)});
   }
 
   private static String positionText(Extensions extensions) {
@@ -170,6 +188,12 @@ final class BusCodec {
     int count = 0;
     count += putTextExtension(out, HOSTNAME, extensions.hostname());
     count += putTextExtension(out, HUMAN_NAME, extensions.humanName());
+    ClientEndpoint client = extensions.clientEndpoint();
+    count += putTextExtension(out, CLIENT_IPV4, client.ipv4());
+    count += putTextExtension(out, CLIENT_IPV6, client.ipv6());
+    count += putTextExtension(out, CLIENT_PORT, portBytes(client.port()));
+    count += putTextExtension(out, CLIENT_TLS_PORT, portBytes(client.tlsPort()));
+    count += putTextExtension(out, ZONE, client.zone());
     for (Forgotten forgotten : extensions.forgotten()) {
       putExtensionHead(out, FORGOTTEN, ClusterNode.ID_LENGTH + Long.BYTES);
       putText(out, forgotten.id(), ClusterNode.ID_LENGTH);
@@ -342,6 +366,11 @@ final class BusCodec {
   private static Extensions extensions(ByteBuffer in, Type type) throws MalformedMessage {
     String hostname = "";
     String humanName = "";
+    String ipv4 = "";
+    String ipv6 = "";
+    String zone = "";
+    int port = 0;
+    int tlsPort = 0;
     String shardId = null;
     Position position = null;
     List<Forgotten> forgotten = new ArrayList<>();
@@ -360,6 +389,11 @@ final class BusCodec {
       switch (kind) {
         case HOSTNAME -> hostname = name(data, in);
         case HUMAN_NAME -> humanName = name(data, in);
+        case CLIENT_IPV4 -> ipv4 = ipAddress(data, in);
+        case CLIENT_IPV6 -> ipv6 = ipAddress(data, in);
+        case CLIENT_PORT -> port = data == 0 ? 0 : port(in, in.position());
+        case CLIENT_TLS_PORT -> tlsPort = data == 0 ? 0 : port(in, in.position());
+        case ZONE -> zone = name(data, in);
         case FORGOTTEN -> forgotten.add(forgotten(in, type, data));
         case SHARD_ID -> shardId = text(data, in);
         case POSITION -> position = Position.parse(text(data, in));
@@ -367,7 +401,18 @@ final class BusCodec {
       }
       in.position(end);
     }
-    return new Extensions(hostname, humanName, shardId, forgotten, position);
+    return new Extensions(
+        hostname,
+        humanName,
+        shardId,
+        forgotten,
+        position,
+        new ClientEndpoint(ipv4, ipv6, port, tlsPort, zone));
+  }
+
+  private static String ipAddress(int length, ByteBuffer in) {
+    String text = name(length, in);
+    return NumericAddress.isValid(text) ? text : "";
   }
 
   private static Forgotten forgotten(ByteBuffer in, Type type, int data) throws MalformedMessage {

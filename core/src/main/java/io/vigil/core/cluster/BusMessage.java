@@ -148,11 +148,12 @@ record BusMessage(Type type, Header header, Body body) {
       String humanName,
       String shardId,
       List<Forgotten> forgotten,
-      Position position) {
+      Position position,
+      ClientEndpoint clientEndpoint) {
     static final Extensions NONE = new Extensions("", "", null, List.of());
 
     Extensions(String hostname, String humanName, String shardId, List<Forgotten> forgotten) {
-      this(hostname, humanName, shardId, forgotten, null);
+      this(hostname, humanName, shardId, forgotten, null, ClientEndpoint.NONE);
     }
   }
 

@@ -333,9 +333,9 @@ public final class Cluster {
     }
   }
 
-  /** True if only one of the cluster and this client uses TLS. */
-  boolean usesOtherTransport(Session session) {
-    return settings.tlsCluster.get() != session.connection().isEncrypted();
+  ClientRoute routeOf(Session session) {
+    boolean ipv6 = session.connection().remoteAddress().startsWith("[");
+    return new ClientRoute(settings.tlsCluster.get(), session.connection().isEncrypted(), ipv6);
   }
 
   // ---- time
@@ -672,7 +672,9 @@ public final class Cluster {
   void forgottenElsewhere(BusMessage.Forgotten entry) {
     ClusterNode node = map.find(entry.id());
     if (node != null && node != map.myself() && node != map.myself().primary) {
-      long stayMs = Math.clamp(entry.seconds() * 1000, 0, ForgottenNodes.STAY_AWAY_MS);
+      long limitMs =
+          Math.max(ForgottenNodes.STAY_AWAY_MS, settings.clusterBlacklistSeconds.get() * 1000);
+      long stayMs = Math.clamp(entry.seconds() * 1000, 0, limitMs);
       forgotten.add(node.id, nowMs() + stayMs);
       remove(node);
     }

@@ -163,7 +163,7 @@ public final class ClusterCommands {
   }
 
   private ClusterReplies replies(Invocation in) {
-    return new ClusterReplies(cluster, in.reply(), cluster.usesOtherTransport(in.session()));
+    return new ClusterReplies(cluster, in.reply(), cluster.routeOf(in.session()));
   }
 
   // ---- looking at the cluster
@@ -186,10 +186,7 @@ public final class ClusterCommands {
                 in ->
                     in.reply()
                         .verbatim(
-                            "txt",
-                            cluster
-                                .nodesText()
-                                .forClient(cluster.usesOtherTransport(in.session())))));
+                            "txt", cluster.nodesText().forClient(cluster.routeOf(in.session())))));
   }
 
   private CommandSpec slots() {
@@ -256,7 +253,7 @@ public final class ClusterCommands {
     NodesText text = cluster.nodesText();
     in.reply().array(node.replicas.size());
     for (ClusterNode replica : node.replicas) {
-      in.reply().bulk(text.line(replica, cluster.usesOtherTransport(in.session())));
+      in.reply().bulk(text.line(replica, cluster.routeOf(in.session())));
     }
   }
 
@@ -329,7 +326,8 @@ public final class ClusterCommands {
     if (node == cluster.map.myself().primary) {
       throw new CommandError("ERR Can't forget my master!");
     }
-    cluster.forgotten.add(node.id, cluster.nowMs() + ForgottenNodes.STAY_AWAY_MS);
+    cluster.forgotten.add(
+        node.id, cluster.nowMs() + cluster.settings.clusterBlacklistSeconds.get() * 1000);
     cluster.remove(node);
     okOnceSaved(in);
   }

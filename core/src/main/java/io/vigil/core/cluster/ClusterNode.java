@@ -48,6 +48,8 @@ final class ClusterNode {
   /** What people call it; empty for nothing. */
   String humanName = "";
 
+  ClientEndpoint clientEndpoint = ClientEndpoint.NONE;
+
   /** True when it understands what came after 7.0. */
   boolean takesExtensions;
 

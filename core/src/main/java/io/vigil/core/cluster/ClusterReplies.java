@@ -14,21 +14,20 @@ final class ClusterReplies {
   private final Cluster cluster;
   private final ReplyWriter reply;
 
-  /** True where the client has no use for ports with TLS. */
-  private final boolean otherTransport;
+  private final ClientRoute route;
 
-  ClusterReplies(Cluster cluster, ReplyWriter reply, boolean otherTransport) {
+  ClusterReplies(Cluster cluster, ReplyWriter reply, ClientRoute route) {
     this.cluster = cluster;
     this.reply = reply;
-    this.otherTransport = otherTransport;
+    this.route = route;
   }
 
   /** The host that clients are told, by {@code cluster-preferred-endpoint-type}. */
-  static String endpoint(Cluster cluster, ClusterNode node) {
+  static String endpoint(Cluster cluster, ClusterNode node, ClientRoute route) {
     return switch (cluster.settings.clusterPreferredEndpointType.get()) {
       case "hostname" -> node.hostname.isEmpty() ? "?" : node.hostname;
       case "unknown-endpoint" -> "";
-      default -> node.address.host();
+      default -> route.host(node);
     };
   }
 
@@ -70,18 +69,22 @@ final class ClusterReplies {
     if (preferred.equals("unknown-endpoint")) {
       reply.nil();
     } else {
-      reply.bulk(endpoint(cluster, node));
+      reply.bulk(endpoint(cluster, node, route));
     }
-    reply.integer(node.address.portFor(otherTransport));
+    reply.integer(route.port(node));
     reply.bulk(node.id);
     boolean host = !preferred.equals("ip");
     boolean hostname = !preferred.equals("hostname") && !node.hostname.isEmpty();
-    reply.map((host ? 1 : 0) + (hostname ? 1 : 0));
+    String zone = node.clientEndpoint.zone();
+    reply.map((host ? 1 : 0) + (hostname ? 1 : 0) + (zone.isEmpty() ? 0 : 1));
     if (host) {
-      field("ip", node.address.host());
+      field("ip", route.host(node));
     }
     if (hostname) {
       field("hostname", node.hostname);
+    }
+    if (!zone.isEmpty()) {
+      field("availability-zone", zone);
     }
   }
 
@@ -129,11 +132,16 @@ final class ClusterReplies {
   }
 
   private void member(ClusterNode node) {
-    boolean tls = cluster.settings.tlsCluster.get();
-    int plainPort = tls ? node.address.otherPort() : node.address.port();
-    int tlsPort = tls ? node.address.port() : node.address.otherPort();
+    String zone = node.clientEndpoint.zone();
+    int plainPort = route.port(node, false);
+    int tlsPort = route.port(node, true);
     boolean named = !node.hostname.isEmpty();
-    reply.map(6 + (plainPort != 0 ? 1 : 0) + (tlsPort != 0 ? 1 : 0) + (named ? 1 : 0));
+    reply.map(
+        6
+            + (plainPort != 0 ? 1 : 0)
+            + (tlsPort != 0 ? 1 : 0)
+            + (named ? 1 : 0)
+            + (zone.isEmpty() ? 0 : 1));
     field("id", node.id);
     if (plainPort != 0) {
       field("port", plainPort);
@@ -141,14 +149,17 @@ final class ClusterReplies {
     if (tlsPort != 0) {
       field("tls-port", tlsPort);
     }
-    field("ip", node.address.host());
-    field("endpoint", endpoint(cluster, node));
+    field("ip", route.host(node));
+    field("endpoint", endpoint(cluster, node, route));
     if (named) {
       field("hostname", node.hostname);
     }
     field("role", node.isReplica() ? "replica" : "master");
     field("replication-offset", offset(node));
     field("health", health(node));
+    if (!zone.isEmpty()) {
+      field("availability-zone", zone);
+    }
   }
 
   private String health(ClusterNode node) {

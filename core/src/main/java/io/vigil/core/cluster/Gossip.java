@@ -134,7 +134,8 @@ final class Gossip {
             self.humanName,
             self.shardId,
             cluster.forgotten.list(cluster.nowMs()),
-            positionFor(receiver))
+            positionFor(receiver),
+            self.clientEndpoint)
         : new Extensions(self.hostname, "", null, List.of());
   }
 

@@ -171,6 +171,12 @@ final class Greetings {
     if (extensions.shardId() != null && ClusterNode.isId(extensions.shardId())) {
       learnShard(sender, extensions.shardId());
     }
+    // Without a shard id, this is the short form for peers whose version the sender does not know.
+    if (extensions.shardId() != null
+        && !sender.clientEndpoint.equals(extensions.clientEndpoint())) {
+      sender.clientEndpoint = extensions.clientEndpoint();
+      cluster.changed();
+    }
     extensions.forgotten().forEach(cluster::forgottenElsewhere);
   }
 

@@ -16,11 +16,6 @@ record NodeAddress(String host, int port, int otherPort, int busPort) {
   /** The bus listens so far above the port for clients, unless told otherwise. */
   static final int BUS_OFFSET = 10_000;
 
-  /** The port for a client, whose transport (TLS or plain) may differ from the cluster's. */
-  int portFor(boolean otherTransport) {
-    return otherTransport && otherPort != 0 ? otherPort : port;
-  }
-
   /** The host of {@code ip:port} or {@code [ipv6]:port}. */
   static String hostOf(String address) {
     String host = address.substring(0, Math.max(0, address.lastIndexOf(':')));

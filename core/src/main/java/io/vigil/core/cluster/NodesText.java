@@ -48,11 +48,11 @@ final class NodesText {
 
   // ---- writing
 
-  /** Every node's line, for a client; see {@link NodeAddress#portFor}. */
-  String forClient(boolean otherTransport) {
+  /** Every node's line, for a client. */
+  String forClient(ClientRoute route) {
     StringBuilder text = new StringBuilder();
     for (ClusterNode node : map.nodes()) {
-      text.append(line(node, otherTransport)).append('\n');
+      text.append(line(node, route)).append('\n');
     }
     return text.toString();
   }
@@ -65,7 +65,11 @@ final class NodesText {
         // A lost address is saved as an ordinary one: the node may be back there after a restart.
         NodeAddress address = node.lastKnownAddress();
         int flags = address.host().isEmpty() ? node.flags : node.flags & ~NodeFlag.NO_ADDRESS.bit();
-        write(text, node, endpoint(address, false) + extras(node), flags);
+        write(
+            text,
+            node,
+            endpoint(address.host(), address.port(), address.busPort()) + extras(node),
+            flags);
         text.append('\n');
       }
     }
@@ -87,10 +91,14 @@ final class NodesText {
   }
 
   /** A node's line, for a client. */
-  String line(ClusterNode node, boolean otherTransport) {
+  String line(ClusterNode node, ClientRoute route) {
     StringBuilder text = new StringBuilder();
     String hostname = node.hostname.isEmpty() ? "" : "," + node.hostname;
-    write(text, node, endpoint(node.address, otherTransport) + hostname, node.flags);
+    write(
+        text,
+        node,
+        endpoint(route.host(node), route.port(node), node.address.busPort()) + hostname,
+        node.flags);
     return text.toString();
   }
 
@@ -105,12 +113,12 @@ final class NodesText {
     String name = named ? "," + HUMAN_NAME + node.humanName : "";
     int otherPort = node.lastKnownAddress().otherPort();
     String port = otherPort == 0 ? "" : "," + (tlsCluster ? TCP_PORT : TLS_PORT) + otherPort;
-    String extras = node.hostname + name + port + shard;
+    String extras = node.hostname + name + port + node.clientEndpoint.fields() + shard;
     return extras.isEmpty() ? "" : "," + extras;
   }
 
-  private static String endpoint(NodeAddress address, boolean otherTransport) {
-    return address.host() + ":" + address.portFor(otherTransport) + "@" + address.busPort();
+  private static String endpoint(String host, int port, int busPort) {
+    return host + ":" + port + "@" + busPort;
   }
 
   private void write(StringBuilder text, ClusterNode node, String endpoint, int flags) {
@@ -284,6 +292,7 @@ final class NodesText {
             ? port + NodeAddress.BUS_OFFSET
             : number(ports.substring(at + 1), NodeAddress.MOST_PORT, word);
     node.address = new NodeAddress(parts[0].substring(0, colon), port, 0, busPort);
+    node.clientEndpoint = ClientEndpoint.parse(parts);
     node.hostname = parts.length > 1 ? parts[1] : "";
     for (int i = 2; i < parts.length; i++) {
       if (parts[i].startsWith(SHARD_ID)) {
@@ -340,7 +349,7 @@ final class NodesText {
   }
 
   /** A number of {@code word}, from 0 to {@code most}. */
-  private static int number(String digits, int most, String word) throws Damaged {
+  static int number(String digits, int most, String word) throws Damaged {
     long number = Numbers.parseLong(digits).orElse(-1);
     if (number < 0 || number > most) {
       throw new Damaged("'" + digits + "' is not a number from 0 to " + most + ": " + word);

@@ -265,9 +265,9 @@ public final class Routing {
             + " "
             + slot
             + " "
-            + ClusterReplies.endpoint(cluster, node)
+            + ClusterReplies.endpoint(cluster, node, cluster.routeOf(session))
             + ":"
-            + node.address.portFor(cluster.usesOtherTransport(session)));
+            + cluster.routeOf(session).port(node));
   }
 
   /**

@@ -134,8 +134,12 @@ final class NodesTextTest {
       for (int restarts = 0; restarts < 2; restarts++) {
         NodesText nodes = new NodesText(new ClusterMap(), 0, 0, tls);
         nodes.read(file);
-        assertThat(nodes.forClient(tls)).as("plain client").contains(":7000@");
-        assertThat(nodes.forClient(!tls)).as("TLS client").contains(":8000@");
+        assertThat(nodes.forClient(new ClientRoute(tls, false, false)))
+            .as("plain client")
+            .contains(":7000@");
+        assertThat(nodes.forClient(new ClientRoute(tls, true, false)))
+            .as("TLS client")
+            .contains(":8000@");
         file = nodes.forFile();
       }
     }
