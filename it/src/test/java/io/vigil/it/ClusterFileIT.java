@@ -79,7 +79,9 @@ class ClusterFileIT {
         DataNode ours = DataNode.oursThatFails(folder, options(file))) {
       ours.awaitOutput("is already used by a different Redis Cluster node");
       assertThat(ours.process().waitFor()).isEqualTo(1);
-      assertThat(Files.readString(file)).contains(":" + stock.port() + "@");
+      assertThat(Files.readString(file))
+          .startsWith(stock.call("CLUSTER", "MYID"))
+          .doesNotContain("shard-id");
     }
   }
 }

@@ -225,6 +225,10 @@ class CheckToolsTest {
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     PrintStream print = new PrintStream(err, true, StandardCharsets.UTF_8);
     assertThat(CheckRdbMain.run(print, print, NOW_MS)).isEqualTo(1);
-    assertThat(err).hasToString("Usage: vigil-check-rdb <rdb-file-name>\n");
+    assertThat(err)
+        .hasToString(
+            "Usage: vigil-check-rdb <rdb-file-name>\n       vigil-check-rdb "
+                + RdbExport.USAGE
+                + "\n");
   }
 }

@@ -1,0 +1,205 @@
+package io.vigil.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The procedures of docs/migration.md: to Vigil and back, node by node, under writes. */
+@Tag("slow")
+@Tag("peer")
+class MigrationIT {
+  private static final String SERVER = "repl-diskless-sync-delay 0\n";
+
+  @TempDir Path directory;
+  private final List<ReplaceableNode> servers = new ArrayList<>();
+  private final List<ReplaceableNode> sentinels = new ArrayList<>();
+
+  /** The nodes of each shard, the primary first. */
+  private final List<List<ReplaceableNode>> shards = new ArrayList<>();
+
+  @AfterEach
+  void stop() {
+    sentinels.forEach(ReplaceableNode::close);
+    servers.forEach(ReplaceableNode::close);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"REDIS_8", "VALKEY_9", "RELEASE"})
+  void sentinelGroup(String origin) throws IOException {
+    String program = program(origin);
+    int port = start(servers, program, SERVER).port;
+    start(servers, program, SERVER + "replicaof 127.0.0.1 " + port);
+    start(servers, program, SERVER + "appendonly yes\nreplicaof 127.0.0.1 " + port);
+    shards.add(new ArrayList<>(servers));
+    Map<String, String> sample = fill();
+    for (int i = 0; i < 3; i++) {
+      start(sentinels, program, "sentinel monitor group 127.0.0.1 " + port + " 2");
+    }
+    awaitSentinels();
+    try (MigrationWriter writer = new MigrationWriter(servers)) {
+      replaceSentinels(Programs.server());
+      replaceServers(Programs.server(), writer);
+      replaceServers(program, writer);
+      replaceSentinels(program);
+      verify(sample, writer);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"REDIS_8", "VALKEY_9", "RELEASE"})
+  void cluster(String origin) throws IOException {
+    String program = program(origin);
+    String directives = SERVER + "cluster-enabled yes\n";
+    for (int i = 0; i < 3; i++) {
+      ReplaceableNode primary = start(servers, program, directives);
+      shards.add(
+          new ArrayList<>(
+              List.of(primary, start(servers, program, directives + "appendonly yes"))));
+      primary.call("CLUSTER", "SET-CONFIG-EPOCH", "" + (i + 1));
+      primary.call(
+          "CLUSTER", "ADDSLOTSRANGE", "" + (16384 * i / 3), "" + (16384 * (i + 1) / 3 - 1));
+    }
+    for (ReplaceableNode node : servers.subList(1, servers.size())) {
+      node.call("CLUSTER", "MEET", "127.0.0.1", "" + servers.getFirst().port);
+    }
+    for (List<ReplaceableNode> shard : shards) {
+      String id = shard.getFirst().call("CLUSTER", "MYID");
+      shard
+          .getLast()
+          .await("REPLICATE", () -> shard.getLast().call("CLUSTER", "REPLICATE", id).equals("OK"));
+    }
+    awaitCluster();
+    Map<String, String> sample = fill();
+    try (MigrationWriter writer = new MigrationWriter(servers)) {
+      replaceServers(Programs.server(), writer);
+      replaceServers(program, writer);
+      verify(sample, writer);
+    }
+  }
+
+  private static String program(String origin) throws IOException {
+    return origin.equals("RELEASE") ? PreviousRelease.server() : Peer.valueOf(origin).server();
+  }
+
+  private ReplaceableNode start(List<ReplaceableNode> group, String program, String directives)
+      throws IOException {
+    ReplaceableNode node = new ReplaceableNode(directory, directives);
+    group.add(node);
+    node.start(program);
+    return node;
+  }
+
+  private Map<String, String> fill() throws IOException {
+    SampleData.write(servers.getFirst().port);
+    awaitReplicas();
+    return SampleData.read(servers.getFirst().port);
+  }
+
+  private void replaceSentinels(String program) throws IOException {
+    for (ReplaceableNode sentinel : sentinels) {
+      sentinel.replaceWith(program);
+      awaitSentinels();
+    }
+  }
+
+  private void replaceServers(String program, MigrationWriter writer) throws IOException {
+    for (List<ReplaceableNode> shard : shards) {
+      ReplaceableNode primary = shard.getFirst();
+      for (ReplaceableNode replica : shard.subList(1, shard.size())) {
+        replica.replaceWith(program);
+        awaitHealthy(writer);
+      }
+      failOver(shard);
+      awaitHealthy(writer);
+      primary.replaceWith(program);
+      awaitHealthy(writer);
+    }
+  }
+
+  private void failOver(List<ReplaceableNode> shard) throws IOException {
+    ReplaceableNode primary = shard.getFirst();
+    ReplaceableNode asked = sentinels.isEmpty() ? shard.getLast() : sentinels.getFirst();
+    String[] command =
+        (sentinels.isEmpty() ? "CLUSTER FAILOVER" : "SENTINEL FAILOVER group").split(" ");
+    asked.await("FAILOVER is accepted", () -> asked.call(command).equals("OK"));
+    asked.await("the demotion", () -> primary.info("role").equals("slave"));
+    int port = Integer.parseInt(primary.info("master_port"));
+    Collections.swap(shard, 0, shard.stream().map(node -> node.port).toList().indexOf(port));
+  }
+
+  private void awaitHealthy(MigrationWriter writer) throws IOException {
+    writer.awaitProgress();
+    awaitReplicas();
+    if (sentinels.isEmpty()) {
+      awaitCluster();
+    } else {
+      awaitSentinels();
+    }
+  }
+
+  private void awaitReplicas() throws IOException {
+    for (List<ReplaceableNode> shard : shards) {
+      for (ReplaceableNode replica : shard.subList(1, shard.size())) {
+        replica.awaitSyncWith(shard.getFirst());
+      }
+    }
+  }
+
+  private void awaitSentinels() {
+    String status =
+        "status=ok,address=127.0.0.1:"
+            + shards.getFirst().getFirst().port
+            + ",slaves=2,sentinels=3";
+    for (ReplaceableNode sentinel : sentinels) {
+      sentinel.await(
+          status,
+          () ->
+              sentinel.info("master0").contains(status)
+                  && !sentinel
+                      .call("SENTINEL", "MASTER", "group")
+                      .contains("failover_in_progress"));
+    }
+  }
+
+  private void awaitCluster() throws IOException {
+    for (List<ReplaceableNode> shard : shards) {
+      String id = shard.getFirst().call("CLUSTER", "MYID");
+      for (ReplaceableNode node : servers) {
+        node.await(
+            "a replica of " + id,
+            () -> {
+              String nodes = node.call("CLUSTER", "NODES");
+              return nodes.contains("slave " + id)
+                  && !nodes.contains("disconnected")
+                  && node.call("CLUSTER", "INFO").contains("cluster_state:ok");
+            });
+      }
+    }
+  }
+
+  private void verify(Map<String, String> sample, MigrationWriter writer) throws IOException {
+    List<String> written = writer.verify();
+    awaitReplicas();
+    Map<String, String> all = new TreeMap<>();
+    for (List<ReplaceableNode> shard : shards) {
+      Map<String, String> data = SampleData.read(shard.getFirst().port);
+      for (ReplaceableNode replica : shard.subList(1, shard.size())) {
+        assertThat(SampleData.read(replica.port)).isEqualTo(data);
+      }
+      all.putAll(data);
+    }
+    written.forEach(all::remove);
+    assertThat(all).isNotEmpty().isEqualTo(sample);
+  }
+}
