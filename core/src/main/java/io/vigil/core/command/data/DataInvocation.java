@@ -12,6 +12,7 @@ import io.vigil.core.command.common.Invocation;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.keyspace.BlockedKeys.Need;
 import io.vigil.core.keyspace.Database;
+import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.keyspace.ExpiryMode;
 import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.Keyspace;
@@ -589,6 +590,16 @@ public final class DataInvocation extends Invocation {
     return deadlineMs <= nowMs()
         && !origin().mustObey()
         && keyspace.expiryMode() == ExpiryMode.DELETE;
+  }
+
+  /** What the reported Redis version calls the encoding of a value. */
+  public String encodingName(long record) {
+    Database database = database();
+    boolean listpack =
+        redisVersion().hasListpackLists()
+            && database.type(record) == ValueType.LIST
+            && database.lists().fitsListpack(record);
+    return listpack ? Encoding.LISTPACK.redisName() : database.encodingName(record);
   }
 
   /** True when an LFU policy is chosen: access clocks count frequency. */

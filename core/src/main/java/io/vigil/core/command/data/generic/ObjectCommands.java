@@ -7,9 +7,6 @@ import static io.vigil.core.spec.KeySpec.key;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.command.common.Help;
 import io.vigil.core.command.data.DataInvocation;
-import io.vigil.core.keyspace.Database;
-import io.vigil.core.keyspace.Encoding;
-import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
@@ -58,18 +55,8 @@ public final class ObjectCommands {
   static void encoding(DataInvocation call) {
     long record = lookup(call);
     if (record != 0) {
-      call.reply().bulk(encodingName(call, record));
+      call.reply().bulk(call.encodingName(record));
     }
-  }
-
-  /** What the reported Redis version calls the encoding of a value. */
-  public static String encodingName(DataInvocation call, long record) {
-    Database database = call.database();
-    boolean listpack =
-        call.redisVersion().hasListpackLists()
-            && database.type(record) == ValueType.LIST
-            && database.lists().fitsListpack(record);
-    return listpack ? Encoding.LISTPACK.redisName() : database.encodingName(record);
   }
 
   /** The record at the key, without touching it; answers nil for none. */

@@ -7,7 +7,6 @@ import io.vigil.core.base.Hex;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.command.common.Help;
 import io.vigil.core.command.data.DataInvocation;
-import io.vigil.core.command.data.generic.ObjectCommands;
 import io.vigil.core.env.Log;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.KeyspaceSettings;
@@ -306,7 +305,7 @@ public final class DebugCommands {
                 + " refcount:"
                 + call.referenceCount(record)
                 + " encoding:"
-                + ObjectCommands.encodingName(call, record)
+                + call.encodingName(record)
                 + " serializedlength:"
                 + levers.serializedBytes(database, record)
                 + " lru:"
