@@ -98,4 +98,17 @@ class ConsumerGroupProgressTest {
     assertThat(run("DEBUG LOADAOF")).isEqualTo("+OK\r\n");
     assertThat(run("XINFO CONSUMERS s g")).contains("one", "polls");
   }
+
+  @Test
+  void deliveriesAndReadCountsAreReplicatedInOneTransaction() {
+    replica.pump();
+    replica.takeText();
+    run("MULTI");
+    run("XREADGROUP GROUP g one COUNT 2 STREAMS s >");
+    run("XREADGROUP GROUP g one COUNT 1 STREAMS s >");
+    run("EXEC");
+    replica.pump();
+    assertThat(replica.takeText().lines().filter(line -> line.matches("MULTI|EXEC|X[A-Z]+")))
+        .containsExactly("MULTI", "XCLAIM", "XCLAIM", "XGROUP", "XCLAIM", "XGROUP", "EXEC");
+  }
 }
