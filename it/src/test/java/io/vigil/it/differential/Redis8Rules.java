@@ -46,6 +46,8 @@ final class Redis8Rules {
       case "hsetex" ->
           words.stream().anyMatch(word -> word.length() > 64)
               && words.stream().anyMatch(word -> word.matches("[EP]X(AT)?"));
+      // Redis truncates the index to 32 bits.
+      case "lset" -> words.size() > 2 && words.get(2).matches("-?\\d{10,}");
       default -> false;
     };
   }
