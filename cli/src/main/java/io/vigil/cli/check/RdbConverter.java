@@ -1,6 +1,5 @@
 package io.vigil.cli.check;
 
-import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.rdb.RdbEncoder;
 import io.vigil.core.persist.rdb.RdbEntry;
@@ -32,7 +31,7 @@ final class RdbConverter implements RdbVisitor {
   private final Consumer<String> unsupported;
   private final RdbEncoder body = new RdbEncoder(true);
   private RdbEntry entry;
-  private ValueType type;
+  private int type;
   private int rdbType;
   private long count;
   private StreamConverter stream;
@@ -84,20 +83,17 @@ final class RdbConverter implements RdbVisitor {
     body.clear();
     count = 0;
     droppedTtl = false;
-    type = ValueTypes.of(sourceType);
-    boolean hasTtls = type == ValueType.HASH && sourceType >= RdbFormat.TYPE_HASH_DEADLINES_EARLY;
+    type = ValueTypes.plainType(sourceType);
+    boolean hasTtls =
+        type == RdbFormat.TYPE_HASH && sourceType >= RdbFormat.TYPE_HASH_DEADLINES_EARLY;
     ttls = hasTtls ? writer.fieldTtls() : FieldTtlFormat.NONE;
     rdbType =
         switch (type) {
-          case STRING -> RdbFormat.TYPE_STRING;
-          case LIST -> RdbFormat.TYPE_LIST;
-          case SET -> RdbFormat.TYPE_SET;
-          case ZSET -> RdbFormat.TYPE_ZSET_2;
-          case HASH -> ttls.hashType();
-          case STREAM -> Math.min(sourceType, target.streamType());
-          case ARRAY -> RdbFormat.TYPE_ARRAY;
+          case RdbFormat.TYPE_HASH -> ttls.hashType();
+          case RdbFormat.TYPE_STREAM -> Math.min(sourceType, target.streamType());
+          default -> type;
         };
-    stream = type == ValueType.STREAM ? new StreamConverter(body, rdbType) : null;
+    stream = type == RdbFormat.TYPE_STREAM ? new StreamConverter(body, rdbType) : null;
   }
 
   @Override
@@ -112,7 +108,7 @@ final class RdbConverter implements RdbVisitor {
 
   @Override
   public void element(byte[] array, int offset, int length) {
-    inField = type == ValueType.HASH && !inField;
+    inField = type == RdbFormat.TYPE_HASH && !inField;
     if (inField) {
       ttls.beforeField(body, EARLIEST_EXPIRY_MS, fieldExpiryMs);
     }
@@ -157,7 +153,7 @@ final class RdbConverter implements RdbVisitor {
 
   @Override
   public void elementsEnd() {
-    if (type == ValueType.ARRAY && !target.hasArrays()) {
+    if (type == RdbFormat.TYPE_ARRAY && !target.hasArrays()) {
       report("the array");
       return;
     }

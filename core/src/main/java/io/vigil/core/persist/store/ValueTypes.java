@@ -27,4 +27,17 @@ public final class ValueTypes {
       default -> RdbFormat.isStream(rdbType) ? ValueType.STREAM : ValueType.HASH;
     };
   }
+
+  /** The most widely readable RDB type for the same kind of value. */
+  public static int plainType(int rdbType) {
+    return switch (of(rdbType)) {
+      case STRING -> RdbFormat.TYPE_STRING;
+      case LIST -> RdbFormat.TYPE_LIST;
+      case SET -> RdbFormat.TYPE_SET;
+      case ZSET -> RdbFormat.TYPE_ZSET_2;
+      case HASH -> RdbFormat.TYPE_HASH;
+      case STREAM -> RdbFormat.TYPE_STREAM;
+      case ARRAY -> RdbFormat.TYPE_ARRAY;
+    };
+  }
 }
