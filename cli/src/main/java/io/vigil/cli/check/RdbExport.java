@@ -4,6 +4,8 @@ import io.vigil.cli.Reasons;
 import io.vigil.core.persist.rdb.RdbException;
 import io.vigil.core.persist.rdb.RdbReader;
 import io.vigil.core.persist.rdb.RdbWriter;
+import io.vigil.core.persist.store.RdbConverter;
+import io.vigil.core.persist.store.RdbTarget;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,16 +1,16 @@
-package io.vigil.cli.check;
+package io.vigil.core.persist.store;
 
 import io.vigil.core.persist.rdb.RdbFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A server release, and the RDB version to write for it. */
-record RdbTarget(String name, int version) {
+public record RdbTarget(String name, int version) {
   private static final Pattern NAME =
       Pattern.compile("(redis|valkey)-(\\d{1,3})(?:\\.(\\d{1,2})(?:\\.\\d+)?)?");
 
   /** Parses a name such as {@code redis-6.2} or {@code valkey-9}; null if it is not supported. */
-  static RdbTarget parse(String name) {
+  public static RdbTarget parse(String name) {
     Matcher parts = NAME.matcher(name);
     if (!parts.matches()) {
       return null;
@@ -32,15 +32,15 @@ record RdbTarget(String name, int version) {
     return null;
   }
 
-  boolean hasFunctions() {
+  public boolean hasFunctions() {
     return version >= 10;
   }
 
-  boolean hasArrays() {
+  public boolean hasArrays() {
     return version == RdbFormat.ARRAYS_VERSION;
   }
 
-  int streamType() {
+  public int streamType() {
     return switch (version) {
       case 9 -> RdbFormat.TYPE_STREAM;
       case 10 -> RdbFormat.TYPE_STREAM_2;

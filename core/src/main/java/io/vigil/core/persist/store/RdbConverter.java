@@ -1,4 +1,4 @@
-package io.vigil.cli.check;
+package io.vigil.core.persist.store;
 
 import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.rdb.RdbEncoder;
@@ -9,8 +9,6 @@ import io.vigil.core.persist.rdb.RdbValue;
 import io.vigil.core.persist.rdb.RdbVisitor;
 import io.vigil.core.persist.rdb.RdbWriter;
 import io.vigil.core.persist.rdb.StreamPart;
-import io.vigil.core.persist.store.PackedElements;
-import io.vigil.core.persist.store.ValueTypes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +18,7 @@ import java.util.function.Consumer;
  * Rewrites RDB entries for a target, one value at a time. Collections are written element by
  * element, which every version reads.
  */
-final class RdbConverter implements RdbVisitor {
+public final class RdbConverter implements RdbVisitor {
   private static final long EARLIEST_EXPIRY_MS = 1;
 
   /** Redis rejects a file with a later field expiry time, which Valkey allows. */
@@ -41,7 +39,7 @@ final class RdbConverter implements RdbVisitor {
   private boolean droppedTtl;
 
   /** {@code unsupported} receives a description of each item that is left out. */
-  RdbConverter(RdbWriter writer, RdbTarget target, Consumer<String> unsupported) {
+  public RdbConverter(RdbWriter writer, RdbTarget target, Consumer<String> unsupported) {
     this.writer = writer;
     this.target = target;
     this.unsupported = unsupported;

@@ -1,4 +1,4 @@
-package io.vigil.cli.check;
+package io.vigil.core.persist.store;
 
 import io.vigil.core.base.StreamId;
 import io.vigil.core.persist.rdb.RdbEncoder;
