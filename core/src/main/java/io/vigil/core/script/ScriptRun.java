@@ -4,6 +4,7 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.LongCommands;
+import io.vigil.core.command.data.NewerCommand;
 import io.vigil.core.command.data.Recipients;
 import io.vigil.core.env.Clock;
 import io.vigil.core.resp.ReplyWriter;
@@ -48,6 +49,7 @@ final class ScriptRun implements LongCommands.Work {
   private final Session caller;
   private final Command command;
   private final Arguments commandWords;
+  private final boolean replicatesOneCommand;
   private final Origin origin;
   private final boolean outOfMemory;
   private final ScriptSlots slots;
@@ -83,6 +85,8 @@ final class ScriptRun implements LongCommands.Work {
     // Only a client that is told of changes needs them later, when the burst they lie in may be
     // gone.
     this.commandWords = caller.cacheMode() == null ? null : invocation.arguments().retain();
+    this.replicatesOneCommand =
+        caller.isPrimary() && NewerCommand.isWrapper(invocation.arguments());
     this.origin = invocation.origin().mustObey() ? invocation.origin() : Origin.SCRIPT;
     this.outOfMemory = outOfMemory;
     this.slots = slots;
@@ -134,6 +138,10 @@ final class ScriptRun implements LongCommands.Work {
 
   Origin origin() {
     return origin;
+  }
+
+  boolean replicatesOneCommand() {
+    return replicatesOneCommand;
   }
 
   boolean mustObey() {

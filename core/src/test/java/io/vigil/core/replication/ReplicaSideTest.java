@@ -408,6 +408,27 @@ class ReplicaSideTest extends PlayedPrimary {
   }
 
   @Test
+  void onlyAWrappedCommandThatFailsInAScriptEndsTheLink() {
+    follow();
+    handshake();
+    synchronise("text", "yes");
+    lastLink()
+        .sendRaw(
+            TestClient.encode(
+                "EVAL", "redis.pcall('incr', 'text') redis.call('set', 'k', 'v')", "0"));
+    assertThat(get("k")).isEqualTo(bulk("v"));
+    lastLink().takeText();
+    lastLink()
+        .sendRaw(
+            TestClient.encode(
+                    "EVAL redis.pcall(unpack(ARGV)) 1 text HPERSIST text FIELDS 1 f".split(" "))
+                + TestClient.encode("REPLCONF", "GETACK", "*"));
+    assertThat(lastLink().takeText()).isEmpty();
+    assertThat(tester.text("INFO", "replication"))
+        .contains("vigil_sync_error:a command inside EVAL failed");
+  }
+
+  @Test
   void aWritableReplicaCountsAConflictAndKeepsItsOwnKeys() {
     tester.configure("replica-read-only", "no");
     follow();

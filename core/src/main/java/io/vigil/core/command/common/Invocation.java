@@ -240,7 +240,7 @@ public class Invocation extends CommandContext {
                   + "'");
     }
     reply.error(text);
-    if (origin() == Origin.PRIMARY_LINK && !session.hasFailed() && !maySkip()) {
+    if (session.isPrimary() && !session.hasFailed() && !maySkip(text)) {
       // The reason is shown in INFO and /health, so it leaves out the arguments.
       String name = text(0).replaceAll("[^\\w.-]", "?");
       session.fail(
@@ -251,8 +251,8 @@ public class Invocation extends CommandContext {
   }
 
   /** True if replication may continue although this command of the primary failed. */
-  private boolean maySkip() {
-    if (command() == null) {
+  private boolean maySkip(String error) {
+    if (command() == null || error.startsWith("OOM ") || error.equals("ERR syntax error")) {
       return false;
     }
     return spec().has(CommandFlag.WRITE)

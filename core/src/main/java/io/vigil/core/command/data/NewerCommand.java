@@ -2,7 +2,9 @@ package io.vigil.core.command.data;
 
 import static io.vigil.core.command.data.Words.ascii;
 
+import io.vigil.core.base.Arguments;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -16,6 +18,12 @@ public final class NewerCommand {
   private static final byte[] ONE = ascii("1");
 
   private NewerCommand() {}
+
+  /** True if {@code eval} is such a script, whose one command did not fail on the primary. */
+  public static boolean isWrapper(Arguments eval) {
+    return Arrays.equals(
+        eval.array(1), eval.offset(1), eval.offset(1) + eval.length(1), SCRIPT, 0, SCRIPT.length);
+  }
 
   /** Propagates {@code words}, some thousand at most, besides; their key is {@code key}. */
   public static void propagate(DataInvocation call, byte[] key, List<byte[]> words) {
