@@ -40,7 +40,7 @@ public final class IsolatedKeyDecryptor implements KeyDecryptor {
     URL server = IsolatedKeyDecryptor.class.getProtectionDomain().getCodeSource().getLocation();
     List<URL> jars = new ArrayList<>(List.of(server));
     try (DirectoryStream<Path> files =
-        Files.newDirectoryStream(Path.of(server.toURI()).getParent(), "bc*-jdk18on-*.jar")) {
+        Files.newDirectoryStream(Path.of(server.toURI()).getParent(), "bc*-jdk18on*.jar")) {
       for (Path file : files) {
         jars.add(file.toUri().toURL());
       }
