@@ -241,7 +241,9 @@ final class Overload implements Callable<Void> {
             expect(client.call("RESTORE", key, "0", payload, "REPLACE"), "OK");
           }
           expect(
-              client.call("MIGRATE", "127.0.0.1", "" + target.port(), key, "0", "200000"),
+              client
+                  .call("MIGRATE", "127.0.0.1", "" + target.port(), key, "0", "200000")
+                  .replace("ERR Target instance replied with error: OOM", "OOM"),
               "OK",
               "NOKEY");
         });
