@@ -157,7 +157,7 @@ class FieldExpiryTest {
       answers(name + " h FIELDS 2147483648 a 1", "-ERR invalid number of fields");
       answers(name + " h FIELDS 2147483647 a 1", FEW);
       answers(name + " h FOO" + fields, "-ERR unknown argument: FOO");
-      answers(name + " h" + fields + " NX", "-ERR unknown argument: NX");
+      answers(name + " h" + fields + " GT", "-ERR unknown argument: GT");
       answers(name + " h" + fields + fields, TWICE);
       answers(name + " h" + fields + " EX", "-ERR missing expire time");
       answers(name + " h" + fields + " EX x", NOT_AN_INTEGER);

@@ -16,7 +16,8 @@ public final class LineHints {
       return "Separate a directive from its value with a space, not '='.";
     }
     // A first argument may start with '#', and so does a password hash in ACL rules.
-    if (contains(bare, "^\\S+\\s+\\S.*\\s#(?!\\w{32})")) {
+    String hash = bare.startsWith("user ") ? "\\w{32}|[0-9a-f]+(\\s|$)" : "\\w{32}";
+    if (contains(bare, "^\\S+\\s+\\S.*\\s#(?!" + hash + ")")) {
       return "A trailing comment is read as arguments; put it on a line of its own.";
     }
     if (contains(bare, "[\\s>](\\xe2\\x80[\\x98-\\x9e]|\\xc2[\\xab\\xbb]|[\\x91-\\x94])")) {
