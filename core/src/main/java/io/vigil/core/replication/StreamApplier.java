@@ -95,7 +95,11 @@ final class StreamApplier {
       parser.grow(capacity);
     }
     side.sessions.noteMemory(session);
-    return true;
+    // A transaction is held twice until its EXEC: as commands, which are charged, and as bytes.
+    return transaction.pendingBytes() <= READ_BYTES
+        || side.sessions
+            .backpressure()
+            .takeForPrimary(transaction.pendingBytes() + side.sessions.budget().floorBytes());
   }
 
   private boolean mustWait() {

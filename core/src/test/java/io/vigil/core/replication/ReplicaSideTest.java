@@ -429,6 +429,23 @@ class ReplicaSideTest extends PlayedPrimary {
   }
 
   @Test
+  void aTransactionBeyondTheMemoryBudgetCausesAFullSync() {
+    follow();
+    handshake();
+    synchronise();
+    tester.node().keyspace().memory().setLimitBytes(16 << 20);
+    String write = TestClient.encode("SET", "k", "v".repeat(50_000));
+    TestClient link = lastLink();
+    link.sendRaw(TestClient.encode("MULTI"));
+    long sent = 0;
+    for (; sent < 32 << 20 && !link.isClosed(); sent += write.length()) {
+      link.sendRaw(write);
+    }
+    assertThat(sent).isBetween(4L << 20, 10L << 20);
+    assertThat(tester.text("INFO", "replication")).contains("vigil_stream_failures:1");
+  }
+
+  @Test
   void aWritableReplicaCountsAConflictAndKeepsItsOwnKeys() {
     tester.configure("replica-read-only", "no");
     follow();
