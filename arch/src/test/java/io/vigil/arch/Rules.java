@@ -35,6 +35,7 @@ final class Rules {
           "base",
           "env",
           "resp",
+          "config",
           "observe",
           "memory",
           "structure",

@@ -1,5 +1,9 @@
 package io.vigil.embed;
 
+import io.vigil.core.config.ConfigError;
+import io.vigil.core.config.ConfigLoader;
+import io.vigil.core.config.ConfigRegistry;
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.Env;
 import io.vigil.core.node.Doors;
@@ -8,10 +12,6 @@ import io.vigil.core.node.ServedNode;
 import io.vigil.core.node.ServedSentinel;
 import io.vigil.core.node.ShutdownSequence;
 import io.vigil.core.node.StartedFrom;
-import io.vigil.core.observe.config.ConfigError;
-import io.vigil.core.observe.config.ConfigLoader;
-import io.vigil.core.observe.config.ConfigRegistry;
-import io.vigil.core.observe.config.Settings;
 import io.vigil.transport.HeapReserve;
 import io.vigil.transport.SystemDisk;
 import io.vigil.transport.Transport;

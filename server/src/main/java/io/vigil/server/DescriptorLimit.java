@@ -1,8 +1,8 @@
 package io.vigil.server;
 
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Host;
 import io.vigil.core.env.Log;
-import io.vigil.core.observe.config.Settings;
 
 /**
  * Fits {@code maxclients} to the descriptors this process may open. The JVM has raised the soft

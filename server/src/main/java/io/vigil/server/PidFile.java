@@ -1,6 +1,6 @@
 package io.vigil.server;
 
-import io.vigil.core.observe.config.TextDirective;
+import io.vigil.core.config.TextDirective;
 import io.vigil.transport.SystemText;
 import java.io.IOException;
 import java.nio.file.Files;

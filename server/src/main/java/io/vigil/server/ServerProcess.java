@@ -1,6 +1,9 @@
 package io.vigil.server;
 
 import io.vigil.core.base.Version;
+import io.vigil.core.config.ChoiceDirective;
+import io.vigil.core.config.ConfigError;
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.Env;
 import io.vigil.core.node.Doors;
@@ -9,9 +12,6 @@ import io.vigil.core.node.ServedNode;
 import io.vigil.core.node.ServedSentinel;
 import io.vigil.core.node.ShutdownSequence;
 import io.vigil.core.node.StartedFrom;
-import io.vigil.core.observe.config.ChoiceDirective;
-import io.vigil.core.observe.config.ConfigError;
-import io.vigil.core.observe.config.Settings;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.transport.SystemHost;
 import io.vigil.transport.SystemText;

@@ -1,11 +1,11 @@
 package io.vigil.server;
 
+import io.vigil.core.config.ConfigError;
+import io.vigil.core.config.ConfigLoader;
+import io.vigil.core.config.ConfigRegistry;
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk;
 import io.vigil.core.node.StartedFrom;
-import io.vigil.core.observe.config.ConfigError;
-import io.vigil.core.observe.config.ConfigLoader;
-import io.vigil.core.observe.config.ConfigRegistry;
-import io.vigil.core.observe.config.Settings;
 import io.vigil.transport.SystemDisk;
 import io.vigil.transport.SystemHost;
 import java.io.IOException;

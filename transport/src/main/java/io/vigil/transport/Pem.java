@@ -1,7 +1,7 @@
 package io.vigil.transport;
 
 import io.vigil.core.base.Hex;
-import io.vigil.core.observe.config.ConfigText;
+import io.vigil.core.config.ConfigText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -3,7 +3,7 @@ package io.vigil.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.vigil.core.observe.config.ConfigText;
+import io.vigil.core.config.ConfigText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

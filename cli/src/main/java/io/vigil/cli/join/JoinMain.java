@@ -2,8 +2,8 @@ package io.vigil.cli.join;
 
 import io.vigil.cli.Reasons;
 import io.vigil.cli.client.Address.Tcp;
+import io.vigil.core.config.ConfigError;
 import io.vigil.core.env.Log;
-import io.vigil.core.observe.config.ConfigError;
 import io.vigil.server.SentinelMain;
 import io.vigil.server.ServerMain;
 import io.vigil.transport.SystemHost;

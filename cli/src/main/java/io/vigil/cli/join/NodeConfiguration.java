@@ -2,13 +2,13 @@ package io.vigil.cli.join;
 
 import io.vigil.cli.client.Address.Tcp;
 import io.vigil.core.base.Quote;
+import io.vigil.core.config.ConfigError;
+import io.vigil.core.config.ConfigLoader;
+import io.vigil.core.config.ConfigRegistry;
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.Host;
 import io.vigil.core.env.Log;
-import io.vigil.core.observe.config.ConfigError;
-import io.vigil.core.observe.config.ConfigLoader;
-import io.vigil.core.observe.config.ConfigRegistry;
-import io.vigil.core.observe.config.Settings;
 import io.vigil.transport.Platform;
 import io.vigil.transport.SystemDisk;
 import io.vigil.transport.SystemHost;

@@ -2,9 +2,9 @@ package io.vigil.core.acl;
 
 import io.vigil.core.acl.RuleException.Problem;
 import io.vigil.core.base.SplitArguments;
+import io.vigil.core.config.ConfigText;
+import io.vigil.core.config.LineHints;
 import io.vigil.core.env.Disk;
-import io.vigil.core.observe.config.ConfigText;
-import io.vigil.core.observe.config.LineHints;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package io.vigil.core.cluster;
 
-import io.vigil.core.observe.config.Settings;
+import io.vigil.core.config.Settings;
 import java.util.List;
 
 /**

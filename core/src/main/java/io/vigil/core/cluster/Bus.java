@@ -1,11 +1,11 @@
 package io.vigil.core.cluster;
 
 import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Network.ConnectTarget;
-import io.vigil.core.observe.config.Settings;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.vigil.core.cluster;
 
-import io.vigil.core.observe.config.Settings;
+import io.vigil.core.config.Settings;
 
 /**
  * What a node announces for clients only: {@code cluster-announce-client-*} and {@code

@@ -2,7 +2,7 @@ package io.vigil.core.node;
 
 import io.vigil.core.acl.AccessControl;
 import io.vigil.core.acl.User;
-import io.vigil.core.observe.config.Settings;
+import io.vigil.core.config.Settings;
 import io.vigil.core.session.Session;
 
 /** {@code tls-auth-clients-user}: authenticates a client as the user that its certificate names. */

@@ -1,8 +1,8 @@
 package io.vigil.core.node;
 
+import io.vigil.core.config.OutputLimits.Limit;
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Host;
-import io.vigil.core.observe.config.OutputLimits.Limit;
-import io.vigil.core.observe.config.Settings;
 import io.vigil.core.session.ClientType;
 import io.vigil.core.session.OutputLimits;
 import io.vigil.core.session.SessionLimits;

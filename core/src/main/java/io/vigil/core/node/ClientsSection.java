@@ -1,8 +1,8 @@
 package io.vigil.core.node;
 
+import io.vigil.core.config.Settings;
 import io.vigil.core.keyspace.BlockedKeys;
 import io.vigil.core.observe.InfoText;
-import io.vigil.core.observe.config.Settings;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.ClientPause;
 import io.vigil.core.session.ClientType;

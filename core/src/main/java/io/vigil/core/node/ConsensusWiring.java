@@ -1,10 +1,10 @@
 package io.vigil.core.node;
 
 import io.vigil.core.cluster.Cluster;
+import io.vigil.core.config.ConfigRegistry;
+import io.vigil.core.config.Settings;
 import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.Storage;
-import io.vigil.core.observe.config.ConfigRegistry;
-import io.vigil.core.observe.config.Settings;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.replication.ConsensusLog;
 import io.vigil.core.replication.Failover;

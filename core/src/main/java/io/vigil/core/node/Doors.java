@@ -1,10 +1,10 @@
 package io.vigil.core.node;
 
+import io.vigil.core.config.ConfigRegistry;
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Network;
-import io.vigil.core.observe.config.ConfigRegistry;
-import io.vigil.core.observe.config.Settings;
 import java.io.IOException;
 
 /**

@@ -1,6 +1,7 @@
 package io.vigil.core.node;
 
 import io.vigil.core.base.Numbers;
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Timers;
 import io.vigil.core.keyspace.EvictionPolicy;
@@ -9,7 +10,6 @@ import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.observe.Observations;
 import io.vigil.core.observe.SpanTime;
 import io.vigil.core.observe.StepTimes;
-import io.vigil.core.observe.config.Settings;
 import io.vigil.core.spec.CommandClock;
 
 /**

@@ -1,6 +1,8 @@
 package io.vigil.core.node;
 
 import io.vigil.core.base.Numbers;
+import io.vigil.core.config.Percentiles;
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Keyspace;
@@ -9,8 +11,6 @@ import io.vigil.core.observe.InfoRegistry;
 import io.vigil.core.observe.InfoText;
 import io.vigil.core.observe.LatencyHistogram;
 import io.vigil.core.observe.Observations;
-import io.vigil.core.observe.config.Percentiles;
-import io.vigil.core.observe.config.Settings;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.persist.store.Persistence;

@@ -2,9 +2,9 @@ package io.vigil.core.node;
 
 import io.vigil.core.base.Numbers;
 import io.vigil.core.command.data.generic.MemoryFacts;
+import io.vigil.core.config.Settings;
 import io.vigil.core.observe.InfoText;
 import io.vigil.core.observe.Observations;
-import io.vigil.core.observe.config.Settings;
 import io.vigil.core.script.Scripting;
 
 /**

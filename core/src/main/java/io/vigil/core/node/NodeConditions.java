@@ -2,8 +2,8 @@ package io.vigil.core.node;
 
 import io.vigil.core.cluster.Routing;
 import io.vigil.core.command.common.Invocation;
+import io.vigil.core.config.Settings;
 import io.vigil.core.keyspace.Keyspace;
-import io.vigil.core.observe.config.Settings;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.persist.store.Persistence;

@@ -1,6 +1,6 @@
 package io.vigil.core.node;
 
-import io.vigil.core.observe.config.Settings;
+import io.vigil.core.config.Settings;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.persist.store.Persistence;

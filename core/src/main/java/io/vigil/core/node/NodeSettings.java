@@ -1,12 +1,12 @@
 package io.vigil.core.node;
 
+import io.vigil.core.config.ConfigRegistry;
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Host;
 import io.vigil.core.keyspace.EvictionPolicy;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.keyspace.ListLimits;
 import io.vigil.core.keyspace.NotifyClass;
-import io.vigil.core.observe.config.ConfigRegistry;
-import io.vigil.core.observe.config.Settings;
 import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.store.PersistenceSettings;
 import io.vigil.core.propagation.KeyspaceEvents;

@@ -1,8 +1,8 @@
 package io.vigil.core.node;
 
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Host;
 import io.vigil.core.env.Log;
-import io.vigil.core.observe.config.Settings;
 import java.io.IOException;
 import java.util.function.BooleanSupplier;
 

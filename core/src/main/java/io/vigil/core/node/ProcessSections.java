@@ -2,10 +2,10 @@ package io.vigil.core.node;
 
 import io.vigil.core.base.Version;
 import io.vigil.core.command.common.Services;
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.observe.InfoText;
 import io.vigil.core.observe.Observations;
-import io.vigil.core.observe.config.Settings;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.vigil.core.node;
 
 import io.vigil.core.command.common.Invocation;
-import io.vigil.core.observe.config.Settings;
+import io.vigil.core.config.Settings;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Refusal;

@@ -1,6 +1,6 @@
 package io.vigil.core.node;
 
-import io.vigil.core.observe.config.Settings;
+import io.vigil.core.config.Settings;
 
 /** A Sentinel's part in its orderly end: it has no data to save and no replicas to wait for. */
 final class SentinelEnd implements ShutdownSequence.Owner {

@@ -2,11 +2,11 @@ package io.vigil.core.node;
 
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.cluster.Cluster;
+import io.vigil.core.config.ConfigError;
+import io.vigil.core.config.ConfigLoader;
+import io.vigil.core.config.ConfigRewriter;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Network.Acceptor;
-import io.vigil.core.observe.config.ConfigError;
-import io.vigil.core.observe.config.ConfigLoader;
-import io.vigil.core.observe.config.ConfigRewriter;
 import java.util.List;
 
 /** A server with data. */

@@ -1,13 +1,13 @@
 package io.vigil.core.node;
 
 import io.vigil.core.base.PlantedBug;
+import io.vigil.core.config.ConfigError;
+import io.vigil.core.config.ConfigLoader;
+import io.vigil.core.config.ConfigLoader.SentinelLine;
+import io.vigil.core.config.ConfigRewriter;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Network.Acceptor;
 import io.vigil.core.observe.InfoText;
-import io.vigil.core.observe.config.ConfigError;
-import io.vigil.core.observe.config.ConfigLoader;
-import io.vigil.core.observe.config.ConfigLoader.SentinelLine;
-import io.vigil.core.observe.config.ConfigRewriter;
 import io.vigil.core.sentinel.ConfigurationReader.Refused;
 import io.vigil.core.sentinel.ConfigurationReader.Statement;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.vigil.core.node;
 
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
-import io.vigil.core.observe.config.Settings;
 import io.vigil.core.persist.aof.Manifest;
 import java.io.IOException;
 import java.util.List;

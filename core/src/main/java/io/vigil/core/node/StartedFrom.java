@@ -1,7 +1,7 @@
 package io.vigil.core.node;
 
-import io.vigil.core.observe.config.ConfigLoader;
-import io.vigil.core.observe.config.ConfigRegistry;
+import io.vigil.core.config.ConfigLoader;
+import io.vigil.core.config.ConfigRegistry;
 
 /**
  * What a node is made from once its configuration has been read.

@@ -1,9 +1,9 @@
 package io.vigil.core.node;
 
+import io.vigil.core.config.Settings;
+import io.vigil.core.config.TextDirective;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers.Timer;
-import io.vigil.core.observe.config.Settings;
-import io.vigil.core.observe.config.TextDirective;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

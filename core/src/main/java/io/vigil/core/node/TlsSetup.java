@@ -1,10 +1,10 @@
 package io.vigil.core.node;
 
+import io.vigil.core.config.Settings;
+import io.vigil.core.config.TextDirective;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Network;
 import io.vigil.core.env.TlsOptions;
-import io.vigil.core.observe.config.Settings;
-import io.vigil.core.observe.config.TextDirective;
 import java.io.IOException;
 
 /** Takes what the configuration says of TLS to the network, at the start and when it changes. */

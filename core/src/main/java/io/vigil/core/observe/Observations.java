@@ -1,9 +1,9 @@
 package io.vigil.core.observe;
 
+import io.vigil.core.config.ConfigRegistry;
+import io.vigil.core.config.ConfigRewriter;
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Clock;
-import io.vigil.core.observe.config.ConfigRegistry;
-import io.vigil.core.observe.config.ConfigRewriter;
-import io.vigil.core.observe.config.Settings;
 import java.util.ArrayList;
 import java.util.List;
 

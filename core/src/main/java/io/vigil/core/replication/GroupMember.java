@@ -1,9 +1,9 @@
 package io.vigil.core.replication;
 
 import io.vigil.core.base.PlantedBug;
+import io.vigil.core.config.ConfigRewriter;
 import io.vigil.core.consensus.ConsensusInfo;
 import io.vigil.core.consensus.Handshakes;
-import io.vigil.core.observe.config.ConfigRewriter;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.replication.ReplicaSide.RefusedSync;

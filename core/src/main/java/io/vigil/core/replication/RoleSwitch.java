@@ -1,7 +1,7 @@
 package io.vigil.core.replication;
 
+import io.vigil.core.config.ConfigRewriter;
 import io.vigil.core.env.Timers.Timer;
-import io.vigil.core.observe.config.ConfigRewriter;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.ClientPause;
 import io.vigil.core.session.Session;

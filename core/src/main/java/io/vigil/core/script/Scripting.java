@@ -4,7 +4,7 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.command.data.DataInvocation;
-import io.vigil.core.observe.config.Settings;
+import io.vigil.core.config.Settings;
 import io.vigil.core.session.Exclusive;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;

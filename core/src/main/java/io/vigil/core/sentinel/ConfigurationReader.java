@@ -1,7 +1,7 @@
 package io.vigil.core.sentinel;
 
 import io.vigil.core.base.SplitArguments;
-import io.vigil.core.observe.config.NonBreakingSpaces;
+import io.vigil.core.config.NonBreakingSpaces;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

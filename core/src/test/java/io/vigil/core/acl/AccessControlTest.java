@@ -3,13 +3,13 @@ package io.vigil.core.acl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vigil.core.config.ConfigError;
+import io.vigil.core.config.ConfigLoader;
+import io.vigil.core.config.ConfigRegistry;
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.node.ManualEnv;
 import io.vigil.core.node.MemoryDisk;
-import io.vigil.core.observe.config.ConfigError;
-import io.vigil.core.observe.config.ConfigLoader;
-import io.vigil.core.observe.config.ConfigRegistry;
-import io.vigil.core.observe.config.Settings;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.CommandTable;

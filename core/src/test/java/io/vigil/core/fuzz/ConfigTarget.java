@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Quote;
 import io.vigil.core.cluster.BusTarget;
+import io.vigil.core.config.ConfigError;
+import io.vigil.core.config.ConfigRegistry;
+import io.vigil.core.config.Settings;
 import io.vigil.core.node.FuzzNode;
 import io.vigil.core.node.ManualEnv;
 import io.vigil.core.node.MemoryDisk;
-import io.vigil.core.observe.config.ConfigError;
-import io.vigil.core.observe.config.ConfigRegistry;
-import io.vigil.core.observe.config.Settings;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,11 +1,11 @@
 package io.vigil.core.node;
 
+import io.vigil.core.config.ConfigError;
+import io.vigil.core.config.ConfigLoader;
+import io.vigil.core.config.ConfigRegistry;
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.ConnectionEvents;
 import io.vigil.core.env.Env;
-import io.vigil.core.observe.config.ConfigError;
-import io.vigil.core.observe.config.ConfigLoader;
-import io.vigil.core.observe.config.ConfigRegistry;
-import io.vigil.core.observe.config.Settings;
 import io.vigil.core.resp.Reply;
 import java.util.List;
 

@@ -2,13 +2,13 @@ package io.vigil.core.node;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.vigil.core.config.ConfigError;
+import io.vigil.core.config.ConfigLoader;
+import io.vigil.core.config.ConfigRegistry;
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Host;
 import io.vigil.core.env.Network;
-import io.vigil.core.observe.config.ConfigError;
-import io.vigil.core.observe.config.ConfigLoader;
-import io.vigil.core.observe.config.ConfigRegistry;
-import io.vigil.core.observe.config.Settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 

@@ -2,8 +2,8 @@ package io.vigil.core.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.observe.config.ConfigRegistry;
-import io.vigil.core.observe.config.Settings;
+import io.vigil.core.config.ConfigRegistry;
+import io.vigil.core.config.Settings;
 import io.vigil.core.sentinel.ConfigurationReader.Refused;
 import io.vigil.core.sentinel.ConfigurationReader.Statement;
 import java.io.IOException;

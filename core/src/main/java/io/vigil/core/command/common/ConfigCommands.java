@@ -10,8 +10,8 @@ import static io.vigil.core.spec.CommandFlag.NOSCRIPT;
 import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
 
+import io.vigil.core.config.ConfigRegistry.SetContext;
 import io.vigil.core.observe.Observations;
-import io.vigil.core.observe.config.ConfigRegistry.SetContext;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;

@@ -1,11 +1,11 @@
 package io.vigil.core.persist.aof;
 
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
 import io.vigil.core.observe.Observations;
-import io.vigil.core.observe.config.Settings;
 import io.vigil.core.persist.aof.Manifest.Segment;
 import io.vigil.core.persist.store.FileTarget;
 import io.vigil.core.persist.store.Persistence;

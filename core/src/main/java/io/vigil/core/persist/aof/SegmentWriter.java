@@ -1,10 +1,10 @@
 package io.vigil.core.persist.aof;
 
 import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
 import io.vigil.core.observe.Observations;
-import io.vigil.core.observe.config.Settings;
 import io.vigil.core.propagation.AofSink;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.resp.ReplyWriter;

@@ -1,7 +1,7 @@
 package io.vigil.core.persist.backup;
 
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
-import io.vigil.core.observe.config.Settings;
 import io.vigil.core.persist.store.FileTarget;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.propagation.Propagation;

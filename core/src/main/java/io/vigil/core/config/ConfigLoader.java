@@ -1,0 +1,336 @@
+package io.vigil.core.config;
+
+import io.vigil.core.base.SplitArguments;
+import io.vigil.core.base.Version;
+import io.vigil.core.config.Directive.Rule;
+import io.vigil.core.env.Disk;
+import io.vigil.core.env.Host;
+import io.vigil.core.env.Log;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * Reads configuration at start: a file, the standard input and the options of the command line, one
+ * after the other, as if they were one text. The last line about a directive counts. What belongs
+ * to others is collected for them: renamed commands and the lines of a Sentinel.
+ */
+public final class ConfigLoader {
+  /** {@code rename-command <from> <to>}; an empty {@code to} removes the command. */
+  public record Renaming(String from, String to, Place place) {}
+
+  /**
+   * A line of configuration, for error texts.
+   *
+   * @param file where it stands; null for the standard input and the command line
+   * @param number counted in its file, from 1
+   * @param line the line without blanks at its ends
+   */
+  public record Place(String file, int number, String line) {
+    /** The same place, with a line that may be shown. */
+    public Place showing(String otherLine) {
+      return new Place(file, number, otherLine);
+    }
+  }
+
+  /** A {@code sentinel} directive; {@code words} without that word. */
+  public record SentinelLine(List<String> words, Place place) {}
+
+  /** A {@code user} directive: the user's name, then its rules. */
+  public record UserLine(List<String> words, Place place) {}
+
+  private static final int DEEPEST_INCLUDE = 16;
+
+  /** Directives of older versions that are read and forgotten. */
+  private static final List<String> FORGOTTEN =
+      List.of(
+          "list-max-ziplist-entries",
+          "list-max-ziplist-value",
+          "lua-replicate-commands",
+          "events-per-io-thread");
+
+  private final ConfigRegistry registry;
+  private final Settings settings;
+  private final Disk disk;
+  private final Host host;
+  private final Log log;
+  private final boolean sentinel;
+
+  private final List<Renaming> renamings = new ArrayList<>();
+  private final List<SentinelLine> sentinelLines = new ArrayList<>();
+  private final Map<Directive, Place> lastSet = new LinkedHashMap<>();
+  private int depth;
+
+  /** A line is wrong. */
+  private static final class Malformed extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    Malformed(String message) {
+      super(message);
+    }
+  }
+
+  /** A loader; {@code sentinel} says that the process is a Sentinel. */
+  public ConfigLoader(ConfigRegistry registry, Disk disk, Host host, Log log, boolean sentinel) {
+    this.registry = registry;
+    this.settings = registry.settings();
+    this.disk = disk;
+    this.host = host;
+    this.log = log;
+    this.sentinel = sentinel;
+  }
+
+  /**
+   * Reads everything.
+   *
+   * @param file path of the configuration file, or null
+   * @param standardInput what came from the standard input, or null when it was not asked for
+   * @param options lines made of the command line, possibly empty
+   * @throws ConfigError when something is wrong; settings are then half changed
+   */
+  public void load(String file, String standardInput, String options) throws ConfigError {
+    StringBuilder text = new StringBuilder();
+    if (file != null) {
+      for (String match : files(file)) {
+        appendLines(text, read(match));
+      }
+    }
+    long linesOfFile = text.chars().filter(c -> c == '\n').count() + 1;
+    if (standardInput != null) {
+      log.warning("Reading config from stdin");
+      appendLines(text, ConfigText.normalize(standardInput));
+    }
+    text.append('\n').append(options);
+    settings.savePoints.startLoading();
+    parse(text.toString(), file, linesOfFile);
+    checkLogFile();
+    settings.savePoints.endLoading();
+    checkWhole();
+  }
+
+  public List<Renaming> renamings() {
+    return renamings;
+  }
+
+  public List<SentinelLine> sentinelLines() {
+    return sentinelLines;
+  }
+
+  // ---- files
+
+  /** The file itself, or the files that a pattern matches. */
+  private List<String> files(String path) throws ConfigError {
+    if (!FilePattern.hasWildcard(path)) {
+      return List.of(path);
+    }
+    try {
+      List<String> files =
+          FilePattern.expand(disk, ConfigPath.parse(path, host.workingDirectory()));
+      if (files.isEmpty()) {
+        log.warning("No config file matches '" + path + "'");
+      }
+      return files;
+    } catch (IOException e) {
+      throw cannotOpen(path, e);
+    }
+  }
+
+  private String read(String file) throws ConfigError {
+    try {
+      return ConfigText.read(disk, file);
+    } catch (IOException e) {
+      throw cannotOpen(file, e);
+    }
+  }
+
+  private static ConfigError cannotOpen(String path, IOException reason) {
+    return new ConfigError(
+        "Fatal error, can't open config file '" + path + "': " + reason.getMessage());
+  }
+
+  /**
+   * Keeps the last line of one source, such as a comment, from swallowing the first of the next.
+   */
+  private static void appendLines(StringBuilder text, String lines) {
+    if (!text.isEmpty() && text.charAt(text.length() - 1) != '\n') {
+      text.append('\n');
+    }
+    text.append(lines);
+  }
+
+  // ---- lines
+
+  /** Reads lines, the first {@code linesOfFile} of which come from {@code file}. */
+  private void parse(String text, String file, long linesOfFile) throws ConfigError {
+    String[] lines = text.split("\n", -1);
+    for (int i = 0; i < lines.length; i++) {
+      String line = ConfigText.trim(lines[i]);
+      Place place = new Place(i < linesOfFile ? file : null, i + 1, line);
+      if (line.startsWith("#")) {
+        if (line.indexOf('\r') >= 0) {
+          warn(place, "The text after a carriage return is part of the comment; use LF line ends.");
+        }
+      } else if (!line.isEmpty()) {
+        parseLine(place);
+      }
+    }
+  }
+
+  private void parseLine(Place place) throws ConfigError {
+    try {
+      line(place);
+    } catch (Malformed e) {
+      if (!NonBreakingSpaces.occurIn(place.line())) {
+        throw fatal(place, e.getMessage());
+      }
+      parseLine(place.showing(NonBreakingSpaces.replaceUnquoted(place.line())));
+      return;
+    }
+    String hint = LineHints.of(place.line());
+    if (hint != null) {
+      warn(place, hint);
+    }
+  }
+
+  private void warn(Place place, String hint) {
+    String source = place.file() == null ? "the configuration" : place.file();
+    log.warning("Check line " + place.number() + " of " + source + ". " + hint);
+  }
+
+  /** What to print when the line at {@code place} (null: the whole) cannot be used. */
+  public static ConfigError fatal(Place place, String reason) {
+    String hint = place == null ? null : LineHints.of(place.line());
+    String why = hint == null ? reason : reason + (reason.endsWith(".") ? " " : ". ") + hint;
+    String where =
+        place == null
+            ? ""
+            : "Reading the configuration file, at line "
+                + place.number()
+                + "\n>>> '"
+                + place.line()
+                + "'\n";
+    String file = place == null || place.file() == null ? "" : "\nIn the file " + place.file();
+    return new ConfigError(
+        "\n*** FATAL CONFIG FILE ERROR (Redis " + Version.REDIS + ") ***\n" + where + why + file,
+        place == null ? why : place.line() + ": " + why);
+  }
+
+  private void line(Place place) throws Malformed, ConfigError {
+    List<String> words = SplitArguments.of(place.line());
+    if (words == null) {
+      throw new Malformed("Unbalanced quotes in configuration line");
+    }
+    if (words.isEmpty()) {
+      return;
+    }
+    String name = words.getFirst().toLowerCase(Locale.ROOT);
+    Directive directive = registry.directive(name);
+    if (directive != null) {
+      assign(directive, words.subList(1, words.size()));
+      lastSet.put(directive, place);
+    } else if (!FORGOTTEN.contains(name) || words.size() != 2) {
+      other(name, words, place);
+    }
+  }
+
+  private static void assign(Directive directive, List<String> values) throws Malformed {
+    boolean multiple = directive.has(Rule.MULTIPLE);
+    if (!multiple && values.size() != 1) {
+      throw new Malformed("wrong number of arguments");
+    }
+    List<String> words = values;
+    if (multiple && values.size() == 1 && !values.getFirst().isEmpty()) {
+      words = SplitArguments.of(values.getFirst());
+      if (words == null) {
+        throw new Malformed("Unbalanced quotes in configuration line");
+      }
+    }
+    String error = directive.assign(words);
+    if (error != null) {
+      throw new Malformed(error);
+    }
+  }
+
+  /** Directives that have no value of their own. */
+  private void other(String name, List<String> words, Place place) throws Malformed, ConfigError {
+    int count = words.size();
+    if (name.equals("include") && count == 2) {
+      include(words.get(1));
+    } else if (name.equals("rename-command") && count == 3) {
+      renamings.add(new Renaming(words.get(1), words.get(2), place));
+    } else if (name.equals("user") && count >= 2) {
+      settings.userLines.add(new UserLine(List.copyOf(words.subList(1, count)), place));
+    } else if (name.equals("loadmodule") && count >= 2) {
+      throw new Malformed(Settings.missing(place.line(), "modules"));
+    } else if (name.equals("sentinel")) {
+      sentinelLine(words.subList(1, count), place);
+    } else if (name.contains(".")) {
+      throw new Malformed(
+          count < 2
+              ? "Module config specified without value"
+              : Settings.missing(place.line(), "modules"));
+    } else {
+      throw new Malformed("Bad directive or wrong number of arguments");
+    }
+  }
+
+  private void include(String path) throws ConfigError {
+    if (depth == DEEPEST_INCLUDE) {
+      throw new ConfigError(
+          "Fatal error, '"
+              + path
+              + "' is included recursively or too deeply: at most "
+              + DEEPEST_INCLUDE
+              + " nested files");
+    }
+    depth++;
+    for (String file : files(path)) {
+      parse(read(file), file, Long.MAX_VALUE);
+    }
+    depth--;
+  }
+
+  private void sentinelLine(List<String> words, Place place) throws Malformed {
+    // The bare word is what the command line makes of --sentinel.
+    if (words.isEmpty()) {
+      return;
+    }
+    if (!sentinel) {
+      throw new Malformed("sentinel directive while not in sentinel mode");
+    }
+    sentinelLines.add(new SentinelLine(List.copyOf(words), place));
+  }
+
+  // ---- the whole
+
+  private void checkLogFile() throws ConfigError {
+    if (!settings.logFile.isSet()) {
+      return;
+    }
+    try {
+      disk.append(settings.logFile.get()).close();
+    } catch (IOException e) {
+      throw fatal(null, "Can't open the log file: " + e.getMessage());
+    }
+  }
+
+  private void checkWhole() throws ConfigError {
+    for (Directive directive : settings.all()) {
+      String why = directive.unavailable();
+      if (why != null) {
+        throw fatal(lastSet.get(directive), why);
+      }
+    }
+    if (settings.clusterEnabled.get() && settings.replicaOf.host() != null) {
+      throw fatal(null, "replicaof directive not allowed in cluster mode");
+    }
+  }
+
+  /** The absolute form of a path that is relative to the working directory, dots resolved. */
+  public String absolute(String path) {
+    return ConfigPath.absolute(path, host.workingDirectory());
+  }
+}

@@ -1,0 +1,35 @@
+package io.vigil.core.config;
+
+import java.util.regex.Pattern;
+
+/** Names common typing mistakes in a configuration or ACL line, without repeating its values. */
+public final class LineHints {
+  /** A regular expression for a string in single or double quotes. */
+  static final String QUOTED = "\"(?:[^\"\\\\]|\\\\.)*+\"|'(?:\\\\'|[^'])*+'";
+
+  private LineHints() {}
+
+  /** A sentence about the likely mistake in a trimmed line, or null if there is none. */
+  public static String of(String line) {
+    String bare = line.replaceAll(QUOTED, "_");
+    if (contains(bare, "^[\\w-]+(=|\\s+=\\s)")) {
+      return "Separate a directive from its value with a space, not '='.";
+    }
+    // A first argument may start with '#', and so does a password hash in ACL rules.
+    String hash = bare.startsWith("user ") ? "\\w{32}|[0-9a-f]+(\\s|$)" : "\\w{32}";
+    if (contains(bare, "^\\S+\\s+\\S.*\\s#(?!" + hash + ")")) {
+      return "A trailing comment is read as arguments; put it on a line of its own.";
+    }
+    if (contains(bare, "[\\s>](\\xe2\\x80[\\x98-\\x9e]|\\xc2[\\xab\\xbb]|[\\x91-\\x94])")) {
+      return "Typographic quotes are read as part of the value; use straight quotes (\").";
+    }
+    if (NonBreakingSpaces.occurIn(bare)) {
+      return "A non-breaking space is read as part of the value; use an ordinary space.";
+    }
+    return bare.indexOf('\r') < 0 ? null : "The line contains a carriage return; use LF line ends.";
+  }
+
+  private static boolean contains(String text, String regex) {
+    return Pattern.compile(regex, Pattern.DOTALL).matcher(text).find();
+  }
+}
