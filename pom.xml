@@ -23,11 +23,11 @@
     <module>embed</module>
     <module>junit</module>
     <module>cli</module>
-    <module>sim</module>
-    <module>arch</module>
-    <module>it</module>
-    <module>stress</module>
-    <module>micro</module>
+    <module>tests/sim</module>
+    <module>tests/arch</module>
+    <module>tests/it</module>
+    <module>tests/stress</module>
+    <module>bench/micro</module>
   </modules>
 
   <!-- Versions are pinned exactly; the newest of a library is not always complete on every mirror. -->

@@ -19,36 +19,37 @@ def static_jobs(with_peers: bool) -> Iterator[Job]:
     yield Job("static", "lint", ["dev/lint"])
     yield Job("unit", "test runner", ["python3", "-B", "dev/testing/test_runner.py"])
     if with_peers:
-        yield Job("static", "suite lists", ["conformance/run", "--check-lists"])
+        yield Job("static", "suite lists", ["tests/conformance/run", "--check-lists"])
 
 
 def junit_jobs(excluded_tags: list[str], isolated: bool) -> Iterator[Job]:
     """One JVM per module, but one per class for integration tests, which mostly wait for other processes."""
-    for sources in sorted(Path().glob("*/src/test/java")):
-        module = sources.parts[0]
+    for sources in sorted([*Path().glob("*/src/test/java"), *Path().glob("tests/*/src/test/java")]):
+        directory = sources.parents[2]
+        module = directory.name
         if module != "it":
             kind = {"arch": "architecture", "sim": "simulator"}.get(module, "unit")
-            command = junit_command(module, module, "--scan-classpath=target/test-classes", excluded_tags)
-            yield Job(kind, module, [ISOLATE, *command] if isolated else command, COMPUTES, module)
+            command = junit_command(directory, module, "--scan-classpath=target/test-classes", excluded_tags)
+            yield Job(kind, module, [ISOLATE, *command] if isolated else command, COMPUTES, str(directory))
             continue
         for source in sorted(sources.rglob("*.java")):
             class_tags = re.findall(r'^@Tag\("(\w+)"\)', source.read_text(encoding="utf-8"), re.M)
             if not re.fullmatch(TEST_CLASS, source.stem) or set(class_tags) & set(excluded_tags):
                 continue
             name = ".".join(source.relative_to(sources).with_suffix("").parts)
-            command = junit_command(module, source.stem, f"--select-class={name}", excluded_tags)
+            command = junit_command(directory, source.stem, f"--select-class={name}", excluded_tags)
             own_network = isolated and "registry" not in class_tags
             yield Job(
                 "clients" if name.endswith("ClientIT") else "integration",
                 f"it/{source.stem}",
                 [ISOLATE, *command] if own_network else command,
                 WAITS if own_network and "alone" not in class_tags else ALONE,
-                module,
+                str(directory),
             )
 
 
-def junit_command(module: str, report: str, selector: str, excluded_tags: list[str]) -> list[str]:
-    target = Path(module, "target").absolute()
+def junit_command(directory: Path, report: str, selector: str, excluded_tags: list[str]) -> list[str]:
+    target = directory.absolute() / "target"
     libraries = target / "test.classpath"
     class_path = [
         target / "test-classes",
@@ -57,7 +58,7 @@ def junit_command(module: str, report: str, selector: str, excluded_tags: list[s
         Path("target/junit-platform-console-standalone.jar").absolute(),
     ]
     # Only these run long enough to pay for the optimising compiler.
-    compiler = [] if module in ("core", "lua", "sim") else ["-XX:TieredStopAtLevel=1"]
+    compiler = [] if directory.name in ("core", "lua", "sim") else ["-XX:TieredStopAtLevel=1"]
     return [
         os.environ["JAVA_HOME"] + "/bin/java",
         *["-ea", "-Xmx2g", "-XX:+UseCompactObjectHeaders", "--enable-native-access=ALL-UNNAMED", *compiler],
@@ -69,7 +70,7 @@ def junit_command(module: str, report: str, selector: str, excluded_tags: list[s
 
 def model_jobs() -> Iterator[Job]:
     """The Spin model of strong consistency."""
-    yield Job("simulator", "model", ["sim/model/check"], COMPUTES)
+    yield Job("simulator", "model", ["tests/sim/model/check"], COMPUTES)
 
 
 def install_jobs() -> Iterator[Job]:
@@ -80,15 +81,15 @@ def install_jobs() -> Iterator[Job]:
 
 
 def suite_jobs(tiers: list[str], isolated: bool) -> Iterator[Job]:
-    """One job per line of conformance/files. conformance/run makes its own network namespace."""
-    for line in Path("conformance/files").read_text().splitlines():
+    """One job per line of tests/conformance/files. tests/conformance/run makes its own network namespace."""
+    for line in Path("tests/conformance/files").read_text().splitlines():
         tier, *files = line.partition("#")[0].split() or [""]
         if tier in tiers:
             suite = files[0].partition("/")[0]
             yield Job(
                 f"{suite}-suite" if suite in ("sentinel", "cluster") else "redis-suite",
                 " ".join(files),
-                ["conformance/run", "--jobs", "1", *(["--tls"] if tier == "tls" else []), *files],
+                ["tests/conformance/run", "--jobs", "1", *(["--tls"] if tier == "tls" else []), *files],
                 WAITS if isolated else ALONE,
                 may_retry=tier != "fast",
             )

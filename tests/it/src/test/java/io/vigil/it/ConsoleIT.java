@@ -1,0 +1,61 @@
+package io.vigil.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the scenarios of {@code console.js} in headless Chromium. Screenshots go to {@code
+ * target/console}.
+ */
+@Tag("slow")
+@Tag("peer")
+class ConsoleIT {
+  @TempDir Path folder;
+
+  @Test
+  void sentinelGroup() throws IOException {
+    browse("group", "--sentinels=3");
+  }
+
+  @Test
+  void strongGroup() throws IOException {
+    browse("strong", "--consistency=strong");
+  }
+
+  @Test
+  void cluster() throws IOException {
+    browse("cluster", "--cluster=3");
+  }
+
+  private void browse(String scenario, String option) throws IOException {
+    int port = Ports.block(8);
+    try (RunningUp up =
+        RunningUp.start(
+            folder,
+            "up.txt",
+            "--port=" + port,
+            "--dir=" + folder + "/group",
+            "--password=secret-password",
+            option)) {
+      up.awaitTable(6);
+      Matcher url = Pattern.compile("Console: (\\S+)").matcher(up.output());
+      assertThat(url.find()).as(up.output()).isTrue();
+      Tool.run(
+              folder,
+              "node",
+              Programs.root().resolve("tests/it/src/test/clients/console.js"),
+              scenario,
+              url.group(1),
+              port,
+              Programs.root().resolve("target/console"))
+          .expect(0);
+    }
+  }
+}
