@@ -557,7 +557,7 @@ public final class Consensus {
                   + winner.position().epoch()
                   + ".");
     }
-    log.followWinner(address);
+    log.followWinner(address, ownsLog);
   }
 
   /** The manager wants this node to be the primary. */

@@ -28,8 +28,13 @@ public interface ReplicatedLog {
   /** Starts a new handshake with the source; the old link carries nothing more. */
   void reconnect();
 
-  /** Follows the winner of an election, as if a Sentinel had ordered it. */
-  void followWinner(Endpoint winner);
+  /**
+   * Follows the winner of an election, as if a Sentinel had ordered it.
+   *
+   * @param hasServed whether this node was an elected primary, whose clients wait until their
+   *     Sentinels know the winner
+   */
+  void followWinner(Endpoint winner, boolean hasServed);
 
   /**
    * Prepares this primary's stream for a new epoch. All replicas reconnect.

@@ -108,7 +108,7 @@ public final class ConsensusLog implements ReplicatedLog {
   }
 
   @Override
-  public void followWinner(Endpoint winner) {
+  public void followWinner(Endpoint winner, boolean hasServed) {
     RoleSwitch roleSwitch = side.member().roleSwitch;
     side.member().fence.lift();
     if (side.follows(winner.host(), winner.port())) {
@@ -120,6 +120,10 @@ public final class ConsensusLog implements ReplicatedLog {
     } else if (side.isReplica()) {
       replicateFrom(winner);
       roleSwitch.switched();
+    } else if (!hasServed) {
+      replicateFrom(winner);
+      roleSwitch.switched();
+      roleSwitch.closeSentinels();
     } else {
       failover.overrule();
       roleSwitch.handOverBegins();

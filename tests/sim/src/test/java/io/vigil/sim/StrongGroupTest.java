@@ -133,6 +133,21 @@ final class StrongGroupTest {
   }
 
   @Test
+  void aRestartedPrimaryServesReadersAsSoonAsItFollowsTheWinner() {
+    SimMachine old = start(3, DURABLE);
+    old.kill();
+    scenario.await("a successor", 20_000, () -> group.primary() != null && group.primary() != old);
+    scenario.partition(List.of(old), group.sentinels(), 60_000);
+    old.start();
+    scenario.await("the link", 5_000, () -> old.node().replica().isConnected());
+
+    SimClient reader = old.connect();
+    assertThat(reader.call("GET", "key")).isEqualTo("value");
+    scenario.run(5_000);
+    assertThat(reader.call("GET", "key")).isEqualTo("value");
+  }
+
+  @Test
   void aReadOfACommittedKeyDoesNotWait() {
     SimMachine primary = start(3, STRONG);
     SimClient reader = primary.connect();
