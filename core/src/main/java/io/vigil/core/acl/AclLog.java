@@ -162,6 +162,11 @@ public final class AclLog {
     return denied.getOrDefault(reason, 0L);
   }
 
+  /** Counts a client certificate that names no enabled user. */
+  public void certificateDenied() {
+    denied.merge("tls-cert", 1L, Long::sum);
+  }
+
   public void forgetCounts() {
     denied.clear();
   }

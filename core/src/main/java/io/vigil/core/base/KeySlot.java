@@ -30,6 +30,13 @@ public final class KeySlot {
     return of(words.array(index), words.offset(index), words.length(index));
   }
 
+  /** The slot of all keys with this prefix, or -1 if the prefix has no complete hash tag. */
+  public static int ofPrefix(byte[] prefix, int length) {
+    int open = indexOf(prefix, '{', 0, length);
+    int close = indexOf(prefix, '}', open + 1, length);
+    return close < length && close > open + 1 ? of(prefix, 0, length) : -1;
+  }
+
   /** The first place of a byte, {@code end} if there is none. */
   private static int indexOf(byte[] key, char wanted, int from, int end) {
     int at = from;

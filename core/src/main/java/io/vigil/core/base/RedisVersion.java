@@ -27,6 +27,10 @@ public enum RedisVersion {
         "ERR The + ID is meaningless in the context of XREADGROUP: you want to read the history"
             + " of this consumer by specifying a proper ID, or use the > ID to get new messages."
             + " The + ID would just return an empty result set."),
+    SORT_ACROSS_SLOTS(
+        " option of SORT denied in Cluster mode.",
+        " option of SORT denied in Cluster mode when keys formed by the pattern may be in"
+            + " different slots."),
     LUA_NAN("-nan", "nan"),
     LUA_LOG_LEVEL("Invalid debug level.", "Invalid log level."),
     LUA_SET_REPL(

@@ -191,6 +191,7 @@ public final class ClusterCommands {
 
   private CommandSpec slots() {
     return sub("slots", "3.0.0", 2)
+        .flags(LOADING)
         .tips(CHANCE)
         .deprecated("7.0.0", "`CLUSTER SHARDS`")
         .history("4.0.0", "Added node IDs.")
@@ -202,6 +203,7 @@ public final class ClusterCommands {
 
   private CommandSpec shards() {
     return sub("shards", "7.0.0", 2)
+        .flags(LOADING)
         .tips(CHANCE)
         .summary("Lists the primaries with their replicas and slots.")
         .complexity("O(N) where N is the number of nodes")
@@ -218,6 +220,7 @@ public final class ClusterCommands {
 
   private CommandSpec myId() {
     return sub("myid", "3.0.0", 2)
+        .flags(LOADING)
         .summary("Returns this node's ID.")
         .complexity("O(1)")
         .handler(guarded(in -> in.reply().bulk(cluster.map.myself().id)));
@@ -225,6 +228,7 @@ public final class ClusterCommands {
 
   private CommandSpec myShardId() {
     return sub("myshardid", "7.2.0", 2)
+        .flags(LOADING)
         .tips(CHANCE)
         .summary("Returns this node's shard ID.")
         .complexity("O(1)")

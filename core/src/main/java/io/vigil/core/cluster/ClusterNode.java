@@ -7,6 +7,7 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * One node of the cluster, as this node knows it. Times are milliseconds of the monotonic clock.
@@ -178,10 +179,10 @@ final class ClusterNode {
     return reports.remove(reporter) != null;
   }
 
-  /** How many have said since {@code sinceMs} that they cannot reach it. */
-  int reportsSince(long sinceMs) {
+  /** The nodes that have said since {@code sinceMs} that they cannot reach it. */
+  Set<ClusterNode> reportersSince(long sinceMs) {
     reports.values().removeIf(saidMs -> saidMs < sinceMs);
-    return reports.size();
+    return reports.keySet();
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.vigil.core.cluster;
 
+import java.util.Set;
+
 /**
  * Finds out which nodes are gone, in two steps: a node that does not answer this one is suspected;
  * once most primaries say the same it has failed, and everybody is told.
@@ -27,7 +29,11 @@ final class FailureDetector {
 
   /** Primaries that lately said that they cannot reach {@code node}. */
   int reports(ClusterNode node) {
-    return node.reportsSince(cluster.nowMs() - REPORT_TIMEOUTS * cluster.timeoutMs());
+    return reporters(node).size();
+  }
+
+  private Set<ClusterNode> reporters(ClusterNode node) {
+    return node.reportersSince(cluster.nowMs() - REPORT_TIMEOUTS * cluster.timeoutMs());
   }
 
   /** Suspects a node that has been silent for too long; true when that is new. */
@@ -57,13 +63,20 @@ final class FailureDetector {
     if (!node.is(NodeFlag.SUSPECTED) || node.is(NodeFlag.FAILED)) {
       return;
     }
-    int voices = reports(node) + (cluster.map.myself().isPrimary() ? 1 : 0);
+    long voices =
+        reporters(node).stream().filter(this::isVoter).count()
+            + (isVoter(cluster.map.myself()) ? 1 : 0);
     if (voices < cluster.health.quorum()) {
       return;
     }
     cluster.log.notice("Marking node " + node + " as failing (quorum reached).");
     fail(node);
     cluster.broadcast(BusMessage.Type.FAIL, 0, new BusMessage.Failure(node.id));
+  }
+
+  /** The quorum is a majority of the primaries with slots, so others must not help to reach it. */
+  private boolean isVoter(ClusterNode node) {
+    return node.isPrimary() && (node.slotCount > 0 || cluster.health.size() == 0);
   }
 
   /** A node tells that {@code id} has failed. */

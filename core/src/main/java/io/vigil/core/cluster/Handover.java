@@ -14,6 +14,10 @@ import io.vigil.core.session.ClientPause.Purpose;
  * <p>With FORCE the primary is not asked, with TAKEOVER nobody is. Whatever happens, the primary
  * goes on after a while.
  *
+ * <p>An attempt never exceeds {@link #LIMIT_MS}, the time for which a primary is known to pause.
+ * With a longer {@code cluster-manual-failover-timeout}, a replica that has not caught up tries
+ * again.
+ *
  * <p>A primary that is about to end sends HANDOVER to its best replica, and all goes as above.
  * Redis passes over such a message from a primary.
  */
@@ -25,6 +29,9 @@ final class Handover {
 
   /** A replica that understands the offer asks at once. */
   private static final int OFFER_MS = 1000;
+
+  /** Between attempts, so that the offset of one pause is not taken for that of the next. */
+  private static final int RETRY_DELAY_MS = 1000;
 
   private final Cluster cluster;
 
@@ -40,6 +47,10 @@ final class Handover {
   /** At the replica: up to where there is something to apply; -1 before that is known. */
   private long lastOffset = -1;
 
+  /** At the replica: when the last attempt ends. */
+  private long deadlineMs;
+
+  private long retryMs = ClusterNode.NEVER;
   private boolean ready;
   private boolean forced;
   private BusLink requestLink;
@@ -69,6 +80,7 @@ final class Handover {
       cluster.server.resumeWrites(Purpose.FAILOVER);
     }
     endMs = ClusterNode.NEVER;
+    retryMs = ClusterNode.NEVER;
     successor = null;
     lastOffset = -1;
     ready = false;
@@ -80,8 +92,13 @@ final class Handover {
 
   /** This replica is to take over; {@code forced} without asking the primary to stop. */
   void begin(boolean forced) {
+    deadlineMs = cluster.nowMs() + cluster.settings.clusterManualFailoverTimeoutMs.get();
+    attempt(forced);
+  }
+
+  private void attempt(boolean forced) {
     end();
-    endMs = cluster.nowMs() + LIMIT_MS;
+    endMs = Math.min(deadlineMs, cluster.nowMs() + LIMIT_MS);
     ready = forced;
     this.forced = forced;
     // A paused replica does not apply the stream, so it could never catch up.
@@ -174,6 +191,13 @@ final class Handover {
   }
 
   void tick() {
+    if (retryMs != ClusterNode.NEVER && cluster.nowMs() >= retryMs) {
+      retryMs = ClusterNode.NEVER;
+      ClusterNode primary = cluster.map.myself().primary;
+      if (primary != null && !primary.isDoubted() && cluster.nowMs() < deadlineMs) {
+        attempt(false);
+      }
+    }
     if (isActive() && !ready && lastOffset == -1 && cluster.nowMs() < endMs) {
       requestPause();
     }
@@ -186,7 +210,9 @@ final class Handover {
       cluster.server.pauseWrites(Purpose.FAILOVER, PAUSE_MS);
     } else {
       cluster.log.warning("Manual failover timed out.");
+      boolean behind = successor == null && !ready;
       end();
+      retryMs = behind ? cluster.nowMs() + RETRY_DELAY_MS : ClusterNode.NEVER;
     }
   }
 }

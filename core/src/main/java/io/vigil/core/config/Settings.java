@@ -381,10 +381,11 @@ public final class Settings {
   public final FlagDirective tlsSessionCaching = flag("tls-session-caching", true);
   public final TextDirective tlsCertFile = with(text("tls-cert-file", null), VOLATILE);
   public final TextDirective tlsKeyFile = with(text("tls-key-file", null), VOLATILE);
-  public final TextDirective tlsKeyFilePass = text("tls-key-file-pass", null);
+  public final TextDirective tlsKeyFilePass = with(text("tls-key-file-pass", null), SENSITIVE);
   public final TextDirective tlsClientCertFile = with(text("tls-client-cert-file", null), VOLATILE);
   public final TextDirective tlsClientKeyFile = with(text("tls-client-key-file", null), VOLATILE);
-  public final TextDirective tlsClientKeyFilePass = text("tls-client-key-file-pass", null);
+  public final TextDirective tlsClientKeyFilePass =
+      with(text("tls-client-key-file-pass", null), SENSITIVE);
   public final TextDirective tlsDhParamsFile = with(text("tls-dh-params-file", null), VOLATILE);
   public final TextDirective tlsCaCertFile = with(text("tls-ca-cert-file", null), VOLATILE);
   public final TextDirective tlsCaCertDir = with(text("tls-ca-cert-dir", null), VOLATILE);
@@ -418,6 +419,8 @@ public final class Settings {
       number("cluster-announce-client-tls-port", 0, 65535, 0);
   public final NumberDirective clusterBlacklistSeconds =
       number("cluster-blacklist-ttl", 0, LONG_MAX, 60).clamped(0, INT_MAX);
+  public final NumberDirective clusterManualFailoverTimeoutMs =
+      number("cluster-manual-failover-timeout", 1, INT_MAX, 5000);
   public final NumberDirective slowlogEntryMaxArgc =
       number("slowlog-entry-max-argc", 2, INT_MAX, 32);
   public final NumberDirective slowlogEntryMaxStringLen =
@@ -458,6 +461,12 @@ public final class Settings {
    */
   public final ChoiceDirective vigilRdbFormat =
       choice("vigil-rdb-format", "redis", "redis", "valkey");
+
+  /**
+   * Whether a full sync sends hash field TTLs to replicas that do not announce that they read them.
+   * Redis 7.4 needs it; older replicas then fail to sync.
+   */
+  public final FlagDirective vigilAlwaysSyncFieldTtls = flag("vigil-always-sync-field-ttls", false);
 
   /**
    * The Redis version to report: 7.2 or 8.8. It also selects the spelling of doubles, encoding
@@ -554,7 +563,6 @@ public final class Settings {
     choice("cluster-config-save-behavior", "sync", "sync", "best-effort");
     choice("rdb-version-check", "strict", "strict", "relaxed");
     number("active-defrag-cycle-us", 0, 100_000, 500);
-    number("cluster-manual-failover-timeout", 1, INT_MAX, 5000);
     number("cluster-slot-migration-write-pause-timeout", 0, LONG_MAX, 10_000);
     number("lookahead", 1, INT_MAX, 16);
     number("max-new-connections-per-cycle", 1, 1000, 10);

@@ -4,6 +4,7 @@ import io.vigil.core.acl.AccessControl;
 import io.vigil.core.acl.User;
 import io.vigil.core.config.Settings;
 import io.vigil.core.session.Session;
+import java.util.List;
 
 /** {@code tls-auth-clients-user}: authenticates a client as the user that its certificate names. */
 record CertificateLogin(Settings settings, AccessControl access) {
@@ -11,12 +12,16 @@ record CertificateLogin(Settings settings, AccessControl access) {
     if (settings.tlsAuthClientsUser.is("off")) {
       return;
     }
-    for (String name : session.connection().certificateNames(settings.tlsAuthClientsUser.get())) {
+    List<String> names = session.connection().certificateNames(settings.tlsAuthClientsUser.get());
+    for (String name : names) {
       User user = access.user(name);
       if (user != null && user.isEnabled()) {
         session.authenticated(user);
         return;
       }
+    }
+    if (!names.isEmpty()) {
+      access.log().certificateDenied();
     }
   }
 }

@@ -42,8 +42,6 @@ final class ClientSettings {
     clients.keepAliveSeconds = settings.tcpKeepaliveSeconds.getInt();
     clients.queryBufferBytes = settings.clientQueryBufferLimitBytes.get();
     clients.maxBulkBytes = settings.protoMaxBulkBytes.get();
-    clients.replicaMayDiverge =
-        () -> !settings.replicaReadOnly.get() && settings.vigilConsistency.is("async");
     clients.availabilityZone = settings.availabilityZone.get();
     clients.protectedMode = settings.protectedMode.get();
     clients.redisVersion = settings.redisVersion();

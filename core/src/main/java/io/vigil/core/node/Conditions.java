@@ -55,6 +55,11 @@ public interface Conditions extends ScriptConditions {
     return false;
   }
 
+  /** True above {@code maxmemory} with no key left to evict. Evicts nothing. */
+  default boolean isOutOfMemory() {
+    return false;
+  }
+
   /** What {@link #lacksMemory} was answered last: holds for the commands of a script. */
   @Override
   default boolean lackedMemory() {

@@ -126,6 +126,15 @@ final class Guards implements Guard {
     return refusal == null ? conditions.reserveMemory(in, flags) : refusal;
   }
 
+  @Override
+  public Refusal recheck(CommandContext context) {
+    Invocation in = (Invocation) context;
+    Refusal refusal = permission(in, in.session());
+    return refusal == null && in.spec().has(DENYOOM) && conditions.isOutOfMemory()
+        ? OUT_OF_MEMORY
+        : refusal;
+  }
+
   /**
    * Who is it, and may it? One guard for what every command is asked: nothing to look up for a user
    * who may do everything.
@@ -227,7 +236,7 @@ final class Guards implements Guard {
   }
 
   /**
-   * Queueing may take memory without bound, so inside MULTI every command counts as needing it.
+   * The memory budget bounds a client's MULTI queue. In a server's, every command needs memory.
    *
    * <p>A primary's command cannot be refused: without it the data would be others than the
    * primary's. Where there is no room for it the stream ends, and with it this node's part in it.
@@ -237,11 +246,7 @@ final class Guards implements Guard {
     boolean inside = in.origin() == Origin.SCRIPT;
     boolean lacking = inside ? conditions.lackedMemory() : conditions.lacksMemory();
     boolean queued = in.session().inTransaction() && !in.spec().has(NOT_QUEUED);
-    boolean failover =
-        queued
-            && isSentinelTraffic(in, flags)
-            && in.session().transaction().heapBytes() < MemoryBudget.SMALL_BYTES;
-    if (failover || !queued && !has(flags, DENYOOM)) {
+    if (!has(flags, DENYOOM) && (!queued || in.origin() == Origin.CLIENT)) {
       return null;
     }
     if (in.origin() == Origin.PRIMARY_LINK && conditions.isFull(in)) {

@@ -123,6 +123,11 @@ final class NodeConditions implements Conditions {
   }
 
   @Override
+  public boolean isOutOfMemory() {
+    return !eviction.isEnabled() && eviction.lacksMemory();
+  }
+
+  @Override
   public boolean lackedMemory() {
     return lackedMemory;
   }

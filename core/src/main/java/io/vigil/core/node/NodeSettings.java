@@ -51,6 +51,7 @@ final class NodeSettings {
     "repl-timeout",
     "repl-ping-replica-period",
     "repl-diskless-sync",
+    "vigil-always-sync-field-ttls",
     "repl-diskless-sync-delay",
     "repl-diskless-sync-max-replicas",
     "repl-diskless-load",
@@ -224,6 +225,7 @@ final class NodeSettings {
   private void applyReplication() {
     replication.timeoutSeconds = settings.replTimeoutSeconds.getInt();
     replication.pingPeriodSeconds = settings.replPingReplicaPeriodSeconds.getInt();
+    replication.alwaysSyncsFieldTtls = settings.vigilAlwaysSyncFieldTtls.get();
     replication.disklessSync = settings.replDisklessSync.get();
     replication.disklessSyncDelaySeconds = settings.replDisklessSyncDelaySeconds.getInt();
     replication.disklessSyncMaxReplicas = settings.replDisklessSyncMaxReplicas.getInt();

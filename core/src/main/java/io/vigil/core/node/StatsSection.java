@@ -20,6 +20,7 @@ final class StatsSection {
   StatsSection(Node node, Observations observed) {
     this.node = node;
     this.observed = observed;
+    observed.onReset(() -> node.scripting().resetStats());
   }
 
   void write(InfoText out) {
@@ -105,6 +106,7 @@ final class StatsSection {
     out.field("expire_cycle_cpu_milliseconds", stats.expireCycleMicros / 1000);
     out.field("evicted_keys", keys.evictedKeys);
     out.field("evicted_clients", node.sessions().counters().evictedClients);
+    out.field("evicted_scripts", node.scripting().evictedScripts());
     out.field("total_eviction_exceeded_time", node.eviction().exceededTime().totalMs());
     out.field("current_eviction_exceeded_time", node.eviction().exceededTime().currentMs());
     out.field("keyspace_hits", keys.hits);
@@ -123,6 +125,7 @@ final class StatsSection {
     out.field("acl_access_denied_key", log.denied("key"));
     out.field("acl_access_denied_channel", log.denied("channel"));
     out.field("acl_access_denied_db", log.denied("database"));
+    out.field("acl_access_denied_tls_cert", log.denied("tls-cert"));
   }
 
   /** The moving of records, under the names of Redis's defragmenter. */

@@ -61,7 +61,7 @@ final class FullSync {
       env.log().notice("Current BGSAVE has socket target. Waiting for next BGSAVE for SYNC");
     } else if (persistence.isRunning()) {
       if (startOfDiskSnapshot != null
-          && (diskTtls == FieldTtlFormat.NONE || replica.fieldTtls(diskTtls) == diskTtls)) {
+          && (diskTtls == FieldTtlFormat.NONE || formatFor(replica, diskTtls) == diskTtls)) {
         begin(replica, startOfDiskSnapshot.copy());
         env.log().notice("Waiting for end of BGSAVE for SYNC");
       } else {
@@ -117,18 +117,29 @@ final class FullSync {
     }
   }
 
+  /** Redis 7.4 reads field TTLs, but its handshake is that of 7.2, which does not. */
+  private FieldTtlFormat formatFor(Replica replica, FieldTtlFormat ofFile) {
+    FieldTtlFormat announced = replica.fieldTtls(ofFile);
+    return announced == FieldTtlFormat.NONE && settings.alwaysSyncsFieldTtls
+        ? FieldTtlFormat.REDIS
+        : announced;
+  }
+
   private void start() {
     List<Replica> waiting = new ArrayList<>(primary.replicas());
     waiting.removeIf(each -> each.state != Replica.State.WAITING_FOR_SNAPSHOT);
     boolean hasTtls = persistence.hasFieldDeadlines();
     FieldTtlFormat fileTtls = persistence.settings().fieldTtls;
-    FieldTtlFormat ttls = hasTtls ? waiting.getFirst().fieldTtls(fileTtls) : fileTtls;
-    waiting.removeIf(each -> hasTtls && each.fieldTtls(fileTtls) != ttls);
+    FieldTtlFormat ttls = hasTtls ? formatFor(waiting.getFirst(), fileTtls) : fileTtls;
+    waiting.removeIf(each -> hasTtls && formatFor(each, fileTtls) != ttls);
     boolean diskless =
         (settings.disklessSync || ttls != fileTtls)
             && waiting.stream().allMatch(each -> each.takesEndMark);
     if (ttls == FieldTtlFormat.NONE && diskless) {
-      env.log().warning("A waiting replica cannot read hash field TTLs: the full sync omits them");
+      env.log()
+          .warning(
+              "A waiting replica cannot read hash field TTLs: the full sync omits them."
+                  + " If it is Redis 7.4 or later, set vigil-always-sync-field-ttls.");
     }
     if (persistence.hasArrays()
         && waiting.stream().anyMatch(each -> !each.readsFieldDeadlines && !each.onlyDataFile)) {

@@ -13,6 +13,9 @@ public final class ReplicationSettings {
   /** {@code repl-ping-replica-period}. */
   public int pingPeriodSeconds = 10;
 
+  /** {@code vigil-always-sync-field-ttls}. */
+  public boolean alwaysSyncsFieldTtls;
+
   /** {@code repl-diskless-sync}. */
   public boolean disklessSync = true;
 

@@ -117,9 +117,7 @@ final class CommandCalls {
   String call(ScriptRun run, Arguments words) {
     String refusal = attempt(run, words);
     // Other scripts come verbatim from an old primary, where the same call failed too.
-    if (run.replicatesOneCommand()
-        && (refusal != null || hasFailed())
-        && !sessions.limits().replicaMayDiverge.getAsBoolean()) {
+    if (run.replicatesOneCommand() && (refusal != null || hasFailed())) {
       run.caller().fail("a command inside EVAL failed");
     }
     return refusal;

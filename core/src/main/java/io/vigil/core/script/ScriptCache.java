@@ -24,6 +24,7 @@ final class ScriptCache {
   private Script last;
   private long bytes;
   private long codeBytes;
+  private long evictions;
 
   int size() {
     return kept.size() + passing.size();
@@ -46,7 +47,7 @@ final class ScriptCache {
   /** Drops scripts cached by EVAL, oldest first, until at most {@code mostBytes} are used. */
   void trim(long mostBytes) {
     while (heapBytes() > mostBytes && !passing.isEmpty()) {
-      forget(passing.pollFirstEntry().getValue());
+      evictOldest();
     }
   }
 
@@ -103,8 +104,21 @@ final class ScriptCache {
     codeBytes += script.code().codeBytes();
     last = script;
     if (passing.size() > MOST_UNLOADED) {
-      forget(passing.pollFirstEntry().getValue());
+      evictOldest();
     }
+  }
+
+  private void evictOldest() {
+    forget(passing.pollFirstEntry().getValue());
+    evictions++;
+  }
+
+  long evictions() {
+    return evictions;
+  }
+
+  void resetEvictions() {
+    evictions = 0;
   }
 
   private void forget(Script script) {

@@ -526,6 +526,15 @@ public final class Scripting {
     return cache.bytes();
   }
 
+  /** Scripts evicted from the cache since {@link #resetStats}. */
+  public long evictedScripts() {
+    return cache.evictions();
+  }
+
+  public void resetStats() {
+    cache.resetEvictions();
+  }
+
   /** Scripts in the cache. */
   public int cachedScripts() {
     return cache.size();

@@ -44,6 +44,7 @@ final class SentinelCommands {
     List<CommandSpec> subcommands = new ArrayList<>(stateCommands());
     subcommands.addAll(groupCommands());
     subcommands.addAll(controlCommands());
+    subcommands.addAll(valkeyAliases());
     return command("sentinel")
         .group(CommandGroup.SENTINEL)
         .since("2.8.4")
@@ -52,6 +53,33 @@ final class SentinelCommands {
         .summary("Inspects and manages a Sentinel.")
         .complexity("Depends on subcommand.")
         .container(subcommands.toArray(CommandSpec[]::new));
+  }
+
+  private List<CommandSpec> valkeyAliases() {
+    return List.of(
+        sub("primaries", "8.0.0", 2, "Same as SENTINEL MASTERS.", this::masters),
+        sub("primary", "8.0.0", 3, "Same as SENTINEL MASTER.", this::master, groupName()),
+        sub(
+            "get-primary-addr-by-name",
+            "8.0.0",
+            3,
+            "Same as SENTINEL GET-MASTER-ADDR-BY-NAME.",
+            this::address,
+            groupName()),
+        downQuery("is-primary-down-by-addr", "8.0.0"));
+  }
+
+  private CommandSpec downQuery(String name, String since) {
+    return sub(
+        name,
+        since,
+        6,
+        "Reports whether a primary is down and handles a vote request. Sent by Sentinels.",
+        this::isPrimaryDown,
+        ArgumentSpec.arg("ip", Type.STRING),
+        ArgumentSpec.arg("port", Type.INTEGER),
+        ArgumentSpec.arg("current-epoch", Type.INTEGER),
+        ArgumentSpec.arg("runid", Type.STRING));
   }
 
   private static CommandSpec sub(
@@ -74,7 +102,14 @@ final class SentinelCommands {
 
   private static String complexity(String subcommand) {
     return switch (subcommand) {
-      case "masters", "replicas", "slaves", "sentinels", "ckquorum", "info-cache", "reset" ->
+      case "masters",
+          "primaries",
+          "replicas",
+          "slaves",
+          "sentinels",
+          "ckquorum",
+          "info-cache",
+          "reset" ->
           "O(N) where N is the number of instances examined";
       case "pending-scripts" -> "O(N) where N is the number of scripts";
       default -> "O(1)";
@@ -321,16 +356,7 @@ final class SentinelCommands {
             this::failover,
             groupName(),
             ArgumentSpec.flag("coordinated", "COORDINATED").optional()),
-        sub(
-            "is-master-down-by-addr",
-            "2.8.4",
-            6,
-            "Reports whether a primary is down and handles a vote request. Sent by Sentinels.",
-            this::isPrimaryDown,
-            ArgumentSpec.arg("ip", Type.STRING),
-            ArgumentSpec.arg("port", Type.INTEGER),
-            ArgumentSpec.arg("current-epoch", Type.INTEGER),
-            ArgumentSpec.arg("runid", Type.STRING)),
+        downQuery("is-master-down-by-addr", "2.8.4"),
         sub(
             "sync-members",
             "7.0.0",

@@ -1,7 +1,6 @@
 package io.vigil.core.session;
 
 import io.vigil.core.base.RedisVersion;
-import java.util.function.BooleanSupplier;
 
 /** What the configuration says of clients: plain values that the node keeps up to date. */
 public final class SessionLimits {
@@ -22,9 +21,6 @@ public final class SessionLimits {
 
   /** {@code proto-max-bulk-len}. */
   public long maxBulkBytes = 512L * 1024 * 1024;
-
-  /** Clients may write to this replica, so that its data is allowed to differ. */
-  public BooleanSupplier replicaMayDiverge = () -> false;
 
   /** {@code protected-mode}. */
   public boolean protectedMode = true;

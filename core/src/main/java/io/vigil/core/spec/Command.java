@@ -107,11 +107,12 @@ public final class Command {
 
   /**
    * Finds the words that say which node of a cluster the command belongs to: its keys, or the shard
-   * channels that are placed as if they were. Else as {@link #findKeys}.
+   * channels that are placed as if they were. Else as {@link #findJudgedKeys}.
    */
   public boolean findPlacedKeys(Arguments arguments, int base, KeyPositions result) {
     if (spec.namesKeys()) {
-      return findKeys(arguments, base, result);
+      findJudgedKeys(arguments, base, result);
+      return result.count() > 0;
     }
     result.clear();
     for (KeySpec channel : spec.keys()) {

@@ -115,6 +115,15 @@ public final class Dispatcher {
         + (text.startsWith("ERR ") ? text.substring(4) : text);
   }
 
+  /** Why a blocked command that is about to be served must fail instead, or null. */
+  public Refusal recheck(CommandContext context) {
+    Refusal refusal = table.guard().recheck(context);
+    if (refusal != null) {
+      rejected.rejected(context.command());
+    }
+    return refusal;
+  }
+
   /** Counts a command that was refused elsewhere: a script called it. */
   public void countRejected(Command command) {
     rejected.rejected(command);

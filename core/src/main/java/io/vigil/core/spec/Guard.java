@@ -8,4 +8,9 @@ public interface Guard {
    * command, with those of its whole queue for EXEC, or what its script says for EVAL.
    */
   Refusal check(CommandContext context, long flags);
+
+  /** Repeats the checks whose result may have changed while a command was blocked. */
+  default Refusal recheck(CommandContext context) {
+    return null;
+  }
 }

@@ -66,13 +66,33 @@ class ClusterModeTest {
   }
 
   @Test
-  void sortLooksAtNoKeyButItsOwn() {
+  void sortReadsNoOtherSlot() {
     tester.run("RPUSH", "b", "2", "1");
     assertThat(error("SORT", "b", "BY", "w_*"))
         .isEqualTo("ERR BY option of SORT denied in Cluster mode.");
-    assertThat(error("SORT_RO", "b", "GET", "#"))
+    assertThat(error("SORT_RO", "b", "GET", "{a}*"))
         .isEqualTo("ERR GET option of SORT denied in Cluster mode.");
     assertThat(tester.text("SORT", "b", "BY", "nosort")).startsWith("*2\r\n");
+  }
+
+  @Test
+  void sortPatternsNeedTheHashTagBeforeTheStar() {
+    tester.run("RPUSH", "b", "1", "2");
+    tester.run("MSET", "{b}1", "9", "{b}2", "8");
+    assertThat(tester.text("SORT", "b", "BY", "{b}*", "GET", "#", "GET", "{b}*"))
+        .isEqualTo("*4\r\n$1\r\n2\r\n$1\r\n8\r\n$1\r\n1\r\n$1\r\n9\r\n");
+    for (String pattern : new String[] {"*{b}", "{b*}", "{}{b}*", "b*"}) {
+      assertThat(error("SORT", "b", "BY", pattern)).contains("denied in Cluster mode");
+    }
+  }
+
+  @Test
+  void commandsAreRoutedByTheKeysThatTheyUse() {
+    assertThat(tester.text("PFMERGE", "a")).isEqualTo(MOVED);
+    assertThat(tester.text("XREADGROUP", "GROUP", "g", "streams", "STREAMS", "a", ">"))
+        .isEqualTo(MOVED);
+    assertThat(error("GEORADIUS", "b", "0", "0", "1", "m", "STORE", "b", "STORE", "a"))
+        .startsWith("CROSSSLOT");
   }
 
   // ---- replication

@@ -93,7 +93,7 @@ class EvictionTest {
     assertThat(tester.text("GET", "kept")).isEqualTo("$1\r\n1\r\n");
     assertThat(tester.text("DEL", "none")).isEqualTo(":0\r\n");
     tester.run("MULTI");
-    assertThat(tester.text("GET", "kept")).isEqualTo(OOM);
+    assertThat(tester.text("APPEND", "kept", "x")).isEqualTo(OOM);
     assertThat(tester.text("EXEC"))
         .isEqualTo("-EXECABORT Transaction discarded because of previous errors.\r\n");
     tester.configure("maxmemory", "0");

@@ -254,7 +254,7 @@ class MemoryPressureTest {
     call("SET", "k", "v");
     tester.configure("maxmemory", "1");
     TestClient other = connect(1).getFirst();
-    assertThat(other.send("MULTI").raw("SLAVEOF", "NO", "ONE")).contains("-OOM");
+    assertThat(other.send("MULTI").raw("SLAVEOF", "NO", "ONE")).contains("+QUEUED");
     call("CLIENT", "SETNAME", "sentinel-0123abcd-cmd");
     tester.client().sendRaw("MULTI\r\nSLAVEOF NO ONE\r\nCLIENT KILL TYPE normal\r\nEXEC\r\n");
     assertThat(tester.client().takeText()).endsWith("*2\r\n+OK\r\n:1\r\n");

@@ -33,7 +33,7 @@ class NewerRepliesTest {
           EVAL "return redis.call('ECHO', 1e18)" 0 | $5 1e+18 | $19 1000000000000000000
           EVAL "return {double=0.1}" 0 | $19 0.10000000000000001 | $3 0.1
           BLPOP l inf | -ERR timeout is negative | -ERR timeout is out of range
-          BITCOUNT missing 0 | :0 | -ERR syntax error
+          BITCOUNT missing 0 1 bogus | :0 | -ERR syntax error
           """)
   void spellingFollowsTheVersion(String commands, String v7, String v8) {
     assertThat(run(commands)).isEqualTo(v7);
@@ -61,6 +61,10 @@ class NewerRepliesTest {
           EVAL "return redis.call('WAITAOF', 0, 1, 0)" 0 | *2 :0 :0
           EVAL "return server.call('PING')" 0 | +PONG
           EVAL "return {type(os.clock()), next(os, (next(os)))}" 0 | *1 $6 number
+          SET a foobar; BITCOUNT a 1 | :22
+          CONFIG SET vigil-redis-version 8; SET a foobar; BITCOUNT a -2 | :7
+          COMMAND GETKEYS PFMERGE a | *1 $1 a
+          SET a b; CONFIG SET maxmemory 1; MULTI; GET a; DEL a; EXEC | *2 $1 b :1
           HSETEX h XX FIELDS 1 a b; EXISTS h | :0
           HSETEX h NX FIELDS 1 a b; HSETEX h NX FIELDS 1 c d; HKEYS h | *1 $1 a
           HSET h a b; HSETEX h XX FNX FIELDS 1 c d | :1
@@ -113,5 +117,38 @@ class NewerRepliesTest {
     assertThat(run("EVAL \"" + roundTrip)).isEqualTo("$11 [{},{},[1]]");
     assertThat(run("EVAL \"cjson.decode_array_with_array_mt(true) " + roundTrip))
         .isEqualTo("$11 [[],{},[1]]");
+  }
+
+  @Test
+  void blockedMoveIsRefusedIfMemoryRanOutMeanwhile() {
+    var blocked = tester.connect();
+    blocked.sendRaw("BLMOVE from to LEFT LEFT 0\r\n");
+    blocked.pump();
+    run("MULTI; RPUSH from x; CONFIG SET maxmemory 1; EXEC");
+    blocked.pump();
+    assertThat(blocked.takeText()).startsWith("-OOM ");
+    assertThat(run("LLEN from")).isEqualTo(":1");
+    assertThat(run("INFO commandstats")).containsPattern("cmdstat_blmove:\\S*rejected_calls=1");
+  }
+
+  @Test
+  void slowLogHidesKeyPasswordsAndUserNames() {
+    run("CONFIG SET slowlog-log-slower-than 0; ACL GETUSER secret; ACL DELUSER a secret");
+    run("CONFIG SET tls-key-file-pass secret tls-client-key-file-pass secret");
+    assertThat(run("SLOWLOG GET")).contains("GETUSER", "file-pass").doesNotContain("secret");
+  }
+
+  @Test
+  void resetClearsNoEvict() {
+    assertThat(run("CLIENT NO-EVICT ON; RESET; CLIENT INFO")).contains(" flags=N ");
+  }
+
+  @Test
+  void evictedScriptsAreCounted() {
+    for (int i = 0; i < 502; i++) {
+      tester.run("EVAL", "return " + i, "0");
+    }
+    assertThat(run("SCRIPT FLUSH; INFO stats")).contains("evicted_scripts:2 ");
+    assertThat(run("CONFIG RESETSTAT; INFO stats")).contains("evicted_scripts:0 ");
   }
 }

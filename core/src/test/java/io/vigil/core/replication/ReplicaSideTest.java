@@ -446,14 +446,16 @@ class ReplicaSideTest extends PlayedPrimary {
   }
 
   @Test
-  void aWritableReplicaCountsAConflictAndKeepsItsOwnKeys() {
+  void aWritableReplicaResynchronizesAfterAConflict() {
     tester.configure("replica-read-only", "no");
     follow();
     handshake();
     synchronise();
     tester.run("SET", "text", "local");
-    lastLink().sendRaw(TestClient.encode("INCR", "text"));
-    assertThat(lastLink().isClosed()).isFalse();
+    var link = lastLink();
+    link.sendRaw(TestClient.encode("INCR", "text"));
+    assertThat(link.isClosed()).isTrue();
+    assertThat(tester.text("INFO", "replication")).contains("vigil_sync_error:incr failed");
     assertThat(tester.text("INFO", "stats")).contains("unexpected_error_replies:1");
   }
 

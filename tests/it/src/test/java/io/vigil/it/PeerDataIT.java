@@ -177,6 +177,17 @@ class PeerDataIT {
   }
 
   @Test
+  void fieldTtlsCanBeSentToAReplicaThatDoesNotAnnounceThem() throws IOException {
+    // Without the RDB channel, Redis 8 has the handshake of 7.4.
+    try (DataNode vigil = DataNode.ours(directory, "--vigil-always-sync-field-ttls", "yes");
+        DataNode replica = DataNode.of(Peer.REDIS_8, directory, "--repl-rdb-channel", "no")) {
+      SampleData.write(vigil.port());
+      replica.follow(vigil);
+      assertInSync(replica, vigil);
+    }
+  }
+
+  @Test
   void olderFormatsLoadInRedis7() throws IOException {
     try (DataNode source = DataNode.of(Peer.REDIS_8, directory)) {
       SampleData.write(source.port());

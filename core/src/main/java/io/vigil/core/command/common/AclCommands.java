@@ -79,10 +79,14 @@ public final class AclCommands {
           .complexity("O(N) where N is the number of rules given")
           .handler(AclCommands::setUser);
 
-  private static void setUser(Invocation in) {
+  private static void redactArguments(Invocation in) {
     for (int i = 2; i < in.count(); i++) {
       in.redact(i);
     }
+  }
+
+  private static void setUser(Invocation in) {
+    redactArguments(in);
     String error = access(in).setUser(in.text(2), words(in, 3), in.session());
     if (error != null) {
       throw new CommandError("ERR " + error);
@@ -99,6 +103,7 @@ public final class AclCommands {
           .handler(AclCommands::deleteUsers);
 
   private static void deleteUsers(Invocation in) {
+    redactArguments(in);
     List<String> names = words(in, 2);
     if (names.contains("default")) {
       throw new CommandError("ERR The 'default' user cannot be removed");
@@ -117,6 +122,7 @@ public final class AclCommands {
           .handler(AclCommands::getUser);
 
   private static void getUser(Invocation in) {
+    redactArguments(in);
     User user = access(in).user(in.text(2));
     ReplyWriter reply = in.reply();
     if (user == null) {

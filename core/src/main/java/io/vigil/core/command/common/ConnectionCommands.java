@@ -339,6 +339,7 @@ public final class ConnectionCommands {
     in.services().pubSub().forget(session);
     session.name(null);
     session.noTouch(false);
+    session.noEvict(false);
     session.importSource(false);
     session.readOnly(false);
     session.replyMode(Session.ReplyMode.ON);

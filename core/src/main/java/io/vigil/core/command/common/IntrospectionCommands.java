@@ -187,7 +187,7 @@ public final class IntrospectionCommands {
       throw new CommandError("ERR Invalid number of arguments specified for command");
     }
     KeyPositions keys = new KeyPositions();
-    boolean found = command.findKeys(in.arguments(), 2, keys) && keys.count() > 0;
+    boolean found = command.findPlacedKeys(in.arguments(), 2, keys);
     ReplyWriter reply = in.reply();
     if (!found && !command.spec().has(CommandFlag.NO_MANDATORY_KEYS)) {
       throw new CommandError("ERR Invalid arguments specified for command");

@@ -255,9 +255,7 @@ public class Invocation extends CommandContext {
     if (command() == null || error.startsWith("OOM ") || error.equals("ERR syntax error")) {
       return false;
     }
-    return spec().has(CommandFlag.WRITE)
-        ? services.sessions().limits().replicaMayDiverge.getAsBoolean()
-        : spec().group() == CommandGroup.CLUSTER;
+    return !spec().has(CommandFlag.WRITE) && spec().group() == CommandGroup.CLUSTER;
   }
 
   @Override

@@ -28,6 +28,7 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.Denial;
 import io.vigil.core.spec.Dispatcher;
 import io.vigil.core.spec.Origin;
+import io.vigil.core.spec.Refusal;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -294,13 +295,9 @@ public final class DataInvocation extends Invocation {
   private boolean retry(Session client, Command command, Arguments words, ByteString key) {
     begin(client, words, Origin.CLIENT);
     become(words, command);
-    // The user's rights may have been revoked while it waited.
-    Denial denial =
-        services()
-            .access()
-            .judge(client, client.database(), command, words, AclLog.Context.TOPLEVEL);
-    if (denial != null) {
-      reply().error(denial.error(command, client.identity(), redisVersion()));
+    Refusal refusal = dispatcher.recheck(this);
+    if (refusal != null) {
+      reply().error(refusal.text());
       return true;
     }
     retrying = true;

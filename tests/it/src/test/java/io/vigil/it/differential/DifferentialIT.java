@@ -230,9 +230,16 @@ class DifferentialIT {
       Grammar command = chosen.get(random.nextInt(chosen.size()));
       List<String> words = generator.call(command);
       Exactness exactness = takesAnyElements(words) ? Exactness.SUCCESS : exactness(command);
-      calls.add(new Call(words, exactness));
+      if (!isValkeyForm(words)) {
+        calls.add(new Call(words, exactness));
+      }
     }
     return calls;
+  }
+
+  /** BITCOUNT with a start but no end, which is a syntax error in Redis. */
+  static boolean isValkeyForm(List<String> words) {
+    return words.getFirst().equals("bitcount") && words.size() == 3;
   }
 
   /** SORT of a set in no order: which of its elements a LIMIT leaves is open. */

@@ -35,6 +35,7 @@ final class Redis8Rules {
   /** True of calls that leave the servers in different states, and so are not made. */
   static boolean diverges(List<String> words) {
     return switch (words.getFirst()) {
+      case "bitcount" -> DifferentialIT.isValkeyForm(words);
       case "xnack" -> true; // Vigil gives the entries to a consumer with an empty name.
       // Redis checks a digest's length only if the key exists, and accepts a zero checksum.
       case "set" -> words.contains("IFDEQ") || words.contains("IFDNE");

@@ -142,9 +142,9 @@ public final class BitCommands {
     long start = 0;
     long end = -1;
     boolean inBits = false;
-    if (call.count() == 4 || call.count() == 5) {
+    if (call.count() >= 3 && call.count() <= 5) {
       start = call.integer(2);
-      end = call.integer(3);
+      end = call.count() > 3 ? call.integer(3) : -1;
       if (start < 0 && end < 0 && start > end) {
         call.reply().integer(0);
         return;
@@ -158,11 +158,13 @@ public final class BitCommands {
   }
 
   private static void validateRange(DataInvocation call) {
-    if (call.count() != 4 && call.count() != 5) {
+    if (call.count() > 5) {
       throw CommandError.SYNTAX;
     }
     call.integer(2);
-    call.integer(3);
+    if (call.count() > 3) {
+      call.integer(3);
+    }
     if (call.count() == 5) {
       BitScan.inBits(call, 4);
     }

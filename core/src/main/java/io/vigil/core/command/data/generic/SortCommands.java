@@ -10,6 +10,8 @@ import static io.vigil.core.spec.KeySpec.key;
 import static io.vigil.core.spec.KeySpec.unknown;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.KeySlot;
+import io.vigil.core.base.RedisVersion.Message;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.generic.SortOrder.Element;
 import io.vigil.core.keyspace.CollectionBuilder;
@@ -164,11 +166,11 @@ public final class SortCommands {
         // Without a star every element has the same weight, and nothing is sorted from here on.
         options.unsorted |= !options.by.hasStar();
         if (options.by.hasStar()) {
-          requireEveryKey(call, "BY");
+          requireAccess(call, "BY", options.by);
         }
       } else if (call.is(i, "GET") && left >= 1) {
-        requireEveryKey(call, "GET");
         options.gets.add(new SortPattern(call.arguments().copy(++i)));
+        requireAccess(call, "GET", options.gets.getLast());
       } else {
         throw CommandError.SYNTAX;
       }
@@ -176,12 +178,11 @@ public final class SortCommands {
     return options;
   }
 
-  /**
-   * Patterns lead to keys that nobody can name beforehand: only who may read all gets there, and
-   * only where all are.
-   */
-  private static void requireEveryKey(DataInvocation call, String option) {
-    call.refuseInCluster("ERR " + option + " option of SORT denied in Cluster mode.");
+  /** A pattern's keys are undeclared: they need read access to all keys, and the command's slot. */
+  private static void requireAccess(DataInvocation call, String option, SortPattern pattern) {
+    if (!pattern.staysInSlot(KeySlot.of(call.arguments(), 1))) {
+      call.refuseInCluster("ERR " + option + Message.SORT_ACROSS_SLOTS.in(call.redisVersion()));
+    }
     if (!call.mayUseEveryKey(KeyFlag.ACCESS.mask())) {
       throw new CommandError(
           "ERR " + option + " option of SORT denied due to insufficient ACL permissions.");

@@ -1,5 +1,6 @@
 package io.vigil.core.command.data.generic;
 
+import io.vigil.core.base.KeySlot;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.HashValues;
 import io.vigil.core.keyspace.Item;
@@ -66,6 +67,11 @@ final class SortPattern {
   /** True when an element stands for something else than itself in it. */
   boolean hasStar() {
     return star != NONE;
+  }
+
+  /** True if it reads no key, or has a hash tag of {@code slot} before the star. */
+  boolean staysInSlot(int slot) {
+    return star == NONE || KeySlot.ofPrefix(pattern, star) == slot;
   }
 
   /** What belongs to an element, or null. */
