@@ -41,24 +41,6 @@ record Blueprint(
     return new Blueprint(sentinel, host, port, lines, disk, log);
   }
 
-  /**
-   * What every server of a group or cluster is told: a password, if there is one, also to show to
-   * its primary.
-   */
-  static List<String> memberLines(int port, long maxMemoryBytes, String password) {
-    List<String> lines = new ArrayList<>();
-    lines.add(line("bind", LOOPBACK));
-    lines.add(line("port", port));
-    lines.add(line("maxmemory", maxMemoryBytes));
-    lines.add("save \"\"");
-    lines.add("repl-diskless-sync-delay 0");
-    if (password != null) {
-      lines.add(line("requirepass", password));
-      lines.add(line("masterauth", password));
-    }
-    return lines;
-  }
-
   /** Ids as nodes of a cluster and Sentinels have them: 40 hexadecimal digits. */
   static List<String> randomIds(int count) {
     List<String> ids = new ArrayList<>();

@@ -3,7 +3,6 @@ package io.vigil.embed;
 import io.vigil.core.cluster.NewCluster;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * The configuration of all nodes of a cluster. Each finds a file that tells it of all others and of
@@ -16,12 +15,9 @@ record ClusterPlan(
     int primaries,
     int replicas,
     long nodeTimeoutMs,
-    String password,
-    long maxMemoryBytes,
-    List<String> directives,
+    MemberOptions members,
     List<Integer> ports,
-    List<String> ids,
-    Consumer<String> log) {
+    List<String> ids) {
   private static final String NODES_FILE = "nodes.conf";
 
   int nodes() {
@@ -37,15 +33,13 @@ record ClusterPlan(
   }
 
   Blueprint node(int index) {
-    int port = ports.get(index);
-    List<String> lines = Blueprint.memberLines(port, maxMemoryBytes, password);
+    List<String> lines = new ArrayList<>();
     lines.add("cluster-enabled yes");
     lines.add(Blueprint.line("cluster-config-file", NODES_FILE));
     lines.add(Blueprint.line("cluster-port", busPort(index)));
     lines.add(Blueprint.line("cluster-node-timeout", nodeTimeoutMs));
     lines.add("cluster-allow-replica-migration no"); // A shard keeps its nodes.
-    lines.addAll(directives);
-    Blueprint node = Blueprint.inMemory(false, Blueprint.LOOPBACK, port, lines, log);
+    Blueprint node = members.server(ports.get(index), nodes(), lines);
     node.disk().addLines(NODES_FILE, cluster().fileOf(index));
     return node;
   }
@@ -59,14 +53,14 @@ record ClusterPlan(
   }
 
   private NewCluster cluster() {
-    List<NewCluster.Member> members = new ArrayList<>();
+    List<NewCluster.Member> all = new ArrayList<>();
     for (int node = 0; node < nodes(); node++) {
       int shard = shardOf(node);
       String shardId = ids.get(nodes() + shard);
-      members.add(
+      all.add(
           new NewCluster.Member(
               ids.get(node), shard, shardId, Blueprint.LOOPBACK, ports.get(node), busPort(node)));
     }
-    return new NewCluster(primaries, members);
+    return new NewCluster(primaries, all);
   }
 }

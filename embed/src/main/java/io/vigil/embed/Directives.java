@@ -36,7 +36,7 @@ final class Directives {
   }
 
   /** True if the last {@code vigil-consistency} among the lines is {@code strong}. */
-  static boolean areStrong(List<String> lines) {
+  boolean areStrong() {
     return lines.reversed().stream()
         .map(line -> line.toLowerCase(Locale.ROOT))
         .filter(line -> line.startsWith("vigil-consistency "))

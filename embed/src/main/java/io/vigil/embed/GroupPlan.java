@@ -2,7 +2,6 @@ package io.vigil.embed;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * The configuration of all nodes of a group. Each Sentinel is told of all others and of the
@@ -15,20 +14,13 @@ record GroupPlan(
     int replicas,
     int sentinels,
     long downAfterMs,
-    String password,
-    long maxMemoryBytes,
-    List<String> directives,
-    List<Integer> ports,
-    Consumer<String> log) {
+    MemberOptions members,
+    List<Integer> ports) {
   private static final int FAILOVER_TIMEOUT_MS = 10_000;
 
   Blueprint server(int index) {
-    List<String> lines = Blueprint.memberLines(ports.get(index), maxMemoryBytes, password);
-    lines.addAll(directives);
-    if (index > 0) {
-      lines.add(Blueprint.line("replicaof", Blueprint.LOOPBACK, ports.getFirst()));
-    }
-    return Blueprint.inMemory(false, Blueprint.LOOPBACK, ports.get(index), lines, log);
+    String follow = Blueprint.line("replicaof", Blueprint.LOOPBACK, ports.getFirst());
+    return members.server(ports.get(index), replicas + 1, index == 0 ? List.of() : List.of(follow));
   }
 
   List<Blueprint> sentinelNodes() {
@@ -42,7 +34,7 @@ record GroupPlan(
           lines.add(option("known-sentinel", Blueprint.LOOPBACK, own.get(other), ids.get(other)));
         }
       }
-      nodes.add(Blueprint.inMemory(true, Blueprint.LOOPBACK, own.get(i), lines, log));
+      nodes.add(Blueprint.inMemory(true, Blueprint.LOOPBACK, own.get(i), lines, members.log));
     }
     return nodes;
   }
@@ -52,8 +44,8 @@ record GroupPlan(
     lines.add(Blueprint.line("bind", Blueprint.LOOPBACK));
     lines.add(Blueprint.line("port", port));
     lines.add(option("monitor", Blueprint.LOOPBACK, ports.getFirst(), sentinels / 2 + 1));
-    if (password != null) {
-      lines.add(option("auth-pass", password));
+    if (members.password != null) {
+      lines.add(option("auth-pass", members.password));
     }
     lines.add(option("down-after-milliseconds", downAfterMs));
     lines.add(option("failover-timeout", FAILOVER_TIMEOUT_MS));

@@ -49,7 +49,7 @@ public final class VigilCluster implements AutoCloseable {
 
   private VigilCluster(ClusterPlan plan) {
     busPorts = plan.busPorts();
-    strong = Directives.areStrong(plan.directives());
+    strong = plan.members().directives.areStrong();
     try {
       start(plan);
     } catch (VigilException e) {
@@ -294,22 +294,16 @@ public final class VigilCluster implements AutoCloseable {
             "cluster-config-file", "a cluster keeps its files in memory",
             "cluster-node-timeout", "use nodeTimeoutMs(...)");
 
-    private final Directives directives = new Directives();
+    private final MemberOptions members = new MemberOptions();
     private int primaries = LEAST_PRIMARIES;
     private int replicas = -1;
     private int nodeTimeoutMs = 2000;
-    private String password;
-    private long maxMemoryBytes;
-    private Consumer<String> log;
 
     private Builder() {}
 
     /** Sets the number of primaries. The default, 3, is also the minimum for automatic failover. */
     public Builder primaries(int count) {
-      if (count < LEAST_PRIMARIES) {
-        throw new IllegalArgumentException("primaries " + count + ": must be 3 or more");
-      }
-      primaries = count;
+      primaries = MemberOptions.atLeast(LEAST_PRIMARIES, "primaries", count);
       return this;
     }
 
@@ -317,19 +311,13 @@ public final class VigilCluster implements AutoCloseable {
      * Sets the number of replicas per primary: 0 or more, default 1, or 2 with strong consistency.
      */
     public Builder replicas(int count) {
-      if (count < 0) {
-        throw new IllegalArgumentException("replicas " + count + ": must be 0 or more");
-      }
-      replicas = count;
+      replicas = MemberOptions.atLeast(0, "replicas", count);
       return this;
     }
 
     /** Sets {@code cluster-node-timeout}; default 2000. */
     public Builder nodeTimeoutMs(int value) {
-      if (value < 1) {
-        throw new IllegalArgumentException("nodeTimeoutMs " + value + ": must be 1 or more");
-      }
-      nodeTimeoutMs = value;
+      nodeTimeoutMs = MemberOptions.atLeast(1, "nodeTimeoutMs", value);
       return this;
     }
 
@@ -338,31 +326,31 @@ public final class VigilCluster implements AutoCloseable {
      * always}. A failover then needs at least two replicas per primary.
      */
     public Builder strongConsistency() {
-      directives.addStrongConsistency();
+      members.directives.addStrongConsistency();
       return this;
     }
 
     /** Sets the password that all nodes require. */
     public Builder password(String value) {
-      password = Objects.requireNonNull(value);
+      members.password = Objects.requireNonNull(value);
       return this;
     }
 
     /** Sets any directive of {@code redis.conf}, on each node; see {@link VigilServer.Builder}. */
     public Builder set(String directive, String... values) {
-      directives.add(directive, values, OWN_METHODS);
+      members.directives.add(directive, values, OWN_METHODS);
       return this;
     }
 
     /** Sets each node's {@code maxmemory}. By default the nodes share a quarter of the heap. */
     public Builder maxMemoryBytes(long bytes) {
-      maxMemoryBytes = bytes;
+      members.maxMemoryBytes = bytes;
       return this;
     }
 
     /** Sends all nodes' log lines to {@code lines}, which must be thread-safe. */
     public Builder log(Consumer<String> lines) {
-      log = Objects.requireNonNull(lines);
+      members.log = Objects.requireNonNull(lines);
       return this;
     }
 
@@ -374,25 +362,17 @@ public final class VigilCluster implements AutoCloseable {
      */
     public VigilCluster start() {
       int nodes = primaries * (1 + replicaCount());
-      return Ports.startAtFree(2 * nodes, ports -> new VigilCluster(plan(ports, nodes)));
+      List<String> ids = Blueprint.randomIds(nodes + primaries);
+      return Ports.startAtFree(
+          2 * nodes,
+          ports ->
+              new VigilCluster(
+                  new ClusterPlan(primaries, replicaCount(), nodeTimeoutMs, members, ports, ids)));
     }
 
     private int replicaCount() {
-      int usual = Directives.areStrong(directives.lines()) ? 2 : 1;
+      int usual = members.directives.areStrong() ? 2 : 1;
       return replicas < 0 ? usual : replicas;
-    }
-
-    private ClusterPlan plan(List<Integer> ports, int nodes) {
-      return new ClusterPlan(
-          primaries,
-          replicaCount(),
-          nodeTimeoutMs,
-          password,
-          maxMemoryBytes > 0 ? maxMemoryBytes : GuestHost.defaultMaxMemoryBytes(nodes),
-          directives.lines(),
-          ports,
-          Blueprint.randomIds(nodes + primaries),
-          log);
     }
   }
 }

@@ -43,7 +43,7 @@ public final class VigilGroup implements AutoCloseable {
 
   private VigilGroup(GroupPlan plan) {
     name = plan.name();
-    strong = Directives.areStrong(plan.directives());
+    strong = plan.members().directives.areStrong();
     try {
       start(plan);
     } catch (VigilException e) {
@@ -307,14 +307,11 @@ public final class VigilGroup implements AutoCloseable {
             "slaveof", "use replicas(...)",
             "cluster-enabled", "use VigilCluster");
 
-    private final Directives directives = new Directives();
+    private final MemberOptions members = new MemberOptions();
     private String name = "mymaster";
     private int replicas = 2;
     private int sentinels = 3;
     private long downAfterMs = 1000;
-    private String password;
-    private long maxMemoryBytes;
-    private Consumer<String> log;
 
     private Builder() {}
 
@@ -326,27 +323,20 @@ public final class VigilGroup implements AutoCloseable {
 
     /** Sets the number of replicas: at least 1, default 2. */
     public Builder replicas(int count) {
-      replicas = positive("replicas", count);
+      replicas = MemberOptions.atLeast(1, "replicas", count);
       return this;
     }
 
     /** Sets the number of Sentinels: at least 1, default 3. */
     public Builder sentinels(int count) {
-      sentinels = positive("sentinels", count);
+      sentinels = MemberOptions.atLeast(1, "sentinels", count);
       return this;
     }
 
     /** Sets {@code down-after-milliseconds}; default 1000. */
     public Builder downAfterMs(int value) {
-      downAfterMs = positive("downAfterMs", value);
+      downAfterMs = MemberOptions.atLeast(1, "downAfterMs", value);
       return this;
-    }
-
-    private static int positive(String what, int value) {
-      if (value < 1) {
-        throw new IllegalArgumentException(what + " " + value + ": must be 1 or more");
-      }
-      return value;
     }
 
     /**
@@ -354,13 +344,13 @@ public final class VigilGroup implements AutoCloseable {
      * always}. A failover then needs at least two replicas.
      */
     public Builder strongConsistency() {
-      directives.addStrongConsistency();
+      members.directives.addStrongConsistency();
       return this;
     }
 
     /** Sets the password that the servers require. The Sentinels themselves require none. */
     public Builder password(String value) {
-      password = Objects.requireNonNull(value);
+      members.password = Objects.requireNonNull(value);
       return this;
     }
 
@@ -368,19 +358,19 @@ public final class VigilGroup implements AutoCloseable {
      * Sets any directive of {@code redis.conf}, on each server; see {@link VigilServer.Builder}.
      */
     public Builder set(String directive, String... values) {
-      directives.add(directive, values, OWN_METHODS);
+      members.directives.add(directive, values, OWN_METHODS);
       return this;
     }
 
     /** Sets each server's {@code maxmemory}. By default the servers share a quarter of the heap. */
     public Builder maxMemoryBytes(long bytes) {
-      maxMemoryBytes = bytes;
+      members.maxMemoryBytes = bytes;
       return this;
     }
 
     /** Sends all nodes' log lines to {@code lines}, which must be thread-safe. */
     public Builder log(Consumer<String> lines) {
-      log = Objects.requireNonNull(lines);
+      members.log = Objects.requireNonNull(lines);
       return this;
     }
 
@@ -391,22 +381,11 @@ public final class VigilGroup implements AutoCloseable {
      * @throws VigilException if startup fails; all resources are released
      */
     public VigilGroup start() {
-      return Ports.startAtFree(1 + replicas + sentinels, ports -> new VigilGroup(plan(ports)));
-    }
-
-    private GroupPlan plan(List<Integer> ports) {
-      long memoryBytes =
-          maxMemoryBytes > 0 ? maxMemoryBytes : GuestHost.defaultMaxMemoryBytes(replicas + 1);
-      return new GroupPlan(
-          name,
-          replicas,
-          sentinels,
-          downAfterMs,
-          password,
-          memoryBytes,
-          directives.lines(),
-          ports,
-          log);
+      return Ports.startAtFree(
+          1 + replicas + sentinels,
+          ports ->
+              new VigilGroup(
+                  new GroupPlan(name, replicas, sentinels, downAfterMs, members, ports)));
     }
   }
 }
