@@ -17,6 +17,9 @@ final class HeldOutput {
   private final Map<Session, Hold> newest = new HashMap<>();
   private long batch;
 
+  /** The hold that was last sealed in this batch, or null. */
+  private Hold recent;
+
   /** One connection's output from a byte position up to its next hold. */
   static final class Hold {
     final Session session;
@@ -52,6 +55,18 @@ final class HeldOutput {
     open.add(hold);
   }
 
+  /**
+   * A shortcut for {@link #open} and {@link #seal} within a pipeline; false if it does not apply.
+   */
+  boolean extend(Session session, long offset, boolean write) {
+    if (recent == null || recent.session != session || hasOpen()) {
+      return false;
+    }
+    recent.offset = Math.max(recent.offset, offset);
+    recent.write |= write;
+    return true;
+  }
+
   boolean hasOpen() {
     return !open.isEmpty();
   }
@@ -73,6 +88,7 @@ final class HeldOutput {
         hold.sinceMs = nowMs;
         hold.batch = batch;
         sealed.add(hold);
+        recent = hold;
       }
     }
     open.clear();
@@ -81,6 +97,7 @@ final class HeldOutput {
   /** Freezes the offsets of sealed holds, so that a client that keeps writing gets replies. */
   void endBatch() {
     batch++;
+    recent = null;
   }
 
   /** The oldest sealed hold, or null. */

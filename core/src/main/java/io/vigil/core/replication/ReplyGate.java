@@ -246,7 +246,7 @@ public final class ReplyGate {
           (client == null ? env.clock().monotonicNanos() : commandNanos.getAsLong()) / 1_000_000;
       long offset = strongOffset(total, nowMs);
       if (offset > leadership.committedOffset()) {
-        if (client != null) {
+        if (client != null && !held.extend(client, offset, total == Dependency.WRITE)) {
           held.open(client, replyPosition);
         }
         holdDeliveries();
