@@ -27,6 +27,10 @@ final class EpollKey extends AbstractSelectionKey {
   private volatile int interest;
   private int ready;
   private int watched;
+  private long readyInTurn;
+
+  /** Non-null while input arrives through io_uring. Only the selector's thread changes it. */
+  private RingSockets.Receiver receiver;
 
   EpollKey(EpollSelector selector, SelectableChannel channel, int descriptor) {
     this.selector = selector;
@@ -80,7 +84,7 @@ final class EpollKey extends AbstractSelectionKey {
 
   /** Tells the kernel. With nothing to wait for it would still tell of a peer that is gone. */
   synchronized void watch(int operations) throws IOException {
-    int events = (operations & INWARDS) == 0 ? 0 : READABLE;
+    int events = (operations & INWARDS) == 0 || receiver != null ? 0 : READABLE;
     events |= (operations & OUTWARDS) == 0 ? 0 : WRITABLE;
     if (events != watched) {
       selector.control(events == 0 ? REMOVE : watched == 0 ? ADD : MODIFY, descriptor, events);
@@ -89,12 +93,28 @@ final class EpollKey extends AbstractSelectionKey {
     interest = operations;
   }
 
-  /** By the selector's thread: notes what has come; false if nobody waits for it any more. */
-  boolean becomesReady(int events) {
+  RingSockets.Receiver receiver() {
+    return receiver;
+  }
+
+  /** Moves the input to io_uring, or with null back to epoll. */
+  synchronized void receiveWith(RingSockets.Receiver value) throws IOException {
+    receiver = value;
+    watch(interest);
+  }
+
+  synchronized void forgetReceiver() {
+    receiver = null;
+  }
+
+  /** By the selector's thread: notes events. True if they are the first wanted ones of the turn. */
+  boolean becomesReady(int events, long turn) {
+    int before = readyInTurn == turn ? ready : 0;
+    readyInTurn = turn;
     boolean wrong = (events & ~ASKED) != 0;
     int operations = wrong || (events & READABLE) != 0 ? INWARDS : 0;
     operations |= wrong || (events & WRITABLE) != 0 ? OUTWARDS : 0;
-    ready = operations & interest;
-    return ready != 0;
+    ready = before | (operations & interest);
+    return before == 0 && ready != 0;
   }
 }

@@ -10,6 +10,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
+import java.nio.channels.SocketChannel;
 import java.nio.channels.spi.AbstractSelectableChannel;
 import java.nio.channels.spi.AbstractSelector;
 import java.nio.channels.spi.SelectorProvider;
@@ -27,7 +28,10 @@ import java.util.function.Consumer;
  * <p>Sockets closed by other threads are given back to the system by that thread, before it waits
  * again: a number must not be another socket's while it is still being read from.
  */
-final class EpollSelector extends AbstractSelector {
+final class EpollSelector extends AbstractSelector implements RingSelector {
+  /** With fewer sockets ready at once, io_uring has nothing to batch. */
+  private static final int BUSY_SOCKETS = 4;
+
   private static final int MOST_EVENTS = 1024;
   private static final int CLOSE_ON_EXEC = 0x80000;
 
@@ -53,6 +57,14 @@ final class EpollSelector extends AbstractSelector {
   private final ByteBuffer[] buffers = new ByteBuffer[KNOWN_BUFFERS];
   private final long[] bufferAddresses = new long[KNOWN_BUFFERS];
   private int nextBuffer;
+
+  private long turn;
+  private int lastReadyCount;
+
+  /** Null unless io_uring is allowed and has not been tried yet. */
+  private Consumer<String> ringLog;
+
+  private RingSockets ring;
 
   EpollSelector(SelectorProvider provider) throws IOException {
     super(provider);
@@ -96,6 +108,17 @@ final class EpollSelector extends AbstractSelector {
     if (someCancelled) {
       forgetCancelled();
     }
+    turn++;
+    if (ring != null && ring.isInUse()) {
+      lastReadyCount = ring.await(timeoutMs) ? pollEpoll(action, 0) : 0;
+      lastReadyCount += ring.report(action, turn);
+    } else {
+      lastReadyCount = pollEpoll(action, timeoutMs);
+    }
+    return lastReadyCount;
+  }
+
+  private int pollEpoll(Consumer<SelectionKey> action, int timeoutMs) throws IOException {
     long count =
         SystemCalls.call(
             errorNote,
@@ -119,7 +142,7 @@ final class EpollSelector extends AbstractSelector {
         continue;
       }
       EpollKey key = descriptor < known.length ? known[descriptor] : null;
-      if (key != null && key.becomesReady(events.get(JAVA_INT_UNALIGNED, event))) {
+      if (key != null && key.becomesReady(events.get(JAVA_INT_UNALIGNED, event), turn)) {
         action.accept(key);
         told++;
       }
@@ -177,6 +200,71 @@ final class EpollSelector extends AbstractSelector {
     return bufferAddresses[place];
   }
 
+  // ---- io_uring
+
+  @Override
+  public void allowRing(Consumer<String> log) {
+    ringLog = log;
+  }
+
+  /** By the owner: {@code key}'s socket keeps sending short requests. */
+  void offerToRing(EpollKey key) throws IOException {
+    if (lastReadyCount < BUSY_SOCKETS) {
+      return;
+    }
+    if (ringLog != null) {
+      openRing();
+    }
+    if (ring != null) {
+      ring.adopt(key);
+    }
+  }
+
+  private void openRing() {
+    try {
+      ring = new RingSockets(new IoUring(errorNote), epoll, descriptor -> keys[descriptor]);
+      ringLog.accept("Using io_uring for busy connections.");
+    } catch (IOException e) {
+      ringLog.accept("Using epoll alone, since io_uring is not available: " + e.getMessage());
+    }
+    ringLog = null;
+  }
+
+  RingSockets ring() {
+    return ring;
+  }
+
+  @Override
+  public int queueWrite(SocketChannel channel, ByteBuffer buffer, int offset, int length)
+      throws IOException {
+    if (ring == null || !ring.isInUse() || !channel.isOpen()) {
+      return -1;
+    }
+    return ring.queueSend(((EpollSocket) channel).descriptor(), address(buffer) + offset, length);
+  }
+
+  @Override
+  public void submitWrites() throws IOException {
+    if (ring != null) {
+      ring.submitSends();
+    }
+  }
+
+  @Override
+  public int written(int ticket) throws IOException {
+    int result = ring.sendResult(ticket);
+    return result == SystemCalls.WOULD_BLOCK ? 0 : SystemCalls.check(result);
+  }
+
+  @Override
+  public void closeRing() throws IOException {
+    RingSockets closing = ring;
+    ring = null;
+    if (closing != null) {
+      closing.close();
+    }
+  }
+
   // ---- keys
 
   @Override
@@ -202,7 +290,7 @@ final class EpollSelector extends AbstractSelector {
   /**
    * The channel of {@code key} is closed: its descriptor goes as soon as nobody can be using it.
    */
-  void close(EpollKey key) {
+  void close(EpollKey key) throws IOException {
     if (owner == null || isOwner()) {
       closeNow(key);
     } else {
@@ -211,13 +299,16 @@ final class EpollSelector extends AbstractSelector {
     }
   }
 
-  private void closeAll() {
+  private void closeAll() throws IOException {
     while (!toClose.isEmpty()) {
       closeNow(toClose.remove());
     }
   }
 
-  private void closeNow(EpollKey key) {
+  private void closeNow(EpollKey key) throws IOException {
+    if (ring != null && key.receiver() != null) {
+      ring.release(key.receiver());
+    }
     forget(key);
     Descriptors.close(key.descriptor());
   }

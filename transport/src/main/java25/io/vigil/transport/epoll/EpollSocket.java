@@ -17,11 +17,15 @@ import java.util.Set;
  * any other. Direct buffers are the quick ones.
  */
 final class EpollSocket extends SocketChannel implements EpollChannel {
+  /** Moving to io_uring and back costs system calls, which short-lived connections are spared. */
+  private static final int SHORT_READS_FOR_RING = 32;
+
   private final int descriptor;
   private final int family;
   private boolean connected;
   private boolean connecting;
   private EpollKey key;
+  private int shortReads;
 
   EpollSocket(SelectorProvider provider, int descriptor, int family, boolean connected) {
     super(provider);
@@ -44,7 +48,22 @@ final class EpollSocket extends SocketChannel implements EpollChannel {
 
   @Override
   public int read(ByteBuffer buffer) throws IOException {
+    if (key != null && key.receiver() != null) {
+      int buffered = key.selector().ring().read(key.receiver(), buffer);
+      if (key.receiver() != null) {
+        return buffered;
+      }
+      shortReads = 0;
+    }
     int count = (int) transfer(SystemCalls.READ, buffer);
+    if (count >= IoUring.BUFFER_BYTES || !buffer.hasRemaining()) {
+      shortReads = 0;
+    } else if (count > 0
+        && ++shortReads >= SHORT_READS_FOR_RING
+        && key != null
+        && key.selector().isOwner()) {
+      key.selector().offerToRing(key);
+    }
     return count == 0 && buffer.hasRemaining() ? -1 : Math.max(count, 0);
   }
 
@@ -198,7 +217,7 @@ final class EpollSocket extends SocketChannel implements EpollChannel {
   }
 
   @Override
-  protected void implCloseSelectableChannel() {
+  protected void implCloseSelectableChannel() throws IOException {
     if (key == null) {
       Descriptors.close(descriptor);
     } else {

@@ -23,6 +23,8 @@ final class SystemCalls {
   static final long READ = number(0, 63);
   static final long WRITE = number(1, 64);
   static final long CLOSE = number(3, 57);
+  static final long MMAP = number(9, 222);
+  static final long MUNMAP = number(11, 215);
   static final long SHUTDOWN = number(48, 210);
   static final long SOCKET = number(41, 198);
   static final long CONNECT = number(42, 203);
@@ -43,9 +45,12 @@ final class SystemCalls {
   // Errors that are answers.
   static final int INTERRUPTED = -4;
   static final int WOULD_BLOCK = -11;
+  static final int TIMER_EXPIRED = -62;
   static final int NO_SUCH_FAMILY = -97;
   static final int ABORTED = -103;
+  static final int NO_BUFFERS = -105;
   static final int IN_PROGRESS = -115;
+  static final int CANCELLED = -125;
 
   /** Bytes of an {@code epoll_event}, and where in it the data are: on x86-64 it is packed. */
   static final int EVENT_BYTES = X86 ? 12 : 16;
