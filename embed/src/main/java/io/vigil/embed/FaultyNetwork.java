@@ -3,12 +3,18 @@ package io.vigil.embed;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
 import io.vigil.core.env.Env;
+import io.vigil.core.env.IoCounters;
 import io.vigil.core.env.Network;
 import io.vigil.core.env.TlsOptions;
 import java.io.IOException;
 
 /** One node's network, with {@link Faults} applied to its connections to other nodes. */
 record FaultyNetwork(Env real, Faults faults, int node) implements Network {
+  @Override
+  public IoCounters ioCounters() {
+    return real.network().ioCounters();
+  }
+
   @Override
   public Listener listen(ListenAddress address, Acceptor acceptor) throws IOException {
     Faults.Endpoint endpoint = faults.register(address.port(), node);

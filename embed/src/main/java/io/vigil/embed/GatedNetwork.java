@@ -2,6 +2,7 @@ package io.vigil.embed;
 
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
+import io.vigil.core.env.IoCounters;
 import io.vigil.core.env.Network;
 import io.vigil.core.env.TlsOptions;
 import java.io.IOException;
@@ -19,6 +20,11 @@ record GatedNetwork(Network network, Runnable after) implements Network {
           gate.run();
           after.run();
         });
+  }
+
+  @Override
+  public IoCounters ioCounters() {
+    return network.ioCounters();
   }
 
   @Override

@@ -119,6 +119,9 @@ final class ServerProcess {
     Transport transport =
         new Transport(
             host, log, settings.ioThreads.getInt(), failure -> Failure.stop(log, failure));
+    if (!"no".equals(System.getenv("VIGIL_IO_URING"))) {
+      transport.allowIoUring();
+    }
     Env env = transport.env();
     if (!DescriptorLimit.adjust(log, settings, host.openFilesLimit())) {
       return 1;

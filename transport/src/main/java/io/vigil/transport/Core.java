@@ -1,5 +1,6 @@
 package io.vigil.transport;
 
+import io.vigil.core.env.IoCounters;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -28,9 +29,15 @@ import java.util.concurrent.locks.ReentrantLock;
  * @param <T> what is marked: a connection
  */
 final class Core<T> {
+  /** A burst is much shorter than parking and waking a thread. */
+  private static final int SPINS = 200;
+
   private final ReentrantLock lock;
-  private final List<Side<T>> toWake = new ArrayList<>();
   private Side<T> inside;
+  private long enteredNanos;
+
+  final int loops;
+  final IoCounters counters = new IoCounters();
 
   /** Created in advance, because the failure may be a full heap. */
   private final RuntimeException abandonedError =
@@ -39,6 +46,7 @@ final class Core<T> {
   private boolean abandoned;
 
   Core(int loops) {
+    this.loops = loops;
     lock = loops > 1 ? new ReentrantLock() : null;
   }
 
@@ -53,12 +61,11 @@ final class Core<T> {
     /** So many of the marked are urgent; they stand first. */
     private int urgentCount;
 
-    /** Set inside: this loop is to be woken when the present burst ends. */
-    private boolean wakeNoted;
+    /** The loops that this one wakes once it has released the lock. */
+    private final List<Side<T>> toWake = new ArrayList<>();
 
     /**
-     * @param wakeUp ends the loop's wait, or the next one if it does not wait; called inside by any
-     *     loop
+     * @param wakeUp ends the loop's wait, or the next one if it does not wait; called by any loop
      */
     Side(Core<T> core, Runnable wakeUp) {
       this.core = core;
@@ -99,11 +106,15 @@ final class Core<T> {
 
   void enter(Side<T> side) {
     if (lock != null) {
+      for (int i = 0; i < SPINS && lock.isLocked(); i++) {
+        Thread.onSpinWait();
+      }
       lock.lock();
       if (abandoned) {
         throw abandonedError;
       }
       inside = side;
+      enteredNanos = System.nanoTime();
     }
   }
 
@@ -127,21 +138,24 @@ final class Core<T> {
     if (lock == null) {
       return;
     }
+    List<Side<T>> toWake = inside.toWake;
     inside = null;
-    for (int i = 0; i < toWake.size(); i++) {
-      Side<T> side = toWake.get(i);
-      side.wakeNoted = false;
-      side.wakeUp.run();
-    }
-    toWake.clear();
+    counters.lockedNanos += System.nanoTime() - enteredNanos;
     lock.unlock();
+    while (!toWake.isEmpty()) {
+      toWake.removeLast().wakeUp.run();
+    }
+  }
+
+  boolean isShared() {
+    return lock != null;
   }
 
   /** Inside: the loop of {@code side} has something to do after this burst. */
   void noteWork(Side<T> side) {
-    if (lock != null && side != inside && !side.wakeNoted) {
-      side.wakeNoted = true;
-      toWake.add(side);
+    // Nobody is inside before the loops start, and each then looks for work before it waits.
+    if (inside != null && side != inside && !inside.toWake.contains(side)) {
+      inside.toWake.add(side);
     }
   }
 }

@@ -2,7 +2,10 @@ package io.vigil.transport;
 
 import io.vigil.core.base.BlockPool;
 import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.env.IoCounters;
 import io.vigil.core.env.Offload;
+import io.vigil.core.resp.RequestIndex;
+import io.vigil.transport.epoll.RingSelector;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -23,21 +26,27 @@ import java.util.function.Consumer;
  *   wait (until a socket, a timer or a wake-up)
  *     each readable socket: read into the shared buffer, execute the whole burst in the core
  *   completions, then timers that are due          (loop 0 only)
- *   each connection with output: copy under the core's door into the stage, write outside it;
+ *   each connection with output: list it under the core's lock, copy and write it outside;
  *     the core's gate first, so that what is said is already in the append-only file
  * </pre>
  *
  * <p>A turn allocates nothing: the read buffer, the heap array the core sees and the stage live as
  * long as the loop. NIO is only ever handed the two direct buffers, since it copies a heap buffer
- * into a hidden direct one of the same size. A connection writes at most one stage (64 KiB) per
- * turn, so that one client that reads gigabytes does not hold up the others.
+ * into a hidden direct one of the same size. A connection writes at most one stage per turn, so
+ * that one client that reads gigabytes does not hold up the others.
  */
 final class EventLoop implements Runnable {
   static final int BUFFER_BYTES = 64 * 1024;
 
+  /** Where the heap allows, so that most large values pass in one read or write. */
+  static final int LARGE_BUFFER_BYTES = 256 * 1024;
+
+  /** A reply of this size is written at once, while it is still in the processor's cache. */
+  private static final int LARGE_REPLY_BYTES = 32 * 1024;
+
   /**
-   * Reads in a row of one connection in the middle of a long value: up to a mebibyte. A short read
-   * does not end them, since the kernel hands over what the sender still holds as room is made.
+   * Reads in a row of one connection in the middle of a long value. A short read does not end them,
+   * since the kernel hands over what the sender still holds as room is made.
    */
   private static final int MOST_READS = 16;
 
@@ -65,16 +74,23 @@ final class EventLoop implements Runnable {
 
   private final TimerHeap timers;
   private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-  private final ByteBuffer readBuffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
-  private final byte[] input = new byte[BUFFER_BYTES];
+  private final ByteBuffer readBuffer;
+  private final byte[] input;
 
   /** Scratch of encrypted connections: records as they are on the wire. */
   final ByteBuffer encrypted = ByteBuffer.allocateDirect(TlsStream.BUFFER_BYTES);
 
-  private final ByteBuffer stage = ByteBuffer.allocateDirect(BUFFER_BYTES);
+  private final RequestIndex requests = new RequestIndex();
+
+  /** Null with the JDK's selector. */
+  final RingSelector ring;
+
+  private boolean hasLargeReply;
 
   /** Blocks of the output of this loop's connections; touched inside the core only. */
   final BlockPool blocks = new BlockPool(POOLED_BLOCKS);
+
+  private final OutputStage stage;
 
   /** The output of connections to which nothing was ever written. */
   final OutputBuffer unwritten = new OutputBuffer(blocks);
@@ -100,8 +116,13 @@ final class EventLoop implements Runnable {
     this.core = core;
     this.side = new Core.Side<>(core, this::wakeUp);
     this.timers = timers;
+    boolean roomy = Runtime.getRuntime().maxMemory() / core.loops > 1024L * LARGE_BUFFER_BYTES;
+    input = new byte[roomy ? LARGE_BUFFER_BYTES : BUFFER_BYTES];
+    readBuffer = ByteBuffer.allocateDirect(input.length);
+    stage = new OutputStage(blocks, input.length);
     try {
       selector = sockets.openSelector();
+      ring = selector instanceof RingSelector able ? able : null;
     } catch (IOException e) {
       throw new UncheckedIOException("cannot open a selector: " + e.getMessage(), e);
     }
@@ -132,6 +153,9 @@ final class EventLoop implements Runnable {
     try {
       while (!stopped) {
         turn();
+      }
+      if (ring != null) {
+        ring.closeRing();
       }
     } catch (IOException e) {
       throw new UncheckedIOException("the event loop cannot wait: " + e.getMessage(), e);
@@ -170,14 +194,14 @@ final class EventLoop implements Runnable {
     }
   }
 
-  private void serveReady() {
+  private void serveReady() throws IOException {
     int count = readyCount;
     readyCount = 0;
     for (int i = 0; i < count; i++) {
       SelectionKey key = ready[i];
       ready[i] = null;
       ((Ready) key.attachment()).ready(key);
-      if ((i + 1) % SERVED_AT_A_TIME == 0 && side.hasMarked()) {
+      if ((hasLargeReply || (i + 1) % SERVED_AT_A_TIME == 0) && side.hasMarked()) {
         writeOutputs();
       }
     }
@@ -280,6 +304,7 @@ final class EventLoop implements Runnable {
     }
     if (count > 0) {
       readBuffer.get(0, input, 0, count);
+      requests.scan(input, 0, count);
     }
     boolean goesOn = false;
     enterCore();
@@ -295,12 +320,18 @@ final class EventLoop implements Runnable {
       return false;
     }
     if (count > 0) {
-      goesOn = connection.deliver(input, count);
+      goesOn = connection.deliver(input, count, requests);
+      hasLargeReply |= connection.writableBytes() >= LARGE_REPLY_BYTES;
+      core.counters.reads += core.isShared() ? 1 : 0;
     } else {
       connection.ended(failure == null ? StreamConnection.CLOSED_BY_PEER : failure);
     }
     exitCore();
     return goesOn;
+  }
+
+  IoCounters counters() {
+    return core.counters;
   }
 
   void enterCore() {
@@ -325,7 +356,8 @@ final class EventLoop implements Runnable {
     }
   }
 
-  private void writeOutputs() {
+  private void writeOutputs() throws IOException {
+    hasLargeReply = false;
     if (stopped) {
       return;
     }
@@ -339,15 +371,21 @@ final class EventLoop implements Runnable {
         gate.run(); // Others may have been inside since.
       }
       int first = next;
-      stage.clear();
+      stage.begin();
       while (next < count && taken.get(next).stage(stage)) {
         next++;
       }
       exitCore();
+      stage.copy();
       for (int i = first; i < next; i++) {
-        taken.get(i).writeStaged(stage);
+        taken.get(i).writeStaged(stage.buffer);
+      }
+      if (ring != null) {
+        ring.submitWrites();
       }
       enterCore();
+      stage.end();
+      core.counters.writes += core.isShared() ? next - first : 0;
       for (int i = first; i < next; i++) {
         taken.get(i).settle();
       }

@@ -4,6 +4,7 @@ import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
 import io.vigil.core.env.Dns;
 import io.vigil.core.env.Host;
+import io.vigil.core.env.IoCounters;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Network;
 import io.vigil.core.env.Timers;
@@ -69,6 +70,11 @@ final class SocketNetwork implements Network {
     EventLoop chosen = loops[nextLoop];
     nextLoop = (nextLoop + 1) % loops.length;
     return chosen;
+  }
+
+  @Override
+  public IoCounters ioCounters() {
+    return loops[0].counters();
   }
 
   @Override

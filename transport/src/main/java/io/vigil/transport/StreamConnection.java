@@ -4,6 +4,7 @@ import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
 import io.vigil.core.env.Dns;
+import io.vigil.core.resp.RequestIndex;
 import io.vigil.transport.epoll.EpollProvider;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -37,6 +38,9 @@ import jdk.net.ExtendedSocketOptions;
 final class StreamConnection implements Connection, EventLoop.Ready {
   /** Reason given when the peer ended the stream. */
   static final String CLOSED_BY_PEER = "Client closed connection";
+
+  /** Encrypted bytes that the kernel does not take are kept in memory. */
+  private static final int TLS_WRITE_BYTES = 64 * 1024;
 
   private enum State {
     CONNECTING,
@@ -89,6 +93,7 @@ final class StreamConnection implements Connection, EventLoop.Ready {
   private int stagedBytes;
   private int writtenBytes;
   private String writeFailure;
+  private int writeTicket = -1;
 
   /** A connection that is still being made; {@link #attach} follows. */
   StreamConnection(EventLoop loop, String remoteAddress, ConnectionEvents events) {
@@ -328,9 +333,9 @@ final class StreamConnection implements Connection, EventLoop.Ready {
   }
 
   /** Inside the core: bytes that the loop has read. True when it should read on. */
-  boolean deliver(byte[] buffer, int length) {
+  boolean deliver(byte[] buffer, int length, RequestIndex requests) {
     if (state == State.OPEN) {
-      events.received(buffer, 0, length);
+      events.received(buffer, 0, length, requests);
     }
     return state == State.OPEN && !readingPaused && events.expectsMore();
   }
@@ -352,6 +357,11 @@ final class StreamConnection implements Connection, EventLoop.Ready {
     events.closed(reason);
   }
 
+  /** Inside the core: what the next write could send. */
+  long writableBytes() {
+    return writeBlocked ? 0 : output.sendableBytes();
+  }
+
   private void closeChannel() {
     if (channel == null) {
       return;
@@ -365,11 +375,11 @@ final class StreamConnection implements Connection, EventLoop.Ready {
   }
 
   /**
-   * Inside the core: copies pending output behind what is in {@code buffer}; false when there is
-   * not enough room left and the connection must wait for the next stage. One that is to close does
-   * so here, before others are written to: who is told that it is gone must find it gone.
+   * Inside the core: adds pending output to {@code stage}; false when there is not enough room left
+   * and the connection must wait for the next stage. One that is to close does so here, before
+   * others are written to: who is told that it is gone must find it gone.
    */
-  boolean stage(ByteBuffer buffer) {
+  boolean stage(OutputStage stage) {
     stagedBytes = 0;
     writtenBytes = 0;
     if (state == State.CLOSING) {
@@ -381,12 +391,13 @@ final class StreamConnection implements Connection, EventLoop.Ready {
     if (pending == 0 || writeBlocked || !ready || tls != null && !tls.isEstablished()) {
       return true;
     }
-    if (buffer.position() > 0 && buffer.remaining() < Math.min(pending, OutputBuffer.BLOCK_BYTES)) {
+    int wanted = (int) Math.min(pending, tls == null ? stage.buffer.capacity() : TLS_WRITE_BYTES);
+    if (stage.remaining() < wanted) {
       return false;
     }
-    stagedFrom = buffer.position();
-    output.copyTo(buffer);
-    stagedBytes = buffer.position() - stagedFrom;
+    stagedFrom = stage.size();
+    output.listSendable(wanted, stage);
+    stagedBytes = stage.size() - stagedFrom;
     return true;
   }
 
@@ -399,6 +410,13 @@ final class StreamConnection implements Connection, EventLoop.Ready {
       stagedFrom = 0;
     }
     try {
+      // A batch is written last, so what must go first stays out of it.
+      if (tls == null && !urgent && loop.ring != null) {
+        writeTicket = loop.ring.queueWrite(channel, buffer, stagedFrom, stagedBytes);
+        if (writeTicket >= 0) {
+          return;
+        }
+      }
       buffer.limit(stagedFrom + stagedBytes).position(stagedFrom);
       writtenBytes =
           tls == null ? channel.write(buffer) : tls.write(channel, loop.encrypted, buffer);
@@ -410,6 +428,9 @@ final class StreamConnection implements Connection, EventLoop.Ready {
   /** Inside the core: takes account of what was written, and of a close that was asked for. */
   void settle() {
     dirty = false;
+    if (writeTicket >= 0) {
+      collectWrite();
+    }
     if (state == State.CLOSED) {
       return;
     }
@@ -439,6 +460,15 @@ final class StreamConnection implements Connection, EventLoop.Ready {
       owesDrained = false;
       events.drained();
     }
+  }
+
+  private void collectWrite() {
+    try {
+      writtenBytes = loop.ring.written(writeTicket);
+    } catch (IOException e) {
+      writeFailure = SystemErrors.reason(e);
+    }
+    writeTicket = -1;
   }
 
   private int interest() {

@@ -82,6 +82,15 @@ public final class Transport {
     timers.schedule(RELEASE_EVERY_MS, () -> releaseBlocks(timers));
   }
 
+  /** Lets busy loops use io_uring where the system has it. Call before {@link #run}. */
+  public void allowIoUring() {
+    for (EventLoop loop : loops) {
+      if (loop.ring != null) {
+        loop.ring.allowRing(line -> execute(() -> env.log().notice(line)));
+      }
+    }
+  }
+
   /** The world, for the node. */
   public Env env() {
     return env;

@@ -2,10 +2,11 @@ package io.vigil.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.base.BlockPool;
+import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.ConnectionEvents;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.channels.spi.SelectorProvider;
@@ -23,6 +24,22 @@ class StreamConnectionTest {
       };
 
   @Test
+  void aStagedBlockIsNotRefilledForAnotherClient() {
+    BlockPool pool = new BlockPool();
+    OutputStage stage = new OutputStage(pool, 16);
+    OutputBuffer dropped = new OutputBuffer(pool);
+    dropped.write((byte) 1);
+    stage.begin();
+    dropped.listSendable(16, stage);
+
+    dropped.discard();
+    new OutputBuffer(pool).write((byte) 2);
+    stage.copy();
+
+    assertThat(stage.buffer.get(0)).isEqualTo((byte) 1);
+  }
+
+  @Test
   void itsOutputMayOverflowWhileItIsWritten() throws Exception {
     EventLoop loop = new EventLoop(new Core<>(1), null, SelectorProvider.provider());
     InetAddress self = InetAddress.getLoopbackAddress();
@@ -36,9 +53,10 @@ class StreamConnectionTest {
       connection.start(NOBODY);
       connection.output().bound(() -> 1 << 20);
       connection.output().write(new byte[1 << 20]);
-      ByteBuffer stage = ByteBuffer.allocateDirect(EventLoop.BUFFER_BYTES);
+      OutputStage stage = new OutputStage(loop.blocks, EventLoop.BUFFER_BYTES);
       connection.stage(stage);
-      connection.writeStaged(stage);
+      stage.copy();
+      connection.writeStaged(stage.buffer);
       connection.output().write(new byte[1 << 20]);
       assertThat(connection.output().isOverflown()).isTrue();
       connection.close("too much");

@@ -24,6 +24,7 @@ public final class BlockPool {
   private SoftReference<ArrayDeque<byte[]>> freeLarge = new SoftReference<>(null);
   private int count;
   private boolean largeWasAskedFor;
+  private boolean pinned;
 
   public BlockPool() {
     this(DEFAULT_BLOCKS);
@@ -64,8 +65,16 @@ public final class BlockPool {
     largeWasAskedFor = false;
   }
 
+  /** While pinned, blocks that come back are not reused: another thread may be reading them. */
+  public void pin(boolean value) {
+    pinned = value;
+  }
+
   /** Takes back a block of either size. */
   void give(byte[] block) {
+    if (pinned) {
+      return;
+    }
     if (block.length == LARGE_BLOCK_BYTES) {
       giveLarge(block);
     } else if (count < free.length) {

@@ -1,7 +1,6 @@
 package io.vigil.core.base;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 
 /**
  * Bytes on their way out of one connection: a queue of slices. Small writes are packed into blocks
@@ -487,15 +486,21 @@ public final class OutputBuffer {
     return done;
   }
 
-  /** Copies sendable bytes, from the first on, until {@code target} is full; consumes nothing. */
-  public void copyTo(ByteBuffer target) {
-    int left = (int) Math.min(target.remaining(), sendableBytes());
+  /** Takes slices by reference; returns false when it wants no more. */
+  @FunctionalInterface
+  public interface SliceSink {
+    boolean accept(byte[] array, int offset, int length);
+  }
+
+  /** Lists up to {@code maxBytes} sendable bytes, from the first on; consumes nothing. */
+  public void listSendable(int maxBytes, SliceSink sink) {
+    int left = (int) Math.min(maxBytes, sendableBytes());
     for (Slice slice = head; slice != null && left > 0; slice = slice.next) {
       int part = Math.min(left, slice.limit - slice.position);
-      if (part > 0) {
-        target.put(slice.array, slice.position, part);
-        left -= part;
+      if (part > 0 && !sink.accept(slice.array, slice.position, part)) {
+        return;
       }
+      left -= part;
     }
   }
 

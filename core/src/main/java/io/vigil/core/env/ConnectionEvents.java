@@ -1,5 +1,7 @@
 package io.vigil.core.env;
 
+import io.vigil.core.resp.RequestIndex;
+
 /** What happens on a connection. All calls come in the core; none after {@link #closed}. */
 public interface ConnectionEvents {
   /** An outgoing connection is up. Not called for accepted ones. */
@@ -11,6 +13,11 @@ public interface ConnectionEvents {
   /** Bytes arrived: {@code buffer[offset, offset+length)}, valid only during the call. */
   void received(byte[] buffer, int offset, int length);
 
+  /** The same from an I/O thread, which has scanned the bytes for requests. */
+  default void received(byte[] buffer, int offset, int length, RequestIndex index) {
+    received(buffer, offset, length);
+  }
+
   /**
    * True in the middle of something long, of which more should be read, if it is there, before
    * others have their turn. Asked after {@link #received}.
@@ -21,7 +28,7 @@ public interface ConnectionEvents {
 
   /** The most bytes to read at once; TLS may exceed it. The only call made outside the core. */
   default int readLimit() {
-    return Integer.MAX_VALUE;
+    return 64 * 1024;
   }
 
   /** Everything that was in the output has been handed to the kernel. */

@@ -34,6 +34,10 @@ public interface Network {
    */
   void beforeOutput(Runnable gate);
 
+  default IoCounters ioCounters() {
+    return new IoCounters();
+  }
+
   /** Changes the group that owns a Unix socket; {@code group} is a name or a number. */
   default void setSocketGroup(String path, String group) throws IOException {
     throw new IOException("Unix sockets are not available");

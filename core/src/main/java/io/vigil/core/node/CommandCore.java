@@ -7,7 +7,7 @@ import io.vigil.core.command.data.LongCommands;
 import io.vigil.core.keyspace.ExpiryMode;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.replication.ReplyGate;
-import io.vigil.core.resp.RequestParser;
+import io.vigil.core.resp.RequestIndex;
 import io.vigil.core.resp.UpcomingKeys;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.ClientPause;
@@ -217,8 +217,9 @@ final class CommandCore implements CommandRunner, LongCommands.Surroundings {
   }
 
   @Override
-  public void prepare(Session session, RequestParser parser) {
-    if (parser.upcoming(upcoming) > 1) {
+  public void prepare(Session session, RequestIndex requests) {
+    requests.upcoming(upcoming);
+    if (upcoming.count() > 1) {
       fetched += keyspace.database(session.database()).prefetch(upcoming);
     }
     upcoming.clear();

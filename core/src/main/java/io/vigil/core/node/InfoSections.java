@@ -39,7 +39,7 @@ final class InfoSections {
     this.settings = observed.settings;
     this.env = node.services().env();
     this.sessions = node.sessions();
-    this.stats = new StatsSection(node, observed);
+    this.stats = new StatsSection(node, observed, env.network().ioCounters());
     this.process = new ProcessSections(node.services(), observed);
   }
 

@@ -2,6 +2,7 @@ package io.vigil.core.node;
 
 import io.vigil.core.acl.AclLog;
 import io.vigil.core.base.Numbers;
+import io.vigil.core.env.IoCounters;
 import io.vigil.core.keyspace.KeyspaceStats;
 import io.vigil.core.observe.InfoText;
 import io.vigil.core.observe.Observations;
@@ -16,8 +17,11 @@ import io.vigil.core.tracking.Tracking;
 final class StatsSection {
   private final Node node;
   private final Observations observed;
+  private final IoCounters io;
 
-  StatsSection(Node node, Observations observed) {
+  StatsSection(Node node, Observations observed, IoCounters io) {
+    this.io = io;
+    observed.onReset(io::reset);
     this.node = node;
     this.observed = observed;
     observed.onReset(() -> node.scripting().resetStats());
@@ -55,8 +59,9 @@ final class StatsSection {
     out.field("dump_payload_sanitizations", 0);
     out.field("total_reads_processed", clients.reads);
     out.field("total_writes_processed", clients.writes);
-    out.field("io_threaded_reads_processed", 0);
-    out.field("io_threaded_writes_processed", 0);
+    out.field("io_threaded_reads_processed", io.reads);
+    out.field("io_threaded_writes_processed", io.writes);
+    out.field("vigil_io_threads_locked_usec", io.lockedNanos / 1000);
     out.field("reply_buffer_shrinks", 0);
     out.field("reply_buffer_expands", 0);
     out.field("client_query_buffer_limit_disconnections", clients.queryLimitDisconnections);

@@ -4,6 +4,7 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.resp.RequestIndex;
 import io.vigil.core.resp.RequestParser;
 import io.vigil.core.session.Session;
 
@@ -30,6 +31,7 @@ final class StreamApplier {
   private final Session session;
   private final RequestParser parser;
   private final Arguments arguments = new Arguments();
+  private final RequestIndex index = new RequestIndex();
   private final OutputBuffer transaction = new OutputBuffer();
 
   /** So much has been kept that nothing more is read. */
@@ -49,11 +51,12 @@ final class StreamApplier {
       return;
     }
     side.runner.beginBurst();
-    RequestParser.Outcome outcome = parser.next(arguments);
+    RequestParser.Outcome outcome = parser.next(arguments, index);
     while (outcome == RequestParser.Outcome.COMMAND) {
       side.runner.run(session, arguments);
       if (session.hasFailed()) {
         arguments.clear();
+        index.clear();
         side.streamFailed(session.failure());
         return;
       }
@@ -66,9 +69,13 @@ final class StreamApplier {
       if (session.isClosing()) {
         break;
       }
-      outcome = parser.next(arguments);
+      if (index.startsPipeline()) {
+        side.runner.prepare(session, index);
+      }
+      outcome = parser.next(arguments, index);
     }
     arguments.clear();
+    index.clear();
     side.runner.endBurst(session);
     if (outcome == RequestParser.Outcome.ERROR) {
       side.streamFailed("Protocol error (" + parser.error() + ")");

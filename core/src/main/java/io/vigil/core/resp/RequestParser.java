@@ -319,16 +319,28 @@ public final class RequestParser {
     return Outcome.NEED_MORE;
   }
 
+  /** The same, faster for ordinary requests. Clear {@code index} before the bytes change. */
+  public Outcome next(Arguments into, RequestIndex index) {
+    boolean atStart = position < end && !inMultibulk && !unauthenticated && error == null;
+    int length = atStart ? index.lengthAt(buffer, position, end) : 0;
+    if (length == 0 || length > maxBulkBytes || length > maxCommandBytes) {
+      return next(into);
+    }
+    into.clear();
+    index.take(into);
+    commandStart = fromPrimary ? rawStart : position;
+    position += length;
+    commandEnd = position;
+    rawStart = position;
+    scanned = 0;
+    return Outcome.COMMAND;
+  }
+
   /** Takes the last command back, once: {@link #next} reads it anew. Only before the next feed. */
   public void stepBack() {
     rawStart = commandStart;
     position = commandStart;
     scanned = 0;
-  }
-
-  /** Finds the keys of commands that wait in the buffer; returns how many there are. */
-  public int upcoming(UpcomingKeys keys) {
-    return inMultibulk ? 0 : keys.scan(buffer, position, end);
   }
 
   // ---- inline
@@ -606,6 +618,11 @@ public final class RequestParser {
   /** As {@link #burstBytes}, but of a long bulk that is half read only what there is of it. */
   public int queryBytes() {
     return inLongBulk() ? end - position : burstBytes();
+  }
+
+  /** True in a long bulk whose request will fit in one of the {@link SpareArrays}. */
+  public boolean inMediumBulk() {
+    return inLongBulk() && !skipping && nextCapacity() <= SpareArrays.ARRAY_BYTES;
   }
 
   /** True in the middle of a bulk that takes more than one read. */

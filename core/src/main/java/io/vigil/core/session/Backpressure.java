@@ -30,7 +30,7 @@ public final class Backpressure {
   private static final int IDLE_BYTES = 2048;
 
   private static final int MIN_READ_BYTES = 1024;
-  private static final int MAX_READ_BYTES = 64 * 1024;
+  private static final int MAX_READ_BYTES = 256 * 1024;
 
   /** Each read may leave this fraction of the slack behind as a half-read request. */
   private static final int READS_PER_SLACK = 128;
@@ -218,7 +218,10 @@ public final class Backpressure {
     if (leader == null) {
       return waiting.values().stream()
           .noneMatch(
-              other -> !other.forInput && other.session.parser().heldBytes() > 2 * MAX_READ_BYTES);
+              other ->
+                  !other.forInput
+                      && other.session.parser().heldBytes()
+                          > 2 * RequestMemory.RESERVED_FROM_BYTES);
     }
     long ledMs = nowMs - leaderSinceMs;
     if (waiting.containsKey(leader) || ledMs < leaderTermMs()) {

@@ -1,7 +1,7 @@
 package io.vigil.core.session;
 
 import io.vigil.core.base.Arguments;
-import io.vigil.core.resp.RequestParser;
+import io.vigil.core.resp.RequestIndex;
 
 /** What the node gives its sessions to call. */
 public interface CommandRunner {
@@ -14,7 +14,7 @@ public interface CommandRunner {
   void run(Session session, Arguments arguments);
 
   /** More commands have arrived and follow: what their keys touch may be fetched ahead. */
-  default void prepare(Session session, RequestParser parser) {}
+  default void prepare(Session session, RequestIndex requests) {}
 
   /** The commands of {@code session} have been run for now; their answers are about to go out. */
   void endBurst(Session session);

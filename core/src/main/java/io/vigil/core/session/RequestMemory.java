@@ -37,6 +37,11 @@ public final class RequestMemory {
 
   private volatile int reservedReadBytes;
 
+  /**
+   * A client of large values gets larger reads, so that a whole request needs no buffer of its own.
+   */
+  private volatile boolean sendsLargeValues;
+
   RequestMemory(Session session, Sessions sessions, Connection connection) {
     this.session = session;
     this.sessions = sessions;
@@ -45,11 +50,16 @@ public final class RequestMemory {
 
   int readLimit() {
     int reserved = reservedReadBytes;
-    return reserved > 0 ? reserved : sessions.backpressure().readBytes();
+    int most = sendsLargeValues ? Integer.MAX_VALUE : RESERVED_FROM_BYTES;
+    return reserved > 0 ? reserved : Math.min(most, sessions.backpressure().readBytes());
   }
 
   /** Makes room for the rest of a long request before it is read, or stops reading. */
   void reserveInput() {
+    boolean large = session.parser().commandLength() >= RESERVED_FROM_BYTES / 2;
+    if (large != sendsLargeValues) {
+      sendsLargeValues = large;
+    }
     int pending = session.parser().pendingBytes();
     boolean isLong =
         pending >= RESERVED_FROM_BYTES

@@ -8,6 +8,7 @@ import io.vigil.core.env.ConnectionEvents;
 import io.vigil.core.env.Timers;
 import io.vigil.core.resp.ProtocolError;
 import io.vigil.core.resp.ReplyWriter;
+import io.vigil.core.resp.RequestIndex;
 import io.vigil.core.resp.RequestParser;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandFlag;
@@ -123,6 +124,11 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
 
   @Override
   public void received(byte[] buffer, int offset, int length) {
+    received(buffer, offset, length, sessions.requestIndex());
+  }
+
+  @Override
+  public void received(byte[] buffer, int offset, int length, RequestIndex index) {
     if (closing || closeAfterReply) {
       return;
     }
@@ -138,7 +144,7 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
       return;
     }
     inputRoom.used(parser.pendingBytes(), lastInteractionMs);
-    runBurst();
+    runBurst(index);
     retainInput();
     if (parser.pendingBytes() > sessions.limits().queryBufferBytes && !isPrimary() && !closing) {
       sessions.queryBufferExceeded(this, parser.pendingCopy());
@@ -209,7 +215,7 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
   }
 
   /** Runs what has been read, as far as the client may go on now. */
-  private void runBurst() {
+  private void runBurst(RequestIndex index) {
     if (blocked != null || closing || throttled || memory.awaitsInput()) {
       return;
     }
@@ -235,7 +241,7 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
         }
         break;
       }
-      RequestParser.Outcome outcome = parser.next(arguments);
+      RequestParser.Outcome outcome = parser.next(arguments, index);
       if (outcome == RequestParser.Outcome.COMMAND) {
         commands++;
         boolean startsOver = afterInput;
@@ -245,8 +251,8 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
         } else if (afterInput) {
           break;
         }
-        if (commands == 1 && parser.pendingBytes() > 0) {
-          runner.prepare(this, parser);
+        if (index.startsPipeline()) {
+          runner.prepare(this, index);
         }
       } else if (outcome == RequestParser.Outcome.TOO_LARGE) {
         refuseTooLarge();
@@ -258,6 +264,7 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
       }
     }
     arguments.clear();
+    index.clear();
     runner.endBurst(this);
     flush();
   }
@@ -363,7 +370,7 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
 
   void continueNow() {
     continueScheduled = false;
-    runBurst();
+    runBurst(sessions.requestIndex());
     retainInput();
     if (!isReadingPaused()) {
       connection.resumeReading();
@@ -372,7 +379,7 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
   }
 
   private void retainInput() {
-    if (continueScheduled
+    if ((continueScheduled || parser.inMediumBulk())
         && sessions.backpressure().readBytes() >= RequestMemory.RESERVED_FROM_BYTES) {
       parser.retainForNextTurn();
     } else {

@@ -11,6 +11,7 @@ import io.vigil.core.env.Log;
 import io.vigil.core.env.Timers;
 import io.vigil.core.resp.ProtocolError;
 import io.vigil.core.resp.ReplyWriter;
+import io.vigil.core.resp.RequestIndex;
 import io.vigil.core.resp.RequestParser;
 import io.vigil.core.resp.SpareArrays;
 import io.vigil.core.spec.Command;
@@ -48,6 +49,7 @@ public final class Sessions {
   private final WaitingLine awaitingData = new WaitingLine();
   private final Exclusive exclusive = new Exclusive();
   private final Arguments arguments = new Arguments();
+  private final RequestIndex requestIndex = new RequestIndex();
   private final SpareArrays spareArrays = new SpareArrays(SPARE_ARRAYS);
   private final RequestParser silentParser = new RequestParser();
   private final InputRoom silentRoom = new InputRoom();
@@ -361,6 +363,10 @@ public final class Sessions {
 
   Arguments arguments() {
     return arguments;
+  }
+
+  RequestIndex requestIndex() {
+    return requestIndex;
   }
 
   ReplyWriter writerTo(Connection connection) {

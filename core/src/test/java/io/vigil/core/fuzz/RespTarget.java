@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.node.TestClient;
 import io.vigil.core.resp.ReplyReader;
+import io.vigil.core.resp.RequestIndex;
 import io.vigil.core.resp.RequestParser;
 import io.vigil.core.resp.UpcomingKeys;
 import java.util.ArrayList;
@@ -51,22 +52,24 @@ final class RespTarget implements FuzzTarget {
     parser.fromPrimary((input[0] & 3) == 2);
     List<String> seen = new ArrayList<>();
     Arguments arguments = new Arguments();
+    RequestIndex index = new RequestIndex();
     UpcomingKeys keys = new UpcomingKeys();
     for (int at = 1; at < input.length; at += readBytes) {
       byte[] read = Arrays.copyOfRange(input, at, Math.min(input.length, at + readBytes));
       parser.feed(read, 0, read.length);
       RequestParser.Outcome outcome;
-      while ((outcome = parser.next(arguments)) == RequestParser.Outcome.COMMAND) {
+      while ((outcome = parser.next(arguments, index)) == RequestParser.Outcome.COMMAND) {
         seen.add("*" + arguments.count());
         for (int i = 0; i < arguments.count(); i++) {
           seen.add(arguments.text(i));
         }
-        parser.upcoming(keys);
+        index.upcoming(keys);
       }
       if (outcome == RequestParser.Outcome.ERROR) {
         seen.add(parser.error().reply());
         break;
       }
+      index.clear();
       parser.retain();
       Arrays.fill(read, (byte) '!'); // The transport reuses its buffer.
     }

@@ -3,6 +3,7 @@ package io.vigil.core.keyspace;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.base.Rng;
+import io.vigil.core.resp.RequestIndex;
 import io.vigil.core.resp.RequestParser;
 import io.vigil.core.resp.UpcomingKeys;
 import java.lang.management.ManagementFactory;
@@ -31,6 +32,7 @@ public final class KeyspaceBenchmark {
   private final byte[] pipeline = new byte[(numbers.length + 1) * COMMAND.length];
   private final RequestParser parser = new RequestParser();
   private final Arguments first = new Arguments();
+  private final RequestIndex requests = new RequestIndex();
   private final UpcomingKeys upcoming = new UpcomingKeys();
   private final int keys;
   private long blackHole;
@@ -123,10 +125,11 @@ public final class KeyspaceBenchmark {
       System.arraycopy(key, 0, pipeline, (i + 1) * COMMAND.length + COMMAND_HEAD, KEY_BYTES);
     }
     parser.feed(pipeline, 0, pipeline.length);
-    parser.next(first);
-    parser.upcoming(upcoming);
+    requests.clear();
+    parser.next(first, requests);
+    requests.upcoming(upcoming);
     blackHole += database.prefetch(upcoming);
-    while (parser.next(first) == RequestParser.Outcome.COMMAND) {
+    while (parser.next(first, requests) == RequestParser.Outcome.COMMAND) {
       blackHole++;
     }
     parser.retain();

@@ -13,9 +13,10 @@ class UpcomingKeysTest {
     byte[] bytes = text.getBytes(StandardCharsets.ISO_8859_1);
     RequestParser parser = new RequestParser();
     parser.feed(bytes, 0, bytes.length);
-    assertThat(parser.next(new Arguments())).isEqualTo(RequestParser.Outcome.COMMAND);
+    RequestIndex index = new RequestIndex();
+    assertThat(parser.next(new Arguments(), index)).isEqualTo(RequestParser.Outcome.COMMAND);
     UpcomingKeys keys = new UpcomingKeys();
-    parser.upcoming(keys);
+    index.upcoming(keys);
     List<String> found = new ArrayList<>();
     for (int i = 0; i < keys.count(); i++) {
       found.add(

@@ -33,8 +33,8 @@ final class Rules {
   static final List<String> ROOMS =
       List.of(
           "base",
-          "env",
           "resp",
+          "env",
           "config",
           "observe",
           "memory",
