@@ -108,10 +108,11 @@ public final class Settings {
   public final TextDirective unixSocket = with(text("unixsocket", null), IMMUTABLE);
   public final TextDirective pidFile = with(text("pidfile", null), IMMUTABLE);
   public final TextDirective replicaAnnounceIp =
-      alias(text("replica-announce-ip", null), "slave-announce-ip");
+      alias(text("replica-announce-ip", null).check(TextRules::announcedHost), "slave-announce-ip");
   public final TextDirective masterUser =
       alias(with(text("masteruser", null), SENSITIVE), "primaryuser");
-  public final TextDirective clusterAnnounceIp = text("cluster-announce-ip", null);
+  public final TextDirective clusterAnnounceIp =
+      text("cluster-announce-ip", null).check(TextRules::announcedHost);
   public final TextDirective clusterConfigFile =
       with(text("cluster-config-file", "nodes.conf"), IMMUTABLE);
   public final TextDirective clusterAnnounceHostname =

@@ -71,6 +71,12 @@ final class TextRules {
     return valid ? null : "Announced human node name contained invalid character";
   }
 
+  /** An announced host is written unquoted to nodes.conf and to the primary's INFO. */
+  static String announcedHost(String host) {
+    boolean valid = host.chars().allMatch(c -> c > ' ' && "\"',@".indexOf(c) < 0);
+    return valid ? null : "must be one IP address or hostname, without spaces, commas, quotes or @";
+  }
+
   /** SORT ALPHA orders by bytes, which is the order of these locales. */
   static String byteOrder(String locale) {
     return List.of("", "C", "POSIX", "C.UTF-8", "C.utf8").contains(locale)

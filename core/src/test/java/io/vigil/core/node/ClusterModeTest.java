@@ -95,6 +95,15 @@ class ClusterModeTest {
         .startsWith("CROSSSLOT");
   }
 
+  @Test
+  void announcedHostThatWouldCorruptNodesConfIsRefused() {
+    for (String host : new String[] {"10.0.0.1 10.0.0.2", "a\r\nb", "a,b", "\"a", "a@1"}) {
+      assertThat(error("CONFIG", "SET", "cluster-announce-ip", host)).contains("one IP address");
+      assertThat(error("CONFIG", "SET", "replica-announce-ip", host)).contains("one IP address");
+    }
+    assertThat(tester.text("CONFIG", "SET", "cluster-announce-ip", "fe80::1%eth0")).contains("+OK");
+  }
+
   // ---- replication
 
   @Test
