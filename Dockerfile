@@ -2,6 +2,10 @@
 ARG BASE=docker.io/library/debian:bookworm-slim
 FROM ${BASE}
 
+# Without OpenSSL, TLS would fall back to the JDK's slower implementation.
+RUN /sbin/ldconfig -p | grep -qF libssl.so.3 \
+ || { apt-get update && apt-get install -y --no-install-recommends libssl3 && rm -rf /var/lib/apt/lists/*; }
+
 ADD target/dist/vigil-*-linux-*.tar.gz /opt/
 COPY packaging/image/ /usr/local/bin/
 # 999 is the user of the official Redis image, so its volumes stay writable.

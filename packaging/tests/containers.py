@@ -80,7 +80,10 @@ def image():
             ).strip()
 
         buildah("from", "--name=base", "scratch")
-        run("cp", "-a", f"{DEBIAN}/.", buildah("mount", "base"))
+        base = buildah("mount", "base")
+        run("cp", "-a", f"{DEBIAN}/.", base)
+        # The Dockerfile would download it, but tests have no network.
+        run("chroot", base, "sh", "-c", "dpkg -i /var/cache/apt/archives/libssl3_*.deb")
         buildah("commit", "--rm", "base", "localhost/base")
         buildah(
             "bud",

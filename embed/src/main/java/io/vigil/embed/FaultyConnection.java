@@ -220,8 +220,18 @@ final class FaultyConnection implements Connection, ConnectionEvents {
   }
 
   @Override
+  public void tlsMemoryChanged() {
+    events.tlsMemoryChanged();
+  }
+
+  @Override
   public boolean isEncrypted() {
     return socket.isEncrypted();
+  }
+
+  @Override
+  public int tlsStateBytes() {
+    return socket.tlsStateBytes();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.vigil.transport;
 
+import java.io.IOException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
@@ -8,8 +9,6 @@ import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
-import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.SSLSession;
 
 /** Extracts user names from a peer's certificate, one character per byte. */
 final class CertificateNames {
@@ -17,11 +16,11 @@ final class CertificateNames {
 
   private CertificateNames() {}
 
-  static List<String> of(SSLSession session, String field) {
+  static List<String> of(TlsStream stream, String field) {
     try {
-      X509Certificate certificate = (X509Certificate) session.getPeerCertificates()[0];
+      X509Certificate certificate = stream.peerCertificate();
       return field.equals("CN") ? commonName(certificate) : uris(certificate);
-    } catch (SSLPeerUnverifiedException | CertificateParsingException | NamingException ignored) {
+    } catch (IOException | CertificateParsingException | NamingException ignored) {
       // A missing or unreadable certificate names nobody, so the client must use AUTH.
       return List.of();
     }

@@ -3,7 +3,6 @@ package io.vigil.transport;
 import io.vigil.core.base.BlockPool;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.IoCounters;
-import io.vigil.core.env.Offload;
 import io.vigil.core.resp.RequestIndex;
 import io.vigil.transport.epoll.RingSelector;
 import java.io.IOException;
@@ -15,7 +14,6 @@ import java.nio.channels.Selector;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
@@ -98,11 +96,12 @@ final class EventLoop implements Runnable {
   /** Connections whose handshake goes on with what was read before. */
   private final ConcurrentLinkedQueue<StreamConnection> again = new ConcurrentLinkedQueue<>();
 
-  private OffloadPool offload;
+  /** Shared by all loops; set before the start. */
+  HandshakePool handshakes;
+
   private Runnable gate = () -> {};
 
   private final Consumer<SelectionKey> collect = this::collect;
-  private long handshakes;
   private SelectionKey[] ready = new SelectionKey[64];
   private int readyCount;
   private volatile boolean stopped;
@@ -222,19 +221,9 @@ final class EventLoop implements Runnable {
     }
   }
 
-  /** Says who does the heavy work of handshakes; once, before the start. */
-  void offload(OffloadPool pool) {
-    offload = pool;
-  }
-
   /** Inside the core: says what runs there each time before output is taken to be written. */
   void beforeOutput(Runnable action) {
     gate = action;
-  }
-
-  /** Inside the core: {@code work} is done by another thread, then {@code done} is called. */
-  void work(Callable<Void> work, Offload.Completion<Void> done) {
-    offload.submit("handshake " + handshakes++, work, done);
   }
 
   /**

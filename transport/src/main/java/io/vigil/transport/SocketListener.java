@@ -27,6 +27,10 @@ import java.util.function.Supplier;
  */
 final class SocketListener implements Listener, EventLoop.Ready {
   private static final int ACCEPTS_PER_TURN = 1000;
+
+  /** Few, so that connected clients are served during a reconnect storm. */
+  private static final int TLS_ACCEPTS_PER_TURN = 8;
+
   private static final long PAUSE_MS = 100;
 
   /** Time to shake hands in; who takes longer is cut. */
@@ -55,7 +59,7 @@ final class SocketListener implements Listener, EventLoop.Ready {
   /** Own IPv4 addresses that are served; null for all. */
   private Set<InetAddress> ipv4;
 
-  private Supplier<TlsContexts> tls;
+  private Supplier<TlsProvider> tls;
 
   /** Those turned away that were still shaking hands when the last of them came. */
   private final List<StreamConnection> leaving = new ArrayList<>();
@@ -95,7 +99,7 @@ final class SocketListener implements Listener, EventLoop.Ready {
   }
 
   /** From before the start: connections are encrypted, with what is in force as each comes. */
-  void secure(Supplier<TlsContexts> contexts) {
+  void secure(Supplier<TlsProvider> contexts) {
     tls = contexts;
   }
 
@@ -143,7 +147,8 @@ final class SocketListener implements Listener, EventLoop.Ready {
 
   @Override
   public void ready(SelectionKey ready) {
-    for (int i = 0; i < ACCEPTS_PER_TURN && !closed; i++) {
+    int limit = tls == null ? ACCEPTS_PER_TURN : TLS_ACCEPTS_PER_TURN;
+    for (int i = 0; i < limit && !closed; i++) {
       SocketChannel accepted;
       try {
         accepted = channel.accept();

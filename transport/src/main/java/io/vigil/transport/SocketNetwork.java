@@ -55,7 +55,7 @@ final class SocketNetwork implements Network {
   private final List<SocketListener> listeners = new ArrayList<>();
 
   private int nextLoop;
-  private TlsContexts tls;
+  private TlsProvider tls;
 
   SocketNetwork(EventLoop[] loops, TimerHeap timers, Dns dns, Host host, Log log) {
     this.loops = loops;
@@ -86,7 +86,15 @@ final class SocketNetwork implements Network {
 
   @Override
   public void secure(TlsOptions options) throws IOException {
-    tls = new TlsContexts(options, host);
+    TlsProvider previous = tls;
+    boolean nativeAllowed = host.ownsProcess() && sockets instanceof EpollProvider;
+    tls = TlsProvider.choose(new TlsContexts(options, host), nativeAllowed, log);
+    if (previous == null || !previous.name().equals(tls.name())) {
+      log.notice("TLS provider: " + tls.name());
+    }
+    if (previous != null) {
+      previous.release();
+    }
   }
 
   @Override
@@ -323,7 +331,7 @@ final class SocketNetwork implements Network {
         connection.close("TLS is not configured");
         return;
       }
-      connection.secureOnceConnected(tls, target.host());
+      connection.secureOnceConnected(() -> tls, target.host());
     }
     if (target.timeoutMs() > 0) {
       Timers.Timer timer = timers.schedule(target.timeoutMs(), () -> timeOut(connection));

@@ -17,7 +17,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.channels.UnsupportedAddressTypeException;
 import java.util.List;
-import javax.net.ssl.SSLEngine;
+import java.util.function.Supplier;
 import jdk.net.ExtendedSocketOptions;
 
 /**
@@ -78,9 +78,10 @@ final class StreamConnection implements Connection, EventLoop.Ready {
   private TlsStream tls;
 
   /** Makes {@link #tls} of an outgoing connection once the channel is connected. */
-  private TlsContexts pendingTls;
+  private Supplier<TlsProvider> pendingTls;
 
   private String tlsPeer;
+  private int reportedTlsBytes;
 
   /** True once the core knows that hands are shaken. */
   private boolean handshaken;
@@ -134,14 +135,13 @@ final class StreamConnection implements Connection, EventLoop.Ready {
   }
 
   /** Before anything is read or written: the stream is encrypted from its first byte on. */
-  void secure(SSLEngine engine) throws IOException {
-    tls = new TlsStream(engine);
-    tls.begin();
+  void secure(TlsStream stream) {
+    tls = stream;
   }
 
   /** An outgoing connection is to be encrypted. */
-  void secureOnceConnected(TlsContexts contexts, String peer) {
-    pendingTls = contexts;
+  void secureOnceConnected(Supplier<TlsProvider> provider, String peer) {
+    pendingTls = provider;
     tlsPeer = peer;
   }
 
@@ -231,7 +231,7 @@ final class StreamConnection implements Connection, EventLoop.Ready {
 
   @Override
   public List<String> certificateNames(String field) {
-    return tls == null ? List.of() : CertificateNames.of(tls.session(), field);
+    return tls == null ? List.of() : CertificateNames.of(tls, field);
   }
 
   @Override
@@ -244,14 +244,28 @@ final class StreamConnection implements Connection, EventLoop.Ready {
     return tls == null ? 0 : tls.keptBytes();
   }
 
+  @Override
+  public int tlsStateBytes() {
+    return tls == null ? 0 : tls.stateBytes();
+  }
+
+  private void reportTlsMemory() {
+    int bytes = tls.stateBytes() + tls.keptBytes();
+    if (bytes != reportedTlsBytes && state == State.OPEN) {
+      reportedTlsBytes = bytes;
+      events.tlsMemoryChanged();
+    }
+  }
+
   /** Inside the core, after each read: what the handshake has come to. */
   void noteHandshake() {
+    reportTlsMemory();
     if (state == State.CLOSED || handshaken) {
       return;
     }
     if (tls.needsWork()) {
       tls.workBegins();
-      loop.work(tls::work, this::workDone);
+      loop.handshakes.submit(this::work, tls.hasWorked() || state == State.CONNECTING);
     }
     handshaken = tls.isEstablished();
     if (handshaken && state == State.OPEN && events != null) {
@@ -267,11 +281,10 @@ final class StreamConnection implements Connection, EventLoop.Ready {
     updateInterest();
   }
 
-  private void workDone(Void nothing, Exception failure) {
-    if (failure != null) {
-      tls.workDone();
-      ended(failure.getMessage());
-    } else if (state != State.CLOSED) {
+  /** On a handshake thread. */
+  private void work() {
+    tls.work();
+    if (state != State.CLOSED) {
       loop.readAgain(this);
     }
   }
@@ -314,7 +327,7 @@ final class StreamConnection implements Connection, EventLoop.Ready {
 
   private void beginTls() {
     try {
-      secure(pendingTls.forConnecting(tlsPeer, -1));
+      secure(pendingTls.get().forConnecting(tlsPeer));
       queue();
       updateInterest();
     } catch (IOException e) {

@@ -58,7 +58,7 @@ public final class TlsClient {
    */
   public TlsClient(Options options) throws IOException {
     TlsFiles files = new TlsFiles(Path::of);
-    KeyManager[] keys = options.own() == null ? null : files.keys(options.own());
+    KeyManager[] keys = options.own() == null ? null : files.identity(options.own()).keys();
     SSLContext context = TlsFiles.context(keys, trust(options, files));
     sockets = context.getSocketFactory();
     ciphers = CipherNames.enabled(context, options.ciphers(), options.cipherSuites());

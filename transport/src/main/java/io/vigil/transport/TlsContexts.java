@@ -8,17 +8,18 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSessionContext;
-import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509TrustManager;
 
 /**
- * What the files and settings about TLS come to: engines for connections accepted and made. It is
- * made whole and never changed, so that a reload that fails leaves what was.
+ * The validated TLS files and settings, and the JDK's provider for them. Immutable, so a failed
+ * reload leaves the previous configuration in place.
  */
-final class TlsContexts {
+final class TlsContexts implements TlsProvider {
   private static final String[] DEFAULT_PROTOCOLS = {"TLSv1.2", "TLSv1.3"};
   private static final List<String> PROTOCOLS = List.of("TLSv1", "TLSv1.1", "TLSv1.2", "TLSv1.3");
 
@@ -41,9 +42,12 @@ final class TlsContexts {
 
   private final SSLContext accepting;
   private final SSLContext connecting;
-  private final String[] protocols;
-  private final String[] ciphers;
-  private final TlsOptions options;
+  final String[] protocols;
+  final String[] ciphers;
+  final TlsOptions options;
+  final X509TrustManager trust;
+  final TlsFiles.Identity server;
+  final TlsFiles.Identity client;
 
   /**
    * Reads the files.
@@ -57,12 +61,11 @@ final class TlsContexts {
     this.options = options;
     protocols = protocols(options.protocols());
     TlsFiles files = new TlsFiles(name -> SystemHost.resolve(host, name));
-    TrustManager trust = files.trust(options.authorityFile(), options.authorityDirectory());
-    accepting = TlsFiles.context(files.keys(options.own()), trust);
-    connecting =
-        options.asClient() == null
-            ? accepting
-            : TlsFiles.context(files.keys(options.asClient()), trust);
+    trust = files.trust(options.authorityFile(), options.authorityDirectory());
+    server = files.identity(options.own());
+    client = options.asClient() == null ? server : files.identity(options.asClient());
+    accepting = TlsFiles.context(server.keys(), trust);
+    connecting = options.asClient() == null ? accepting : TlsFiles.context(client.keys(), trust);
     ciphers = CipherNames.enabled(accepting, options.ciphers(), options.cipherSuites());
     checkParameters(files);
     SSLSessionContext sessions = accepting.getServerSessionContext();
@@ -106,8 +109,13 @@ final class TlsContexts {
     }
   }
 
-  /** The engine of a connection that has been accepted. */
-  SSLEngine forAccepted() {
+  @Override
+  public String name() {
+    return "JDK";
+  }
+
+  @Override
+  public TlsStream forAccepted() throws IOException {
     SSLEngine engine = accepting.createSSLEngine();
     engine.setUseClientMode(false);
     SSLParameters parameters = parameters(engine);
@@ -118,15 +126,18 @@ final class TlsContexts {
       case MUST_SHOW_ONE -> parameters.setNeedClientAuth(true);
     }
     engine.setSSLParameters(parameters);
-    return engine;
+    return new JdkTlsStream(engine);
   }
 
-  /** The engine of a connection that is being made. */
-  SSLEngine forConnecting(String peer, int port) {
-    SSLEngine engine = connecting.createSSLEngine(peer, port);
+  @Override
+  public TlsStream forConnecting(String peer) throws IOException {
+    SSLEngine engine = connecting.createSSLEngine(peer, -1);
     engine.setUseClientMode(true);
-    engine.setSSLParameters(parameters(engine));
-    return engine;
+    SSLParameters parameters = parameters(engine);
+    SNIHostName name = TlsProvider.serverName(peer);
+    parameters.setServerNames(name == null ? List.of() : List.of(name));
+    engine.setSSLParameters(parameters);
+    return new JdkTlsStream(engine);
   }
 
   private SSLParameters parameters(SSLEngine engine) {

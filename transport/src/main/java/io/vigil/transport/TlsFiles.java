@@ -20,6 +20,7 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509TrustManager;
 
 /**
  * Makes what the JDK wants for TLS of files in PEM, for those that listen and those that connect.
@@ -31,6 +32,13 @@ record TlsFiles(Function<String, Path> locate) {
   private static final int LEAST_RSA_BITS = 2048;
   private static final Pattern WEAK_SIGNATURE = Pattern.compile("(MD\\d|SHA1)with.*");
 
+  /** A certificate chain and its private key, also in the form that the JDK needs. */
+  record Identity(List<X509Certificate> chain, PrivateKey key, List<KeyManager> managers) {
+    KeyManager[] keys() {
+      return managers.toArray(KeyManager[]::new);
+    }
+  }
+
   byte[] read(String file) throws IOException {
     return Files.readAllBytes(locate.apply(file));
   }
@@ -40,7 +48,7 @@ record TlsFiles(Function<String, Path> locate) {
    *
    * @throws IOException naming the file that cannot be used, in Redis's words
    */
-  KeyManager[] keys(TlsOptions.KeyPair pair) throws IOException {
+  Identity identity(TlsOptions.KeyPair pair) throws IOException {
     List<X509Certificate> chain;
     try {
       chain = Pem.certificates(read(pair.certificateFile())).stream().distinct().toList();
@@ -65,7 +73,7 @@ record TlsFiles(Function<String, Path> locate) {
       KeyManagerFactory factory =
           KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
       factory.init(store, NO_PASSWORD);
-      return factory.getKeyManagers();
+      return new Identity(chain, key, List.of(factory.getKeyManagers()));
     } catch (IOException | GeneralSecurityException e) {
       throw new IOException("Failed to load private key: " + pair.keyFile() + ": " + reason(e), e);
     }
@@ -125,7 +133,7 @@ record TlsFiles(Function<String, Path> locate) {
    * @param directory a folder of such files, or null
    * @throws IOException saying why they cannot be used, in Redis's words
    */
-  TrustManager trust(String file, String directory) throws IOException {
+  X509TrustManager trust(String file, String directory) throws IOException {
     try {
       List<X509Certificate> authorities = new ArrayList<>();
       if (file != null) {

@@ -3,14 +3,11 @@ package io.vigil.transport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLEngineResult;
-import javax.net.ssl.SSLEngineResult.HandshakeStatus;
+import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLSession;
 
 /**
- * TLS between a channel and its connection: the JDK's engine, and what of its records is under way.
+ * TLS between a channel and its connection: the records in transit. Subclasses add the engine.
  *
  * <pre>
  *   channel -> [ half a record kept ] -> unwrap -> the loop's read buffer -> core
@@ -23,35 +20,33 @@ import javax.net.ssl.SSLSession;
  * moves until {@link #workDone}. Used by the owning loop only, outside the core but for {@link
  * #end}.
  */
-final class TlsStream {
+abstract class TlsStream {
   /** Room for a record and its half-read successor. */
   static final int BUFFER_BYTES = 40 * 1024;
 
-  private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
-
-  private final SSLEngine engine;
   private byte[] keptIn;
   private byte[] keptOut;
   private int keptOutFrom;
   private boolean working;
-  private boolean established;
-  private boolean peerClosed;
+  private boolean hasWorked;
+  private RuntimeException workFailure;
+  boolean established;
+  boolean peerClosed;
 
-  /** True once the peer has sent a record: who speaks no TLS would not know what an alert is. */
-  private boolean peerSpoke;
+  /** The peer's verified certificate; throws if it presented none. */
+  abstract X509Certificate peerCertificate() throws IOException;
 
-  TlsStream(SSLEngine engine) {
-    this.engine = engine;
-  }
+  /** Estimated memory of the engine and its session. */
+  abstract int stateBytes();
 
-  /** Starts to shake hands: who connects speaks first, by the next {@link #write}. */
-  void begin() throws IOException {
-    engine.beginHandshake();
-  }
+  /** True when the handshake is waiting for {@link #step}. */
+  abstract boolean hasStep();
 
-  SSLSession session() {
-    return engine.getSession();
-  }
+  /** Runs an expensive part of the handshake. It may run during or after {@link #end}. */
+  abstract void step();
+
+  /** Consumes complete records of {@code net}, and sends what the handshake has to send. */
+  abstract void unwrap(SocketChannel channel, ByteBuffer net, ByteBuffer plain) throws IOException;
 
   /** True once hands are shaken. */
   boolean isEstablished() {
@@ -72,7 +67,7 @@ final class TlsStream {
 
   /** True when {@link #work} is to be done now, and nothing before it. */
   boolean needsWork() {
-    return !working && engine.getHandshakeStatus() == HandshakeStatus.NEED_TASK;
+    return !working && hasStep();
   }
 
   /** From now on until {@link #workDone} nothing moves. */
@@ -86,16 +81,21 @@ final class TlsStream {
 
   void workDone() {
     working = false;
+    hasWorked = true;
   }
 
-  /** The work, on whatever thread. */
-  Void work() {
-    for (Runnable task = engine.getDelegatedTask();
-        task != null;
-        task = engine.getDelegatedTask()) {
-      task.run();
+  /** True once a step of the handshake has run. */
+  boolean hasWorked() {
+    return hasWorked;
+  }
+
+  /** Runs on a handshake thread. The next {@link #read} reports a failure. */
+  void work() {
+    try {
+      step();
+    } catch (RuntimeException e) {
+      workFailure = e;
     }
-    return null;
   }
 
   /**
@@ -107,6 +107,9 @@ final class TlsStream {
   int read(SocketChannel channel, ByteBuffer net, ByteBuffer plain) throws IOException {
     if (working) {
       return 0;
+    }
+    if (workFailure != null) {
+      throw new SSLException(workFailure);
     }
     net.clear();
     if (keptIn != null) {
@@ -126,98 +129,16 @@ final class TlsStream {
     return decrypted == 0 && over ? -1 : decrypted;
   }
 
-  private void unwrap(SocketChannel channel, ByteBuffer net, ByteBuffer plain) throws IOException {
-    while (!peerClosed) {
-      HandshakeStatus status = engine.getHandshakeStatus();
-      if (status == HandshakeStatus.NEED_TASK) {
-        if (established) {
-          // Nobody does work after the handshake; new keys and tickets of TLS 1.3 need none.
-          throw new SSLException("renegotiation is refused");
-        }
-        return;
-      }
-      if (status == HandshakeStatus.NEED_WRAP) {
-        if (!answer(channel)) {
-          return;
-        }
-        continue;
-      }
-      if (!net.hasRemaining() && status != HandshakeStatus.NEED_UNWRAP_AGAIN) {
-        return;
-      }
-      SSLEngineResult result = engine.unwrap(net, plain);
-      note(result);
-      peerSpoke |= result.bytesConsumed() > 0;
-      switch (result.getStatus()) {
-        case OK -> {
-          // More may follow in the buffer.
-        }
-        case CLOSED -> peerClosed = true;
-        case BUFFER_UNDERFLOW -> {
-          return;
-        }
-        case BUFFER_OVERFLOW -> throw new SSLException("a record is too long");
-      }
-    }
-  }
-
-  private void note(SSLEngineResult result) {
-    if (result.getHandshakeStatus() == HandshakeStatus.FINISHED) {
-      established = true;
-    }
-  }
-
-  /** Writes what the handshake has to say; false when the kernel does not take it all. */
-  private boolean answer(SocketChannel channel) throws IOException {
-    if (!flush(channel)) {
-      return false;
-    }
-    ByteBuffer net = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
-    SSLEngineResult result = engine.wrap(NOTHING, net);
-    note(result);
-    net.flip();
-    return send(channel, net) && result.getStatus() == SSLEngineResult.Status.OK;
-  }
-
   /**
    * Encrypts {@code plain} and writes it, after what was kept and what the handshake has to say.
    *
    * @param net scratch of {@link #BUFFER_BYTES}
    * @return bytes of {@code plain} that are on their way; the rest is to be given again
    */
-  int write(SocketChannel channel, ByteBuffer net, ByteBuffer plain) throws IOException {
-    if (working || !flush(channel)) {
-      return 0;
-    }
-    while (engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP) {
-      if (!answer(channel)) {
-        return 0;
-      }
-    }
-    if (!established) {
-      return 0;
-    }
-    int from = plain.position();
-    int packet = engine.getSession().getPacketBufferSize();
-    boolean taken = true;
-    while (taken && plain.hasRemaining()) {
-      net.clear();
-      while (plain.hasRemaining() && net.remaining() >= packet) {
-        SSLEngineResult result = engine.wrap(plain, net);
-        if (result.getStatus() != SSLEngineResult.Status.OK) {
-          throw new SSLException("the stream is closed");
-        }
-        if (result.bytesProduced() == 0) {
-          throw new SSLException("the stream is stuck"); // Else this would go on for ever.
-        }
-      }
-      net.flip();
-      taken = send(channel, net);
-    }
-    return plain.position() - from;
-  }
+  abstract int write(SocketChannel channel, ByteBuffer net, ByteBuffer plain) throws IOException;
 
-  private boolean flush(SocketChannel channel) throws IOException {
+  /** Writes kept output; false if some remains. */
+  boolean flush(SocketChannel channel) throws IOException {
     if (keptOut == null) {
       return true;
     }
@@ -231,7 +152,12 @@ final class TlsStream {
     return true;
   }
 
-  private boolean send(SocketChannel channel, ByteBuffer net) throws IOException {
+  /** Writes {@code net} behind any kept output; false if some has to be kept. */
+  boolean send(SocketChannel channel, ByteBuffer net) throws IOException {
+    if (keptOut != null) {
+      keptOut = ByteBuffer.allocate(keptOut.length + net.remaining()).put(keptOut).put(net).array();
+      return false;
+    }
     channel.write(net);
     if (!net.hasRemaining()) {
       return true;
@@ -242,18 +168,6 @@ final class TlsStream {
     return false;
   }
 
-  /** Says goodbye, or what is wrong, if the kernel takes it: the channel is closed next. */
-  void end(SocketChannel channel) {
-    if (working || keptOut != null || !peerSpoke) {
-      return;
-    }
-    engine.closeOutbound();
-    try {
-      while (engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP && answer(channel)) {
-        // An alert, then the end.
-      }
-    } catch (IOException e) {
-      peerClosed = true; // Nobody listens any more.
-    }
-  }
+  /** Sends the closing alert if the kernel takes it, and frees the engine. Called once. */
+  abstract void end(SocketChannel channel);
 }

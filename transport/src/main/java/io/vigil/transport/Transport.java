@@ -27,6 +27,7 @@ public final class Transport {
   private final Core<StreamConnection> core;
   private final EventLoop[] loops;
   private final OffloadPool offload;
+  private final HandshakePool handshakes;
   private final Consumer<Throwable> onFailure;
   private final SystemDisk disk;
   private final Env env;
@@ -52,8 +53,9 @@ public final class Transport {
     }
     EventLoop first = this.loops[0];
     offload = new OffloadPool(first, onFailure);
+    handshakes = new HandshakePool(onFailure);
     for (EventLoop loop : this.loops) {
-      loop.offload(offload);
+      loop.handshakes = handshakes;
     }
     releaseBlocks(timers);
     Clock clock = new SystemClock();
@@ -113,6 +115,7 @@ public final class Transport {
     guard(loops[0]);
     others.forEach(Transport::awaitEnd);
     offload.stop();
+    handshakes.stop();
     try {
       for (EventLoop loop : loops) {
         loop.close();

@@ -62,6 +62,11 @@ public interface Connection {
     return false;
   }
 
+  /** An estimate of the TLS engine and its session, on the heap or in native memory. */
+  default int tlsStateBytes() {
+    return 0;
+  }
+
   /** Bytes of TLS records that have been received or sent only in part. */
   default int partialRecordBytes() {
     return 0;

@@ -10,6 +10,9 @@ public interface ConnectionEvents {
   /** An accepted connection has completed its TLS handshake; precedes {@link #received}. */
   default void secured() {}
 
+  /** {@link Connection#tlsStateBytes} or {@link Connection#partialRecordBytes} has changed. */
+  default void tlsMemoryChanged() {}
+
   /** Bytes arrived: {@code buffer[offset, offset+length)}, valid only during the call. */
   void received(byte[] buffer, int offset, int length);
 

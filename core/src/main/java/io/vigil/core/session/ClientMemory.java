@@ -28,9 +28,6 @@ public final class ClientMemory {
   /** The socket, selection key and parser of a connection. */
   private static final int CONNECTION_BYTES = 600;
 
-  /** The same with a TLS engine and its session. */
-  private static final int TLS_CONNECTION_BYTES = 12 * 1024;
-
   private final MemoryBudget budget;
   private long connectionBytes;
   private final long[] bytesByType = new long[ClientType.values().length];
@@ -137,8 +134,7 @@ public final class ClientMemory {
             - outputBytes
             + overheadBytes(session)
             + session.connection().partialRecordBytes();
-    share.connectionBytes =
-        session.connection().isEncrypted() ? TLS_CONNECTION_BYTES : CONNECTION_BYTES;
+    share.connectionBytes = CONNECTION_BYTES + session.connection().tlsStateBytes();
     connectionBytes += share.connectionBytes;
     budget.charge(share.chargedBytes + share.connectionBytes);
     share.countsOutput = outputBytes > 0;

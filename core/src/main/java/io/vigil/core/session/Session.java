@@ -123,6 +123,11 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
   }
 
   @Override
+  public void tlsMemoryChanged() {
+    sessions.noteMemory(this);
+  }
+
+  @Override
   public void received(byte[] buffer, int offset, int length) {
     received(buffer, offset, length, sessions.requestIndex());
   }

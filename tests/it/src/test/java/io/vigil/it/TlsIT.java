@@ -29,6 +29,7 @@ class TlsIT {
 
   @TempDir Path directory;
   private final List<DataNode> nodes = new ArrayList<>();
+  private final List<DataNode> vigilNodes = new ArrayList<>();
   private int tlsPort;
 
   @BeforeEach
@@ -45,8 +46,13 @@ class TlsIT {
   }
 
   @AfterEach
-  void stop() {
+  void stop() throws IOException {
     nodes.forEach(DataNode::close);
+    for (DataNode node : vigilNodes) {
+      assertThat(node.output())
+          .contains("TLS provider: " + (forcesJdk() ? "JDK" : "OpenSSL"))
+          .doesNotContain("instead of OpenSSL");
+    }
   }
 
   private void openssl(String words) throws Exception {
@@ -86,6 +92,17 @@ class TlsIT {
     return options.toArray(String[]::new);
   }
 
+  boolean forcesJdk() {
+    return false;
+  }
+
+  private DataNode startVigil(Path parent, String... options) throws IOException {
+    String choice = "VIGIL_TLS_PROVIDER=" + (forcesJdk() ? "jdk" : "auto");
+    DataNode node = DataNode.oursWith(List.of(choice), parent, options);
+    vigilNodes.add(node);
+    return node;
+  }
+
   private DataNode keep(DataNode node) {
     nodes.add(node);
     return node;
@@ -119,7 +136,7 @@ class TlsIT {
 
   @Test
   void stockClientsSpeakToIt() throws Exception {
-    DataNode node = keep(DataNode.ours(directory.resolve("a"), options(tlsPort, "ec")));
+    DataNode node = keep(startVigil(directory.resolve("a"), options(tlsPort, "ec")));
     assertThat(cli(tlsPort, "ping")).isEqualTo("PONG");
     assertThat(cli(tlsPort, "setrange", "big", "1000000", "x")).isEqualTo("1000001");
     assertThat(cli(tlsPort, "get", "big")).hasSize(1_000_001);
@@ -145,7 +162,7 @@ class TlsIT {
   /** What comes last on a command line counts. */
   @Test
   void ourClientSpeaksItToo() throws Exception {
-    keep(DataNode.ours(directory.resolve("a"), options(tlsPort, "ec")));
+    keep(startVigil(directory.resolve("a"), options(tlsPort, "ec")));
     keep(DataNode.stock(directory.resolve("stock"), options(tlsPort + 1, "node")));
     openssl("req -x509 -newkey rsa:2048 -nodes -keyout x.key -out x.crt -days 2 -subj /CN=x");
     String ours = Programs.cli();
@@ -164,8 +181,18 @@ class TlsIT {
   }
 
   @Test
+  void fallsBackToTheJdkWithoutAUsableLibrary() throws Exception {
+    Files.createFile(directory.resolve("libssl.so.3"));
+    List<String> environment = List.of("LD_LIBRARY_PATH=" + directory, "VIGIL_TLS_PROVIDER=auto");
+    DataNode node =
+        keep(DataNode.oursWith(environment, directory.resolve("a"), options(tlsPort, "ec")));
+    assertThat(cli(tlsPort, "ping")).isEqualTo("PONG");
+    assertThat(node.output()).contains("cannot load libssl.so.3", "TLS provider: JDK");
+  }
+
+  @Test
   void garbageIsCutOff() throws Exception {
-    keep(DataNode.ours(directory.resolve("a"), options(tlsPort, "node")));
+    keep(startVigil(directory.resolve("a"), options(tlsPort, "node")));
     try (Socket socket = new Socket("127.0.0.1", tlsPort)) {
       socket.setSoTimeout((int) PATIENCE.toMillis());
       socket.getOutputStream().write("PING\r\nPING\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -181,9 +208,9 @@ class TlsIT {
   @Test
   void itReplicatesToAndFromStockServers() throws Exception {
     Path stockFolder = directory.resolve("stock");
-    DataNode primary = keep(DataNode.ours(directory.resolve("a"), options(tlsPort, "node")));
+    DataNode primary = keep(startVigil(directory.resolve("a"), options(tlsPort, "node")));
     DataNode stock = keep(DataNode.stock(stockFolder, options(tlsPort + 1, "node")));
-    DataNode last = keep(DataNode.ours(directory.resolve("b"), options(tlsPort + 2, "node")));
+    DataNode last = keep(startVigil(directory.resolve("b"), options(tlsPort + 2, "node")));
     Resp.ask(primary.port(), "SET", "name", "yingges");
     Resp.ask(stock.port(), "REPLICAOF", "127.0.0.1", Integer.toString(tlsPort));
     Resp.ask(last.port(), "REPLICAOF", "127.0.0.1", Integer.toString(tlsPort + 1));
@@ -245,7 +272,7 @@ class TlsIT {
     certify("of-foreign", "foreign", 2, peer);
     certify("expired", "ca", -1, peer);
     certify("alone", "alone", 2, peer);
-    DataNode ours = keep(DataNode.ours(directory.resolve("a"), options(tlsPort, "node")));
+    DataNode ours = keep(startVigil(directory.resolve("a"), options(tlsPort, "node")));
     DataNode stock = keep(DataNode.stock(directory.resolve("b"), options(tlsPort + 1, "node")));
     String[][] cases = {
       // besides the authority, who comes, whether they are let in
@@ -282,7 +309,7 @@ class TlsIT {
     assertThat(client(Programs.cli(), tlsPort, "--cacert", bundle, "ping"))
         .endsWith("certificate verify failed");
     String[] options = options(tlsPort + 1, "node", "--tls-ca-cert-file", bundle);
-    DataNode replica = keep(DataNode.ours(directory.resolve("a"), options));
+    DataNode replica = keep(startVigil(directory.resolve("a"), options));
     Resp.ask(replica.port(), "REPLICAOF", "127.0.0.1", Integer.toString(tlsPort));
     replica.awaitOutput("certificate verify failed");
   }
@@ -290,7 +317,7 @@ class TlsIT {
   /** Clients send the host they connect to, whatever it looks like; Docker likes underscores. */
   @Test
   void anyNameThatAClientAsksForWillDo() throws Exception {
-    keep(DataNode.ours(directory.resolve("a"), options(tlsPort, "node")));
+    keep(startVigil(directory.resolve("a"), options(tlsPort, "node")));
     for (String name :
         List.of("example.com", "my_redis", "redis.", "*.x", "::1", "x".repeat(64) + ".net")) {
       assertThat(cli(tlsPort, "--sni", name, "ping")).as(name).isEqualTo("PONG");
@@ -300,7 +327,7 @@ class TlsIT {
   /** The command comes while the client's certificate is still being looked at. */
   @Test
   void whoStopsSendingRightAwayIsAnswered() throws Exception {
-    keep(DataNode.ours(directory.resolve("a"), options(tlsPort, "node")));
+    keep(startVigil(directory.resolve("a"), options(tlsPort, "node")));
     TlsOptions.KeyPair own = new TlsOptions.KeyPair(file("node.crt"), file("node.key"), null);
     TlsClient client =
         new TlsClient(new TlsClient.Options(own, file("ca.crt"), null, false, null, null, null));
@@ -325,7 +352,7 @@ class TlsIT {
     openssl("req -new -newkey rsa:2048 -nodes -keyout old.key -out old.csr -subj /CN=old");
     openssl("x509 -req -sha1 -in old.csr -CA ca.crt -CAkey ca.key -CAcreateserial -out old.crt");
     openssl("req -x509 -sha1 -newkey rsa:2048 -nodes -keyout own.key -out own.crt -subj /CN=own");
-    DataNode ours = keep(DataNode.ours(directory.resolve("a"), options(tlsPort, "node")));
+    DataNode ours = keep(startVigil(directory.resolve("a"), options(tlsPort, "node")));
     DataNode stock = keep(DataNode.stock(directory.resolve("b"), options(tlsPort + 1, "node")));
     for (DataNode node : List.of(ours, stock)) {
       assertThat(show(node, "small")).contains("Unable to update TLS configuration");
@@ -352,7 +379,7 @@ class TlsIT {
   void repliesWaitForTheReplicaOnEveryIoThread() throws Exception {
     DataNode primary =
         keep(
-            DataNode.ours(
+            startVigil(
                 directory.resolve("a"),
                 options(
                     tlsPort, "ec", "--io-threads", "2", "--vigil-min-replicas-to-answer", "1")));
@@ -380,7 +407,7 @@ class TlsIT {
   void acceptsTheFilesThatOpenSslAccepts() throws Exception {
     DataNode node =
         keep(
-            DataNode.ours(
+            startVigil(
                 directory.resolve("a"), options(tlsPort, "node", "--tls-key-file-pass", "secret")));
     openssl("pkey -in node.key -des3 -passout pass:secret -out des3.key");
     assertThat(node.call("CONFIG", "SET", "tls-key-file", file("des3.key"))).contains("OK");
@@ -405,7 +432,7 @@ class TlsIT {
 
   @Test
   void aCertificateLogsInItsEnabledUser() throws Exception {
-    DataNode node = keep(DataNode.ours(directory.resolve("a"), options(tlsPort, "ec")));
+    DataNode node = keep(startVigil(directory.resolve("a"), options(tlsPort, "ec")));
     node.call("ACL", "SETUSER", "node", "on", "+@all");
     assertThat(cli(tlsPort, "acl", "whoami")).isEqualTo("default");
     node.call("CONFIG", "SET", "tls-auth-clients-user", "CN");
@@ -426,7 +453,7 @@ class TlsIT {
   void changedFilesAreReloadedOnceTheyMatch() throws Exception {
     DataNode node =
         keep(
-            DataNode.ours(
+            startVigil(
                 directory.resolve("a"), options(tlsPort, "ec", "--tls-auto-reload-interval", "1")));
     openssl("req -x509 -key node.key -out ec.crt -subj /CN=renewed");
     node.awaitOutput("The previous TLS files stay in use");

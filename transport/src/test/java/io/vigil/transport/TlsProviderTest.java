@@ -1,0 +1,337 @@
+package io.vigil.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.vigil.core.env.Connection;
+import io.vigil.core.env.ConnectionEvents;
+import io.vigil.core.env.Log;
+import io.vigil.core.env.Network;
+import io.vigil.core.env.TlsOptions;
+import io.vigil.core.env.TlsOptions.Clients;
+import io.vigil.transport.epoll.EpollProvider;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.channels.spi.SelectorProvider;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLServerSocket;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The TLS options have the same effect under both providers. */
+@Timeout(120)
+class TlsProviderTest {
+  private static final int TIMEOUT_MS = 30_000;
+
+  enum Provider {
+    JDK,
+    OPENSSL
+  }
+
+  @TempDir static Path directory;
+
+  private final List<String> logged = new CopyOnWriteArrayList<>();
+  private final List<Throwable> failures = new CopyOnWriteArrayList<>();
+  private final List<Integer> reportedBytes = new CopyOnWriteArrayList<>();
+  private volatile List<String> peerNames;
+  private Provider provider;
+  private Transport transport;
+  private Thread runner;
+  private int port;
+
+  private String identity = "ec";
+  private String protocols;
+  private String ciphers;
+  private String suites;
+  private Clients clients = Clients.NEED_NONE;
+  private boolean serverOrder;
+  private int cachedSessions = 100;
+
+  @BeforeAll
+  static void createCertificates() throws Exception {
+    for (String key : List.of("ec -pkeyopt ec_paramgen_curve:P-256", "rsa", "ed25519")) {
+      String request = "req -x509 -nodes -keyout %1$s.key -out %1$s.crt -subj /CN=%1$s -newkey ";
+      openssl(request.formatted(key.split(" ")[0]) + key, "");
+    }
+  }
+
+  private static String openssl(String arguments, String input) throws Exception {
+    Process process =
+        new ProcessBuilder(("openssl " + arguments).split(" "))
+            .directory(directory.toFile())
+            .redirectInput(Files.writeString(directory.resolve("input"), input).toFile())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
+    return output;
+  }
+
+  private static TlsOptions.KeyPair pair(String name) {
+    return new TlsOptions.KeyPair(
+        directory.resolve(name) + ".crt", directory.resolve(name) + ".key", null);
+  }
+
+  private void start(Provider chosen) throws Exception {
+    provider = chosen;
+    SelectorProvider sockets =
+        chosen == Provider.JDK ? SelectorProvider.provider() : EpollProvider.orElseOfJdk();
+    assumeTrue(chosen == Provider.JDK || sockets instanceof EpollProvider);
+    Log log =
+        new Log() {
+          @Override
+          public boolean isEnabled(Level level) {
+            return true;
+          }
+
+          @Override
+          public void log(Level level, String message) {
+            logged.add(message);
+          }
+        };
+    transport = new Transport(new SystemHost(_ -> {}), log, 2, failures::add, sockets);
+    runner = Thread.ofPlatform().start(transport::run);
+    reload();
+    var address = new Network.ListenAddress("127.0.0.1", 0, 511, null, 0, true);
+    port = inCore(() -> transport.env().network().listen(address, Echo::new).port());
+  }
+
+  private void reload() throws Exception {
+    TlsOptions options =
+        new TlsOptions(
+            pair(identity),
+            pair("rsa"),
+            pair("ec").certificateFile(),
+            null,
+            null,
+            protocols,
+            ciphers,
+            suites,
+            clients,
+            serverOrder,
+            cachedSessions,
+            300);
+    inCore(
+        () -> {
+          transport.env().network().secure(options);
+          return null;
+        });
+    assertThat(logged)
+        .filteredOn(line -> line.contains("TLS"))
+        .singleElement()
+        .asString()
+        .startsWithIgnoringCase("TLS provider: " + provider);
+  }
+
+  @AfterEach
+  void stop() throws InterruptedException {
+    if (transport != null) {
+      transport.stop();
+      runner.join();
+    }
+    assertThat(failures).isEmpty();
+  }
+
+  private <T> T inCore(Callable<T> body) throws Exception {
+    FutureTask<T> task = new FutureTask<>(body);
+    transport.execute(task);
+    return task.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+  }
+
+  /** Echoes its input, and closes after a lone "q". */
+  private final class Echo implements ConnectionEvents {
+    private Connection connection;
+
+    Echo(Connection connection) {
+      this.connection = connection;
+    }
+
+    @Override
+    public void secured() {
+      peerNames = connection.certificateNames("CN");
+    }
+
+    @Override
+    public void tlsMemoryChanged() {
+      reportedBytes.add(connection.tlsStateBytes());
+    }
+
+    @Override
+    public void received(byte[] buffer, int offset, int length) {
+      connection.output().write(buffer, offset, length);
+      connection.flush();
+      if (length == 1 && buffer[offset] == 'q') {
+        connection.closeAfterFlush("quit");
+      }
+    }
+
+    @Override
+    public void closed(String reason) {}
+  }
+
+  private static SSLContext context(String name) throws IOException {
+    var keys = name == null ? null : new TlsFiles(Path::of).identity(pair(name)).keys();
+    return TlsFiles.context(keys, FixedTrust.anybody());
+  }
+
+  private SSLSocket connect(String name) throws IOException {
+    return (SSLSocket) context(name).getSocketFactory().createSocket("127.0.0.1", port);
+  }
+
+  private static SSLSession ping(SSLSocket socket) throws IOException {
+    socket.setSoTimeout(TIMEOUT_MS);
+    socket.getOutputStream().write('x');
+    assertThat(socket.getInputStream().read()).isEqualTo('x');
+    return socket.getSession();
+  }
+
+  private SSLSession session(String name, String protocol) throws IOException {
+    try (SSLSocket socket = connect(name)) {
+      socket.setEnabledProtocols(new String[] {protocol});
+      return ping(socket);
+    }
+  }
+
+  private String stockClient(String options) throws Exception {
+    return openssl("s_client -ign_eof -connect 127.0.0.1:" + port + " " + options, "q");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void protocolsAndCiphersAreRestricted(Provider chosen) throws Exception {
+    identity = "rsa";
+    protocols = "TLSv1.3";
+    suites = "TLS_CHACHA20_POLY1305_SHA256";
+    ciphers = "ECDHE-RSA-AES128-SHA256:ECDHE-RSA-AES128-GCM-SHA256";
+    start(chosen);
+    assertThat(session(null, "TLSv1.3").getCipherSuite()).isEqualTo(suites);
+    assertThatIOException().isThrownBy(() -> session(null, "TLSv1.2"));
+    protocols = "TLSv1.2";
+    reload();
+    assertThatIOException().isThrownBy(() -> session(null, "TLSv1.3"));
+    assertThat(session(null, "TLSv1.2").getCipherSuite()).endsWith("128_GCM_SHA256");
+    serverOrder = true;
+    reload();
+    assertThat(session(null, "TLSv1.2").getCipherSuite()).endsWith("128_CBC_SHA256");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void clientCertificatesAreOptionalOrRequired(Provider chosen) throws Exception {
+    clients = Clients.MAY_SHOW_ONE;
+    start(chosen);
+    session(null, "TLSv1.3");
+    assertThat(peerNames).isEmpty();
+    clients = Clients.MUST_SHOW_ONE;
+    reload();
+    for (String protocol : List.of("TLSv1.2", "TLSv1.3")) {
+      assertThatIOException().isThrownBy(() -> session(null, protocol));
+      session("ec", protocol);
+      assertThat(peerNames).containsExactly("ec");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aResumedSessionKeepsItsIdentityUntilAReload(Provider chosen) throws Exception {
+    clients = Clients.MAY_SHOW_ONE;
+    start(chosen);
+    for (String mode : List.of("-tls1_3", "-tls1_2", "-tls1_2 -no_ticket")) {
+      stockClient(mode + " -cert ec.crt -key ec.key -sess_out session");
+      assertThat(stockClient(mode + " -sess_in session")).contains("Reused, ");
+      assertThat(peerNames).containsExactly("ec");
+      reload();
+      assertThat(stockClient(mode + " -sess_in session")).contains("New, ");
+      assertThat(peerNames).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-tls1_2", "-tls1_3"})
+  void openSslIssuesNoSessionWithoutCaching(String protocol) throws Exception {
+    cachedSessions = -1;
+    start(Provider.OPENSSL);
+    stockClient(protocol + " -sess_out none");
+    assertThat(directory.resolve("none")).doesNotExist();
+    assertThat(reportedBytes)
+        .as("the handshake's memory is charged, then released")
+        .anyMatch(bytes -> bytes > 2 * reportedBytes.getLast());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aConnectionSurvivesAReloadAKeyUpdateAndBackpressure(Provider chosen) throws Exception {
+    start(chosen);
+    try (SSLSocket socket = connect(null)) {
+      ping(socket);
+      identity = "ed25519";
+      reload();
+      assertThat(session(null, "TLSv1.3").getPeerPrincipal()).hasToString("CN=ed25519");
+      socket.startHandshake(); // In TLS 1.3, a key update.
+      byte[] data = new byte[6 << 20];
+      new Random(1).nextBytes(data);
+      socket.getOutputStream().write(data);
+      assertThat(socket.getInputStream().readNBytes(data.length)).isEqualTo(data);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void outgoingLinksVerifyThePeerAndSendTheirCertificateAndSni(Provider chosen) throws Exception {
+    start(chosen);
+    assertThat(acceptLink("ec").getPeerPrincipal()).hasToString("CN=rsa");
+    assertThatIOException().isThrownBy(() -> acceptLink("rsa"));
+    assertThat(clientHello("localhost")).contains("localhost");
+    assertThat(clientHello("127.0.0.1")).doesNotContain("127.0.0.1");
+  }
+
+  private void link(String host, int peerPort) throws Exception {
+    Echo echo = new Echo(null);
+    var target = new Network.ConnectTarget(host, peerPort, null, TIMEOUT_MS, true);
+    inCore(() -> echo.connection = transport.env().network().connect(target, echo));
+  }
+
+  private SSLSession acceptLink(String name) throws Exception {
+    var factory = context(name).getServerSocketFactory();
+    try (var server =
+        (SSLServerSocket) factory.createServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      server.setNeedClientAuth(true);
+      server.setSoTimeout(TIMEOUT_MS);
+      link("127.0.0.1", server.getLocalPort());
+      try (SSLSocket socket = (SSLSocket) server.accept()) {
+        return ping(socket);
+      }
+    }
+  }
+
+  private String clientHello(String host) throws Exception {
+    try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      server.setSoTimeout(TIMEOUT_MS);
+      link(host, server.getLocalPort());
+      try (var record = new DataInputStream(server.accept().getInputStream())) {
+        record.skipNBytes(3);
+        return new String(
+            record.readNBytes(record.readUnsignedShort()), StandardCharsets.ISO_8859_1);
+      }
+    }
+  }
+}
