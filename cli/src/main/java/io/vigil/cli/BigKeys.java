@@ -1,9 +1,9 @@
 package io.vigil.cli;
 
 import io.vigil.cli.client.RedisConnection;
-import io.vigil.cli.client.Reply;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.Numbers;
+import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -99,9 +99,9 @@ final class BigKeys extends KeySurvey {
   private Type type(String key) {
     String name =
         switch (answer("type", key)) {
-          case Reply.Status status -> status.text();
+          case Reply.Simple status -> status.utf8();
           case Reply.Failure failure ->
-              throw new CliExit(1, "TYPE returned an error: " + failure.text());
+              throw new CliExit(1, "TYPE returned an error: " + failure.utf8());
           default -> throw new CliExit(1, "Invalid reply type for TYPE on key '" + key + "'!");
         };
     typesAsked++;

@@ -2,9 +2,9 @@ package io.vigil.cli;
 
 import io.vigil.cli.client.Address;
 import io.vigil.cli.client.RedisConnection;
-import io.vigil.cli.client.Reply;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.Numbers;
+import io.vigil.core.resp.Reply;
 import io.vigil.transport.TlsClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -149,7 +149,7 @@ final class CliSession {
   private boolean succeeds(RedisConnection with, String what, List<byte[]> command)
       throws IOException {
     if (with.call(command) instanceof Reply.Failure failure) {
-      err.println(what + " failed: " + failure.text());
+      err.println(what + " failed: " + failure.utf8());
       return false;
     }
     return true;
@@ -298,7 +298,7 @@ final class CliSession {
 
   private Reply readReply() throws IOException {
     Reply reply = connection.read();
-    while (reply instanceof Reply.Push push) {
+    while (reply instanceof Reply.PushReply push) {
       if (options.showPushes) {
         showPush(push);
       }
@@ -310,7 +310,7 @@ final class CliSession {
   private void show(CommandTraits traits, Reply reply) throws IOException {
     if (!interactive && options.failOnError && reply instanceof Reply.Failure failure) {
       out.flush();
-      throw new CliExit(1, failure.text());
+      throw new CliExit(1, failure.utf8());
     }
     ByteArrayOutputStream shown = new ByteArrayOutputStream();
     if (traits == CommandTraits.TEXT) {
@@ -321,16 +321,16 @@ final class CliSession {
     show(shown);
   }
 
-  private void showPush(Reply.Push push) throws IOException {
+  private void showPush(Reply.PushReply push) throws IOException {
     ByteArrayOutputStream shown = new ByteArrayOutputStream();
     List<Reply> parts = push.elements();
     if (options.output == CliOptions.Output.STANDARD
         && parts.size() == 2
-        && "invalidate".equals(parts.getFirst().text())
+        && "invalidate".equals(parts.getFirst().utf8())
         && parts.get(1) instanceof Reply.Array keys) {
       ReplyFormat.text(shown, "-> invalidate: ");
       for (int i = 0; i < keys.elements().size(); i++) {
-        ReplyFormat.text(shown, (i == 0 ? "'" : ", '") + keys.elements().get(i).text() + "'");
+        ReplyFormat.text(shown, (i == 0 ? "'" : ", '") + keys.elements().get(i).utf8() + "'");
       }
       shown.write('\n');
     } else {

@@ -1,11 +1,11 @@
 package io.vigil.cli;
 
 import io.vigil.cli.client.RedisConnection;
-import io.vigil.cli.client.Reply;
 import io.vigil.cli.cluster.Access;
 import io.vigil.cli.cluster.ClusterManager;
 import io.vigil.cli.cluster.ClusterOptions;
 import io.vigil.cli.cluster.Surroundings;
+import io.vigil.core.resp.Reply;
 import io.vigil.transport.TlsClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

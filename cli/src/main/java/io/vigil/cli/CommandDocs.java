@@ -1,6 +1,6 @@
 package io.vigil.cli;
 
-import io.vigil.cli.client.Reply;
+import io.vigil.core.resp.Reply;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -23,7 +23,7 @@ record CommandDocs(String name, String parameters, String summary, String since,
     List<CommandDocs> all = new ArrayList<>();
     List<Reply> entries = answer.elements();
     for (int i = 0; i + 1 < entries.size(); i += 2) {
-      add(all, entries.get(i).text(), entries.get(i + 1));
+      add(all, entries.get(i).utf8(), entries.get(i + 1));
     }
     all.sort(Comparator.comparing(CommandDocs::name));
     return all;
@@ -41,7 +41,7 @@ record CommandDocs(String name, String parameters, String summary, String since,
             textOf(fields, "group")));
     List<Reply> subcommands = fields.getOrDefault("subcommands", Reply.NIL).elements();
     for (int i = 0; i + 1 < subcommands.size(); i += 2) {
-      add(all, subcommands.get(i).text(), subcommands.get(i + 1));
+      add(all, subcommands.get(i).utf8(), subcommands.get(i + 1));
     }
   }
 
@@ -78,7 +78,7 @@ record CommandDocs(String name, String parameters, String summary, String since,
 
   private static boolean hasFlag(Map<String, Reply> argument, String flag) {
     for (Reply each : argument.getOrDefault("flags", Reply.NIL).elements()) {
-      if (flag.equals(each.text())) {
+      if (flag.equals(each.utf8())) {
         return true;
       }
     }
@@ -90,7 +90,7 @@ record CommandDocs(String name, String parameters, String summary, String since,
   }
 
   private static String textOf(Map<String, Reply> fields, String name) {
-    String text = fields.getOrDefault(name, Reply.NIL).text();
+    String text = fields.getOrDefault(name, Reply.NIL).utf8();
     return text != null ? text : "";
   }
 
@@ -98,7 +98,7 @@ record CommandDocs(String name, String parameters, String summary, String since,
     Map<String, Reply> fields = new HashMap<>();
     List<Reply> all = pairs.elements();
     for (int i = 0; i + 1 < all.size(); i += 2) {
-      fields.put(all.get(i).text(), all.get(i + 1));
+      fields.put(all.get(i).utf8(), all.get(i + 1));
     }
     return fields;
   }

@@ -2,7 +2,7 @@ package io.vigil.cli;
 
 import static io.vigil.cli.ReplyFormat.text;
 
-import io.vigil.cli.client.Reply;
+import io.vigil.core.resp.Reply;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 
@@ -21,18 +21,18 @@ final class CsvFormat implements ReplyFormat {
         text(out, "ERROR,");
         Quoting.quote(out, failure.bytes());
       }
-      case Reply.Status status -> Quoting.quote(out, status.bytes());
+      case Reply.Simple status -> Quoting.quote(out, status.bytes());
       case Reply.Bulk bulk -> Quoting.quote(out, bulk.bytes());
       case Reply.Verbatim verbatim -> Quoting.quote(out, verbatim.bytes());
       case Reply.Int number -> text(out, Long.toString(number.value()));
-      case Reply.Decimal decimal -> out.writeBytes(decimal.digits());
-      case Reply.BigNumber number -> out.writeBytes(number.digits());
+      case Reply.Double decimal -> out.writeBytes(decimal.bytes());
+      case Reply.Big number -> out.writeBytes(number.bytes());
       case Reply.Nil ignored -> text(out, "NULL");
       case Reply.Bool truth -> text(out, Boolean.toString(truth.value()));
       case Reply.Array array -> list(out, array.elements());
-      case Reply.Members set -> list(out, set.elements());
-      case Reply.Push push -> list(out, push.elements());
-      case Reply.Pairs map -> list(out, map.keysAndValues());
+      case Reply.SetReply set -> list(out, set.elements());
+      case Reply.PushReply push -> list(out, push.elements());
+      case Reply.MapReply map -> list(out, map.elements());
     }
   }
 

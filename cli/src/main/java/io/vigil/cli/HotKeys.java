@@ -1,8 +1,8 @@
 package io.vigil.cli;
 
 import io.vigil.cli.client.RedisConnection;
-import io.vigil.cli.client.Reply;
 import io.vigil.core.base.Ascii;
+import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -63,7 +63,7 @@ final class HotKeys extends KeySurvey {
   private long counter(String name) {
     return switch (answer("freq", name)) {
       case Reply.Int counter -> counter.value();
-      case Reply.Failure failure -> throw new CliExit(1, "Error: " + failure.text());
+      case Reply.Failure failure -> throw new CliExit(1, "Error: " + failure.utf8());
       default -> {
         warn(
             "Warning: OBJECT freq on '",

@@ -2,7 +2,7 @@ package io.vigil.cli;
 
 import static io.vigil.cli.ReplyFormat.text;
 
-import io.vigil.cli.client.Reply;
+import io.vigil.core.resp.Reply;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 
@@ -24,18 +24,18 @@ record JsonFormat(boolean asciiOnly) implements ReplyFormat {
         text(out, "error:");
         string(out, failure.bytes());
       }
-      case Reply.Status status -> string(out, status.bytes());
+      case Reply.Simple status -> string(out, status.bytes());
       case Reply.Bulk bulk -> string(out, bulk.bytes());
       case Reply.Verbatim verbatim -> string(out, verbatim.bytes());
       case Reply.Int number -> text(out, Long.toString(number.value()));
-      case Reply.Decimal decimal -> out.writeBytes(decimal.digits());
-      case Reply.BigNumber number -> out.writeBytes(number.digits());
+      case Reply.Double decimal -> out.writeBytes(decimal.bytes());
+      case Reply.Big number -> out.writeBytes(number.bytes());
       case Reply.Nil ignored -> text(out, "null");
       case Reply.Bool truth -> text(out, Boolean.toString(truth.value()));
       case Reply.Array array -> list(out, array.elements());
-      case Reply.Members set -> list(out, set.elements());
-      case Reply.Push push -> list(out, push.elements());
-      case Reply.Pairs map -> object(out, map.keysAndValues());
+      case Reply.SetReply set -> list(out, set.elements());
+      case Reply.PushReply push -> list(out, push.elements());
+      case Reply.MapReply map -> object(out, map.elements());
     }
   }
 

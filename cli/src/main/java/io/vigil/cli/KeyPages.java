@@ -1,8 +1,8 @@
 package io.vigil.cli;
 
 import io.vigil.cli.client.RedisConnection;
-import io.vigil.cli.client.Reply;
 import io.vigil.core.base.Ascii;
+import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +21,7 @@ final class KeyPages {
   /** The next page, which may be empty with others to follow. */
   List<byte[]> next() throws IOException {
     List<Reply> answer = scan();
-    cursor = answer.getFirst().text();
+    cursor = answer.getFirst().utf8();
     List<byte[]> keys = new ArrayList<>();
     for (Reply key : answer.get(1).elements()) {
       if (!(key instanceof Reply.Bulk bulk)) {
@@ -46,7 +46,7 @@ final class KeyPages {
       command.add(options.pattern);
     }
     return switch (connection.call(command)) {
-      case Reply.Failure failure -> throw new CliExit(1, "SCAN error: " + failure.text());
+      case Reply.Failure failure -> throw new CliExit(1, "SCAN error: " + failure.utf8());
       case Reply.Array array when array.elements().size() == 2 -> array.elements();
       case Reply.Array ignored -> throw new CliExit(1, "Invalid element count from SCAN!");
       default -> throw new CliExit(1, "Non ARRAY response from SCAN!");

@@ -1,8 +1,8 @@
 package io.vigil.cli;
 
 import io.vigil.cli.client.RedisConnection;
-import io.vigil.cli.client.Reply;
 import io.vigil.core.base.Numbers;
+import io.vigil.core.resp.Reply;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -68,7 +68,7 @@ abstract class KeySurvey {
     return switch (fromServer(() -> connection.call("DBSIZE"))) {
       case Reply.Int count -> count.value();
       case Reply.Failure failure ->
-          throw new CliExit(1, "Couldn't determine DBSIZE: " + failure.text());
+          throw new CliExit(1, "Couldn't determine DBSIZE: " + failure.utf8());
       default -> throw new CliExit(1, "Non INTEGER response from DBSIZE!");
     };
   }

@@ -1,8 +1,8 @@
 package io.vigil.cli;
 
-import io.vigil.cli.client.Reply;
-import io.vigil.cli.client.ReplyReader.ProtocolException;
+import io.vigil.core.resp.Reply;
 import java.io.IOException;
+import java.net.ProtocolException;
 
 /**
  * Calls for the modes that watch a server: when the connection has gone they wait for a new one,

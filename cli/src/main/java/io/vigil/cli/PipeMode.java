@@ -1,7 +1,7 @@
 package io.vigil.cli;
 
 import io.vigil.cli.client.RedisConnection;
-import io.vigil.cli.client.Reply;
+import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -87,7 +87,7 @@ final class PipeMode {
         }
         replies++;
         if (reply instanceof Reply.Failure failure) {
-          err.println(failure.text());
+          err.println(failure.utf8());
           errors++;
         }
       }

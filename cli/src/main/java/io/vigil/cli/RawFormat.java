@@ -2,7 +2,7 @@ package io.vigil.cli;
 
 import static io.vigil.cli.ReplyFormat.text;
 
-import io.vigil.cli.client.Reply;
+import io.vigil.core.resp.Reply;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 
@@ -28,17 +28,17 @@ record RawFormat(byte[] elementDelimiter, byte[] replyDelimiter) implements Repl
         out.writeBytes(failure.bytes());
         out.write('\n');
       }
-      case Reply.Status status -> out.writeBytes(status.bytes());
+      case Reply.Simple status -> out.writeBytes(status.bytes());
       case Reply.Bulk bulk -> out.writeBytes(bulk.bytes());
       case Reply.Verbatim verbatim -> out.writeBytes(verbatim.bytes());
-      case Reply.Decimal decimal -> out.writeBytes(decimal.digits());
-      case Reply.BigNumber number -> out.writeBytes(number.digits());
+      case Reply.Double decimal -> out.writeBytes(decimal.bytes());
+      case Reply.Big number -> out.writeBytes(number.bytes());
       case Reply.Bool truth -> text(out, truth.value() ? "(true)" : "(false)");
       case Reply.Int number -> text(out, Long.toString(number.value()));
       case Reply.Array array -> list(out, array.elements());
-      case Reply.Members set -> list(out, set.elements());
-      case Reply.Push push -> list(out, push.elements());
-      case Reply.Pairs map -> pairs(out, map.keysAndValues());
+      case Reply.SetReply set -> list(out, set.elements());
+      case Reply.PushReply push -> list(out, push.elements());
+      case Reply.MapReply map -> pairs(out, map.elements());
     }
   }
 

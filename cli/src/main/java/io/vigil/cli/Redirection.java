@@ -1,7 +1,7 @@
 package io.vigil.cli;
 
-import io.vigil.cli.client.Reply;
 import io.vigil.core.base.Numbers;
+import io.vigil.core.resp.Reply;
 
 /**
  * Where a node of a cluster says that a command belongs: {@code MOVED slot host:port}, or {@code
@@ -13,7 +13,7 @@ record Redirection(boolean ask, String slot, String host, int port) {
     if (!(reply instanceof Reply.Failure failure)) {
       return null;
     }
-    String[] words = failure.text().split(" ");
+    String[] words = failure.utf8().split(" ");
     boolean ask = words[0].equals("ASK");
     int colon = words.length == 3 ? words[2].lastIndexOf(':') : -1;
     if (colon < 0 || !ask && !words[0].equals("MOVED")) {

@@ -1,9 +1,9 @@
 package io.vigil.cli;
 
 import io.vigil.cli.client.RedisConnection;
-import io.vigil.cli.client.Reply;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.Numbers;
+import io.vigil.core.resp.Reply;
 import java.io.ByteArrayOutputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -82,7 +82,7 @@ final class ReplicaMode {
   /** False when the server does not know the option, which then is of an older one. */
   private boolean configure(String name, String value) throws IOException {
     if (connection.call("REPLCONF", name, value) instanceof Reply.Failure failure) {
-      err.println("WARNING: REPLCONF " + name + ": " + failure.text());
+      err.println("WARNING: REPLCONF " + name + ": " + failure.utf8());
       return false;
     }
     return true;

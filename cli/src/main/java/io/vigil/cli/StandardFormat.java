@@ -2,7 +2,7 @@ package io.vigil.cli;
 
 import static io.vigil.cli.ReplyFormat.text;
 
-import io.vigil.cli.client.Reply;
+import io.vigil.core.resp.Reply;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 
@@ -20,10 +20,10 @@ final class StandardFormat implements ReplyFormat {
   private static void append(ByteArrayOutputStream out, Reply reply, String indent) {
     switch (reply) {
       case Reply.Failure failure -> line(out, "(error) ", failure.bytes());
-      case Reply.Status status -> line(out, "", status.bytes());
+      case Reply.Simple status -> line(out, "", status.bytes());
       case Reply.Int number -> text(out, "(integer) " + number.value() + "\n");
-      case Reply.Decimal decimal -> line(out, "(double) ", decimal.digits());
-      case Reply.BigNumber number -> line(out, "(big number) ", number.digits());
+      case Reply.Double decimal -> line(out, "(double) ", decimal.bytes());
+      case Reply.Big number -> line(out, "(big number) ", number.bytes());
       case Reply.Verbatim verbatim -> line(out, "", verbatim.bytes());
       case Reply.Nil ignored -> text(out, "(nil)\n");
       case Reply.Bool truth -> text(out, truth.value() ? "(true)\n" : "(false)\n");
@@ -32,9 +32,9 @@ final class StandardFormat implements ReplyFormat {
         out.write('\n');
       }
       case Reply.Array array -> list(out, array.elements(), ')', "(empty array)\n", indent);
-      case Reply.Push push -> list(out, push.elements(), ')', "(empty push)\n", indent);
-      case Reply.Members set -> list(out, set.elements(), '~', "(empty set)\n", indent);
-      case Reply.Pairs map -> pairs(out, map.keysAndValues(), indent);
+      case Reply.PushReply push -> list(out, push.elements(), ')', "(empty push)\n", indent);
+      case Reply.SetReply set -> list(out, set.elements(), '~', "(empty set)\n", indent);
+      case Reply.MapReply map -> pairs(out, map.elements(), indent);
     }
   }
 
@@ -90,10 +90,10 @@ final class StandardFormat implements ReplyFormat {
   private static boolean takesSeveralLines(Reply reply) {
     return switch (reply) {
       case Reply.Array array -> severalOrNested(array.elements());
-      case Reply.Members set -> severalOrNested(set.elements());
-      case Reply.Push push -> severalOrNested(push.elements());
-      case Reply.Pairs map -> {
-        List<Reply> all = map.keysAndValues();
+      case Reply.SetReply set -> severalOrNested(set.elements());
+      case Reply.PushReply push -> severalOrNested(push.elements());
+      case Reply.MapReply map -> {
+        List<Reply> all = map.elements();
         yield all.size() > 2 || (!all.isEmpty() && takesSeveralLines(all.get(1)));
       }
       default -> false;

@@ -1,7 +1,7 @@
 package io.vigil.cli;
 
-import io.vigil.cli.client.Reply;
 import io.vigil.core.base.Numbers;
+import io.vigil.core.resp.Reply;
 import java.io.IOException;
 
 /** {@code --stat}: a line of figures of the server for each interval, from INFO. */
@@ -34,9 +34,9 @@ final class StatMode {
     for (int lines = 0; true; lines++) {
       Reply reply = calls.call("INFO");
       if (reply instanceof Reply.Failure failure) {
-        throw new CliExit(1, "ERROR: " + failure.text());
+        throw new CliExit(1, "ERROR: " + failure.utf8());
       }
-      String line = line("\n" + reply.text());
+      String line = line("\n" + reply.utf8());
       session.print(lines % LINES_PER_HEADER == 0 ? HEADER + line : line);
       timing.pause(intervalMs);
     }

@@ -1,7 +1,7 @@
 package io.vigil.cli;
 
-import io.vigil.cli.client.Reply;
-import io.vigil.cli.client.ReplyReader;
+import io.vigil.cli.client.ReplyStream;
+import io.vigil.core.resp.Reply;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -64,7 +64,7 @@ final class FakeServer implements Closeable {
 
   private void serve(Socket client) {
     try (Socket socket = client) {
-      ReplyReader requests = new ReplyReader(socket.getInputStream());
+      ReplyStream requests = new ReplyStream(socket.getInputStream());
       while (true) {
         commands.add(joined(requests.read()));
         String reply = replies.poll();
@@ -79,7 +79,7 @@ final class FakeServer implements Closeable {
   }
 
   private static String joined(Reply request) {
-    return String.join(" ", request.elements().stream().map(Reply::text).toList());
+    return String.join(" ", request.elements().stream().map(Reply::utf8).toList());
   }
 
   @Override

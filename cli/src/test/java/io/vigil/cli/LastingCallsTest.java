@@ -3,8 +3,8 @@ package io.vigil.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.vigil.cli.client.ReplyReader.ProtocolException;
 import java.io.IOException;
+import java.net.ProtocolException;
 import org.junit.jupiter.api.Test;
 
 /** The expected texts are those of redis-cli 7.0.15. */
@@ -35,7 +35,7 @@ class LastingCallsTest {
           Watcher.run(
               server,
               true,
-              (_, session) -> new LastingCalls(session, repaired).call("PING").text().length());
+              (_, session) -> new LastingCalls(session, repaired).call("PING").utf8().length());
       String clear = "\r\u001b[0K";
       assertThat(result.out())
           .isEqualTo(clear + "Reconnecting... 1\r" + clear + clear + "Reconnecting... 2\r" + clear);

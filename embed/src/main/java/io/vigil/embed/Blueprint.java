@@ -60,10 +60,14 @@ record Blueprint(
   static String line(String name, Object... values) {
     StringBuilder line = new StringBuilder(name);
     for (Object value : values) {
-      // Configuration has one character per byte.
-      byte[] bytes = value.toString().getBytes(StandardCharsets.UTF_8);
-      line.append(' ').append(Quote.ifNeeded(new String(bytes, StandardCharsets.ISO_8859_1)));
+      line.append(' ').append(quoted(value.toString()));
     }
     return line.toString();
+  }
+
+  static String quoted(String value) {
+    // Configuration has one character per byte.
+    byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
+    return Quote.ifNeeded(new String(bytes, StandardCharsets.ISO_8859_1));
   }
 }

@@ -1,7 +1,10 @@
 package io.vigil.embed;
 
+import io.vigil.core.sentinel.NewGroup;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The configuration of all nodes of a group. Each Sentinel is told of all others and of the
@@ -24,40 +27,24 @@ record GroupPlan(
   }
 
   List<Blueprint> sentinelNodes() {
-    List<Integer> own = ports.subList(replicas + 1, ports.size());
-    List<String> ids = Blueprint.randomIds(own.size());
-    List<Blueprint> nodes = new ArrayList<>();
-    for (int i = 0; i < own.size(); i++) {
-      List<String> lines = sentinelLines(own.get(i), ids.get(i));
-      for (int other = 0; other < own.size(); other++) {
-        if (other != i) {
-          lines.add(option("known-sentinel", Blueprint.LOOPBACK, own.get(other), ids.get(other)));
-        }
-      }
-      nodes.add(Blueprint.inMemory(true, Blueprint.LOOPBACK, own.get(i), lines, members.log));
+    Map<Integer, String> ids = new LinkedHashMap<>();
+    for (String id : Blueprint.randomIds(sentinels)) {
+      ids.put(ports.get(replicas + 1 + ids.size()), id);
     }
-    return nodes;
+    String password = members.password == null ? null : Blueprint.quoted(members.password);
+    List<Integer> servers = ports.subList(0, replicas + 1);
+    NewGroup group =
+        new NewGroup(Blueprint.quoted(name), password, Blueprint.LOOPBACK, servers, ids);
+    return ids.keySet().stream().map(port -> sentinel(group, port)).toList();
   }
 
-  private List<String> sentinelLines(int port, String id) {
+  private Blueprint sentinel(NewGroup group, int port) {
     List<String> lines = new ArrayList<>();
     lines.add(Blueprint.line("bind", Blueprint.LOOPBACK));
     lines.add(Blueprint.line("port", port));
-    lines.add(option("monitor", Blueprint.LOOPBACK, ports.getFirst(), sentinels / 2 + 1));
-    if (members.password != null) {
-      lines.add(option("auth-pass", members.password));
-    }
-    lines.add(option("down-after-milliseconds", downAfterMs));
-    lines.add(option("failover-timeout", FAILOVER_TIMEOUT_MS));
-    lines.add(Blueprint.line("sentinel", "myid", id));
-    for (int replica : ports.subList(1, replicas + 1)) {
-      lines.add(option("known-replica", Blueprint.LOOPBACK, replica));
-    }
-    return lines;
-  }
-
-  /** {@code sentinel <word> <group> <values>}. */
-  private String option(String word, Object... values) {
-    return Blueprint.line("sentinel", word, name) + Blueprint.line("", values);
+    int quorum = sentinels / 2 + 1;
+    lines.addAll(
+        group.directives(port, ports.getFirst(), quorum, downAfterMs, FAILOVER_TIMEOUT_MS));
+    return Blueprint.inMemory(true, Blueprint.LOOPBACK, port, lines, members.log);
   }
 }

@@ -1,6 +1,7 @@
 package io.vigil.cli.client;
 
 import io.vigil.core.base.Ascii;
+import io.vigil.core.resp.Reply;
 import io.vigil.transport.TlsClient;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -28,13 +29,13 @@ public final class RedisConnection implements Closeable {
   private static final int KEEP_ALIVE_SECONDS = 15;
 
   private final Closeable transport;
-  private final ReplyReader replies;
+  private final ReplyStream replies;
   private final OutputStream out;
   private final ByteArrayOutputStream request = new ByteArrayOutputStream(256);
 
   private RedisConnection(Closeable transport, InputStream in, OutputStream out) {
     this.transport = transport;
-    this.replies = new ReplyReader(in);
+    this.replies = new ReplyStream(in);
     this.out = out;
   }
 
@@ -206,11 +207,6 @@ public final class RedisConnection implements Closeable {
   /** Waits for bytes as they come, at most {@code length}; returns how many there were. */
   public int readRaw(byte[] target, int offset, int length) throws IOException {
     return replies.readRaw(target, offset, length);
-  }
-
-  /** True if bytes of a further reply have already been received. */
-  public boolean hasBufferedBytes() {
-    return replies.hasBufferedBytes();
   }
 
   @Override

@@ -1,6 +1,6 @@
 package io.vigil.cli.cluster;
 
-import io.vigil.cli.client.Reply;
+import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -102,6 +102,6 @@ final class Agreement {
   /** What a node says of all nodes; nothing if it refuses. */
   private List<NodeLine> lines(Node node) throws IOException {
     Reply reply = links.ask(node, "CLUSTER", "NODES");
-    return reply instanceof Reply.Failure ? List.of() : NodeLine.parse(reply.text());
+    return reply instanceof Reply.Failure ? List.of() : NodeLine.parse(reply.utf8());
   }
 }

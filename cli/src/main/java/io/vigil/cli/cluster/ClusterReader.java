@@ -1,6 +1,6 @@
 package io.vigil.cli.cluster;
 
-import io.vigil.cli.client.Reply;
+import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.util.List;
 
@@ -63,9 +63,9 @@ final class ClusterReader {
       info = Reply.NIL; // what closes the connection is no node either
     }
     if (info instanceof Reply.Failure failure) {
-      throw report.failure("[ERR] Node " + node + " " + failure.text() + "\n");
+      throw report.failure("[ERR] Node " + node + " " + failure.utf8() + "\n");
     }
-    if (info == Reply.NIL || !info.text().contains("cluster_enabled:1")) {
+    if (info == Reply.NIL || !info.utf8().contains("cluster_enabled:1")) {
       throw report.failure("[ERR] Node " + node + " is not configured as a cluster node.\n");
     }
   }
@@ -81,8 +81,8 @@ final class ClusterReader {
 
   /** Refuses a node that has keys or knows others. */
   void requireEmpty(Node node) throws IOException {
-    if (links.order(node, "INFO").text().contains("db0:")
-        || !links.order(node, "CLUSTER", "INFO").text().contains("cluster_known_nodes:1\r\n")) {
+    if (links.order(node, "INFO").utf8().contains("db0:")
+        || !links.order(node, "CLUSTER", "INFO").utf8().contains("cluster_known_nodes:1\r\n")) {
       throw report.failure(
           "[ERR] Node "
               + node
@@ -92,7 +92,7 @@ final class ClusterReader {
   }
 
   private List<NodeLine> lines(Node node) throws IOException {
-    return NodeLine.parse(links.order(node, "CLUSTER", "NODES").text());
+    return NodeLine.parse(links.order(node, "CLUSTER", "NODES").utf8());
   }
 
   /** Adds a node that another one knows, if it can be asked. */

@@ -2,9 +2,9 @@ package io.vigil.cli.cluster;
 
 import io.vigil.cli.client.Address;
 import io.vigil.cli.client.RedisConnection;
-import io.vigil.cli.client.Reply;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.KeySlot;
+import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.util.List;
 
@@ -31,7 +31,7 @@ final class ImportCommand {
       return false;
     }
     try (RedisConnection source = open(from)) {
-      if (call(source, from, "INFO").text().contains("cluster_enabled:1")) {
+      if (call(source, from, "INFO").utf8().contains("cluster_enabled:1")) {
         throw report.failure("[ERR] The source node should not be a cluster node.\n");
       }
       long keys = ((Reply.Int) call(source, from, "DBSIZE")).value();
@@ -40,7 +40,7 @@ final class ImportCommand {
       do {
         String count = Integer.toString(KEYS_AT_A_TIME);
         List<Reply> page = call(source, from, "SCAN", cursor, "COUNT", count).elements();
-        cursor = page.get(0).text();
+        cursor = page.get(0).utf8();
         for (Reply key : page.get(1).elements()) {
           migrate(source, from, cluster, ((Reply.Bulk) key).bytes());
         }
@@ -75,7 +75,7 @@ final class ImportCommand {
           RedisConnection.authentication(options.sourceUser, options.sourcePassword);
       if (source.call(words) instanceof Reply.Failure failure) {
         source.close();
-        throw new CommandEnd("AUTH failed: " + failure.text());
+        throw new CommandEnd("AUTH failed: " + failure.utf8());
       }
     }
     return source;
@@ -87,7 +87,7 @@ final class ImportCommand {
 
   private Reply accepted(Reply reply, NodeAddress from) throws IOException {
     if (reply instanceof Reply.Failure failure) {
-      throw report.failure("Source " + from + " replied with error:\n" + failure.text() + "\n");
+      throw report.failure("Source " + from + " replied with error:\n" + failure.utf8() + "\n");
     }
     return reply;
   }

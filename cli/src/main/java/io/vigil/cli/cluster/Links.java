@@ -2,8 +2,8 @@ package io.vigil.cli.cluster;
 
 import io.vigil.cli.client.Address;
 import io.vigil.cli.client.RedisConnection;
-import io.vigil.cli.client.Reply;
 import io.vigil.core.base.Ascii;
+import io.vigil.core.resp.Reply;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -76,7 +76,7 @@ final class Links implements Closeable {
   Reply order(Node node, List<byte[]> words) throws IOException {
     Reply reply = ask(node, words);
     if (reply instanceof Reply.Failure failure) {
-      throw new Refusal(node, failure.text());
+      throw new Refusal(node, failure.utf8());
     }
     return reply;
   }

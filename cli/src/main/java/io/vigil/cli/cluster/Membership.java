@@ -1,7 +1,7 @@
 package io.vigil.cli.cluster;
 
-import io.vigil.cli.client.Reply;
 import io.vigil.core.base.Ascii;
+import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -74,14 +74,14 @@ final class Membership {
       report.info(
           ">>> Failed retrieving Functions from the cluster, skip this step as Redis version do not"
               + " support function command (error = '"
-              + dump.text()
+              + dump.utf8()
               + "')\n");
       return true;
     }
     report.info(">>> Send FUNCTION LIST to " + to + " to verify there is no functions in it\n");
     Reply list = links.ask(to, "FUNCTION", "LIST");
     if (list instanceof Reply.Failure failure) {
-      report.error(">>> Failed on CLUSTER LIST (error = '" + failure.text() + "')\r\n");
+      report.error(">>> Failed on CLUSTER LIST (error = '" + failure.utf8() + "')\r\n");
       return false;
     }
     if (!list.elements().isEmpty()) {
@@ -95,7 +95,7 @@ final class Membership {
         List.of(Ascii.bytes("FUNCTION"), Ascii.bytes("RESTORE"), functions.bytes());
     if (links.ask(to, restore) instanceof Reply.Failure failure) {
       report.error(
-          ">>> Failed loading functions to the new node (error = '" + failure.text() + "')\r\n");
+          ">>> Failed loading functions to the new node (error = '" + failure.utf8() + "')\r\n");
       return false;
     }
     return true;

@@ -1,7 +1,7 @@
 package io.vigil.cli.cluster;
 
-import io.vigil.cli.client.Reply;
 import io.vigil.core.base.SlotRanges;
+import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -30,7 +30,7 @@ final class SlotMigrator {
 
   /** True for a node in strong mode, which refuses key-by-key migration. */
   boolean isRequiredBy(Node node) throws Refusal {
-    String info = links.ask(node, "INFO", "replication").text();
+    String info = links.ask(node, "INFO", "replication").utf8();
     return info != null && info.contains("vigil_consistency:strong");
   }
 
@@ -86,8 +86,8 @@ final class SlotMigrator {
 
   private static String field(List<Reply> fields, String name) {
     for (int i = 0; i + 1 < fields.size(); i += 2) {
-      if (fields.get(i).text().equals(name)) {
-        return fields.get(i + 1).text();
+      if (fields.get(i).utf8().equals(name)) {
+        return fields.get(i + 1).utf8();
       }
     }
     return "";

@@ -1,7 +1,7 @@
 package io.vigil.cli.cluster;
 
-import io.vigil.cli.client.Reply;
 import io.vigil.core.base.Ascii;
+import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,7 +114,7 @@ final class SlotMover {
       while (!keys.isEmpty()) {
         Reply answer = migrate(source, target, keys, false);
         if (answer instanceof Reply.Failure failure) {
-          migrateAgain(cluster, source, target, slot, keys, failure.text());
+          migrateAgain(cluster, source, target, slot, keys, failure.utf8());
         }
         if (tells) {
           report.plain(".".repeat(keys.size()));
@@ -180,7 +180,7 @@ final class SlotMover {
       setSlot(source, slot, "node", target);
     }
     if (migrate(source, target, keys, exists) instanceof Reply.Failure failure) {
-      throw failed(source, failure.text());
+      throw failed(source, failure.utf8());
     }
   }
 
@@ -198,11 +198,11 @@ final class SlotMover {
       List<Reply> here = hashes(source, keys);
       List<Reply> there = hashes(target, keys);
       for (int i = 0; i < keys.size(); i++) {
-        String hash = here.get(i).text();
-        String other = there.get(i).text();
+        String hash = here.get(i).utf8();
+        String other = there.get(i).utf8();
         boolean areBoth = !hash.equals(HASH_OF_NOTHING) && !other.equals(HASH_OF_NOTHING);
         if (areBoth && !Objects.equals(hash, other)) {
-          different.add(keys.get(i).text());
+          different.add(keys.get(i).utf8());
         }
       }
     } catch (Refusal refusal) {

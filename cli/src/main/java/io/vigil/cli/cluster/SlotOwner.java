@@ -1,6 +1,6 @@
 package io.vigil.cli.cluster;
 
-import io.vigil.cli.client.Reply;
+import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.util.List;
 
@@ -27,7 +27,7 @@ final class SlotOwner {
     links.order(node, "CLUSTER", "BUMPEPOCH");
     List<Reply> replies = links.order(node, "EXEC").elements();
     if (replies.get(ADDED) instanceof Reply.Failure failure) {
-      throw new Refusal(node, failure.text());
+      throw new Refusal(node, failure.utf8());
     }
     node.slots.set(slot);
   }
@@ -36,7 +36,7 @@ final class SlotOwner {
   void drop(Cluster cluster, Node node, int slot) throws IOException {
     Reply reply = links.ask(node, "CLUSTER", "DELSLOTS", Integer.toString(slot));
     if (reply instanceof Reply.Failure failure && isServed(cluster, node, slot)) {
-      throw new Refusal(node, failure.text());
+      throw new Refusal(node, failure.utf8());
     }
     node.slots.clear(slot);
   }
@@ -72,7 +72,7 @@ final class SlotOwner {
       List<Reply> parts = range.elements();
       if (((Reply.Int) parts.get(0)).value() <= slot
           && slot <= ((Reply.Int) parts.get(1)).value()
-          && cluster.byId(parts.get(2).elements().get(2).text()) != null) {
+          && cluster.byId(parts.get(2).elements().get(2).utf8()) != null) {
         return true;
       }
     }

@@ -1,6 +1,6 @@
 package io.vigil.cli.cluster;
 
-import io.vigil.cli.client.Reply;
+import io.vigil.core.resp.Reply;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;

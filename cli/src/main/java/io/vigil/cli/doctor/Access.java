@@ -2,7 +2,7 @@ package io.vigil.cli.doctor;
 
 import io.vigil.cli.client.Address;
 import io.vigil.cli.client.RedisConnection;
-import io.vigil.cli.client.Reply;
+import io.vigil.core.resp.Reply;
 import io.vigil.transport.TlsClient;
 import java.io.IOException;
 import java.util.List;
@@ -33,7 +33,7 @@ public record Access(
           sentinel ? List.of(sentinelLogin) : Stream.of(login, sentinelLogin).distinct().toList()) {
         if (each.password != null
             && connection.call(RedisConnection.authentication(each.user, each.password))
-                instanceof Reply.Status) {
+                instanceof Reply.Simple) {
           break;
         }
       }

@@ -1,7 +1,7 @@
 package io.vigil.cli.doctor;
 
-import io.vigil.cli.client.Reply;
 import io.vigil.core.observe.InfoFields;
+import io.vigil.core.resp.Reply;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

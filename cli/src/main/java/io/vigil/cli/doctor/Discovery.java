@@ -2,8 +2,8 @@ package io.vigil.cli.doctor;
 
 import io.vigil.cli.client.Address;
 import io.vigil.cli.client.RedisConnection;
-import io.vigil.cli.client.Reply;
 import io.vigil.core.observe.InfoFields;
+import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -88,7 +88,7 @@ final class Discovery implements AutoCloseable {
       for (Reply reply = connection.call("PING");
           reply.elements().size() == 3;
           reply = connection.read()) {
-        Matcher hello = HELLO.matcher(String.valueOf(reply.elements().get(2).text()));
+        Matcher hello = HELLO.matcher(String.valueOf(reply.elements().get(2).utf8()));
         if (hello.matches()) {
           node.hellos
               .computeIfAbsent(

@@ -2,8 +2,8 @@ package io.vigil.cli.doctor;
 
 import io.vigil.cli.client.Address;
 import io.vigil.cli.client.RedisConnection;
-import io.vigil.cli.client.Reply;
 import io.vigil.core.observe.InfoFields;
+import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -66,11 +66,11 @@ final class Member implements AutoCloseable {
   private void sample() throws IOException {
     Reply reply = connection.call("INFO");
     sampledNanos = System.nanoTime();
-    InfoFields fields = reply instanceof Reply.Bulk ? InfoFields.parse(reply.text()) : NONE;
+    InfoFields fields = reply instanceof Reply.Bulk ? InfoFields.parse(reply.utf8()) : NONE;
     if (fields.has("run_id")) {
       info = fields;
     } else {
-      gaps.add("INFO failed: " + reply.text());
+      gaps.add("INFO failed: " + reply.utf8());
     }
   }
 
@@ -110,13 +110,13 @@ final class Member implements AutoCloseable {
 
   Reply noteError(String command, Reply reply) {
     if (reply instanceof Reply.Failure) {
-      gaps.add(command + " failed: " + reply.text());
+      gaps.add(command + " failed: " + reply.utf8());
     }
     return reply;
   }
 
   String askText(String... words) {
-    return ask(words) instanceof Reply.Bulk bulk ? bulk.text() : "";
+    return ask(words) instanceof Reply.Bulk bulk ? bulk.utf8() : "";
   }
 
   /** A flat map reply; nested lists are joined with spaces. */
@@ -126,10 +126,10 @@ final class Member implements AutoCloseable {
     for (int i = 0; i + 1 < elements.size(); i += 2) {
       Reply value = elements.get(i + 1);
       fields.put(
-          elements.get(i).text(),
-          value.text() != null
-              ? value.text()
-              : value.elements().stream().map(Reply::text).collect(Collectors.joining(" ")));
+          elements.get(i).utf8(),
+          value.utf8() != null
+              ? value.utf8()
+              : value.elements().stream().map(Reply::utf8).collect(Collectors.joining(" ")));
     }
     return new InfoFields(fields);
   }

@@ -1,8 +1,8 @@
 package io.vigil.cli.doctor;
 
 import io.vigil.cli.client.RedisConnection;
-import io.vigil.cli.client.Reply;
 import io.vigil.core.observe.InfoFields;
+import io.vigil.core.resp.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -21,7 +21,7 @@ record Watch(
             ? bulk.bytes()
             : new byte[0];
     Reply verdict = call(sentinel, "CKQUORUM", name);
-    String text = String.valueOf(verdict.text());
+    String text = String.valueOf(verdict.utf8());
     if (!text.startsWith("NOQUORUM") && !text.startsWith("NOGOODSLAVE")) {
       sentinel.noteError("SENTINEL CKQUORUM", verdict);
     }

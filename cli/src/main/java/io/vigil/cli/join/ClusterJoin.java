@@ -143,7 +143,7 @@ final class ClusterJoin {
   }
 
   private List<NodeLine> nodes(Tcp server) throws IOException {
-    return peers.call(server, "CLUSTER", "NODES").text().lines().map(NodeLine::parse).toList();
+    return peers.call(server, "CLUSTER", "NODES").utf8().lines().map(NodeLine::parse).toList();
   }
 
   private static NodeLine myself(List<NodeLine> nodes) {

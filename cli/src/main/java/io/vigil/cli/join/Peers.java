@@ -2,10 +2,10 @@ package io.vigil.cli.join;
 
 import io.vigil.cli.client.Address.Tcp;
 import io.vigil.cli.client.RedisConnection;
-import io.vigil.cli.client.Reply;
 import io.vigil.core.config.Settings;
 import io.vigil.core.config.TextDirective;
 import io.vigil.core.env.TlsOptions.KeyPair;
+import io.vigil.core.resp.Reply;
 import io.vigil.transport.TlsClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +38,7 @@ interface Peers {
 
   private static Reply checked(Reply reply) throws IOException {
     if (reply instanceof Reply.Failure) {
-      throw new IOException(reply.text());
+      throw new IOException(reply.utf8());
     }
     return reply;
   }

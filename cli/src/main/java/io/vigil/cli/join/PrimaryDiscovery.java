@@ -1,7 +1,7 @@
 package io.vigil.cli.join;
 
 import io.vigil.cli.client.Address.Tcp;
-import io.vigil.cli.client.Reply;
+import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -136,7 +136,7 @@ final class PrimaryDiscovery {
         List<Reply> reply = peers.call(sentinel, "SENTINEL", "MASTER", options.name()).elements();
         Map<String, String> fields = new HashMap<>();
         for (int i = 0; i + 1 < reply.size(); i += 2) {
-          fields.put(reply.get(i).text(), reply.get(i + 1).text());
+          fields.put(reply.get(i).utf8(), reply.get(i + 1).utf8());
         }
         views.add(
             new View(
@@ -166,7 +166,7 @@ final class PrimaryDiscovery {
 
   private Map<String, String> info(Tcp server) throws IOException {
     Map<String, String> fields = new HashMap<>();
-    for (String line : peers.call(server, "INFO").text().split("\r\n")) {
+    for (String line : peers.call(server, "INFO").utf8().split("\r\n")) {
       String[] field = line.split(":", 2);
       if (field.length == 2) {
         fields.put(field[0], field[1]);

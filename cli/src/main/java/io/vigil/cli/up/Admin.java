@@ -1,7 +1,7 @@
 package io.vigil.cli.up;
 
 import io.vigil.cli.client.RedisConnection;
-import io.vigil.cli.client.Reply;
+import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +30,7 @@ final class Admin {
     RedisConnection connection = RedisConnection.open(member.address(), timeoutMs);
     if (password != null && connection.call("AUTH", password) instanceof Reply.Failure failure) {
       connection.close();
-      throw new IOException("AUTH failed: " + failure.text());
+      throw new IOException("AUTH failed: " + failure.utf8());
     }
     return connection;
   }
@@ -49,7 +49,7 @@ final class Admin {
   Map<String, String> info(Member node) {
     Map<String, String> fields = new HashMap<>();
     try (RedisConnection connection = connect(node, TIMEOUT_MS)) {
-      String text = connection.call("INFO").text();
+      String text = connection.call("INFO").utf8();
       for (String line : text == null ? new String[0] : text.split("\r\n")) {
         int colon = line.indexOf(':');
         if (colon > 0) {
@@ -68,7 +68,7 @@ final class Admin {
       try (RedisConnection connection = connect(sentinel, TIMEOUT_MS)) {
         Reply reply = connection.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", MASTER_NAME);
         if (reply.elements().size() == 2) {
-          return Integer.parseInt(reply.elements().get(1).text());
+          return Integer.parseInt(reply.elements().get(1).utf8());
         }
       } catch (IOException e) {
         continue; // it is down: the next one may know

@@ -1,6 +1,7 @@
 package io.vigil.cli.up;
 
 import io.vigil.cli.Quoting;
+import io.vigil.core.sentinel.NewGroup;
 import io.vigil.transport.Platform;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -403,32 +404,11 @@ final class GroupFolder implements Closeable {
       text.append("requirepass ").append(quoted(password)).append('\n');
       text.append("sentinel sentinel-pass ").append(quoted(password)).append('\n');
     }
-    text.append(
-        "sentinel monitor %s %s %d %d\n"
-            .formatted(MASTER_NAME, Member.HOST, primary, layout.quorum()));
-    if (password != null) {
-      text.append("sentinel auth-pass %s ".formatted(MASTER_NAME))
-          .append(quoted(password))
-          .append('\n');
-    }
-    text.append("sentinel down-after-milliseconds %s %d\n".formatted(MASTER_NAME, DOWN_AFTER_MS));
-    text.append("sentinel failover-timeout %s %d\n".formatted(MASTER_NAME, FAILOVER_TIMEOUT_MS));
-    text.append("sentinel parallel-syncs %s 1\n".formatted(MASTER_NAME));
-    text.append("sentinel myid ").append(sentinelIds.get(sentinel.port())).append('\n');
-    for (Member node : layout.nodes()) {
-      if (node.port() != primary) {
-        text.append(
-            "sentinel known-replica %s %s %d\n".formatted(MASTER_NAME, Member.HOST, node.port()));
-      }
-    }
-    sentinelIds.forEach(
-        (port, id) -> {
-          if (port != sentinel.port()) {
-            text.append(
-                "sentinel known-sentinel %s %s %d %s\n"
-                    .formatted(MASTER_NAME, Member.HOST, port, id));
-          }
-        });
+    List<Integer> nodes = layout.nodes().stream().map(Member::port).toList();
+    String authPass = password == null ? null : quoted(password);
+    new NewGroup(MASTER_NAME, authPass, Member.HOST, nodes, sentinelIds)
+        .directives(sentinel.port(), primary, layout.quorum(), DOWN_AFTER_MS, FAILOVER_TIMEOUT_MS)
+        .forEach(line -> text.append(line).append('\n'));
     return text.toString();
   }
 

@@ -1,8 +1,8 @@
 package io.vigil.cli.up;
 
 import io.vigil.cli.client.RedisConnection;
-import io.vigil.cli.client.Reply;
 import io.vigil.core.base.Ascii;
+import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -43,16 +43,16 @@ final class SentinelWatch implements Runnable {
   private void listen() {
     try (RedisConnection current = admin.connect(sentinel, 0)) {
       connection = current;
-      String runId = current.call("SENTINEL", "MYID").text();
+      String runId = current.call("SENTINEL", "MYID").utf8();
       if (runId != null) {
         events.accept(new Event.Identified(sentinel, runId));
       }
       current.send(List.of(Ascii.bytes("PSUBSCRIBE"), new byte[] {'*'}));
       while (!stopped) {
         List<Reply> message = current.read().elements();
-        if (message.size() == 4 && "pmessage".equals(message.getFirst().text())) {
+        if (message.size() == 4 && "pmessage".equals(message.getFirst().utf8())) {
           events.accept(
-              new Event.Published(sentinel, message.get(2).text(), message.get(3).text()));
+              new Event.Published(sentinel, message.get(2).utf8(), message.get(3).utf8()));
         }
       }
     } catch (IOException e) {

@@ -2,8 +2,8 @@ package io.vigil.cli.cluster;
 
 import io.vigil.cli.client.Address;
 import io.vigil.cli.client.RedisConnection;
-import io.vigil.cli.client.Reply;
-import io.vigil.cli.client.ReplyReader;
+import io.vigil.cli.client.ReplyStream;
+import io.vigil.core.resp.Reply;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -84,9 +84,9 @@ final class FakeNodes implements Access.Connector {
 
   private void serve(String host, Socket client) {
     try (Socket socket = client) {
-      ReplyReader requests = new ReplyReader(socket.getInputStream());
+      ReplyStream requests = new ReplyStream(socket.getInputStream());
       while (true) {
-        List<String> words = requests.read().elements().stream().map(Reply::text).toList();
+        List<String> words = requests.read().elements().stream().map(Reply::utf8).toList();
         String command = host + " " + String.join(" ", words);
         commands.add(command);
         String reply = reply(command);

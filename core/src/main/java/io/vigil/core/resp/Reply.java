@@ -1,10 +1,13 @@
 package io.vigil.core.resp;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 
 /** A reply as it was read from the wire. */
 public sealed interface Reply {
+  Nil NIL = new Nil();
+
   /** A status line. */
   record Simple(String text) implements Reply {}
 
@@ -47,7 +50,17 @@ public sealed interface Reply {
   record Array(List<Reply> elements) implements Reply {}
 
   /** Keys and values, in order. */
-  record MapReply(List<Reply> keys, List<Reply> values) implements Reply {}
+  record MapReply(List<Reply> keys, List<Reply> values) implements Reply {
+    @Override
+    public List<Reply> elements() {
+      List<Reply> both = new ArrayList<>(2 * keys.size());
+      for (int i = 0; i < keys.size(); i++) {
+        both.add(keys.get(i));
+        both.add(values.get(i));
+      }
+      return both;
+    }
+  }
 
   /** A set. */
   record SetReply(List<Reply> elements) implements Reply {}
@@ -87,5 +100,25 @@ public sealed interface Reply {
       case Bool bool -> Boolean.toString(bool.value());
       default -> throw new IllegalStateException("not a single text: " + this);
     };
+  }
+
+  /** {@link #asText} as it was on the wire. */
+  default byte[] bytes() {
+    return asText().getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  /** {@link #bytes} decoded as UTF-8; null for nil and for aggregates. */
+  default String utf8() {
+    boolean aggregate =
+        this instanceof Array
+            || this instanceof MapReply
+            || this instanceof SetReply
+            || this instanceof PushReply;
+    return aggregate || this instanceof Nil ? null : new String(bytes(), StandardCharsets.UTF_8);
+  }
+
+  /** The elements of an aggregate, with a map's keys and values alternating; otherwise empty. */
+  default List<Reply> elements() {
+    return List.of();
   }
 }

@@ -1,6 +1,7 @@
 package io.vigil.core.resp;
 
 import io.vigil.core.base.Numbers;
+import io.vigil.core.base.Quote;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,10 +22,12 @@ public final class ReplyReader {
   public static final int MAX_DEPTH = 512;
 
   private static final int MAX_LINE = 64 * 1024;
+  private static final String TYPE_BYTES = "$+-:*_#,(=!%~>|";
   private static final byte[] NO_BYTES = {};
 
   private final ArrayDeque<Frame> stack = new ArrayDeque<>();
   private final long maxBulkBytes;
+  private final int maxDepth;
   private byte[] buffer = NO_BYTES;
   private int start;
   private int end;
@@ -57,12 +60,13 @@ public final class ReplyReader {
   }
 
   public ReplyReader() {
-    this(512L * 1024 * 1024);
+    this(512L * 1024 * 1024, MAX_DEPTH);
   }
 
-  /** A reader that refuses strings longer than {@code maxBulkBytes}. */
-  public ReplyReader(long maxBulkBytes) {
-    this.maxBulkBytes = Math.min(maxBulkBytes, Integer.MAX_VALUE - 2 * MAX_LINE);
+  /** A reader that refuses longer strings and deeper nesting than given. */
+  public ReplyReader(long maxBulkBytes, int maxDepth) {
+    this.maxBulkBytes = Math.min(maxBulkBytes, Integer.MAX_VALUE - 16);
+    this.maxDepth = maxDepth;
   }
 
   /** Takes bytes; they are copied. */
@@ -70,7 +74,9 @@ public final class ReplyReader {
     if (buffer.length - end < length) {
       int kept = end - start;
       int needed = Math.addExact(kept, length);
-      int capacity = (int) Math.min(Math.max(needed, 2L * kept), Integer.MAX_VALUE - 8);
+      long grown =
+          stringLength < 0 ? 2L * kept : Math.min(2L * kept, (long) stringLength + MAX_LINE);
+      int capacity = (int) Math.min(Math.max(needed, grown), Integer.MAX_VALUE - 8);
       byte[] target = capacity <= buffer.length ? buffer : new byte[capacity];
       System.arraycopy(buffer, start, target, 0, kept);
       buffer = target;
@@ -103,12 +109,12 @@ public final class ReplyReader {
   public Reply next() throws MalformedReply {
     while (true) {
       Reply reply = step();
+      if (start == end) {
+        start = 0;
+        end = 0;
+        buffer = buffer.length > MAX_LINE ? NO_BYTES : buffer;
+      }
       if (reply == null) {
-        if (start == end) {
-          start = 0;
-          end = 0;
-          buffer = buffer.length > MAX_LINE ? NO_BYTES : buffer;
-        }
         return null;
       }
       if (reply != NOTHING && deliver(reply)) {
@@ -165,12 +171,14 @@ public final class ReplyReader {
     if (stringLength >= 0) {
       return string();
     }
+    // Checked first: a peer that speaks another protocol may never send a line end.
+    if (start < end && TYPE_BYTES.indexOf(buffer[start]) < 0) {
+      String type = Quote.of(new byte[] {buffer[start]});
+      throw new MalformedReply("Protocol error, got " + type + " as reply type byte");
+    }
     int lineEnd = lineEnd();
     if (lineEnd < 0) {
       return null;
-    }
-    if (lineEnd == start) {
-      throw malformed("empty line", "");
     }
     byte mark = buffer[start];
     String text = new String(buffer, start + 1, lineEnd - start - 1, StandardCharsets.ISO_8859_1);
@@ -178,14 +186,13 @@ public final class ReplyReader {
     return switch (mark) {
       case '+' -> new Reply.Simple(text);
       case '-' -> new Reply.Failure(text);
-      case ':' -> new Reply.Int(number(mark, text));
-      case '_' -> new Reply.Nil();
+      case ':' -> new Reply.Int(number(text));
+      case '_' -> Reply.NIL;
       case '#' -> bool(text);
       case ',' -> new Reply.Double(doubleValue(text), text);
       case '(' -> new Reply.Big(text);
-      case '$', '=', '!' -> startString(mark, number(mark, text));
-      case '*', '%', '~', '>', '|' -> startAggregate(mark, number(mark, text));
-      default -> throw malformed("unknown type '" + (char) (mark & 0xff) + "'", text);
+      case '$', '=', '!' -> startString(mark, number(text));
+      default -> startAggregate(mark, number(text));
     };
   }
 
@@ -198,20 +205,20 @@ public final class ReplyReader {
     }
     scanned = Math.max(0, end - start - 1);
     if (end - start > MAX_LINE) {
-      throw new MalformedReply("a line of more than " + MAX_LINE + " bytes");
+      throw new MalformedReply("line longer than " + MAX_LINE + " bytes");
     }
     return -1;
   }
 
-  private static MalformedReply malformed(String what, String line) {
+  private static MalformedReply badValue(String type, String line) {
     String shown = line.length() > 64 ? line.substring(0, 64) + "..." : line;
-    return new MalformedReply(what + " in reply: " + io.vigil.core.base.Quote.of(shown));
+    return new MalformedReply("Bad " + type + " value: " + Quote.ifNeeded(shown));
   }
 
-  private static long number(byte mark, String text) throws MalformedReply {
+  private static long number(String text) throws MalformedReply {
     OptionalLong value = Numbers.parseLong(text);
     if (value.isEmpty()) {
-      throw malformed("no number after '" + (char) mark + "'", text);
+      throw badValue("integer", text);
     }
     return value.getAsLong();
   }
@@ -220,7 +227,7 @@ public final class ReplyReader {
     byte[] bytes = text.getBytes(StandardCharsets.ISO_8859_1);
     double value = Numbers.parseDouble(bytes, 0, bytes.length);
     if (Double.isNaN(value) && !text.endsWith("nan")) {
-      throw malformed("no number after ','", text);
+      throw badValue("double", text);
     }
     return value;
   }
@@ -229,16 +236,16 @@ public final class ReplyReader {
     return switch (text) {
       case "t" -> new Reply.Bool(true);
       case "f" -> new Reply.Bool(false);
-      default -> throw malformed("no boolean after '#'", text);
+      default -> throw new MalformedReply("Bad bool value");
     };
   }
 
   private Reply startString(byte mark, long length) throws MalformedReply {
     if (length == -1 && mark == '$') {
-      return new Reply.Nil();
+      return Reply.NIL;
     }
     if (length < 0 || length > maxBulkBytes) {
-      throw malformed("string length out of range", Long.toString(length));
+      throw new MalformedReply("Bulk string length out of range");
     }
     stringMark = mark;
     stringLength = (int) length;
@@ -250,7 +257,7 @@ public final class ReplyReader {
       return null;
     }
     if (buffer[start + stringLength] != '\r' || buffer[start + stringLength + 1] != '\n') {
-      throw malformed("string does not end where its length says", "");
+      throw new MalformedReply("Bulk string without its final newline");
     }
     byte[] bytes = Arrays.copyOfRange(buffer, start, start + stringLength);
     start += stringLength + 2;
@@ -263,20 +270,20 @@ public final class ReplyReader {
       return new Reply.Failure(text);
     }
     if (text.length() < 4 || text.charAt(3) != ':') {
-      throw malformed("no format in verbatim string", text);
+      throw new MalformedReply("Verbatim string without its format");
     }
     return new Reply.Verbatim(text.substring(0, 3), text.substring(4));
   }
 
   private Reply startAggregate(byte mark, long length) throws MalformedReply {
     if (length == -1 && mark == '*') {
-      return new Reply.Nil();
+      return Reply.NIL;
     }
     if (length < 0 || length > Integer.MAX_VALUE) {
-      throw malformed("aggregate length out of range", Long.toString(length));
+      throw new MalformedReply("Multi-bulk length out of range");
     }
-    if (stack.size() >= MAX_DEPTH) {
-      throw malformed("more than " + MAX_DEPTH + " nested aggregates", "");
+    if (stack.size() >= maxDepth) {
+      throw new MalformedReply("reply nested deeper than " + maxDepth + " levels");
     }
     Frame frame = new Frame(mark, mark == '%' || mark == '|' ? 2 * length : length);
     if (length == 0) {

@@ -162,7 +162,7 @@ final class ClusterLoad implements AutoCloseable {
       words.addAll(List.of("5000", "KEYS"));
       Resp.ask(source.port(), "CLUSTER", "GETKEYSINSLOT", slot, "1000")
           .elements()
-          .forEach(key -> words.add(key.text()));
+          .forEach(key -> words.add(key.utf8()));
       assertThat(source.call(words.toArray(String[]::new))).isEqualTo("OK");
     }
   }

@@ -2,7 +2,7 @@ package io.vigil.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.cli.client.Reply;
+import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -277,7 +277,7 @@ class ConfigurationFilesIT {
       Await.until(
           each + " answers",
           SOON,
-          () -> "PONG".equals(Resp.askWith("foobared", each, "PING").text()));
+          () -> "PONG".equals(Resp.askWith("foobared", each, "PING").utf8()));
     }
     run(
         """
@@ -317,9 +317,9 @@ class ConfigurationFilesIT {
     Await.until(
         "the Sentinel answers",
         SOON,
-        () -> "PONG".equals(Resp.askWith("secret", sentinel, "PING").text()));
+        () -> "PONG".equals(Resp.askWith("secret", sentinel, "PING").utf8()));
     Path file = directory.resolve("sentinel.conf");
-    assertThat(Resp.askWith("secret", sentinel, "INFO", "server").text())
+    assertThat(Resp.askWith("secret", sentinel, "INFO", "server").utf8())
         .contains("config_file:" + file)
         .containsPattern("executable:/");
     assertThat(file)
@@ -352,7 +352,7 @@ class ConfigurationFilesIT {
       Await.until(
           replica + " has the value",
           SOON,
-          () -> "1".equals(Resp.askWith("foobared", replica, "GET", "a").text()));
+          () -> "1".equals(Resp.askWith("foobared", replica, "GET", "a").utf8()));
     }
     run("kill -9 $(cat redis0.pid)");
     Await.until(
@@ -361,8 +361,8 @@ class ConfigurationFilesIT {
     Await.until(
         "it takes writes",
         SOON,
-        () -> "OK".equals(Resp.askWith("foobared", primary, "SET", "b", "2").text()));
-    assertThat(Resp.askWith("foobared", primary, "GET", "a").text()).isEqualTo("1");
+        () -> "OK".equals(Resp.askWith("foobared", primary, "SET", "b", "2").utf8()));
+    assertThat(Resp.askWith("foobared", primary, "GET", "a").utf8()).isEqualTo("1");
     Await.until(
         "every Sentinel has it in its file",
         SOON,
@@ -380,7 +380,7 @@ class ConfigurationFilesIT {
     Await.until(
         "the old primary follows the new one",
         Duration.ofSeconds(40),
-        () -> "2".equals(Resp.askWith("foobared", port, "GET", "b").text()));
+        () -> "2".equals(Resp.askWith("foobared", port, "GET", "b").utf8()));
     Await.until(
         "its file says so",
         SOON,
@@ -393,7 +393,7 @@ class ConfigurationFilesIT {
     List<Reply> address =
         Resp.askWith(password, port + 4, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster")
             .elements();
-    return address.size() == 2 ? Integer.parseInt(address.get(1).text()) : 0;
+    return address.size() == 2 ? Integer.parseInt(address.get(1).utf8()) : 0;
   }
 
   @Test
@@ -455,7 +455,7 @@ class ConfigurationFilesIT {
     Await.until("the server answers", SOON, () -> "PONG".equals(Resp.text(port, "PING")));
     Await.until("the Sentinel answers", SOON, () -> "PONG".equals(Resp.text(port + 3, "PING")));
     assertThat(Resp.ask(port, "CONFIG", "GET", "list-compress-depth").elements())
-        .extracting(Reply::text)
+        .extracting(Reply::utf8)
         .containsExactly("list-compress-depth", "0");
     assertThat(run("redis-cli -p $port0 config rewrite")).isEqualTo("OK\n");
     assertThat(Files.readString(directory.resolve("redis.conf")))

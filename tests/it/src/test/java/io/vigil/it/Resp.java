@@ -2,7 +2,7 @@ package io.vigil.it;
 
 import io.vigil.cli.client.Address;
 import io.vigil.cli.client.RedisConnection;
-import io.vigil.cli.client.Reply;
+import io.vigil.core.resp.Reply;
 import java.io.IOException;
 
 /** Single questions to a server on loopback, each on a connection of its own. */
@@ -30,7 +30,7 @@ final class Resp {
 
   /** The text of a reply. */
   static String text(int port, String... words) throws IOException {
-    return ask(port, words).text();
+    return ask(port, words).utf8();
   }
 
   /** A field of a node's INFO, "" if it is not there. */

@@ -100,7 +100,7 @@ final class SentinelProcess implements AutoCloseable {
   /** The port of the group's primary, in its eyes. */
   int primaryPort(String group) throws IOException {
     return Integer.parseInt(
-        Resp.ask(port, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", group).elements().get(1).text());
+        Resp.ask(port, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", group).elements().get(1).utf8());
   }
 
   void awaitOutput(String text) {

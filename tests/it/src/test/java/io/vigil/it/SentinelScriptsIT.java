@@ -2,7 +2,7 @@ package io.vigil.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.cli.client.Reply;
+import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -124,7 +124,7 @@ final class SentinelScriptsIT {
       List<Reply> job =
           Resp.ask(sentinel.port(), "SENTINEL", "PENDING-SCRIPTS").elements().getFirst().elements();
       assertThat(job.get(1).elements())
-          .extracting(Reply::text)
+          .extracting(Reply::utf8)
           .containsExactly(script.toString(), "+sdown", "master mymaster 127.0.0.1 " + deadPort);
       assertThat(TestGroup.value(job, "flags")).isEqualTo("running");
       assertThat(TestGroup.value(job, "pid")).isEqualTo(pid);

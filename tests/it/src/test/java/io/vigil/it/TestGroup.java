@@ -1,6 +1,6 @@
 package io.vigil.it;
 
-import io.vigil.cli.client.Reply;
+import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -69,7 +69,7 @@ final class TestGroup implements AutoCloseable {
   /** The port of the primary in the eyes of the first Sentinel. */
   int primaryPort() throws IOException {
     Reply reply = Resp.ask(sentinelPorts().getFirst(), "SENTINEL", "GET-MASTER-ADDR-BY-NAME", NAME);
-    return Integer.parseInt(reply.elements().get(1).text());
+    return Integer.parseInt(reply.elements().get(1).utf8());
   }
 
   /** Kills the primary with SIGKILL and returns its port. */
@@ -149,8 +149,8 @@ final class TestGroup implements AutoCloseable {
 
   static String value(List<Reply> fields, String name) {
     for (int i = 0; i + 1 < fields.size(); i += 2) {
-      if (name.equals(fields.get(i).text())) {
-        return fields.get(i + 1).text();
+      if (name.equals(fields.get(i).utf8())) {
+        return fields.get(i + 1).utf8();
       }
     }
     return "";

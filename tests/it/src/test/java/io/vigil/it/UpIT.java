@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.vigil.cli.client.Address;
 import io.vigil.cli.client.RedisConnection;
-import io.vigil.cli.client.Reply;
+import io.vigil.core.resp.Reply;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -78,7 +78,7 @@ class UpIT {
       List<Reply> address =
           Resp.ask(port + 20_000, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster").elements();
       assertThat(address)
-          .extracting(Reply::text)
+          .extracting(Reply::utf8)
           .containsExactly("127.0.0.1", Integer.toString(port));
     }
   }
@@ -348,7 +348,7 @@ class UpIT {
       up.awaitLine("node +" + (port + 2) + " +full resynchronisation");
       for (RunningUp.Row row : rows) {
         assertThat(Resp.text(row.port(), "PING")).startsWith("NOAUTH");
-        assertThat(Resp.askWith(password, row.port(), "PING").text()).isEqualTo("PONG");
+        assertThat(Resp.askWith(password, row.port(), "PING").utf8()).isEqualTo("PONG");
       }
       assertThat(Files.getPosixFilePermissions(rows.getFirst().folder().resolve("vigil.conf")))
           .isEqualTo(PosixFilePermissions.fromString("rw-------"));
@@ -407,8 +407,8 @@ class UpIT {
   private static void setEverywhere(int primary, String key, String value) throws Exception {
     try (RedisConnection connection =
         RedisConnection.open(new Address.Tcp("127.0.0.1", primary), 10_000)) {
-      assertThat(connection.call("SET", key, value).text()).isEqualTo("OK");
-      assertThat(connection.call("WAIT", "2", "5000").text()).isEqualTo("2");
+      assertThat(connection.call("SET", key, value).utf8()).isEqualTo("OK");
+      assertThat(connection.call("WAIT", "2", "5000").utf8()).isEqualTo("2");
     }
   }
 
@@ -430,6 +430,6 @@ class UpIT {
 
   private static int primaryPort(int firstPort) throws Exception {
     Reply reply = Resp.ask(firstPort + 20_000, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster");
-    return Integer.parseInt(reply.elements().get(1).text());
+    return Integer.parseInt(reply.elements().get(1).utf8());
   }
 }

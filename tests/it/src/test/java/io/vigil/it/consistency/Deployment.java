@@ -177,13 +177,13 @@ final class Deployment implements AutoCloseable {
     if (options.cluster()) {
       return manager
           .call("CLUSTER", "NODES")
-          .text()
+          .utf8()
           .lines()
           .filter(line -> line.contains("connected 0-"))
           .toList();
     }
     return List.of(
-        manager.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", NAME).elements().getFirst().text()
+        manager.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", NAME).elements().getFirst().utf8()
             + ":");
   }
 

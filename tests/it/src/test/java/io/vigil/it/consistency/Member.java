@@ -2,7 +2,7 @@ package io.vigil.it.consistency;
 
 import io.vigil.cli.client.Address;
 import io.vigil.cli.client.RedisConnection;
-import io.vigil.cli.client.Reply;
+import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;
@@ -93,7 +93,7 @@ final class Member {
   Map<String, String> info() throws IOException {
     Map<String, String> fields = new HashMap<>();
     call("INFO", "replication")
-        .text()
+        .utf8()
         .lines()
         .map(line -> line.split(":", 2))
         .filter(field -> field.length == 2)

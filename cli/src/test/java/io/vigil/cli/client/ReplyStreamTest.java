@@ -3,6 +3,7 @@ package io.vigil.cli.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vigil.core.resp.Reply;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -10,10 +11,10 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
-class ReplyReaderTest {
+class ReplyStreamTest {
 
-  private static ReplyReader reader(String wire) {
-    return new ReplyReader(new ByteArrayInputStream(wire.getBytes(StandardCharsets.ISO_8859_1)));
+  private static ReplyStream reader(String wire) {
+    return new ReplyStream(new ByteArrayInputStream(wire.getBytes(StandardCharsets.ISO_8859_1)));
   }
 
   @Test
@@ -26,8 +27,8 @@ class ReplyReaderTest {
             return super.read(into, offset, Math.min(length, 1));
           }
         };
-    Reply reply = new ReplyReader(slow).read();
-    assertThat(reply.elements()).extracting(Reply::text).containsExactly("ab\r\nc", "x\ry");
+    Reply reply = new ReplyStream(slow).read();
+    assertThat(reply.elements()).extracting(Reply::utf8).containsExactly("ab\r\nc", "x\ry");
   }
 
   @Test
@@ -41,7 +42,7 @@ class ReplyReaderTest {
 
   @Test
   void attributesAreDropped() throws IOException {
-    assertThat(reader("|1\r\n+ttl\r\n:3\r\n$1\r\na\r\n").read().text()).isEqualTo("a");
+    assertThat(reader("|1\r\n+ttl\r\n:3\r\n$1\r\na\r\n").read().utf8()).isEqualTo("a");
   }
 
   @Test
@@ -53,5 +54,23 @@ class ReplyReaderTest {
         .hasMessage("Bulk string without its final newline");
     assertThatThrownBy(() -> reader("*1\r\n".repeat(100)).read())
         .hasMessage("reply nested deeper than 64 levels");
+  }
+
+  @Test
+  void garbageIsRejectedWithoutALineEnd() {
+    assertThatThrownBy(() -> reader("\u0015\u0003").read())
+        .hasMessage("Protocol error, got \"\\x15\" as reply type byte");
+  }
+
+  @Test
+  void rawBytesAndRepliesShareTheStream() throws IOException {
+    ReplyStream stream = reader("+OK\r\n\n$3\r\nRDB-\u00c3\u00a9\r\n");
+    assertThat(stream.read().utf8()).isEqualTo("OK");
+    assertThat(stream.readLine()).isEmpty();
+    assertThat(stream.readLine()).isEqualTo("$3");
+    byte[] payload = new byte[3];
+    assertThat(stream.readRaw(payload, 0, 3)).isEqualTo(3);
+    assertThat(payload).containsExactly('R', 'D', 'B');
+    assertThat(stream.read().utf8()).isEqualTo("\u00e9");
   }
 }
