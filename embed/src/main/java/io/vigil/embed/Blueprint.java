@@ -1,12 +1,12 @@
 package io.vigil.embed;
 
 import io.vigil.core.base.Quote;
+import io.vigil.core.env.Entropy;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * What each life of a node begins with.
@@ -43,13 +43,8 @@ record Blueprint(
 
   /** Ids as nodes of a cluster and Sentinels have them: 40 hexadecimal digits. */
   static List<String> randomIds(int count) {
-    List<String> ids = new ArrayList<>();
-    byte[] id = new byte[20];
-    for (int i = 0; i < count; i++) {
-      ThreadLocalRandom.current().nextBytes(id);
-      ids.add(HexFormat.of().formatHex(id));
-    }
-    return ids;
+    Entropy random = ThreadLocalRandom.current()::nextBytes;
+    return Stream.generate(random::nextId).limit(count).toList();
   }
 
   String address() {

@@ -1,6 +1,5 @@
 package io.vigil.transport;
 
-import io.vigil.core.base.Hex;
 import io.vigil.core.config.ConfigText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -16,6 +15,7 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.ServiceLoader;
 import javax.crypto.Cipher;
@@ -38,9 +38,9 @@ import javax.crypto.spec.SecretKeySpec;
  * </pre>
  */
 final class Pem {
-  private static final byte[] RSA = Hex.parse("300d06092a864886f70d0101010500");
-  private static final byte[] EC = Hex.parse("06072a8648ce3d0201");
-  private static final byte[] VERSION_0 = Hex.parse("020100");
+  private static final byte[] RSA = HexFormat.of().parseHex("300d06092a864886f70d0101010500");
+  private static final byte[] EC = HexFormat.of().parseHex("06072a8648ce3d0201");
+  private static final byte[] VERSION_0 = HexFormat.of().parseHex("020100");
   private static final int SEQUENCE = 0x30;
   private static final int OCTETS = 0x04;
   private static final int CURVE = 0xa0;
@@ -191,7 +191,7 @@ final class Pem {
           case "AES-256-CBC" -> 32;
           default -> throw new IOException("unsupported encryption of a key: " + parts[0]);
         };
-    byte[] vector = Hex.parse(parts[1].strip().toLowerCase(java.util.Locale.ROOT));
+    byte[] vector = HexFormat.of().parseHex(parts[1].strip().toLowerCase(java.util.Locale.ROOT));
     MessageDigest md5 = MessageDigest.getInstance("MD5");
     byte[] derived = new byte[0];
     byte[] round = new byte[0];

@@ -1,7 +1,7 @@
 package io.vigil.cli.up;
 
-import io.vigil.core.base.Hex;
 import io.vigil.core.cluster.NewCluster;
+import io.vigil.core.env.Entropy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,15 +21,13 @@ final class ClusterFiles {
   /** Those of a new cluster: the first {@code primaries} of {@code nodes} are to be primaries. */
   ClusterFiles(List<Member> nodes, int primaries) {
     this.nodes = nodes;
-    SecureRandom random = new SecureRandom();
+    Entropy random = new SecureRandom()::nextBytes;
     List<NewCluster.Member> members = new ArrayList<>();
     for (int i = 0; i < nodes.size(); i++) {
-      byte[] id = new byte[20];
-      random.nextBytes(id);
       int port = nodes.get(i).port();
       int busPort = NewCluster.usualBusPort(port);
       members.add(
-          new NewCluster.Member(Hex.of(id), i % primaries, null, Member.HOST, port, busPort));
+          new NewCluster.Member(random.nextId(), i % primaries, null, Member.HOST, port, busPort));
     }
     this.cluster = new NewCluster(primaries, members);
   }

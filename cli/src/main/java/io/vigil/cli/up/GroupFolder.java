@@ -1,6 +1,7 @@
 package io.vigil.cli.up;
 
 import io.vigil.cli.Quoting;
+import io.vigil.core.env.Entropy;
 import io.vigil.core.sentinel.NewGroup;
 import io.vigil.transport.Platform;
 import java.io.ByteArrayOutputStream;
@@ -17,7 +18,6 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -297,13 +297,11 @@ final class GroupFolder implements Closeable {
 
   /** The id of each Sentinel by its port: the one in its file, a new one where there is no file. */
   private Map<Integer, String> sentinelIds() throws IOException {
-    SecureRandom random = new SecureRandom();
+    Entropy random = new SecureRandom()::nextBytes;
     Map<Integer, String> ids = new TreeMap<>();
     for (Member sentinel : layout.sentinels()) {
       if (!Files.exists(sentinel.configuration())) {
-        byte[] bytes = new byte[20];
-        random.nextBytes(bytes);
-        ids.put(sentinel.port(), HexFormat.of().formatHex(bytes));
+        ids.put(sentinel.port(), random.nextId());
         continue;
       }
       for (String line : Files.readAllLines(sentinel.configuration())) {

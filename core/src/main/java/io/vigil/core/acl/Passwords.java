@@ -1,9 +1,9 @@
 package io.vigil.core.acl;
 
-import io.vigil.core.base.Hex;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Collection;
+import java.util.HexFormat;
 
 /** Passwords as they are kept: the SHA-256 of the words, in 64 lower-case hexadecimal digits. */
 final class Passwords {
@@ -15,7 +15,7 @@ final class Passwords {
   static String hash(String password) {
     try {
       MessageDigest sha = MessageDigest.getInstance("SHA-256");
-      return Hex.of(sha.digest(Selector.bytes(password)));
+      return HexFormat.of().formatHex(sha.digest(Selector.bytes(password)));
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java platform has SHA-256", e);
     }

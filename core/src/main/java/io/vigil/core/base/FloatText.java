@@ -91,7 +91,7 @@ record FloatText(
      */
     private void digits(int step) {
       for (; at < end; at++) {
-        int digit = Hex.digit(array[at]);
+        int digit = Character.digit(array[at] & 0xff, 16);
         if (digit < 0 || !hex && digit > 9) {
           return;
         }

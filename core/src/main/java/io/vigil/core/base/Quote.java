@@ -1,6 +1,7 @@
 package io.vigil.core.base;
 
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 
 /**
  * The quoted form of a byte string that a configuration file, MONITOR and a log line show: {@link
@@ -43,7 +44,7 @@ public final class Quote {
           if (b >= 0x20 && b < 0x7f) {
             out.append((char) b);
           } else {
-            out.append("\\x").append(Hex.of(bytes, i, 1));
+            out.append("\\x").append(HexFormat.of().toHexDigits(bytes[i]));
           }
         }
       }

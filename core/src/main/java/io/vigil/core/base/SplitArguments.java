@@ -97,8 +97,8 @@ public final class SplitArguments {
   private int escaped() {
     int b = byteAt(at++);
     if (b == 'x') {
-      int high = Hex.digit(byteAt(at));
-      int low = Hex.digit(byteAt(at + 1));
+      int high = Character.digit(byteAt(at), 16);
+      int low = Character.digit(byteAt(at + 1), 16);
       if (high >= 0 && low >= 0) {
         at += 2;
         return high << 4 | low;

@@ -1,6 +1,5 @@
 package io.vigil.core.cluster;
 
-import io.vigil.core.base.Hex;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.PlantedBug;
@@ -22,7 +21,6 @@ import io.vigil.core.propagation.Position;
 import io.vigil.core.session.ClientPause.Purpose;
 import io.vigil.core.session.Session;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -109,9 +107,7 @@ public final class Cluster {
     this.log = env.log();
     this.settings = settings;
     this.server = server;
-    byte[] seed = new byte[Long.BYTES];
-    env.entropy().fill(seed);
-    Rng rng = Rng.stream(ByteBuffer.wrap(seed).getLong(), "cluster");
+    Rng rng = Rng.stream(env.entropy().nextLong(), "cluster");
     this.file = new NodesFile(env, settings.clusterConfigFile.get(), () -> nodesText().forFile());
     this.bus = new Bus(env, settings, new Arrivals());
     this.health = new Health(this);
@@ -171,7 +167,7 @@ public final class Cluster {
     }
     if (content == null) {
       ClusterNode self = newNode(NodeFlag.PRIMARY.bit());
-      self.shardId = randomId();
+      self.shardId = env.entropy().nextId();
       map.add(self);
       map.myself(self);
       log.notice("No cluster configuration found, I'm " + self);
@@ -195,7 +191,7 @@ public final class Cluster {
     }
     ClusterNode self = map.myself();
     if (self.shardId.isEmpty()) {
-      self.shardId = self.primary == null ? randomId() : self.primary.shardId;
+      self.shardId = self.primary == null ? env.entropy().nextId() : self.primary.shardId;
     }
   }
 
@@ -779,7 +775,7 @@ public final class Cluster {
   void reset(boolean hard) {
     ClusterNode self = map.myself();
     if (strong.isActive()) {
-      self.shardId = randomId();
+      self.shardId = env.entropy().nextId();
     }
     strong.leave();
     if (self.isReplica()) {
@@ -801,8 +797,8 @@ public final class Cluster {
       map.lastVoteEpoch = 0;
       self.configEpoch = 0;
       log.warning("configEpoch set to 0 via CLUSTER RESET HARD");
-      map.rename(self, randomId());
-      self.shardId = randomId();
+      map.rename(self, env.entropy().nextId());
+      self.shardId = env.entropy().nextId();
       log.notice("Node hard reset, now I'm " + self);
     }
     strong.slotsChanged();
@@ -811,7 +807,7 @@ public final class Cluster {
 
   /** Turns this replica into an empty primary of a new shard. It stays in the cluster. */
   void leaveShard() {
-    map.myself().shardId = randomId();
+    map.myself().shardId = env.entropy().nextId();
     strong.leave();
     becomePrimary();
     server.deleteAllKeys();
@@ -822,13 +818,7 @@ public final class Cluster {
   }
 
   ClusterNode newNode(int flags) {
-    return new ClusterNode(randomId(), flags, nowMs());
-  }
-
-  String randomId() {
-    byte[] bytes = new byte[ClusterNode.ID_LENGTH / 2];
-    env.entropy().fill(bytes);
-    return Hex.of(bytes);
+    return new ClusterNode(env.entropy().nextId(), flags, nowMs());
   }
 
   NodesText nodesText() {

@@ -14,6 +14,7 @@ import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
 
 /**
  * CLUSTER FLUSHSLOT: deletes all keys of a slot at once. Big values are taken apart later, with
@@ -52,17 +53,20 @@ final class FlushSlotCommand {
       throw CommandError.SYNTAX;
     }
     in.preventPropagation();
-    in.dirty(
-        in.database()
-            .slotKeys()
-            .delete(
-                slot,
-                Integer.MAX_VALUE,
-                key -> {
-                  in.modified(key);
-                  in.event(NotifyClass.GENERIC, "del", key);
-                  in.alsoPropagate(DEL, key);
-                }));
+    deleteKeys(in, slot, true, key -> in.event(NotifyClass.GENERIC, "del", key));
     in.reply().ok();
+  }
+
+  /** Deletes a slot's keys, and with {@code propagate} sends replicas a DEL for each. */
+  static void deleteKeys(DataInvocation in, int slot, boolean propagate, Consumer<byte[]> notify) {
+    Consumer<byte[]> deleted =
+        key -> {
+          in.modified(key);
+          notify.accept(key);
+          if (propagate) {
+            in.alsoPropagate(DEL, key);
+          }
+        };
+    in.dirty(in.database().slotKeys().delete(slot, Integer.MAX_VALUE, deleted));
   }
 }

@@ -13,12 +13,10 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
-import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 
 /** What a Redis 8 primary propagates while CLUSTER MIGRATION moves slots to or from it. */
 final class RedisSlotMigration {
-  private static final byte[] DEL = "DEL".getBytes(StandardCharsets.ISO_8859_1);
 
   private RedisSlotMigration() {}
 
@@ -45,20 +43,7 @@ final class RedisSlotMigration {
       slots.stream().forEach(slot -> requireUnserved(cluster, slot));
       in.preventPropagation(); // Valkey and older replicas do not know the command.
     }
-    for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
-      in.dirty(
-          in.database()
-              .slotKeys()
-              .delete(
-                  slot,
-                  Integer.MAX_VALUE,
-                  key -> {
-                    in.modified(key);
-                    if (fromClient) {
-                      in.alsoPropagate(DEL, key);
-                    }
-                  }));
-    }
+    slots.stream().forEach(slot -> FlushSlotCommand.deleteKeys(in, slot, fromClient, key -> {}));
     in.reply().ok();
   }
 

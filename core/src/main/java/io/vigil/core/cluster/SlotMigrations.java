@@ -67,7 +67,7 @@ final class SlotMigrations implements LocalServer.Changes {
   void give(BitSet slots, ClusterNode target) {
     SlotMigration record =
         new SlotMigration(
-            cluster.randomId(),
+            cluster.env.entropy().nextId(),
             true,
             slots,
             cluster.map.myself().id,

@@ -8,7 +8,6 @@ import io.vigil.core.session.ClientPause;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.Refusal;
-import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -172,7 +171,7 @@ public final class Consensus {
     if (!voter.group().isEmpty() || voter.promised() != 0) {
       stepDown("it has left its group");
       election = null;
-      voter.renew(voter.id().isEmpty() ? "" : randomId());
+      voter.renew(voter.id().isEmpty() ? "" : env.entropy().nextId());
       voter.enter("");
       voter.delete();
       install(View.NONE);
@@ -361,7 +360,7 @@ public final class Consensus {
   /** A node draws an id only once it has to do with strong mode. */
   private void identify() {
     if (voter.id().isEmpty()) {
-      voter.renew(randomId());
+      voter.renew(env.entropy().nextId());
     }
   }
 
@@ -613,13 +612,13 @@ public final class Consensus {
   /** Makes this node's data the group's, with this node as the only voter. */
   void acceptLoss() {
     long epoch = highestKnownEpoch() + FORCED_EPOCH_STEP + random().nextInt(FORCED_EPOCH_STEP);
-    String group = voter.group().isEmpty() ? randomId() : voter.group();
+    String group = voter.group().isEmpty() ? env.entropy().nextId() : voter.group();
     env.log()
         .warning(
             "By operator request, this node becomes the only voter. Writes that it lacks are"
                 + " lost.");
     stepDown("the operator has forced a new epoch");
-    voter.renew(randomId());
+    voter.renew(env.entropy().nextId());
     elected(
         new View(group, epoch, view.version() + 1, List.of(asVoter()), manager.initialSlots()),
         nowMs());
@@ -793,15 +792,9 @@ public final class Consensus {
     return bug == which;
   }
 
-  String randomId() {
-    byte[] bytes = new byte[20];
-    env.entropy().fill(bytes);
-    return HexFormat.of().formatHex(bytes);
-  }
-
   Rng random() {
     if (random == null) {
-      random = Rng.stream(0, randomId());
+      random = Rng.stream(0, env.entropy().nextId());
     }
     return random;
   }

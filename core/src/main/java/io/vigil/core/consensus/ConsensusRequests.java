@@ -1,8 +1,10 @@
 package io.vigil.core.consensus;
 
+import static io.vigil.core.consensus.ReplconfArguments.number;
+import static io.vigil.core.consensus.ReplconfArguments.option;
+
 import io.vigil.core.command.common.Deferred;
 import io.vigil.core.command.common.Invocation;
-import io.vigil.core.propagation.Position;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.CommandError;
 import java.util.ArrayList;
@@ -142,21 +144,6 @@ public final class ConsensusRequests {
     } else {
       reply.error((node.isElecting() ? "TRYAGAIN " : "NOQUORUM ") + node.problem());
     }
-  }
-
-  private static String option(Invocation in, int index, String name) {
-    if (in.count() <= index + 1 || !in.is(index, name)) {
-      throw CommandError.SYNTAX;
-    }
-    return in.text(index + 1);
-  }
-
-  private static long number(String text) {
-    long value = Position.number(text);
-    if (value < 0) {
-      throw CommandError.NOT_INTEGER;
-    }
-    return value;
   }
 
   private static Endpoint endpoint(String text) {

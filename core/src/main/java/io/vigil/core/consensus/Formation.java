@@ -70,7 +70,7 @@ final class Formation {
     View before = node.view();
     boolean first = before.group().isEmpty();
     return new View(
-        first ? node.randomId() : before.group(),
+        first ? node.env.entropy().nextId() : before.group(),
         0,
         first ? 0 : before.version() + 1,
         List.copyOf(voters.values()),

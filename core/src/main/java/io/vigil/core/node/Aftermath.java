@@ -27,7 +27,6 @@ final class Aftermath implements AfterCommand {
   private final SaveState saves;
   private final Keyspace keyspace;
   private final StepTimes times;
-  private long commands;
   private long preImagesSeen;
   private ReplyGate gate;
 
@@ -58,7 +57,6 @@ final class Aftermath implements AfterCommand {
   @Override
   public void after(CommandContext context, long durationNanos) {
     DataInvocation invocation = (DataInvocation) context;
-    commands++;
     saves.changes += invocation.dirtyCount();
     changes += invocation.dirtyCount();
     gate.executed(invocation);
@@ -96,10 +94,5 @@ final class Aftermath implements AfterCommand {
   /** Binds the reply gate; once, before anything runs. */
   void gate(ReplyGate value) {
     gate = value;
-  }
-
-  /** Commands run since the start. */
-  long commands() {
-    return commands;
   }
 }

@@ -1,7 +1,6 @@
 package io.vigil.core.node;
 
 import io.vigil.core.acl.AccessControl;
-import io.vigil.core.base.Hex;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.cluster.Cluster;
 import io.vigil.core.cluster.ClusterCommands;
@@ -76,7 +75,6 @@ import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.CommandTable;
 import io.vigil.core.spec.Dispatcher;
 import io.vigil.core.tracking.Tracking;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -160,8 +158,8 @@ public final class Node implements ServerRole {
     this.observed = new Observations(config, InfoRegistry.ofServer());
     this.clock = new CommandClock(env.clock());
     this.sessions = new Sessions(env.clock(), env.timers(), env.log());
-    this.tracking = new Tracking(env.timers(), randomSeed());
-    this.stream = new ReplicationStream(randomId(), settings.replBacklogBytes.get());
+    this.tracking = new Tracking(env.timers(), env.entropy().nextLong());
+    this.stream = new ReplicationStream(env.entropy().nextId(), settings.replBacklogBytes.get());
     this.propagation = new Propagation(stream);
     this.keyspace = new Keyspace(keyspaceOptions());
     keyspace.memory().setSource(env.host()::newArray);
@@ -307,7 +305,16 @@ public final class Node implements ServerRole {
 
   private Services newServices() {
     return new Services(
-        env, clock, table, sessions, access, pubSub, tracking, monitors, this, randomId());
+        env,
+        clock,
+        table,
+        sessions,
+        access,
+        pubSub,
+        tracking,
+        monitors,
+        this,
+        env.entropy().nextId());
   }
 
   /** Scripts of clients, whose commands run in {@code invocation}. */
@@ -513,23 +520,10 @@ public final class Node implements ServerRole {
   private Keyspace.Options keyspaceOptions() {
     return new Keyspace.Options(
         settings.databases.getInt(),
-        randomSeed(),
+        env.entropy().nextLong(),
         env.host().dataLimitBytes(),
         env.host().checksMemory(),
         settings.clusterEnabled.get());
-  }
-
-  private long randomSeed() {
-    byte[] seed = new byte[8];
-    env.entropy().fill(seed);
-    return ByteBuffer.wrap(seed).getLong();
-  }
-
-  /** 40 random hexadecimal digits. */
-  private String randomId() {
-    byte[] bytes = new byte[20];
-    env.entropy().fill(bytes);
-    return Hex.of(bytes);
   }
 
   // ---- start and end

@@ -1,6 +1,5 @@
 package io.vigil.core.node;
 
-import io.vigil.core.base.Hex;
 import io.vigil.core.cluster.Cluster;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.server.DebugCommands;
@@ -17,8 +16,6 @@ import java.io.IOException;
 
 /** What DEBUG can move in a server. */
 final class NodeLevers implements DebugCommands.Levers {
-
-  private static final int ID_BYTES = 20;
 
   private final Env env;
   private final ReplicationStream stream;
@@ -55,9 +52,7 @@ final class NodeLevers implements DebugCommands.Levers {
 
   @Override
   public void changeReplicationId() {
-    byte[] id = new byte[ID_BYTES];
-    env.entropy().fill(id);
-    stream.newHistory(Hex.of(id));
+    stream.newHistory(env.entropy().nextId());
   }
 
   @Override

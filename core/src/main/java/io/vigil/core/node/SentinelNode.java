@@ -3,7 +3,6 @@ package io.vigil.core.node;
 import io.vigil.core.acl.AccessControl;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.ByteString;
-import io.vigil.core.base.Hex;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.command.common.AclCommands;
 import io.vigil.core.command.common.ClientCommands;
@@ -52,7 +51,6 @@ import java.util.Map;
  * core.sentinel} in the place of data.
  */
 public final class SentinelNode implements ServerRole {
-  private final Env env;
   private final Sessions sessions;
   private final AccessControl access;
   private final SentinelService sentinel;
@@ -72,7 +70,6 @@ public final class SentinelNode implements ServerRole {
   /** As the other, with a mistake made on purpose: for tests of the simulator. */
   public SentinelNode(
       Env env, ConfigRegistry config, String configPath, List<String> fileLines, PlantedBug bug) {
-    this.env = env;
     Settings settings = config.settings();
     CommandClock clock = new CommandClock(env.clock());
     this.sessions = new Sessions(env.clock(), env.timers(), env.log());
@@ -94,7 +91,7 @@ public final class SentinelNode implements ServerRole {
             new Tracking(env.timers(), 0),
             monitors,
             this,
-            randomId());
+            env.entropy().nextId());
     SentinelConfigFile store = new SentinelConfigFile(env, configPath, fileLines);
     store.users(access::configurationLines);
     ChannelPublisher publisher = new ChannelPublisher(pubSub);
@@ -167,12 +164,6 @@ public final class SentinelNode implements ServerRole {
     }
     sentinel.commands().forEach(spec -> commands.put(spec.name(), spec));
     return List.copyOf(commands.values());
-  }
-
-  private String randomId() {
-    byte[] bytes = new byte[20];
-    env.entropy().fill(bytes);
-    return Hex.of(bytes);
   }
 
   /** Takes the {@code sentinel} statements of the configuration file. */

@@ -136,10 +136,10 @@ public final class ConsensusLog implements ReplicatedLog {
   public void beginEpoch(long epoch, boolean newHistory) {
     ReplicationStream stream = side.stream;
     if (!stream.isActive() || !isIntact()) {
-      stream.newHistory(Ids.random(side.env.entropy()));
+      stream.newHistory(side.env.entropy().nextId());
       stream.activate();
     } else if (newHistory) {
-      stream.takeOver(Ids.random(side.env.entropy()));
+      stream.takeOver(side.env.entropy().nextId());
     }
     stream.database(ReplicationStream.NO_DATABASE);
     side.tail().promoted();

@@ -1,6 +1,7 @@
 package io.vigil.core.replication;
 
 import io.vigil.core.env.Disk.DiskFile;
+import io.vigil.core.env.Entropy;
 import io.vigil.core.persist.store.FileFacts;
 import java.io.IOException;
 import java.util.Arrays;
@@ -94,19 +95,19 @@ final class FilePayload extends PayloadReceiver implements FileLoad.Outcome {
     pieceLength += used;
     receivedBytes += used;
     if (endMark != null && endsWithMark()) {
-      pieceLength -= Ids.LENGTH;
+      pieceLength -= Entropy.ID_LENGTH;
       payloadComplete();
     } else if (length >= 0 && receivedBytes == length) {
       payloadComplete();
     } else if (pieceLength >= PIECE_BYTES) {
-      writePiece(endMark == null ? pieceLength : pieceLength - Ids.LENGTH);
+      writePiece(endMark == null ? pieceLength : pieceLength - Entropy.ID_LENGTH);
     }
     return used;
   }
 
   private boolean endsWithMark() {
-    int from = pieceLength - Ids.LENGTH;
-    return from >= 0 && Arrays.equals(piece, from, pieceLength, endMark, 0, Ids.LENGTH);
+    int from = pieceLength - Entropy.ID_LENGTH;
+    return from >= 0 && Arrays.equals(piece, from, pieceLength, endMark, 0, Entropy.ID_LENGTH);
   }
 
   private void writePiece(int bytes) {

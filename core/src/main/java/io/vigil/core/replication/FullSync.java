@@ -157,7 +157,7 @@ final class FullSync {
       begin(replica, here.copy());
     }
     if (diskless) {
-      streaming = new StreamTarget(waiting, Ids.random(env.entropy()));
+      streaming = new StreamTarget(waiting, env.entropy().nextId());
       persistence.startStream(streaming, ttls, this::streamEnded);
       env.log().notice("Background RDB transfer started by pid " + Log.NO_CHILD_PID);
     } else {

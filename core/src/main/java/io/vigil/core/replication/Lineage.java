@@ -93,7 +93,7 @@ public final class Lineage {
 
   private void drawGroup() {
     if (group.isEmpty()) {
-      group = Ids.random(side.env.entropy());
+      group = side.env.entropy().nextId();
     }
   }
 

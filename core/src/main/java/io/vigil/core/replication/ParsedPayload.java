@@ -1,5 +1,6 @@
 package io.vigil.core.replication;
 
+import io.vigil.core.env.Entropy;
 import io.vigil.core.persist.rdb.RdbException;
 import io.vigil.core.persist.rdb.RdbReader;
 import io.vigil.core.persist.store.DataSet;
@@ -8,7 +9,7 @@ import java.util.Arrays;
 /** Loads a payload as it arrives. */
 final class ParsedPayload extends PayloadReceiver {
   private final boolean sameHistory;
-  private final byte[] markSeen = new byte[Ids.LENGTH];
+  private final byte[] markSeen = new byte[Entropy.ID_LENGTH];
   private int markLength;
   private DataSet.Loading loading;
   private PayloadVisitor visitor;
@@ -80,10 +81,10 @@ final class ParsedPayload extends PayloadReceiver {
   private int atEnd(byte[] buffer, int offset, int count) throws RdbException {
     int part = 0;
     if (endMark != null) {
-      part = Math.min(count, Ids.LENGTH - markLength);
+      part = Math.min(count, Entropy.ID_LENGTH - markLength);
       System.arraycopy(buffer, offset, markSeen, markLength, part);
       markLength += part;
-      if (markLength < Ids.LENGTH) {
+      if (markLength < Entropy.ID_LENGTH) {
         return part;
       }
       if (!Arrays.equals(markSeen, endMark)) {

@@ -2,6 +2,7 @@ package io.vigil.core.replication;
 
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
+import io.vigil.core.env.Entropy;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Network.ConnectTarget;
 import io.vigil.core.persist.rdb.RdbException;
@@ -386,7 +387,7 @@ final class PrimaryLink implements ConnectionEvents {
   private void fullResynchronization(String text) {
     String[] words = text.split(" ", -1);
     try {
-      if (words.length < 3 || words[1].length() != Ids.LENGTH) {
+      if (words.length < 3 || words[1].length() != Entropy.ID_LENGTH) {
         throw new NumberFormatException();
       }
       initialOffset = Long.parseLong(words[2]);
@@ -403,7 +404,7 @@ final class PrimaryLink implements ConnectionEvents {
   private void partialResynchronization(String text) {
     log().notice("Successful partial resynchronization with master.");
     String newId = text.length() > 10 ? text.substring(10).trim() : "";
-    if (newId.length() == Ids.LENGTH && !newId.equals(side.stream.id())) {
+    if (newId.length() == Entropy.ID_LENGTH && !newId.equals(side.stream.id())) {
       side.historyRenamed(newId);
     }
     if (!side.stream.isActive()) {
@@ -440,8 +441,8 @@ final class PrimaryLink implements ConnectionEvents {
     }
     String mark = null;
     long length = -1;
-    if (text.startsWith("$EOF:") && text.length() >= 5 + Ids.LENGTH) {
-      mark = text.substring(5, 5 + Ids.LENGTH);
+    if (text.startsWith("$EOF:") && text.length() >= 5 + Entropy.ID_LENGTH) {
+      mark = text.substring(5, 5 + Entropy.ID_LENGTH);
     } else {
       try {
         length = Long.parseLong(text.substring(1));
@@ -469,7 +470,7 @@ final class PrimaryLink implements ConnectionEvents {
       return;
     }
     side.newHistoryBegins(
-        isOldPrimary ? Ids.random(side.env.entropy()) : id, Math.max(0, initialOffset));
+        isOldPrimary ? side.env.entropy().nextId() : id, Math.max(0, initialOffset));
     database = Math.max(0, facts.streamDatabase());
     side.lineage().follows(offer == null ? null : offer.start(), true);
     side.consensus().received(facts.view());

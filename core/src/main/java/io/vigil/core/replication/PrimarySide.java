@@ -404,7 +404,7 @@ public final class PrimarySide {
     replica.lastProgressMs = nowMs();
     if (!stream.isActive() && !upstream.isReplica()) {
       // What the old id stood for was not recorded: no one may go on from there.
-      stream.newHistory(Ids.random(env.entropy()));
+      stream.newHistory(env.entropy().nextId());
       stream.activate();
       tail.promoted();
       log()
@@ -771,7 +771,7 @@ public final class PrimarySide {
     }
     // From here on effects are not counted: under the same id the offset would come to mean two
     // things.
-    stream.newHistory(Ids.random(env.entropy()));
+    stream.newHistory(env.entropy().nextId());
     stream.deactivate();
     log()
         .notice(

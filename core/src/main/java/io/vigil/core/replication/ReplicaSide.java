@@ -493,7 +493,7 @@ public final class ReplicaSide implements PrimarySide.Upstream {
   private void takeOverHistory(long leastEpoch) {
     lineage.promoted(leastEpoch);
     tail.promoted();
-    stream.takeOver(Ids.random(env.entropy()));
+    stream.takeOver(env.entropy().nextId());
     env.log()
         .warning(
             String.format(
@@ -743,7 +743,7 @@ public final class ReplicaSide implements PrimarySide.Upstream {
                 stream.offset(),
                 reason,
                 delayMs));
-    stream.newHistory(Ids.random(env.entropy()));
+    stream.newHistory(env.entropy().nextId());
     link.fail(false);
     resumable = false;
     if (consensus.isMember()) {
@@ -846,7 +846,7 @@ public final class ReplicaSide implements PrimarySide.Upstream {
     resumable = false;
     heldId = null;
     heardMs = -1;
-    stream.newHistory(Ids.random(env.entropy()));
+    stream.newHistory(env.entropy().nextId());
     primarySide.disconnectAll("a full synchronization replaces the data");
   }
 

@@ -1,5 +1,8 @@
 package io.vigil.core.replication;
 
+import static io.vigil.core.consensus.ReplconfArguments.number;
+import static io.vigil.core.consensus.ReplconfArguments.option;
+
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.command.common.Deferred;
 import io.vigil.core.command.common.Invocation;
@@ -171,20 +174,5 @@ final class SentinelOrders {
 
   private CommandError superseded() {
     return new CommandError("FENCED " + side.member().fence.epoch());
-  }
-
-  private static String option(Invocation in, int index, String name) {
-    if (in.count() <= index + 1 || !in.is(index, name)) {
-      throw CommandError.SYNTAX;
-    }
-    return in.text(index + 1);
-  }
-
-  private static long number(String text) {
-    long value = Position.number(text);
-    if (value < 0) {
-      throw new CommandError("ERR value is not an integer or out of range");
-    }
-    return value;
   }
 }

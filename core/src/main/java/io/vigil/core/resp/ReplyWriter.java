@@ -356,10 +356,6 @@ public final class ReplyWriter {
     fill(deferred, protocol == 2 ? '*' : '~', elements);
   }
 
-  public void setPush(Deferred deferred, long elements) {
-    fill(deferred, protocol == 2 ? '*' : '>', elements);
-  }
-
   private static void fill(Deferred deferred, char mark, long length) {
     byte[] bytes = new byte[HEADER_BYTES];
     int end = header(mark, length, bytes, 0);

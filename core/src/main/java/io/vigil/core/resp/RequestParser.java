@@ -227,10 +227,6 @@ public final class RequestParser {
     return true;
   }
 
-  public boolean isSkipping() {
-    return skipping;
-  }
-
   /** Heap taken beyond {@link #heldBytes}: region rounding and the index of arguments. */
   public long overheadBytes() {
     return MemoryBudget.arrayBytes(heldBytes()) - heldBytes() + (long) INDEX_BYTES * partialWords();

@@ -2,7 +2,6 @@ package io.vigil.core.script;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Ascii;
-import io.vigil.core.base.Hex;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.RedisVersion.Message;
 import io.vigil.core.base.Sha1;
@@ -17,6 +16,7 @@ import io.vigil.lua.value.LuaString;
 import io.vigil.lua.value.NumberText;
 import io.vigil.lua.value.Numerics;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 
 /** The table {@code redis} of a machine. */
 final class RedisLibrary {
@@ -210,7 +210,7 @@ final class RedisLibrary {
     LuaString text = isText ? call.checkString(1) : LuaString.EMPTY;
     call.spendOnBytes(text.length() * 4L);
     byte[] digest = Sha1.of(text.sharedBytes(), 0, text.length());
-    return call.one(Hex.of(digest).getBytes(StandardCharsets.ISO_8859_1));
+    return call.one(HexFormat.of().formatHex(digest).getBytes(StandardCharsets.ISO_8859_1));
   }
 
   // ---- settings of the run

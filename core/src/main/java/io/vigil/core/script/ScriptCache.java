@@ -2,9 +2,9 @@ package io.vigil.core.script;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.ByteString;
-import io.vigil.core.base.Hex;
 import io.vigil.core.base.Sha1;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -93,7 +93,7 @@ final class ScriptCache {
 
   /** The digest of a source. */
   static String digest(byte[] array, int offset, int length) {
-    return Hex.of(Sha1.of(array, offset, length));
+    return HexFormat.of().formatHex(Sha1.of(array, offset, length));
   }
 
   void add(Script script) {

@@ -69,9 +69,7 @@ public final class Sentinel {
     this.connector = connector;
     this.store = store;
     this.names = new HostNames(env.dns(), env.timers(), () -> settings.resolveHostnames);
-    byte[] seed = new byte[8];
-    env.entropy().fill(seed);
-    this.rng = new Rng(java.nio.ByteBuffer.wrap(seed).getLong());
+    this.rng = new Rng(env.entropy().nextLong());
     this.scripts = new ScriptRunner(env, timings);
     this.events = new SentinelEvents(env.log(), publisher, scripts);
     scripts.bind(events);
@@ -129,7 +127,7 @@ public final class Sentinel {
    */
   void start() {
     if (myId.isEmpty()) {
-      myId = newId();
+      myId = env.entropy().nextId();
     }
     running = true;
     lastTimeMs = nowMs();
@@ -140,12 +138,6 @@ public final class Sentinel {
       primary.startAll();
     }
     heartbeat();
-  }
-
-  private String newId() {
-    byte[] bytes = new byte[20];
-    env.entropy().fill(bytes);
-    return java.util.HexFormat.of().formatHex(bytes);
   }
 
   /** Time passes also for a Sentinel that watches nothing: a stall must be noticed. */

@@ -559,11 +559,6 @@ public final class Session extends ClientState implements ConnectionEvents, Outp
     return blocked != null;
   }
 
-  /** Whom the client waits with; null when it does not wait, or for nobody in particular. */
-  public Waiter waiter() {
-    return waiter;
-  }
-
   /** Why the client waits, or null. */
   public BlockedReason blockedReason() {
     return blocked;

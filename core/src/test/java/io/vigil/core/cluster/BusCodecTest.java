@@ -3,7 +3,6 @@ package io.vigil.core.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.vigil.core.base.Hex;
 import io.vigil.core.base.Rng;
 import io.vigil.core.cluster.BusMessage.Body;
 import io.vigil.core.cluster.BusMessage.Claim;
@@ -20,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +54,7 @@ final class BusCodecTest {
               ? part
               : part.substring(0, times).repeat(Integer.parseInt(part.substring(times + 1))));
     }
-    return Hex.parse(hex.toString());
+    return HexFormat.of().parseHex(hex.toString());
   }
 
   private static BusMessage decode(byte[] bytes) throws MalformedMessage {
@@ -126,7 +126,7 @@ final class BusCodecTest {
     for (int i = 0; i < bytes.length; i++) {
       bytes[i] = (byte) rng.nextLong();
     }
-    return Hex.of(bytes);
+    return HexFormat.of().formatHex(bytes);
   }
 
   private static String name(Rng rng, int most) {

@@ -2,8 +2,8 @@ package io.vigil.core.keyspace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.base.Hex;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -26,7 +26,7 @@ class DigestTest {
   }
 
   private String digest() {
-    return Hex.of(keyspace.digest());
+    return HexFormat.of().formatHex(keyspace.digest());
   }
 
   @Test
@@ -45,10 +45,10 @@ class DigestTest {
     keyspace.database(3).setDeadline(bytes("a"), 0, 1, 10_000_000);
     assertThat(digest()).isEqualTo("1aa3b2cd51949e379a3ac94779ba3d30be822fe9");
     long b = database.lookupRead(bytes("b"), 0, 1);
-    assertThat(Hex.of(keyspace.digestOfValue(database, b)))
+    assertThat(HexFormat.of().formatHex(keyspace.digestOfValue(database, b)))
         .isEqualTo("d037c4eb8a8b36b602fbced4000daeab0714c1e3");
     long longValue = database.lookupRead(bytes("long"), 0, 4);
-    assertThat(Hex.of(keyspace.digestOfValue(database, longValue)))
+    assertThat(HexFormat.of().formatHex(keyspace.digestOfValue(database, longValue)))
         .isEqualTo("52ee9272aa8cb4ddc8d9ed704be027978d2ffe61");
   }
 }

@@ -2,8 +2,8 @@ package io.vigil.core.keyspace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.base.Hex;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
 /** The bytes of records, frozen: a change here is a change of format. */
@@ -24,7 +24,7 @@ class RecordLayoutTest {
     long record = database.peek(keyBytes, 0, keyBytes.length);
     byte[] bytes = new byte[length];
     database.records().pages.copyOut(record, bytes, 0, length);
-    return Hex.of(bytes);
+    return HexFormat.of().formatHex(bytes);
   }
 
   @Test

@@ -17,7 +17,6 @@ import io.vigil.core.acl.AccessControl;
 import io.vigil.core.acl.AclLog;
 import io.vigil.core.acl.User;
 import io.vigil.core.base.Ascii;
-import io.vigil.core.base.Hex;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.Command;
@@ -28,6 +27,7 @@ import io.vigil.core.spec.Denial;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
 
 /** ACL: the users of this server and what they may do. */
@@ -291,7 +291,7 @@ public final class AclCommands {
     int digits = Math.toIntExact((bits + 3) / 4);
     byte[] random = new byte[(digits + 1) / 2];
     in.services().env().entropy().fill(random);
-    in.reply().bulk(Hex.of(random).substring(0, digits));
+    in.reply().bulk(HexFormat.of().formatHex(random).substring(0, digits));
   }
 
   // ---- the log

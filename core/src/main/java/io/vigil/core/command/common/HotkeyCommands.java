@@ -14,7 +14,6 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
-import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Supplier;
@@ -92,9 +91,7 @@ public final class HotkeyCommands {
       throw new CommandError("ERR hotkey tracking session already in progress");
     }
     HotkeySession.Options options = new Words(in).options();
-    byte[] seed = new byte[Long.BYTES];
-    env.entropy().fill(seed);
-    session = new HotkeySession(options, env, new Rng(ByteBuffer.wrap(seed).getLong()));
+    session = new HotkeySession(options, env, new Rng(env.entropy().nextLong()));
     meters.set(session, true);
     if (options.seconds() > 0) {
       end = env.timers().schedule(options.seconds() * 1000L, this::end);

@@ -3,7 +3,6 @@ package io.vigil.core.command.data.server;
 import static io.vigil.core.spec.CommandSpec.command;
 
 import io.vigil.core.base.Arguments;
-import io.vigil.core.base.Hex;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.command.common.Help;
 import io.vigil.core.command.data.DataInvocation;
@@ -20,6 +19,7 @@ import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
@@ -168,7 +168,7 @@ public final class DebugCommands {
     switch (subcommand) {
       case "HELP/0" -> Help.reply(call, HELP);
       case "SLEEP/1" -> sleep(call);
-      case "DIGEST/0" -> call.reply().simple(Hex.of(call.keyspace().digest()));
+      case "DIGEST/0" -> call.reply().simple(HexFormat.of().formatHex(call.keyspace().digest()));
       case "OBJECT/1" -> object(call);
       case "PROTOCOL/1" -> protocol(call);
       case "POPULATE/1", "POPULATE/2", "POPULATE/3" -> populate(call);
@@ -287,7 +287,7 @@ public final class DebugCommands {
       long record = call.database().peek(call.arguments(), i);
       byte[] digest =
           record == 0 ? new byte[20] : call.keyspace().digestOfValue(call.database(), record);
-      call.reply().simple(Hex.of(digest));
+      call.reply().simple(HexFormat.of().formatHex(digest));
     }
   }
 

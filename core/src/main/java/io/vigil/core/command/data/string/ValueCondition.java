@@ -1,12 +1,12 @@
 package io.vigil.core.command.data.string;
 
 import io.vigil.core.base.Arguments;
-import io.vigil.core.base.Hex;
 import io.vigil.core.base.Xxh3;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.StringValues;
 import io.vigil.core.spec.CommandError;
 import java.util.Arrays;
+import java.util.HexFormat;
 
 /**
  * What SET and DELEX may ask of the string that is there: that it is a certain one, by its bytes or
@@ -85,6 +85,6 @@ enum ValueCondition {
     for (int i = 0; i < bytes.length; i++) {
       bytes[i] = (byte) (hash >>> 56 - 8 * i);
     }
-    return Hex.of(bytes);
+    return HexFormat.of().formatHex(bytes);
   }
 }
