@@ -70,4 +70,11 @@ public enum PlantedBug {
   public boolean skipsRestartCheck() {
     return this == RESTART_NOT_CHECKED || this == CLUSTER_UNHEARD_NODES_COUNTED;
   }
+
+  /** Rejects every bug unless the simulator, which is never shipped, is on the class path. */
+  public void requireAllowed() {
+    if (this != NONE && PlantedBug.class.getResource("/io/vigil/sim/SimMain.class") == null) {
+      throw new IllegalStateException(this + " can be planted only in the simulator");
+    }
+  }
 }

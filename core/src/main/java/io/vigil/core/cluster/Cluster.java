@@ -86,7 +86,6 @@ public final class Cluster {
   private final Greetings greetings;
   private final Voting voting;
   private final ReplicaMigration migration;
-  PlantedBug plantedBug = PlantedBug.NONE;
   private Timer timer;
   private boolean started;
   private boolean reviewScheduled;
@@ -131,11 +130,6 @@ public final class Cluster {
     this.cleaner = new SlotCleaner(this);
     this.strong = new StrongShard(this);
     map.onRelease(this::released);
-  }
-
-  /** For tests of the simulator: makes a mistake from now on. */
-  public void plant(PlantedBug bug) {
-    plantedBug = bug;
   }
 
   /** Counts arriving messages against the node's budget; once, before the start. */
@@ -407,7 +401,7 @@ public final class Cluster {
   /** True if this node holds a complete copy of its shard's data, however old. */
   boolean isSynced() {
     return server.position().has(Position.SYNCED)
-        || plantedBug == PlantedBug.CLUSTER_UNSYNCED_REPLICA_PROMOTED;
+        || env.hasBug(PlantedBug.CLUSTER_UNSYNCED_REPLICA_PROMOTED);
   }
 
   boolean waitsForReplicas() {
@@ -694,7 +688,7 @@ public final class Cluster {
     candidacy.startAnew();
     fencing.end();
     fence.clear();
-    if (demoted && plantedBug != PlantedBug.CLUSTER_BLOCKED_CLIENTS_NOT_REDIRECTED) {
+    if (demoted && !env.hasBug(PlantedBug.CLUSTER_BLOCKED_CLIENTS_NOT_REDIRECTED)) {
       // Blocked clients get MOVED now; the role change would fail them with UNBLOCKED.
       server.reviewWaitingClients();
       server.closeBlockedClients();

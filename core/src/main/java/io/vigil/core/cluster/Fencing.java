@@ -48,7 +48,7 @@ final class Fencing {
   }
 
   void begin() {
-    if (!isActive() && cluster.plantedBug != PlantedBug.CLUSTER_REPLICAS_NOT_FENCED) {
+    if (!isActive() && !cluster.env.hasBug(PlantedBug.CLUSTER_REPLICAS_NOT_FENCED)) {
       startedMs = cluster.nowMs();
       pingShard();
     }

@@ -103,7 +103,7 @@ final class Health {
   private int countReachable() {
     size = 0;
     int reachable = 0;
-    boolean trustsFile = cluster.plantedBug == PlantedBug.CLUSTER_UNHEARD_NODES_COUNTED;
+    boolean trustsFile = cluster.env.hasBug(PlantedBug.CLUSTER_UNHEARD_NODES_COUNTED);
     for (ClusterNode node : cluster.map.nodes()) {
       if (node.isPrimary() && node.slotCount > 0) {
         size++;

@@ -144,7 +144,7 @@ final class Locator {
     expireProbes();
     List<ClusterNode> unreachable = map.nodes();
     unreachable.removeIf(node -> !isUnreachable(node));
-    if (unreachable.isEmpty() || cluster.plantedBug == PlantedBug.CLUSTER_ADDRESSES_NOT_PROBED) {
+    if (unreachable.isEmpty() || cluster.env.hasBug(PlantedBug.CLUSTER_ADDRESSES_NOT_PROBED)) {
       return;
     }
     for (ClusterNode node : unreachable) {

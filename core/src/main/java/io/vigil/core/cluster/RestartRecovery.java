@@ -38,7 +38,7 @@ final class RestartRecovery {
     if (!self.isPrimary() || !(stuck || server.isBehindReplica())) {
       declaredMs = ClusterNode.NEVER;
     } else if ((self.slotCount == 0 && !stuck)
-        || cluster.plantedBug == PlantedBug.CLUSTER_RESTART_NOT_CHECKED) {
+        || cluster.env.hasBug(PlantedBug.CLUSTER_RESTART_NOT_CHECKED)) {
       // A shard without slots has no keys to keep, and holds no elections.
       server.acceptLoss();
     } else if (cluster.nowMs() - declaredMs >= REPEAT_MS) {

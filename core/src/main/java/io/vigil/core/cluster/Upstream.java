@@ -63,7 +63,7 @@ final class Upstream {
 
   /** The replication link has connected to {@code peerAddress}; {@code sync} sends its PSYNC. */
   void verify(String peerAddress, Runnable sync) {
-    if (cluster.plantedBug == PlantedBug.CLUSTER_SYNC_SOURCE_NOT_VERIFIED) {
+    if (cluster.env.hasBug(PlantedBug.CLUSTER_SYNC_SOURCE_NOT_VERIFIED)) {
       sync.run();
       return;
     }

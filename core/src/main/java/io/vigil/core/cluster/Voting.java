@@ -45,7 +45,7 @@ final class Voting {
           boolean inbound = !candidate.isConnected() && candidate.inboundLink != null;
           cluster.bus.send(inbound ? candidate.inboundLink : candidate.link, vote);
         };
-    if (cluster.plantedBug == PlantedBug.CLUSTER_VOTE_NOT_SAVED) {
+    if (cluster.env.hasBug(PlantedBug.CLUSTER_VOTE_NOT_SAVED)) {
       give.run();
       return;
     }

@@ -49,7 +49,6 @@ public final class Consensus {
   /** When a member of a formed group last asked for this node's status. */
   long soughtMs = Long.MIN_VALUE / 2;
 
-  private PlantedBug bug = PlantedBug.NONE;
   private boolean strong;
   private boolean running;
   private View view = View.NONE;
@@ -96,9 +95,8 @@ public final class Consensus {
    * @param restored whether they are a backup, whose voters mean nothing here
    * @return whether this node is a member of a strong group
    */
-  public boolean open(String stored, long offset, boolean restored, PlantedBug planted) {
-    bug = planted;
-    voter = new VoterState(env, storage, bug);
+  public boolean open(String stored, long offset, boolean restored) {
+    voter = new VoterState(env, storage);
     View loaded = parseOrNone(stored);
     voter.load(
         loaded,
@@ -789,7 +787,7 @@ public final class Consensus {
   }
 
   public boolean hasBug(PlantedBug which) {
-    return bug == which;
+    return env.hasBug(which);
   }
 
   Rng random() {

@@ -30,7 +30,6 @@ final class VoterState {
 
   private final Env env;
   private final Storage storage;
-  private final PlantedBug bug;
   private String path;
   private String id = "";
   private long promised;
@@ -50,10 +49,9 @@ final class VoterState {
 
   private long retryMs = Long.MIN_VALUE;
 
-  VoterState(Env env, Storage storage, PlantedBug bug) {
+  VoterState(Env env, Storage storage) {
     this.env = env;
     this.storage = storage;
-    this.bug = bug;
     this.path = storage.voterFile();
   }
 
@@ -99,9 +97,9 @@ final class VoterState {
     boolean complete =
         savedGroup.isEmpty() || (savedGroup.equals(group) && !savedFloor.isAfter(loaded));
     boolean kept = savedMode == Mode.STOPPED || (isDurable() && storage.isAppendOnly());
-    if ((kept && complete && !restored) || bug == PlantedBug.STRONG_LOST_STATE_IGNORED) {
+    if ((kept && complete && !restored) || env.hasBug(PlantedBug.STRONG_LOST_STATE_IGNORED)) {
       id = savedId;
-      promised = bug == PlantedBug.STRONG_VOTE_NOT_SAVED ? 0 : savedPromise;
+      promised = env.hasBug(PlantedBug.STRONG_VOTE_NOT_SAVED) ? 0 : savedPromise;
     } else if (!savedGroup.isEmpty()) {
       env.log()
           .warning(
@@ -154,7 +152,7 @@ final class VoterState {
 
   /** True if the data up to {@code current} may be acknowledged now, which the caller then does. */
   boolean acknowledge(LogPosition current) {
-    boolean waitsForDisk = bug != PlantedBug.STRONG_ACKNOWLEDGED_BEFORE_FSYNC;
+    boolean waitsForDisk = !env.hasBug(PlantedBug.STRONG_ACKNOWLEDGED_BEFORE_FSYNC);
     if (!update(current) || (isDurable() && waitsForDisk && !storage.isDurable())) {
       return false;
     }

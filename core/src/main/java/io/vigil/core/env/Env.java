@@ -1,5 +1,9 @@
 package io.vigil.core.env;
 
+import static io.vigil.core.base.PlantedBug.NONE;
+
+import io.vigil.core.base.PlantedBug;
+
 /** Everything a node is given of the world. */
 public record Env(
     Clock clock,
@@ -11,4 +15,33 @@ public record Env(
     Offload offload,
     Processes processes,
     Host host,
-    Log log) {}
+    Log log,
+    PlantedBug plantedBug) {
+
+  public Env {
+    plantedBug.requireAllowed();
+  }
+
+  public Env(
+      Clock clock,
+      Timers timers,
+      Entropy entropy,
+      Network network,
+      Disk disk,
+      Dns dns,
+      Offload offload,
+      Processes processes,
+      Host host,
+      Log log) {
+    this(clock, timers, entropy, network, disk, dns, offload, processes, host, log, NONE);
+  }
+
+  /** For the simulator; throws {@link IllegalStateException} anywhere else. */
+  public Env withBug(PlantedBug bug) {
+    return new Env(clock, timers, entropy, network, disk, dns, offload, processes, host, log, bug);
+  }
+
+  public boolean hasBug(PlantedBug bug) {
+    return plantedBug == bug;
+  }
+}

@@ -1,7 +1,6 @@
 package io.vigil.core.node;
 
 import io.vigil.core.acl.AccessControl;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.cluster.Cluster;
 import io.vigil.core.cluster.ClusterCommands;
 import io.vigil.core.command.common.AclCommands;
@@ -140,15 +139,6 @@ public final class Node implements ServerRole {
   /** A node with the initial value of every setting. */
   public Node(Env env) {
     this(env, new ConfigRegistry(new Settings(env.host())));
-  }
-
-  /** As the next, with a mistake made on purpose: for tests of the simulator. */
-  public Node(Env env, ConfigRegistry config, PlantedBug bug) {
-    this(env, config);
-    replicationSettings.plantedBug = bug;
-    if (cluster != null) {
-      cluster().plant(bug);
-    }
   }
 
   public Node(Env env, ConfigRegistry config) {

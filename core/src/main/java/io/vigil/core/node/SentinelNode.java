@@ -3,7 +3,6 @@ package io.vigil.core.node;
 import io.vigil.core.acl.AccessControl;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.ByteString;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.command.common.AclCommands;
 import io.vigil.core.command.common.ClientCommands;
 import io.vigil.core.command.common.ConnectionCommands;
@@ -64,12 +63,6 @@ public final class SentinelNode implements ServerRole {
    * @param fileLines its lines as they were read
    */
   public SentinelNode(Env env, ConfigRegistry config, String configPath, List<String> fileLines) {
-    this(env, config, configPath, fileLines, PlantedBug.NONE);
-  }
-
-  /** As the other, with a mistake made on purpose: for tests of the simulator. */
-  public SentinelNode(
-      Env env, ConfigRegistry config, String configPath, List<String> fileLines, PlantedBug bug) {
     Settings settings = config.settings();
     CommandClock clock = new CommandClock(env.clock());
     this.sessions = new Sessions(env.clock(), env.timers(), env.log());
@@ -102,8 +95,7 @@ public final class SentinelNode implements ServerRole {
             publisher,
             settings.linkPort(),
             new SentinelService.Links(
-                settings.bindSourceAddr::orNull, settings.tlsReplication::get),
-            bug);
+                settings.bindSourceAddr::orNull, settings.tlsReplication::get));
     sentinel.requiredPassword(settings.requirePass.get());
     Dispatcher dispatcher = new Dispatcher(table, clock, List.of(), command -> {});
     sessions.runner(new Runner(dispatcher, new Invocation(services)));

@@ -1,6 +1,5 @@
 package io.vigil.core.node;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.cluster.Cluster;
 import io.vigil.core.config.ConfigError;
 import io.vigil.core.config.ConfigLoader;
@@ -26,11 +25,6 @@ public final class ServedNode implements Served {
    * @throws ConfigError when something is wrong: the process must not start
    */
   public ServedNode(Env env, StartedFrom from) throws ConfigError {
-    this(env, from, PlantedBug.NONE);
-  }
-
-  /** The same with a planted bug, for the simulator. */
-  public ServedNode(Env env, StartedFrom from, PlantedBug bug) throws ConfigError {
     this.from = from;
     long tableBytes =
         Math.max(0, from.registry().settings().databases.get() - FREE_DATABASES) * DATABASE_BYTES;
@@ -40,7 +34,7 @@ public final class ServedNode implements Served {
               + (tableBytes >> 20)
               + " MiB even when empty. Use fewer, or raise VIGIL_HEAP.");
     }
-    this.node = new Node(env, from.registry(), bug);
+    this.node = new Node(env, from.registry());
     node.keyspace().memory().setLimitBytes(node.keyspace().memory().limitBytes() - tableBytes);
     this.staleFiles = new StaleFiles(env, from.registry().settings());
     rename();

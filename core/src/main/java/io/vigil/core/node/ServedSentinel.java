@@ -1,6 +1,5 @@
 package io.vigil.core.node;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.config.ConfigError;
 import io.vigil.core.config.ConfigLoader;
 import io.vigil.core.config.ConfigLoader.SentinelLine;
@@ -25,11 +24,6 @@ public final class ServedSentinel implements Served {
    * @throws ConfigError when something is wrong: the process must not start
    */
   public ServedSentinel(Env env, StartedFrom from) throws ConfigError, IOException {
-    this(env, from, PlantedBug.NONE);
-  }
-
-  /** The same with a planted bug, for the simulator. */
-  public ServedSentinel(Env env, StartedFrom from, PlantedBug bug) throws ConfigError, IOException {
     this.from = from;
     // With what the command line has changed: the next start may be without it.
     ConfigRewriter rewriter =
@@ -37,7 +31,7 @@ public final class ServedSentinel implements Served {
     // Not String.lines(): the loader does not end a line at a CR.
     String content = rewriter.content();
     List<String> lines = content.isEmpty() ? List.of() : List.of(content.split("\n"));
-    node = new SentinelNode(env, from.registry(), from.file(), lines, bug);
+    node = new SentinelNode(env, from.registry(), from.file(), lines);
     node.observed().rewriter(rewriter);
     node.observed().executable = from.executable();
     node.loadUsers();

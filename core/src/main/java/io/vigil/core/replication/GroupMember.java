@@ -57,9 +57,7 @@ public final class GroupMember {
    */
   public void loaded(Position stored, boolean restored) {
     String view = stored == null || restored ? "" : stored.view();
-    boolean strong =
-        side.consensus()
-            .open(view, stored == null ? 0 : stored.offset(), restored, side.settings.plantedBug);
+    boolean strong = side.consensus().open(view, stored == null ? 0 : stored.offset(), restored);
     if (strong) {
       resumeUnchanged(stored);
     } else if (stored != null) {
@@ -141,8 +139,7 @@ public final class GroupMember {
 
   /** True if a hand-over has to be finished for Sentinel clients. */
   boolean finishesHandOver() {
-    return side.lineage().isWatched()
-        && side.settings.plantedBug != PlantedBug.HANDOVER_NOT_FINISHED;
+    return side.lineage().isWatched() && !side.env.hasBug(PlantedBug.HANDOVER_NOT_FINISHED);
   }
 
   /** Refuses a PSYNC that would destroy data; otherwise sends a Vigil replica the epoch. */
@@ -196,7 +193,7 @@ public final class GroupMember {
         && side.lineage().isStrangerTo(theirs.group())
         && !id.equals(side.stream.id())
         && !id.equals(side.stream.secondId())
-        && side.settings.plantedBug != PlantedBug.GROUP_NOT_CHECKED;
+        && !side.env.hasBug(PlantedBug.GROUP_NOT_CHECKED);
   }
 
   /** A stock replica proves that it is ahead only within the history that this node loaded. */

@@ -349,8 +349,7 @@ public final class PrimarySide {
     }
     replica.state = Replica.State.ONLINE;
     replica.acknowledgedMs = nowMs();
-    boolean late =
-        settings.plantedBug == PlantedBug.BACKLOG_OFF_BY_ONE && offset <= stream.offset();
+    boolean late = env.hasBug(PlantedBug.BACKLOG_OFF_BY_ONE) && offset <= stream.offset();
     replica.cursor = stream.cursorAt(late ? offset + 1 : offset);
     replica.catchesUp = true;
     cursorsChanged();

@@ -134,8 +134,7 @@ public final class ReplyGate {
     if (depth > 0 && leadership != null) {
       Dependency strong = Dependency.of(call, leadership.uncommitted());
       boolean ignored =
-          strong == Dependency.EARLIER_WRITES
-              && settings.plantedBug == PlantedBug.STRONG_DIRTY_READ;
+          strong == Dependency.EARLIER_WRITES && env.hasBug(PlantedBug.STRONG_DIRTY_READ);
       dependency = dependency.max(ignored ? Dependency.READ : strong);
     } else if (depth > 0 && dependency != Dependency.WRITE) {
       dependency = dependency.max(dependencyOf(call));
@@ -143,7 +142,7 @@ public final class ReplyGate {
   }
 
   private Dependency dependencyOf(DataInvocation call) {
-    if (settings.plantedBug == PlantedBug.NO_OP_WRITE_NOT_HELD && call.dirtyCount() == 0) {
+    if (env.hasBug(PlantedBug.NO_OP_WRITE_NOT_HELD) && call.dirtyCount() == 0) {
       return Dependency.NONE;
     }
     CommandSpec spec = call.spec();

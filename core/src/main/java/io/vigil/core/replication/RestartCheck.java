@@ -79,7 +79,7 @@ public final class RestartCheck {
     startedEmpty = side.dataSet.isEmpty() && (stored == null || !stored.has(Position.SYNCED));
     startedMs = side.nowMs();
     changesAtStart = changes.getAsLong();
-    if (side.isReplica() || side.settings.plantedBug.skipsRestartCheck()) {
+    if (side.isReplica() || side.env.plantedBug().skipsRestartCheck()) {
       state = State.DONE;
     } else if (restored) {
       state = State.RESTORED;

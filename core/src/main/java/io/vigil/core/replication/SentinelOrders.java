@@ -143,7 +143,7 @@ final class SentinelOrders {
     boolean wasReplica = side.isReplica();
     if (wasReplica
         && !side.lineage().isSynced()
-        && side.settings.plantedBug != PlantedBug.UNSYNCED_PROMOTED) {
+        && !side.env.hasBug(PlantedBug.UNSYNCED_PROMOTED)) {
       side.log().warning("Promotion refused: this replica has never completed a sync.");
       throw new CommandError("ERR This replica has never completed a sync");
     }

@@ -40,7 +40,6 @@ public final class Sentinel {
   private final SentinelEvents events;
   private final SentinelSettings settings = new SentinelSettings();
   private final ConfigurationStore store;
-  private final PlantedBug bug;
 
   final Map<String, MonitoredPrimary> primaries = new LinkedHashMap<>();
 
@@ -62,9 +61,7 @@ public final class Sentinel {
       Env env,
       Peer.Factory connector,
       SentinelEvents.Publisher publisher,
-      ConfigurationStore store,
-      PlantedBug bug) {
-    this.bug = bug;
+      ConfigurationStore store) {
     this.env = env;
     this.connector = connector;
     this.store = store;
@@ -289,7 +286,7 @@ public final class Sentinel {
           }
           outcome.voted(error == null ? leader : null, error == null ? leaderEpoch : 0);
         };
-    if (primary.savedVoteEpoch == leaderEpoch || bug == PlantedBug.VOTE_NOT_PERSISTED) {
+    if (primary.savedVoteEpoch == leaderEpoch || env.hasBug(PlantedBug.VOTE_NOT_PERSISTED)) {
       saved.saved(null);
     } else {
       store.save(configurationLines(), saved);
@@ -297,17 +294,17 @@ public final class Sentinel {
   }
 
   boolean hasBug(PlantedBug which) {
-    return bug == which;
+    return env.hasBug(which);
   }
 
   /** For how long a primary may write that is held down after {@code downAfterMs}. */
   long loanMs(long downAfterMs) {
-    return bug == PlantedBug.WRITE_LENT_TOO_LONG ? downAfterMs * 3 : downAfterMs * 9 / 10;
+    return env.hasBug(PlantedBug.WRITE_LENT_TOO_LONG) ? downAfterMs * 3 : downAfterMs * 9 / 10;
   }
 
   /** Sentinels that must hold the primary down before it is objectively so. */
   boolean isQuorum(int agree, int quorum) {
-    return agree >= quorum || agree > 0 && bug == PlantedBug.QUORUM_NOT_COUNTED;
+    return agree >= quorum || agree > 0 && env.hasBug(PlantedBug.QUORUM_NOT_COUNTED);
   }
 
   void logVote(Instance voter, String leader, long epoch) {

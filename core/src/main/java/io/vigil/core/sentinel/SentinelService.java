@@ -5,7 +5,6 @@ import static io.vigil.core.spec.CommandSpec.command;
 
 import io.vigil.core.base.ByteText;
 import io.vigil.core.base.JsonObject;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.env.Env;
 import io.vigil.core.observe.Metrics;
@@ -42,12 +41,7 @@ public final class SentinelService {
   public record Links(Supplier<String> source, BooleanSupplier encrypted) {}
 
   public SentinelService(
-      Env env,
-      ConfigurationStore store,
-      Publisher publisher,
-      int listenPort,
-      Links links,
-      PlantedBug bug) {
+      Env env, ConfigurationStore store, Publisher publisher, int listenPort, Links links) {
     this.store = store;
     this.sentinel =
         new Sentinel(
@@ -61,8 +55,7 @@ public final class SentinelService {
                     links.encrypted.getAsBoolean(),
                     events),
             publisher::publish,
-            store,
-            bug);
+            store);
     sentinel.settings().listenPort = listenPort;
   }
 

@@ -252,7 +252,7 @@ final class ClusterWorld {
     try {
       new ConfigLoader(registry, env.disk(), env.host(), env.log(), false)
           .load("/node.conf", null, "");
-      Node node = new Node(env, registry, bug);
+      Node node = new Node(env.withBug(bug), registry);
       node.openCluster();
       nodes.put(machine, node);
     } catch (ConfigError wrong) {

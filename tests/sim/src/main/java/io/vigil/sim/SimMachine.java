@@ -52,16 +52,13 @@ final class SimMachine {
     scenario.print(id, "-- start at " + address());
     scenario.totals.restarts += process == null ? 0 : 1;
     process = scenario.newProcess(id, disk);
-    Env env = process.env();
+    Env env = process.env().withBug(scenario.bug);
     ConfigRegistry registry = new ConfigRegistry(new Settings(env.host()));
     ConfigLoader loader = new ConfigLoader(registry, disk, env.host(), env.log(), sentinel);
     try {
       loader.load(CONFIG_FILE, null, "");
       StartedFrom from = new StartedFrom(registry, loader, CONFIG_FILE, "vigil", null);
-      served =
-          sentinel
-              ? new ServedSentinel(env, from, scenario.bug)
-              : new ServedNode(env, from, scenario.bug);
+      served = sentinel ? new ServedSentinel(env, from) : new ServedNode(env, from);
       listen(env, port(), served.acceptor());
       if (served.bus() != null) {
         listen(env, served.bus().port(), served.bus().acceptor());
