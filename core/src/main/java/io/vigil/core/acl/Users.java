@@ -115,7 +115,7 @@ final class Users {
 
   private static void end(Session session, Session self, String reason) {
     if (session == self) {
-      session.closeAfterCommand(reason);
+      session.input().closeAfterCommand(reason);
     } else {
       session.close(reason);
     }

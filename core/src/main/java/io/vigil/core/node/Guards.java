@@ -120,7 +120,7 @@ final class Guards implements Guard {
       refusal = pause(in, flags);
     }
     if (refusal == null && spec.has(TELLS_OF_INPUT)) {
-      refusal = in.mayBlock() && !in.session().isAfterInput() ? Refusal.AFTER_INPUT : null;
+      refusal = in.mayBlock() && !in.session().input().isAfterInput() ? Refusal.AFTER_INPUT : null;
     }
     refusal = refusal == null ? snapshot(in, flags) : refusal;
     return refusal == null ? conditions.reserveMemory(in, flags) : refusal;

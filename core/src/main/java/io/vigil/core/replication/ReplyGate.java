@@ -205,7 +205,7 @@ public final class ReplyGate {
         client != null
             && (dependency != Dependency.NONE || client.blockedReason() == BlockedReason.RUNNING);
     // The Lua debugger must be able to prompt in the middle of a script.
-    if (partOfUnit && !client.hasDialog()) {
+    if (partOfUnit && !client.input().hasDialog()) {
       held.open(client, replyPosition);
     }
     holdDeliveries();

@@ -78,7 +78,7 @@ final class DebugSession implements LongCommands.Work, Dialog, LineWatcher {
   void begin(ScriptRun value, DebugCommands itsCommands) {
     run = value;
     commands = itsCommands;
-    client.dialog(this);
+    client.input().dialog(this);
   }
 
   DebugConsole console() {

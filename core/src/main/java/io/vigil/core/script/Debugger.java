@@ -64,7 +64,7 @@ final class Debugger {
     } catch (CommandError error) {
       in.reply().array(1);
       in.reply().simple(DebugSession.END);
-      in.session().closeAfterCommand("debugged");
+      in.session().input().closeAfterCommand("debugged");
       throw error;
     }
   }

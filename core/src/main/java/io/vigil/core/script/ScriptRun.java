@@ -317,7 +317,7 @@ final class ScriptRun implements LongCommands.Work {
     boolean begins = longReply == null;
     if (begins) {
       longReply = new OutputBuffer();
-      longReply.bound(caller);
+      longReply.bound(caller.output());
     }
     reply.output(longReply);
     boolean ended;

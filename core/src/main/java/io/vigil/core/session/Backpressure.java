@@ -154,10 +154,10 @@ public final class Backpressure {
    * otherwise wait forever.
    */
   void inspect(Session session) {
-    long stalledMs = session.stalledMs();
-    if (session.isThrottled()) {
+    long stalledMs = session.output().stalledMs();
+    if (session.input().isThrottled()) {
       if (!budget.isUnderPressure()) {
-        session.endThrottle();
+        session.input().endThrottle();
       } else if (stalledMs >= TIMEOUT_MS) {
         sessions.evictClient(session);
       }
@@ -227,7 +227,7 @@ public final class Backpressure {
     if (waiting.containsKey(leader) || ledMs < leaderTermMs()) {
       return false;
     }
-    return leader.stalledMs() >= leaderTermMs()
+    return leader.output().stalledMs() >= leaderTermMs()
         || ledMs >= TIMEOUT_MS
         || wait.demand.bufferBytes() + 3 * leader.footprintBytes() <= budget.availableBytes();
   }
@@ -312,7 +312,7 @@ public final class Backpressure {
           if (session != wait.session
               && session.isSubjectToBackpressure()
               && releasableBytes(session) > IDLE_BYTES
-              && session.stalledMs() >= stalledMs) {
+              && session.output().stalledMs() >= stalledMs) {
             holders.add(session);
           }
         });

@@ -18,7 +18,7 @@ public final class ClientLine {
     long queued = session.inTransaction() ? session.transaction().argumentBytes() : 0;
     int queryBytes = session.parser().queryBytes();
     long awaitedBytes = session.parser().awaitedBytes();
-    long queryFree = session.inputBytes(nowMs) - queryBytes + awaitedBytes;
+    long queryFree = session.input().inputBytes(nowMs) - queryBytes + awaitedBytes;
     long output = session.connection().written().heldBytes();
     int blocks = session.connection().written().blockCount();
     long peerBytes = peer == null ? 0 : peer.heldBytes();
@@ -53,7 +53,7 @@ public final class ClientLine {
         + " qbuf-free="
         + queryFree
         + " argv-mem="
-        + session.argumentBytes()
+        + session.input().argumentBytes()
         + " multi-mem="
         + queued
         + " rbs="
@@ -88,11 +88,11 @@ public final class ClientLine {
         + " capa="
         + (session.canBeRedirected() ? "r" : "")
         + " tot-net-in="
-        + session.receivedBytes
+        + session.input().receivedBytes
         + " tot-net-out="
         + session.connection().written().consumedBytes()
         + " tot-cmds="
-        + session.commandCount;
+        + session.input().commandCount;
   }
 
   private static String orNothing(ByteString label) {

@@ -87,7 +87,7 @@ public final class ClientMemory {
   private static long besideOutputBytes(Session session) {
     return OWN_BYTES
         + session.parser().heldBytes()
-        + session.argumentBytes()
+        + session.input().argumentBytes()
         + session.stateBytes();
   }
 
@@ -111,7 +111,7 @@ public final class ClientMemory {
     if (session.inTransaction()) {
       bytes += session.transaction().heapBytes() - session.transaction().argumentBytes();
     }
-    return bytes + session.waitOverheadBytes();
+    return bytes + session.input().waitOverheadBytes();
   }
 
   private static int length(ByteString text) {

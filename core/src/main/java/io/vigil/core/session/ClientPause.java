@@ -189,7 +189,7 @@ public final class ClientPause {
   private void releaseWaiting() {
     List<Session> released = List.copyOf(waiting);
     waiting.clear();
-    released.forEach(Session::resumePostponed);
+    released.forEach(session -> session.input().resumePostponed());
   }
 
   void add(Session session) {

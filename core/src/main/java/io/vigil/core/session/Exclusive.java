@@ -63,7 +63,7 @@ public final class Exclusive {
 
   private void releaseAll() {
     for (int left = held.size(); left > 0; left--) {
-      held.poll().resumePostponed();
+      held.poll().input().resumePostponed();
     }
   }
 }

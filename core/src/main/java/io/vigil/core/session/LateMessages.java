@@ -14,7 +14,7 @@ public final class LateMessages {
 
   public LateMessages(Session receiver) {
     this.receiver = receiver;
-    buffer.bound(receiver);
+    buffer.bound(receiver.output());
   }
 
   /** Where the next message goes. */
@@ -25,6 +25,6 @@ public final class LateMessages {
 
   /** The command has been answered. */
   public void send() {
-    receiver.pushed(buffer);
+    receiver.output().pushed(buffer);
   }
 }

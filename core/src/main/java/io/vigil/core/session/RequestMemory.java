@@ -67,7 +67,7 @@ public final class RequestMemory {
     if (!isLong
         || session.isClosing()
         || session.isClosingAfterReply()
-        || session.isReadingPaused()
+        || session.input().isReadingPaused()
         || session.origin() != Origin.CLIENT) {
       if (reservedReadBytes != 0) {
         reservedReadBytes = 0;
@@ -141,7 +141,8 @@ public final class RequestMemory {
 
   /** The demand for a command that learns its size as it runs: it doubles with each attempt. */
   public long escalate(long bytes) {
-    lastDemandBytes = Math.max(Math.max(bytes, Session.BURST_OUTPUT_BYTES), 2 * lastDemandBytes);
+    lastDemandBytes =
+        Math.max(Math.max(bytes, ClientInput.BURST_OUTPUT_BYTES), 2 * lastDemandBytes);
     return lastDemandBytes;
   }
 
@@ -149,14 +150,14 @@ public final class RequestMemory {
   void endWait(boolean granted) {
     memoryRefused = !granted;
     if (!awaitsInputMemory) {
-      session.runPostponed();
+      session.input().runPostponed();
     } else if (granted) {
       growInput();
     } else if (!session.parser().skipRequest()) {
       sessions.inputFindsNoRoom(session);
     }
     awaitsInputMemory = false;
-    session.continueNow();
+    session.input().continueNow();
   }
 
   /** A read whose reply did not fit is repeated or refused; other commands lose the connection. */
@@ -201,6 +202,6 @@ public final class RequestMemory {
   /** True if the budget, not {@code client-output-buffer-limit}, made {@code output} overflow. */
   public boolean causedOverflow(OutputBuffer output) {
     return !session.isClosing()
-        && output.pendingBytes() + output.droppedBytes() < session.hardLimitBytes();
+        && output.pendingBytes() + output.droppedBytes() < session.output().hardLimitBytes();
   }
 }

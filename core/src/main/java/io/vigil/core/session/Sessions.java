@@ -417,7 +417,7 @@ public final class Sessions {
       session.close("idle");
       return;
     }
-    session.checkOutputLimits(false);
+    session.output().checkOutputLimits(false);
     if (!session.isClosing()) {
       backpressure.inspect(session);
     }
@@ -428,7 +428,8 @@ public final class Sessions {
 
   /** What a client holds has changed; where all hold too much, some go at the next turn. */
   public void noteMemory(Session session) {
-    if (session.isClosing() || session.isAfterInput()) { // Its command is kept for this turn only.
+    if (session.isClosing()
+        || session.input().isAfterInput()) { // Its command is kept for this turn only.
       return;
     }
     memory.update(session);

@@ -23,7 +23,7 @@ public final class WaitingLine {
   public void releaseOne() {
     Session first = waiting.poll();
     if (first != null) {
-      first.resumePostponed();
+      first.input().resumePostponed();
     }
   }
 

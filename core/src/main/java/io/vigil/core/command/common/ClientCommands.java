@@ -17,6 +17,7 @@ import static io.vigil.core.spec.CommandSpec.command;
 
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.ClientLine;
+import io.vigil.core.session.ClientOutput;
 import io.vigil.core.session.ClientPause;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
@@ -108,14 +109,14 @@ public final class ClientCommands {
   private static void reply(Invocation in) {
     Session session = in.session();
     if (in.is(2, "ON")) {
-      session.replyMode(Session.ReplyMode.ON);
+      session.output().replyMode(ClientOutput.ReplyMode.ON);
       in.rereadReply();
       in.reply().ok();
     } else if (in.is(2, "OFF")) {
-      session.replyMode(Session.ReplyMode.OFF);
+      session.output().replyMode(ClientOutput.ReplyMode.OFF);
     } else if (in.is(2, "SKIP")) {
-      if (session.replyMode() != Session.ReplyMode.OFF) {
-        session.replyMode(Session.ReplyMode.SKIP_NEXT);
+      if (session.output().replyMode() != ClientOutput.ReplyMode.OFF) {
+        session.output().replyMode(ClientOutput.ReplyMode.SKIP_NEXT);
       }
     } else {
       throw CommandError.SYNTAX;

@@ -20,6 +20,7 @@ import static io.vigil.core.spec.CommandSpec.command;
 import io.vigil.core.acl.AccessControl;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.resp.ReplyWriter;
+import io.vigil.core.session.ClientOutput;
 import io.vigil.core.session.ClientType;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.AclCategory;
@@ -342,7 +343,7 @@ public final class ConnectionCommands {
     session.noEvict(false);
     session.importSource(false);
     session.readOnly(false);
-    session.replyMode(Session.ReplyMode.ON);
+    session.output().replyMode(ClientOutput.ReplyMode.ON);
     in.rereadReply();
     in.reply().simple("RESET");
   }

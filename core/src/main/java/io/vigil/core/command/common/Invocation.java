@@ -291,27 +291,27 @@ public class Invocation extends CommandContext {
 
   @Override
   protected void postpone() {
-    session.postpone(arguments());
+    session.input().postpone(arguments());
   }
 
   @Override
   protected void delay() {
-    session.delay(arguments());
+    session.input().delay(arguments());
   }
 
   @Override
   protected void awaitData() {
-    session.awaitData(arguments());
+    session.input().awaitData(arguments());
   }
 
   @Override
   protected void runAfterInput() {
-    session.runAfterInput();
+    session.input().runAfterInput();
   }
 
   @Override
   protected void hold() {
-    session.hold(arguments());
+    session.input().hold(arguments());
   }
 
   @Override

@@ -72,7 +72,7 @@ public final class ShutdownCommand {
       if (exclusive.busyError() != null) {
         throw new CommandError(exclusive.busyError());
       }
-      in.session().hold(in.arguments());
+      in.session().input().hold(in.arguments());
       return;
     }
     in.services()

@@ -1,0 +1,435 @@
+package io.vigil.core.session;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.env.Connection;
+import io.vigil.core.resp.ProtocolError;
+import io.vigil.core.resp.RequestIndex;
+import io.vigil.core.resp.RequestParser;
+import io.vigil.core.spec.CommandFlag;
+import io.vigil.core.spec.Origin;
+
+/**
+ * A client's query buffer, and the loop that runs or postpones its commands.
+ *
+ * <p>Bytes are parsed and run in bursts: until they are used up, the client has to wait, {@value
+ * #BURST_COMMANDS} commands have run, or they have been answered with {@value #BURST_OUTPUT_BYTES}
+ * bytes; the rest then follows at the next turn of the loop, so that one client's pipeline does not
+ * keep the others waiting. What is left over stays in the parser.
+ */
+public final class ClientInput {
+  /** Commands run before others get their turn. */
+  private static final int BURST_COMMANDS = 64;
+
+  /** Bytes of replies after which a burst ends. */
+  static final int BURST_OUTPUT_BYTES = 256 * 1024;
+
+  /** Pending output at which a client is throttled while memory is under pressure. */
+  private static final int THROTTLE_BYTES = 8 * 1024;
+
+  /** The heap per key of a blocking command. */
+  private static final int WAITER_BYTES = 256;
+
+  private final Session session;
+  private final Sessions sessions;
+  private final Connection connection;
+  private final RequestMemory memory;
+
+  /** That of all who have said nothing yet, until the first byte; so is {@link #inputRoom}. */
+  private RequestParser parser;
+
+  private InputRoom inputRoom;
+  private long lastInteractionMs;
+  private Dialog dialog;
+
+  /** Goes on with the stream of our primary or the file; null of every client. */
+  private Runnable stream;
+
+  private Arguments postponed;
+  private boolean afterInput;
+
+  /** Of the words of the command that runs or waits. */
+  private long runningBytes;
+
+  private boolean continueScheduled;
+  private String endAfterCommand;
+  private boolean throttled;
+
+  /** The command that waits stays in the query buffer instead of being copied. */
+  private boolean putBack;
+
+  private int waitingArguments;
+
+  /** Totals for CLIENT LIST. */
+  long receivedBytes;
+
+  long commandCount;
+
+  ClientInput(Session session, long nowMs) {
+    this.session = session;
+    this.sessions = session.sessions;
+    this.connection = session.connection();
+    this.memory = session.memory();
+    this.parser = sessions.silentParser();
+    this.inputRoom = sessions.silentRoom();
+    this.lastInteractionMs = nowMs;
+  }
+
+  void received(byte[] buffer, int offset, int length, RequestIndex index) {
+    if (session.isClosing() || session.isClosingAfterReply()) {
+      return;
+    }
+    sessions.countInput(session, length);
+    receivedBytes += length;
+    if (parser == sessions.silentParser()) {
+      beginToListen();
+    }
+    try {
+      parser.feed(buffer, offset, length);
+    } catch (OutOfMemoryError ignored) {
+      sessions.inputFindsNoRoom(session);
+      return;
+    }
+    inputRoom.used(parser.pendingBytes(), lastInteractionMs);
+    runBurst(index);
+    retainInput();
+    if (parser.pendingBytes() > sessions.limits().queryBufferBytes
+        && !session.isPrimary()
+        && !session.isClosing()) {
+      sessions.queryBufferExceeded(session, parser.pendingCopy());
+    }
+    settle();
+  }
+
+  private void beginToListen() {
+    parser = new RequestParser(sessions.spareArrays());
+    inputRoom = new InputRoom();
+  }
+
+  /** After a burst: clients are closed if what they hold has become too much. */
+  private void settle() {
+    sessions.noteMemory(session);
+    sessions.evict();
+    memory.reserveInput();
+  }
+
+  /** Runs what has been read, as far as the client may go on now. */
+  private void runBurst(RequestIndex index) {
+    if (session.isBlocked() || session.isClosing() || throttled || memory.awaitsInput()) {
+      return;
+    }
+    CommandRunner runner = sessions.runner();
+    Arguments arguments = sessions.arguments();
+    lastInteractionMs = runner.beginBurst();
+    readLimits();
+    int commands = 0;
+    OutputBuffer output = session.pushWriter().output();
+    long slack = sessions.budget().slackBytes();
+    boolean pressure = slack < 0 && session.isSubjectToBackpressure();
+    long enough =
+        pressure
+            ? THROTTLE_BYTES
+            : output.pendingBytes() + Math.clamp(slack / 16, THROTTLE_BYTES, BURST_OUTPUT_BYTES);
+    while (!session.isBlocked() && !session.isClosing() && !session.isClosingAfterReply()) {
+      if (commands == BURST_COMMANDS || output.pendingBytes() >= enough) {
+        throttled = pressure && output.pendingBytes() >= enough && parser.pendingBytes() > 0;
+        if (throttled) {
+          connection.pauseReading();
+        } else {
+          continueAtNextTurn();
+        }
+        break;
+      }
+      RequestParser.Outcome outcome = parser.next(arguments, index);
+      if (outcome == RequestParser.Outcome.COMMAND) {
+        commands++;
+        boolean startsOver = afterInput;
+        runOne(runner, arguments);
+        if (startsOver) {
+          afterInput = false;
+        } else if (afterInput) {
+          break;
+        }
+        if (index.startsPipeline()) {
+          runner.prepare(session, index);
+        }
+      } else if (outcome == RequestParser.Outcome.TOO_LARGE) {
+        refuseTooLarge();
+      } else {
+        if (outcome == RequestParser.Outcome.ERROR) {
+          protocolError(parser.error());
+        }
+        break;
+      }
+    }
+    arguments.clear();
+    index.clear();
+    runner.endBurst(session);
+    session.flush();
+  }
+
+  private void runOne(CommandRunner runner, Arguments arguments) {
+    if (dialog != null) {
+      dialog.said(arguments);
+      return;
+    }
+    session.output().beginSkip();
+    runningBytes = arguments.totalBytes();
+    waitingArguments = arguments.count();
+    OutputBuffer output = connection.output();
+    output.mark();
+    boolean wasAsking = session.isAsking();
+    boolean wasAfterInput = afterInput;
+    runner.run(session, arguments);
+    if (output.isOverflown() && !session.isClosing()) {
+      memory.recoverFromOverflow(output);
+    }
+    if (memory.willRetry() && !session.isClosing()) {
+      session.asking(wasAsking);
+      holdBack(arguments, true);
+      memory.awaitRetry();
+      return;
+    }
+    memory.requestEnded();
+    commandCount +=
+        session.blockedReason() == BlockedReason.POSTPONED || afterInput != wasAfterInput ? 0 : 1;
+    if (!session.isBlocked()) {
+      runningBytes = 0;
+    }
+    if (sessions.misdirected().any()) {
+      sessions.misdirected().end(session);
+    }
+    session.output().endSkip();
+    if (session.lastCommand() != null && session.lastCommand().spec().has(CommandFlag.BARRIER)) {
+      readLimits();
+    }
+    if (endAfterCommand != null) {
+      session.closeAfterReply(endAfterCommand);
+    }
+    session.output().checkOutputLimits(true);
+  }
+
+  private void refuseTooLarge() {
+    session.failTransaction();
+    session
+        .reply()
+        .error(memory.isRefused() ? sessions.budget().refusal() : "ERR command is too large");
+    memory.requestEnded();
+  }
+
+  private void protocolError(ProtocolError error) {
+    sessions.protocolError(session, error, parser.pendingCopy());
+    if (error.reply() != null) {
+      session.pushWriter().error(error.reply());
+    }
+    session.closeAfterReply("protocol error");
+  }
+
+  private void readLimits() {
+    parser.maxBulkBytes(sessions.limits().maxBulkBytes);
+    parser.maxCommandBytes(sessions.limits().queryBufferBytes);
+    parser.unauthenticated(session.needsAuthentication());
+  }
+
+  private void continueAtNextTurn() {
+    if (stream != null) {
+      sessions.nextTurn(stream);
+    } else if (!continueScheduled && parser.pendingBytes() > 0) {
+      continueScheduled = true;
+      // What it sends meanwhile may wait in the kernel: read, it would only pile up here.
+      connection.pauseReading();
+      sessions.nextTurn(this::continueNow);
+    }
+  }
+
+  void continueNow() {
+    continueScheduled = false;
+    runBurst(sessions.requestIndex());
+    retainInput();
+    if (!isReadingPaused()) {
+      connection.resumeReading();
+    }
+    settle();
+  }
+
+  private void retainInput() {
+    if ((continueScheduled || parser.inMediumBulk())
+        && sessions.backpressure().readBytes() >= RequestMemory.RESERVED_FROM_BYTES) {
+      parser.retainForNextTurn();
+    } else {
+      parser.retain();
+    }
+  }
+
+  boolean isReadingPaused() {
+    return continueScheduled || throttled || memory.awaitsInput() || putBack;
+  }
+
+  boolean isThrottled() {
+    return throttled;
+  }
+
+  void endThrottle() {
+    throttled = false;
+    continueAtNextTurn();
+  }
+
+  // ---- postponed commands
+
+  /**
+   * Holds the client and {@code command} back until clients are no longer paused. The command of a
+   * primary stays in its stream.
+   */
+  public void postpone(Arguments command) {
+    sessions.pause().add(session);
+    if (stream == null) {
+      holdBack(command);
+    } else {
+      session.block(BlockedReason.POSTPONED, 0, null);
+    }
+  }
+
+  /** Holds the client and {@code command}, a write, back until the open snapshot has room. */
+  public void delay(Arguments command) {
+    sessions.delayedWriters().add(session);
+    holdBack(command);
+  }
+
+  /** Holds the client and {@code command} back until the data are loaded, or that takes long. */
+  public void awaitData(Arguments command) {
+    sessions.awaitingData().add(session);
+    holdBack(command);
+  }
+
+  /** Holds the client and {@code command} back until the core is free. */
+  public void hold(Arguments command) {
+    sessions.exclusive().add(session);
+    holdBack(command);
+  }
+
+  /** Puts the present command back, to start over once all that is readable now has been read. */
+  public void runAfterInput() {
+    afterInput = true;
+    session.output().deferSkip();
+    parser.stepBack();
+    continueAtNextTurn();
+  }
+
+  /** True when all that was readable when the present command came has been read since. */
+  public boolean isAfterInput() {
+    return afterInput;
+  }
+
+  private void holdBack(Arguments command) {
+    holdBack(
+        command,
+        session.origin() == Origin.CLIENT
+            && command.totalBytes() > RequestMemory.RESERVED_FROM_BYTES);
+  }
+
+  private void holdBack(Arguments command, boolean inQueryBuffer) {
+    session.block(BlockedReason.POSTPONED, 0, null);
+    if (inQueryBuffer && command == sessions.arguments()) {
+      parser.stepBack();
+      runningBytes = 0;
+      putBack = true;
+      connection.pauseReading();
+    } else {
+      postponed = command.retain();
+    }
+  }
+
+  /** The command that was held back starts over at the next turn of the loop. */
+  void resumePostponed() {
+    sessions.nextTurn(this::runPostponed);
+  }
+
+  void runPostponed() {
+    Arguments command = postponed;
+    postponed = null;
+    putBack = false;
+    session.endWait();
+    if (command == null || session.isClosing()) {
+      return;
+    }
+    CommandRunner runner = sessions.runner();
+    lastInteractionMs = runner.beginBurst();
+    afterInput = true;
+    runOne(runner, command);
+    afterInput = false;
+    runner.endBurst(session);
+    session.flush();
+    settle();
+  }
+
+  /** The blocked command has ended; buffered input runs in the next event-loop iteration. */
+  void unblocked() {
+    runningBytes = 0;
+    continueAtNextTurn();
+  }
+
+  void dropPostponed() {
+    postponed = null;
+  }
+
+  // ---- state
+
+  /** The caller feeds the parser from now on, and {@code resume} continues it after a wait. */
+  void readFromStream(Runnable resume) {
+    beginToListen();
+    stream = resume;
+  }
+
+  void releaseBuffers() {
+    postponed = null;
+    if (stream == null) {
+      parser = sessions.silentParser();
+    }
+  }
+
+  void endDialog() {
+    if (dialog != null) {
+      dialog.left();
+    }
+  }
+
+  RequestParser parser() {
+    return parser;
+  }
+
+  long lastInteractionMs() {
+    return lastInteractionMs;
+  }
+
+  /** Closes once the command that runs now has been answered. */
+  public void closeAfterCommand(String reason) {
+    endAfterCommand = reason;
+  }
+
+  /** From now on, what the client says is for {@code value}, and no command. */
+  public void dialog(Dialog value) {
+    dialog = value;
+  }
+
+  public boolean hasDialog() {
+    return dialog != null;
+  }
+
+  long waitOverheadBytes() {
+    return session.blockedReason() == BlockedReason.KEYS
+        ? (long) WAITER_BYTES * waitingArguments
+        : 0;
+  }
+
+  /** Bytes of input that wait, and room for more, as CLIENT LIST shows them at {@code nowMs}. */
+  int inputBytes(long nowMs) {
+    return Math.max(
+        parser.burstBytes(),
+        Math.max(parser.heldBytes(), inputRoom.bytes(nowMs - lastInteractionMs)));
+  }
+
+  /** Bytes of the words of the command that runs, waits or is held back. */
+  long argumentBytes() {
+    return postponed == null ? runningBytes : postponed.totalBytes();
+  }
+}
