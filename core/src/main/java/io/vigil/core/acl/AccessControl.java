@@ -246,9 +246,15 @@ public final class AccessControl {
     }
   }
 
-  /** True once {@link #loadAtStart} was called. */
-  public boolean isLoaded() {
-    return loaded;
+  /** Calls {@link #loadAtStart} unless the process has, to report its errors itself. */
+  public void ensureLoaded() {
+    if (!loaded) {
+      try {
+        loadAtStart();
+      } catch (ConfigError e) {
+        throw new IllegalStateException(e.getMessage(), e);
+      }
+    }
   }
 
   private void loadConfigured(List<UserLine> lines) throws ConfigError {

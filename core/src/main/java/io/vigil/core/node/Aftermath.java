@@ -1,6 +1,7 @@
 package io.vigil.core.node;
 
 import io.vigil.core.command.common.Monitors;
+import io.vigil.core.command.common.Services;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.observe.StepTimes;
@@ -33,17 +34,15 @@ final class Aftermath implements AfterCommand {
   private long changes;
 
   Aftermath(
-      Monitors monitors,
-      Tracking tracking,
+      Services services,
       Propagation propagation,
-      CommandClock clock,
       SaveState saves,
       Keyspace keyspace,
       StepTimes times) {
-    this.monitors = monitors;
-    this.tracking = tracking;
+    this.monitors = services.monitors();
+    this.tracking = services.tracking();
     this.propagation = propagation;
-    this.clock = clock;
+    this.clock = services.clock();
     this.saves = saves;
     this.keyspace = keyspace;
     this.times = times;
@@ -83,6 +82,16 @@ final class Aftermath implements AfterCommand {
     } else {
       propagation.flushOneByOne();
     }
+  }
+
+  /** Propagates the effects of a command that was blocked. */
+  void served(DataInvocation invocation) {
+    saves.changes += invocation.dirtyCount();
+    if (invocation.mustPropagate()) {
+      propagation.command(
+          invocation.databaseIndex(), invocation.propagatedWords(), invocation.recipients());
+    }
+    propagation.flushOutsideUnit();
   }
 
   /** The keys of a script are tracked as it calls commands. */

@@ -8,8 +8,6 @@ import io.vigil.core.cluster.LocalServer;
 import io.vigil.core.cluster.Routing;
 import io.vigil.core.command.common.CommandMeters;
 import io.vigil.core.config.ChoiceDirective;
-import io.vigil.core.config.Settings;
-import io.vigil.core.env.Env;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.observe.Observations;
 import io.vigil.core.persist.store.LoadState;
@@ -37,61 +35,39 @@ final class ClusterServer implements LocalServer {
   private final Cluster cluster;
   private final Routing routing;
 
-  ClusterServer(
-      Env env,
-      Settings settings,
-      ReplicaSide replica,
-      ReplicationStream stream,
-      LoadState loading,
-      Keyspace keyspace,
-      NodeEffects effects,
-      ClientPause pause,
-      PubSub pubSub,
-      CommandCore core,
-      SlotTransfer transfer) {
-    this.replica = replica;
-    this.stream = stream;
-    this.loading = loading;
-    this.keyspace = keyspace;
-    this.effects = effects;
-    this.pause = pause;
-    this.pubSub = pubSub;
-    this.core = core;
-    this.transfer = transfer;
-    this.cluster = new Cluster(env, settings, this);
+  ClusterServer(Node node) {
+    this.replica = node.replica();
+    this.stream = node.stream;
+    this.loading = node.loading;
+    this.keyspace = node.keyspace;
+    this.effects = node.effects;
+    this.pause = node.sessions.pause();
+    this.pubSub = node.services.pubSub();
+    this.core = node.core;
+    this.transfer = new SlotTransfer(node);
+    this.cluster = new Cluster(node.env, node.settings, this);
     this.routing = new Routing(cluster, keyspace);
     keyspace.unservedSlots(cluster.unservedSlots());
     replica.syncPermit(cluster::verifySyncSource);
     pubSub.relay(cluster::publish);
     core.watchTime(cluster::noticeTime);
+    node.conditions.routing(routing);
+    node.sessions.clusterConnections(cluster::connectionCount);
+    follow(node.observed, node.statistics.meters());
   }
 
   Cluster cluster() {
     return cluster;
   }
 
-  Routing routing() {
-    return routing;
-  }
-
   /** Does what the configuration says, and goes on to when it changes. */
-  void follow(Observations observed, CommandMeters meters) {
+  private void follow(Observations observed, CommandMeters meters) {
     cluster.announceFrom(observed.config);
     ChoiceDirective counted = observed.settings.clusterSlotStatsEnabled;
     Runnable count = () -> meters.set(cluster.usage(), !counted.is("no"));
     observed.config.afterChange(counted.name(), count);
     observed.onReset(cluster.usage()::reset);
     count.run();
-  }
-
-  /** A node of a cluster has keys in one database. */
-  boolean hasMisplacedKeys() {
-    for (int i = 1; i < keyspace.databaseCount(); i++) {
-      if (keyspace.database(i).size() > 0) {
-        return true;
-      }
-    }
-    return false;
   }
 
   // ---- replication

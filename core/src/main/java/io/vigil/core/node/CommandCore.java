@@ -1,6 +1,7 @@
 package io.vigil.core.node;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.command.common.Services;
 import io.vigil.core.command.data.BlockedCommands;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.LongCommands;
@@ -37,20 +38,14 @@ final class CommandCore implements CommandRunner, LongCommands.Surroundings {
   private ExpiryMode clientExpiry = ExpiryMode.DELETE;
   private boolean importing;
 
-  CommandCore(
-      Dispatcher dispatcher,
-      DataInvocation invocation,
-      CommandClock clock,
-      ClientPause pause,
-      Tracking tracking,
-      Exclusive exclusive) {
+  CommandCore(Services services, Dispatcher dispatcher, DataInvocation invocation) {
     this.dispatcher = dispatcher;
     this.invocation = invocation;
     this.keyspace = invocation.keyspace();
-    this.clock = clock;
-    this.pause = pause;
-    this.tracking = tracking;
-    this.exclusive = exclusive;
+    this.clock = services.clock();
+    this.pause = services.sessions().pause();
+    this.tracking = services.tracking();
+    this.exclusive = services.sessions().exclusive();
     pause.onEnd(this::serveBetweenCommands);
   }
 

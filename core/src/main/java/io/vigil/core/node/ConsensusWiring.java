@@ -7,24 +7,26 @@ import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.Storage;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.replication.ConsensusLog;
-import io.vigil.core.replication.Failover;
 import java.util.function.BooleanSupplier;
 
 /** Connects strong mode to a node's configuration, replication and AOF. */
 final class ConsensusWiring {
   private ConsensusWiring() {}
 
-  static void bind(Node node, Failover failover) {
+  static void bind(Node node) {
     Settings settings = node.observed().settings;
     Cluster cluster = node.cluster();
     ConsensusLog log =
         new ConsensusLog(
-            node.replica(), node.propagation(), failover, settings.requirePass::orNull);
+            node.replica(),
+            node.propagation(),
+            node.replication.failover,
+            settings.requirePass::orNull);
     Consensus consensus =
         new Consensus(
             node.services().env(),
             log,
-            new Files(settings, node.appendOnlyFile()),
+            new Files(settings, node.aof),
             cluster == null ? log.sentinels() : cluster.strongShard(),
             node.sessions());
     node.replica().consensus(consensus);

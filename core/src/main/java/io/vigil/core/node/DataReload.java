@@ -4,8 +4,6 @@ import io.vigil.core.command.common.Deferred;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.env.Env;
 import io.vigil.core.keyspace.ExpiryMode;
-import io.vigil.core.persist.store.KeyspaceDataSet;
-import io.vigil.core.persist.store.LibraryStore;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.spec.CommandError;
@@ -14,25 +12,7 @@ import io.vigil.core.spec.CommandError;
  * DEBUG RELOAD and LOADAOF: the data go to the file and come back from it. Other clients hear that
  * the node is loading meanwhile; whoever watches a key hears that it changed.
  */
-final class DataReload {
-  private final Env env;
-  private final Persistence persistence;
-  private final LoadState loading;
-  private final LibraryStore libraries;
-  private final AppendOnlyStart appendOnly;
-
-  DataReload(
-      Env env,
-      Persistence persistence,
-      LoadState loading,
-      LibraryStore libraries,
-      AppendOnlyStart appendOnly) {
-    this.appendOnly = appendOnly;
-    this.libraries = libraries;
-    this.env = env;
-    this.persistence = persistence;
-    this.loading = loading;
-  }
+record DataReload(Env env, Persistence persistence, LoadState loading, DataLoader loader) {
 
   void run(DataInvocation call, boolean save) {
     refuseInTransaction(call);
@@ -48,18 +28,13 @@ final class DataReload {
     tellWatchers(call);
     boolean keepsExpired = call.keyspace().expiryMode() != ExpiryMode.DELETE;
     Deferred later = call.defer();
-    new DataFileLoad(
-            env,
-            persistence,
-            loading,
-            persistence.settings().dataFileName,
-            new KeyspaceDataSet(call.keyspace(), libraries, env.log()).loadBeside(),
-            keepsExpired,
-            facts -> {
-              env.log().warning("DB reloaded by DEBUG RELOAD");
-              later.complete(reply -> reply.ok());
-            })
-        .start();
+    loader.loadRdb(
+        persistence.settings().dataFileName,
+        keepsExpired,
+        facts -> {
+          env.log().warning("DB reloaded by DEBUG RELOAD");
+          later.complete(reply -> reply.ok());
+        });
   }
 
   private static void refuseInTransaction(DataInvocation call) {
@@ -84,11 +59,13 @@ final class DataReload {
     tellWatchers(call);
     persistence.cancel();
     Deferred later = call.defer();
-    appendOnly.loadAgain(
-        () -> {
-          persistence.state().changes = 0;
-          env.log().warning("Append Only File loaded by DEBUG LOADAOF");
-          later.complete(reply -> reply.ok());
-        });
+    loader
+        .appendOnly()
+        .loadAgain(
+            () -> {
+              persistence.state().changes = 0;
+              env.log().warning("Append Only File loaded by DEBUG LOADAOF");
+              later.complete(reply -> reply.ok());
+            });
   }
 }

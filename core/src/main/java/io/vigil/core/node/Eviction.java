@@ -1,6 +1,7 @@
 package io.vigil.core.node;
 
 import io.vigil.core.base.Numbers;
+import io.vigil.core.command.common.Services;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Timers;
@@ -10,6 +11,9 @@ import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.observe.Observations;
 import io.vigil.core.observe.SpanTime;
 import io.vigil.core.observe.StepTimes;
+import io.vigil.core.persist.store.LoadState;
+import io.vigil.core.replication.ReplicaSide;
+import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.CommandClock;
 
 /**
@@ -43,7 +47,10 @@ final class Eviction {
   private final Settings settings;
   private final Keyspace keyspace;
   private final MemoryUse memory;
-  private final NodeConditions conditions;
+  private final Sessions sessions;
+  private final LoadState loading;
+  private final ReplicaSide replica;
+  private final SnapshotThrottle throttle;
   private final NodeEffects effects;
   private final CommandClock clock;
   private final Timers timers;
@@ -67,21 +74,25 @@ final class Eviction {
   }
 
   Eviction(
+      Services services,
       Observations observed,
       Keyspace keyspace,
       MemoryUse memory,
-      NodeConditions conditions,
-      NodeEffects effects,
-      CommandClock clock,
-      Timers timers) {
+      LoadState loading,
+      ReplicaSide replica,
+      SnapshotThrottle throttle,
+      NodeEffects effects) {
     this.observed = observed;
     this.settings = observed.settings;
     this.keyspace = keyspace;
     this.memory = memory;
-    this.conditions = conditions;
+    this.sessions = services.sessions();
+    this.loading = loading;
+    this.replica = replica;
+    this.throttle = throttle;
     this.effects = effects;
-    this.clock = clock;
-    this.timers = timers;
+    this.clock = services.clock();
+    this.timers = services.env().timers();
     this.exceeded = new SpanTime(clock::monotonicNanos);
     observed.onReset(exceeded::reset);
   }
@@ -95,7 +106,26 @@ final class Eviction {
     if (settings.maxMemoryBytes.get() == 0 && heapExcessBytes() <= 0) {
       return false;
     }
-    return conditions.mayEvict() && run() == State.FAILED;
+    return mayEvict() && run() == State.FAILED;
+  }
+
+  /**
+   * True where keys may go to make room: the data are complete, this node decides on them, and the
+   * stream may move.
+   */
+  private boolean mayEvict() {
+    return decidesEviction()
+        && !loading.isLoading()
+        && !sessions.exclusive().isActive()
+        && !sessions.pause().isActive()
+        && !throttle.isFull();
+  }
+
+  /** False on a node that leaves eviction to its primary, or to the source of an import. */
+  private boolean decidesEviction() {
+    return !(replica.isReplica()
+        ? settings.replicaIgnoreMaxmemory.get() || replica.consensus().isMember()
+        : settings.importMode.get());
   }
 
   /** The limit has changed: keys go from the next turn on, where it is exceeded. */
@@ -123,7 +153,7 @@ final class Eviction {
 
   private void goOn() {
     timer = null;
-    if (conditions.mayEvict()) {
+    if (mayEvict()) {
       clock.refresh();
       keyspace.setWallMs(clock.wallMs());
       run();
@@ -184,12 +214,12 @@ final class Eviction {
 
   /** True if this node has keys that it may evict, now or after a pause. */
   boolean isEnabled() {
-    return keyspace.evictor().hasCandidates() && conditions.decidesEviction();
+    return keyspace.evictor().hasCandidates() && decidesEviction();
   }
 
   /** Evicts up to {@code bytes} within one time slice; false if nothing more can be evicted. */
   boolean evict(long bytes) {
-    return bytes > 0 && conditions.mayEvict() && free(bytes) != State.FAILED;
+    return bytes > 0 && mayEvict() && free(bytes) != State.FAILED;
   }
 
   private State free(long excess) {

@@ -2,7 +2,6 @@ package io.vigil.core.node;
 
 import io.vigil.core.base.ByteString;
 import io.vigil.core.pubsub.PubSub;
-import io.vigil.core.replication.Failover;
 import io.vigil.core.replication.GroupMember;
 import io.vigil.core.replication.ReplicaSide;
 import java.util.function.LongSupplier;
@@ -19,21 +18,20 @@ final class GroupWiring {
         || (!node.isClustered() && node.replica().lineage().isManaged());
   }
 
-  static void bind(Node node, LongSupplier changes, Failover failover) {
-    ConsensusWiring.bind(node, failover);
+  static void bind(Node node, LongSupplier changes) {
+    ConsensusWiring.bind(node);
     ReplicaSide replica = node.replica();
     PubSub pubSub = node.services().pubSub();
     replica.joinGroup(
         new GroupMember.Context(
             node.isClustered(),
             () -> pubSub.subscribers(PubSub.Kind.CHANNEL, HELLO_CHANNEL) > 0,
-            () -> node.mayWrite() && node.primary().hasEnoughReplicas(),
+            () -> node.replication().mayWrite() && node.primary().hasEnoughReplicas(),
             changes,
             node.observed()::rewriter));
     // Hello messages move the offset; a primary that forgot them would seem to have lost data.
-    node.appendOnlyFile()
-        .recordPositions(
-            () -> belongsToGroup(node) ? replica.lineage().stored() : null,
-            () -> !replica.isReplica() && replica.lineage().isManaged());
+    node.aof.recordPositions(
+        () -> belongsToGroup(node) ? replica.lineage().stored() : null,
+        () -> !replica.isReplica() && replica.lineage().isManaged());
   }
 }

@@ -1,5 +1,6 @@
 package io.vigil.core.node;
 
+import io.vigil.core.command.common.Services;
 import io.vigil.core.env.Timers;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.observe.SpanTime;
@@ -81,25 +82,14 @@ final class Housekeeper {
     void everySecond();
   }
 
-  Housekeeper(
-      Timers timers,
-      CommandClock clock,
-      Keyspace keyspace,
-      Sessions sessions,
-      StepTimes times,
-      Tasks tasks) {
-    this.timers = timers;
-    this.clock = clock;
+  Housekeeper(Services services, Keyspace keyspace, StepTimes times, SpanTime moving, Tasks tasks) {
+    this.timers = services.env().timers();
+    this.clock = services.clock();
     this.keyspace = keyspace;
-    this.sessions = sessions;
+    this.sessions = services.sessions();
     this.times = times;
     this.tasks = tasks;
-    this.moving = new SpanTime(clock::monotonicNanos);
-  }
-
-  /** For how long there has been something to move. */
-  SpanTime movingTime() {
-    return moving;
+    this.moving = moving;
   }
 
   void start() {

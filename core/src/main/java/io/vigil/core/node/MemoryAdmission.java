@@ -14,6 +14,7 @@ import io.vigil.core.base.ByteString;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.command.common.Invocation;
+import io.vigil.core.command.common.Services;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.propagation.Propagation;
 import io.vigil.core.session.MemoryDemand;
@@ -50,22 +51,21 @@ final class MemoryAdmission {
   private final MemoryUse memory;
   private final Keyspace keyspace;
 
-  MemoryAdmission(Node node) {
-    this.budget = node.sessions().budget();
-    this.reclaim = new MemoryReclaim(node);
-    this.eviction = node.eviction();
-    this.propagation = node.propagation();
-    this.databases = node.databases();
-    this.clustered = node.isClustered();
-    this.memory = node.memory();
-    this.keyspace = node.keyspace();
-    node.sessions().backpressure().supply(reclaim);
-    node.primary().budget(budget);
-    propagation.budget(budget);
-    if (clustered) {
-      node.cluster().budget(budget);
-    }
-    node.services().tracking().budget(budget);
+  MemoryAdmission(
+      Services services,
+      Keyspace keyspace,
+      Propagation propagation,
+      MemoryUse memory,
+      Eviction eviction,
+      MemoryReclaim reclaim) {
+    this.budget = services.sessions().budget();
+    this.reclaim = reclaim;
+    this.eviction = eviction;
+    this.propagation = propagation;
+    this.databases = services.role().databases();
+    this.clustered = services.role().isClustered();
+    this.memory = memory;
+    this.keyspace = keyspace;
   }
 
   /** True if the data have no room for the command and waiting will not make any. */

@@ -1,6 +1,7 @@
 package io.vigil.core.node;
 
 import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.command.common.Services;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.memory.Pages;
 import io.vigil.core.persist.aof.AppendOnlyFile;
@@ -39,15 +40,21 @@ final class MemoryReclaim implements MemorySupply {
   private long bytesToEvict;
   private long nextDropMs;
 
-  MemoryReclaim(Node node) {
-    this.sessions = node.sessions();
+  MemoryReclaim(
+      Services services,
+      Keyspace keyspace,
+      MemoryUse memory,
+      Eviction eviction,
+      PrimarySide primary,
+      AppendOnlyFile aof) {
+    this.sessions = services.sessions();
     this.budget = sessions.budget();
-    this.keyspace = node.keyspace();
-    this.memory = node.memory();
-    this.eviction = node.eviction();
-    this.primary = node.primary();
-    this.aof = node.appendOnlyFile();
-    this.clock = node.services().clock();
+    this.keyspace = keyspace;
+    this.memory = memory;
+    this.eviction = eviction;
+    this.primary = primary;
+    this.aof = aof;
+    this.clock = services.clock();
   }
 
   @Override

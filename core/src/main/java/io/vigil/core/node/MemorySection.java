@@ -3,25 +3,27 @@ package io.vigil.core.node;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.command.data.generic.MemoryFacts;
 import io.vigil.core.config.Settings;
+import io.vigil.core.env.Host;
+import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.observe.InfoText;
-import io.vigil.core.observe.Observations;
 import io.vigil.core.script.Scripting;
+import io.vigil.core.session.Sessions;
 
 /**
  * INFO memory. {@code used_memory} is the account of the data set plus what clients and the backlog
  * hold; the heap of the virtual machine is part of the resident size only.
  */
-final class MemorySection {
-  private final Node node;
-  private final Settings settings;
-
-  MemorySection(Node node, Observations observed) {
-    this.node = node;
-    this.settings = observed.settings;
-  }
+record MemorySection(
+    Host host,
+    Settings settings,
+    Sessions sessions,
+    Keyspace keyspace,
+    MemoryUse memory,
+    Eviction eviction,
+    Scripting scripting) {
 
   void write(InfoText out) {
-    MemoryFacts facts = node.memory().facts();
+    MemoryFacts facts = memory.facts();
     bytes(out, "used_memory", facts.usedBytes());
     bytes(out, "used_memory_rss", facts.residentBytes());
     bytes(out, "used_memory_peak", facts.peakBytes());
@@ -33,7 +35,7 @@ final class MemorySection {
     out.field("allocator_allocated", facts.dataBytes());
     out.field("allocator_active", facts.committedBytes());
     out.field("allocator_resident", facts.committedBytes());
-    bytes(out, "total_system_memory", node.services().env().host().physicalMemoryBytes());
+    bytes(out, "total_system_memory", host.physicalMemoryBytes());
     scripts(out);
     bytes(out, "maxmemory", settings.maxMemoryBytes.get());
     out.field("maxmemory_policy", settings.maxMemoryPolicy.get());
@@ -45,26 +47,25 @@ final class MemorySection {
     out.field("rss_overhead_bytes", facts.residentBytes() - facts.committedBytes());
     out.field("mem_fragmentation_ratio", Numbers.fixed(facts.residentRatio(), 2));
     out.field("mem_fragmentation_bytes", facts.residentBytes() - facts.usedBytes());
-    out.field("mem_not_counted_for_evict", facts.usedBytes() - node.memory().countedBytes());
+    out.field("mem_not_counted_for_evict", facts.usedBytes() - memory.countedBytes());
     out.field("mem_replication_backlog", facts.backlogBytes());
-    out.field("mem_total_replication_buffers", node.memory().streamBytes());
+    out.field("mem_total_replication_buffers", memory.streamBytes());
     out.field("mem_clients_slaves", facts.replicaBytes());
     out.field("mem_clients_normal", facts.clientBytes());
     out.field("mem_cluster_links", facts.clusterLinkBytes());
     out.field("mem_aof_buffer", facts.fileBufferBytes());
     out.field("mem_allocator", "vigil-pages");
-    out.field("active_defrag_running", node.keyspace().isMoving() ? 1 : 0);
-    out.field("lazyfree_pending_objects", node.keyspace().reclaimedLater());
-    out.field("lazyfreed_objects", node.keyspace().stats().reclaimed);
-    bytes(out, "vigil_maxmemory_effective", node.eviction().effectiveLimitBytes());
-    out.field("vigil_memory_budget", node.sessions().budget().totalBytes());
-    out.field("vigil_memory_buffers", node.sessions().budget().bufferBytes());
-    out.field("vigil_memory_waiting_clients", node.sessions().backpressure().waitingClients());
-    out.field("vigil_memory_waits", node.sessions().counters().memoryWaits);
+    out.field("active_defrag_running", keyspace.isMoving() ? 1 : 0);
+    out.field("lazyfree_pending_objects", keyspace.reclaimedLater());
+    out.field("lazyfreed_objects", keyspace.stats().reclaimed);
+    bytes(out, "vigil_maxmemory_effective", eviction.effectiveLimitBytes());
+    out.field("vigil_memory_budget", sessions.budget().totalBytes());
+    out.field("vigil_memory_buffers", sessions.budget().bufferBytes());
+    out.field("vigil_memory_waiting_clients", sessions.backpressure().waitingClients());
+    out.field("vigil_memory_waits", sessions.counters().memoryWaits);
   }
 
   private void scripts(InfoText out) {
-    Scripting scripting = node.scripting();
     long scriptBytes = scripting.machineBytes();
     out.field("used_memory_lua", scriptBytes);
     out.field("used_memory_vm_eval", scriptBytes);

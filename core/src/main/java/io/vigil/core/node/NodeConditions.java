@@ -3,7 +3,6 @@ package io.vigil.core.node;
 import io.vigil.core.cluster.Routing;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.config.Settings;
-import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.persist.store.Persistence;
@@ -11,7 +10,6 @@ import io.vigil.core.replication.PrimarySide;
 import io.vigil.core.replication.ReplicaSide;
 import io.vigil.core.replication.WriteLease;
 import io.vigil.core.script.ScriptSlots;
-import io.vigil.core.session.ClientPause;
 import io.vigil.core.session.Exclusive;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.Refusal;
@@ -32,57 +30,38 @@ final class NodeConditions implements Conditions {
       "READONLY You can't write against this master: it holds leases from fewer"
           + " Sentinels than 'vigil-min-sentinels-to-write'.";
 
-  /** A snapshot may always hold so much, or that share of the limit of all data if it is less. */
-  private static final long LEAST_SNAPSHOT_BYTES = 64 * 1024 * 1024;
-
-  private static final int LEAST_SNAPSHOT_SHARE = 20;
-
-  /** That share of the limit is left free by a snapshot that replicas are sent. */
-  private static final int SPARED_SHARE = 16;
-
   private final Settings settings;
   private final Exclusive exclusive;
-  private final Keyspace keyspace;
   private final LoadState loading;
   private Persistence persistence;
   private AppendOnlyFile appendOnlyFile;
   private PrimarySide primary;
   private ReplicaSide replica;
   private WriteLease lease;
-  private ClientPause pause;
   private Eviction eviction;
-  private MemoryUse memory;
+  private SnapshotThrottle throttle;
   private MemoryAdmission admission;
   private boolean lackedMemory;
 
   /** Null where this node is in no cluster. */
   private Routing routing;
 
-  NodeConditions(Settings settings, Exclusive exclusive, Keyspace keyspace, LoadState loading) {
+  NodeConditions(Settings settings, Exclusive exclusive, LoadState loading) {
     this.settings = settings;
     this.exclusive = exclusive;
-    this.keyspace = keyspace;
     this.loading = loading;
   }
 
   /** Binds the parts that are made later, since they need the command table. */
-  void bind(
-      Persistence saving,
-      AppendOnlyFile file,
-      PrimarySide primarySide,
-      ReplicaSide replicaSide,
-      WriteLease writeLease,
-      ClientPause clientPause,
-      MemoryUse memoryUse,
-      Eviction letsKeysGo) {
-    memory = memoryUse;
-    persistence = saving;
-    appendOnlyFile = file;
-    pause = clientPause;
-    eviction = letsKeysGo;
-    primary = primarySide;
-    replica = replicaSide;
-    lease = writeLease;
+  void bind(Node node, MemoryAdmission memoryAdmission) {
+    persistence = node.persistence;
+    appendOnlyFile = node.aof;
+    primary = node.primary();
+    replica = node.replica();
+    lease = node.replication.lease;
+    eviction = node.eviction;
+    throttle = node.throttle;
+    admission = memoryAdmission;
   }
 
   /** This node is one of a cluster. */
@@ -132,25 +111,6 @@ final class NodeConditions implements Conditions {
     return lackedMemory;
   }
 
-  /**
-   * True where keys may go to make room: the data are complete, this node decides on them, and the
-   * stream may move.
-   */
-  boolean mayEvict() {
-    return decidesEviction()
-        && !isLoading()
-        && !isOccupied()
-        && !pause.isActive()
-        && !isSnapshotFull();
-  }
-
-  /** False on a node that leaves eviction to its primary, or to the source of an import. */
-  boolean decidesEviction() {
-    return !(replica.isReplica()
-        ? settings.replicaIgnoreMaxmemory.get() || isStrongMember()
-        : settings.importMode.get());
-  }
-
   @Override
   public boolean isOccupied() {
     return exclusive.isActive();
@@ -159,10 +119,6 @@ final class NodeConditions implements Conditions {
   @Override
   public String busyError() {
     return exclusive.busyError();
-  }
-
-  void admission(MemoryAdmission value) {
-    admission = value;
   }
 
   @Override
@@ -175,32 +131,9 @@ final class NodeConditions implements Conditions {
     return admission.check(in, flags);
   }
 
-  private boolean isCrowded(long bytes) {
-    return !keyspace.canTake(
-        keyspace.database(0), MemoryAdmission.EXTRA_DATA_BYTES + bytes + memory.crowdingBytes());
-  }
-
-  /**
-   * Replicas take a snapshot as fast as they can, which may be slow, or never: writers must not
-   * wait for them, so one that is streamed may hold what memory there is.
-   */
   @Override
   public boolean isSnapshotFull() {
-    return keyspace.hasSnapshot()
-        && keyspace.snapshotHeldBytes() > snapshotLimitBytes()
-        && (!persistence.isRunning(Persistence.Purpose.STREAM)
-            || isCrowded(keyspace.memory().limitBytes() / SPARED_SHARE));
-  }
-
-  /** Most bytes that an open snapshot may hold back from being freed. */
-  long snapshotLimitBytes() {
-    int percent = settings.vigilSnapshotMemoryPercent.getInt();
-    if (percent == 0) {
-      return Long.MAX_VALUE;
-    }
-    long limit = keyspace.memory().limitBytes();
-    long least = Math.min(LEAST_SNAPSHOT_BYTES, limit / LEAST_SNAPSHOT_SHARE);
-    return Math.max(least, keyspace.memory().usedBytes() / 100 * percent);
+    return throttle.isFull();
   }
 
   @Override

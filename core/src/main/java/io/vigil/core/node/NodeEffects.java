@@ -96,6 +96,14 @@ final class NodeEffects implements EffectSink, Effects {
     tracking.allChanged();
   }
 
+  /** A full sync replaces the dataset, which invalidates every watched and tracked key. */
+  void dataReplaced() {
+    for (int i = 0; i < keyspace.databaseCount(); i++) {
+      modifiedDatabase(i, -1);
+    }
+    allKeysChanged();
+  }
+
   @Override
   public void event(
       NotifyClass type, String event, int database, byte[] key, int offset, int length) {

@@ -9,40 +9,18 @@ import io.vigil.core.script.Scripting;
 import io.vigil.core.session.ClientPause;
 
 /** A server's part in its orderly end. */
-final class NodeEnd implements ShutdownSequence.Owner {
-  private final Settings settings;
-  private final Persistence persistence;
-  private final AppendOnlyFile appendOnlyFile;
-  private final LoadState loading;
-  private final Scripting scripting;
-  private final PrimarySide primary;
-  private final ClientPause pause;
-  private final Succession succession;
-  private final String pidFile;
-  private final Runnable stopListening;
-
-  NodeEnd(
-      Settings settings,
-      Persistence persistence,
-      AppendOnlyFile appendOnlyFile,
-      LoadState loading,
-      Scripting scripting,
-      PrimarySide primary,
-      ClientPause pause,
-      Succession succession,
-      String pidFile,
-      Runnable stopListening) {
-    this.settings = settings;
-    this.persistence = persistence;
-    this.appendOnlyFile = appendOnlyFile;
-    this.loading = loading;
-    this.scripting = scripting;
-    this.primary = primary;
-    this.pause = pause;
-    this.succession = succession;
-    this.pidFile = pidFile;
-    this.stopListening = stopListening;
-  }
+record NodeEnd(
+    Settings settings,
+    Persistence persistence,
+    AppendOnlyFile appendOnlyFile,
+    LoadState loading,
+    Scripting scripting,
+    PrimarySide primary,
+    ClientPause pause,
+    Succession succession,
+    String pidFile,
+    Runnable closeListeners)
+    implements ShutdownSequence.Owner {
 
   @Override
   public String product() {
@@ -131,12 +109,7 @@ final class NodeEnd implements ShutdownSequence.Owner {
   }
 
   @Override
-  public String pidFile() {
-    return pidFile;
-  }
-
-  @Override
   public void stopListening() {
-    stopListening.run();
+    closeListeners.run();
   }
 }

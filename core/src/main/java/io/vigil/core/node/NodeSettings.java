@@ -1,6 +1,7 @@
 package io.vigil.core.node;
 
 import io.vigil.core.config.ConfigRegistry;
+import io.vigil.core.config.NumberDirective;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Host;
 import io.vigil.core.keyspace.EvictionPolicy;
@@ -9,12 +10,11 @@ import io.vigil.core.keyspace.ListLimits;
 import io.vigil.core.keyspace.NotifyClass;
 import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.store.PersistenceSettings;
-import io.vigil.core.propagation.KeyspaceEvents;
-import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.replication.ReplicationSettings;
 import io.vigil.core.replication.ReplicationSettings.DisklessLoad;
 import io.vigil.core.session.SessionLimits;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
 
 /** Hands configured values to the parts that use them, at the start and after each CONFIG SET. */
 final class NodeSettings {
@@ -75,34 +75,23 @@ final class NodeSettings {
     "vigil-min-replicas-to-answer"
   };
 
+  private final Node node;
   private final Settings settings;
   private final SessionLimits clients;
   private final Keyspace keyspace;
-  private final KeyspaceEvents events;
   private final PersistenceSettings persistence;
   private final ReplicationSettings replication;
-  private final ReplicationStream stream;
-  private Runnable changed = () -> {};
-  private Runnable memoryChanged = () -> {};
 
-  NodeSettings(
-      ConfigRegistry registry,
-      Host host,
-      SessionLimits clients,
-      Keyspace keyspace,
-      KeyspaceEvents events,
-      PersistenceSettings persistence,
-      ReplicationSettings replication,
-      ReplicationStream stream) {
-    this.settings = registry.settings();
-    this.clients = clients;
-    this.keyspace = keyspace;
-    this.events = events;
-    this.persistence = persistence;
-    this.replication = replication;
-    this.stream = stream;
+  NodeSettings(Node node) {
+    ConfigRegistry registry = node.observed.config;
+    this.node = node;
+    this.settings = node.settings;
+    this.clients = node.sessions.limits();
+    this.keyspace = node.keyspace;
+    this.persistence = node.persistence.settings();
+    this.replication = node.replication.settings;
     follow(registry, this::applyClients, ClientSettings.NAMES);
-    registry.onChange("maxclients", () -> applyMostClients(host));
+    registry.onChange("maxclients", () -> applyMostClients(node.env.host()));
     follow(registry, this::applyData, DATA);
     registry.afterChange("vigil-redis-version", this::applyThresholds);
     follow(registry, this::applyReplication, REPLICATION);
@@ -110,30 +99,51 @@ final class NodeSettings {
     applyClients();
     applyData();
     applyReplication();
+    followSingleDirectives(registry);
   }
 
-  /** Calls {@code action} after each change, for what is derived from more than the settings. */
-  void onChange(Runnable action) {
-    changed = action;
+  private void followSingleDirectives(ConfigRegistry registry) {
+    registry.afterChange("requirepass", node.access()::applyRequiredPassword);
+    registry.afterChange("import-mode", node.role::apply);
+    registry.afterChange("aof-disable-auto-gc", node.aof::deleteHistory);
+    registry.onChange("appendonly", this::applyAppendOnly);
+    registry.onChange("oom-score-adj", node.outOfMemoryScore::apply);
+    registry.onChange("oom-score-adj-values", node.outOfMemoryScore::apply);
+    registry.onChange("vigil-script-memory", node.scripting::limitMemory);
+    bind(settings.keyLoadDelayMicros, value -> node.loading.keyDelayMicros(value.getInt()));
+    bind(settings.vigilMinSentinelsToWrite, value -> node.replication.lease.needed(value.getInt()));
+    bind(settings.trackingTableMaxKeys, value -> node.services.tracking().maxKeys(value.get()));
   }
 
-  /** Calls {@code action} after each change of {@code maxmemory}. */
-  void onMemoryChange(Runnable action) {
-    memoryChanged = action;
+  /** Applies the directive now and after each change. */
+  private void bind(NumberDirective directive, Consumer<NumberDirective> apply) {
+    node.observed.config.afterChange(directive.name(), () -> apply.accept(directive));
+    apply.accept(directive);
+  }
+
+  private String applyAppendOnly() {
+    boolean wanted = settings.appendOnly.get();
+    if (wanted && !node.aof.isEnabled()) {
+      return node.aof.turnOn() ? null : "Unable to turn on AOF. Check server logs.";
+    }
+    if (!wanted) {
+      node.aof.turnOff();
+    }
+    return null;
   }
 
   private void applyMemoryLimit() {
     applyClients();
     applyEviction();
     applyMoving();
-    memoryChanged.run();
+    node.eviction.limitChanged();
   }
 
   private void follow(ConfigRegistry registry, Runnable apply, String[] names) {
     ConfigRegistry.ChangeHook hook =
         () -> {
           apply.run();
-          changed.run();
+          node.role.apply();
           return null;
         };
     for (String name : names) {
@@ -145,7 +155,7 @@ final class NodeSettings {
     String problem = ClientSettings.tooManyClients(settings, host);
     if (problem == null) {
       applyClients();
-      changed.run();
+      node.role.apply();
     }
     return problem;
   }
@@ -165,7 +175,7 @@ final class NodeSettings {
     for (NotifyClass each : NotifyClass.values()) {
       classes |= settings.notifyEvents.includes(each.letter()) ? each.mask() : 0;
     }
-    events.classes(classes);
+    node.events.classes(classes);
     keyspace.settings().tellsNewKeys = (classes & NotifyClass.NEW.mask()) != 0;
     keyspace.settings().tellsMisses = (classes & NotifyClass.KEY_MISS.mask()) != 0;
     persistence.dataFileName = settings.dbFilename.get();
@@ -252,7 +262,7 @@ final class NodeSettings {
     replication.backlogMemoryBytes = settings.vigilBacklogMemoryBytes.get();
     replication.backlogLimitBytes = settings.vigilBacklogLimitBytes.get();
     clients.backlogBytes = settings.replBacklogBytes.get();
-    stream.backlogBytes(settings.replBacklogBytes.get());
+    node.stream.backlogBytes(settings.replBacklogBytes.get());
     applyPort();
   }
 

@@ -6,6 +6,8 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.observe.InfoText;
 import io.vigil.core.observe.Observations;
+import io.vigil.core.pubsub.PubSub;
+import io.vigil.core.session.SessionCounters;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -92,5 +94,18 @@ final class ProcessSections {
   private static String seconds(long micros) {
     String digits = Long.toString(1_000_000 + micros % 1_000_000);
     return micros / 1_000_000 + "." + digits.substring(1);
+  }
+
+  /** INFO stats of a Sentinel. */
+  void sentinelStats(InfoText out) {
+    SessionCounters clients = services.sessions().counters();
+    out.field("total_connections_received", clients.connectionsReceived);
+    out.field("total_net_input_bytes", clients.inputBytes);
+    out.field("total_net_output_bytes", services.sessions().outputBytes(false));
+    out.field("rejected_connections", clients.connectionsRejected);
+    out.field("pubsub_channels", services.pubSub().names(PubSub.Kind.CHANNEL));
+    out.field("pubsub_patterns", services.pubSub().names(PubSub.Kind.PATTERN));
+    out.field("total_reads_processed", clients.reads);
+    out.field("total_writes_processed", clients.writes);
   }
 }

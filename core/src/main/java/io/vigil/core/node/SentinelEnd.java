@@ -3,16 +3,8 @@ package io.vigil.core.node;
 import io.vigil.core.config.Settings;
 
 /** A Sentinel's part in its orderly end: it has no data to save and no replicas to wait for. */
-final class SentinelEnd implements ShutdownSequence.Owner {
-  private final Settings settings;
-  private final String pidFile;
-  private final Runnable stopListening;
-
-  SentinelEnd(Settings settings, String pidFile, Runnable stopListening) {
-    this.settings = settings;
-    this.pidFile = pidFile;
-    this.stopListening = stopListening;
-  }
+record SentinelEnd(Settings settings, String pidFile, Runnable closeListeners)
+    implements ShutdownSequence.Owner {
 
   @Override
   public String product() {
@@ -78,12 +70,7 @@ final class SentinelEnd implements ShutdownSequence.Owner {
   public void removeUnfinishedFiles() {}
 
   @Override
-  public String pidFile() {
-    return pidFile;
-  }
-
-  @Override
   public void stopListening() {
-    stopListening.run();
+    closeListeners.run();
   }
 }

@@ -21,7 +21,6 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.keyspace.BlockedKeys;
 import io.vigil.core.observe.InfoRegistry;
-import io.vigil.core.observe.InfoText;
 import io.vigil.core.observe.Observations;
 import io.vigil.core.pubsub.PubSub;
 import io.vigil.core.sentinel.ConfigurationReader.Refused;
@@ -30,7 +29,6 @@ import io.vigil.core.sentinel.SentinelConfigFile;
 import io.vigil.core.sentinel.SentinelService;
 import io.vigil.core.session.CommandRunner;
 import io.vigil.core.session.Session;
-import io.vigil.core.session.SessionCounters;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.CommandClock;
 import io.vigil.core.spec.CommandFlag;
@@ -71,7 +69,7 @@ public final class SentinelNode implements ServerRole {
     Monitors monitors = new Monitors();
     CommandTable table = new CommandTable(new Guards(new Conditions() {}, (in, spec) -> null));
     this.access = new AccessControl(env, settings, table, sessions);
-    Node.followRequiredPassword(config, access);
+    config.afterChange("requirepass", access::applyRequiredPassword);
     sessions.onSecured(new CertificateLogin(settings, access)::attempt);
     this.services =
         new Services(
@@ -115,20 +113,8 @@ public final class SentinelNode implements ServerRole {
         new ClientsSection(sessions, services.tracking(), new BlockedKeys(), observed.settings)
             ::write);
     observed.info.section("cpu", process::cpu);
-    observed.info.section("stats", this::stats);
+    observed.info.section("stats", process::sentinelStats);
     observed.info.section("sentinel", out -> sentinel.writeInfo(out::field));
-  }
-
-  private void stats(InfoText out) {
-    SessionCounters clients = sessions.counters();
-    out.field("total_connections_received", clients.connectionsReceived);
-    out.field("total_net_input_bytes", clients.inputBytes);
-    out.field("total_net_output_bytes", sessions.outputBytes(false));
-    out.field("rejected_connections", clients.connectionsRejected);
-    out.field("pubsub_channels", services.pubSub().names(PubSub.Kind.CHANNEL));
-    out.field("pubsub_patterns", services.pubSub().names(PubSub.Kind.PATTERN));
-    out.field("total_reads_processed", clients.reads);
-    out.field("total_writes_processed", clients.writes);
   }
 
   /** What is observed of this Sentinel, for whoever starts it to complete. */
@@ -163,14 +149,14 @@ public final class SentinelNode implements ServerRole {
     sentinel.configure(statements);
   }
 
-  /** Makes the users that the configuration or the ACL file has; as in {@link Node}. */
+  /** Makes the users that the configuration or the ACL file has. */
   public void loadUsers() throws ConfigError {
     access.loadAtStart();
   }
 
   /** Starts watching. */
   public void start() {
-    Node.requireUsers(access);
+    access.ensureLoaded();
     sentinel.start();
   }
 

@@ -38,9 +38,9 @@ public final class ServedNode implements Served {
     node.keyspace().memory().setLimitBytes(node.keyspace().memory().limitBytes() - tableBytes);
     this.staleFiles = new StaleFiles(env, from.registry().settings());
     rename();
-    node.loadUsers();
+    node.access().loadAtStart();
     if (node.cluster() != null) {
-      node.openCluster();
+      node.cluster().open();
     }
     node.observed().executable = from.executable();
     node.services()
@@ -97,7 +97,9 @@ public final class ServedNode implements Served {
     if (isReplica && !node.replica().isConnected()) {
       return "no link to its primary, " + node.replica().host() + ":" + node.replica().port();
     }
-    return isReplica || node.mayWrite() ? null : "no write lease from enough Sentinels";
+    return isReplica || node.replication().mayWrite()
+        ? null
+        : "no write lease from enough Sentinels";
   }
 
   @Override

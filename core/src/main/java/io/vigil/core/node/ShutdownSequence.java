@@ -3,6 +3,7 @@ package io.vigil.core.node;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Timers.Timer;
+import io.vigil.core.observe.InfoText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -136,6 +137,14 @@ public final class ShutdownSequence {
   /** Milliseconds left to wait for replicas; -1 while nobody waits for them. */
   public long patienceLeftMs() {
     return timer == null ? -1 : Math.max(0, deadlineMs - env.clock().monotonicMs());
+  }
+
+  /** Adds the remaining wait, if any, to INFO server. */
+  public void writeInfo(InfoText out) {
+    long leftMs = patienceLeftMs();
+    if (leftMs >= 0) {
+      out.field("shutdown_in_milliseconds", leftMs);
+    }
   }
 
   /**

@@ -9,17 +9,10 @@ import io.vigil.core.observe.InfoText;
  * INFO keysizes: of each database and type, how many values have 0, 1, 2 to 3, 4 to 7 and so on
  * bytes or elements. The fields and their form are those of Redis 8.
  */
-final class SizesSection {
+record SizesSection(Keyspace keyspace) {
   private static final String UNITS = " KMGTPE";
 
-  private final Node node;
-
-  SizesSection(Node node) {
-    this.node = node;
-  }
-
   void write(InfoText out) {
-    Keyspace keyspace = node.keyspace();
     for (int i = 0; i < keyspace.databaseCount(); i++) {
       Database database = keyspace.database(i);
       if (database.size() == 0) {

@@ -35,21 +35,14 @@ final class SlotTransfer {
   private final CommandTable table;
   private final Sessions sessions;
 
-  SlotTransfer(
-      Keyspace keyspace,
-      Persistence persistence,
-      Propagation propagation,
-      PrimarySide primary,
-      ReplicationCounters counters,
-      CommandTable table,
-      Sessions sessions) {
-    this.keyspace = keyspace;
-    this.persistence = persistence;
-    this.propagation = propagation;
-    this.primary = primary;
-    this.counters = counters;
-    this.table = table;
-    this.sessions = sessions;
+  SlotTransfer(Node node) {
+    this.keyspace = node.keyspace;
+    this.persistence = node.persistence;
+    this.propagation = node.propagation;
+    this.primary = node.primary();
+    this.counters = node.replication.counters;
+    this.table = node.services.table();
+    this.sessions = node.sessions;
   }
 
   void hearChanges(LocalServer.Changes listener, Routing routing) {

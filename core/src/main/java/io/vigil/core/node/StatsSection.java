@@ -2,55 +2,60 @@ package io.vigil.core.node;
 
 import io.vigil.core.acl.AclLog;
 import io.vigil.core.base.Numbers;
+import io.vigil.core.command.common.Services;
 import io.vigil.core.env.IoCounters;
+import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.keyspace.KeyspaceStats;
 import io.vigil.core.observe.InfoText;
 import io.vigil.core.observe.Observations;
 import io.vigil.core.observe.Rate;
+import io.vigil.core.observe.SpanTime;
 import io.vigil.core.observe.Stats;
 import io.vigil.core.pubsub.PubSub;
+import io.vigil.core.replication.MigrateCommand;
 import io.vigil.core.replication.ReplicationCounters;
+import io.vigil.core.script.Scripting;
 import io.vigil.core.session.SessionCounters;
 import io.vigil.core.tracking.Tracking;
 
 /** INFO stats. */
-final class StatsSection {
-  private final Node node;
-  private final Observations observed;
-  private final IoCounters io;
-
-  StatsSection(Node node, Observations observed, IoCounters io) {
-    this.io = io;
-    observed.onReset(io::reset);
-    this.node = node;
-    this.observed = observed;
-    observed.onReset(() -> node.scripting().resetStats());
-  }
+record StatsSection(
+    Services services,
+    Observations observed,
+    Keyspace keyspace,
+    MemoryUse memory,
+    Eviction eviction,
+    Scripting scripting,
+    ReplicationCounters replicationCounters,
+    MigrateCommand migrate,
+    LocalDeadlines localDeadlines,
+    IoCounters io,
+    SpanTime movingTime) {
 
   void write(InfoText out) {
     Stats stats = observed.stats;
-    SessionCounters clients = node.sessions().counters();
+    SessionCounters clients = services.sessions().counters();
     out.field("total_connections_received", clients.connectionsReceived);
     out.field("total_commands_processed", stats.commands);
     out.field("instantaneous_ops_per_sec", (long) stats.commandRate.perSecond());
     out.field("total_net_input_bytes", clients.inputBytes);
-    out.field("total_net_output_bytes", node.sessions().outputBytes(false));
+    out.field("total_net_output_bytes", services.sessions().outputBytes(false));
     out.field("total_net_repl_input_bytes", replicationInputBytes());
-    out.field("total_net_repl_output_bytes", node.sessions().outputBytes(true));
+    out.field("total_net_repl_output_bytes", services.sessions().outputBytes(true));
     out.field("instantaneous_input_kbps", kilobytes(stats.inputRate));
     out.field("instantaneous_output_kbps", kilobytes(stats.outputRate));
     out.field("instantaneous_input_repl_kbps", kilobytes(stats.replicationInputRate));
     out.field("instantaneous_output_repl_kbps", kilobytes(stats.replicationOutputRate));
     out.field("rejected_connections", clients.connectionsRejected);
-    synchronisations(out, node.replicationCounters());
-    keys(out, stats, node.keyspace().stats());
-    channels(out, node.services().pubSub());
+    synchronisations(out, replicationCounters);
+    keys(out, stats, keyspace.stats());
+    channels(out, services.pubSub());
     out.field("latest_fork_usec", 0);
     out.field("total_forks", 0);
-    out.field("migrate_cached_sockets", node.migrateConnections());
-    out.field("slave_expires_tracked_keys", node.localDeadlines());
-    moving(out, node.keyspace().stats());
-    Tracking tracking = node.services().tracking();
+    out.field("migrate_cached_sockets", migrate.keptConnections());
+    out.field("slave_expires_tracked_keys", localDeadlines.count());
+    moving(out, keyspace.stats());
+    Tracking tracking = services.tracking();
     out.field("tracking_total_keys", tracking.keys());
     out.field("tracking_total_items", tracking.items());
     out.field("tracking_total_prefixes", tracking.prefixes());
@@ -66,21 +71,21 @@ final class StatsSection {
     out.field("reply_buffer_expands", 0);
     out.field("client_query_buffer_limit_disconnections", clients.queryLimitDisconnections);
     out.field("client_output_buffer_limit_disconnections", clients.outputLimitDisconnections);
-    denied(out, node.services().access().log());
+    denied(out, services.access().log());
     observed.steps.write(out);
   }
 
   /** Takes a sample of the counters whose growth is shown; about ten times a second. */
   void sample(long nowMs) {
     Stats stats = observed.stats;
-    SessionCounters clients = node.sessions().counters();
-    long used = node.memory().usedBytes();
+    SessionCounters clients = services.sessions().counters();
+    long used = memory.usedBytes();
     stats.peakMemoryBytes = Math.max(stats.peakMemoryBytes, used);
     stats.commandRate.sample(stats.commands, nowMs);
     stats.inputRate.sample(clients.inputBytes, nowMs);
-    stats.outputRate.sample(node.sessions().outputBytes(false), nowMs);
+    stats.outputRate.sample(services.sessions().outputBytes(false), nowMs);
     stats.replicationInputRate.sample(replicationInputBytes(), nowMs);
-    stats.replicationOutputRate.sample(node.sessions().outputBytes(true), nowMs);
+    stats.replicationOutputRate.sample(services.sessions().outputBytes(true), nowMs);
   }
 
   /**
@@ -88,8 +93,7 @@ final class StatsSection {
    * session.
    */
   private long replicationInputBytes() {
-    return node.sessions().counters().replicationInputBytes
-        + node.replicationCounters().receivedBytes;
+    return services.sessions().counters().replicationInputBytes + replicationCounters.receivedBytes;
   }
 
   private static String kilobytes(Rate rate) {
@@ -110,10 +114,10 @@ final class StatsSection {
     out.field("expired_time_cap_reached_count", 0);
     out.field("expire_cycle_cpu_milliseconds", stats.expireCycleMicros / 1000);
     out.field("evicted_keys", keys.evictedKeys);
-    out.field("evicted_clients", node.sessions().counters().evictedClients);
-    out.field("evicted_scripts", node.scripting().evictedScripts());
-    out.field("total_eviction_exceeded_time", node.eviction().exceededTime().totalMs());
-    out.field("current_eviction_exceeded_time", node.eviction().exceededTime().currentMs());
+    out.field("evicted_clients", services.sessions().counters().evictedClients);
+    out.field("evicted_scripts", scripting.evictedScripts());
+    out.field("total_eviction_exceeded_time", eviction.exceededTime().totalMs());
+    out.field("current_eviction_exceeded_time", eviction.exceededTime().currentMs());
     out.field("keyspace_hits", keys.hits);
     out.field("keyspace_misses", keys.misses);
   }
@@ -139,7 +143,7 @@ final class StatsSection {
     out.field("active_defrag_misses", keys.notMoved);
     out.field("active_defrag_key_hits", keys.moved);
     out.field("active_defrag_key_misses", keys.notMoved);
-    out.field("total_active_defrag_time", node.movingTime().totalMs());
-    out.field("current_active_defrag_time", node.movingTime().currentMs());
+    out.field("total_active_defrag_time", movingTime.totalMs());
+    out.field("current_active_defrag_time", movingTime.currentMs());
   }
 }

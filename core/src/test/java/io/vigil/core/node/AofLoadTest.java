@@ -30,7 +30,7 @@ class AofLoadTest {
   private void load() throws Exception {
     AofFiles files = new AofFiles(tester.disk(), "dir", "appendonly.aof");
     result = null;
-    tester.node().appendOnlyFileLoad(files, loaded -> result = loaded).start(files.readManifest());
+    tester.node().loader.aofLoad(files, loaded -> result = loaded).start(files.readManifest());
     tester.world().runTurns();
   }
 

@@ -291,7 +291,7 @@ class AppendOnlyFileTest {
   void otherDataBeginTheFileAnew() {
     node.run("SET", "old", "1");
     node.run("DEBUG", "POPULATE", "3"); // As a full synchronisation: no effects.
-    node.node().appendOnlyFile().dataReplaced();
+    node.node().aof.dataReplaced();
     node.world().advanceMs(200);
     node.run("SET", "new", "1");
     assertThat(digest(restarted(node.disk().copy()))).isEqualTo(digest(node));

@@ -56,7 +56,7 @@ class EvictionTest {
             default -> tester.text("SETEX", key, "1000", "v".repeat(rng.nextInt(300)));
           };
       assertThat(reply.startsWith("-")).as(reply).isEqualTo(reply.equals(OOM));
-      assertThat(tester.node().memory().countedBytes()).isLessThan(limit + 16 * 1024);
+      assertThat(tester.node().memory.countedBytes()).isLessThan(limit + 16 * 1024);
     }
     assertThat(info("evicted_keys")).isGreaterThan(100);
     shadow.verify();

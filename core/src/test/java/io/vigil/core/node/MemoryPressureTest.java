@@ -33,7 +33,7 @@ class MemoryPressureTest {
     clients.forEach(TestClient::hangUp);
     tester.client().hangUp();
     tester.world().advanceMs(200);
-    assertThat(budget.bufferBytes()).isEqualTo(tester.node().memory().serverBufferBytes());
+    assertThat(budget.bufferBytes()).isEqualTo(tester.node().memory.serverBufferBytes());
     tester.node().keyspace().verify();
   }
 
@@ -205,7 +205,7 @@ class MemoryPressureTest {
     tester.configure("maxmemory", maxmemory);
     fillCache();
     assertThat(call("INFO", "memory")).contains("vigil_maxmemory_effective:" + 28 * MIB);
-    assertThat(tester.node().memory().dataBytes()).isBetween(27L * MIB, 29L * MIB);
+    assertThat(tester.node().memory.dataBytes()).isBetween(27L * MIB, 29L * MIB);
     write(10, 3000);
     call("SELECT", "1");
     write(20, 5000);

@@ -166,7 +166,7 @@ class StreamProducersTest {
         .disk()
         .put("dir/aof.manifest", "file aof.1 seq 1 type i\n".getBytes(StandardCharsets.US_ASCII));
     AofFiles files = new AofFiles(tester.disk(), "dir", "aof");
-    tester.node().appendOnlyFileLoad(files, _ -> {}).start(files.readManifest());
+    tester.node().loader.aofLoad(files, _ -> {}).start(files.readManifest());
     tester.world().runTurns();
     assertThat(run("XRANGE s - +"))
         .isEqualTo(

@@ -253,7 +253,7 @@ final class ClusterWorld {
       new ConfigLoader(registry, env.disk(), env.host(), env.log(), false)
           .load("/node.conf", null, "");
       Node node = new Node(env.withBug(bug), registry);
-      node.openCluster();
+      node.cluster().open();
       nodes.put(machine, node);
     } catch (ConfigError wrong) {
       throw new Violation(machine + " does not start", wrong);

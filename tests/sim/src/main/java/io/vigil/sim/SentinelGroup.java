@@ -180,7 +180,9 @@ final class SentinelGroup {
         return server + " is at " + position(server) + ", the primary at " + position(primary);
       }
     }
-    return primary.node().mayWrite() ? null : "the primary " + primary + " refuses writes";
+    return primary.node().replication().mayWrite()
+        ? null
+        : "the primary " + primary + " refuses writes";
   }
 
   private static String position(SimMachine server) {

@@ -255,7 +255,7 @@ final class StrongGroupTest {
     group.servers().forEach(each -> (disksLost ? each.wipe() : each).start());
     scenario.run(20_000);
 
-    assertThat(group.servers()).noneMatch(each -> each.node().mayWrite());
+    assertThat(group.servers()).noneMatch(each -> each.node().replication().mayWrite());
     primary.require("CONSISTENCY", "ACCEPT-LOSS");
     scenario.run(3_000); // A Sentinel may have nominated a replica just before.
     awaitVoters(3).require("SET", "key", "new");
@@ -391,7 +391,7 @@ final class StrongGroupTest {
 
     primary.kill();
 
-    scenario.await("a failover", 1_300, group.server(1).node()::mayWrite);
+    scenario.await("a failover", 1_300, group.server(1).node().replication()::mayWrite);
     assertThat(group.server(1).call("GET", "key")).isEqualTo("new");
   }
 }

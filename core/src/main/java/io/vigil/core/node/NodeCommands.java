@@ -1,0 +1,73 @@
+package io.vigil.core.node;
+
+import io.vigil.core.cluster.ClusterCommands;
+import io.vigil.core.command.common.AclCommands;
+import io.vigil.core.command.common.ClientCommands;
+import io.vigil.core.command.common.ConfigCommands;
+import io.vigil.core.command.common.ConnectionCommands;
+import io.vigil.core.command.common.HotkeyCommands;
+import io.vigil.core.command.common.IntrospectionCommands;
+import io.vigil.core.command.common.LatencyCommands;
+import io.vigil.core.command.common.LogCommands;
+import io.vigil.core.command.common.ModuleCommands;
+import io.vigil.core.command.common.PubSubCommands;
+import io.vigil.core.command.common.ShutdownCommand;
+import io.vigil.core.command.common.StatusCommands;
+import io.vigil.core.command.data.generic.MemoryCommands;
+import io.vigil.core.command.data.server.DebugCommands;
+import io.vigil.core.persist.aof.RewriteCommand;
+import io.vigil.core.persist.backup.BackupCommands;
+import io.vigil.core.persist.store.DumpCommands;
+import io.vigil.core.persist.store.SaveCommands;
+import io.vigil.core.replication.ReplicationCommands;
+import io.vigil.core.spec.CommandSpec;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The contents of a server's command table. */
+final class NodeCommands {
+  private NodeCommands() {}
+
+  static List<CommandSpec> of(Node node) {
+    DataReload reload = new DataReload(node.env, node.persistence, node.loading, node.loader);
+    List<CommandSpec> specs = new ArrayList<>();
+    specs.addAll(AclCommands.all());
+    specs.addAll(ClientCommands.all());
+    specs.addAll(ConnectionCommands.all());
+    specs.addAll(IntrospectionCommands.all());
+    specs.addAll(PubSubCommands.all());
+    specs.add(ShutdownCommand.SHUTDOWN);
+    specs.addAll(DataCommands.all());
+    specs.addAll(new MemoryCommands(node.memory::facts).all());
+    specs.addAll(DebugCommands.all(new NodeLevers(node, reload)));
+    StatusCommands status = new StatusCommands(node.observed);
+    specs.add(status.info());
+    specs.addAll(new LogCommands(node.observed).all());
+    specs.add(
+        new HotkeyCommands(
+                node.env,
+                node.statistics.meters(),
+                node.cluster == null ? null : node.cluster::slots)
+            .hotkeys());
+    specs.add(new ConfigCommands(node.observed, node.loading::isActive).config());
+    specs.add(new LatencyCommands(node.observed).latency());
+    specs.add(new ModuleCommands(node.env.log()).module());
+    specs.addAll(new SaveCommands(node.persistence).all());
+    specs.add(new RewriteCommand(node.aof).spec());
+    specs.add(new BackupCommands(node.backup).backup());
+    specs.addAll(new DumpCommands(node.persistence.settings()).all());
+    specs.addAll(
+        new ReplicationCommands(
+                node.env,
+                node.aof,
+                node.primary(),
+                node.replica(),
+                node.replication.failover,
+                node.replication.lease)
+            .all());
+    specs.add(node.migrate.spec());
+    specs.addAll(new ClusterCommands(node.cluster).all());
+    specs.addAll(node.scripting.commands(node.functions));
+    return specs;
+  }
+}
