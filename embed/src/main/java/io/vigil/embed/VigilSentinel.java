@@ -1,8 +1,8 @@
 package io.vigil.embed;
 
 import io.vigil.core.node.SentinelNode;
-import io.vigil.core.node.ServedSentinel;
 import io.vigil.core.sentinel.SentinelService.GroupView;
+import io.vigil.core.service.ServedSentinel;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;

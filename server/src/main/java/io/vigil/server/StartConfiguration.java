@@ -5,7 +5,7 @@ import io.vigil.core.config.ConfigLoader;
 import io.vigil.core.config.ConfigRegistry;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk;
-import io.vigil.core.node.StartedFrom;
+import io.vigil.core.service.StartedFrom;
 import io.vigil.transport.SystemDisk;
 import io.vigil.transport.SystemHost;
 import java.io.IOException;

@@ -8,6 +8,8 @@ import io.vigil.core.cluster.LocalServer;
 import io.vigil.core.cluster.Routing;
 import io.vigil.core.command.common.CommandMeters;
 import io.vigil.core.config.ChoiceDirective;
+import io.vigil.core.execution.CommandCore;
+import io.vigil.core.execution.NodeEffects;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.observe.Observations;
 import io.vigil.core.persist.store.LoadState;

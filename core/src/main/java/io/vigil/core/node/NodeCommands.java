@@ -17,6 +17,7 @@ import io.vigil.core.command.data.generic.MemoryCommands;
 import io.vigil.core.command.data.server.DebugCommands;
 import io.vigil.core.persist.aof.RewriteCommand;
 import io.vigil.core.persist.backup.BackupCommands;
+import io.vigil.core.persist.load.DataReload;
 import io.vigil.core.persist.store.DumpCommands;
 import io.vigil.core.persist.store.SaveCommands;
 import io.vigil.core.replication.ReplicationCommands;

@@ -4,6 +4,7 @@ import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.server.DebugCommands;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.memory.MemoryAccount;
+import io.vigil.core.persist.load.DataReload;
 import io.vigil.core.persist.store.DumpCommands;
 import java.io.IOException;
 

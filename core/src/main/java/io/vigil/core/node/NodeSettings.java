@@ -12,6 +12,7 @@ import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.store.PersistenceSettings;
 import io.vigil.core.replication.ReplicationSettings;
 import io.vigil.core.replication.ReplicationSettings.DisklessLoad;
+import io.vigil.core.session.ClientSettings;
 import io.vigil.core.session.SessionLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;

@@ -3,6 +3,7 @@ package io.vigil.core.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.persist.aof.AofFiles;
+import io.vigil.core.persist.load.AofLoad;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 

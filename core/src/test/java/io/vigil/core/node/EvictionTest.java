@@ -3,6 +3,7 @@ package io.vigil.core.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Rng;
+import io.vigil.core.eviction.Eviction;
 import io.vigil.core.resp.Reply;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

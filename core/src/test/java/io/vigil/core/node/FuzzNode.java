@@ -9,6 +9,11 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Host;
 import io.vigil.core.env.Network;
+import io.vigil.core.lifecycle.ShutdownSequence;
+import io.vigil.core.service.Served;
+import io.vigil.core.service.ServedNode;
+import io.vigil.core.service.ServedSentinel;
+import io.vigil.core.service.StartedFrom;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 

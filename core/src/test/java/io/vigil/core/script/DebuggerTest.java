@@ -3,8 +3,8 @@ package io.vigil.core.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.command.common.Invocation;
+import io.vigil.core.lifecycle.ShutdownSequence;
 import io.vigil.core.node.CommandTester;
-import io.vigil.core.node.ShutdownSequence;
 import io.vigil.core.node.TestClient;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandSpec;

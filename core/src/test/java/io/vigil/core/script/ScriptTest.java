@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vigil.core.base.Invariant;
 import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.lifecycle.ShutdownSequence;
 import io.vigil.core.node.CommandTester;
-import io.vigil.core.node.ShutdownSequence;
 import io.vigil.core.node.TestClient;
 import io.vigil.core.propagation.AofSink;
 import io.vigil.core.spec.CommandFlag;

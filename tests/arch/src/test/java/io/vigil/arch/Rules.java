@@ -55,7 +55,12 @@ final class Rules {
           "replication",
           "sentinel",
           "cluster",
-          "node");
+          "execution",
+          "eviction",
+          "info",
+          "lifecycle",
+          "node",
+          "service");
 
   private Rules() {}
 

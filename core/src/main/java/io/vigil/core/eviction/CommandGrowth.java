@@ -1,0 +1,90 @@
+package io.vigil.core.eviction;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Numbers;
+import io.vigil.core.keyspace.Database;
+import io.vigil.core.spec.Command;
+import io.vigil.core.spec.KeyPositions;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+
+/**
+ * How many bytes a command may store beyond its arguments. A transaction reserves that before its
+ * first write, because nothing can be undone or evicted in the middle of it.
+ */
+final class CommandGrowth {
+  private CommandGrowth() {}
+
+  /** {@code longestString} is {@code proto-max-bulk-len}, beyond which a command fails anyway. */
+  static long of(Command command, Arguments arguments, Database database, long longestString) {
+    return switch (command.spec().name()) {
+      case "setrange" -> padding(number(arguments, 2), arguments, database, longestString);
+      case "setbit" -> padding(number(arguments, 2) / 8, arguments, database, longestString);
+      case "bitfield" -> padding(highestBit(arguments) / 8, arguments, database, longestString);
+      case "copy" -> size(arguments, 1, database);
+      case "bitop" -> sources(command, arguments, database).max().orElse(0);
+      case "sunionstore", "zunionstore" -> sources(command, arguments, database).sum();
+      case "sinterstore", "zinterstore" -> sources(command, arguments, database).min().orElse(0);
+      case "sdiffstore", "zdiffstore" ->
+          sources(command, arguments, database).findFirst().orElse(0);
+      default -> 0;
+    };
+  }
+
+  /** The index of the key that grows. */
+  static int destination(Command command) {
+    String name = command.spec().name();
+    return name.equals("copy") || name.equals("bitop") ? 2 : 1;
+  }
+
+  private static long padding(
+      long length, Arguments arguments, Database database, long longestString) {
+    return length > longestString ? 0 : Math.max(0, length - size(arguments, 1, database));
+  }
+
+  private static long highestBit(Arguments arguments) {
+    long highest = 0;
+    for (int i = 2; i + 2 < arguments.count(); i++) {
+      if (arguments.is(i, "SET") || arguments.is(i, "INCRBY")) {
+        boolean inFields = arguments.length(i + 2) > 1 && arguments.byteAt(i + 2, 0) == '#';
+        highest =
+            Math.max(
+                highest,
+                inFields
+                    ? afterPrefix(arguments, i + 2) * afterPrefix(arguments, i + 1)
+                    : number(arguments, i + 2));
+      }
+    }
+    return highest;
+  }
+
+  private static long number(Arguments arguments, int index) {
+    return Math.max(
+        0,
+        Numbers.parseLong(
+            arguments.array(index), arguments.offset(index), arguments.length(index), 0));
+  }
+
+  private static long afterPrefix(Arguments arguments, int index) {
+    int length = arguments.length(index);
+    return length < 2
+        ? 0
+        : Numbers.parseLong(arguments.array(index), arguments.offset(index) + 1, length - 1, 0);
+  }
+
+  /** The sizes of all keys after the destination. */
+  private static LongStream sources(Command command, Arguments arguments, Database database) {
+    KeyPositions keys = new KeyPositions();
+    command.findKeys(arguments, 0, keys);
+    return IntStream.range(0, keys.count())
+        .map(keys::position)
+        .sorted()
+        .skip(1)
+        .mapToLong(key -> size(arguments, key, database));
+  }
+
+  private static long size(Arguments arguments, int key, Database database) {
+    long record = database.peek(arguments, key);
+    return record == 0 ? 0 : database.memoryUsageBytes(record);
+  }
+}

@@ -1,0 +1,320 @@
+package io.vigil.core.eviction;
+
+import io.vigil.core.base.Numbers;
+import io.vigil.core.command.common.Services;
+import io.vigil.core.config.Settings;
+import io.vigil.core.env.Log;
+import io.vigil.core.env.Timers;
+import io.vigil.core.execution.NodeEffects;
+import io.vigil.core.keyspace.EvictionPolicy;
+import io.vigil.core.keyspace.Evictor;
+import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.observe.Observations;
+import io.vigil.core.observe.SpanTime;
+import io.vigil.core.observe.StepTimes;
+import io.vigil.core.persist.store.LoadState;
+import io.vigil.core.replication.ReplicaSide;
+import io.vigil.core.session.Sessions;
+import io.vigil.core.spec.CommandClock;
+
+/**
+ * Keeps the memory in use below {@code maxmemory}, and the data below what the heap holds, by
+ * letting keys go, in pieces.
+ *
+ * <pre>
+ *   before a command   over the limit? -- no --> run it
+ *                        | keys go until enough bytes are free, or the time of a piece is up, or none is left
+ *                        |                          |                   |                      |
+ *                        |                       run it         run it; the rest at      refuse it, if it
+ *                        |                                      the next turns           may take memory
+ * </pre>
+ *
+ * <p>A key that goes is deleted at once, but a big value gives its memory back bit by bit; that is
+ * waited for, within the time of a piece, before another key goes.
+ *
+ * <p>Nothing goes while data are loaded, a long script runs or clients are paused, nor on a replica
+ * that leaves this to its primary, nor while the open snapshot holds all it may: then no command is
+ * refused either.
+ */
+public final class Eviction {
+  private static final int KEYS_PER_LOOK = 16;
+  private static final long RECLAIM_UNITS = 500;
+  private static final long SLAB_MARGIN_BYTES = 12 << 20;
+  private static final long NANOS_PER_TENACITY = 50_000;
+  private static final int LINEAR_TENACITY = 10;
+  private static final int UNLIMITED_TENACITY = 100;
+  private static final long MESSAGES_LEAVE_NANOS = 100_000_000;
+
+  private final Settings settings;
+  private final Keyspace keyspace;
+  private final MemoryUse memory;
+  private final Sessions sessions;
+  private final LoadState loading;
+  private final ReplicaSide replica;
+  private final SnapshotThrottle throttle;
+  private final NodeEffects effects;
+  private final CommandClock clock;
+  private final Timers timers;
+  private final Observations observed;
+
+  // What clients held but for messages about keys that went, the bytes of these, and when they
+  // came.
+  private long otherClientBytes;
+  private long toldBytes;
+  private long toldNanos;
+
+  private Timers.Timer timer;
+  private final SpanTime exceeded;
+
+  private enum State {
+    KEPT,
+    /** The limit is exceeded, and more keys will go at the next turns. */
+    RUNNING,
+    /** The limit is exceeded, and no key may go. */
+    FAILED
+  }
+
+  public Eviction(
+      Services services,
+      Observations observed,
+      Keyspace keyspace,
+      MemoryUse memory,
+      LoadState loading,
+      ReplicaSide replica,
+      SnapshotThrottle throttle,
+      NodeEffects effects) {
+    this.observed = observed;
+    this.settings = observed.settings;
+    this.keyspace = keyspace;
+    this.memory = memory;
+    this.sessions = services.sessions();
+    this.loading = loading;
+    this.replica = replica;
+    this.throttle = throttle;
+    this.effects = effects;
+    this.clock = services.clock();
+    this.timers = services.env().timers();
+    this.exceeded = new SpanTime(clock::monotonicNanos);
+    observed.onReset(exceeded::reset);
+  }
+
+  /**
+   * Lets keys go before a command, where memory is short.
+   *
+   * @return true when it is short all the same, and no key may go
+   */
+  public boolean lacksMemory() {
+    if (settings.maxMemoryBytes.get() == 0 && heapExcessBytes() <= 0) {
+      return false;
+    }
+    return mayEvict() && run() == State.FAILED;
+  }
+
+  /**
+   * True where keys may go to make room: the data are complete, this node decides on them, and the
+   * stream may move.
+   */
+  private boolean mayEvict() {
+    return decidesEviction()
+        && !loading.isLoading()
+        && !sessions.exclusive().isActive()
+        && !sessions.pause().isActive()
+        && !throttle.isFull();
+  }
+
+  /** False on a node that leaves eviction to its primary, or to the source of an import. */
+  private boolean decidesEviction() {
+    return !(replica.isReplica()
+        ? settings.replicaIgnoreMaxmemory.get() || replica.consensus().isMember()
+        : settings.importMode.get());
+  }
+
+  /** The limit has changed: keys go from the next turn on, where it is exceeded. */
+  public void limitChanged() {
+    long limit = settings.maxMemoryBytes.get();
+    if (limit == 0) {
+      exceeded.now(false);
+    } else if (memory.countedBytes() > limit) {
+      schedule();
+    }
+  }
+
+  public void stop() {
+    if (timer != null) {
+      timer.cancel();
+      timer = null;
+    }
+  }
+
+  private void schedule() {
+    if (timer == null) {
+      timer = timers.schedule(0, this::goOn);
+    }
+  }
+
+  private void goOn() {
+    timer = null;
+    if (mayEvict()) {
+      clock.refresh();
+      keyspace.setWallMs(clock.wallMs());
+      run();
+    }
+  }
+
+  private State run() {
+    long limit = settings.maxMemoryBytes.get();
+    long excess = limit == 0 ? 0 : memory.countedBytes() - messageBytes() - limit;
+    long most = Math.max(excess, heapExcessBytes());
+    State state = most <= 0 ? State.KEPT : free(most);
+    // Without evictable keys the data may still fill their pages.
+    state = excess <= 0 ? State.KEPT : state;
+    exceeded.now(state != State.KEPT);
+    return state;
+  }
+
+  private boolean hasPolicy() {
+    return keyspace.settings().evictionPolicy != EvictionPolicy.NOEVICTION;
+  }
+
+  private long heapExcessBytes() {
+    return hasPolicy() ? memory.countedDataBytes() - heapLimitBytes() : 0;
+  }
+
+  /** The data limit less a margin for partly filled slabs. */
+  private long heapLimitBytes() {
+    long limit = keyspace.memory().limitBytes();
+    return limit - Math.max(limit / 32, Math.min(SLAB_MARGIN_BYTES, limit / 8));
+  }
+
+  /** The size at which keys are evicted or, without a policy, writes are refused. */
+  public long effectiveLimitBytes() {
+    long heap = hasPolicy() ? heapLimitBytes() : keyspace.memory().limitBytes();
+    long configured = settings.maxMemoryBytes.get();
+    return configured == 0 ? heap : Math.min(configured, heap);
+  }
+
+  /** Logs the effective limit; as a warning if it is below {@code maxmemory}. */
+  public void logLimit(Log log) {
+    long limit = effectiveLimitBytes();
+    String text =
+        "Effective maxmemory is "
+            + Numbers.humanBytes(limit)
+            + " ("
+            + settings.maxMemoryPolicy.get()
+            + ").";
+    if (settings.maxMemoryBytes.get() > limit) {
+      log.warning(
+          text
+              + " The heap cannot hold the configured "
+              + Numbers.humanBytes(settings.maxMemoryBytes.get())
+              + ".");
+    } else {
+      log.notice(text);
+    }
+  }
+
+  /** True if this node has keys that it may evict, now or after a pause. */
+  public boolean isEnabled() {
+    return keyspace.evictor().hasCandidates() && decidesEviction();
+  }
+
+  /** Evicts up to {@code bytes} within one time slice; false if nothing more can be evicted. */
+  boolean evict(long bytes) {
+    return bytes > 0 && mayEvict() && free(bytes) != State.FAILED;
+  }
+
+  private State free(long excess) {
+    if (settings.maxMemoryPolicy.is("noeviction")) {
+      return State.FAILED;
+    }
+    long startNanos = clock.monotonicNanos();
+    effects.alone(true);
+    effects.lazyEviction(settings.lazyfreeLazyEviction.get());
+    long otherBytes = memory.clientBytes() - messageBytes();
+    State state = freeUntil(memory.countedDataBytes() - excess, startNanos);
+    effects.alone(false);
+    told(otherBytes);
+    long nanos = clock.monotonicNanos() - startNanos;
+    observed.steps.add(StepTimes.Kind.EVICT, nanos);
+    addLatency("eviction-cycle", nanos);
+    return state;
+  }
+
+  /** What clients hold beyond {@code otherBytes} are messages about keys that went. */
+  private void told(long otherBytes) {
+    otherClientBytes = otherBytes;
+    toldBytes = Math.max(0, memory.clientBytes() - otherBytes);
+    toldNanos = clock.monotonicNanos();
+  }
+
+  /**
+   * Bytes of these messages that clients still hold. They count only once they had the time to
+   * leave: keys that go for their sake would make as many again.
+   */
+  private long messageBytes() {
+    boolean recent = toldBytes > 0 && clock.monotonicNanos() - toldNanos < MESSAGES_LEAVE_NANOS;
+    return recent ? Math.clamp(memory.clientBytes() - otherClientBytes, 0, toldBytes) : 0;
+  }
+
+  /**
+   * Only what the data take is looked at on the way: what replicas and clients are told of each key
+   * that goes must not make more keys go.
+   */
+  private State freeUntil(long dataBytes, long startNanos) {
+    long mostNanos = pieceNanos(settings.maxMemoryEvictionTenacity.getInt());
+    int evicted = 0;
+    while (memory.countedDataBytes() > dataBytes) {
+      boolean look = keyspace.isReclaiming();
+      if (look) {
+        keyspace.reclaimStep(RECLAIM_UNITS);
+      } else {
+        Evictor.Outcome outcome = evictOne();
+        if (outcome == Evictor.Outcome.NOTHING_LEFT) {
+          return State.FAILED;
+        }
+        evicted++;
+        look = evicted % KEYS_PER_LOOK == 0;
+      }
+      if (look && clock.monotonicNanos() - startNanos > mostNanos) {
+        schedule();
+        break;
+      }
+    }
+    return timer == null ? State.KEPT : State.RUNNING;
+  }
+
+  private Evictor.Outcome evictOne() {
+    if (settings.latencyMonitorThresholdMs.get() == 0) {
+      return keyspace.evictor().evictOne();
+    }
+    long startNanos = clock.monotonicNanos();
+    Evictor.Outcome outcome = keyspace.evictor().evictOne();
+    addLatency("eviction-del", clock.monotonicNanos() - startNanos);
+    return outcome;
+  }
+
+  private void addLatency(String event, long nanos) {
+    long thresholdMs = settings.latencyMonitorThresholdMs.get();
+    observed.latency.add(event, nanos / 1_000_000, thresholdMs, clock.wallMs() / 1000);
+  }
+
+  /**
+   * For how long keys may go in one piece: up to half a millisecond in even steps, then 15 % more
+   * with every step, up to about two minutes; without limit at the last one.
+   */
+  public static long pieceNanos(int tenacity) {
+    if (tenacity <= LINEAR_TENACITY) {
+      return NANOS_PER_TENACITY * tenacity;
+    }
+    if (tenacity >= UNLIMITED_TENACITY) {
+      return Long.MAX_VALUE;
+    }
+    double growth = StrictMath.pow(1.15, tenacity - LINEAR_TENACITY);
+    return (long) (NANOS_PER_TENACITY * LINEAR_TENACITY * growth);
+  }
+
+  /** For how long the limit has been exceeded. */
+  public SpanTime exceededTime() {
+    return exceeded;
+  }
+}

@@ -1,0 +1,269 @@
+package io.vigil.core.execution;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.base.ByteString;
+import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.command.data.EffectSink;
+import io.vigil.core.command.data.Recipients;
+import io.vigil.core.keyspace.Database;
+import io.vigil.core.keyspace.Effects;
+import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.keyspace.NotifyClass;
+import io.vigil.core.propagation.KeyspaceEvents;
+import io.vigil.core.propagation.Propagation;
+import io.vigil.core.replication.ReplyGate;
+import io.vigil.core.session.Session;
+import io.vigil.core.session.Watches;
+import io.vigil.core.tracking.Tracking;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.ObjLongConsumer;
+
+/** Takes the effects of commands to where they belong. */
+public final class NodeEffects implements EffectSink, Effects {
+  private static final byte[] HDEL = ByteString.of("HDEL").array();
+
+  private final Watches watches;
+  private final Tracking tracking;
+  private final KeyspaceEvents events;
+  private final Propagation propagation;
+  private final Keyspace keyspace;
+  private final LocalDeadlines localDeadlines;
+  private boolean lazyExpiry;
+  private boolean lazyEviction;
+  private boolean alone;
+  private ReplyGate gate;
+  private ObjLongConsumer<DataInvocation> served = (invocation, nanos) -> {};
+  private BooleanSupplier flushOfEverything = () -> false;
+
+  public NodeEffects(
+      Watches watches,
+      Tracking tracking,
+      KeyspaceEvents events,
+      Propagation propagation,
+      Keyspace keyspace) {
+    this.watches = watches;
+    this.tracking = tracking;
+    this.events = events;
+    this.propagation = propagation;
+    this.keyspace = keyspace;
+    this.localDeadlines = new LocalDeadlines(keyspace);
+  }
+
+  /** What clients of a writable replica made that has a deadline. */
+  public LocalDeadlines localDeadlines() {
+    return localDeadlines;
+  }
+
+  /** Chooses what is propagated for an expired key: UNLINK rather than DEL. */
+  public void lazyExpiry(boolean value) {
+    lazyExpiry = value;
+  }
+
+  /** Chooses what is propagated for an evicted key: UNLINK rather than DEL. */
+  public void lazyEviction(boolean value) {
+    lazyEviction = value;
+  }
+
+  /** Says that no command runs: each effect is a unit of its own. */
+  public void alone(boolean value) {
+    alone = value;
+  }
+
+  @Override
+  public void modified(int database, byte[] key, int offset, int length) {
+    touched(database, key, offset, length);
+    if (!tracking.isIdle()) {
+      tracking.modified(key, offset, length);
+    }
+  }
+
+  private void touched(int database, byte[] key, int offset, int length) {
+    localDeadlines.written(database, key, offset, length);
+    if (!watches.isEmpty()) {
+      watches.touch(database, key, offset, length, this);
+    }
+  }
+
+  @Override
+  public void modifiedDatabase(int database, int replacement) {
+    watches.touchDatabase(database, replacement, this);
+  }
+
+  @Override
+  public void allKeysChanged() {
+    tracking.allChanged();
+  }
+
+  /** A full sync replaces the dataset, which invalidates every watched and tracked key. */
+  public void dataReplaced() {
+    for (int i = 0; i < keyspace.databaseCount(); i++) {
+      modifiedDatabase(i, -1);
+    }
+    allKeysChanged();
+  }
+
+  @Override
+  public void event(
+      NotifyClass type, String event, int database, byte[] key, int offset, int length) {
+    events.event(type, event, database, key, offset, length);
+  }
+
+  @Override
+  public void alsoPropagate(int database, Arguments words, Recipients recipients) {
+    propagation.also(database, words, recipients);
+  }
+
+  @Override
+  public boolean isRecording() {
+    return propagation.isActive();
+  }
+
+  @Override
+  public void beginUnit() {
+    propagation.beginUnit();
+  }
+
+  @Override
+  public void endUnit() {
+    propagation.endUnit();
+  }
+
+  @Override
+  public boolean isStored(int database, ByteString key) {
+    return keyspace.database(database).peekStored(key.array(), 0, key.length()) != 0;
+  }
+
+  @Override
+  public boolean isExpired(int database, ByteString key) {
+    Database keys = keyspace.database(database);
+    long record = keys.peekStored(key.array(), 0, key.length());
+    return record != 0 && keys.isExpired(record);
+  }
+
+  /** Binds the reply gate; once, before anything runs. */
+  public void gate(ReplyGate value) {
+    gate = value;
+  }
+
+  /** Binds what becomes of the effects of commands that waited. */
+  public void onServed(ObjLongConsumer<DataInvocation> action) {
+    served = action;
+  }
+
+  @Override
+  public void retries(Session client) {
+    gate.begin(client);
+    tracking.begins(client);
+  }
+
+  @Override
+  public void servedBlocked(DataInvocation invocation, long nanos) {
+    served.accept(invocation, nanos);
+    gate.executed(invocation);
+  }
+
+  @Override
+  public void stillWaits() {
+    propagation.flushOutsideUnit();
+  }
+
+  @Override
+  public void retried() {
+    tracking.ends();
+    gate.end();
+  }
+
+  /** Binds what FLUSHALL does to the data file, and says whether it is empty now. */
+  public void onFlushOfEverything(BooleanSupplier action) {
+    flushOfEverything = action;
+  }
+
+  @Override
+  public boolean flushedEverything() {
+    return flushOfEverything.getAsBoolean();
+  }
+
+  @Override
+  public void created(int database, byte[] key) {
+    event(NotifyClass.NEW, "new", database, key, 0, key.length);
+  }
+
+  @Override
+  public void missed(int database, byte[] key, int offset, int length) {
+    event(NotifyClass.KEY_MISS, "keymiss", database, key, offset, length);
+  }
+
+  /** A key is gone because its time had come: replicas are told, since none expires by itself. */
+  @Override
+  public void expired(int database, byte[] key) {
+    gate.beginRemoval(key, 0, key.length);
+    deleted(database, key, lazyExpiry);
+    event(NotifyClass.EXPIRED, "expired", database, key, 0, key.length);
+    gate.end();
+  }
+
+  /** A key is gone with its slot: replicas are told, since they look after no slots themselves. */
+  @Override
+  public void disowned(int database, byte[] key) {
+    deleted(database, key, false);
+  }
+
+  private void deleted(int database, byte[] key, boolean lazily) {
+    propagation.also(database, Propagation.deletion(lazily ? "UNLINK" : "DEL", key));
+    if (alone) {
+      propagation.flushOutsideUnit();
+    }
+    touched(database, key, 0, key.length);
+    if (!tracking.isIdle()) {
+      tracking.removed(key, 0, key.length);
+    }
+  }
+
+  /** Fields of a hash are gone because their time had come: replicas are told. */
+  @Override
+  public void fieldsExpired(int database, byte[] key, List<byte[]> fields, boolean all) {
+    gate.beginRemoval(key, 0, key.length);
+    if (propagation.isActive()) {
+      byte[][] words = new byte[2 + fields.size()][];
+      words[0] = HDEL;
+      words[1] = key;
+      for (int i = 0; i < fields.size(); i++) {
+        words[i + 2] = fields.get(i);
+      }
+      propagation.also(database, Arguments.of(words));
+    }
+    if (alone) {
+      propagation.flushOutsideUnit();
+    }
+    touched(database, key, 0, key.length);
+    if (!tracking.isIdle()) {
+      tracking.removed(key, 0, key.length);
+    }
+    event(NotifyClass.HASH, "hexpired", database, key, 0, key.length);
+    if (all) {
+      event(NotifyClass.GENERIC, "del", database, key, 0, key.length);
+    }
+    gate.end();
+  }
+
+  /** A key is gone to make room: replicas are told, since each keeps what its primary keeps. */
+  @Override
+  public void evicted(int database, byte[] key, int offset, int length) {
+    gate.beginRemoval(key, offset, length);
+    touched(database, key, offset, length);
+    if (!tracking.isIdle()) {
+      tracking.removedBefore(key, offset, length);
+    }
+    event(NotifyClass.EVICTED, "evicted", database, key, offset, length);
+    if (propagation.isActive()) {
+      byte[] copy = Arrays.copyOfRange(key, offset, offset + length);
+      propagation.also(database, Propagation.deletion(lazyEviction ? "UNLINK" : "DEL", copy));
+    }
+    if (alone) {
+      propagation.flushOutsideUnit();
+    }
+    gate.end();
+  }
+}

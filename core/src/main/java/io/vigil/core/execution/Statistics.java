@@ -1,0 +1,149 @@
+package io.vigil.core.execution;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Numbers;
+import io.vigil.core.command.common.CommandMeters;
+import io.vigil.core.command.common.Invocation;
+import io.vigil.core.config.NumberDirective;
+import io.vigil.core.config.Settings;
+import io.vigil.core.observe.CommandLog;
+import io.vigil.core.observe.Observations;
+import io.vigil.core.session.Session;
+import io.vigil.core.spec.AfterCommand;
+import io.vigil.core.spec.Command;
+import io.vigil.core.spec.CommandClock;
+import io.vigil.core.spec.CommandContext;
+import io.vigil.core.spec.CommandFlag;
+import io.vigil.core.spec.Origin;
+
+/** Counts and times commands: INFO commandstats, the logs of commands and latency events. */
+public final class Statistics implements AfterCommand {
+  /** What a word of a request can have around it: its length and two ends of lines. */
+  private static final int LONGEST_FRAME = 15;
+
+  private final Observations observed;
+  private final Settings settings;
+  private final CommandClock clock;
+  private final CommandMeters meters = new CommandMeters();
+
+  public Statistics(Observations observed, CommandClock clock) {
+    this.observed = observed;
+    this.settings = observed.settings;
+    this.clock = clock;
+  }
+
+  /** Who else wants to know what commands cost. */
+  public CommandMeters meters() {
+    return meters;
+  }
+
+  /** A command was refused before it ran. */
+  public void rejected(Command command) {
+    observed.commands.rejected(command.id());
+  }
+
+  /** A command has ended that waited for keys, or that let others run meanwhile, as scripts do. */
+  public void served(Invocation invocation, long nanos) {
+    long micros = nanos / 1000;
+    observed.commands.served(
+        invocation.command().id(),
+        micros,
+        invocation.takeFailure(),
+        settings.latencyTracking.get());
+    logStriking(invocation, nanos);
+    boolean waited = invocation.spec().has(CommandFlag.BLOCKING);
+    addLatency(waited ? "command-unblocking" : "command", micros);
+  }
+
+  /** CLIENT UNBLOCK ended the wait of a command, which counts as its failure. */
+  public void cutShort(Command command) {
+    observed.commands.failed(command.id());
+  }
+
+  @Override
+  public void after(CommandContext context, long durationNanos) {
+    if (context.origin() == Origin.LOADING) {
+      return;
+    }
+    Invocation invocation = (Invocation) context;
+    long micros = durationNanos / 1000;
+    // One that waits has not been answered yet: its time is told when it is served.
+    boolean waits = invocation.session().isBlocked();
+    observed.stats.commands++;
+    observed.commands.called(
+        invocation.command().id(),
+        micros,
+        invocation.takeFailure(),
+        settings.latencyTracking.get() && !waits);
+    if (waits) {
+      return;
+    }
+    logStriking(invocation, durationNanos);
+    addLatency(invocation.spec().has(CommandFlag.FAST) ? "fast-command" : "command", micros);
+  }
+
+  private void logStriking(Invocation invocation, long nanos) {
+    long micros = nanos / 1000;
+    long replyBytes = invocation.takeReplyBytes();
+    if (exceeds(micros, settings.slowlogLogSlowerThanMicros)) {
+      log(observed.slowLog, invocation, micros, settings.slowlogMaxLen);
+    }
+    if (invocation.origin() == Origin.SCRIPT) {
+      // What a script says to the server and hears of it crosses no network.
+      return;
+    }
+    Arguments words = invocation.arguments();
+    long mostBytes = words.totalBytes() + (words.count() + 1L) * LONGEST_FRAME;
+    if (exceeds(mostBytes, settings.largeRequestBytes)) {
+      long bytes = requestBytes(words);
+      if (exceeds(bytes, settings.largeRequestBytes)) {
+        log(observed.largeRequests, invocation, bytes, settings.largeRequestMaxLen);
+      }
+    }
+    if (exceeds(replyBytes, settings.largeReplyBytes)) {
+      log(observed.largeReplies, invocation, replyBytes, settings.largeReplyMaxLen);
+    }
+    if (!meters.isEmpty()) {
+      meters.measured(invocation, nanos, requestBytes(words), replyBytes);
+    }
+  }
+
+  private static boolean exceeds(long measure, NumberDirective threshold) {
+    return threshold.get() >= 0 && measure >= threshold.get();
+  }
+
+  /** Bytes of a command as it comes over the network. */
+  private static long requestBytes(Arguments words) {
+    long bytes = 3 + Numbers.longLength(words.count());
+    for (int i = 0; i < words.count(); i++) {
+      bytes += 5 + Numbers.longLength(words.length(i)) + words.length(i);
+    }
+    return bytes;
+  }
+
+  private void addLatency(String event, long micros) {
+    long thresholdMs = settings.latencyMonitorThresholdMs.get();
+    if (thresholdMs > 0 && micros / 1000 >= thresholdMs) {
+      observed.latency.add(event, micros / 1000, thresholdMs, clock.wallMs() / 1000);
+    }
+  }
+
+  private void log(
+      CommandLog log, Invocation invocation, long measure, NumberDirective mostEntries) {
+    if (invocation.spec().has(CommandFlag.SKIP_SLOWLOG)) {
+      return;
+    }
+    Session session = invocation.session();
+    log.truncateAt(
+        settings.slowlogEntryMaxArgc.getInt(), settings.slowlogEntryMaxStringLen.getInt());
+    log.add(
+        invocation.arguments(),
+        invocation::isRedacted,
+        clock.wallMs() / 1000,
+        measure,
+        session.connection().remoteAddress(),
+        session.name() == null ? "" : session.name().toString(),
+        mostEntries.get());
+    log.trimBytes(invocation.services().sessions().budget().logBytes());
+  }
+}

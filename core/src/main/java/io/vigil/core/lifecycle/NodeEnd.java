@@ -1,0 +1,115 @@
+package io.vigil.core.lifecycle;
+
+import io.vigil.core.config.Settings;
+import io.vigil.core.persist.aof.AppendOnlyFile;
+import io.vigil.core.persist.store.LoadState;
+import io.vigil.core.persist.store.Persistence;
+import io.vigil.core.replication.PrimarySide;
+import io.vigil.core.script.Scripting;
+import io.vigil.core.session.ClientPause;
+
+/** A server's part in its orderly end. */
+public record NodeEnd(
+    Settings settings,
+    Persistence persistence,
+    AppendOnlyFile appendOnlyFile,
+    LoadState loading,
+    Scripting scripting,
+    PrimarySide primary,
+    ClientPause pause,
+    Succession succession,
+    String pidFile,
+    Runnable closeListeners)
+    implements ShutdownSequence.Owner {
+
+  @Override
+  public String product() {
+    return "Redis";
+  }
+
+  @Override
+  public boolean hasSavePoints() {
+    return !settings.savePoints.get().isEmpty();
+  }
+
+  @Override
+  public boolean isLoading() {
+    return loading.isActive();
+  }
+
+  @Override
+  public boolean runsScript() {
+    return scripting.isRunning();
+  }
+
+  @Override
+  public void stopScript(boolean timeIsUp) {
+    scripting.stop(timeIsUp);
+  }
+
+  @Override
+  public long patienceMs() {
+    return settings.shutdownTimeoutSeconds.get() * 1000;
+  }
+
+  @Override
+  public boolean askForSuccessor(boolean requested) {
+    return succession.ask(requested);
+  }
+
+  @Override
+  public boolean ownsSlots() {
+    return succession.ownsSlots();
+  }
+
+  @Override
+  public boolean awaitsSuccessor() {
+    return succession.isAwaited();
+  }
+
+  @Override
+  public boolean replicasInSync() {
+    return primary.replicasInSync();
+  }
+
+  @Override
+  public void startWaiting() {
+    if (!pause.isActive()) {
+      primary.askReplicas();
+    }
+    pause.pause(ClientPause.Purpose.SHUTDOWN, ClientPause.Mode.WRITE, Long.MAX_VALUE);
+  }
+
+  @Override
+  public void stopWaiting() {
+    pause.resume(ClientPause.Purpose.SHUTDOWN);
+  }
+
+  @Override
+  public void reportReplicas() {
+    primary.reportReplicasAtEnd();
+  }
+
+  @Override
+  public boolean finishFile(boolean force) {
+    return appendOnlyFile.finish(force);
+  }
+
+  @Override
+  public boolean saveFinally() {
+    persistence.cancel();
+    return persistence.save();
+  }
+
+  @Override
+  public void removeUnfinishedFiles() {
+    persistence.end();
+    succession.remember();
+    primary.consensus().shutDown();
+  }
+
+  @Override
+  public void stopListening() {
+    closeListeners.run();
+  }
+}

@@ -1,0 +1,299 @@
+package io.vigil.core.lifecycle;
+
+import io.vigil.core.env.Env;
+import io.vigil.core.env.Log;
+import io.vigil.core.env.Timers.Timer;
+import io.vigil.core.observe.InfoText;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The orderly end of a node, asked for by SHUTDOWN or by a signal.
+ *
+ * <pre>
+ *   RUNNING --request--> WAITING for a script, a successor, replicas --over, or out of time--> finish
+ *      ^  `--- nothing to wait for ---------------------------------------------------^  |
+ *      `------ abort, or the data set cannot be saved ------------------------- exit <---'
+ * </pre>
+ *
+ * <p>Steps, order and log lines are those of Redis, but for the script, for which Redis waits
+ * without a limit, and for the successor.
+ */
+public final class ShutdownSequence {
+  /** How often scripts and replicas are looked at while waiting, in milliseconds. */
+  private static final long LOOK_AGAIN_MS = 100;
+
+  /**
+   * What the one who asks wants.
+   *
+   * @param save save even without save points
+   * @param noSave do not save even with save points
+   * @param now do not wait for replicas
+   * @param force end even if the data set cannot be saved
+   * @param safe do not end while this node owns cluster slots, unless forced
+   * @param failover promote a replica first
+   */
+  public record Options(
+      boolean save, boolean noSave, boolean now, boolean force, boolean safe, boolean failover) {
+    public Options(boolean save, boolean noSave, boolean now, boolean force) {
+      this(save, noSave, now, force, false, false);
+    }
+  }
+
+  /** The node, as far as its end goes. */
+  public interface Owner {
+    /** The word in the last log line: Redis or Sentinel. */
+    String product();
+
+    /** True when the configuration has save points. */
+    boolean hasSavePoints();
+
+    /** True while the data set is incomplete and must not be saved. */
+    boolean isLoading();
+
+    /** True while a script is in the middle of its changes, which must not be saved in part. */
+    boolean runsScript();
+
+    /** Stops that script: at once if it has changed nothing, else only when {@code timeIsUp}. */
+    void stopScript(boolean timeIsUp);
+
+    /** Milliseconds to wait for a script and for replicas at most. */
+    long patienceMs();
+
+    /**
+     * Has a replica put in this node's place; false when there is nobody to ask for that, or when
+     * it is neither {@code requested} nor configured.
+     */
+    default boolean askForSuccessor(boolean requested) {
+      return false;
+    }
+
+    /** True while the successor that was asked for may still come. */
+    default boolean awaitsSuccessor() {
+      return false;
+    }
+
+    /** True for a cluster primary with slots. */
+    default boolean ownsSlots() {
+      return false;
+    }
+
+    /** True when no replica lags, or there is none. */
+    boolean replicasInSync();
+
+    /** Pauses writes and asks replicas where they are. */
+    void startWaiting();
+
+    /** Takes the pause back: the shutdown was given up. */
+    void stopWaiting();
+
+    /** Writes a log line for each replica that lags, and one with the sum, if there are any. */
+    void reportReplicas();
+
+    /**
+     * Brings the append-only file, if there is one, to its end.
+     *
+     * @return false when the node must not end, unless {@code force}: the reason is in the log
+     */
+    boolean finishFile(boolean force);
+
+    /** Saves the data set, blocking; false when it failed, which has been logged. */
+    boolean saveFinally();
+
+    /** Removes what a background save or rewrite has written so far. */
+    void removeUnfinishedFiles();
+
+    /** The pid file to remove, or null. */
+    String pidFile();
+
+    /** Closes the listening sockets. */
+    void stopListening();
+  }
+
+  /** Told when a shutdown that it asked for is given up. */
+  public interface Waiter {
+    void shutdownFailed();
+  }
+
+  private final Env env;
+  private final Owner owner;
+  private final List<Waiter> waiters = new ArrayList<>();
+  private Options options;
+  private long deadlineMs;
+  private long successorDueMs;
+  private Timer timer;
+
+  public ShutdownSequence(Env env, Owner owner) {
+    this.env = env;
+    this.owner = owner;
+  }
+
+  /** True from a request until it is given up. */
+  public boolean isUnderWay() {
+    return options != null;
+  }
+
+  /** Milliseconds left to wait for replicas; -1 while nobody waits for them. */
+  public long patienceLeftMs() {
+    return timer == null ? -1 : Math.max(0, deadlineMs - env.clock().monotonicMs());
+  }
+
+  /** Adds the remaining wait, if any, to INFO server. */
+  public void writeInfo(InfoText out) {
+    long leftMs = patienceLeftMs();
+    if (leftMs >= 0) {
+      out.field("shutdown_in_milliseconds", leftMs);
+    }
+  }
+
+  /**
+   * Ends the node now or soon. While one is under way a further request only adds its waiter.
+   *
+   * @param waiter told if it comes to nothing; may be null
+   */
+  public void request(Options wanted, Waiter waiter) {
+    if (waiter != null) {
+      waiters.add(waiter);
+    }
+    if (isUnderWay()) {
+      return;
+    }
+    options =
+        owner.isLoading()
+            ? new Options(
+                false, true, wanted.now(), wanted.force(), wanted.safe(), wanted.failover())
+            : wanted;
+    log().warning("User requested shutdown...");
+    deadlineMs = env.clock().monotonicMs() + owner.patienceMs();
+    if (owner.runsScript() && !options.noSave()) {
+      owner.startWaiting();
+      log().notice("Waiting for a script to end before shutting down.");
+      awaitScript();
+    } else {
+      lookForSuccessor();
+    }
+  }
+
+  private void awaitScript() {
+    if (owner.runsScript()) {
+      owner.stopScript(isOutOfTime());
+      timer = env.timers().schedule(LOOK_AGAIN_MS, this::awaitScript);
+    } else {
+      lookForSuccessor();
+    }
+  }
+
+  private void lookForSuccessor() {
+    if ((options.failover() || !options.now()) && owner.askForSuccessor(options.failover())) {
+      log().notice("Asked for a replica to take over before shutting down.");
+      successorDueMs = env.clock().monotonicMs() + owner.patienceMs() / 2;
+      timer = env.timers().schedule(LOOK_AGAIN_MS, this::awaitSuccessor);
+    } else {
+      awaitReplicas();
+    }
+  }
+
+  private void awaitSuccessor() {
+    if (owner.awaitsSuccessor() && env.clock().monotonicMs() < successorDueMs) {
+      timer = env.timers().schedule(LOOK_AGAIN_MS, this::awaitSuccessor);
+    } else {
+      awaitReplicas();
+    }
+  }
+
+  private void awaitReplicas() {
+    if (options.now() || isOutOfTime() || owner.replicasInSync()) {
+      finish();
+      return;
+    }
+    owner.startWaiting();
+    log().notice("Waiting for replicas before shutting down.");
+    timer = env.timers().schedule(LOOK_AGAIN_MS, this::lookAgain);
+  }
+
+  private void lookAgain() {
+    if (owner.replicasInSync() || isOutOfTime()) {
+      finish();
+    } else {
+      timer = env.timers().schedule(LOOK_AGAIN_MS, this::lookAgain);
+    }
+  }
+
+  private boolean isOutOfTime() {
+    return env.clock().monotonicMs() >= deadlineMs;
+  }
+
+  private void finish() {
+    if (options.safe() && !options.force() && owner.ownsSlots()) {
+      log().warning("Refusing a safe shutdown: this primary still owns slots. Fail over first.");
+      fail();
+      return;
+    }
+    owner.reportReplicas();
+    if (!owner.finishFile(options.force())) {
+      fail();
+      return;
+    }
+    if ((owner.hasSavePoints() && !options.noSave()) || options.save()) {
+      log().notice("Saving the final RDB snapshot before exiting.");
+      if (!owner.saveFinally()) {
+        if (!options.force()) {
+          log().warning("Error trying to save the DB, can't exit.");
+          fail();
+          return;
+        }
+        log().warning("Error trying to save the DB. Exit anyway.");
+      }
+    }
+    owner.removeUnfinishedFiles();
+    removePidFile();
+    owner.stopListening();
+    log().warning(owner.product() + " is now ready to exit, bye bye...");
+    env.host().exit(0);
+  }
+
+  private void fail() {
+    log().warning("Errors trying to shut down the server. Check the logs for more information.");
+    giveUp();
+  }
+
+  private void removePidFile() {
+    String path = owner.pidFile();
+    if (path == null) {
+      return;
+    }
+    log().notice("Removing the pid file.");
+    try {
+      env.disk().delete(path);
+    } catch (IOException e) {
+      log().warning("Error removing the pid file " + path + ": " + e.getMessage());
+    }
+  }
+
+  /** SHUTDOWN ABORT; false when nothing is under way. */
+  public boolean abort() {
+    if (!isUnderWay()) {
+      return false;
+    }
+    log().notice("Shutdown manually aborted.");
+    giveUp();
+    return true;
+  }
+
+  private void giveUp() {
+    options = null;
+    if (timer != null) {
+      timer.cancel();
+      timer = null;
+      owner.stopWaiting();
+    }
+    List<Waiter> told = new ArrayList<>(waiters);
+    waiters.clear();
+    told.forEach(Waiter::shutdownFailed);
+  }
+
+  private Log log() {
+    return env.log();
+  }
+}

@@ -1,0 +1,95 @@
+package io.vigil.core.lifecycle;
+
+import io.vigil.core.base.ByteString;
+import io.vigil.core.cluster.Cluster;
+import io.vigil.core.command.common.Services;
+import io.vigil.core.config.ConfigRewriter;
+import io.vigil.core.config.FlagDirective;
+import io.vigil.core.replication.PrimarySide;
+import io.vigil.core.replication.ReplicaSide;
+import io.vigil.core.sentinel.LeavingMessage;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Supplier;
+
+/**
+ * A primary that ends has a replica take its place first, where that is asked for: nobody then has
+ * to find out that it is gone, and writers wait for a moment instead of for {@code
+ * down-after-milliseconds}.
+ *
+ * <pre>
+ *   SHUTDOWN -> "leaving" to the Sentinels -> one orders a failover -> FAILOVER -> this node is a replica -> it ends
+ *         `-> in a cluster: to the best replica -> it asks for the votes --------------^
+ * </pre>
+ */
+public final class Succession {
+  private static final ByteString CHANNEL = ByteString.of(LeavingMessage.CHANNEL);
+
+  private final Services services;
+  private final FlagDirective wanted;
+  private final PrimarySide primary;
+  private final ReplicaSide replica;
+  private final Cluster cluster;
+  private final Supplier<ConfigRewriter> rewriter;
+  private boolean asked;
+
+  /**
+   * {@code cluster} is null for a node of none; {@code rewriter} gives null where there is no
+   * configuration file.
+   */
+  public Succession(
+      Services services,
+      FlagDirective wanted,
+      PrimarySide primary,
+      ReplicaSide replica,
+      Cluster cluster,
+      Supplier<ConfigRewriter> rewriter) {
+    this.services = services;
+    this.wanted = wanted;
+    this.primary = primary;
+    this.replica = replica;
+    this.cluster = cluster;
+    this.rewriter = rewriter;
+  }
+
+  /** Asks for a successor; false when there is none, or nobody who would see to it. */
+  boolean ask(boolean requested) {
+    if (!(requested || wanted.get()) || replica.isReplica() || primary.replicaCount() == 0) {
+      return false;
+    }
+    if (cluster != null) {
+      return cluster.offerPlace();
+    }
+    byte[] id = services.runId().getBytes(StandardCharsets.ISO_8859_1);
+    asked = services.pubSub().publish(CHANNEL, id, 0, id.length) > 0;
+    return asked;
+  }
+
+  boolean ownsSlots() {
+    return cluster != null && cluster.ownsSlots();
+  }
+
+  /** True until it serves in this node's place, or cannot come any more. */
+  boolean isAwaited() {
+    if (replica.isReplica()) {
+      return !replica.isConnected();
+    }
+    return cluster == null ? primary.replicaCount() > 0 : cluster.awaitsSuccessor();
+  }
+
+  /** The node starts as a replica next time: clients must not find two primaries. */
+  void remember() {
+    ConfigRewriter file = rewriter.get();
+    if (!asked || !replica.isReplica() || file == null) {
+      return;
+    }
+    try {
+      file.rewrite();
+    } catch (IOException e) {
+      services
+          .env()
+          .log()
+          .warning("The configuration file still says that this is a master: " + e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** Startup, periodic tasks, role changes and shutdown. */
+package io.vigil.core.lifecycle;

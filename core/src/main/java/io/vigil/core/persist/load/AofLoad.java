@@ -1,0 +1,344 @@
+package io.vigil.core.persist.load;
+
+import io.vigil.core.env.Disk.DiskFile;
+import io.vigil.core.env.Env;
+import io.vigil.core.persist.aof.AofFiles;
+import io.vigil.core.persist.aof.Manifest;
+import io.vigil.core.persist.aof.Manifest.Segment;
+import io.vigil.core.persist.rdb.RdbException;
+import io.vigil.core.persist.rdb.RdbFormat;
+import io.vigil.core.persist.rdb.RdbReader;
+import io.vigil.core.persist.store.DataFileVisitor;
+import io.vigil.core.persist.store.DataSet;
+import io.vigil.core.persist.store.LoadState;
+import io.vigil.core.persist.store.Persistence;
+import io.vigil.core.propagation.Position;
+import io.vigil.core.session.CommandRunner;
+import io.vigil.core.session.Sessions;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Loads the append-only file, a piece per turn of the loop: the base, then the increments in order.
+ *
+ * <pre>
+ *   begins with an RDB    RdbReader -> new data, which take the place of the old
+ *                         (a file of Redis 4 to 6 goes on with commands)
+ *   else                  {@link FileCommands} -> the dispatcher, as {@code Origin.LOADING}
+ * </pre>
+ *
+ * <p>Only the end of the last file may be torn: a process that was killed leaves it so. With {@code
+ * aof-load-truncated} it is cut off. Whatever else is wrong stops the node with the files
+ * untouched: it is never started on part of its data.
+ *
+ * <p>Keys that have expired stay until the end, since later commands may rest on them.
+ */
+public final class AofLoad {
+  private static final byte[] NOTHING = new byte[0];
+
+  private final Env env;
+  private final Persistence persistence;
+  private final LoadState state;
+  private final AofFiles files;
+  private final DataSet data;
+  private final boolean cutsTornEnd;
+  private final Owner owner;
+  private final FileCommands commands;
+  private final FileSteps steps;
+  private final long startedNanos;
+  private Manifest manifest;
+  private List<Segment> segments;
+  private int index;
+  private boolean resumes;
+
+  // The file that is being read.
+  private Segment segment;
+  private long segmentBytes;
+  private long segmentStartedNanos;
+
+  /** Reads the data file at its head; null in commands. */
+  private Base base;
+
+  private long baseBytes;
+  private long doneBytes;
+
+  /**
+   * What was loaded.
+   *
+   * @param baseBytes length of the base
+   * @param totalBytes length of all files
+   * @param lastIncrementBytes length of the last increment, to which further commands are appended
+   * @param position where the data stand in replication; null if the files do not say
+   */
+  public record Result(
+      Manifest manifest,
+      long baseBytes,
+      long totalBytes,
+      long lastIncrementBytes,
+      Position position) {}
+
+  /** Who asked for it. */
+  public interface Owner {
+    /** All is loaded; a result with an empty manifest says that there was nothing. */
+    void loaded(Result result);
+  }
+
+  /**
+   * @param cutsTornEnd {@code aof-load-truncated}
+   */
+  AofLoad(
+      Env env,
+      Persistence persistence,
+      LoadState state,
+      AofFiles files,
+      DataSet data,
+      Sessions sessions,
+      CommandRunner runner,
+      boolean cutsTornEnd,
+      Owner owner) {
+    this.env = env;
+    this.persistence = persistence;
+    this.state = state;
+    this.files = files;
+    this.data = data;
+    this.cutsTornEnd = cutsTornEnd;
+    this.owner = owner;
+    this.commands = new FileCommands(sessions, runner, data, this::resume);
+    this.steps = new FileSteps(env, state);
+    this.startedNanos = env.clock().monotonicNanos();
+  }
+
+  /** Begins; {@link Owner} is called within it when there is nothing to load. */
+  public void start(Manifest newManifest) {
+    try {
+      manifest = files.takeOverOldFile(newManifest, env.log());
+    } catch (IOException e) {
+      fail(
+          "Error trying to move the old AOF file "
+              + files.fileName()
+              + " into dir "
+              + files.directory()
+              + ": "
+              + e.getMessage());
+      return;
+    }
+    segments = manifest.toLoad();
+    if (segments.isEmpty()) {
+      owner.loaded(new Result(manifest, 0, 0, 0, null));
+      return;
+    }
+    long totalBytes = 0;
+    for (Segment each : segments) {
+      try (DiskFile file = env.disk().open(files.path(each.name()))) {
+        totalBytes += file.size();
+      } catch (IOException e) {
+        fail("Unable to obtain the AOF file " + each.name() + " length. stat: " + reason(each, e));
+        return;
+      }
+    }
+    state.begin(totalBytes, false);
+    // What was there goes, and nothing takes its place yet.
+    data.loadBeside().commit();
+    open();
+  }
+
+  private String reason(Segment missing, IOException failure) {
+    boolean exists = env.disk().exists(files.path(missing.name()));
+    return exists ? failure.getMessage() : "No such file or directory";
+  }
+
+  private void open() {
+    segment = segments.get(index);
+    segmentStartedNanos = env.clock().monotonicNanos();
+    try {
+      segmentBytes = steps.open(files.path(segment.name()));
+      base = RdbFormat.hasSignature(steps.head(RdbFormat.SIGNATURE_BYTES)) ? new Base() : null;
+    } catch (IOException e) {
+      fail(
+          "Fatal error: can't open the append log file "
+              + segment.name()
+              + " for reading: "
+              + e.getMessage());
+      return;
+    }
+    commands.begin(segment.name(), 0);
+    env.timers().schedule(0, this::turn);
+  }
+
+  private boolean isOldStyle() {
+    return segment.name().equals(files.fileName());
+  }
+
+  /** The command that took long has ended. */
+  private void resume() {
+    resumes = true;
+    turn();
+  }
+
+  private void turn() {
+    try {
+      if (resumes) {
+        resumes = false;
+        commands.run(NOTHING, 0, 0);
+      } else if (!steps.step(this::take)) {
+        segmentEnds();
+        return;
+      }
+    } catch (RdbException e) {
+      fail(e);
+      return;
+    } catch (IOException e) {
+      fail(
+          "Unrecoverable error reading the append only file "
+              + segment.name()
+              + ": "
+              + e.getMessage());
+      return;
+    }
+    if (commands.failure() != null) {
+      fail(commands.failure());
+    } else if (!commands.isWaiting()) {
+      env.timers().schedule(steps.delayMs(), this::turn);
+    }
+  }
+
+  private long take(byte[] array, int offset, int length) throws RdbException {
+    if (base == null) {
+      return commands.run(array, offset, length);
+    }
+    long keys = base.take(array, offset, length);
+    if (!base.reader.isDone()) {
+      return keys;
+    }
+    int surplus = base.reader.surplusBytes();
+    base.end();
+    commands.begin(segment.name(), base.reader.offset());
+    base = null;
+    return keys + commands.run(array, offset + length - surplus, surplus);
+  }
+
+  private void segmentEnds() throws RdbException {
+    if (base != null) {
+      base.reader.end();
+    }
+    boolean torn = commands.endsTorn();
+    if (commands.failure() != null) {
+      fail(commands.failure());
+      return;
+    }
+    if (torn && !cut()) {
+      return;
+    }
+    boolean isBase = segment.kind() == Manifest.Kind.BASE;
+    if (segmentBytes > 0) {
+      log(
+          "DB loaded from " + (isBase ? "base" : "incr") + " file " + segment.name(),
+          segmentStartedNanos);
+    }
+    baseBytes = isBase ? segmentBytes : baseBytes;
+    doneBytes += segmentBytes;
+    index++;
+    if (index < segments.size()) {
+      open();
+      return;
+    }
+    state.end();
+    log("DB loaded from append only file", startedNanos);
+    owner.loaded(
+        new Result(
+            manifest,
+            baseBytes,
+            doneBytes,
+            isBase ? 0 : segmentBytes,
+            commands.annotations().position()));
+  }
+
+  private void log(String what, long sinceNanos) {
+    double seconds = (env.clock().monotonicNanos() - sinceNanos) / 1e9;
+    env.log().notice(String.format(Locale.ROOT, "%s: %.3f seconds", what, seconds));
+  }
+
+  /** Cuts off the torn end of the last file; false when the node has to stop instead. */
+  private boolean cut() {
+    String name = segment.name();
+    if (commands.inTransaction()) {
+      env.log().warning("Revert incomplete MULTI/EXEC transaction in AOF file " + name);
+    }
+    if (cutsTornEnd) {
+      env.log().warning("!!! Warning: short read while loading the AOF file " + name + "!!!");
+      if (index < segments.size() - 1) {
+        fail("Fatal error: the truncated file is not the last file");
+        return false;
+      }
+      long wholeBytes = commands.wholeBytes();
+      env.log().warning("!!! Truncating the AOF " + name + " at offset " + wholeBytes + " !!!");
+      try (DiskFile file = env.disk().append(files.path(name))) {
+        file.truncate(wholeBytes);
+        file.sync();
+        segmentBytes = wholeBytes;
+        env.log().warning("AOF " + name + " loaded anyway because aof-load-truncated is enabled");
+        return true;
+      } catch (IOException e) {
+        env.log().warning("Error truncating the AOF file " + name + ": " + e.getMessage());
+      }
+    }
+    fail(
+        "Unexpected end of file reading the append only file "
+            + name
+            + ". You can: 1) Make a backup of your AOF file, then use ./redis-check-aof --fix"
+            + " <filename.manifest>. 2) Alternatively you can set the 'aof-load-truncated'"
+            + " configuration option to yes and restart the server.");
+    return false;
+  }
+
+  private void fail(RdbException e) {
+    env.log().warning(e.getMessage() + " (offset " + e.offset() + ")");
+    fail(
+        "Error reading the RDB "
+            + (isOldStyle() ? "preamble of the AOF" : "base")
+            + " file "
+            + segment.name()
+            + ", AOF loading aborted");
+  }
+
+  private void fail(String reason) {
+    env.log().warning(reason);
+    env.host().exit(1);
+  }
+
+  /** A data file at the head of the file. */
+  private final class Base extends DataFileVisitor {
+    private final DataSet.Loading loading;
+    private final RdbReader reader =
+        new RdbReader(
+            this, persistence.settings().databases, !persistence.settings().skipsChecksums);
+
+    Base() {
+      this(data.loadBeside());
+      env.log()
+          .notice(
+              isOldStyle()
+                  ? "Reading RDB preamble from AOF file..."
+                  : "Reading RDB base file on AOF loading...");
+    }
+
+    private Base(DataSet.Loading loading) {
+      super(loading, env.log(), env.clock().wallMs());
+      this.loading = loading;
+    }
+
+    long take(byte[] array, int offset, int length) throws RdbException {
+      return feed(reader, array, offset, length);
+    }
+
+    void end() {
+      loading.commit();
+      loaded(persistence.state(), 0);
+      commands.annotations().reset(facts().position());
+      if (isOldStyle()) {
+        env.log().notice("Reading the remaining AOF tail...");
+      }
+    }
+  }
+}

@@ -1,0 +1,39 @@
+package io.vigil.core.service;
+
+import io.vigil.core.env.Network.Acceptor;
+import io.vigil.core.lifecycle.ShutdownSequence;
+
+/** What a process serves: a node with data, or a Sentinel. Called in the core. */
+public interface Served {
+  /** Where the other nodes of a cluster come in. */
+  record BusDoor(Acceptor acceptor, int port) {}
+
+  /** The door of its cluster's bus; null where there is no cluster. */
+  default BusDoor bus() {
+    return null;
+  }
+
+  /** {@code standalone}, {@code cluster} or {@code sentinel}. */
+  String mode();
+
+  /** Whether it can do its work. */
+  Health health();
+
+  /** The answer to INFO, of the sections that metrics are made of. */
+  String figures();
+
+  /** Takes new connections. */
+  Acceptor acceptor();
+
+  /** The letter of log lines. */
+  char role();
+
+  /** Its part in the end of the process. */
+  ShutdownSequence.Owner owner(Runnable stopListening);
+
+  /**
+   * Begins its work once the sockets are open: loads data, starts timers. {@code ready} is called
+   * when it can serve in full.
+   */
+  void start(ShutdownSequence shutdown, Runnable ready);
+}

@@ -1,0 +1,142 @@
+package io.vigil.core.service;
+
+import io.vigil.core.acl.CertificateLogin;
+import io.vigil.core.cluster.Cluster;
+import io.vigil.core.config.ConfigError;
+import io.vigil.core.config.ConfigLoader;
+import io.vigil.core.config.ConfigRewriter;
+import io.vigil.core.env.Env;
+import io.vigil.core.env.Network.Acceptor;
+import io.vigil.core.lifecycle.ShutdownSequence;
+import io.vigil.core.node.Node;
+import io.vigil.core.persist.load.StaleFiles;
+import java.util.List;
+
+/** A server with data. */
+public final class ServedNode implements Served {
+  /** An empty database, and its twin during a load. */
+  private static final long DATABASE_BYTES = 12 * 1024;
+
+  private static final long FREE_DATABASES = 64;
+
+  private final StartedFrom from;
+  private final Node node;
+  private final StaleFiles staleFiles;
+
+  /**
+   * Makes the node, with all that its configuration says.
+   *
+   * @throws ConfigError when something is wrong: the process must not start
+   */
+  public ServedNode(Env env, StartedFrom from) throws ConfigError {
+    this.from = from;
+    long tableBytes =
+        Math.max(0, from.registry().settings().databases.get() - FREE_DATABASES) * DATABASE_BYTES;
+    if (tableBytes > env.host().dataLimitBytes() / 4 * 3) {
+      throw new ConfigError(
+          "So many 'databases' need "
+              + (tableBytes >> 20)
+              + " MiB even when empty. Use fewer, or raise VIGIL_HEAP.");
+    }
+    this.node = new Node(env, from.registry());
+    node.keyspace().memory().setLimitBytes(node.keyspace().memory().limitBytes() - tableBytes);
+    this.staleFiles = new StaleFiles(env, from.registry().settings());
+    rename();
+    node.access().loadAtStart();
+    if (node.cluster() != null) {
+      node.cluster().open();
+    }
+    node.observed().executable = from.executable();
+    node.services()
+        .sessions()
+        .onSecured(new CertificateLogin(from.registry().settings(), node.access())::attempt);
+    if (from.file() != null) {
+      node.observed()
+          .rewriter(
+              new ConfigRewriter(from.registry(), env.disk(), env.entropy(), from.file(), false));
+      node.observed().rewriter().add(node.access()::rewrite);
+    }
+  }
+
+  /** Renames commands as the configuration asks. */
+  private void rename() throws ConfigError {
+    for (ConfigLoader.Renaming renaming : from.loader().renamings()) {
+      try {
+        node.services().table().rename(renaming.from(), renaming.to());
+      } catch (IllegalArgumentException e) {
+        throw ConfigLoader.fatal(renaming.place(), e.getMessage());
+      }
+    }
+  }
+
+  /** The node itself. */
+  public Node node() {
+    return node;
+  }
+
+  @Override
+  public String mode() {
+    return node.mode();
+  }
+
+  @Override
+  public Health health() {
+    boolean isReplica = node.replica().isReplica();
+    return new Health(isReplica ? "replica" : "primary", problem(isReplica));
+  }
+
+  private String problem(boolean isReplica) {
+    if (node.loading().isLoading()) {
+      return "loading the dataset";
+    }
+    if (node.replica().member().restart().isBehind()) {
+      return "it restarted with less data than a replica holds";
+    }
+    if (!isReplica && node.replica().consensus().refusesClients()) {
+      return node.replica().consensus().problem();
+    }
+    if (isReplica && !node.replica().syncError().isEmpty()) {
+      return "out of sync with its primary: " + node.replica().syncError();
+    }
+    if (isReplica && !node.replica().isConnected()) {
+      return "no link to its primary, " + node.replica().host() + ":" + node.replica().port();
+    }
+    return isReplica || node.replication().mayWrite()
+        ? null
+        : "no write lease from enough Sentinels";
+  }
+
+  @Override
+  public String figures() {
+    String info = node.observed().info.render(List.of("default", "commandstats"));
+    return node.cluster() == null ? info : info + "\r\n" + node.cluster().info();
+  }
+
+  @Override
+  public Acceptor acceptor() {
+    return node.sessions()::accept;
+  }
+
+  @Override
+  public BusDoor bus() {
+    Cluster cluster = node.cluster();
+    return cluster == null ? null : new BusDoor(cluster::accept, cluster.busPort());
+  }
+
+  @Override
+  public char role() {
+    return node.roleName().equals("master") ? 'M' : 'S';
+  }
+
+  @Override
+  public ShutdownSequence.Owner owner(Runnable stopListening) {
+    return node.shutdownOwner(from.pidFile(), stopListening);
+  }
+
+  @Override
+  public void start(ShutdownSequence shutdown, Runnable ready) {
+    node.shutdownSequence(shutdown);
+    staleFiles.remove();
+    node.start(ready);
+  }
+}

@@ -1,0 +1,25 @@
+package io.vigil.core.service;
+
+import io.vigil.core.base.JsonObject;
+import io.vigil.core.observe.Metrics;
+
+/** What the HTTP port reports of a process. Called in the core. */
+public interface Telemetry {
+  static Telemetry of(Served served) {
+    return served instanceof ServedSentinel sentinel
+        ? new SentinelTelemetry(sentinel)
+        : new ServerTelemetry((ServedNode) served);
+  }
+
+  /** The INFO fields that become metrics. */
+  String info();
+
+  /** Adds the metrics that do not come from INFO. */
+  void addMetrics(Metrics out);
+
+  /** Like {@link Served#health}, but a Sentinel also needs a quorum for each of its groups. */
+  Health readiness();
+
+  /** Writes what the web console shows. A Sentinel shows the named group, or else its first. */
+  void writeStatus(JsonObject out, String group);
+}

@@ -1,0 +1,128 @@
+package io.vigil.core.service;
+
+import io.vigil.core.config.Settings;
+import io.vigil.core.config.TextDirective;
+import io.vigil.core.env.Log;
+import io.vigil.core.env.Network;
+import io.vigil.core.env.TlsOptions;
+import java.io.IOException;
+
+/** Takes what the configuration says of TLS to the network, at the start and when it changes. */
+final class TlsSetup {
+  /** Directives after whose change the files are read anew. */
+  static final String[] NAMES = {
+    "tls-session-cache-size",
+    "tls-session-cache-timeout",
+    "tls-cluster",
+    "tls-replication",
+    "tls-prefer-server-ciphers",
+    "tls-session-caching",
+    "tls-cert-file",
+    "tls-key-file",
+    "tls-key-file-pass",
+    "tls-client-cert-file",
+    "tls-client-key-file",
+    "tls-client-key-file-pass",
+    "tls-dh-params-file",
+    "tls-ca-cert-file",
+    "tls-ca-cert-dir",
+    "tls-protocols",
+    "tls-ciphers",
+    "tls-ciphersuites",
+    "tls-auth-clients"
+  };
+
+  private final Settings settings;
+  private final Network network;
+  private final Log log;
+  private boolean done;
+
+  TlsSetup(Settings settings, Network network, Log log) {
+    this.settings = settings;
+    this.network = network;
+    this.log = log;
+  }
+
+  /** True when the configuration asks for TLS anywhere. */
+  boolean isWanted() {
+    return settings.tlsPort.getInt() != 0
+        || settings.tlsReplication.get()
+        || settings.tlsCluster.get();
+  }
+
+  /** True once the files have been read. */
+  boolean isDone() {
+    return done;
+  }
+
+  /** Reads the files; false when they cannot be used, which has been logged. */
+  boolean apply() {
+    String missing = missing();
+    if (missing != null) {
+      log.warning(missing);
+      return false;
+    }
+    try {
+      network.secure(options());
+      done = true;
+      return true;
+    } catch (IOException e) {
+      log.warning(e.getMessage());
+      return false;
+    }
+  }
+
+  private String missing() {
+    if (!settings.tlsCertFile.isSet()) {
+      return "No tls-cert-file configured!";
+    }
+    if (!settings.tlsKeyFile.isSet()) {
+      return "No tls-key-file configured!";
+    }
+    boolean verifies =
+        !settings.tlsAuthClients.is("no")
+            || settings.tlsCluster.get()
+            || settings.tlsReplication.get();
+    if (verifies && !settings.tlsCaCertFile.isSet() && !settings.tlsCaCertDir.isSet()) {
+      return "Either tls-ca-cert-file or tls-ca-cert-dir must be specified when tls-cluster,"
+          + " tls-replication or tls-auth-clients are enabled!";
+    }
+    return null;
+  }
+
+  private TlsOptions options() {
+    boolean asClient = settings.tlsClientCertFile.isSet() && settings.tlsClientKeyFile.isSet();
+    return new TlsOptions(
+        new TlsOptions.KeyPair(
+            settings.tlsCertFile.get(), settings.tlsKeyFile.get(), orNull(settings.tlsKeyFilePass)),
+        asClient
+            ? new TlsOptions.KeyPair(
+                settings.tlsClientCertFile.get(),
+                settings.tlsClientKeyFile.get(),
+                orNull(settings.tlsClientKeyFilePass))
+            : null,
+        orNull(settings.tlsCaCertFile),
+        orNull(settings.tlsCaCertDir),
+        orNull(settings.tlsDhParamsFile),
+        orNull(settings.tlsProtocols),
+        orNull(settings.tlsCiphers),
+        orNull(settings.tlsCiphersuites),
+        clients(),
+        settings.tlsPreferServerCiphers.get(),
+        settings.tlsSessionCaching.get() ? settings.tlsSessionCacheSize.getInt() : -1,
+        settings.tlsSessionCacheTimeoutSeconds.getInt());
+  }
+
+  private TlsOptions.Clients clients() {
+    if (settings.tlsAuthClients.is("no")) {
+      return TlsOptions.Clients.NEED_NONE;
+    }
+    return settings.tlsAuthClients.is("optional")
+        ? TlsOptions.Clients.MAY_SHOW_ONE
+        : TlsOptions.Clients.MUST_SHOW_ONE;
+  }
+
+  private static String orNull(TextDirective directive) {
+    return directive.isSet() ? directive.get() : null;
+  }
+}
