@@ -70,6 +70,7 @@ class ArchitectureTest {
             Rules::guestsLeaveTheProcessAlone,
             "System.exit(int)",
             "System.setProperty(java.lang.String, java.lang.String)"),
+        new Wall("wiring", Rules::nodeOnlyWires, "core.node.Logging"),
         new Wall("JUnit behind embed", Rules::junitSeesOnlyEmbed, "junit.Curious"));
   }
 

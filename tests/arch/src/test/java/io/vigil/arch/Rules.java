@@ -432,6 +432,18 @@ final class Rules {
         .because("it belongs to the program around them");
   }
 
+  /** Wiring may pass these on; a class that calls them belongs to a subsystem. */
+  static ArchRule nodeOnlyWires(String root) {
+    Set<String> tools = Set.of("Log", "Timers", "Disk", "Offload", "InfoText");
+    return noClasses()
+        .that(resideInAPackage(root + ".core.node.."))
+        .should()
+        .callMethodWhere(
+            describe(
+                "the owner is one of " + tools,
+                access -> tools.contains(access.getTargetOwner().getSimpleName())));
+  }
+
   static ArchRule junitSeesOnlyEmbed(String root) {
     return noClasses()
         .that(resideInAPackage(root + ".junit.."))
