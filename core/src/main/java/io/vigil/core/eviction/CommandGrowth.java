@@ -85,6 +85,6 @@ final class CommandGrowth {
 
   private static long size(Arguments arguments, int key, Database database) {
     long record = database.peek(arguments, key);
-    return record == 0 ? 0 : database.memoryUsageBytes(record);
+    return record == 0 ? 0 : database.usage().memoryUsageBytes(record);
   }
 }

@@ -166,7 +166,7 @@ public final class MemoryUse implements MemoryBudget.Usage {
     List<MemoryFacts.TableBytes> tables = new ArrayList<>();
     for (int i = 0; i < keyspace.databaseCount(); i++) {
       if (keyspace.database(i).size() > 0) {
-        tables.add(new MemoryFacts.TableBytes(i, keyspace.database(i).tableBytes()));
+        tables.add(new MemoryFacts.TableBytes(i, keyspace.database(i).usage().tableBytes()));
       }
     }
     int replicas = replicas();

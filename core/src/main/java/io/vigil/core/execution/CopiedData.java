@@ -133,9 +133,9 @@ public final class CopiedData implements DataCopies {
     private void copySome() {
       Database from = keyspace.database(database);
       keys.clear();
-      cursor = from.scan(cursor, KEYS_PER_LOOK, keys);
+      cursor = from.keys().scan(cursor, KEYS_PER_LOOK, keys);
       for (byte[] key : keys) {
-        from.copy(key, copy.database(database), key);
+        from.keys().copy(key, copy.database(database), key);
       }
       if (cursor == 0) {
         database++;

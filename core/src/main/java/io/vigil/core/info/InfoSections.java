@@ -99,9 +99,9 @@ public record InfoSections(Services services, Observations observed, Keyspace ke
             "keys="
                 + keys
                 + ",expires="
-                + database.deadlineCount()
+                + database.expiry().deadlineCount()
                 + ",avg_ttl="
-                + database.meanTtlMs());
+                + database.expiry().meanTtlMs());
       }
     }
   }

@@ -30,7 +30,7 @@ record SizesSection(Keyspace keyspace) {
   private static void write(InfoText out, Database database, ValueType type, String field) {
     StringBuilder sizes = new StringBuilder();
     for (int digits = 0; digits < Long.SIZE; digits++) {
-      long values = database.valuesOfSize(type, digits);
+      long values = database.usage().valuesOfSize(type, digits);
       if (values > 0) {
         sizes.append(sizes.isEmpty() ? "" : ",").append(leastSize(digits)).append('=');
         sizes.append(values);

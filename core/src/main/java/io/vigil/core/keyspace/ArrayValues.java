@@ -200,7 +200,7 @@ public final class ArrayValues extends CollectionValues {
     SparseArray grown = new SparseArray(database.contents());
     grown.addAll(small, firstPair(small, 0));
     grown.setNext(next(record));
-    at(database.moveToStructure(record, Encoding.SLICED_ARRAY.code(), grown));
+    moveToStructure(record, Encoding.SLICED_ARRAY, grown);
   }
 
   /** Says where the next insertion goes; {@link #record} says where the record is now. */
@@ -225,7 +225,7 @@ public final class ArrayValues extends CollectionValues {
     at(record);
     if (range.least() == 0 && !range.endsBefore(length(record) - 1)) {
       long all = count(record);
-      database.removeFound(record);
+      database.store().remove(record);
       at(0);
       return all;
     }
@@ -295,19 +295,7 @@ public final class ArrayValues extends CollectionValues {
       replaceSmall(record, Encoding.SLICED_ARRAY, small, small.length);
       return;
     }
-    long replaced =
-        database.putFound(
-            record,
-            new byte[0],
-            0,
-            0,
-            ValueType.ARRAY.code(),
-            Encoding.SLICED_ARRAY.code(),
-            Records.FLAG_LONG_VALUE,
-            8,
-            Database.KEEP_DEADLINE);
-    at(replaced);
-    records().pages.putLong(records().value(replaced), database.contents().structures.add(other));
+    moveToStructure(record, Encoding.SLICED_ARRAY, other);
   }
 
   private long removeSmall(long record, IndexRange range) {

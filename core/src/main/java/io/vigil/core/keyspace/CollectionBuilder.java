@@ -71,7 +71,10 @@ public abstract class CollectionBuilder {
       int length,
       long deadlineMs) {
     long record =
-        database.put(key, offset, length, type.code(), encoding.code(), 0, size, deadlineMs);
+        database
+            .store()
+            .put(
+                key, offset, length, database.collections(type).inline(encoding, size), deadlineMs);
     Records records = database.records();
     records.pages.copyIn(bytes, 0, records.value(record), size);
     return record;
@@ -86,20 +89,10 @@ public abstract class CollectionBuilder {
       int offset,
       int length,
       long deadlineMs) {
-    long handle = database.contents().structures.add(structure);
-    long record =
-        database.put(
-            key,
-            offset,
-            length,
-            type.code(),
-            encoding.code(),
-            Records.FLAG_LONG_VALUE,
-            8,
-            deadlineMs);
-    Records records = database.records();
-    records.pages.putLong(records.value(record), handle);
-    return record;
+    CollectionValues values = database.collections(type);
+    return values.link(
+        database.store().put(key, offset, length, values.external(encoding), deadlineMs),
+        structure);
   }
 
   /** Gives back a structure that has not been attached. */

@@ -20,8 +20,8 @@ import java.util.function.BooleanSupplier;
  * hashtable and yet lies in one piece.
  *
  * <p>Readers take the address of a record that a lookup has just given and that is of their type.
- * Writers take the record that {@link Database#lookupWrite} has just found, and no other lookup may
- * come between; they say where the record is afterwards: {@link #record()}.
+ * Writers take the record that {@link Database#lookupWrite} has found; they say where the record is
+ * afterwards: {@link #record()}.
  */
 public abstract class CollectionValues {
   /** The longest listpack that is kept in a record, or as a node of a list. */
@@ -32,6 +32,7 @@ public abstract class CollectionValues {
 
   final Database database;
   final Item item = new Item();
+  private final Records.Shape shape = new Records.Shape();
   private final ValueType type;
   private final boolean pairs;
 
@@ -145,7 +146,7 @@ public abstract class CollectionValues {
   /** A copy of a small collection as it lies in its record. */
   public final byte[] smallBytes(long address) {
     Records records = records();
-    byte[] copy = new byte[TypeHandler.of(records.type(address)).valueBytes(records, address)];
+    byte[] copy = new byte[records.handler(address).valueBytes(records, address)];
     records.pages.copyOut(records.value(address), copy, 0, copy.length);
     return copy;
   }
@@ -173,16 +174,13 @@ public abstract class CollectionValues {
 
   /** A new key with an empty small collection, after a lookup for writing that found nothing. */
   final long createSmall(Arguments words, int key, Encoding encoding) {
-    return createSmall(
-        words.array(key), words.offset(key), words.length(key), encoding, Database.NO_DEADLINE);
+    return createSmall(words.array(key), words.offset(key), words.length(key), encoding);
   }
 
-  final long createSmall(byte[] key, int offset, int length, Encoding encoding, long deadlineMs) {
+  final long createSmall(byte[] key, int offset, int length, Encoding encoding) {
     boolean intset = encoding == Encoding.INTSET;
     int bytes = intset ? Intset.HEADER_BYTES : Listpack.EMPTY_BYTES;
-    long created =
-        database.putFound(
-            0, key, offset, length, type.code(), encoding.code(), 0, bytes, deadlineMs);
+    long created = database.store().replace(0, key, offset, length, inline(encoding, bytes));
     if (intset) {
       Intset.writeEmpty(array(created), start(created));
     } else {
@@ -198,30 +196,51 @@ public abstract class CollectionValues {
   final long splice(long address, int from, int oldBytes, int newBytes, int entries) {
     int bytes = Listpack.bytes(array(address), start(address)) - oldBytes + newBytes;
     if (newBytes >= oldBytes) {
-      long grown = database.resizeFound(address, bytes);
+      long grown = database.store().resize(address, bytes);
       int start = start(grown);
       Listpack.splice(array(grown), start, start + from, oldBytes, newBytes, entries);
       return at(grown);
     }
-    long writable = database.writable(address);
+    long writable = database.store().writable(address);
     int start = start(writable);
     Listpack.splice(array(writable), start, start + from, oldBytes, newBytes, entries);
-    return at(database.resizeFound(writable, bytes));
+    return at(database.store().resize(writable, bytes));
   }
 
   /** Puts another listpack or intset in the place of a small collection. */
   final long replaceSmall(long address, Encoding encoding, byte[] bytes, int length) {
     long replaced =
-        database.putFound(
-            address, bytes, 0, 0, type.code(), encoding.code(), 0, length, Database.KEEP_DEADLINE);
+        database.store().overwrite(address, inline(encoding, length), Database.KEEP_DEADLINE);
     records().pages.copyIn(bytes, 0, records().value(replaced), length);
     return at(replaced);
+  }
+
+  /** Replaces a value with a structure, keeping the TTL. Returns the record's new address. */
+  final long moveToStructure(long address, Encoding encoding, Structure structure) {
+    return link(
+        database.store().overwrite(address, external(encoding), Database.KEEP_DEADLINE), structure);
+  }
+
+  /** Makes a new record of the shape {@link #external} the owner of a structure. */
+  final long link(long address, Structure structure) {
+    records()
+        .pages
+        .putLong(records().value(address), database.contents().structures.add(structure));
+    return at(address);
+  }
+
+  final Records.Shape inline(Encoding encoding, int bytes) {
+    return shape.inline(type, encoding, bytes);
+  }
+
+  final Records.Shape external(Encoding encoding) {
+    return shape.external(type, encoding);
   }
 
   /** Deletes the key of a collection that has become empty. */
   final void deleteEmpty(long address) {
     Invariant.check(count(address) == 0, "collection deleted that is not empty");
-    database.removeFound(address);
+    database.store().remove(address);
     at(0);
   }
 }

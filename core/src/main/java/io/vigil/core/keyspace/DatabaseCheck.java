@@ -31,7 +31,7 @@ final class DatabaseCheck {
     table.verify();
     records.allocator.verify();
     contents.sizes.verify(database);
-    database.forEach(this::count);
+    database.keys().forEach(this::count);
     Invariant.check(
         deadlines == contents.deadlines && fieldDeadlines == contents.fieldDeadlines,
         "keys with a deadline miscounted");
@@ -51,10 +51,9 @@ final class DatabaseCheck {
         !records.hasFieldDeadlines(record)
             || database.hashes().earliestDeadlineMs(record) != Long.MAX_VALUE,
         "hash said to have deadlines has none");
-    blockBytes +=
-        records.ownBytes(record) + TypeHandler.of(records.type(record)).blockBytes(records, record);
+    blockBytes += records.totalBytes(record);
     Invariant.check(
-        table.earliestDeadlineMs() <= database.earliestDeadlineMs(record),
+        table.earliestDeadlineMs() <= database.expiry().earliestDeadlineMs(record),
         "deadline unknown to the table");
   }
 }

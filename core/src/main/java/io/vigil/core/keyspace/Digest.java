@@ -47,7 +47,7 @@ final class Digest {
       Database database = keyspace.database(i);
       if (database.size() > 0) {
         mixNumber(whole, i);
-        database.forEach(record -> combineKey(whole, database, record));
+        database.keys().forEach(record -> combineKey(whole, database, record));
       }
     }
     return whole;

@@ -1,6 +1,7 @@
 package io.vigil.core.keyspace;
 
 import io.vigil.core.base.Rng;
+import io.vigil.core.structure.KeyTable;
 import io.vigil.core.structure.Table;
 
 /**
@@ -53,6 +54,7 @@ public final class Evictor {
 
   private Database sampled;
   private int lastDatabase;
+  private long drawn;
   private byte[] key = new byte[Records.MAX_INLINE_KEY];
 
   Evictor(Keyspace keyspace, AccessClock clock, Rng rng) {
@@ -80,7 +82,7 @@ public final class Evictor {
     EvictionPolicy policy = keyspace.settings().evictionPolicy;
     for (int i = 0; policy != EvictionPolicy.NOEVICTION && i < keyspace.databaseCount(); i++) {
       Database database = keyspace.database(i);
-      if ((policy.onlyWithDeadline() ? database.deadlineCount() : database.size()) > 0) {
+      if ((policy.onlyWithDeadline() ? database.expiry().deadlineCount() : database.size()) > 0) {
         return true;
       }
     }
@@ -88,7 +90,7 @@ public final class Evictor {
   }
 
   private boolean hasCandidates(Database database) {
-    return (pooledFor.onlyWithDeadline() ? database.deadlineCount() : database.size()) > 0;
+    return (pooledFor.onlyWithDeadline() ? database.expiry().deadlineCount() : database.size()) > 0;
   }
 
   /** Nothing was found to let go: is there anything? Keys of unserved slots stay. */
@@ -106,7 +108,7 @@ public final class Evictor {
       lastDatabase = (lastDatabase + 1) % keyspace.databaseCount();
       Database database = keyspace.database(lastDatabase);
       if (hasCandidates(database)) {
-        long record = database.findAny(rng, pooledFor.onlyWithDeadline());
+        long record = draw(database.table());
         if (record != 0 && database.slotKeys().isServed(record)) {
           evict(database, record);
           return Outcome.EVICTED;
@@ -174,7 +176,7 @@ public final class Evictor {
 
   private boolean evictPooled(int index) {
     Database database = keyspace.database(databases[index]);
-    long record = database.findByHash(hashes[index]);
+    long record = database.table().findHash(hashes[index]);
     boolean gone =
         record == 0
             || !database.slotKeys().isServed(record)
@@ -186,13 +188,22 @@ public final class Evictor {
     return true;
   }
 
-  private void evict(Database database, long record) {
-    int length = database.keyLength(record);
-    if (length > key.length) {
-      database.evict(record, new byte[length]);
-    } else {
-      database.evict(record, key);
+  private long draw(KeyTable table) {
+    if (!pooledFor.onlyWithDeadline()) {
+      return table.random(rng);
     }
+    drawn = 0;
+    table.sample(rng, 1, true, record -> drawn = record);
+    return drawn;
+  }
+
+  private void evict(Database database, long record) {
+    int length = database.records().keyLength(record);
+    byte[] name = length > key.length ? new byte[length] : key;
+    database.records().copyKey(record, name, 0);
+    database.store().remove(record);
+    keyspace.stats().evictedKeys++;
+    keyspace.effects().evicted(database.index(), name, 0, length);
   }
 
   /** How gladly a key is let go. */

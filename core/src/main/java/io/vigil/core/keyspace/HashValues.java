@@ -308,7 +308,7 @@ public final class HashValues extends CollectionValues {
     }
     return deadlineMs == Database.NO_DEADLINE
         ? forgetDeadlines(current)
-        : at(database.noteFieldDeadline(current, deadlineMs));
+        : at(database.expiry().noteFieldDeadline(current, deadlineMs));
   }
 
   /**
@@ -323,7 +323,9 @@ public final class HashValues extends CollectionValues {
     if (!none) {
       return record;
     }
-    return isBig(record) ? at(database.forgetFieldDeadlines(record)) : repack(record, false);
+    return isBig(record)
+        ? at(database.expiry().forgetFieldDeadlines(record))
+        : repack(record, false);
   }
 
   /** Puts a deadline, of none yet, behind each value of a small hash, or makes it big. */
@@ -331,7 +333,7 @@ public final class HashValues extends CollectionValues {
     long bytes = Listpack.bytes(array(record), start(record)) + count(record) * NO_DEADLINE_BYTES;
     return bytes > SMALL_BYTES
         ? grow(record)
-        : at(database.noteFieldDeadline(repack(record, true), Long.MAX_VALUE));
+        : at(database.expiry().noteFieldDeadline(repack(record, true), Long.MAX_VALUE));
   }
 
   /** Writes a small hash anew: with a deadline, of none yet, behind each value, or without them. */
@@ -392,8 +394,8 @@ public final class HashValues extends CollectionValues {
 
   /**
    * Removes a field that is due and tells {@link Effects}, where the mode lets it; to be called
-   * before a field of the record found last is changed. Returns where the record is now, 0 when
-   * that was the last field.
+   * before a field of a record is changed. Returns where the record is now, 0 when that was the
+   * last field.
    */
   public long expire(long record, byte[] field, int offset, int length) {
     ExpiryMode mode = database.keyspace().expiryMode();
@@ -406,7 +408,7 @@ public final class HashValues extends CollectionValues {
     return removeExpired(record, List.of(Arrays.copyOfRange(field, offset, offset + length)));
   }
 
-  /** Removes fields of the record found last whose time has come. Returns where it is now. */
+  /** Removes fields of a record whose time has come. Returns where it is now. */
   private long removeExpired(long record, List<byte[]> fields) {
     // Those who find the hash for reading remove due fields too.
     database.contents().sizes.lend(record);
@@ -417,13 +419,13 @@ public final class HashValues extends CollectionValues {
       removeField(current, field, 0, field.length);
       current = record();
     }
-    database.fieldsExpired(current, fields, all);
+    database.expiry().fieldsExpired(current, fields, all);
     return all ? 0 : current;
   }
 
   /**
-   * Deletes the due fields of the record found last if they may not merely be hidden. Returns where
-   * it is now, or 0 if no field is left.
+   * Deletes the due fields of a record if they may not merely be hidden. Returns where it is now,
+   * or 0 if no field is left.
    */
   long withoutDueFields(long record) {
     Keyspace keyspace = database.keyspace();
@@ -443,7 +445,7 @@ public final class HashValues extends CollectionValues {
     return current;
   }
 
-  /** Removes some of the due fields of the record found last; returns the work done. */
+  /** Removes some of the due fields of a record; returns the work done. */
   long removeDue(long record) {
     long nowMs = database.keyspace().wallMs();
     List<byte[]> due = new ArrayList<>();
@@ -452,7 +454,7 @@ public final class HashValues extends CollectionValues {
       ElementTable table = table(record);
       long work = table.removeDue(nowMs, due);
       boolean all = table.count() == 0;
-      database.fieldsExpired(record, due, all);
+      database.expiry().fieldsExpired(record, due, all);
       if (!all) {
         forgetDeadlines(at(record));
       }
@@ -513,7 +515,7 @@ public final class HashValues extends CollectionValues {
     long current = at(record);
     boolean known = encoding(record) == Encoding.LISTPACK;
     if (known && outgrowsListpack(record, fieldLength, length)) {
-      current = at(database.setEncoding(record, Encoding.HASHTABLE));
+      current = at(database.store().setEncoding(record, Encoding.HASHTABLE));
     }
     if (!isBig(current)) {
       int entry = find(current, field, fieldOffset, fieldLength);
@@ -615,7 +617,7 @@ public final class HashValues extends CollectionValues {
   private long noteCount(long record) {
     boolean tooMany =
         encoding(record) == Encoding.LISTPACK && count(record) > settings().hashMaxListpackEntries;
-    return tooMany ? database.setEncoding(record, Encoding.HASHTABLE) : record;
+    return tooMany ? database.store().setEncoding(record, Encoding.HASHTABLE) : record;
   }
 
   /** Moves a small hash into a table. */
@@ -632,8 +634,10 @@ public final class HashValues extends CollectionValues {
           }
         });
     boolean deadlines = mayHaveDeadlines(record);
-    long moved = at(database.moveToStructure(record, records().encoding(record), table));
-    return deadlines ? at(database.noteFieldDeadline(moved, table.earliestDeadlineMs())) : moved;
+    long moved = moveToStructure(record, encoding(record), table);
+    return deadlines
+        ? at(database.expiry().noteFieldDeadline(moved, table.earliestDeadlineMs()))
+        : moved;
   }
 
   /** Removes a field; false if it is not there. The last one takes the key with it. */

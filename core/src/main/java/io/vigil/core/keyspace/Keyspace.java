@@ -377,7 +377,7 @@ public final class Keyspace {
   }
 
   void free(Records records, long record) {
-    TypeHandler.of(records.type(record)).free(records, record);
+    records.handler(record).free(records, record);
     records.freeLongKey(record);
     records.allocator.free(record);
   }
@@ -468,7 +468,7 @@ public final class Keyspace {
   public long earliestDeadlineMs() {
     long earliest = Long.MAX_VALUE;
     for (Database database : databases) {
-      earliest = Math.min(earliest, database.earliestDeadlineMs());
+      earliest = Math.min(earliest, database.expiry().earliestDeadlineMs());
     }
     return earliest;
   }
@@ -507,8 +507,8 @@ public final class Keyspace {
     }
     long used = 0;
     for (Database database : databases) {
-      while (used < workUnits && database.earliestDeadlineMs() < clock.wallMs()) {
-        used += database.expireSegment();
+      while (used < workUnits && database.expiry().earliestDeadlineMs() < clock.wallMs()) {
+        used += database.expiry().expireSegment();
       }
     }
     return used;
@@ -579,7 +579,7 @@ public final class Keyspace {
   private void forgetEpochs() {
     for (Database database : databases) {
       Records records = database.records();
-      database.forEach(record -> records.setEpoch(record, 0));
+      database.keys().forEach(record -> records.setEpoch(record, 0));
       database.contents().structures.forEach(Structure::forgetEpochs);
     }
     epochsSinceWhole = 0;

@@ -119,7 +119,7 @@ public final class ListValues extends CollectionValues {
   }
 
   public long create(byte[] key) {
-    return createSmall(key, 0, key.length, Encoding.QUICKLIST, Database.NO_DEADLINE);
+    return createSmall(key, 0, key.length, Encoding.QUICKLIST);
   }
 
   /** Adds an element at an end. Returns where the record is now. */
@@ -169,7 +169,7 @@ public final class ListValues extends CollectionValues {
       byte[] small = smallBytes(record);
       list.addListpack(small, 0, small.length);
     }
-    at(database.moveToStructure(record, Encoding.QUICKLIST.code(), list));
+    moveToStructure(record, Encoding.QUICKLIST, list);
   }
 
   /** Overwrites the element at an index in range. Returns where the record is now. */
@@ -219,10 +219,10 @@ public final class ListValues extends CollectionValues {
     if (isBig(record)) {
       list(record).removeAll(indices);
     } else {
-      long writable = database.writable(record);
+      long writable = database.store().writable(record);
       int start = start(writable);
       Listpack.removeAll(array(writable), start, indices, 0, indices.length, 0);
-      at(database.resizeFound(writable, Listpack.bytes(array(writable), start)));
+      at(database.store().resize(writable, Listpack.bytes(array(writable), start)));
     }
     return unlessEmpty();
   }

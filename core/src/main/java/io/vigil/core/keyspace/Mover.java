@@ -251,7 +251,7 @@ final class Mover {
 
   private long move(Records records, long record) {
     long moved = records.moveOwn(record);
-    TypeHandler.of(records.type(moved)).move(records, moved);
+    records.handler(moved).move(records, moved);
     if (moved != record) {
       used += UNITS_PER_RECORD;
       keyspace.stats().moved++;

@@ -6,6 +6,7 @@ import io.vigil.core.memory.Allocator;
 import io.vigil.core.memory.BigBytes;
 import io.vigil.core.memory.MemoryAccount;
 import io.vigil.core.memory.Pages;
+import io.vigil.core.structure.KeyTable;
 import io.vigil.core.structure.Table;
 
 /**
@@ -23,7 +24,7 @@ import io.vigil.core.structure.Table;
  *                 bytes:  2 bytes of length, then the bytes; a long value: 8 bytes, the root of a {@link BigBytes}
  * </pre>
  */
-final class Records implements Table.Elements {
+final class Records implements KeyTable.Keys {
   static final int HEADER_BYTES = 8;
   static final int MAX_INLINE_KEY = 2048;
   static final int FLAG_DEADLINE = 1;
@@ -68,6 +69,10 @@ final class Records implements Table.Elements {
 
   int type(long record) {
     return pages.getByte(record) & 15;
+  }
+
+  TypeHandler handler(long record) {
+    return TypeHandler.of(type(record));
   }
 
   int encoding(long record) {
@@ -216,7 +221,8 @@ final class Records implements Table.Elements {
   }
 
   /** As {@link #keyHash(byte[], int, int)}, of the key of a record. */
-  long keyHash(long record) {
+  @Override
+  public long keyHash(long record) {
     if (!bySlot) {
       return hash(record);
     }
@@ -354,6 +360,11 @@ final class Records implements Table.Elements {
     return allocator.capacity(record) + keyBytes;
   }
 
+  /** Bytes of all blocks of the record, including its value. */
+  long totalBytes(long record) {
+    return ownBytes(record) + handler(record).blockBytes(this, record);
+  }
+
   /** Moves some blocks of a long string where the allocator asks for it; returns its root. */
   long moveBig(long root) {
     return contents.keyspace.mover().moveBig(big, root);
@@ -384,5 +395,20 @@ final class Records implements Table.Elements {
     int epoch;
     int clock;
     long deadlineMs;
+
+    /** Describes a value of {@code bytes} that lies in its record. */
+    Shape inline(ValueType valueType, Encoding valueEncoding, int bytes) {
+      type = valueType.code();
+      encoding = valueEncoding.code();
+      valueFlags = 0;
+      valueBytes = bytes;
+      return this;
+    }
+
+    /** Describes a value of which the record holds only a root or handle. */
+    Shape external(ValueType valueType, Encoding valueEncoding) {
+      inline(valueType, valueEncoding, Long.BYTES).valueFlags = FLAG_LONG_VALUE;
+      return this;
+    }
   }
 }

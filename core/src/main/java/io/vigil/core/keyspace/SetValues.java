@@ -154,7 +154,7 @@ public final class SetValues extends CollectionValues {
       grow(record);
       return table(record()).putMember(member, offset, length);
     }
-    long grown = at(database.resizeFound(record, bytes));
+    long grown = at(database.store().resize(record, bytes));
     Intset.insert(array(grown), start(grown), -1 - index, value);
     return true;
   }
@@ -194,7 +194,7 @@ public final class SetValues extends CollectionValues {
       becomeListpack(record());
     }
     if (now != encoding(record())) {
-      at(database.setEncoding(record(), now));
+      at(database.store().setEncoding(record(), now));
     }
   }
 
@@ -228,7 +228,7 @@ public final class SetValues extends CollectionValues {
         record,
         ItemParts.BOTH,
         member -> table.putMember(member.array(), member.offset(), (int) member.length()));
-    at(database.moveToStructure(record, records().encoding(record), table));
+    moveToStructure(record, encoding(record), table);
   }
 
   /** Removes a member; false if it is not there. The last one takes the key with it. */
@@ -266,9 +266,9 @@ public final class SetValues extends CollectionValues {
     if (index < 0) {
       return false;
     }
-    long writable = database.writable(record);
+    long writable = database.store().writable(record);
     Intset.remove(array(writable), start(writable), index);
-    at(database.resizeFound(writable, Intset.bytes(array(writable), start(writable))));
+    at(database.store().resize(writable, Intset.bytes(array(writable), start(writable))));
     return true;
   }
 }

@@ -105,7 +105,7 @@ final class SizeCensus {
   void verify(Database database) {
     settle();
     SizeCensus recount = new SizeCensus(records);
-    database.forEach(record -> recount.add(record, 1));
+    database.keys().forEach(record -> recount.add(record, 1));
     for (int i = 0; counts != null && i < counts.length; i++) {
       long expected = recount.counts == null ? 0 : recount.counts[i];
       Invariant.check(counts[i] == expected, "sizes of values miscounted");

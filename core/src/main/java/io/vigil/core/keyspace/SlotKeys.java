@@ -78,7 +78,7 @@ public final class SlotKeys {
   /** True when a key is there and its time has not come. Changes and counts nothing. */
   public boolean has(byte[] key, int offset, int length) {
     long record = database.peekStored(key, offset, length);
-    return record != 0 && !database.isDue(record);
+    return record != 0 && !database.isExpired(record);
   }
 
   /** Copies of up to {@code most} keys of a slot: the same ones as long as nothing changes. */
@@ -130,9 +130,7 @@ public final class SlotKeys {
 
   /** Without a share of the tables, which is most of it where there are few keys. */
   private long bytes(long record) {
-    Records records = database.records();
-    return records.ownBytes(record)
-        + TypeHandler.of(records.type(record)).blockBytes(records, record);
+    return database.records().totalBytes(record);
   }
 
   /**
@@ -152,7 +150,7 @@ public final class SlotKeys {
     while (deleted < most && table.countOfSlot(slot) > 0) {
       cursor = table.stepInSlot(slot, cursor, bucket::add);
       for (int i = 0; i < bucket.size() && deleted < most; i++) {
-        told.accept(delete(table, bucket.get(i)));
+        told.accept(delete(bucket.get(i)));
         deleted++;
       }
       bucket.clear();
@@ -160,10 +158,9 @@ public final class SlotKeys {
     return deleted;
   }
 
-  private byte[] delete(KeyTable table, long record) {
+  private byte[] delete(long record) {
     byte[] key = database.key(record);
-    table.findElement(database.records().keyHash(key, 0, key.length), record);
-    database.removeFound(record);
+    database.store().remove(record);
     return key;
   }
 }

@@ -230,7 +230,7 @@ public final class SnapshotCursor {
       long copy = records.allocator.allocate(bytes);
       records.pages.copy(record, copy, bytes);
       records.duplicateLongKey(copy);
-      TypeHandler.of(records.type(copy)).duplicate(records, copy);
+      records.handler(copy).duplicate(records, copy);
       handOver(contents, copy);
     } else {
       copyWhole(contents, record, target);
@@ -240,7 +240,7 @@ public final class SnapshotCursor {
 
   private void copyWhole(Contents contents, long record, ImageBuffer target) {
     Records records = contents.records;
-    int bytes = TypeHandler.of(records.type(record)).valueBytes(records, record);
+    int bytes = records.handler(record).valueBytes(records, record);
     // The length that stands before an inline string is not part of its value.
     boolean text =
         records.type(record) == ValueType.STRING.code()
@@ -387,7 +387,7 @@ public final class SnapshotCursor {
     boolean big = records.hasStructure(record);
     boolean shared = big && CollectionHandler.structure(records, record).isShared();
     if (!shared) {
-      bytes += TypeHandler.of(records.type(record)).blockBytes(records, record);
+      bytes += records.handler(record).blockBytes(records, record);
     }
     (big ? collections : handedOver).add(new HandedOver(contents, record, bytes));
     contents.takeOver(bytes);

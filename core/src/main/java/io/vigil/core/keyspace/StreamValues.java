@@ -89,7 +89,7 @@ public final class StreamValues extends CollectionValues {
     at(address);
     if (!isBig(address)) {
       stream = stream.copyTo(database.contents());
-      at(database.moveToStructure(address, Encoding.STREAM.code(), stream));
+      moveToStructure(address, Encoding.STREAM, stream);
     }
     return stream;
   }
@@ -97,23 +97,13 @@ public final class StreamValues extends CollectionValues {
   /** A new, empty stream for a key that a lookup for writing has just not found. */
   public Stream create(Arguments words, int key) {
     Stream stream = new Stream(database.contents());
-    long created = put(words, key, Records.FLAG_LONG_VALUE, 8);
-    records().pages.putLong(records().value(created), database.contents().structures.add(stream));
+    link(put(words, key, external(Encoding.STREAM)), stream);
     return stream;
   }
 
-  private long put(Arguments words, int key, int flags, int valueBytes) {
+  private long put(Arguments words, int key, Records.Shape value) {
     return at(
-        database.putFound(
-            0,
-            words.array(key),
-            words.offset(key),
-            words.length(key),
-            ValueType.STREAM.code(),
-            Encoding.STREAM.code(),
-            flags,
-            valueBytes,
-            Database.NO_DEADLINE));
+        database.store().replace(0, words.array(key), words.offset(key), words.length(key), value));
   }
 
   /**
@@ -147,7 +137,7 @@ public final class StreamValues extends CollectionValues {
     if (bytes > SMALL_BYTES) {
       return false;
     }
-    long created = put(words, key, 0, (int) bytes);
+    long created = put(words, key, inline(Encoding.STREAM, (int) bytes));
     long block = records().value(created);
     records().pages.putLong(block, 0);
     records().pages.putLong(block + IdRow.MS_AT, id.ms());
@@ -167,7 +157,7 @@ public final class StreamValues extends CollectionValues {
     if (bytes > SMALL_BYTES) {
       return false;
     }
-    long grown = at(database.resizeFound(address, bytes));
+    long grown = at(database.store().resize(address, bytes));
     addition.write(array(grown), nodeStart(grown));
     return true;
   }

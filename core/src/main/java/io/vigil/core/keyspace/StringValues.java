@@ -20,10 +20,10 @@ public final class StringValues {
   /** Longest value that OBJECT ENCODING calls embstr. */
   public static final int MAX_EMBSTR_BYTES = 44;
 
-  private static final int STRING = ValueType.STRING.code();
   private static final int MAX_SCRATCH = Records.MAX_INLINE_VALUE;
 
   private final Database database;
+  private final Records.Shape shape = new Records.Shape();
   private final byte[] digits = new byte[Numbers.MAX_LONG_CHARS];
   private byte[] scratch = new byte[64];
 
@@ -172,8 +172,7 @@ public final class StringValues {
       int offset,
       int length,
       long deadlineMs) {
-    int encoding = length <= MAX_EMBSTR_BYTES ? Encoding.EMBSTR.code() : Encoding.RAW.code();
-    setBytes(key, keyOffset, keyLength, value, offset, length, encoding, deadlineMs);
+    setBytes(key, keyOffset, keyLength, value, offset, length, textEncoding(length), deadlineMs);
   }
 
   private void setBytes(
@@ -183,17 +182,14 @@ public final class StringValues {
       byte[] value,
       int offset,
       int length,
-      int encoding,
+      Encoding encoding,
       long deadlineMs) {
     if (length > Records.MAX_INLINE_VALUE) {
       setLong(key, keyOffset, keyLength, records().big.create(value, offset, length), deadlineMs);
       return;
     }
-    fill(
-        database.put(key, keyOffset, keyLength, STRING, encoding, 0, 2 + length, deadlineMs),
-        value,
-        offset,
-        length);
+    Records.Shape text = inline(encoding, 2 + length);
+    fill(database.store().put(key, keyOffset, keyLength, text, deadlineMs), value, offset, length);
   }
 
   private void fill(long record, byte[] value, int offset, int length) {
@@ -203,12 +199,8 @@ public final class StringValues {
     records.pages.copyIn(value, offset, at + 2, length);
   }
 
-  /**
-   * As {@link #set(byte[], int, int, byte[], int, int, long)}, of a key that {@link
-   * Database#peekStored} has just found missing, with nothing done to the database since: it is not
-   * looked up again.
-   */
-  public void setMissing(
+  /** Sets a key unless it is stored, even if expired; returns false if it is. */
+  public boolean setIfAbsent(
       byte[] key,
       int keyOffset,
       int keyLength,
@@ -216,19 +208,31 @@ public final class StringValues {
       int offset,
       int length,
       long deadlineMs) {
-    boolean mayBeInteger =
-        length <= Numbers.MAX_LONG_CHARS && Numbers.isLong(value, offset, length);
-    if (mayBeInteger || length > Records.MAX_INLINE_VALUE) {
-      set(key, keyOffset, keyLength, value, offset, length, deadlineMs);
-      return;
+    long hash = records().keyHash(key, keyOffset, keyLength);
+    if (database.find(hash, key, keyOffset, keyLength) != 0) {
+      return false;
     }
-    int encoding = length <= MAX_EMBSTR_BYTES ? Encoding.EMBSTR.code() : Encoding.RAW.code();
-    fill(
-        database.putFound(
-            0, key, keyOffset, keyLength, STRING, encoding, 0, 2 + length, deadlineMs),
-        value,
-        offset,
-        length);
+    boolean integer = length <= Numbers.MAX_LONG_CHARS && Numbers.isLong(value, offset, length);
+    if (integer || length > Records.MAX_INLINE_VALUE) {
+      set(key, keyOffset, keyLength, value, offset, length, deadlineMs);
+    } else {
+      Records.Shape text = inline(textEncoding(length), 2 + length);
+      long record = database.store().create(hash, key, keyOffset, keyLength, text, deadlineMs);
+      fill(record, value, offset, length);
+    }
+    return true;
+  }
+
+  private static Encoding textEncoding(int length) {
+    return length <= MAX_EMBSTR_BYTES ? Encoding.EMBSTR : Encoding.RAW;
+  }
+
+  private Records.Shape inline(Encoding encoding, int bytes) {
+    return shape.inline(ValueType.STRING, encoding, bytes);
+  }
+
+  private Records.Shape chunked() {
+    return shape.external(ValueType.STRING, Encoding.RAW);
   }
 
   /** Sets a key to a raw string, however short: what commands leave that work on bytes. */
@@ -240,7 +244,7 @@ public final class StringValues {
         value,
         0,
         length,
-        Encoding.RAW.code(),
+        Encoding.RAW,
         deadlineMs);
   }
 
@@ -273,37 +277,32 @@ public final class StringValues {
   }
 
   private void setLong(byte[] key, int keyOffset, int keyLength, long root, long deadlineMs) {
-    int raw = Encoding.RAW.code();
-    long record =
-        database.put(
-            key, keyOffset, keyLength, STRING, raw, Records.FLAG_LONG_VALUE, 8, deadlineMs);
+    long record = database.store().put(key, keyOffset, keyLength, chunked(), deadlineMs);
     records().pages.putLong(records().value(record), root);
   }
 
   private void setInteger(byte[] key, int keyOffset, int keyLength, long value, long deadlineMs) {
     long record =
-        database.put(key, keyOffset, keyLength, STRING, Encoding.INT.code(), 0, 8, deadlineMs);
+        database.store().put(key, keyOffset, keyLength, inline(Encoding.INT, 8), deadlineMs);
     records().pages.putLong(records().value(record), value);
   }
 
   /**
-   * Gives a key another int, where {@code record} is what {@link Database#lookupChange} has just
+   * Gives a key another int, where {@code record} is what {@link Database#lookupWrite} has just
    * found under it, 0 for none. An int is overwritten where it lies. The deadline stays.
    */
   public void changeInteger(long record, Arguments words, int key, long value) {
     long target = record;
-    if (record == 0 || !isInteger(record) || !database.isWritable(record)) {
+    if (record == 0 || !isInteger(record) || database.store().mustPreserve(record)) {
       target =
-          database.putFound(
-              record,
-              words.array(key),
-              words.offset(key),
-              words.length(key),
-              STRING,
-              Encoding.INT.code(),
-              0,
-              8,
-              Database.KEEP_DEADLINE);
+          database
+              .store()
+              .replace(
+                  record,
+                  words.array(key),
+                  words.offset(key),
+                  words.length(key),
+                  inline(Encoding.INT, 8));
     }
     Records records = records();
     records.pages.putLong(records.value(target), value);
@@ -418,7 +417,7 @@ public final class StringValues {
   private long resize(long record, byte[] key, int keyOffset, int keyLength, long newLength) {
     Records records = records();
     if (record != 0 && records.hasLongValue(record)) {
-      long writable = database.writable(record);
+      long writable = database.store().writable(record);
       long at = records.value(writable);
       long root = records.pages.getLong(at);
       if (newLength > records.big.length(root)) {
@@ -429,17 +428,17 @@ public final class StringValues {
     if (record != 0
         && records.encoding(record) == Encoding.RAW.code()
         && records.pages.getShort(records.value(record)) == newLength) {
-      return database.writable(record);
+      return database.store().writable(record);
     }
     int oldLength = record == 0 ? 0 : (int) length(record);
     copyToScratch(record, oldLength);
     boolean inline = newLength <= Records.MAX_INLINE_VALUE;
-    int raw = Encoding.RAW.code();
-    long keep = Database.KEEP_DEADLINE;
     if (inline) {
       int bytes = (int) newLength;
       long resized =
-          database.putFound(record, key, keyOffset, keyLength, STRING, raw, 0, 2 + bytes, keep);
+          database
+              .store()
+              .replace(record, key, keyOffset, keyLength, inline(Encoding.RAW, 2 + bytes));
       long at = records.value(resized);
       records.pages.putShort(at, bytes);
       records.pages.copyIn(scratch, 0, at + 2, oldLength);
@@ -448,9 +447,7 @@ public final class StringValues {
     }
     long root = records.big.create(newLength);
     records.big.write(root, 0, scratch, 0, oldLength);
-    long resized =
-        database.putFound(
-            record, key, keyOffset, keyLength, STRING, raw, Records.FLAG_LONG_VALUE, 8, keep);
+    long resized = database.store().replace(record, key, keyOffset, keyLength, chunked());
     records.pages.putLong(records.value(resized), root);
     return resized;
   }

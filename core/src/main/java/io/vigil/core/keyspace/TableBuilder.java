@@ -172,7 +172,7 @@ final class TableBuilder extends CollectionBuilder {
       setDeadlines();
       long record = attachStructure(type, table, encoding, key, offset, length, keyDeadlineMs);
       if (table.earliestDeadlineMs() != Long.MAX_VALUE) {
-        database.noteFieldDeadline(record, table.earliestDeadlineMs());
+        database.expiry().noteFieldDeadline(record, table.earliestDeadlineMs());
       }
       return;
     }

@@ -93,20 +93,12 @@ final class ZsetBuilder extends CollectionBuilder {
   @Override
   public void attach(byte[] key, int offset, int length, long deadlineMs) {
     Encoding encoding = encoding();
-    Records records = database.records();
-    int type = ValueType.ZSET.code();
     if (table != null) {
-      long handle = database.contents().structures.add(table);
-      long record =
-          database.put(
-              key, offset, length, type, encoding.code(), Records.FLAG_LONG_VALUE, 8, deadlineMs);
-      records.pages.putLong(records.value(record), handle);
-      return;
+      attachStructure(ValueType.ZSET, table, encoding, key, offset, length, deadlineMs);
+    } else {
+      byte[] bytes = listpack(encoding);
+      attachSmall(ValueType.ZSET, encoding, bytes, bytes.length, key, offset, length, deadlineMs);
     }
-    byte[] listpack = listpack(encoding);
-    int bytes = listpack.length;
-    long record = database.put(key, offset, length, type, encoding.code(), 0, bytes, deadlineMs);
-    records.pages.copyIn(listpack, 0, records.value(record), bytes);
   }
 
   private byte[] listpack(Encoding encoding) {
@@ -129,8 +121,7 @@ final class ZsetBuilder extends CollectionBuilder {
   @Override
   public void abandon() {
     if (table != null) {
-      database.contents().structures.add(table);
-      table.release();
+      abandonStructure(table);
       table = null;
     }
   }

@@ -197,7 +197,7 @@ public final class ZsetValues extends CollectionValues {
             && (length > settings().zsetMaxListpackValue
                 || count(record) >= settings().zsetMaxListpackEntries);
     if (outgrown) {
-      current = at(database.setEncoding(record, Encoding.SKIPLIST));
+      current = at(database.store().setEncoding(record, Encoding.SKIPLIST));
     }
     if (!isBig(current)) {
       if (!isNew) {
@@ -283,7 +283,7 @@ public final class ZsetValues extends CollectionValues {
       table.add(member, 0, member.length, ZsetText.read(array, score));
       entry = Listpack.next(array, score);
     }
-    return at(database.moveToStructure(record, records().encoding(record), table));
+    return moveToStructure(record, encoding(record), table);
   }
 
   /** Removes a member; false if it is not there. The last one takes the key with it. */

@@ -217,7 +217,7 @@ public final class MigrateCommand {
     for (int i = first; i < first + count; i++) {
       long record = in.database().lookupRead(in.arguments(), i);
       if (record != 0) {
-        in.useBuffer(in.database().memoryUsageBytes(record));
+        in.useBuffer(in.database().usage().memoryUsageBytes(record));
         keys.add(in.arguments().copy(i));
       }
     }

@@ -29,10 +29,22 @@ public final class KeyTable {
   /** All keys by slot, or null. */
   private final SlotTables slots;
 
+  private final Keys keys;
+
+  // The element whose position is known, or 0. Changing any other one costs a search first.
+  private long cached;
+  private long cachedHash;
+
+  /** Elements whose hash may include a hash slot. */
+  public interface Keys extends Table.Elements {
+    long keyHash(long element);
+  }
+
   /**
    * @param bySlot true when hashes have the key's slot in their lowest bits
    */
-  public KeyTable(Allocator allocator, Table.Elements elements, boolean bySlot) {
+  public KeyTable(Allocator allocator, Keys elements, boolean bySlot) {
+    this.keys = elements;
     this.table = bySlot ? null : new Table(allocator, elements);
     this.slots = bySlot ? new SlotTables(allocator, elements) : null;
   }
@@ -71,17 +83,27 @@ public final class KeyTable {
 
   /** As {@link Table#find}. */
   public long find(long hash, byte[] key, int offset, int length) {
-    return (slots == null ? table : slots.lookIn(hash)).find(hash, key, offset, length);
+    return cache(hash, lookIn(hash).find(hash, key, offset, length));
   }
 
   /** As {@link Table#findHash}. */
   public long findHash(long hash) {
-    return (slots == null ? table : slots.lookIn(hash)).findHash(hash);
+    return cache(hash, lookIn(hash).findHash(hash));
   }
 
   /** As {@link Table#findElement}. */
   public void findElement(long hash, long element) {
-    (slots == null ? table : slots.lookIn(hash)).findElement(hash, element);
+    lookIn(hash).findElement(hash, cache(hash, element));
+  }
+
+  private Table lookIn(long hash) {
+    return slots == null ? table : slots.lookIn(hash);
+  }
+
+  private long cache(long hash, long element) {
+    cachedHash = hash;
+    cached = element;
+    return element;
   }
 
   /** As {@link Table#homeLine}. */
@@ -96,13 +118,20 @@ public final class KeyTable {
 
   // ---- Change ----
 
-  /** As {@link Table#replaceFound}. */
-  public void replaceFound(long element) {
+  /** Replaces {@code old}, which may be freed already, with an element of the same key. */
+  public void replace(long old, long element) {
+    if (old != cached) {
+      findElement(keys.keyHash(element), old);
+    }
+    cached = element;
     (slots == null ? table : slots.found()).replaceFound(element);
   }
 
-  /** As {@link Table#removeFound}. */
-  public void removeFound() {
+  public void remove(long element) {
+    if (element != cached) {
+      findElement(keys.keyHash(element), element);
+    }
+    cached = 0;
     if (slots == null) {
       table.removeFound();
     } else {
@@ -112,6 +141,7 @@ public final class KeyTable {
 
   /** As {@link Table#insert}. */
   public void insert(long hash, long element) {
+    cache(hash, element);
     if (slots == null) {
       table.insert(hash, element);
     } else {
@@ -146,6 +176,7 @@ public final class KeyTable {
 
   /** As {@link Table#moveStep}, with cursors as those of {@link #step}. */
   public long moveStep(long cursor, Table.Mover mover) {
+    cached = 0;
     return slots == null
         ? table.moveStep(cursor, mover)
         : slots.cursorAfter(cursor, slots.tableOf(cursor).moveStep(cursor, mover));
@@ -206,8 +237,9 @@ public final class KeyTable {
 
   // ---- Deadlines ----
 
-  /** As {@link Table#noteDeadline}. */
-  public void noteDeadline(long hash, long deadlineMs) {
+  /** As {@link Table#noteDeadline}, for an element of the table. */
+  public void noteDeadline(long element, long deadlineMs) {
+    long hash = element == cached ? cachedHash : keys.keyHash(element);
     if (slots == null) {
       table.noteDeadline(hash, deadlineMs);
     } else {

@@ -111,9 +111,9 @@ class ArrayModelTest {
     if (record() != 0 && rng.nextInt(10) == 0) {
       byte[] key = {'a'};
       byte[] other = {'b'};
-      database.copy(key, database, other);
+      database.keys().copy(key, database, other);
       database.delete(key, 0, 1);
-      database.rename(other, key);
+      database.keys().rename(other, key);
     }
   }
 

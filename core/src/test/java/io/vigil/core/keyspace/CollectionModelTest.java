@@ -76,8 +76,11 @@ class CollectionModelTest {
       switch (rng.nextInt(40)) {
         case 0 -> rename(database, twin, key);
         case 1 -> copy(database, twin, key);
-        case 2 -> database.setDeadline(bytes(key), 0, key.length(), keyspace.wallMs() + 1_000_000);
-        case 3 -> database.removeDeadline(bytes(key), 0, key.length());
+        case 2 ->
+            database
+                .expiry()
+                .setDeadline(bytes(key), 0, key.length(), keyspace.wallMs() + 1_000_000);
+        case 3 -> database.expiry().removeDeadline(bytes(key), 0, key.length());
         case 4 -> {
           if (rng.nextInt(4) == 0) {
             assertThat(database.delete(bytes(key), 0, key.length()))
@@ -95,7 +98,7 @@ class CollectionModelTest {
 
     private void rename(Database database, Map<String, Map<String, String>> twin, String key) {
       String other = "h" + rng.nextInt(HASHES);
-      if (!key.equals(other) && database.rename(bytes(key), bytes(other))) {
+      if (!key.equals(other) && database.keys().rename(bytes(key), bytes(other))) {
         twin.put(other, twin.remove(key));
       }
     }
@@ -106,7 +109,7 @@ class CollectionModelTest {
       if (target == database.index() && key.equals(other)) {
         return;
       }
-      if (database.copy(bytes(key), keyspace.database(target), bytes(other))) {
+      if (database.keys().copy(bytes(key), keyspace.database(target), bytes(other))) {
         twins.get(target).put(other, new TreeMap<>(twin.get(key)));
       }
     }
@@ -179,8 +182,9 @@ class CollectionModelTest {
       for (int i = 0; i < DATABASES; i++) {
         Database database = keyspace.database(i);
         Map<String, Map<String, String>> found = new TreeMap<>();
-        database.forEach(
-            record -> found.put(text(database.key(record)), fieldsOf(database, record)));
+        database
+            .keys()
+            .forEach(record -> found.put(text(database.key(record)), fieldsOf(database, record)));
         assertThat(found).isEqualTo(twins.get(i));
       }
     }

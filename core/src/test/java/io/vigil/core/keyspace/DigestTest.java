@@ -39,10 +39,10 @@ class DigestTest {
     assertThat(digest()).isEqualTo("80aa8245f44d51072c6050118d11c285b475b632");
     Database database = keyspace.database(0);
     database.strings().setRange(bytes("long"), 0, 4, 39_999, bytes("z"), 0, 1);
-    database.setDeadline(bytes("b"), 0, 1, 100_000_000);
+    database.expiry().setDeadline(bytes("b"), 0, 1, 100_000_000);
     assertThat(digest()).isEqualTo("e92d2c71b32581dfeb464caba907651a5551b199");
     set(3, "a", "12345");
-    keyspace.database(3).setDeadline(bytes("a"), 0, 1, 10_000_000);
+    keyspace.database(3).expiry().setDeadline(bytes("a"), 0, 1, 10_000_000);
     assertThat(digest()).isEqualTo("1aa3b2cd51949e379a3ac94779ba3d30be822fe9");
     long b = database.lookupRead(bytes("b"), 0, 1);
     assertThat(HexFormat.of().formatHex(keyspace.digestOfValue(database, b)))

@@ -223,7 +223,7 @@ class EvictorTest {
     for (int i = 0; i < 50_000; i++) {
       if (i != 31_415) {
         byte[] key = bytes("k:" + i);
-        assertThat(keyspace.database(0).removeDeadline(key, 0, key.length)).isTrue();
+        assertThat(keyspace.database(0).expiry().removeDeadline(key, 0, key.length)).isTrue();
       }
     }
     evict(1);

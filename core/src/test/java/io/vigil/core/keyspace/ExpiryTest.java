@@ -76,14 +76,14 @@ class ExpiryTest {
 
   @Test
   void theMeanTtlIsThatOfASample() {
-    assertThat(database.meanTtlMs()).isZero();
+    assertThat(database.expiry().meanTtlMs()).isZero();
     for (int i = 0; i < 10_000; i++) {
       set("key:" + i, START_MS + 50_000 + i % 100);
       set("stays:" + i, Database.NO_DEADLINE);
     }
-    assertThat(database.meanTtlMs()).isBetween(50_000L, 50_100L);
+    assertThat(database.expiry().meanTtlMs()).isBetween(50_000L, 50_100L);
     keyspace.setWallMs(START_MS + 40_000);
-    assertThat(database.meanTtlMs()).isBetween(10_000L, 10_100L);
+    assertThat(database.expiry().meanTtlMs()).isBetween(10_000L, 10_100L);
   }
 
   @Test
@@ -104,7 +104,9 @@ class ExpiryTest {
         if (deadlines[i] >= now) {
           deadlines[i] = now + 3000;
           assertThat(
-                  database.setDeadline(bytes("key:" + i), 0, ("key:" + i).length(), deadlines[i]))
+                  database
+                      .expiry()
+                      .setDeadline(bytes("key:" + i), 0, ("key:" + i).length(), deadlines[i]))
               .isTrue();
         }
       }
@@ -136,15 +138,16 @@ class ExpiryTest {
       assertThat(database.size()).isLessThan(left);
       left = database.size();
     }
-    assertThat(database.deadlineCount()).isZero();
-    assertThat(database.earliestDeadlineMs()).isEqualTo(Long.MAX_VALUE);
+    assertThat(database.expiry().deadlineCount()).isZero();
+    assertThat(database.expiry().earliestDeadlineMs()).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test
   void persistentKeysCostTheCycleNothing() {
     for (int i = 0; i < 5000; i++) {
       set("key:" + i, START_MS + 1);
-      assertThat(database.removeDeadline(bytes("key:" + i), 0, ("key:" + i).length())).isTrue();
+      assertThat(database.expiry().removeDeadline(bytes("key:" + i), 0, ("key:" + i).length()))
+          .isTrue();
     }
     keyspace.setWallMs(START_MS + 100);
     // A look at each segment once: nearly every key has a slot of its own, if they are kept so.
@@ -159,10 +162,10 @@ class ExpiryTest {
       set("key:" + i, START_MS - 1);
     }
     keyspace.setExpiryMode(ExpiryMode.HIDE);
-    assertThat(database.randomKey()).isNotNull();
+    assertThat(database.keys().randomKey()).isNotNull();
     assertThat(database.size()).isEqualTo(1000);
     keyspace.setExpiryMode(ExpiryMode.DELETE);
-    assertThat(database.randomKey()).isNull();
+    assertThat(database.keys().randomKey()).isNull();
     assertThat(database.size()).isZero();
   }
 }

@@ -114,14 +114,15 @@ class KeyspaceModelTest {
         case 7 -> setBit(database, twin, key, old);
         case 8 -> {
           long deadline = nowMs + rng.nextInt(3000);
-          assertThat(database.setDeadline(key, 0, key.length, deadline)).isEqualTo(old != null);
+          assertThat(database.expiry().setDeadline(key, 0, key.length, deadline))
+              .isEqualTo(old != null);
           if (old != null) {
             twin.put(text(key), new Value(old.bytes, deadline));
           }
         }
         case 9 -> {
           boolean had = old != null && old.deadlineMs != NONE;
-          assertThat(database.removeDeadline(key, 0, key.length)).isEqualTo(had);
+          assertThat(database.expiry().removeDeadline(key, 0, key.length)).isEqualTo(had);
           if (had) {
             twin.put(text(key), new Value(old.bytes, NONE));
           }
@@ -142,7 +143,7 @@ class KeyspaceModelTest {
     private void changeInteger(Database database, Map<String, Value> twin, byte[] key, Value old) {
       long number = rng.nextLong();
       Arguments words = Arguments.of("INCR".getBytes(StandardCharsets.ISO_8859_1), key);
-      long record = database.lookupChange(words, 1);
+      long record = database.lookupWrite(words, 1);
       assertThat(record != 0).isEqualTo(old != null);
       database.strings().changeInteger(record, words, 1, number);
       byte[] digits = Long.toString(number).getBytes(StandardCharsets.ISO_8859_1);
@@ -195,13 +196,13 @@ class KeyspaceModelTest {
         if (Arrays.equals(key, to)) {
           return;
         }
-        assertThat(database.rename(key, to)).isEqualTo(old != null);
+        assertThat(database.keys().rename(key, to)).isEqualTo(old != null);
         if (old != null) {
           twin.put(text(to), old);
           twin.remove(text(key));
         }
       } else if (target != database.index() || !Arrays.equals(key, to)) {
-        assertThat(database.copy(key, keyspace.database(target), to)).isEqualTo(old != null);
+        assertThat(database.keys().copy(key, keyspace.database(target), to)).isEqualTo(old != null);
         if (old != null) {
           targetTwin.put(text(to), old);
         }
@@ -230,7 +231,7 @@ class KeyspaceModelTest {
         List<byte[]> scanned = new ArrayList<>();
         long cursor = 0;
         do {
-          cursor = database.scan(cursor, 5, scanned);
+          cursor = database.keys().scan(cursor, 5, scanned);
         } while (cursor != 0);
         assertThat(scanned.stream().map(Model::text).sorted().toList())
             .isEqualTo(List.copyOf(twin.keySet()));
@@ -261,7 +262,7 @@ class KeyspaceModelTest {
 
   private static List<byte[]> allKeys(Database database) {
     List<byte[]> keys = new ArrayList<>();
-    database.forEach(record -> keys.add(database.key(record)));
+    database.keys().forEach(record -> keys.add(database.key(record)));
     return keys;
   }
 

@@ -58,13 +58,13 @@ class ListModelTest {
       case 1 -> keyspace.reclaimStep(30);
       case 2 -> {
         String other = "l" + rng.nextInt(3);
-        if (!other.equals(key) && database.rename(bytes(key), bytes(other))) {
+        if (!other.equals(key) && database.keys().rename(bytes(key), bytes(other))) {
           twin.put(other, twin.remove(key));
         }
       }
       case 3 -> {
         String other = "l" + rng.nextInt(3);
-        if (!other.equals(key) && database.copy(bytes(key), database, bytes(other))) {
+        if (!other.equals(key) && database.keys().copy(bytes(key), database, bytes(other))) {
           twin.put(other, new ArrayList<>(list));
         }
       }
@@ -136,25 +136,29 @@ class ListModelTest {
   private void check() {
     keyspace.verify();
     Map<String, List<String>> found = new TreeMap<>();
-    database.forEach(
-        record -> {
-          List<String> elements = new ArrayList<>();
-          database.lists().walk(record, ItemParts.BOTH, item -> elements.add(text(item.bytes())));
-          List<String> backwards = new ArrayList<>();
-          database
-              .lists()
-              .visit(
-                  record,
-                  elements.size() - 1,
-                  true,
-                  (index, item) -> {
-                    assertThat(index).isEqualTo(elements.size() - 1 - backwards.size());
-                    backwards.add(text(item.bytes()));
-                    return true;
-                  });
-          assertThat(backwards.reversed()).isEqualTo(elements);
-          found.put(text(database.key(record)), elements);
-        });
+    database
+        .keys()
+        .forEach(
+            record -> {
+              List<String> elements = new ArrayList<>();
+              database
+                  .lists()
+                  .walk(record, ItemParts.BOTH, item -> elements.add(text(item.bytes())));
+              List<String> backwards = new ArrayList<>();
+              database
+                  .lists()
+                  .visit(
+                      record,
+                      elements.size() - 1,
+                      true,
+                      (index, item) -> {
+                        assertThat(index).isEqualTo(elements.size() - 1 - backwards.size());
+                        backwards.add(text(item.bytes()));
+                        return true;
+                      });
+              assertThat(backwards.reversed()).isEqualTo(elements);
+              found.put(text(database.key(record)), elements);
+            });
     assertThat(found).isEqualTo(twin);
   }
 

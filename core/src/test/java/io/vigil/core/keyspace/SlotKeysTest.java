@@ -139,7 +139,7 @@ class SlotKeysTest {
     List<byte[]> seen = new ArrayList<>();
     long cursor = 0;
     do {
-      cursor = database.scan(cursor, 10, seen);
+      cursor = database.keys().scan(cursor, 10, seen);
       assertThat(cursor).isBetween(0L, 1L << 53);
       for (int i = 0; i < 60; i++) {
         int number = rng.nextInt(passing);
@@ -213,7 +213,7 @@ class SlotKeysTest {
     }
     int perKey = 200;
     for (int i = 0; i < keys * perKey; i++) {
-      drawn.merge(text(database.randomKey()), 1, Integer::sum);
+      drawn.merge(text(database.keys().randomKey()), 1, Integer::sum);
     }
     double chiSquare = 0;
     for (int times : drawn.values()) {

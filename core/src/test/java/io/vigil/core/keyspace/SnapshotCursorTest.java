@@ -86,12 +86,15 @@ class SnapshotCursorTest {
                 .strings()
                 .setRange(key, 0, key.length, rng.nextInt(300), value, 0, value.length);
         case 8 -> database.strings().setBit(key, 0, key.length, rng.nextInt(2000), rng.nextInt(2));
-        case 9 -> database.setDeadline(key, 0, key.length, keyspace.wallMs() + rng.nextInt(4000));
-        case 10 -> database.removeDeadline(key, 0, key.length);
+        case 9 ->
+            database
+                .expiry()
+                .setDeadline(key, 0, key.length, keyspace.wallMs() + rng.nextInt(4000));
+        case 10 -> database.expiry().removeDeadline(key, 0, key.length);
         case 11 -> {
           byte[] other = key();
           if (!Arrays.equals(key, other)) {
-            database.rename(key, other);
+            database.keys().rename(key, other);
           }
         }
         case 12 -> {
@@ -106,7 +109,7 @@ class SnapshotCursorTest {
     /** What INCR does: an int is changed where it lies, unless the snapshot has yet to see it. */
     private void count(Database database, byte[] key) {
       Arguments words = Arguments.of(bytes("INCR"), key);
-      long record = database.lookupChange(words, 1);
+      long record = database.lookupWrite(words, 1);
       StringValues strings = database.strings();
       if (record == 0 || strings.isInteger(record)) {
         long old = record == 0 ? 0 : strings.integer(record);
@@ -128,20 +131,22 @@ class SnapshotCursorTest {
       for (int i = 0; i < DATABASES; i++) {
         Database database = keyspace.database(i);
         int number = i;
-        database.forEach(
-            record -> {
-              byte[] key = database.key(record);
-              if (slots != null && !slots.get(KeySlot.of(key, 0, key.length))) {
-                return;
-              }
-              byte[] value = database.strings().bytes(record);
-              Image image =
-                  new Image(
-                      text(value, 0, value.length),
-                      database.deadlineMs(record),
-                      database.encoding(record));
-              state.put(number + "/" + text(key, 0, key.length), image);
-            });
+        database
+            .keys()
+            .forEach(
+                record -> {
+                  byte[] key = database.key(record);
+                  if (slots != null && !slots.get(KeySlot.of(key, 0, key.length))) {
+                    return;
+                  }
+                  byte[] value = database.strings().bytes(record);
+                  Image image =
+                      new Image(
+                          text(value, 0, value.length),
+                          database.deadlineMs(record),
+                          database.encoding(record));
+                  state.put(number + "/" + text(key, 0, key.length), image);
+                });
       }
       return state;
     }

@@ -123,9 +123,9 @@ class StreamModelTest {
     if (rng.nextInt(10) == 0) {
       byte[] key = {'s'};
       byte[] other = {'t'};
-      database.copy(key, database, other);
+      database.keys().copy(key, database, other);
       database.delete(key, 0, 1);
-      database.rename(other, key);
+      database.keys().rename(other, key);
     }
   }
 
@@ -274,7 +274,7 @@ class StreamModelTest {
       if (streams.isSmall(record)) {
         small++;
         assertThat(partsOfSmall(streams.smallBytes(record), 0)).isEqualTo(parts);
-        database.copy(key, database, KEY.copy(0));
+        database.keys().copy(key, database, KEY.copy(0));
         assertThat(parts(stream())).isEqualTo(parts);
         record = database.lookupWrite(key, 0, key.length);
         assertThat(streams.isSmall(record)).isTrue();

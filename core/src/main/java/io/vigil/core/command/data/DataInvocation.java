@@ -522,7 +522,7 @@ public final class DataInvocation extends Invocation {
    */
   public boolean canCopyElements(long record, long count, long size) {
     return count <= FEW_ELEMENTS
-        || count * (database().memoryUsageBytes(record) / size + ELEMENT_BYTES)
+        || count * (database().usage().memoryUsageBytes(record) / size + ELEMENT_BYTES)
             <= budget().availableBytes() / 2;
   }
 

@@ -336,9 +336,9 @@ public final class DumpCommands {
     value.attach(words.array(1), words.offset(1), words.length(1), deadlineMs);
     long record = database.peek(words, 1);
     if (record != 0 && options.idleSeconds >= 0) {
-      database.setIdleSeconds(record, options.idleSeconds);
+      database.usage().setIdleSeconds(record, options.idleSeconds);
     } else if (record != 0 && options.frequency >= 0) {
-      database.setFrequency(record, options.frequency);
+      database.usage().setFrequency(record, options.frequency);
     }
   }
 

@@ -261,9 +261,9 @@ public final class KeyspaceDataSet implements DataSet {
     int offset = entry.keyOffset();
     int length = entry.keyLength();
     if (entry.idleSeconds() != RdbEntry.NONE) {
-      database.setIdleSeconds(database.peek(key, offset, length), entry.idleSeconds());
+      database.usage().setIdleSeconds(database.peek(key, offset, length), entry.idleSeconds());
     } else if (entry.frequency() != RdbEntry.NONE) {
-      database.setFrequency(database.peek(key, offset, length), entry.frequency());
+      database.usage().setFrequency(database.peek(key, offset, length), entry.frequency());
     }
   }
 }

@@ -39,7 +39,7 @@ public final class KeyspaceSnapshot implements SnapshotSource {
     long[] keysWithDeadline = new long[databases];
     for (int i = 0; i < databases; i++) {
       keys[i] = keyspace.database(i).size();
-      keysWithDeadline[i] = keyspace.database(i).deadlineCount();
+      keysWithDeadline[i] = keyspace.database(i).expiry().deadlineCount();
     }
     this.fieldDeadlines = keyspace.hasFieldDeadlines();
     this.arrays = keyspace.hasArrays();

@@ -175,7 +175,7 @@ final class ValueLoader implements ValueVisitor {
     } else {
       database
           .strings()
-          .setMissing(key, offset, length, view.array(), view.offset(), view.length(), deadlineMs);
+          .setIfAbsent(key, offset, length, view.array(), view.offset(), view.length(), deadlineMs);
     }
   }
 

@@ -169,7 +169,7 @@ public final class InsertionCommands {
     ArrayValues arrays = Arrays.values(call);
     long length = arrays.length(record);
     long next = arrays.next(record);
-    call.requireRoom(call.database().memoryUsageBytes(record));
+    call.requireRoom(call.database().usage().memoryUsageBytes(record));
     long last = Long.remainderUnsigned((next == 0 ? length : next) - 1, length);
     return arrays.keepRun(record, last, size);
   }

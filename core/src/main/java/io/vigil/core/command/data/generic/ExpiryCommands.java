@@ -162,7 +162,7 @@ public final class ExpiryCommands {
       call.rewrite(DEL_NAME, words.copy(1));
       call.event(NotifyClass.GENERIC, "del", 1);
     } else {
-      database.setDeadline(words, 1, deadlineMs);
+      database.expiry().setDeadline(words, 1, deadlineMs);
       call.rewrite(PEXPIREAT_NAME, words.copy(1), Numbers.longBytes(deadlineMs));
       call.event(NotifyClass.GENERIC, "expire", 1);
     }
@@ -247,7 +247,8 @@ public final class ExpiryCommands {
   static void persist(DataInvocation call) {
     Arguments words = call.arguments();
     boolean removed =
-        call.database().lookupWrite(words, 1) != 0 && call.database().removeDeadline(words, 1);
+        call.database().lookupWrite(words, 1) != 0
+            && call.database().expiry().removeDeadline(words, 1);
     if (removed) {
       call.modified(1);
       call.event(NotifyClass.GENERIC, "persist", 1);

@@ -197,7 +197,7 @@ public final class KeyCommands {
       call.reply().integer(0);
       return;
     }
-    database.rename(words.copy(1), words.copy(2));
+    database.keys().rename(words.copy(1), words.copy(2));
     call.modified(1);
     call.modified(2);
     call.event(NotifyClass.GENERIC, "rename_from", 1);
@@ -258,7 +258,7 @@ public final class KeyCommands {
             && (replace || destination.lookupWrite(words, 2) == 0);
     if (copied) {
       requireRoomForCopy(call, destination);
-      call.database().copy(words.copy(1), destination, words.copy(2));
+      call.database().keys().copy(words.copy(1), destination, words.copy(2));
       call.modified(target, words.array(2), words.offset(2), words.length(2));
       call.event(
           NotifyClass.GENERIC, "copy_to", target, words.array(2), words.offset(2), words.length(2));
@@ -270,7 +270,8 @@ public final class KeyCommands {
   /** Refuses what copies the key at the first argument to where there is no room for it. */
   private static void requireRoomForCopy(DataInvocation call, Database destination) {
     Database source = call.database();
-    call.requireRoom(destination, source.memoryUsageBytes(source.peek(call.arguments(), 1)));
+    call.requireRoom(
+        destination, source.usage().memoryUsageBytes(source.peek(call.arguments(), 1)));
   }
 
   static final CommandSpec MOVE =
@@ -298,7 +299,7 @@ public final class KeyCommands {
         call.database().lookupWrite(words, 1) != 0 && destination.lookupWrite(words, 1) == 0;
     if (moved) {
       requireRoomForCopy(call, destination);
-      call.database().move(words.copy(1), destination);
+      call.database().keys().move(words.copy(1), destination);
       call.modified(1);
       call.modified(target, words.array(1), words.offset(1), words.length(1));
       call.event(NotifyClass.GENERIC, "move_from", 1);
@@ -322,7 +323,7 @@ public final class KeyCommands {
           .handler((DataInvocation call) -> randomKey(call));
 
   static void randomKey(DataInvocation call) {
-    byte[] key = call.database().randomKey();
+    byte[] key = call.database().keys().randomKey();
     if (key == null) {
       call.reply().nil();
     } else {

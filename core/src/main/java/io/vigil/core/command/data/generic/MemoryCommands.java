@@ -54,7 +54,7 @@ public final class MemoryCommands {
     if (record == 0) {
       call.reply().nil();
     } else {
-      call.reply().integer(call.database().memoryUsageBytes(record));
+      call.reply().integer(call.database().usage().memoryUsageBytes(record));
     }
   }
 

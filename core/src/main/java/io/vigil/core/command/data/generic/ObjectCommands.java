@@ -94,7 +94,7 @@ public final class ObjectCommands {
               + " that when switching between policies at runtime LRU and LFU data will take some"
               + " time to adjust.");
     }
-    call.reply().integer(call.database().frequency(record));
+    call.reply().integer(call.database().usage().frequency(record));
   }
 
   static final CommandSpec OBJECT_IDLETIME =
@@ -122,7 +122,7 @@ public final class ObjectCommands {
               + " switching between policies at runtime LRU and LFU data will take some time to"
               + " adjust.");
     }
-    call.reply().integer(call.database().idleSeconds(record));
+    call.reply().integer(call.database().usage().idleSeconds(record));
   }
 
   static final CommandSpec OBJECT_REFCOUNT =

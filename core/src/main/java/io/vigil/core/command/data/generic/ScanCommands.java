@@ -56,16 +56,18 @@ public final class ScanCommands {
     if (call.keyspace().isLinearizable()) {
       deleteExpired(database);
     }
-    database.forEach(
-        record -> {
-          if (!database.isHidden(record) && database.slotKeys().isServed(record)) {
-            byte[] key = database.key(record);
-            if (all || Glob.matches(pattern, key)) {
-              call.reply().bulk(key);
-              found[0]++;
-            }
-          }
-        });
+    database
+        .keys()
+        .forEach(
+            record -> {
+              if (!database.isHidden(record) && database.slotKeys().isServed(record)) {
+                byte[] key = database.key(record);
+                if (all || Glob.matches(pattern, key)) {
+                  call.reply().bulk(key);
+                  found[0]++;
+                }
+              }
+            });
     call.reply().setArray(count, found[0]);
   }
 
@@ -74,7 +76,7 @@ public final class ScanCommands {
     long cursor = 0;
     do {
       keys.clear();
-      cursor = database.scan(cursor, 1024, keys);
+      cursor = database.keys().scan(cursor, 1024, keys);
       for (byte[] key : keys) {
         if (database.peek(key, 0, key.length) == 0) {
           database.lookupWrite(key, 0, key.length);
@@ -115,7 +117,7 @@ public final class ScanCommands {
     long room = call.budget().availableBytes() / 4;
     do {
       int known = keys.size();
-      next = database.scan(next, (int) Math.min(left, KEYS_PER_STEP), keys);
+      next = database.keys().scan(next, (int) Math.min(left, KEYS_PER_STEP), keys);
       left -= KEYS_PER_STEP;
       for (byte[] key : keys.subList(known, keys.size())) {
         room -= key.length + KEY_OBJECT_BYTES;

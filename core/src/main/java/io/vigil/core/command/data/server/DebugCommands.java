@@ -309,9 +309,9 @@ public final class DebugCommands {
                 + " serializedlength:"
                 + levers.serializedBytes(database, record)
                 + " lru:"
-                + database.accessClock(record)
+                + database.usage().accessClock(record)
                 + " lru_seconds_idle:"
-                + database.idleSeconds(record)
+                + database.usage().idleSeconds(record)
                 + nodes(call, record));
   }
 

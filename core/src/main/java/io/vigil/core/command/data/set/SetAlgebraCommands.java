@@ -154,7 +154,8 @@ public final class SetAlgebraCommands {
       most +=
           record == 0
               ? 0
-              : database.memoryUsageBytes(record) + database.sets().count(record) * MEMBER_BYTES;
+              : database.usage().memoryUsageBytes(record)
+                  + database.sets().count(record) * MEMBER_BYTES;
     }
     if (most > SMALL_UNION_BYTES) {
       call.requireRoom(most); // Once an answer has begun it cannot become an error.

@@ -106,7 +106,7 @@ public final class SetRandomCommands {
     SetValues sets = call.database().sets();
     long size = sets.count(record);
     if (count < size && count > MEMBERS_PER_EFFECT && call.keepsEffects()) {
-      long memberBytes = call.database().memoryUsageBytes(record) / size;
+      long memberBytes = call.database().usage().memoryUsageBytes(record) / size;
       call.requireRoom(count * 2 * (memberBytes + OBJECT_BYTES));
       call.requireBuffer(count * 3 * (memberBytes + OBJECT_BYTES));
     }
@@ -115,7 +115,7 @@ public final class SetRandomCommands {
       call.requireReplyFits();
     } else {
       // Members are removed as they are chosen, so the reply must be known to fit.
-      call.requireBuffer(call.database().memoryUsageBytes(record) / size * count / 8 * 9);
+      call.requireBuffer(call.database().usage().memoryUsageBytes(record) / size * count / 8 * 9);
     }
     call.event(NotifyClass.SET, "spop", 1);
     call.dirty(Math.min(count, size));

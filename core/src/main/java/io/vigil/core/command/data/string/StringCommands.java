@@ -287,11 +287,11 @@ public final class StringCommands {
       call.event(NotifyClass.GENERIC, "del", 1);
       say(call);
     } else if (options.hasDeadline()) {
-      database.setDeadline(words, 1, options.deadlineMs());
+      database.expiry().setDeadline(words, 1, options.deadlineMs());
       call.rewrite(PEXPIREAT_NAME, words.copy(1), Numbers.longBytes(options.deadlineMs()));
       call.event(NotifyClass.GENERIC, "expire", 1);
       say(call);
-    } else if (options.persist() && database.removeDeadline(words, 1)) {
+    } else if (options.persist() && database.expiry().removeDeadline(words, 1)) {
       call.rewrite(PERSIST_NAME, words.copy(1));
       call.event(NotifyClass.GENERIC, "persist", 1);
       say(call);

@@ -1,0 +1,58 @@
+package io.vigil.core.keyspace;
+
+/** Access statistics (LRU, LFU) and memory usage of the keys of one database. */
+public final class KeyUsage {
+  private final Database database;
+  private final AccessClock clock;
+
+  KeyUsage(Database database, AccessClock clock) {
+    this.database = database;
+    this.clock = clock;
+  }
+
+  /** Seconds since the last use. Only meaningful without an LFU policy. */
+  public long idleSeconds(long record) {
+    return clock.idleSeconds(database.records().clock(record));
+  }
+
+  /**
+   * The logarithmic frequency of use, 0 to 255, after decay. Only meaningful under an LFU policy.
+   */
+  public int frequency(long record) {
+    return clock.frequency(database.records().clock(record));
+  }
+
+  /** The access clock as it stands in the record, 24 bits, as DEBUG OBJECT prints it. */
+  public int accessClock(long record) {
+    return database.records().clock(record);
+  }
+
+  /** Sets the idle time, as RESTORE IDLETIME and loading do. */
+  public void setIdleSeconds(long record, long seconds) {
+    database.records().setClock(record, clock.withIdleSeconds(seconds));
+  }
+
+  /** Sets the frequency of use, as RESTORE FREQ and loading do. */
+  public void setFrequency(long record, int frequency) {
+    database.records().setClock(record, clock.withFrequency(frequency));
+  }
+
+  /**
+   * Bytes of memory that a key takes with all that belongs to it: blocks, and its share of the
+   * table.
+   */
+  public long memoryUsageBytes(long record) {
+    long tableShare = tableBytes() / Math.max(1, database.table().count());
+    return database.records().totalBytes(record) + tableShare;
+  }
+
+  /** Bytes that the table takes, filled or not: without a walk. */
+  public long tableBytes() {
+    return database.table().capacity() * 8 + database.table().directoryBytes();
+  }
+
+  /** Number of values of a type whose size has so many binary digits, 0 for the empty ones. */
+  public long valuesOfSize(ValueType type, int binaryDigits) {
+    return database.contents().sizes.count(type, binaryDigits);
+  }
+}
