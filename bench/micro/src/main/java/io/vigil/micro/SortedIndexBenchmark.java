@@ -3,7 +3,7 @@ package io.vigil.micro;
 import io.vigil.core.base.Rng;
 import io.vigil.core.memory.Allocator;
 import io.vigil.core.memory.MemoryAccount;
-import io.vigil.core.structure.SortedIndex;
+import io.vigil.core.type.zset.SortedIndex;
 import java.util.Arrays;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;

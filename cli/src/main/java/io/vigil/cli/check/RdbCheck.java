@@ -7,7 +7,7 @@ import io.vigil.core.persist.rdb.RdbReader;
 import io.vigil.core.persist.rdb.RdbValue;
 import io.vigil.core.persist.rdb.RdbVisitor;
 import io.vigil.core.persist.rdb.ValueVisitor;
-import io.vigil.core.persist.store.PackedElements;
+import io.vigil.core.type.PackedElements;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;

@@ -8,7 +8,7 @@ import io.vigil.core.structure.Listpack;
  * All collections: a small one is a listpack or an intset in the record's value area, a big one a
  * {@link Structure}, of which the area holds the handle.
  */
-final class CollectionHandler implements TypeHandler {
+public final class CollectionHandler implements TypeHandler {
   private final int headBytes;
 
   /**
@@ -57,7 +57,7 @@ final class CollectionHandler implements TypeHandler {
   }
 
   /** True when a small collection is an intset, not a listpack. */
-  static boolean isIntset(Records records, long record) {
+  public static boolean isIntset(Records records, long record) {
     return records.encoding(record) == Encoding.INTSET.code() && !records.hasLongValue(record);
   }
 

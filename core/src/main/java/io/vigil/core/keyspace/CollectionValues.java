@@ -25,13 +25,13 @@ import java.util.function.BooleanSupplier;
  */
 public abstract class CollectionValues {
   /** The longest listpack that is kept in a record, or as a node of a list. */
-  static final int SMALL_BYTES = 8124;
+  public static final int SMALL_BYTES = 8124;
 
   /** Most elements of a small collection that Redis would not keep as a listpack itself. */
-  static final int SMALL_COUNT = 128;
+  public static final int SMALL_COUNT = 128;
 
-  final Database database;
-  final Item item = new Item();
+  protected final Database database;
+  protected final Item item = new Item();
   private final Records.Shape shape = new Records.Shape();
   private final ValueType type;
   private final boolean pairs;
@@ -39,17 +39,17 @@ public abstract class CollectionValues {
   /** Where the collection written to last is, 0 once it is deleted. */
   private long record;
 
-  CollectionValues(Database database, ValueType type) {
+  protected CollectionValues(Database database, ValueType type) {
     this.database = database;
     this.type = type;
     this.pairs = type == ValueType.HASH || type == ValueType.ZSET;
   }
 
-  final Records records() {
+  protected final Records records() {
     return database.records();
   }
 
-  final KeyspaceSettings settings() {
+  protected final KeyspaceSettings settings() {
     return database.keyspace().settings();
   }
 
@@ -60,29 +60,29 @@ public abstract class CollectionValues {
     return record;
   }
 
-  final long at(long newRecord) {
+  protected final long at(long newRecord) {
     record = newRecord;
     return newRecord;
   }
 
-  final boolean isBig(long address) {
+  protected final boolean isBig(long address) {
     return records().hasLongValue(address);
   }
 
-  final Structure structure(long address) {
+  protected final Structure structure(long address) {
     return CollectionHandler.structure(records(), address);
   }
 
-  final Encoding encoding(long address) {
+  protected final Encoding encoding(long address) {
     return Encoding.of(records().encoding(address));
   }
 
   /** The array of a small collection, which begins at {@link #start}. */
-  final byte[] array(long address) {
+  protected final byte[] array(long address) {
     return records().pages.array(records().value(address));
   }
 
-  final int start(long address) {
+  protected final int start(long address) {
     return Pages.index(records().value(address));
   }
 
@@ -91,7 +91,7 @@ public abstract class CollectionValues {
     return TypeHandler.of(type.code()).size(records(), address);
   }
 
-  final int entriesPerElement(long address) {
+  protected final int entriesPerElement(long address) {
     return CollectionHandler.entriesPerElement(records(), address);
   }
 
@@ -173,11 +173,11 @@ public abstract class CollectionValues {
   // ---- Writing ----
 
   /** A new key with an empty small collection, after a lookup for writing that found nothing. */
-  final long createSmall(Arguments words, int key, Encoding encoding) {
+  protected final long createSmall(Arguments words, int key, Encoding encoding) {
     return createSmall(words.array(key), words.offset(key), words.length(key), encoding);
   }
 
-  final long createSmall(byte[] key, int offset, int length, Encoding encoding) {
+  protected final long createSmall(byte[] key, int offset, int length, Encoding encoding) {
     boolean intset = encoding == Encoding.INTSET;
     int bytes = intset ? Intset.HEADER_BYTES : Listpack.EMPTY_BYTES;
     long created = database.store().replace(0, key, offset, length, inline(encoding, bytes));
@@ -193,7 +193,7 @@ public abstract class CollectionValues {
    * Makes a gap of {@code newBytes} in a small collection, {@code from} bytes behind its start, in
    * the place of {@code oldBytes}; see {@link Listpack#splice}. Returns where the record is now.
    */
-  final long splice(long address, int from, int oldBytes, int newBytes, int entries) {
+  protected final long splice(long address, int from, int oldBytes, int newBytes, int entries) {
     int bytes = Listpack.bytes(array(address), start(address)) - oldBytes + newBytes;
     if (newBytes >= oldBytes) {
       long grown = database.store().resize(address, bytes);
@@ -208,7 +208,7 @@ public abstract class CollectionValues {
   }
 
   /** Puts another listpack or intset in the place of a small collection. */
-  final long replaceSmall(long address, Encoding encoding, byte[] bytes, int length) {
+  protected final long replaceSmall(long address, Encoding encoding, byte[] bytes, int length) {
     long replaced =
         database.store().overwrite(address, inline(encoding, length), Database.KEEP_DEADLINE);
     records().pages.copyIn(bytes, 0, records().value(replaced), length);
@@ -216,29 +216,29 @@ public abstract class CollectionValues {
   }
 
   /** Replaces a value with a structure, keeping the TTL. Returns the record's new address. */
-  final long moveToStructure(long address, Encoding encoding, Structure structure) {
+  protected final long moveToStructure(long address, Encoding encoding, Structure structure) {
     return link(
         database.store().overwrite(address, external(encoding), Database.KEEP_DEADLINE), structure);
   }
 
   /** Makes a new record of the shape {@link #external} the owner of a structure. */
-  final long link(long address, Structure structure) {
+  public final long link(long address, Structure structure) {
     records()
         .pages
         .putLong(records().value(address), database.contents().structures.add(structure));
     return at(address);
   }
 
-  final Records.Shape inline(Encoding encoding, int bytes) {
+  public final Records.Shape inline(Encoding encoding, int bytes) {
     return shape.inline(type, encoding, bytes);
   }
 
-  final Records.Shape external(Encoding encoding) {
+  public final Records.Shape external(Encoding encoding) {
     return shape.external(type, encoding);
   }
 
   /** Deletes the key of a collection that has become empty. */
-  final void deleteEmpty(long address) {
+  protected final void deleteEmpty(long address) {
     Invariant.check(count(address) == 0, "collection deleted that is not empty");
     database.store().remove(address);
     at(0);

@@ -1,16 +1,16 @@
 package io.vigil.core.keyspace;
 
 import io.vigil.core.structure.KeyTable;
-import io.vigil.core.structure.StreamNode;
+import io.vigil.core.type.stream.StreamNode;
 
 /**
  * What one database holds, with memory of its own: SWAPDB exchanges two of these, FLUSHDB drops one
  * with all its pages.
  */
-final class Contents {
-  final Records records;
+public final class Contents {
+  public final Records records;
   final KeyTable table;
-  final SizeCensus sizes;
+  public final SizeCensus sizes;
 
   /** Keys that have a deadline. */
   long deadlines;
@@ -31,16 +31,16 @@ final class Contents {
   private long takenBytes;
 
   /** The keyspace that these contents are part of; another one once they are taken over. */
-  Keyspace keyspace;
+  public Keyspace keyspace;
 
   /** The structures of big collections, by the handles in their records. */
-  final Structures structures = new Structures();
+  public final Structures structures = new Structures();
 
   /** Reads nodes of streams, one at a time: most streams are small, and there may be many. */
-  final StreamNode.Cursor streamCursor = new StreamNode.Cursor();
+  public final StreamNode.Cursor streamCursor = new StreamNode.Cursor();
 
   /** Adds entries to them, one at a time. */
-  final StreamNode.Addition streamAddition = new StreamNode.Addition();
+  public final StreamNode.Addition streamAddition = new StreamNode.Addition();
 
   /** True once the pages have been given back: what belonged to these contents is gone. */
   private boolean discarded;
@@ -56,7 +56,7 @@ final class Contents {
   }
 
   /** The snapshot takes over so many bytes more, or has given them back where less than 0. */
-  void takeOver(long bytes) {
+  public void takeOver(long bytes) {
     takenBytes += bytes;
   }
 

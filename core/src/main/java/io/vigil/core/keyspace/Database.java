@@ -4,6 +4,13 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.resp.UpcomingKeys;
 import io.vigil.core.structure.KeyTable;
+import io.vigil.core.type.CollectionBuilder;
+import io.vigil.core.type.array.ArrayValues;
+import io.vigil.core.type.hash.HashValues;
+import io.vigil.core.type.list.ListValues;
+import io.vigil.core.type.set.SetValues;
+import io.vigil.core.type.stream.StreamValues;
+import io.vigil.core.type.zset.ZsetValues;
 
 /**
  * One numbered database: looks up the record of a key. See {@link Keyspace} for the rules of
@@ -71,11 +78,11 @@ public final class Database {
     store.setContents(newContents);
   }
 
-  Contents contents() {
+  public Contents contents() {
     return contents;
   }
 
-  Records records() {
+  public Records records() {
     return records;
   }
 
@@ -83,7 +90,7 @@ public final class Database {
     return table;
   }
 
-  RecordStore store() {
+  public RecordStore store() {
     return store;
   }
 

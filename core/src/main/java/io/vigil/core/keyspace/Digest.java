@@ -3,7 +3,11 @@ package io.vigil.core.keyspace;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.RedisVersion;
 import io.vigil.core.base.Sha1;
-import io.vigil.core.base.StreamId;
+import io.vigil.core.type.array.ArrayValues;
+import io.vigil.core.type.array.IndexRange;
+import io.vigil.core.type.stream.Stream;
+import io.vigil.core.type.stream.StreamEntries;
+import io.vigil.core.type.stream.StreamId;
 import java.nio.charset.StandardCharsets;
 
 /**

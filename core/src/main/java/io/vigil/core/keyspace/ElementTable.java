@@ -3,6 +3,7 @@ package io.vigil.core.keyspace;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.Rng;
 import io.vigil.core.structure.Table;
+import io.vigil.core.type.zset.ZsetText;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -19,7 +20,7 @@ import java.util.function.BooleanSupplier;
  * cursor that survives growth, fair random choice, and fields of hashes a deadline, found by
  * segments as those of keys are. Their access clock is not used.
  */
-class ElementTable extends Structure {
+public class ElementTable extends Structure {
   private static final long[] NONE_PRESERVED = {};
   private static final long UNITS_PER_MOVED = 4;
 
@@ -50,7 +51,7 @@ class ElementTable extends Structure {
   /** Frees elements of a table that is taken apart; null before. */
   private Table.Visitor freeing;
 
-  ElementTable(Contents contents, ValueType type) {
+  public ElementTable(Contents contents, ValueType type) {
     super(contents);
     this.type = type;
     this.table = new Table(contents.records.allocator, contents.records);
@@ -59,22 +60,22 @@ class ElementTable extends Structure {
   // ---- Reading ----
 
   @Override
-  long count() {
+  public long count() {
     return table.count();
   }
 
   /** The element with this key, or 0. */
-  long find(byte[] key, int offset, int length) {
+  public long find(byte[] key, int offset, int length) {
     return table.find(records().hash(key, offset, length), key, offset, length);
   }
 
   /** An element drawn with equal chances. */
-  long random(Rng rng) {
+  public long random(Rng rng) {
     return table.random(rng);
   }
 
   /** As {@link Table#step}. */
-  long step(long cursor, Table.Visitor visitor) {
+  public long step(long cursor, Table.Visitor visitor) {
     return table.step(cursor, visitor);
   }
 
@@ -85,7 +86,7 @@ class ElementTable extends Structure {
    * @param cursor 0 at first, then what the last step returned
    * @return the next cursor, below 2^48; 0 at the end
    */
-  long scan(long cursor, int count, Table.Visitor visitor) {
+  public long scan(long cursor, int count, Table.Visitor visitor) {
     long buckets = Math.max(1, count) * 10L;
     long[] seen = {0};
     long hashCursor = cursor << 16;
@@ -102,22 +103,22 @@ class ElementTable extends Structure {
     return hashCursor >>> 16;
   }
 
-  Item key(long element, Item target) {
+  public Item key(long element, Item target) {
     return target.key(records(), element);
   }
 
   /** The value of a hash's element. */
-  Item value(long element, Item target) {
+  public Item value(long element, Item target) {
     return target.stringValue(records(), element);
   }
 
   /** The score of a sorted set's element. */
-  double score(long element) {
+  public double score(long element) {
     return Double.longBitsToDouble(records().pages.getLong(records().value(element)));
   }
 
   @Override
-  void walk(ItemParts parts, ItemVisitor visitor) {
+  public void walk(ItemParts parts, ItemVisitor visitor) {
     walkWhile(() -> true, parts, visitor);
   }
 
@@ -154,7 +155,7 @@ class ElementTable extends Structure {
   }
 
   /** A moment before which no element is due; {@link Long#MAX_VALUE} if none has a deadline. */
-  long earliestDeadlineMs() {
+  public long earliestDeadlineMs() {
     return deadlines == 0 ? Long.MAX_VALUE : table.earliestDeadlineMs();
   }
 
@@ -163,7 +164,7 @@ class ElementTable extends Structure {
    *
    * @param deadlineMs milliseconds since 1970, or {@link Database#NO_DEADLINE}
    */
-  void setDeadline(byte[] key, int offset, int length, long deadlineMs) {
+  public void setDeadline(byte[] key, int offset, int length, long deadlineMs) {
     Records records = records();
     boolean preserve = preserves();
     long old = find(key, offset, length);
@@ -211,7 +212,7 @@ class ElementTable extends Structure {
    * @param removed gets their keys
    * @return the work done
    */
-  long removeDue(long timeMs, List<byte[]> removed) {
+  public long removeDue(long timeMs, List<byte[]> removed) {
     Records records = records();
     // What a snapshot must know of the deadlines it must know now.
     preserves();
@@ -238,12 +239,12 @@ class ElementTable extends Structure {
   /**
    * True when the last {@link #putMember}, {@link #putText} or {@link #putScore} added an element.
    */
-  boolean added() {
+  public boolean added() {
     return added;
   }
 
   /** Adds a member that has no value; false if it is there. */
-  boolean putMember(byte[] key, int offset, int length) {
+  public boolean putMember(byte[] key, int offset, int length) {
     if (find(key, offset, length) != 0) {
       added = false;
       return false;
@@ -253,7 +254,8 @@ class ElementTable extends Structure {
   }
 
   /** Sets the value of a field to a string. */
-  void putText(byte[] key, int keyOffset, int keyLength, byte[] value, int offset, int length) {
+  public void putText(
+      byte[] key, int keyOffset, int keyLength, byte[] value, int offset, int length) {
     Records records = records();
     if (length > Records.MAX_INLINE_VALUE) {
       long root = records.big.create(value, offset, length);
@@ -269,7 +271,7 @@ class ElementTable extends Structure {
   }
 
   /** Sets the score of a member; returns its element. */
-  long putScore(byte[] key, int offset, int length, double score) {
+  protected long putScore(byte[] key, int offset, int length, double score) {
     long element = put(key, offset, length, Encoding.INT, 0, 8);
     records().pages.putLong(records().value(element), Double.doubleToRawLongBits(score));
     return element;
@@ -327,7 +329,7 @@ class ElementTable extends Structure {
   }
 
   /** Removes the element with this key; false if there is none. */
-  boolean remove(byte[] key, int offset, int length) {
+  public boolean remove(byte[] key, int offset, int length) {
     long element = find(key, offset, length);
     if (element == 0) {
       return false;
@@ -337,7 +339,7 @@ class ElementTable extends Structure {
   }
 
   /** Removes an element known by its address. */
-  void remove(long element) {
+  public void remove(long element) {
     table.findElement(records().hash(element), element);
     removeFound(element);
   }
@@ -398,7 +400,7 @@ class ElementTable extends Structure {
   }
 
   @Override
-  void freeze() {
+  public void freeze() {
     frozenCount = table.count();
     frozenEarliestMs = earliestDeadlineMs();
     readCursor = 0;
@@ -406,17 +408,17 @@ class ElementTable extends Structure {
   }
 
   @Override
-  long frozenCount() {
+  public long frozenCount() {
     return frozenCount;
   }
 
   @Override
-  long frozenEarliestMs() {
+  public long frozenEarliestMs() {
     return frozenEarliestMs;
   }
 
   @Override
-  boolean read(ItemStream out) {
+  public boolean read(ItemStream out) {
     if (preservedCount > 0) {
       long element = preserved[--preservedCount];
       emit(element, out);
@@ -453,7 +455,7 @@ class ElementTable extends Structure {
   }
 
   @Override
-  void thaw() {
+  public void thaw() {
     for (int i = 0; i < preservedCount; i++) {
       freePreserved(preserved[i]);
     }
@@ -462,7 +464,7 @@ class ElementTable extends Structure {
   }
 
   @Override
-  void forgetPartEpochs() {
+  public void forgetPartEpochs() {
     long cursor = 0;
     do {
       cursor = table.step(cursor, element -> records().setEpoch(element, 0));
@@ -472,17 +474,17 @@ class ElementTable extends Structure {
   // ---- Whole ----
 
   @Override
-  long blockBytes() {
+  public long blockBytes() {
     return elementBytes + table.blockBytes();
   }
 
   @Override
-  long fixedObjectBytes() {
+  public long fixedObjectBytes() {
     return 768;
   }
 
   @Override
-  ElementTable copyTo(Contents other) {
+  public ElementTable copyTo(Contents other) {
     ElementTable copy = new ElementTable(other, type);
     copyElementsTo(copy);
     return copy;
@@ -515,12 +517,12 @@ class ElementTable extends Structure {
   }
 
   @Override
-  long moveStep(long cursor) {
+  public long moveStep(long cursor) {
     return table.moveStep(cursor, this::moved);
   }
 
   /** Moves an element where the allocator asks for it; returns where it is now. */
-  long moved(long element) {
+  public long moved(long element) {
     Records records = records();
     long moved = records.moveOwn(element);
     if (moved != element) {
@@ -534,7 +536,7 @@ class ElementTable extends Structure {
   }
 
   @Override
-  long reclaim(long workUnits) {
+  public long reclaim(long workUnits) {
     if (reclaimed) {
       return 0;
     }
@@ -551,7 +553,7 @@ class ElementTable extends Structure {
   }
 
   @Override
-  void verify() {
+  public void verify() {
     table.verify();
     long[] sums = {0, 0};
     long cursor = 0;
@@ -574,7 +576,7 @@ class ElementTable extends Structure {
   }
 
   @Override
-  void dropViews() {
+  public void dropViews() {
     item.clear();
   }
 }

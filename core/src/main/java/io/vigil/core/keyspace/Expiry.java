@@ -145,7 +145,7 @@ public final class Expiry {
   }
 
   /** Says that a field of the value has a deadline from now on. Returns where the record is now. */
-  long noteFieldDeadline(long record, long deadlineMs) {
+  public long noteFieldDeadline(long record, long deadlineMs) {
     long marked = record;
     if (!database.records().hasFieldDeadlines(record)) {
       marked = database.store().writable(record);
@@ -158,7 +158,7 @@ public final class Expiry {
   }
 
   /** Undoes {@link #noteFieldDeadline}: no field of the value has a deadline any more. */
-  long forgetFieldDeadlines(long record) {
+  public long forgetFieldDeadlines(long record) {
     long plain = database.store().writable(record);
     database.records().clearFieldDeadlines(plain);
     database.contents().fieldDeadlines--;
@@ -167,7 +167,7 @@ public final class Expiry {
   }
 
   /** Fields of a value are gone, their time had come; the last one if so said. */
-  void fieldsExpired(long record, List<byte[]> fields, boolean all) {
+  public void fieldsExpired(long record, List<byte[]> fields, boolean all) {
     byte[] key = database.records().key(record);
     if (all) {
       database.store().remove(record);

@@ -1,8 +1,8 @@
 package io.vigil.core.keyspace;
 
 import io.vigil.core.base.Invariant;
-import io.vigil.core.base.StreamId;
 import io.vigil.core.memory.Pages;
+import io.vigil.core.type.stream.StreamId;
 import java.util.Arrays;
 
 /**
@@ -23,23 +23,23 @@ import java.util.Arrays;
  * older epoch copies it first, 2 KB. A block of an older epoch is copied before a change, and the
  * old one then is an orphan, which {@link Shared} gives back once it has been read.
  */
-final class IdRow {
+public final class IdRow {
   static final int BIG = 1;
   private static final int ORPHAN = 2;
 
   /** Bytes before what the owner keeps in a block. */
-  static final int HEADER_BYTES = 24;
+  public static final int HEADER_BYTES = 24;
 
   /** Bytes of a big block, which has the root behind its header. */
-  static final int BIG_BYTES = 32;
+  public static final int BIG_BYTES = 32;
 
-  static final int OWN_AT = 4;
+  public static final int OWN_AT = 4;
   private static final int FLAGS_AT = 2;
-  static final int MS_AT = 8;
-  static final int SEQ_AT = 16;
+  public static final int MS_AT = 8;
+  public static final int SEQ_AT = 16;
 
   /** Stands for no place. */
-  static final long NONE = -1;
+  public static final long NONE = -1;
 
   private static final int SEGMENT_BLOCKS = 256;
   private static final int SEGMENT_START = 2;
@@ -59,7 +59,7 @@ final class IdRow {
   private long blockCount;
   private long blockBytes;
 
-  IdRow(Structure owner) {
+  public IdRow(Structure owner) {
     this.owner = owner;
   }
 
@@ -72,12 +72,12 @@ final class IdRow {
   }
 
   /** Number of blocks. */
-  long blockCount() {
+  public long blockCount() {
     return blockCount;
   }
 
   /** Bytes of the blocks. */
-  long blockBytes() {
+  public long blockBytes() {
     return blockBytes;
   }
 
@@ -96,15 +96,15 @@ final class IdRow {
   }
 
   /** The place of the first block, or {@link #NONE}. Places are good until blocks come or go. */
-  long first() {
+  public long first() {
     return segmentCount == 0 ? NONE : 0;
   }
 
-  long last() {
+  public long last() {
     return segmentCount == 0 ? NONE : place(segmentCount - 1, segments[segmentCount - 1].count - 1);
   }
 
-  long next(long place) {
+  public long next(long place) {
     int segment = segment(place);
     if (slot(place) + 1 < segments[segment].count) {
       return place + 1;
@@ -112,7 +112,7 @@ final class IdRow {
     return segment + 1 < segmentCount ? place(segment + 1, 0) : NONE;
   }
 
-  long previous(long place) {
+  public long previous(long place) {
     if (slot(place) > 0) {
       return place - 1;
     }
@@ -121,7 +121,7 @@ final class IdRow {
   }
 
   /** The last block whose ID is no greater than one, or {@link #NONE}. */
-  long floor(long ms, long seq) {
+  public long floor(long ms, long seq) {
     int low = 0;
     int high = segmentCount;
     while (low < high) {
@@ -153,42 +153,42 @@ final class IdRow {
     return StreamId.compare(ms(block), seq(block), ms, seq);
   }
 
-  long block(long place) {
+  public long block(long place) {
     return segments[segment(place)].blocks[slot(place)];
   }
 
   // ---- Blocks ----
 
-  long ms(long block) {
+  public long ms(long block) {
     return pages().getLong(block + MS_AT);
   }
 
-  long seq(long block) {
+  public long seq(long block) {
     return pages().getLong(block + SEQ_AT);
   }
 
-  void setId(long block, long ms, long seq) {
+  public void setId(long block, long ms, long seq) {
     pages().putLong(block + MS_AT, ms);
     pages().putLong(block + SEQ_AT, seq);
   }
 
-  boolean isBig(long block) {
+  public boolean isBig(long block) {
     return (pages().getShort(block + FLAGS_AT) & BIG) != 0;
   }
 
   /** The root of a big block. */
-  long root(long block) {
+  public long root(long block) {
     return pages().getLong(block + HEADER_BYTES);
   }
 
   /** Gives a big block another root, or says that the bytes of the root have become others. */
-  void setRoot(long block, long root, long bytesBefore) {
+  public void setRoot(long block, long root, long bytesBefore) {
     pages().putLong(block + HEADER_BYTES, root);
     blockBytes += records().big.blockBytes(root) - bytesBefore;
   }
 
   /** A new block, not yet in the row, with room for so many bytes. */
-  long create(int bytes, int flags) {
+  public long create(int bytes, int flags) {
     long block = records().allocator.allocate(bytes);
     pages().putShort(block, owner.currentEpoch());
     pages().putShort(block + FLAGS_AT, flags);
@@ -197,13 +197,13 @@ final class IdRow {
   }
 
   /** A new big block, not yet in the row, with the root of a string. */
-  long createBig(long root) {
+  public long createBig(long root) {
     long block = create(BIG_BYTES, BIG);
     setRoot(block, root, 0);
     return block;
   }
 
-  int capacity(long block) {
+  public int capacity(long block) {
     return records().allocator.capacity(block);
   }
 
@@ -225,7 +225,7 @@ final class IdRow {
   }
 
   /** A block is no longer in the row: the snapshot gets it if it has yet to read it. */
-  void retire(long block) {
+  public void retire(long block) {
     long bytes = bytesOf(block);
     blockBytes -= bytes;
     if (isFrozen(block)) {
@@ -249,7 +249,7 @@ final class IdRow {
    * The block at a place, with room for so many bytes, free to change. Of one that is copied so
    * many bytes stay.
    */
-  long own(long place, int usedBytes, int wantedBytes) {
+  public long own(long place, int usedBytes, int wantedBytes) {
     long block = block(place);
     if (!isFrozen(block) && capacity(block) >= wantedBytes) {
       return block;
@@ -283,12 +283,12 @@ final class IdRow {
   }
 
   /** Puts another block with the same ID in a place. */
-  void replace(long place, long block) {
+  public void replace(long place, long block) {
     own(segment(place)).blocks[slot(place)] = block;
   }
 
   /** Adds a block whose ID is greater than all others'; returns its place. */
-  long append(long block) {
+  public long append(long block) {
     if (segmentCount == 0 || segments[segmentCount - 1].count == SEGMENT_BLOCKS) {
       addSegment(segmentCount);
     }
@@ -297,7 +297,7 @@ final class IdRow {
   }
 
   /** Adds a block behind the one at a place, {@link #NONE} for before all. */
-  void insertAfter(long place, long block) {
+  public void insertAfter(long place, long block) {
     if (segmentCount == 0) {
       append(block);
       return;
@@ -348,7 +348,7 @@ final class IdRow {
   }
 
   /** Takes a block out of the row; returns the place of the next one, or {@link #NONE}. */
-  long remove(long place) {
+  public long remove(long place) {
     int index = segment(place);
     Segment segment = own(index);
     int slot = slot(place);
@@ -367,12 +367,12 @@ final class IdRow {
   // ---- Snapshots ----
 
   /** The row as it is, for a reader; it stays so when {@link Structure#preserves} is asked. */
-  Shared share() {
+  public Shared share() {
     return new Shared(Arrays.copyOf(segments, segmentCount), blockCount);
   }
 
   /** A row as it was, read block by block. */
-  final class Shared {
+  public final class Shared {
     private final Segment[] row;
     private final long count;
     private int segment;
@@ -383,20 +383,20 @@ final class IdRow {
       this.count = count;
     }
 
-    long blockCount() {
+    public long blockCount() {
       return count;
     }
 
-    boolean hasNext() {
+    public boolean hasNext() {
       return segment < row.length;
     }
 
     /** The next block, which {@link #read} must follow where the row was frozen. */
-    long peek() {
+    public long peek() {
       return row[segment].blocks[slot];
     }
 
-    void advance() {
+    public void advance() {
       slot++;
       if (slot == row[segment].count) {
         segment++;
@@ -405,7 +405,7 @@ final class IdRow {
     }
 
     /** The next block has been read: an orphan is given back, another may be changed in place. */
-    void read() {
+    public void read() {
       long block = peek();
       if (isOrphan(block)) {
         freeOrphan(block);
@@ -416,7 +416,7 @@ final class IdRow {
     }
 
     /** Gives back the orphans among what has not been read. */
-    void abandon() {
+    public void abandon() {
       for (; hasNext(); advance()) {
         if (isOrphan(peek())) {
           freeOrphan(peek());
@@ -426,7 +426,7 @@ final class IdRow {
   }
 
   /** Marks every block as of epoch 0. */
-  void forgetEpochs() {
+  public void forgetEpochs() {
     for (int i = 0; i < segmentCount; i++) {
       segments[i].epoch = 0;
       for (int j = 0; j < segments[i].count; j++) {
@@ -438,7 +438,7 @@ final class IdRow {
   // ---- Whole ----
 
   /** Copies a block, with what it points to, to the end of another row. */
-  void copyTo(IdRow other, long block, int usedBytes) {
+  public void copyTo(IdRow other, long block, int usedBytes) {
     long copy;
     if (isBig(block)) {
       copy = other.createBig(other.records().big.copyFrom(records().big, root(block)));
@@ -452,7 +452,7 @@ final class IdRow {
   }
 
   /** Moves the blocks of one segment where the allocator asks for it. */
-  void moveSegment(int index) {
+  public void moveSegment(int index) {
     Segment segment = segments[index];
     for (int i = 0; i < segment.count; i++) {
       long block = segment.blocks[i];
@@ -469,12 +469,12 @@ final class IdRow {
     }
   }
 
-  int segmentCount() {
+  public int segmentCount() {
     return segmentCount;
   }
 
   /** Gives back some blocks from the end; returns the units used, 0 when there is none left. */
-  long reclaim(long workUnits) {
+  public long reclaim(long workUnits) {
     long used = 0;
     while (segmentCount > 0 && used < workUnits) {
       // No snapshot needs them any more: nothing is copied for one.
@@ -494,7 +494,7 @@ final class IdRow {
   }
 
   /** Checks the shape and fails where something is wrong. */
-  void verify() {
+  public void verify() {
     long blocks = 0;
     long bytes = 0;
     long before = 0;

@@ -20,7 +20,7 @@ public final class Item {
   private boolean integer;
   private long value;
 
-  Item text(byte[] bytes, int from, int size) {
+  public Item text(byte[] bytes, int from, int size) {
     array = bytes;
     offset = from;
     length = size;
@@ -29,7 +29,7 @@ public final class Item {
     return this;
   }
 
-  Item integer(long number) {
+  public Item integer(long number) {
     integer = true;
     value = number;
     root = 0;
@@ -40,17 +40,17 @@ public final class Item {
   }
 
   /** Drops the reference to a page, which would keep it from being collected. */
-  void clear() {
+  public void clear() {
     array = null;
   }
 
-  Item entry(byte[] bytes, int entry) {
+  public Item entry(byte[] bytes, int entry) {
     return Listpack.isInteger(bytes, entry)
         ? integer(Listpack.integer(bytes, entry))
         : text(bytes, Listpack.textOffset(bytes, entry), Listpack.textLength(bytes, entry));
   }
 
-  Item big(Records owner, long bigRoot) {
+  public Item big(Records owner, long bigRoot) {
     records = owner;
     root = bigRoot;
     integer = false;
@@ -110,7 +110,7 @@ public final class Item {
   }
 
   /** The root of a string in chunks, or 0. */
-  long root() {
+  public long root() {
     return root;
   }
 
@@ -120,12 +120,12 @@ public final class Item {
   }
 
   /** The array of an item that is no string in chunks. */
-  byte[] array() {
+  public byte[] array() {
     spell();
     return array;
   }
 
-  int offset() {
+  public int offset() {
     return offset;
   }
 

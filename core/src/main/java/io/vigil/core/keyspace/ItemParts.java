@@ -6,11 +6,11 @@ public enum ItemParts {
   FIRST,
   SECOND;
 
-  boolean hasFirst() {
+  public boolean hasFirst() {
     return this != SECOND;
   }
 
-  boolean hasSecond() {
+  public boolean hasSecond() {
     return this != FIRST;
   }
 }

@@ -14,7 +14,7 @@ import java.util.Arrays;
  * <p>Long strings are copied piece by piece, from a duplicate over shared chunks, so that no step
  * copies more than a piece; items that come after one wait.
  */
-final class ItemStream implements StreamParts {
+public final class ItemStream implements StreamParts {
   /** A step ends when so much is staged. */
   static final int STAGE_BYTES = 16 * 1024;
 
@@ -33,7 +33,7 @@ final class ItemStream implements StreamParts {
   private record Part(byte[] bytes, Records records, long root) {}
 
   /** Adds an item, which is copied. */
-  void item(Item item, int tag) {
+  public void item(Item item, int tag) {
     long length = item.length();
     if (item.root() == 0) {
       append(head(tag, length), 0, 8);
@@ -104,7 +104,7 @@ final class ItemStream implements StreamParts {
   }
 
   /** Moves waiting parts to the stage as far as it has room; true when none waits any more. */
-  boolean drain() {
+  public boolean drain() {
     while (!waiting.isEmpty() && staged < STAGE_BYTES) {
       Part part = waiting.peek();
       if (part.bytes != null) {
@@ -129,16 +129,16 @@ final class ItemStream implements StreamParts {
     return waiting.isEmpty();
   }
 
-  byte[] stage() {
+  public byte[] stage() {
     return stage;
   }
 
-  int staged() {
+  public int staged() {
     return staged;
   }
 
   /** The stage has been copied. */
-  void clearStage() {
+  public void clearStage() {
     staged = 0;
   }
 

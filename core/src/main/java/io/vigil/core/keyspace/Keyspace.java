@@ -160,7 +160,7 @@ public final class Keyspace {
   }
 
   /** Packs nodes of lists. */
-  Lzf lzf() {
+  public Lzf lzf() {
     if (lzf == null) {
       lzf = new Lzf();
     }
@@ -372,7 +372,7 @@ public final class Keyspace {
     return reclaimer;
   }
 
-  Mover mover() {
+  public Mover mover() {
     return mover;
   }
 

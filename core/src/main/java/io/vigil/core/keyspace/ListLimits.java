@@ -18,12 +18,12 @@ public record ListLimits(int maxSize, int compressDepth, long largeBytes) {
     return new ListLimits(maxSize, compressDepth, bytes);
   }
 
-  boolean isLarge(int length) {
+  public boolean isLarge(int length) {
     return length >= largeBytes;
   }
 
   /** True if a node of so many elements may have one more, and then be so many bytes long. */
-  boolean admits(int elements, long bytes) {
+  public boolean admits(int elements, long bytes) {
     if (maxSize >= 0) {
       return elements < Math.max(maxSize, 1) && bytes <= CollectionValues.SMALL_BYTES;
     }

@@ -11,7 +11,7 @@ import java.util.Map;
  * Empties sparse slabs by walking the tables: a pass goes over one database, moves the records and
  * structures that stand in slabs chosen at its start, and ends when the walk is through.
  */
-final class Mover {
+public final class Mover {
   /** A pass begins when it can win back this share of what is used, in percent, and a floor. */
   private static final int PERCENT = 5;
 
@@ -162,7 +162,7 @@ final class Mover {
   }
 
   /** Moving a part of a structure took so much work: a step over a big collection ends in time. */
-  void worked(long units) {
+  public void worked(long units) {
     used += units;
   }
 
@@ -184,7 +184,7 @@ final class Mover {
   }
 
   /** True when the place looked at has long strings that are not all moved. */
-  boolean isCutShort() {
+  public boolean isCutShort() {
     return cutShort;
   }
 

@@ -9,7 +9,7 @@ import io.vigil.core.structure.KeyTable;
  * Creates, resizes and removes the records of a database, copying on write for an open snapshot. A
  * change may move a record, so methods return its new address.
  */
-final class RecordStore {
+public final class RecordStore {
   private final Database database;
   private final Keyspace keyspace;
   private final AccessClock clock;
@@ -35,7 +35,7 @@ final class RecordStore {
    *
    * @param expiryMs a time, {@link Database#NO_DEADLINE} or {@link Database#KEEP_DEADLINE}
    */
-  long put(byte[] key, int offset, int length, Records.Shape value, long expiryMs) {
+  public long put(byte[] key, int offset, int length, Records.Shape value, long expiryMs) {
     keyspace.payForSlabs(contents);
     long hash = records.keyHash(key, offset, length);
     long old = database.live(database.find(hash, key, offset, length), true);
@@ -45,7 +45,7 @@ final class RecordStore {
   }
 
   /** As {@link #put} without a lookup: {@code old} is the key's record, or 0. Keeps the TTL. */
-  long replace(long old, byte[] key, int offset, int length, Records.Shape value) {
+  public long replace(long old, byte[] key, int offset, int length, Records.Shape value) {
     return old != 0
         ? overwrite(old, value, KEEP_DEADLINE)
         : create(records.keyHash(key, offset, length), key, offset, length, value, NO_DEADLINE);
@@ -128,7 +128,7 @@ final class RecordStore {
    * The address at which a record may be changed in place: its own, or that of a copy if a snapshot
    * needs the old one.
    */
-  long writable(long record) {
+  public long writable(long record) {
     if (!mustPreserve(record)) {
       return record;
     }
@@ -148,7 +148,7 @@ final class RecordStore {
    * made larger may then be written to; what is made smaller must be {@link #writable} before.
    * Returns where the record is now.
    */
-  long resize(long record, int valueBytes) {
+  public long resize(long record, int valueBytes) {
     describe(record);
     int kept = Math.min(shape.valueBytes, valueBytes);
     shape.valueBytes = valueBytes;
@@ -169,7 +169,7 @@ final class RecordStore {
   }
 
   /** Says of a record what OBJECT ENCODING calls it. Returns where it is now. */
-  long setEncoding(long record, Encoding encoding) {
+  public long setEncoding(long record, Encoding encoding) {
     long writable = writable(record);
     records.setEncoding(writable, encoding.code());
     return writable;
@@ -209,7 +209,7 @@ final class RecordStore {
   }
 
   /** Deletes a key. Its record goes to the open snapshot if that still needs it. */
-  void remove(long record) {
+  public void remove(long record) {
     unlink(record);
     if (mustPreserve(record)) {
       contents.snapshot.takeOver(contents, record);

@@ -24,8 +24,8 @@ import io.vigil.core.structure.Table;
  *                 bytes:  2 bytes of length, then the bytes; a long value: 8 bytes, the root of a {@link BigBytes}
  * </pre>
  */
-final class Records implements KeyTable.Keys {
-  static final int HEADER_BYTES = 8;
+public final class Records implements KeyTable.Keys {
+  public static final int HEADER_BYTES = 8;
   static final int MAX_INLINE_KEY = 2048;
   static final int FLAG_DEADLINE = 1;
   static final int FLAG_LONG_KEY = 2;
@@ -46,9 +46,9 @@ final class Records implements KeyTable.Keys {
 
   private static final int LONG_KEY_BYTES = 12;
 
-  final Allocator allocator;
-  final Pages pages;
-  final BigBytes big;
+  public final Allocator allocator;
+  public final Pages pages;
+  public final BigBytes big;
   private final KeyHash keyHash;
 
   /** True when the hash of a key of the database tells its slot. */
@@ -105,7 +105,7 @@ final class Records implements KeyTable.Keys {
     return hasLongValue(record) && type(record) != ValueType.STRING.code();
   }
 
-  boolean hasFieldDeadlines(long record) {
+  public boolean hasFieldDeadlines(long record) {
     return (flags(record) & FLAG_FIELD_DEADLINES) != 0;
   }
 
@@ -118,7 +118,7 @@ final class Records implements KeyTable.Keys {
   }
 
   /** Milliseconds since 1970, or {@link Database#NO_DEADLINE}. */
-  long deadlineMs(long record) {
+  public long deadlineMs(long record) {
     return hasDeadline(record) ? pages.getLong(record + HEADER_BYTES) : Database.NO_DEADLINE;
   }
 
@@ -164,20 +164,20 @@ final class Records implements KeyTable.Keys {
     return (flags & FLAG_LONG_KEY) != 0 ? LONG_KEY_BYTES : keyLength;
   }
 
-  int keyLength(long record) {
+  public int keyLength(long record) {
     int field = pages.getShort(record + 1);
     int flags = field >>> 12;
     return (flags & FLAG_LONG_KEY) == 0 ? field & 0xfff : pages.getInt(record + keyOffset(flags));
   }
 
   /** The root of a key that lies in chunks, or 0. */
-  long keyRoot(long record) {
+  public long keyRoot(long record) {
     int flags = flags(record);
     return (flags & FLAG_LONG_KEY) != 0 ? longKeyRoot(record, flags) : 0;
   }
 
   /** The address of the first byte of a key that lies in its record. */
-  long keyAddress(long record) {
+  public long keyAddress(long record) {
     return record + keyOffset(flags(record));
   }
 
@@ -241,7 +241,7 @@ final class Records implements KeyTable.Keys {
     }
   }
 
-  byte[] key(long record) {
+  public byte[] key(long record) {
     byte[] key = new byte[keyLength(record)];
     copyKey(record, key, 0);
     return key;
@@ -250,7 +250,7 @@ final class Records implements KeyTable.Keys {
   // ---- Value ----
 
   /** The address of the value's first byte. */
-  long value(long record) {
+  public long value(long record) {
     int field = pages.getShort(record + 1);
     int flags = field >>> 12;
     return record + keyOffset(flags) + keyArea(flags, field & 0xfff);
@@ -366,7 +366,7 @@ final class Records implements KeyTable.Keys {
   }
 
   /** Moves some blocks of a long string where the allocator asks for it; returns its root. */
-  long moveBig(long root) {
+  public long moveBig(long root) {
     return contents.keyspace.mover().moveBig(big, root);
   }
 
@@ -387,7 +387,7 @@ final class Records implements KeyTable.Keys {
   }
 
   /** What a record is to be like: filled anew for every use, so that it costs no allocation. */
-  static final class Shape {
+  public static final class Shape {
     int type;
     int encoding;
     int valueFlags;

@@ -10,7 +10,7 @@ import io.vigil.core.base.Invariant;
  * record is <i>lent</i>; whoever puts another record in its place says so. Who writes to one key
  * again and again therefore pays nothing, and readers never do.
  */
-final class SizeCensus {
+public final class SizeCensus {
   /** Types of which sizes are counted: all but streams. */
   private static final int TYPES = ValueType.ARRAY.code() + 1;
 
@@ -29,7 +29,7 @@ final class SizeCensus {
   }
 
   /** A writer has found this record, or none: 0. */
-  void lend(long record) {
+  public void lend(long record) {
     if (record != lent) {
       settle();
       add(record, -1);

@@ -24,8 +24,8 @@ import io.vigil.core.base.Invariant;
  * <p><b>End.</b> The last owner hands it to the {@link Reclaimer}, which gives its memory back in
  * steps, so that deleting ten million elements stops nobody.
  */
-abstract class Structure {
-  final Contents contents;
+public abstract class Structure {
+  public final Contents contents;
   private int owners = 1;
   private long handle;
   private long chargedBytes;
@@ -39,54 +39,54 @@ abstract class Structure {
   /** Bytes of the whole, once its key is gone and the open snapshot has yet to read it. */
   private long leftBytes;
 
-  Structure(Contents contents) {
+  protected Structure(Contents contents) {
     this.contents = contents;
     this.epoch = contents.keyspace.epoch();
   }
 
-  final Records records() {
+  public final Records records() {
     return contents.records;
   }
 
-  final int currentEpoch() {
+  protected final int currentEpoch() {
     return contents.keyspace.epoch();
   }
 
   // ---- What each kind does ----
 
   /** Number of elements. */
-  abstract long count();
+  public abstract long count();
 
   /** Shows the elements as they are now, item by item in the order of an RDB. */
-  abstract void walk(ItemParts parts, ItemVisitor visitor);
+  public abstract void walk(ItemParts parts, ItemVisitor visitor);
 
   /** Bytes of the blocks it owns now, those preserved for a snapshot not included. */
-  abstract long blockBytes();
+  public abstract long blockBytes();
 
   /** About what it takes outside the pages, however few its elements. */
-  abstract long fixedObjectBytes();
+  public abstract long fixedObjectBytes();
 
   /** A copy in other contents. */
-  abstract Structure copyTo(Contents other);
+  public abstract Structure copyTo(Contents other);
 
   /** Moves some blocks where the allocator asks for it; returns the next cursor, 0 at the end. */
-  abstract long moveStep(long cursor);
+  public abstract long moveStep(long cursor);
 
   /**
    * Frees blocks, about {@code workUnits} of them, once nobody owns it.
    *
    * @return the units used; 0 when there is nothing left
    */
-  abstract long reclaim(long workUnits);
+  public abstract long reclaim(long workUnits);
 
   /** Drops cached references to pages that its blocks may have left. */
-  abstract void dropViews();
+  public abstract void dropViews();
 
   /** Remembers what a snapshot must know of it as it is now. */
-  abstract void freeze();
+  public abstract void freeze();
 
   /** How many elements (nodes, of a list) it had when it was frozen. */
-  abstract long frozenCount();
+  public abstract long frozenCount();
 
   /**
    * A moment no later than the earliest deadline that anything in it had when it was frozen; {@link
@@ -97,16 +97,16 @@ abstract class Structure {
   }
 
   /** Emits some of what it held when it was frozen; false once there is no more. */
-  abstract boolean read(ItemStream out);
+  public abstract boolean read(ItemStream out);
 
   /** The snapshot is over: drops what was preserved for it. */
-  abstract void thaw();
+  public abstract void thaw();
 
   /** Marks every part as of epoch 0. */
-  abstract void forgetPartEpochs();
+  public abstract void forgetPartEpochs();
 
   /** Checks the whole shape and fails where something is wrong. */
-  abstract void verify();
+  public abstract void verify();
 
   // ---- Owners ----
 
@@ -120,7 +120,7 @@ abstract class Structure {
   }
 
   /** Counts Java objects as data until the last owner is gone; negative gives some back. */
-  final void chargeObjects(long bytes) {
+  public final void chargeObjects(long bytes) {
     chargedBytes += bytes;
     contents.chargeObjects(bytes);
   }
@@ -138,7 +138,7 @@ abstract class Structure {
   }
 
   /** One owner less; the last one leaves it to be reclaimed. */
-  final void release() {
+  public final void release() {
     Invariant.check(owners > 0, "structure released too often");
     owners--;
     if (owners > 0) {
@@ -162,7 +162,7 @@ abstract class Structure {
   // ---- Snapshots ----
 
   /** To be called before each change. True when what it overwrites or removes must be preserved. */
-  final boolean preserves() {
+  public final boolean preserves() {
     if (contents.snapshot == null || epoch == currentEpoch()) {
       return false;
     }

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
  * The structures of one data set, by number: what a record keeps of its structure is the number, as
  * pages hold no references. Numbers of structures that are gone are used again.
  */
-final class Structures {
+public final class Structures {
   private Structure[] byHandle = new Structure[4];
 
   /** Numbers given back, the last one first. */
@@ -17,7 +17,7 @@ final class Structures {
   private int end = 1;
 
   /** Gives a structure a number. */
-  long add(Structure structure) {
+  public long add(Structure structure) {
     int handle = freeCount > 0 ? free[--freeCount] : end++;
     if (handle == byHandle.length) {
       byHandle = Arrays.copyOf(byHandle, 2 * handle);

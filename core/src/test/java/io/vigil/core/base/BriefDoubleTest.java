@@ -2,6 +2,7 @@ package io.vigil.core.base;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.type.array.KeptDouble;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 

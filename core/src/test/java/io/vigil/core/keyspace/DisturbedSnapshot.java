@@ -5,7 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.function.Function;
 
 /** A snapshot of one value, which is written to while it is read. */
-final class DisturbedSnapshot {
+public final class DisturbedSnapshot {
   private DisturbedSnapshot() {}
 
   /**
@@ -14,7 +14,7 @@ final class DisturbedSnapshot {
    * @param write changes the value
    * @param ofRecord what a value that lies in its record is to count as
    */
-  static byte[] read(
+  public static byte[] read(
       Keyspace keyspace,
       Rng rng,
       boolean abandoned,

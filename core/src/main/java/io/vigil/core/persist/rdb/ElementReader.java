@@ -1,6 +1,9 @@
 package io.vigil.core.persist.rdb;
 
 import io.vigil.core.base.Numbers;
+import io.vigil.core.type.array.ArrayReader;
+import io.vigil.core.type.stream.StreamPart;
+import io.vigil.core.type.stream.StreamReader;
 
 /** The values of an RDB: strings and packed collections whole, others element by element. */
 final class ElementReader {

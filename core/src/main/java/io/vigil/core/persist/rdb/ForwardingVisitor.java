@@ -1,5 +1,7 @@
 package io.vigil.core.persist.rdb;
 
+import io.vigil.core.type.stream.StreamPart;
+
 /** Passes the entries of an RDB on to another visitor, those its subclass wants, whole. */
 public abstract class ForwardingVisitor implements RdbVisitor {
   private final RdbVisitor next;

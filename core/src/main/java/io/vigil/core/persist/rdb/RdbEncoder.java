@@ -2,6 +2,7 @@ package io.vigil.core.persist.rdb;
 
 import io.vigil.core.base.Lzf;
 import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.type.array.ArrayElement;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -90,7 +91,7 @@ public final class RdbEncoder {
     size += length;
   }
 
-  void littleEndian(long value, int bytes) {
+  public void littleEndian(long value, int bytes) {
     room(bytes);
     for (int i = 0; i < bytes; i++) {
       buffer[size++] = (byte) (value >>> (8 * i));

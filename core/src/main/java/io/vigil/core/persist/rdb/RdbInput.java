@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
  * final. So no element needs a state of its own, and memory grows only with bytes that have really
  * come.
  */
-final class RdbInput {
+public final class RdbInput {
   /** A match of three bytes stands for at most 264: no packed string grows more than this. */
   private static final long LARGEST_LZF_RATIO = 88;
 
@@ -49,10 +49,10 @@ final class RdbInput {
   private int sharedBytes;
 
   /** Where the last string that {@link #string} read lies. */
-  byte[] stringArray = EMPTY;
+  public byte[] stringArray = EMPTY;
 
-  int stringOffset;
-  int stringLength;
+  public int stringOffset;
+  public int stringLength;
 
   /** Reads complete input in place; nothing may be appended. */
   void wrap(byte[] source, int offset, int length, long longestString) {
@@ -126,7 +126,7 @@ final class RdbInput {
   }
 
   /** True when what was asked for since the last commit is not all there. */
-  boolean starved() {
+  public boolean starved() {
     return starved;
   }
 
@@ -141,7 +141,7 @@ final class RdbInput {
   }
 
   /** Offset in the file of the next element. */
-  long offset() {
+  public long offset() {
     return committedBytes + position - mark;
   }
 
@@ -179,11 +179,11 @@ final class RdbInput {
     return false;
   }
 
-  int octet() {
+  public int octet() {
     return has(1) ? buffer[position++] & 0xFF : 0;
   }
 
-  long littleEndian(int bytes) {
+  public long littleEndian(int bytes) {
     if (!has(bytes)) {
       return 0;
     }
@@ -206,7 +206,7 @@ final class RdbInput {
   }
 
   /** A length or other unsigned number that fits 63 bits. */
-  long length() throws RdbException {
+  public long length() throws RdbException {
     long at = offset();
     int first = octet();
     if (first >>> 6 == 3) {
@@ -236,7 +236,7 @@ final class RdbInput {
   }
 
   /** An unsigned number that may need all 64 bits. */
-  long identifier() throws RdbException {
+  public long identifier() throws RdbException {
     long at = offset();
     int first = octet();
     return first == RdbFormat.LENGTH_64_BITS ? bigEndian(8) : plainLength(at, first);
@@ -246,7 +246,7 @@ final class RdbInput {
    * Reads a string; {@link #stringArray} and its companions say where it lies until the next
    * commit.
    */
-  void string() throws RdbException {
+  public void string() throws RdbException {
     long at = offset();
     int first = octet();
     if (first >>> 6 == 3) {
@@ -335,7 +335,7 @@ final class RdbInput {
   }
 
   /** A copy of the string just read. */
-  byte[] copyString() {
+  public byte[] copyString() {
     return Arrays.copyOfRange(stringArray, stringOffset, stringOffset + stringLength);
   }
 
@@ -344,7 +344,7 @@ final class RdbInput {
     return new String(stringArray, stringOffset, stringLength, StandardCharsets.ISO_8859_1);
   }
 
-  static RdbException corrupt(long offset, String reason) {
+  public static RdbException corrupt(long offset, String reason) {
     return new RdbException(RdbException.Kind.CORRUPT, offset, reason);
   }
 }

@@ -1,5 +1,7 @@
 package io.vigil.core.persist.rdb;
 
+import io.vigil.core.type.stream.StreamPart;
+
 /** Receives the elements of a collection that is told one by one. */
 public interface ValueVisitor {
   /** A field, value, member or list element. */

@@ -9,7 +9,7 @@ import io.vigil.core.persist.rdb.RdbEntry;
 import io.vigil.core.persist.rdb.RdbException;
 import io.vigil.core.persist.rdb.RdbFormat;
 import io.vigil.core.persist.rdb.RdbValue;
-import io.vigil.core.persist.rdb.StreamPart;
+import io.vigil.core.type.stream.StreamPart;
 import java.nio.charset.StandardCharsets;
 
 /** The keyspace as loading needs it. */

@@ -2,21 +2,21 @@ package io.vigil.core.persist.store;
 
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.OutputBuffer;
-import io.vigil.core.keyspace.ArrayValues;
 import io.vigil.core.keyspace.CollectionValues;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Encoding;
-import io.vigil.core.keyspace.HashValues;
 import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.ItemParts;
 import io.vigil.core.keyspace.StreamParts;
-import io.vigil.core.keyspace.StreamValues;
 import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.rdb.RdbEncoder;
 import io.vigil.core.persist.rdb.RdbFormat;
 import io.vigil.core.structure.Listpack;
+import io.vigil.core.type.array.ArrayValues;
+import io.vigil.core.type.hash.HashValues;
+import io.vigil.core.type.stream.StreamValues;
 
 /**
  * How values stand in an RDB: which of Redis's types says it, and its bytes. What Redis would keep

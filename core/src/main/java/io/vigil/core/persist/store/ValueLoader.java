@@ -1,14 +1,15 @@
 package io.vigil.core.persist.store;
 
-import io.vigil.core.keyspace.ArrayBuilder;
-import io.vigil.core.keyspace.CollectionBuilder;
 import io.vigil.core.keyspace.Database;
-import io.vigil.core.keyspace.StreamBuilder;
 import io.vigil.core.persist.rdb.RdbException;
 import io.vigil.core.persist.rdb.RdbException.Kind;
 import io.vigil.core.persist.rdb.RdbValue;
-import io.vigil.core.persist.rdb.StreamPart;
 import io.vigil.core.persist.rdb.ValueVisitor;
+import io.vigil.core.type.CollectionBuilder;
+import io.vigil.core.type.PackedElements;
+import io.vigil.core.type.array.ArrayBuilder;
+import io.vigil.core.type.stream.StreamBuilder;
+import io.vigil.core.type.stream.StreamPart;
 import java.util.function.LongPredicate;
 
 /**

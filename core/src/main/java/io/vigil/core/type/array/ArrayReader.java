@@ -1,0 +1,96 @@
+package io.vigil.core.type.array;
+
+import io.vigil.core.base.Numbers;
+import io.vigil.core.persist.rdb.RdbException;
+import io.vigil.core.persist.rdb.RdbInput;
+import io.vigil.core.persist.rdb.ValueVisitor;
+
+/**
+ * Reads an array as it stands in an RDB, behind the number of its elements:
+ *
+ * <pre>
+ *   0 | 1 length(index of the last insertion)        [length(index) element] ...      see {@link ArrayElement}
+ * </pre>
+ */
+public final class ArrayReader {
+  private final RdbInput input;
+  private long left;
+  private boolean begun;
+
+  public ArrayReader(RdbInput input) {
+    this.input = input;
+  }
+
+  public void begin(long count) {
+    left = count;
+    begun = false;
+  }
+
+  public boolean isDone() {
+    return begun && left == 0;
+  }
+
+  /** Reads the next part, unless starved. */
+  public void next(ValueVisitor visitor) throws RdbException {
+    if (!begun) {
+      long next = nextInsertion();
+      if (!input.starved()) {
+        visitor.arrayNext(next);
+        begun = true;
+      }
+      return;
+    }
+    long at = input.offset();
+    long index = index(at);
+    byte[] number = element(at, input.octet());
+    if (input.starved()) {
+      return;
+    }
+    if (number == null) {
+      visitor.arrayElement(index, input.stringArray, input.stringOffset, input.stringLength);
+    } else {
+      visitor.arrayElement(index, number, 0, number.length);
+    }
+    left--;
+  }
+
+  private long nextInsertion() throws RdbException {
+    long at = input.offset();
+    long inserted = input.length();
+    if (inserted == 0) {
+      return 0;
+    }
+    if (inserted != 1) {
+      throw RdbInput.corrupt(at, "an invalid insertion flag in an array");
+    }
+    return index(at) + 1;
+  }
+
+  private long index(long at) throws RdbException {
+    long index = input.identifier();
+    if (index == -1) {
+      throw RdbInput.corrupt(at, "an index of an array that is out of range");
+    }
+    return index;
+  }
+
+  /** The text of an element that is kept as a number; null for a string, which the input has. */
+  private byte[] element(long at, int kind) throws RdbException {
+    switch (kind) {
+      case ArrayElement.INTEGER -> {
+        return Numbers.longBytes(input.littleEndian(Long.BYTES));
+      }
+      case ArrayElement.DOUBLE -> {
+        return KeptDouble.text(Double.longBitsToDouble(input.littleEndian(Long.BYTES)));
+      }
+      case ArrayElement.STRING, ArrayElement.SHORT -> {
+        input.string();
+        if (kind == ArrayElement.SHORT && input.stringLength > ArrayElement.SHORT_BYTES) {
+          throw RdbInput.corrupt(at, "an array element that is too long");
+        }
+        return null;
+      }
+      default -> throw RdbInput.corrupt(at, "an element of an array of the kind " + kind);
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package io.vigil.core.type.stream;
+
+import io.vigil.core.persist.rdb.RdbEncoder;
+import io.vigil.core.persist.rdb.RdbFormat;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Writes one stream in the same or an older encoding. Groups are held until they can be counted.
+ */
+public final class StreamConverter {
+  private final RdbEncoder out;
+  private final int type;
+  private final List<Group> groups = new ArrayList<>();
+
+  private record Group(
+      StreamPart.Group head, List<StreamPart.Pending> pending, List<Consumer> consumers) {}
+
+  private record Consumer(StreamPart.Consumer head, List<StreamId> owned) {}
+
+  public StreamConverter(RdbEncoder out, int type) {
+    this.out = out;
+    this.type = type;
+  }
+
+  public void add(StreamPart part) {
+    switch (part) {
+      case StreamPart.Node node -> {
+        out.length(2 * Long.BYTES);
+        rawId(node.id());
+        out.string(node.listpack(), 0, node.listpack().length);
+      }
+      case StreamPart.OldFacts facts -> {
+        out.length(facts.length());
+        id(facts.last());
+      }
+      case StreamPart.Facts facts -> {
+        out.length(facts.length());
+        id(facts.last());
+        if (type != RdbFormat.TYPE_STREAM) {
+          id(facts.first());
+          id(facts.maxDeleted());
+          out.length(facts.entriesAdded());
+        }
+      }
+      case StreamPart.OldGroup group -> add(new StreamPart.Group(group.name(), group.last(), -1));
+      case StreamPart.Group group ->
+          groups.add(new Group(group, new ArrayList<>(), new ArrayList<>()));
+      case StreamPart.Pending entry -> groups.getLast().pending.add(entry);
+      case StreamPart.Consumer consumer ->
+          groups.getLast().consumers.add(new Consumer(consumer, new ArrayList<>()));
+      case StreamPart.Owned entry -> groups.getLast().consumers.getLast().owned.add(entry.id());
+      case StreamPart.Ownerless entry -> unnamedConsumer().owned.add(entry.id());
+      case StreamPart.GroupEnd end -> {}
+    }
+  }
+
+  /** Owns the entries released by XNACK, as in the server. */
+  private Consumer unnamedConsumer() {
+    List<Consumer> consumers = groups.getLast().consumers;
+    for (Consumer consumer : consumers) {
+      if (consumer.head.name().length == 0) {
+        return consumer;
+      }
+    }
+    add(new StreamPart.Consumer(new byte[0], 0, 0));
+    return consumers.getLast();
+  }
+
+  public void finish() {
+    out.length(groups.size());
+    for (Group group : groups) {
+      out.string(group.head.name(), 0, group.head.name().length);
+      id(group.head.last());
+      if (type != RdbFormat.TYPE_STREAM) {
+        out.length(group.head.entriesRead());
+      }
+      out.length(group.pending.size());
+      for (StreamPart.Pending entry : group.pending) {
+        rawId(entry.id());
+        out.milliseconds(entry.deliveredAtMs());
+        out.length(entry.deliveries());
+      }
+      out.length(group.consumers.size());
+      group.consumers.forEach(this::write);
+    }
+  }
+
+  private void write(Consumer consumer) {
+    out.string(consumer.head.name(), 0, consumer.head.name().length);
+    out.milliseconds(consumer.head.seenAtMs());
+    if (type == RdbFormat.TYPE_STREAM_3) {
+      out.milliseconds(consumer.head.activeAtMs());
+    }
+    out.length(consumer.owned.size());
+    consumer.owned.forEach(this::rawId);
+  }
+
+  private void id(StreamId id) {
+    out.length(id.ms());
+    out.length(id.seq());
+  }
+
+  private void rawId(StreamId id) {
+    byte[] bytes = ByteBuffer.allocate(2 * Long.BYTES).putLong(id.ms()).putLong(id.seq()).array();
+    out.raw(bytes, 0, bytes.length);
+  }
+}

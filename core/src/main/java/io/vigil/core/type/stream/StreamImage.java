@@ -1,0 +1,251 @@
+package io.vigil.core.type.stream;
+
+import io.vigil.core.keyspace.IdRow;
+import io.vigil.core.keyspace.Item;
+import io.vigil.core.keyspace.StreamParts;
+import io.vigil.core.structure.Listpack;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A stream as it was at one moment, on its way into an RDB: told a node, or a chunk of pending
+ * entries, at a time. What is small is remembered; rows of blocks are shared with the stream.
+ *
+ * <pre>
+ *   [ID, node] ...  length, IDs, entries added   groups
+ *     of each group: name, last ID, entries read, pending [ID, time, deliveries] ..., consumers
+ *       of each consumer: name, seen at, pending [ID] ...
+ * </pre>
+ *
+ * <p>The number of nodes, which stands before all, is told by {@link #nodeCount}.
+ */
+final class StreamImage {
+  private final Stream stream;
+  private final IdRow.Shared nodes;
+  private final long[] facts;
+  private final List<GroupImage> groups = new ArrayList<>();
+  private final boolean frozen;
+  private final Item item = new Item();
+  private boolean factsTold;
+  private int group;
+
+  private record ConsumerImage(StreamConsumer consumer, long seenAtMs, ListImage pending) {}
+
+  /**
+   * @param frozen whether the stream preserves what this reads; if not, it must not change
+   *     meanwhile
+   */
+  StreamImage(Stream stream, boolean frozen) {
+    this.stream = stream;
+    this.frozen = frozen;
+    this.nodes = stream.nodes().share();
+    this.facts =
+        facts(
+            stream.length(),
+            stream.lastId(),
+            stream.firstId(),
+            stream.maxDeletedId(),
+            stream.entriesAdded());
+    stream.groups().forEach(each -> groups.add(new GroupImage(each)));
+  }
+
+  private static long[] facts(
+      long length, StreamId last, StreamId first, StreamId maxDeleted, long entriesAdded) {
+    return new long[] {
+      length,
+      last.ms(),
+      last.seq(),
+      first.ms(),
+      first.seq(),
+      maxDeleted.ms(),
+      maxDeleted.seq(),
+      entriesAdded
+    };
+  }
+
+  /** Tells all of a small stream, which is the block of its node, copied to an array. */
+  static void tellSmall(byte[] array, int block, StreamParts out) {
+    ByteBuffer numbers = ByteBuffer.wrap(array).order(ByteOrder.LITTLE_ENDIAN);
+    long ms = numbers.getLong(block + IdRow.MS_AT);
+    long seq = numbers.getLong(block + IdRow.SEQ_AT);
+    int node = block + IdRow.HEADER_BYTES;
+    StreamNode.Cursor cursor = new StreamNode.Cursor();
+    cursor.open(array, node, ms, seq, true);
+    cursor.previous();
+    long entries = StreamNode.live(array, node);
+    StreamId last = new StreamId(cursor.ms(), cursor.seq());
+    Item item = new Item();
+    byte[] id = idBytes(ms, seq);
+    out.length(1);
+    out.string(item.text(id, 0, id.length));
+    out.string(item.text(array, node, Listpack.bytes(array, node)));
+    for (long fact : facts(entries, last, new StreamId(ms, seq), StreamId.MIN, entries)) {
+      out.length(fact);
+    }
+    out.length(0);
+  }
+
+  long nodeCount() {
+    return nodes.blockCount();
+  }
+
+  /** Tells some more; false once there is no more. */
+  boolean tell(StreamParts out) {
+    if (nodes.hasNext()) {
+      long block = nodes.peek();
+      id(out, stream.nodes().ms(block), stream.nodes().seq(block));
+      out.string(stream.nodeItem(block, item));
+      pass(nodes);
+      return true;
+    }
+    if (!factsTold) {
+      factsTold = true;
+      for (long fact : facts) {
+        out.length(fact);
+      }
+      out.length(groups.size());
+      return true;
+    }
+    while (group < groups.size()) {
+      if (groups.get(group).tell(out)) {
+        return true;
+      }
+      group++;
+    }
+    return false;
+  }
+
+  private void pass(IdRow.Shared row) {
+    if (frozen) {
+      row.read();
+    } else {
+      row.advance();
+    }
+  }
+
+  /** Gives back what has not been told and belongs to nobody else. */
+  void abandon() {
+    nodes.abandon();
+    for (GroupImage each : groups) {
+      each.pending.row.abandon();
+      each.consumers.forEach(consumer -> consumer.pending.row.abandon());
+    }
+  }
+
+  private void id(StreamParts out, long ms, long seq) {
+    byte[] id = idBytes(ms, seq);
+    out.string(item.text(id, 0, id.length));
+  }
+
+  private static byte[] idBytes(long ms, long seq) {
+    byte[] id = new byte[16];
+    for (int i = 0; i < 8; i++) {
+      id[i] = (byte) (ms >>> (56 - 8 * i));
+      id[8 + i] = (byte) (seq >>> (56 - 8 * i));
+    }
+    return id;
+  }
+
+  private static byte[] littleEndian(long value) {
+    byte[] bytes = new byte[8];
+    for (int i = 0; i < 8; i++) {
+      bytes[i] = (byte) (value >>> (8 * i));
+    }
+    return bytes;
+  }
+
+  private void name(StreamParts out, byte[] name) {
+    out.string(item.text(name, 0, name.length));
+  }
+
+  /** A list of pending entries. */
+  private final class ListImage {
+    private final PendingList list;
+    private final IdRow.Shared row;
+    private final long count;
+    private boolean begun;
+
+    ListImage(PendingList list) {
+      this.list = list;
+      this.row = list.row().share();
+      this.count = list.count();
+    }
+
+    boolean tell(StreamParts out, boolean withDelivery) {
+      if (!begun) {
+        begun = true;
+        out.length(count);
+      }
+      if (!row.hasNext()) {
+        return false;
+      }
+      list.visit(
+          row.peek(),
+          (ms, seq, deliveredAtMs, deliveries) -> {
+            out.bytes(idBytes(ms, seq));
+            if (withDelivery) {
+              out.bytes(littleEndian(deliveredAtMs));
+              out.length(deliveries);
+            }
+          });
+      pass(row);
+      return true;
+    }
+  }
+
+  private final class GroupImage {
+    private final byte[] groupName;
+    private final StreamId lastId;
+    private final long entriesRead;
+    private final ListImage pending;
+    private final List<ConsumerImage> consumers = new ArrayList<>();
+    private boolean begun;
+    private boolean pendingTold;
+    private int next;
+    private boolean nextBegun;
+
+    GroupImage(StreamGroup group) {
+      this.groupName = group.name();
+      this.lastId = group.lastId();
+      this.entriesRead = group.entriesRead();
+      this.pending = new ListImage(group.pending);
+      for (StreamConsumer consumer : group.consumers()) {
+        consumers.add(
+            new ConsumerImage(consumer, consumer.seenAtMs(), new ListImage(consumer.pending)));
+      }
+    }
+
+    boolean tell(StreamParts out) {
+      if (!begun) {
+        begun = true;
+        name(out, groupName);
+        out.length(lastId.ms());
+        out.length(lastId.seq());
+        out.length(entriesRead);
+      }
+      if (!pendingTold) {
+        if (pending.tell(out, true)) {
+          return true;
+        }
+        pendingTold = true;
+        out.length(consumers.size());
+      }
+      if (next == consumers.size()) {
+        return false;
+      }
+      ConsumerImage consumer = consumers.get(next);
+      if (!nextBegun) {
+        nextBegun = true;
+        name(out, consumer.consumer.name());
+        out.bytes(littleEndian(consumer.seenAtMs));
+      }
+      if (!consumer.pending.tell(out, false)) {
+        next++;
+        nextBegun = false;
+      }
+      return true;
+    }
+  }
+}

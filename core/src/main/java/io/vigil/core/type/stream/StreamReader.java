@@ -1,0 +1,290 @@
+package io.vigil.core.type.stream;
+
+import io.vigil.core.persist.rdb.RdbException;
+import io.vigil.core.persist.rdb.RdbFormat;
+import io.vigil.core.persist.rdb.RdbInput;
+
+/**
+ * Reads a stream part by part.
+ *
+ * <pre>
+ *   NODES --> FACTS --> GROUPS --> PENDING --> CONSUMERS --> OWNED --+
+ *                        |  ^                     |   ^             |
+ *                        |  +---- OWNERLESS <-----+   +-------------+
+ *                        v
+ *                    PRODUCERS --> PRODUCER --> MESSAGES --+
+ *                                  |      ^               |
+ *                                  v      +---------------+
+ *                                 SUMS --> DONE
+ * </pre>
+ *
+ * <p>What is known of producers is read and let go: those who send a message again after that have
+ * it added twice.
+ */
+public final class StreamReader {
+  private static final int ID_BYTES = 16;
+
+  private final RdbInput input;
+  private int type;
+  private State state = State.DONE;
+  private long nodes;
+  private long groups;
+  private long pending;
+  private long consumers;
+  private long owned;
+  private long ownerless;
+  private long producers;
+  private long messages;
+
+  private enum State {
+    NODES,
+    FACTS,
+    GROUPS,
+    PENDING,
+    CONSUMERS,
+    OWNED,
+    OWNERLESS,
+    PRODUCERS,
+    PRODUCER,
+    MESSAGES,
+    SUMS,
+    DONE
+  }
+
+  public StreamReader(RdbInput input) {
+    this.input = input;
+  }
+
+  /** A stream of so many nodes begins. */
+  public void begin(int newType, long nodeCount) {
+    type = newType;
+    nodes = nodeCount;
+    state = State.NODES;
+  }
+
+  public boolean isDone() {
+    return state == State.DONE;
+  }
+
+  /** The next part; null when starved, or when nothing but a step to another state was read. */
+  public StreamPart next() throws RdbException {
+    return switch (state) {
+      case NODES -> node();
+      case FACTS -> facts();
+      case GROUPS -> group();
+      case PENDING -> pending();
+      case CONSUMERS -> consumer();
+      case OWNED -> owned();
+      case OWNERLESS -> ownerless();
+      case PRODUCERS -> producers();
+      case PRODUCER -> producer();
+      case MESSAGES -> message();
+      case SUMS -> sums();
+      case DONE -> throw new IllegalStateException("the stream has ended");
+    };
+  }
+
+  private StreamId id() throws RdbException {
+    long ms = input.identifier();
+    return new StreamId(ms, input.identifier());
+  }
+
+  private static long bigEndian(byte[] bytes, int offset) {
+    long value = 0;
+    for (int i = 0; i < Long.BYTES; i++) {
+      value = value << 8 | bytes[offset + i] & 0xFF;
+    }
+    return value;
+  }
+
+  /** An ID of 16 bytes as they are. */
+  private StreamId rawId() {
+    long ms = Long.reverseBytes(input.littleEndian(8));
+    return new StreamId(ms, Long.reverseBytes(input.littleEndian(8)));
+  }
+
+  private StreamPart node() throws RdbException {
+    if (nodes == 0) {
+      state = State.FACTS;
+      return facts();
+    }
+    long at = input.offset();
+    input.string();
+    if (!input.starved() && input.stringLength != ID_BYTES) {
+      throw RdbInput.corrupt(at, "Stream node key entry is not the size of a stream ID");
+    }
+    byte[] key = input.starved() ? null : input.copyString();
+    input.string();
+    if (input.starved()) {
+      return null;
+    }
+    nodes--;
+    return new StreamPart.Node(
+        new StreamId(bigEndian(key, 0), bigEndian(key, Long.BYTES)), input.copyString());
+  }
+
+  private StreamPart facts() throws RdbException {
+    long length = input.length();
+    StreamId last = id();
+    boolean old = type == RdbFormat.TYPE_STREAM;
+    StreamId first = old ? null : id();
+    StreamId maxDeleted = old ? null : id();
+    long added = old ? 0 : input.identifier();
+    long groupCount = input.length();
+    if (input.starved()) {
+      return null;
+    }
+    groups = groupCount;
+    groupsGoOn();
+    return old
+        ? new StreamPart.OldFacts(length, last)
+        : new StreamPart.Facts(length, last, first, maxDeleted, added);
+  }
+
+  private void groupsGoOn() {
+    if (groups > 0) {
+      state = State.GROUPS;
+    } else {
+      state = type < RdbFormat.TYPE_STREAM_4 ? State.DONE : State.PRODUCERS;
+    }
+  }
+
+  private StreamPart group() throws RdbException {
+    input.string();
+    byte[] name = input.starved() ? null : input.copyString();
+    StreamId last = id();
+    boolean old = type == RdbFormat.TYPE_STREAM;
+    long read = old ? 0 : input.identifier();
+    long count = input.length();
+    if (input.starved()) {
+      return null;
+    }
+    groups--;
+    pending = count;
+    state = State.PENDING;
+    return old ? new StreamPart.OldGroup(name, last) : new StreamPart.Group(name, last, read);
+  }
+
+  private StreamPart pending() throws RdbException {
+    if (pending == 0) {
+      long count = input.length();
+      if (!input.starved()) {
+        consumers = count;
+        state = State.CONSUMERS;
+      }
+      return null;
+    }
+    StreamId id = rawId();
+    long deliveredAtMs = input.littleEndian(8);
+    long deliveries = input.identifier();
+    if (input.starved()) {
+      return null;
+    }
+    pending--;
+    return new StreamPart.Pending(id, deliveredAtMs, deliveries);
+  }
+
+  private StreamPart consumer() throws RdbException {
+    if (consumers == 0) {
+      return consumersEnd();
+    }
+    input.string();
+    byte[] name = input.starved() ? null : input.copyString();
+    long seenAtMs = input.littleEndian(8);
+    // Older files do not tell the two apart.
+    long activeAtMs = type >= RdbFormat.TYPE_STREAM_3 ? input.littleEndian(8) : seenAtMs;
+    long count = input.length();
+    if (input.starved()) {
+      return null;
+    }
+    consumers--;
+    owned = count;
+    state = owned == 0 ? State.CONSUMERS : State.OWNED;
+    return new StreamPart.Consumer(name, seenAtMs, activeAtMs);
+  }
+
+  private StreamPart consumersEnd() throws RdbException {
+    if (type < RdbFormat.TYPE_STREAM_5) {
+      groupsGoOn();
+      return new StreamPart.GroupEnd();
+    }
+    long count = input.length();
+    if (!input.starved()) {
+      ownerless = count;
+      state = State.OWNERLESS;
+    }
+    return null;
+  }
+
+  private StreamPart ownerless() {
+    if (ownerless == 0) {
+      groupsGoOn();
+      return new StreamPart.GroupEnd();
+    }
+    StreamId id = rawId();
+    if (input.starved()) {
+      return null;
+    }
+    ownerless--;
+    return new StreamPart.Ownerless(id);
+  }
+
+  private StreamPart producers() throws RdbException {
+    input.length(); // how long messages are remembered
+    input.length(); // and how many
+    long count = input.length();
+    if (!input.starved()) {
+      producers = count;
+      state = producers == 0 ? State.SUMS : State.PRODUCER;
+    }
+    return null;
+  }
+
+  private StreamPart producer() throws RdbException {
+    input.string(); // its name
+    long count = input.length();
+    if (!input.starved()) {
+      producers--;
+      messages = count;
+      messagesGoOn();
+    }
+    return null;
+  }
+
+  private StreamPart message() throws RdbException {
+    input.string(); // what the producer calls it
+    id();
+    if (!input.starved()) {
+      messages--;
+      messagesGoOn();
+    }
+    return null;
+  }
+
+  private void messagesGoOn() {
+    if (messages > 0) {
+      state = State.MESSAGES;
+    } else {
+      state = producers > 0 ? State.PRODUCER : State.SUMS;
+    }
+  }
+
+  private StreamPart sums() throws RdbException {
+    input.length(); // messages in all
+    input.length(); // those that came again
+    if (!input.starved()) {
+      state = State.DONE;
+    }
+    return null;
+  }
+
+  private StreamPart owned() {
+    StreamId id = rawId();
+    if (input.starved()) {
+      return null;
+    }
+    owned--;
+    state = owned == 0 ? State.CONSUMERS : State.OWNED;
+    return new StreamPart.Owned(id);
+  }
+}

@@ -1,0 +1,197 @@
+package io.vigil.core.type.stream;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.keyspace.BlockedKeys;
+import io.vigil.core.keyspace.CollectionValues;
+import io.vigil.core.keyspace.Database;
+import io.vigil.core.keyspace.Encoding;
+import io.vigil.core.keyspace.IdRow;
+import io.vigil.core.keyspace.ItemParts;
+import io.vigil.core.keyspace.ItemVisitor;
+import io.vigil.core.keyspace.Records;
+import io.vigil.core.keyspace.StreamParts;
+import io.vigil.core.keyspace.ValueType;
+import io.vigil.core.memory.Pages;
+import io.vigil.core.structure.Listpack;
+
+/**
+ * Streams of one database. One that has a single node, no group, and was only ever added to lies in
+ * its record: whatever else there is to know of it follows from the node.
+ *
+ * <pre>
+ *   small   [0: 8][ID of the first entry: 16][node]      a block as it stands in an {@link IdRow}
+ *   big     a {@link Stream}
+ * </pre>
+ *
+ * <p>For readers a small one is shown as a {@link Stream} too. Adding an entry changes it where it
+ * is; before any other change it becomes a big one, and stays one.
+ */
+public final class StreamValues extends CollectionValues {
+  private final StreamNode.Cursor cursor = new StreamNode.Cursor();
+  private final StreamNode.Addition addition = new StreamNode.Addition();
+
+  public StreamValues(Database database) {
+    super(database, ValueType.STREAM);
+  }
+
+  // ---- Reading ----
+
+  /** The stream in a record, for reading; good as long as the key is there and does not change. */
+  public Stream get(long address) {
+    return isBig(address)
+        ? (Stream) structure(address)
+        : Stream.ofNode(database.contents(), records().value(address));
+  }
+
+  /** The greatest ID there ever was in a stream. */
+  public StreamId lastId(long address) {
+    if (isBig(address)) {
+      return get(address).lastId();
+    }
+    long block = records().value(address);
+    Pages pages = records().pages;
+    long ms = pages.getLong(block + IdRow.MS_AT);
+    long seq = pages.getLong(block + IdRow.SEQ_AT);
+    cursor.open(array(address), nodeStart(address), ms, seq, true);
+    cursor.previous();
+    return new StreamId(cursor.ms(), cursor.seq());
+  }
+
+  private int nodeStart(long address) {
+    return start(address) + IdRow.HEADER_BYTES;
+  }
+
+  @Override
+  public long count(long address) {
+    return get(address).count();
+  }
+
+  @Override
+  public void walk(long address, ItemParts parts, ItemVisitor visitor) {
+    get(address).walk(parts, visitor);
+  }
+
+  @Override
+  public long parts(long address) {
+    return get(address).nodeCount();
+  }
+
+  /** Shows a big stream as an RDB has it, behind the number of its nodes. */
+  public void tell(long address, StreamParts parts) {
+    StreamImage image = new StreamImage(get(address), false);
+    while (image.tell(parts)) {
+      // Each call tells a part.
+    }
+  }
+
+  /** Shows a small stream, copied out of its record, as an RDB has it. */
+  public static void tellSmall(byte[] array, int offset, StreamParts parts) {
+    StreamImage.tellSmall(array, offset, parts);
+  }
+
+  // ---- Writing ----
+
+  /** The stream in a record, for any change; {@link #record} says where the record is now. */
+  public Stream change(long address) {
+    Stream stream = get(address);
+    at(address);
+    if (!isBig(address)) {
+      stream = stream.copyTo(database.contents());
+      moveToStructure(address, Encoding.STREAM, stream);
+    }
+    return stream;
+  }
+
+  /** A new, empty stream for a key that a lookup for writing has just not found. */
+  public Stream create(Arguments words, int key) {
+    Stream stream = new Stream(database.contents());
+    link(put(words, key, external(Encoding.STREAM)), stream);
+    return stream;
+  }
+
+  private long put(Arguments words, int key, Records.Shape value) {
+    return at(
+        database.store().replace(0, words.array(key), words.offset(key), words.length(key), value));
+  }
+
+  /**
+   * Adds an entry whose fields and values are words in turn; its ID is greater than all others.
+   * {@link #record} says where the record is now.
+   *
+   * @param address 0 for a key that a lookup for writing has just not found
+   * @param key the word that is the key
+   * @param fields number of fields
+   */
+  public void append(long address, int key, StreamId id, Arguments words, int first, int fields) {
+    boolean added =
+        address == 0
+            ? createSmall(key, id, words, first, fields)
+            : !isBig(address)
+                && Stream.admits(
+                    settings(), array(address), nodeStart(address), words, first, fields)
+                && addSmall(address, id, words, first, fields);
+    if (!added) {
+      Stream stream = address == 0 ? create(words, key) : change(address);
+      stream.append(id, words, first, fields);
+    }
+  }
+
+  /** False, and nothing has changed, when the entry is too long for a small stream. */
+  private boolean createSmall(int key, StreamId id, Arguments words, int first, int fields) {
+    long bytes =
+        IdRow.HEADER_BYTES
+            + StreamNode.emptyBytes(words, first, fields)
+            + StreamNode.firstEntryBytes(words, first, fields);
+    if (bytes > SMALL_BYTES) {
+      return false;
+    }
+    long created = put(words, key, inline(Encoding.STREAM, (int) bytes));
+    long block = records().value(created);
+    records().pages.putLong(block, 0);
+    records().pages.putLong(block + IdRow.MS_AT, id.ms());
+    records().pages.putLong(block + IdRow.SEQ_AT, id.seq());
+    StreamNode.writeEmpty(array(created), nodeStart(created), words, first, fields);
+    return addSmall(created, id, words, first, fields);
+  }
+
+  private boolean addSmall(long address, StreamId id, Arguments words, int first, int fields) {
+    long block = records().value(address);
+    long ms = id.ms() - records().pages.getLong(block + IdRow.MS_AT);
+    long seq = id.seq() - records().pages.getLong(block + IdRow.SEQ_AT);
+    byte[] array = array(address);
+    int start = nodeStart(address);
+    addition.measure(array, start, ms, seq, words, first, fields);
+    int bytes = IdRow.HEADER_BYTES + Listpack.bytes(array, start) + addition.growth();
+    if (bytes > SMALL_BYTES) {
+      return false;
+    }
+    long grown = at(database.store().resize(address, bytes));
+    addition.write(array(grown), nodeStart(grown));
+    return true;
+  }
+
+  /** As {@link Stream#trim}; {@link #record} says where the record is now. */
+  public long trim(long address, Stream.Trim trim, boolean whole, long limit) {
+    at(address);
+    if (!isBig(address) && !removes(trim, whole, get(address))) {
+      return 0;
+    }
+    return change(address).trim(trim, whole, limit);
+  }
+
+  private static boolean removes(Stream.Trim trim, boolean whole, Stream small) {
+    return switch (trim) {
+      case Stream.Trim.ToLength to -> whole ? to.entries() == 0 : small.length() > to.entries();
+      case Stream.Trim.ToId to ->
+          (whole ? small.lastId() : small.firstId()).compareTo(to.least()) < 0;
+    };
+  }
+
+  /** A stream has more entries, or fewer groups: who waits for that is served. */
+  public void signal(Arguments words, int key) {
+    BlockedKeys blocked = database.keyspace().blockedKeys();
+    if (!blocked.isEmpty()) {
+      blocked.signal(database.index(), words.copy(key));
+    }
+  }
+}
