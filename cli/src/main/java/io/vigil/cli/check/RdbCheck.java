@@ -7,7 +7,7 @@ import io.vigil.core.persist.rdb.RdbReader;
 import io.vigil.core.persist.rdb.RdbValue;
 import io.vigil.core.persist.rdb.RdbVisitor;
 import io.vigil.core.persist.rdb.ValueVisitor;
-import io.vigil.core.type.PackedElements;
+import io.vigil.core.type.builtin.BuiltinTypes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -22,7 +22,7 @@ final class RdbCheck implements RdbVisitor {
 
   private final PrintStream out;
   private final long nowMs;
-  private final RdbReader reader = new RdbReader(this, Integer.MAX_VALUE, true);
+  private final RdbReader reader = new RdbReader(BuiltinTypes.ALL, this, Integer.MAX_VALUE, true);
   private long keys;
   private long expires;
   private long expired;
@@ -99,25 +99,14 @@ final class RdbCheck implements RdbVisitor {
   }
 
   @Override
-  public void entry(RdbEntry entry) throws RdbException {
+  public ValueVisitor entry(RdbEntry entry) {
     keys++;
     if (entry.deadlineMs() != RdbEntry.NONE) {
       expires++;
       expired += entry.deadlineMs() < nowMs ? 1 : 0;
     }
-    if (entry.value() instanceof RdbValue.Text) {
-      return;
-    }
-    key = entry.key();
-    if (entry.value() instanceof RdbValue.Packed packed) {
-      PackedElements.tell(packed, NOBODY);
-      key = null;
-    }
-  }
-
-  @Override
-  public void node(int type, byte[] array, int offset, int length) throws RdbException {
-    PackedElements.tellNode(type, array, offset, length, NOBODY);
+    key = entry.value() instanceof RdbValue.Text ? null : entry.key();
+    return NOBODY; // Unlike SKIP, it has listpacks validated.
   }
 
   @Override

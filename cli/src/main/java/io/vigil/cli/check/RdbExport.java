@@ -6,6 +6,7 @@ import io.vigil.core.persist.rdb.RdbReader;
 import io.vigil.core.persist.rdb.RdbWriter;
 import io.vigil.core.persist.store.RdbConverter;
 import io.vigil.core.persist.store.RdbTarget;
+import io.vigil.core.type.builtin.BuiltinTypes;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -84,7 +85,11 @@ final class RdbExport {
       // No replication id: a copy that lacks data must not qualify for a partial resync.
       writer.begin(Map.of());
       RdbReader reader =
-          new RdbReader(new RdbConverter(writer, target, this::report), Integer.MAX_VALUE, true);
+          new RdbReader(
+              BuiltinTypes.ALL,
+              new RdbConverter(BuiltinTypes.ALL, writer, target, this::report),
+              Integer.MAX_VALUE,
+              true);
       byte[] piece = new byte[64 * 1024];
       for (int got = source.read(piece); got > 0; got = source.read(piece)) {
         reader.feed(piece, 0, got);

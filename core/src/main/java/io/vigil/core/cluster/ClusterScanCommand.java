@@ -7,8 +7,8 @@ import static io.vigil.core.spec.KeySpec.key;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.KeyFilter;
+import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.keyspace.SlotKeys;
-import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.ArgumentSpec.Type;
 import io.vigil.core.spec.CommandError;
@@ -17,7 +17,6 @@ import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
@@ -171,7 +170,7 @@ final class ClusterScanCommand {
         } else if (in.is(i, "MATCH")) {
           pattern = in.arguments().copy(i + 1);
         } else if (in.is(i, "TYPE")) {
-          type = type(in.text(i + 1));
+          type = type(in.keyspace(), in.text(i + 1));
         } else if (in.is(i, "SLOT")) {
           if (slot != NO_SLOT) {
             throw REPEATED_SLOT;
@@ -186,9 +185,9 @@ final class ClusterScanCommand {
       return new Options(new KeyFilter(pattern, type), most, slot, patternSlot);
     }
 
-    private static String type(String word) {
+    private static String type(Keyspace keyspace, String word) {
       String name = word.toLowerCase(Locale.ROOT);
-      if (Arrays.stream(ValueType.values()).noneMatch(type -> type.redisName().equals(name))) {
+      if (keyspace.types().stream().noneMatch(type -> type.redisName().equals(name))) {
         throw new CommandError("ERR unknown type name '" + word + "'");
       }
       return name;

@@ -19,11 +19,11 @@ record SizesSection(Keyspace keyspace) {
         continue;
       }
       String prefix = "db" + i + "_distrib_";
-      write(out, database, ValueType.STRING, prefix + "strings_sizes");
-      write(out, database, ValueType.LIST, prefix + "lists_items");
-      write(out, database, ValueType.SET, prefix + "sets_items");
-      write(out, database, ValueType.ZSET, prefix + "zsets_items");
-      write(out, database, ValueType.HASH, prefix + "hashes_items");
+      for (ValueType type : keyspace.types()) {
+        if (type.sizesField() != null) {
+          write(out, database, type, prefix + type.sizesField());
+        }
+      }
     }
   }
 

@@ -10,11 +10,14 @@ import io.vigil.core.structure.Listpack;
  */
 public final class CollectionHandler implements TypeHandler {
   private final int headBytes;
+  private final int entries;
 
   /**
    * @param headBytes what stands before the listpack of a small one
+   * @param entries listpack entries per element
    */
-  CollectionHandler(int headBytes) {
+  public CollectionHandler(int headBytes, int entries) {
+    this.entries = entries;
     this.headBytes = headBytes;
   }
 
@@ -44,16 +47,9 @@ public final class CollectionHandler implements TypeHandler {
         : Listpack.count(array, at) / entriesPerElement(records, record);
   }
 
-  /**
-   * Entries of a listpack that make up an element: a field may have a deadline behind its value. An
-   * array has one entry more than its elements need.
-   */
-  static int entriesPerElement(Records records, long record) {
-    int type = records.type(record);
-    if (type == ValueType.HASH.code()) {
-      return records.hasFieldDeadlines(record) ? 3 : 2;
-    }
-    return type == ValueType.ZSET.code() || type == ValueType.ARRAY.code() ? 2 : 1;
+  /** Listpack entries per element, including its expiry time if elements have TTLs. */
+  int entriesPerElement(Records records, long record) {
+    return records.hasFieldDeadlines(record) ? entries + 1 : entries;
   }
 
   /** True when a small collection is an intset, not a listpack. */

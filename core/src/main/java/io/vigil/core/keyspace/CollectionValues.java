@@ -34,7 +34,7 @@ public abstract class CollectionValues {
   protected final Item item = new Item();
   private final Records.Shape shape = new Records.Shape();
   private final ValueType type;
-  private final boolean pairs;
+  private final CollectionHandler handler;
 
   /** Where the collection written to last is, 0 once it is deleted. */
   private long record;
@@ -42,7 +42,7 @@ public abstract class CollectionValues {
   protected CollectionValues(Database database, ValueType type) {
     this.database = database;
     this.type = type;
-    this.pairs = type == ValueType.HASH || type == ValueType.ZSET;
+    this.handler = (CollectionHandler) type.handler();
   }
 
   protected final Records records() {
@@ -88,11 +88,11 @@ public abstract class CollectionValues {
 
   /** Number of elements. */
   public long count(long address) {
-    return TypeHandler.of(type.code()).size(records(), address);
+    return handler.size(records(), address);
   }
 
   protected final int entriesPerElement(long address) {
-    return CollectionHandler.entriesPerElement(records(), address);
+    return handler.entriesPerElement(records(), address);
   }
 
   /**
@@ -129,7 +129,7 @@ public abstract class CollectionValues {
         entry != Listpack.NONE;
         entry = Listpack.next(array, entry)) {
       boolean wanted = index == 0 ? parts.hasFirst() : index == 1 && parts.hasSecond();
-      if (!pairs || wanted) {
+      if (entries == 1 || wanted) {
         visitor.item(item.entry(array, entry));
       }
       index = index + 1 == entries ? 0 : index + 1;
@@ -156,18 +156,24 @@ public abstract class CollectionValues {
     return count(address);
   }
 
-  /** Is shown the nodes of a big list. */
-  @FunctionalInterface
-  public interface NodeVisitor {
-    /**
-     * @param packed true for a listpack, false for one element
-     */
-    void node(boolean packed, byte[] bytes);
+  /** Emits a big collection as {@link Structure#read} does, but whole and in its current state. */
+  public void tell(long address, ItemSink out) {
+    walk(address, ItemParts.BOTH, out::string);
   }
 
-  /** Shows the nodes of a big list. */
-  public void nodes(long address, NodeVisitor visitor) {
-    throw Invariant.broken("not a list");
+  /** Adds the value to its key's DEBUG DIGEST. The default suits a sequence of strings. */
+  protected void digest(long address, Digest digest) {
+    walk(address, ItemParts.BOTH, digest::mix);
+  }
+
+  /** The reply of OBJECT ENCODING. */
+  protected String encodingName(long address) {
+    return encoding(address).redisName();
+  }
+
+  /** Extra fields of DEBUG OBJECT, each after a space. */
+  public String debugFields(long address) {
+    return "";
   }
 
   // ---- Writing ----

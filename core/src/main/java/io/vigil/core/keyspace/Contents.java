@@ -1,7 +1,7 @@
 package io.vigil.core.keyspace;
 
 import io.vigil.core.structure.KeyTable;
-import io.vigil.core.type.stream.StreamNode;
+import java.util.function.Supplier;
 
 /**
  * What one database holds, with memory of its own: SWAPDB exchanges two of these, FLUSHDB drops one
@@ -36,11 +36,7 @@ public final class Contents {
   /** The structures of big collections, by the handles in their records. */
   public final Structures structures = new Structures();
 
-  /** Reads nodes of streams, one at a time: most streams are small, and there may be many. */
-  public final StreamNode.Cursor streamCursor = new StreamNode.Cursor();
-
-  /** Adds entries to them, one at a time. */
-  public final StreamNode.Addition streamAddition = new StreamNode.Addition();
+  private final Object[] scratch = new Object[ValueType.CODES];
 
   /** True once the pages have been given back: what belonged to these contents is gone. */
   private boolean discarded;
@@ -53,6 +49,14 @@ public final class Contents {
     this.table = new KeyTable(records.allocator, records, records.bySlot);
     this.sizes = new SizeCensus(records);
     records.contents = this;
+  }
+
+  /** Working state that all structures of a type share here, created on first use. */
+  public Object scratch(ValueType type, Supplier<?> factory) {
+    if (scratch[type.code()] == null) {
+      scratch[type.code()] = factory.get();
+    }
+    return scratch[type.code()];
   }
 
   /** The snapshot takes over so many bytes more, or has given them back where less than 0. */

@@ -1,16 +1,8 @@
 package io.vigil.core.keyspace;
 
 import io.vigil.core.base.Arguments;
-import io.vigil.core.base.Invariant;
 import io.vigil.core.resp.UpcomingKeys;
 import io.vigil.core.structure.KeyTable;
-import io.vigil.core.type.CollectionBuilder;
-import io.vigil.core.type.array.ArrayValues;
-import io.vigil.core.type.hash.HashValues;
-import io.vigil.core.type.list.ListValues;
-import io.vigil.core.type.set.SetValues;
-import io.vigil.core.type.stream.StreamValues;
-import io.vigil.core.type.zset.ZsetValues;
 
 /**
  * One numbered database: looks up the record of a key. See {@link Keyspace} for the rules of
@@ -31,12 +23,7 @@ public final class Database {
   private final AccessClock clock;
   private final KeyspaceStats stats;
   private final StringValues strings;
-  private final HashValues hashes;
-  private final SetValues sets;
-  private final ListValues lists;
-  private final ZsetValues zsets;
-  private final StreamValues streams;
-  private final ArrayValues arrays;
+  private final CollectionValues[] collections = new CollectionValues[ValueType.CODES];
   private final SlotKeys slotKeys;
   private final RecordStore store;
   private final Expiry expiry;
@@ -61,12 +48,6 @@ public final class Database {
     this.keys = new KeyOperations(this);
     setContents(contents);
     this.strings = new StringValues(this);
-    this.hashes = new HashValues(this);
-    this.sets = new SetValues(this);
-    this.lists = new ListValues(this);
-    this.zsets = new ZsetValues(this);
-    this.streams = new StreamValues(this);
-    this.arrays = new ArrayValues(this);
     this.slotKeys = new SlotKeys(this);
   }
 
@@ -125,57 +106,31 @@ public final class Database {
     return strings;
   }
 
-  /** Hashes: reading and writing them. */
-  public HashValues hashes() {
-    return hashes;
-  }
-
-  /** Sets: reading and writing them. */
-  public SetValues sets() {
-    return sets;
-  }
-
-  /** Lists: reading and writing them. */
-  public ListValues lists() {
-    return lists;
-  }
-
-  /** Sorted sets: reading and writing them. */
-  public ZsetValues zsets() {
-    return zsets;
-  }
-
-  /** Streams: reading and writing them. */
-  public StreamValues streams() {
-    return streams;
-  }
-
-  /** Arrays: reading and writing them. */
-  public ArrayValues arrays() {
-    return arrays;
-  }
-
   /** The keys by hash slot, where {@link Keyspace.Options#bySlot} asked for it. */
   public SlotKeys slotKeys() {
     return slotKeys;
   }
 
-  /** A collection of a type, to be put together before it becomes the value of a key. */
-  public CollectionBuilder builder(ValueType type) {
-    return CollectionBuilder.of(this, type);
+  /** The accessor for the values of a collection type, created on first use. */
+  public CollectionValues collections(ValueType type) {
+    if (collections[type.code()] == null) {
+      collections[type.code()] = type.values().apply(this);
+    }
+    return collections[type.code()];
   }
 
-  /** Collections of a type, for what is the same for all. */
-  public CollectionValues collections(ValueType type) {
-    return switch (type) {
-      case HASH -> hashes;
-      case SET -> sets;
-      case LIST -> lists;
-      case ZSET -> zsets;
-      case STREAM -> streams;
-      case ARRAY -> arrays;
-      default -> throw Invariant.broken("no collection: " + type);
-    };
+  /** The accessor for a record that has field TTLs. */
+  Expiry.Fields fields(long record) {
+    return (Expiry.Fields) collections(type(record));
+  }
+
+  /** Drops cached references to pages, so that empty ones can be collected. */
+  void dropViews() {
+    for (CollectionValues values : collections) {
+      if (values != null) {
+        values.item.clear();
+      }
+    }
   }
 
   // ---- Lookup ----
@@ -320,7 +275,9 @@ public final class Database {
       contents.sizes.lend(record);
     }
     if (record == 0 || !records.hasDeadline(record) || !isExpired(record)) {
-      return contents.fieldDeadlines == 0 || record == 0 ? record : hashes.withoutDueFields(record);
+      boolean plain =
+          contents.fieldDeadlines == 0 || record == 0 || !records.hasFieldDeadlines(record);
+      return plain ? record : fields(record).withoutDueFields(record);
     }
     return switch (keyspace.expiryMode()) {
       case KEEP -> record;
@@ -341,7 +298,7 @@ public final class Database {
   // ---- Properties of a record ----
 
   public ValueType type(long record) {
-    return ValueType.of(records.type(record));
+    return records.valueType(record);
   }
 
   public Encoding encoding(long record) {
@@ -350,9 +307,10 @@ public final class Database {
 
   /** What OBJECT ENCODING answers. */
   public String encodingName(long record) {
-    Encoding encoding = encoding(record);
-    boolean deadlines = encoding == Encoding.LISTPACK && records.hasFieldDeadlines(record);
-    return deadlines ? "listpackex" : encoding.redisName();
+    ValueType type = type(record);
+    return type == ValueType.STRING
+        ? encoding(record).redisName()
+        : collections(type).encodingName(record);
   }
 
   /** Milliseconds since 1970, or {@link #NO_DEADLINE}. */

@@ -49,7 +49,7 @@ final class DatabaseCheck {
     fieldDeadlines += records.hasFieldDeadlines(record) ? 1 : 0;
     Invariant.check(
         !records.hasFieldDeadlines(record)
-            || database.hashes().earliestDeadlineMs(record) != Long.MAX_VALUE,
+            || database.fields(record).earliestDeadlineMs(record) != Long.MAX_VALUE,
         "hash said to have deadlines has none");
     blockBytes += records.totalBytes(record);
     Invariant.check(

@@ -3,7 +3,6 @@ package io.vigil.core.keyspace;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.Rng;
 import io.vigil.core.structure.Table;
-import io.vigil.core.type.zset.ZsetText;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -24,7 +23,14 @@ public class ElementTable extends Structure {
   private static final long[] NONE_PRESERVED = {};
   private static final long UNITS_PER_MOVED = 4;
 
-  private final ValueType type;
+  /** What an element holds besides its key. */
+  public enum Payload {
+    NONE,
+    STRING,
+    DOUBLE
+  }
+
+  private final Payload payload;
   private final Table table;
   private final Records.Shape shape = new Records.Shape();
   private final Item item = new Item();
@@ -51,9 +57,9 @@ public class ElementTable extends Structure {
   /** Frees elements of a table that is taken apart; null before. */
   private Table.Visitor freeing;
 
-  public ElementTable(Contents contents, ValueType type) {
+  public ElementTable(Contents contents, Payload payload) {
     super(contents);
-    this.type = type;
+    this.payload = payload;
     this.table = new Table(contents.records.allocator, contents.records);
   }
 
@@ -135,15 +141,11 @@ public class ElementTable extends Structure {
                 if (parts.hasFirst()) {
                   visitor.item(key(element, first));
                 }
-                if (parts.hasSecond() && type != ValueType.SET) {
-                  visitor.item(secondItem(element, second));
+                if (parts.hasSecond() && payload != Payload.NONE) {
+                  visitor.item(value(element, second));
                 }
               });
     } while (cursor != 0 && goesOn.getAsBoolean());
-  }
-
-  private Item secondItem(long element, Item target) {
-    return type == ValueType.HASH ? value(element, target) : ZsetText.score(score(element), target);
   }
 
   // ---- Deadlines ----
@@ -186,7 +188,7 @@ public class ElementTable extends Structure {
   /** Writes the element found last anew with or without a deadline. */
   private long rewrite(long old, long deadlineMs, boolean preserve) {
     Records records = records();
-    TypeHandler string = TypeHandler.of(ValueType.STRING.code());
+    TypeHandler string = ValueType.STRING.handler();
     shape.type = records.type(old);
     shape.encoding = records.encoding(old);
     shape.valueFlags = records.flags(old) & Records.FLAG_LONG_VALUE;
@@ -446,10 +448,10 @@ public class ElementTable extends Structure {
     if (frozenEarliestMs != Long.MAX_VALUE) {
       out.number(records().deadlineMs(element));
     }
-    out.item(key(element, item), 0);
-    switch (type) {
-      case HASH -> out.item(value(element, item), 0);
-      case ZSET -> out.number(records().pages.getLong(records().value(element)));
+    out.string(key(element, item));
+    switch (payload) {
+      case STRING -> out.string(value(element, item));
+      case DOUBLE -> out.number(records().pages.getLong(records().value(element)));
       default -> {}
     }
   }
@@ -485,7 +487,7 @@ public class ElementTable extends Structure {
 
   @Override
   public ElementTable copyTo(Contents other) {
-    ElementTable copy = new ElementTable(other, type);
+    ElementTable copy = new ElementTable(other, payload);
     copyElementsTo(copy);
     return copy;
   }
@@ -501,15 +503,15 @@ public class ElementTable extends Structure {
               cursor,
               element -> {
                 byte[] key = key(element, first).bytes();
-                switch (type) {
-                  case HASH -> {
+                switch (payload) {
+                  case STRING -> {
                     byte[] value = value(element, second).bytes();
                     copy.putText(key, 0, key.length, value, 0, value.length);
                     if (records().hasDeadline(element)) {
                       copy.setDeadline(key, 0, key.length, records().deadlineMs(element));
                     }
                   }
-                  case ZSET -> copy.putScore(key, 0, key.length, score(element));
+                  case DOUBLE -> copy.putScore(key, 0, key.length, score(element));
                   default -> copy.putMember(key, 0, key.length);
                 }
               });

@@ -15,6 +15,18 @@ public final class Expiry {
   private final AccessClock clock;
   private final KeyspaceStats stats;
 
+  /** Implemented by the {@link CollectionValues} of a type whose elements can have TTLs. */
+  public interface Fields {
+    /** A lower bound of the fields' expiry times; {@link Long#MAX_VALUE} if none has a TTL. */
+    long earliestDeadlineMs(long record);
+
+    /** Deletes some expired fields and returns the work done. */
+    long removeDue(long record);
+
+    /** Deletes the expired fields that may not merely be hidden. Returns the record, or 0. */
+    long withoutDueFields(long record);
+  }
+
   Expiry(Database database, AccessClock clock, KeyspaceStats stats) {
     this.database = database;
     this.clock = clock;
@@ -129,7 +141,7 @@ public final class Expiry {
       if (database.isExpired(dueRecords[i])) {
         expire(dueRecords[i]);
       } else {
-        work += database.hashes().removeDue(dueRecords[i]);
+        work += database.fields(dueRecords[i]).removeDue(dueRecords[i]);
       }
     }
     return work;
@@ -139,9 +151,14 @@ public final class Expiry {
   long earliestDeadlineMs(long record) {
     long ownMs =
         database.records().hasDeadline(record) ? database.deadlineMs(record) : Long.MAX_VALUE;
+    return Math.min(ownMs, earliestFieldMs(record));
+  }
+
+  /** As {@link Fields#earliestDeadlineMs}, for a record of any type. */
+  public long earliestFieldMs(long record) {
     return database.records().hasFieldDeadlines(record)
-        ? Math.min(ownMs, database.hashes().earliestDeadlineMs(record))
-        : ownMs;
+        ? database.fields(record).earliestDeadlineMs(record)
+        : Long.MAX_VALUE;
   }
 
   /** Says that a field of the value has a deadline from now on. Returns where the record is now. */

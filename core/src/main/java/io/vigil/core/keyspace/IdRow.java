@@ -2,7 +2,6 @@ package io.vigil.core.keyspace;
 
 import io.vigil.core.base.Invariant;
 import io.vigil.core.memory.Pages;
-import io.vigil.core.type.stream.StreamId;
 import java.util.Arrays;
 
 /**
@@ -150,7 +149,8 @@ public final class IdRow {
   }
 
   private int compare(long block, long ms, long seq) {
-    return StreamId.compare(ms(block), seq(block), ms, seq);
+    int order = Long.compareUnsigned(ms(block), ms);
+    return order != 0 ? order : Long.compareUnsigned(seq(block), seq);
   }
 
   public long block(long place) {

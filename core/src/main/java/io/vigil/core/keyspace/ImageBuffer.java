@@ -49,6 +49,24 @@ public final class ImageBuffer {
     array = new byte[capacityBytes];
   }
 
+  /** The first image of a live collection, without key and metadata. */
+  public static ImageBuffer of(Database database, long record) {
+    CollectionValues values = database.collections(database.type(record));
+    ImageBuffer image = new ImageBuffer(HEADER_BYTES + Long.BYTES);
+    if (values.isSmall(record)) {
+      byte[] small = values.smallBytes(record);
+      image.open(0, 0, small.length, small.length);
+      System.arraycopy(small, 0, image.array, image.valueOffset(), small.length);
+    } else {
+      long earliestMs = database.expiry().earliestFieldMs(record);
+      image.open(0, 0, values.parts(record), earliestMs == Long.MAX_VALUE ? 0 : Long.BYTES);
+      image.earliestFieldDeadlineMs(earliestMs);
+      image.itemsFollow();
+    }
+    image.describe(database.records(), record);
+    return image;
+  }
+
   /** Bytes filled. */
   public int length() {
     return length;
@@ -102,8 +120,9 @@ public final class ImageBuffer {
     return !isContinuation() && !hasItems() && (array[image + 6] & DEADLINES) != 0;
   }
 
-  public ValueType type() {
-    return ValueType.of(array[image + 5]);
+  /** The {@link ValueType#code}. */
+  public int typeCode() {
+    return array[image + 5];
   }
 
   public Encoding encoding() {
@@ -179,12 +198,16 @@ public final class ImageBuffer {
     open(database, keyLength, valueLength, pieceLength);
     int accessClock = records.clock(record);
     array[image + 4] = 0;
-    array[image + 5] = (byte) records.type(record);
-    int deadlines = records.hasFieldDeadlines(record) ? DEADLINES : 0;
-    array[image + 6] = (byte) (records.encoding(record) | deadlines);
+    describe(records, record);
     array[image + 7] = (byte) clock.frequency(accessClock);
     INT.set(array, image + 8, (int) clock.idleSeconds(accessClock));
     LONG.set(array, image + 16, records.deadlineMs(record));
+  }
+
+  private void describe(Records records, long record) {
+    array[image + 5] = (byte) records.type(record);
+    int deadlines = records.hasFieldDeadlines(record) ? DEADLINES : 0;
+    array[image + 6] = (byte) (records.encoding(record) | deadlines);
   }
 
   /** Says of the image begun last that its value follows as items. */

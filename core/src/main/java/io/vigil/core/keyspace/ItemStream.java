@@ -14,15 +14,16 @@ import java.util.Arrays;
  * <p>Long strings are copied piece by piece, from a duplicate over shared chunks, so that no step
  * copies more than a piece; items that come after one wait.
  */
-public final class ItemStream implements StreamParts {
+public final class ItemStream implements ItemSink {
   /** A step ends when so much is staged. */
   static final int STAGE_BYTES = 16 * 1024;
 
-  /** Tags of a stream's parts; see {@link StreamParts}. */
-  private static final int STRING = 1;
+  /** Tags, one for each method of {@link ItemSink}. */
+  public static final int STRING = 1;
 
-  private static final int LENGTH = 2;
-  private static final int BYTES = 3;
+  public static final int LENGTH = 2;
+  public static final int BYTES = 3;
+  public static final int NUMBER = 4;
 
   private byte[] stage = new byte[2 * STAGE_BYTES];
   private int staged;
@@ -32,14 +33,14 @@ public final class ItemStream implements StreamParts {
   /** Bytes, or a long string of which this holds a duplicate. */
   private record Part(byte[] bytes, Records records, long root) {}
 
-  /** Adds an item, which is copied. */
-  public void item(Item item, int tag) {
+  @Override
+  public void string(Item item) {
     long length = item.length();
     if (item.root() == 0) {
-      append(head(tag, length), 0, 8);
+      append(head(STRING, length), 0, 8);
       append(item.array(), item.offset(), (int) length);
     } else {
-      append(head(tag, length), 0, 8);
+      append(head(STRING, length), 0, 8);
       Records records = item.records();
       long root = records.big.duplicate(item.root());
       records.contents.takeOver(records.big.blockBytes(root));
@@ -52,15 +53,10 @@ public final class ItemStream implements StreamParts {
     part.records.big.free(part.root);
   }
 
-  /** Adds an item of 8 bytes, little-endian. */
-  void number(long value) {
-    append(head(0, 8), 0, 8);
-    append(littleEndian(value), 0, 8);
-  }
-
   @Override
-  public void string(Item item) {
-    item(item, STRING);
+  public void number(long value) {
+    append(head(NUMBER, 8), 0, 8);
+    append(littleEndian(value), 0, 8);
   }
 
   @Override

@@ -5,7 +5,10 @@ import io.vigil.core.base.KeyHash;
 import io.vigil.core.base.Lzf;
 import io.vigil.core.base.Rng;
 import io.vigil.core.memory.MemoryAccount;
+import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -49,6 +52,7 @@ public final class Keyspace {
    */
   private static final long MOVE_UNITS_GROWTH = 64;
 
+  private final ValueType[] types;
   private final Options options;
   private final MemoryAccount account;
   private final KeyHash keyHash;
@@ -96,7 +100,13 @@ public final class Keyspace {
     }
   }
 
-  public Keyspace(Options options) {
+  /** A keyspace for strings and the given collection types. */
+  public Keyspace(List<ValueType> collections, Options options) {
+    this.types = new ValueType[ValueType.CODES];
+    types[ValueType.STRING.code()] = ValueType.STRING;
+    for (ValueType type : collections) {
+      types[type.code()] = type;
+    }
     this.options = options;
     this.settings = new KeyspaceSettings();
     this.stats = new KeyspaceStats();
@@ -115,6 +125,7 @@ public final class Keyspace {
 
   /** Made of another one: empty, with the same memory, time, hash and settings. */
   private Keyspace(Keyspace main) {
+    this.types = main.types;
     this.options = main.options;
     this.account = main.account;
     this.keyHash = main.keyHash;
@@ -134,7 +145,8 @@ public final class Keyspace {
   }
 
   private Contents newContents() {
-    return new Contents(this, new Records(account, keyHash, options.checked(), options.bySlot()));
+    return new Contents(
+        this, new Records(types, account, keyHash, options.checked(), options.bySlot()));
   }
 
   /** Number of databases. */
@@ -483,14 +495,18 @@ public final class Keyspace {
     return false;
   }
 
-  /** True when there are arrays. */
-  public boolean hasArrays() {
+  /** The registered types, including strings, in the order of their codes. */
+  public List<ValueType> types() {
+    return Arrays.stream(types).filter(Objects::nonNull).toList();
+  }
+
+  /** The codes of the types that have values. */
+  public BitSet typesInUse() {
+    BitSet codes = new BitSet();
     for (Database database : databases) {
-      if (database.contents().sizes.has(ValueType.ARRAY)) {
-        return true;
-      }
+      database.contents().sizes.addTypesTo(codes);
     }
-    return false;
+    return codes;
   }
 
   /**
@@ -599,12 +615,12 @@ public final class Keyspace {
    * value.
    */
   public byte[] digest() {
-    return new Digest().ofKeyspace(this);
+    return Digest.ofKeyspace(this);
   }
 
   /** The 20 bytes that DEBUG DIGEST-VALUE of Redis 7.0 gives for the value of a record. */
   public byte[] digestOfValue(Database database, long record) {
-    return new Digest().ofValue(database, record);
+    return Digest.ofValue(database, record);
   }
 
   // ---- Checks ----

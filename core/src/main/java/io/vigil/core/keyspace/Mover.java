@@ -122,11 +122,7 @@ public final class Mover {
 
   private void dropViews() {
     for (int i = 0; i < keyspace.databaseCount(); i++) {
-      for (ValueType type : ValueType.values()) {
-        if (type != ValueType.STRING) {
-          keyspace.database(i).collections(type).item.clear();
-        }
-      }
+      keyspace.database(i).dropViews();
     }
   }
 

@@ -70,7 +70,7 @@ public final class RecordStore {
     }
     if (records.hasFieldDeadlines(record)) {
       contents.fieldDeadlines++;
-      table.noteDeadline(record, database.hashes().earliestDeadlineMs(record));
+      table.noteDeadline(record, database.fields(record).earliestDeadlineMs(record));
     }
     if (!keyspace.blockedKeys().isEmpty()) {
       keyspace.blockedKeys().signal(database.index(), records.key(record));
@@ -228,7 +228,7 @@ public final class RecordStore {
   }
 
   private void wakeBlocked(long record) {
-    if (records.type(record) == ValueType.STREAM.code() && !keyspace.blockedKeys().isEmpty()) {
+    if (records.valueType(record).wakesOnDelete() && !keyspace.blockedKeys().isEmpty()) {
       keyspace.blockedKeys().signal(database.index(), records.key(record));
     }
   }

@@ -50,6 +50,7 @@ public final class Records implements KeyTable.Keys {
   public final Pages pages;
   public final BigBytes big;
   private final KeyHash keyHash;
+  private final ValueType[] types;
 
   /** True when the hash of a key of the database tells its slot. */
   final boolean bySlot;
@@ -57,7 +58,9 @@ public final class Records implements KeyTable.Keys {
   /** What these records are part of. */
   Contents contents;
 
-  Records(MemoryAccount account, KeyHash keyHash, boolean checked, boolean bySlot) {
+  Records(
+      ValueType[] types, MemoryAccount account, KeyHash keyHash, boolean checked, boolean bySlot) {
+    this.types = types;
     this.allocator = new Allocator(account, checked);
     this.pages = allocator.pages();
     this.big = new BigBytes(allocator);
@@ -71,8 +74,12 @@ public final class Records implements KeyTable.Keys {
     return pages.getByte(record) & 15;
   }
 
+  ValueType valueType(long record) {
+    return types[type(record)];
+  }
+
   TypeHandler handler(long record) {
-    return TypeHandler.of(type(record));
+    return valueType(record).handler();
   }
 
   int encoding(long record) {

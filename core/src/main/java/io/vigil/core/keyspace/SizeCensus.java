@@ -1,6 +1,7 @@
 package io.vigil.core.keyspace;
 
 import io.vigil.core.base.Invariant;
+import java.util.BitSet;
 
 /**
  * How many values of each type one data set holds, by size: what INFO keysizes shows.
@@ -11,8 +12,6 @@ import io.vigil.core.base.Invariant;
  * again and again therefore pays nothing, and readers never do.
  */
 public final class SizeCensus {
-  /** Types of which sizes are counted: all but streams. */
-  private static final int TYPES = ValueType.ARRAY.code() + 1;
 
   private static final int CLASSES = 64;
 
@@ -70,15 +69,12 @@ public final class SizeCensus {
     if (record == 0) {
       return;
     }
-    int type = records.type(record);
-    if (type == ValueType.STREAM.code()) {
-      return;
-    }
+    ValueType type = records.valueType(record);
     if (counts == null) {
-      counts = new long[TYPES * CLASSES];
+      counts = new long[ValueType.CODES * CLASSES];
     }
-    long size = TypeHandler.of(type).size(records, record);
-    counts[type * CLASSES + CLASSES - Long.numberOfLeadingZeros(size)] += change;
+    long size = type.sizesField() == null ? 0 : type.handler().size(records, record);
+    counts[type.code() * CLASSES + CLASSES - Long.numberOfLeadingZeros(size)] += change;
   }
 
   /**
@@ -90,15 +86,13 @@ public final class SizeCensus {
     return counts == null ? 0 : counts[type.code() * CLASSES + sizeClass];
   }
 
-  /** True when there is a value of a type. */
-  boolean has(ValueType type) {
+  void addTypesTo(BitSet codes) {
     settle();
-    for (int i = 0; counts != null && i < CLASSES; i++) {
-      if (counts[type.code() * CLASSES + i] > 0) {
-        return true;
+    for (int i = 0; counts != null && i < counts.length; i++) {
+      if (counts[i] > 0) {
+        codes.set(i / CLASSES);
       }
     }
-    return false;
   }
 
   /** Fails where the counts are not those of a recount. */

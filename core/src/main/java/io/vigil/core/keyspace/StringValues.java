@@ -50,7 +50,7 @@ public final class StringValues {
 
   /** Length of the value in bytes, as text if it is an int. */
   public long length(long record) {
-    return TypeHandlers.STRING.size(records(), record);
+    return ValueType.STRING.handler().size(records(), record);
   }
 
   /** Copies part of the value; the range must lie within it. */

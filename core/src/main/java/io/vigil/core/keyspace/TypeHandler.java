@@ -5,16 +5,12 @@ package io.vigil.core.keyspace;
  * {@link ValueType}. A record's value area is either the value itself or the root of a structure;
  * the handler is the only one to know which.
  */
-sealed interface TypeHandler permits StringHandler, CollectionHandler {
-  /** The handler of the type with this code. */
-  static TypeHandler of(int type) {
-    return TypeHandlers.BY_CODE[type];
-  }
+public sealed interface TypeHandler permits StringHandler, CollectionHandler {
 
   /** Bytes of the record's value area. */
   int valueBytes(Records records, long record);
 
-  /** What STRLEN, LLEN and their like answer; not of streams. */
+  /** What STRLEN, LLEN and their like answer. */
   long size(Records records, long record);
 
   /** Frees what the value area points to; the area itself goes with the record. */

@@ -1,44 +1,36 @@
 package io.vigil.core.keyspace;
 
-/** The types of values. The codes stand in record headers and in images; they never change. */
-public enum ValueType {
-  STRING(0, 0, "string"),
-  LIST(1, 1, "list"),
-  SET(2, 2, "set"),
-  ZSET(3, 3, "zset"),
-  HASH(4, 4, "hash"),
-  STREAM(5, 6, "stream"),
-  ARRAY(6, 7, "array");
+import java.util.function.Function;
 
-  private static final ValueType[] BY_CODE = values();
+/**
+ * What the keyspace knows of a data type. Instances are constants, compared by identity.
+ *
+ * @param code 0 to 15, in record headers and digests: Redis's number for the type, if it has one
+ * @param redisName the reply of TYPE
+ * @param sizesField its field in INFO keysizes, or null if its sizes are not tracked
+ * @param wakesOnDelete whether deleting a value wakes the clients blocked on its key
+ * @param values creates the type's accessor for a database; null for strings
+ */
+public record ValueType(
+    int code,
+    String redisName,
+    String sizesField,
+    boolean wakesOnDelete,
+    TypeHandler handler,
+    Function<Database, CollectionValues> values) {
+  public static final ValueType STRING =
+      new ValueType(0, "string", "strings_sizes", false, new StringHandler(), null);
 
-  private final int code;
-  private final int redisCode;
-  private final String redisName;
+  /** The number of codes that a record header can hold. */
+  public static final int CODES = 16;
 
-  ValueType(int code, int redisCode, String redisName) {
-    this.code = code;
-    this.redisCode = redisCode;
-    this.redisName = redisName;
-  }
-
-  /** The code in a record's header, 0 to 15. */
-  public int code() {
-    return code;
-  }
-
-  /** The number of the type in Redis, which goes into digests. */
-  int redisCode() {
-    return redisCode;
-  }
-
-  /** The word that TYPE answers. */
-  public String redisName() {
-    return redisName;
-  }
-
-  /** The type with this code. */
-  public static ValueType of(int code) {
-    return BY_CODE[code];
+  /** A collection whose small form is a listpack with {@code entries} entries per element. */
+  public static ValueType collection(
+      int code,
+      String name,
+      String sizesField,
+      int entries,
+      Function<Database, CollectionValues> values) {
+    return new ValueType(code, name, sizesField, false, new CollectionHandler(0, entries), values);
   }
 }

@@ -69,6 +69,8 @@ import io.vigil.core.spec.CommandClock;
 import io.vigil.core.spec.CommandTable;
 import io.vigil.core.spec.Dispatcher;
 import io.vigil.core.tracking.Tracking;
+import io.vigil.core.type.DataTypes;
+import io.vigil.core.type.builtin.BuiltinTypes;
 import java.util.List;
 import java.util.function.LongSupplier;
 
@@ -128,6 +130,10 @@ public final class Node implements ServerRole {
   }
 
   public Node(Env env, ConfigRegistry config) {
+    this(env, config, BuiltinTypes.ALL);
+  }
+
+  public Node(Env env, ConfigRegistry config, DataTypes types) {
     this.env = env;
     settings = config.settings();
     observed = new Observations(config, InfoRegistry.ofServer());
@@ -137,12 +143,12 @@ public final class Node implements ServerRole {
     Tracking tracking = new Tracking(env.timers(), env.entropy().nextLong());
     stream = new ReplicationStream(env.entropy().nextId(), settings.replBacklogBytes.get());
     propagation = new Propagation(stream);
-    keyspace = new Keyspace(keyspaceOptions());
+    keyspace = new Keyspace(types.valueTypes(), keyspaceOptions());
     keyspace.memory().setSource(env.host()::newArray);
     conditions = new NodeConditions(settings, sessions.exclusive(), loading);
     services = newServices(clock, tracking);
 
-    persistence = newPersistence();
+    persistence = newPersistence(types);
     aof = new AppendOnlyFile(env, observed, persistence, propagation, stream);
     backup = new Backup(env, settings, persistence, propagation);
 
@@ -162,7 +168,7 @@ public final class Node implements ServerRole {
     scripting = new Scripting(services, settings, scriptCalls, conditions);
     functions = new FunctionFiles(scripting.functions());
 
-    DataSet data = new KeyspaceDataSet(keyspace, functions, env.log());
+    DataSet data = new KeyspaceDataSet(keyspace, types, functions, env.log());
     loader = new DataLoader(env, settings, persistence, aof, loading, data, sessions, core);
     LongSupplier nanos = dispatcher::boundaryNanos;
     replication =
@@ -208,16 +214,15 @@ public final class Node implements ServerRole {
         env, clock, table, sessions, access, new PubSub(), tracking, new Monitors(), this, runId);
   }
 
-  private Persistence newPersistence() {
+  private Persistence newPersistence(DataTypes types) {
     return new Persistence(
         env,
-        new PersistenceSettings(),
+        new PersistenceSettings(types),
         new SaveState(),
         () -> new KeyspaceSnapshot(keyspace, scripting.functions().current().sources()),
         () -> scripting.functions().current().sources(),
         purpose -> new DataFileHead(env, keyspace, stream, replica()).facts(purpose),
-        keyspace::hasFieldDeadlines,
-        keyspace::hasArrays);
+        keyspace);
   }
 
   private MigrateCommand newMigrate() {

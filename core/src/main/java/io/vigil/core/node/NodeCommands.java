@@ -38,7 +38,7 @@ final class NodeCommands {
     specs.addAll(IntrospectionCommands.all());
     specs.addAll(PubSubCommands.all());
     specs.add(ShutdownCommand.SHUTDOWN);
-    specs.addAll(DataCommands.all());
+    specs.addAll(DataCommands.all(node.persistence.settings().types));
     specs.addAll(new MemoryCommands(node.memory::facts).all());
     specs.addAll(DebugCommands.all(new NodeLevers(node, reload)));
     StatusCommands status = new StatusCommands(node.observed);

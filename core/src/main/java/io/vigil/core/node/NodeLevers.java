@@ -6,6 +6,7 @@ import io.vigil.core.keyspace.Database;
 import io.vigil.core.memory.MemoryAccount;
 import io.vigil.core.persist.load.DataReload;
 import io.vigil.core.persist.store.DumpCommands;
+import io.vigil.core.type.DataTypes;
 import java.io.IOException;
 
 /** What DEBUG can move in a server. */
@@ -82,6 +83,7 @@ record NodeLevers(Node node, DataReload dataReload) implements DebugCommands.Lev
   public long serializedBytes(Database database, long record) {
     MemoryAccount memory = database.keyspace().memory();
     long freeBytes = memory.limitBytes() - memory.committedBytes();
-    return DumpCommands.serializedBytes(database, record, freeBytes) - 1; // without the type
+    DataTypes types = node.persistence.settings().types;
+    return DumpCommands.serializedBytes(types, database, record, freeBytes) - 1; // without the type
   }
 }

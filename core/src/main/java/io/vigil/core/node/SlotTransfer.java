@@ -84,7 +84,7 @@ final class SlotTransfer {
     }
     persistence.startSlots(
         KeyspaceSnapshot.ofSlots(keyspace, slots),
-        new CommandsTarget(new Pieces(receiver), NOTHING),
+        new CommandsTarget(persistence.settings().types, new Pieces(receiver), NOTHING),
         (failure, cancelled) ->
             receiver.ended(
                 cancelled ? "it was cancelled" : failure == null ? null : failure.getMessage()));

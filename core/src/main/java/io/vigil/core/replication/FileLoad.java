@@ -4,6 +4,7 @@ import io.vigil.core.persist.rdb.RdbEntry;
 import io.vigil.core.persist.rdb.RdbException;
 import io.vigil.core.persist.rdb.RdbReader;
 import io.vigil.core.persist.rdb.RdbVisitor;
+import io.vigil.core.persist.rdb.ValueVisitor;
 import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.persist.store.FileFacts;
 import io.vigil.core.persist.store.Persistence;
@@ -129,6 +130,7 @@ final class FileLoad {
     readBytes = 0;
     RdbReader reader =
         new RdbReader(
+            side.persistence.settings().types,
             target,
             side.persistence.settings().databases,
             side.persistence.settings().checksums && !side.persistence.settings().skipsChecksums);
@@ -214,8 +216,9 @@ final class FileLoad {
         temporaryPath,
         new RdbVisitor() {
           @Override
-          public void entry(RdbEntry entry) {
+          public ValueVisitor entry(RdbEntry entry) {
             // Whatever the reader hands over is well formed; nothing of it is kept.
+            return ValueVisitor.SKIP;
           }
 
           @Override

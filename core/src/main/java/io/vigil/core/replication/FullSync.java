@@ -4,7 +4,9 @@ import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
 import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.store.Persistence;
+import io.vigil.core.persist.store.RdbTarget;
 import io.vigil.core.propagation.ReplicationStream;
+import io.vigil.core.type.DataType;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,12 +143,13 @@ final class FullSync {
               "A waiting replica cannot read hash field TTLs: the full sync omits them."
                   + " If it is Redis 7.4 or later, set vigil-always-sync-field-ttls.");
     }
-    if (persistence.hasArrays()
-        && waiting.stream().anyMatch(each -> !each.readsFieldDeadlines && !each.onlyDataFile)) {
-      env.log()
-          .warning(
-              "The dataset contains arrays: replicas older than Redis 8.8 will reject this"
-                  + " RDB version");
+    if (waiting.stream().anyMatch(each -> !each.readsFieldDeadlines && !each.onlyDataFile)) {
+      for (DataType type : persistence.newerTypes()) {
+        String found = "The dataset contains " + type.valueType().redisName() + "s";
+        String older =
+            "replicas older than Redis " + RdbTarget.firstRedisRelease(type.minRdbVersion());
+        env.log().warning(found + ": " + older + " will reject this RDB version");
+      }
     }
     env.log()
         .notice(

@@ -117,8 +117,7 @@ final class Migration implements RespLink.Events {
       }
       long ttl = deadlineMs == Database.NO_DEADLINE ? 0 : Math.max(1, deadlineMs - nowMs);
       OutputBuffer payload =
-          DumpCommands.payload(
-              database, record, command.settings.packsStrings, ttls, budget.availableBytes());
+          DumpCommands.payload(database, record, command.settings, ttls, budget.availableBytes());
       if (payload.isOverflown()) {
         error = budget.refusal();
         return;
@@ -126,7 +125,7 @@ final class Migration implements RespLink.Events {
       left++;
       boolean hasOtherFormat =
           ttls == command.settings.fieldTtls
-              && payload.headArray()[payload.headOffset()] == ttls.hashType();
+              && database.expiry().earliestFieldMs(record) != Long.MAX_VALUE;
       link.send(
           answer -> restored(key, answer, hasOtherFormat),
           List.of(bytes(command.restore), key, bytes(Long.toString(ttl))),

@@ -35,6 +35,7 @@ final class ParsedPayload extends PayloadReceiver {
     visitor = new PayloadVisitor(loading, side.log(), side.env.clock().wallMs());
     reader =
         new RdbReader(
+            side.persistence.settings().types,
             visitor,
             side.persistence.settings().databases,
             side.persistence.settings().checksums && !side.persistence.settings().skipsChecksums);

@@ -1,39 +1,26 @@
 package io.vigil.core.type;
 
-import io.vigil.core.base.Invariant;
 import io.vigil.core.keyspace.CollectionValues;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.keyspace.Records;
 import io.vigil.core.keyspace.Structure;
 import io.vigil.core.keyspace.ValueType;
-import io.vigil.core.type.array.ArrayBuilder;
-import io.vigil.core.type.list.ListBuilder;
-import io.vigil.core.type.stream.StreamBuilder;
-import io.vigil.core.type.zset.ZsetBuilder;
+import io.vigil.core.persist.rdb.RdbException;
+import io.vigil.core.persist.rdb.ValueVisitor;
 
 /**
  * A collection put together outside the database, to become the value of a key in one step: how
  * files and RESTORE make collections. Ends by {@link #attach} or {@link #abandon}; the database's
  * contents must not be exchanged meanwhile.
  */
-public abstract class CollectionBuilder {
+public abstract class CollectionBuilder implements ValueVisitor {
   protected final Database database;
+  private final CollectionValues values;
 
-  protected CollectionBuilder(Database database) {
+  protected CollectionBuilder(Database database, ValueType type) {
     this.database = database;
-  }
-
-  /** What puts together a collection of a type. */
-  public static CollectionBuilder of(Database database, ValueType type) {
-    return switch (type) {
-      case HASH, SET -> new TableBuilder(database, type);
-      case LIST -> new ListBuilder(database);
-      case ZSET -> new ZsetBuilder(database);
-      case STREAM -> new StreamBuilder(database);
-      case ARRAY -> new ArrayBuilder(database);
-      case STRING -> throw Invariant.broken("no collection: " + type);
-    };
+    this.values = database.collections(type);
   }
 
   /**
@@ -43,18 +30,11 @@ public abstract class CollectionBuilder {
    */
   public abstract boolean add(byte[] array, int offset, int length);
 
-  /**
-   * The deadline of the field that is added next, of a hash.
-   *
-   * @param deadlineMs milliseconds since 1970
-   */
-  public void fieldDeadline(long deadlineMs) {
-    throw new UnsupportedOperationException("not a hash");
-  }
-
-  /** The score of the member added last, of a sorted set. */
-  public boolean score(double score) {
-    throw new UnsupportedOperationException("not a sorted set");
+  @Override
+  public final void element(byte[] array, int offset, int length) throws RdbException {
+    if (!add(array, offset, length)) {
+      throw RdbException.corrupt("Duplicate elements detected");
+    }
   }
 
   /** Number of elements so far. */
@@ -72,7 +52,6 @@ public abstract class CollectionBuilder {
 
   /** Makes a listpack or intset the value of a key. Returns its record. */
   protected final long attachSmall(
-      ValueType type,
       Encoding encoding,
       byte[] bytes,
       int size,
@@ -81,10 +60,7 @@ public abstract class CollectionBuilder {
       int length,
       long deadlineMs) {
     long record =
-        database
-            .store()
-            .put(
-                key, offset, length, database.collections(type).inline(encoding, size), deadlineMs);
+        database.store().put(key, offset, length, values.inline(encoding, size), deadlineMs);
     Records records = database.records();
     records.pages.copyIn(bytes, 0, records.value(record), size);
     return record;
@@ -92,14 +68,7 @@ public abstract class CollectionBuilder {
 
   /** Makes a structure the value of a key. Returns its record. */
   protected final long attachStructure(
-      ValueType type,
-      Structure structure,
-      Encoding encoding,
-      byte[] key,
-      int offset,
-      int length,
-      long deadlineMs) {
-    CollectionValues values = database.collections(type);
+      Structure structure, Encoding encoding, byte[] key, int offset, int length, long deadlineMs) {
     return values.link(
         database.store().put(key, offset, length, values.external(encoding), deadlineMs),
         structure);

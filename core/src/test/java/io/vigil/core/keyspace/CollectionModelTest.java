@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Rng;
 import io.vigil.core.structure.Listpack;
+import io.vigil.core.type.builtin.BuiltinTypes;
 import io.vigil.core.type.hash.HashValues;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -47,7 +48,10 @@ class CollectionModelTest {
     final int fields;
 
     World(long seed, int fields, boolean bySlot) {
-      keyspace = new Keyspace(new Keyspace.Options(DATABASES, seed, Long.MAX_VALUE, true, bySlot));
+      keyspace =
+          new Keyspace(
+              BuiltinTypes.ALL.valueTypes(),
+              new Keyspace.Options(DATABASES, seed, Long.MAX_VALUE, true, bySlot));
       keyspace.setWallMs(1_700_000_000_000L);
       rng = new Rng(seed);
       this.fields = fields;
@@ -116,7 +120,7 @@ class CollectionModelTest {
     }
 
     private void put(Database database, Map<String, Map<String, String>> twin, String key) {
-      HashValues hashes = database.hashes();
+      HashValues hashes = HashValues.of(database);
       Arguments words = Arguments.of(key, field(), value());
       long record = database.lookupWrite(words, 0);
       if (record == 0) {
@@ -138,7 +142,7 @@ class CollectionModelTest {
       if (old == null) {
         return;
       }
-      HashValues hashes = database.hashes();
+      HashValues hashes = HashValues.of(database);
       String value = old.split("@")[0];
       long deadlineMs =
           rng.nextInt(4) == 0 ? Database.NO_DEADLINE : keyspace.wallMs() + rng.nextInt(9000);
@@ -170,11 +174,11 @@ class CollectionModelTest {
         assertThat(twin).doesNotContainKey(key);
         return;
       }
-      boolean removed = database.hashes().remove(record, words, 1);
+      boolean removed = HashValues.of(database).remove(record, words, 1);
       assertThat(removed).isEqualTo(twin.get(key).remove(words.text(1)) != null);
       if (twin.get(key).isEmpty()) {
         twin.remove(key);
-        assertThat(database.hashes().record()).isZero();
+        assertThat(HashValues.of(database).record()).isZero();
       }
     }
 
@@ -192,15 +196,14 @@ class CollectionModelTest {
 
     private static Map<String, String> fieldsOf(Database database, long record) {
       Map<String, String> fields = new TreeMap<>();
-      database
-          .hashes()
+      HashValues.of(database)
           .forEachStored(
               record,
               (field, value, deadlineMs) ->
                   assertThat(
                           fields.put(text(field.bytes()), noted(text(value.bytes()), deadlineMs)))
                       .isNull());
-      assertThat(database.hashes().count(record)).isEqualTo(fields.size());
+      assertThat(HashValues.of(database).count(record)).isEqualTo(fields.size());
       return fields;
     }
 
@@ -368,7 +371,8 @@ class CollectionModelTest {
     for (int i = 0; i < fields; i++) {
       Arguments words = Arguments.of("k", "field" + i, "value" + i);
       long record = database.lookupWrite(words, 0);
-      database.hashes().put(record != 0 ? record : database.hashes().create(words, 0), words, 1, 2);
+      HashValues.of(database)
+          .put(record != 0 ? record : HashValues.of(database).create(words, 0), words, 1, 2);
     }
     assertThat(database.delete(bytes("k"), 0, 1)).isTrue();
     while (world.keyspace.isReclaiming()) {

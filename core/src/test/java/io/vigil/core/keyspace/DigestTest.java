@@ -2,6 +2,7 @@ package io.vigil.core.keyspace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.type.builtin.BuiltinTypes;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
@@ -10,7 +11,9 @@ import org.junit.jupiter.api.Test;
  * The values expected here are what DEBUG DIGEST of redis-server 7.0.15 printed for the same keys.
  */
 class DigestTest {
-  private final Keyspace keyspace = new Keyspace(new Keyspace.Options(16, 1, Long.MAX_VALUE, true));
+  private final Keyspace keyspace =
+      new Keyspace(
+          BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(16, 1, Long.MAX_VALUE, true));
 
   private void set(int database, String key, String value) {
     byte[] keyBytes = bytes(key);

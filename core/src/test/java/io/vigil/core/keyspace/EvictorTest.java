@@ -2,6 +2,7 @@ package io.vigil.core.keyspace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.type.builtin.BuiltinTypes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -17,7 +18,9 @@ class EvictorTest {
   private static final int KEYS = 4000;
 
   private final Keyspace keyspace =
-      new Keyspace(new Keyspace.Options(3, 5, Long.MAX_VALUE, true, bySlot()));
+      new Keyspace(
+          BuiltinTypes.ALL.valueTypes(),
+          new Keyspace.Options(3, 5, Long.MAX_VALUE, true, bySlot()));
   private final List<String> evicted = new ArrayList<>();
   private long nowMs = START_MS;
 

@@ -3,6 +3,7 @@ package io.vigil.core.keyspace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Rng;
+import io.vigil.core.type.builtin.BuiltinTypes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +13,9 @@ class ExpiryTest {
   private static final long START_MS = 1_700_000_000_000L;
 
   private final Keyspace keyspace =
-      new Keyspace(new Keyspace.Options(2, 5, Long.MAX_VALUE, true, bySlot()));
+      new Keyspace(
+          BuiltinTypes.ALL.valueTypes(),
+          new Keyspace.Options(2, 5, Long.MAX_VALUE, true, bySlot()));
   private final Database database = keyspace.database(0);
   private final List<String> expired = new ArrayList<>();
 

@@ -6,6 +6,7 @@ import io.vigil.core.base.Rng;
 import io.vigil.core.resp.RequestIndex;
 import io.vigil.core.resp.RequestParser;
 import io.vigil.core.resp.UpcomingKeys;
+import io.vigil.core.type.builtin.BuiltinTypes;
 import java.lang.management.ManagementFactory;
 import java.util.function.IntConsumer;
 
@@ -38,7 +39,10 @@ public final class KeyspaceBenchmark {
   private long blackHole;
 
   private KeyspaceBenchmark(int keys, boolean bySlot) {
-    this.keyspace = new Keyspace(new Keyspace.Options(1, 42, Long.MAX_VALUE, false, bySlot));
+    this.keyspace =
+        new Keyspace(
+            BuiltinTypes.ALL.valueTypes(),
+            new Keyspace.Options(1, 42, Long.MAX_VALUE, false, bySlot));
     this.database = keyspace.database(0);
     this.keys = keys;
     java.util.Arrays.fill(value, (byte) 'x');

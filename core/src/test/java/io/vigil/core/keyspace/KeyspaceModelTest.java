@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Rng;
+import io.vigil.core.type.builtin.BuiltinTypes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -40,7 +41,10 @@ class KeyspaceModelTest {
     final boolean tagged;
 
     Model(long seed, int keys, boolean bySlot) {
-      this.keyspace = new Keyspace(new Keyspace.Options(3, seed, Long.MAX_VALUE, true, bySlot));
+      this.keyspace =
+          new Keyspace(
+              BuiltinTypes.ALL.valueTypes(),
+              new Keyspace.Options(3, seed, Long.MAX_VALUE, true, bySlot));
       this.tagged = seed % 3 == 0;
       this.rng = new Rng(seed);
       this.keys = keys;
@@ -268,7 +272,10 @@ class KeyspaceModelTest {
 
   @Test
   void growsAndShrinksOverManySegments() {
-    Keyspace keyspace = new Keyspace(new Keyspace.Options(1, 7, Long.MAX_VALUE, false, bySlot()));
+    Keyspace keyspace =
+        new Keyspace(
+            BuiltinTypes.ALL.valueTypes(),
+            new Keyspace.Options(1, 7, Long.MAX_VALUE, false, bySlot()));
     Database database = keyspace.database(0);
     int keys = 50_000;
     for (int i = 0; i < keys; i++) {

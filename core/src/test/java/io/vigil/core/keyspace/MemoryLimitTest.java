@@ -3,6 +3,7 @@ package io.vigil.core.keyspace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.KeySlot;
+import io.vigil.core.type.builtin.BuiltinTypes;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
@@ -10,7 +11,8 @@ class MemoryLimitTest {
   private static final long LIMIT_BYTES = 32L << 20;
 
   private final Keyspace keyspace =
-      new Keyspace(new Keyspace.Options(1, 5, LIMIT_BYTES, false, bySlot()));
+      new Keyspace(
+          BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 5, LIMIT_BYTES, false, bySlot()));
   private final Database database = keyspace.database(0);
 
   /** True when keys are kept by hash slot: {@link KeyspaceBySlotTest}. */

@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.memory.Allocator;
 import io.vigil.core.memory.BigBytes;
+import io.vigil.core.type.builtin.BuiltinTypes;
+import io.vigil.core.type.hash.HashValues;
+import io.vigil.core.type.zset.ZsetValues;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Moving the elements of a big collection together, and its end, keep nobody waiting. */
 class MovingStepTest {
@@ -24,7 +28,9 @@ class MovingStepTest {
   /** The largest block that the table itself gives back at once. */
   private static final int SEGMENT_BYTES = 68 * 64;
 
-  private final Keyspace keyspace = new Keyspace(new Keyspace.Options(1, 3, Long.MAX_VALUE, false));
+  private final Keyspace keyspace =
+      new Keyspace(
+          BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 3, Long.MAX_VALUE, false));
   private final Database database = keyspace.database(0);
   private final byte[] key = bytes("big");
 
@@ -32,23 +38,27 @@ class MovingStepTest {
     return text.getBytes(StandardCharsets.ISO_8859_1);
   }
 
+  static List<ValueType> tableTypes() {
+    return List.of(HashValues.TYPE, ZsetValues.TYPE);
+  }
+
   private void put(ValueType type, byte[] element, int number) {
     long record = database.peek(key, 0, key.length);
-    if (type == ValueType.ZSET) {
-      long at = record == 0 ? database.zsets().create(Arguments.of(key), 0) : record;
-      database.zsets().put(at, element, 0, element.length, number, Double.NaN);
+    if (type == ZsetValues.TYPE) {
+      long at = record == 0 ? ZsetValues.of(database).create(Arguments.of(key), 0) : record;
+      ZsetValues.of(database).put(at, element, 0, element.length, number, Double.NaN);
     } else {
-      long at = record == 0 ? database.hashes().create(Arguments.of(key), 0) : record;
-      database.hashes().put(at, element, 0, element.length, element, 0, element.length);
+      long at = record == 0 ? HashValues.of(database).create(Arguments.of(key), 0) : record;
+      HashValues.of(database).put(at, element, 0, element.length, element, 0, element.length);
     }
   }
 
   private void remove(ValueType type, byte[] element) {
     long record = database.peek(key, 0, key.length);
-    if (type == ValueType.ZSET) {
-      database.zsets().remove(record, element, 0, element.length);
+    if (type == ZsetValues.TYPE) {
+      ZsetValues.of(database).remove(record, element, 0, element.length);
     } else {
-      database.hashes().remove(record, element, 0, element.length);
+      HashValues.of(database).remove(record, element, 0, element.length);
     }
   }
 
@@ -64,7 +74,7 @@ class MovingStepTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"HASH", "ZSET"})
+  @MethodSource("tableTypes")
   void aStepMovesFewElements(ValueType type) {
     for (int i = 0; i < ELEMENTS; i++) {
       put(type, bytes("element:" + i), i);
@@ -115,7 +125,7 @@ class MovingStepTest {
 
   /** Elements lie scattered over all memory: some hundred at once are a wait where that is slow. */
   @ParameterizedTest
-  @EnumSource(names = {"HASH", "ZSET"})
+  @MethodSource("tableTypes")
   void aStepGivesBackFewElements(ValueType type) {
     for (int i = 0; i < ELEMENTS; i++) {
       put(type, bytes("element:" + i), i);
@@ -137,7 +147,7 @@ class MovingStepTest {
   @Test
   void nothingMovesWhileACollectionIsGivenBack() {
     for (int i = 0; i < ELEMENTS; i++) {
-      put(ValueType.HASH, bytes("element:" + i), i);
+      put(HashValues.TYPE, bytes("element:" + i), i);
     }
     database.delete(key, 0, key.length);
     keyspace.reclaimStep(ELEMENTS * 3 / 4);

@@ -2,13 +2,15 @@ package io.vigil.core.keyspace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.type.builtin.BuiltinTypes;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
 /** The bytes of records, frozen: a change here is a change of format. */
 class RecordLayoutTest {
-  private final Keyspace keyspace = new Keyspace(new Keyspace.Options(1, 1, Long.MAX_VALUE, true));
+  private final Keyspace keyspace =
+      new Keyspace(BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 1, Long.MAX_VALUE, true));
   private final Database database = keyspace.database(0);
 
   RecordLayoutTest() {
@@ -54,9 +56,9 @@ class RecordLayoutTest {
     assertThat(Encoding.RAW.code()).isZero();
     assertThat(Encoding.INT.code()).isEqualTo(1);
     assertThat(Encoding.EMBSTR.code()).isEqualTo(2);
-    for (ValueType type : ValueType.values()) {
-      assertThat(ValueType.of(type.code())).isEqualTo(type);
-    }
+    assertThat(keyspace.types())
+        .map(type -> type.code() + " " + type.redisName())
+        .containsExactly("0 string", "1 list", "2 set", "3 zset", "4 hash", "6 stream", "7 array");
     for (Encoding encoding : Encoding.values()) {
       assertThat(Encoding.of(encoding.code())).isEqualTo(encoding);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.Rng;
+import io.vigil.core.type.builtin.BuiltinTypes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -20,7 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The keys of each slot, beside a map of sets; and walks and draws over all slots. */
 class SlotKeysTest {
   private final Keyspace keyspace =
-      new Keyspace(new Keyspace.Options(1, 5, Long.MAX_VALUE, true, true));
+      new Keyspace(
+          BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 5, Long.MAX_VALUE, true, true));
   private final Database database = keyspace.database(0);
   private final SlotKeys slotKeys = database.slotKeys();
   private final Map<Integer, Set<String>> twin = new TreeMap<>();
@@ -225,7 +227,9 @@ class SlotKeysTest {
 
   @Test
   void thereAreNoneWhereKeysAreNotKeptBySlot() {
-    Keyspace plain = new Keyspace(new Keyspace.Options(1, 5, Long.MAX_VALUE, true));
+    Keyspace plain =
+        new Keyspace(
+            BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 5, Long.MAX_VALUE, true));
     SlotKeys keys = plain.database(0).slotKeys();
     assertThatThrownBy(() -> keys.count(0)).hasMessageContaining("not kept by slot");
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.Rng;
+import io.vigil.core.type.builtin.BuiltinTypes;
 import io.vigil.core.type.hash.HashValues;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -44,7 +45,10 @@ class SnapshotCursorTest {
     final int keys;
 
     Writer(long seed, int keys, boolean bySlot) {
-      keyspace = new Keyspace(new Keyspace.Options(DATABASES, seed, Long.MAX_VALUE, true, bySlot));
+      keyspace =
+          new Keyspace(
+              BuiltinTypes.ALL.valueTypes(),
+              new Keyspace.Options(DATABASES, seed, Long.MAX_VALUE, true, bySlot));
       keyspace.setWallMs(1_700_000_000_000L);
       rng = new Rng(seed);
       this.keys = keys;
@@ -247,7 +251,9 @@ class SnapshotCursorTest {
   /** Writers pay for what is copied, and for nothing else. */
   @Test
   void ofOtherSlotsKeepsNothing() {
-    Keyspace keyspace = new Keyspace(new Keyspace.Options(1, 1, Long.MAX_VALUE, true, true));
+    Keyspace keyspace =
+        new Keyspace(
+            BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 1, Long.MAX_VALUE, true, true));
     Database database = keyspace.database(0);
     for (int i = 0; i < 5000; i++) {
       putField(database, i);
@@ -273,7 +279,9 @@ class SnapshotCursorTest {
 
   @Test
   void holdsOnlyTheChunksThatWereChanged() {
-    Keyspace keyspace = new Keyspace(new Keyspace.Options(1, 1, Long.MAX_VALUE, true));
+    Keyspace keyspace =
+        new Keyspace(
+            BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 1, Long.MAX_VALUE, true));
     Database database = keyspace.database(0);
     byte[] key = bytes("bitmap");
     byte[] value = new byte[1 << 20];
@@ -289,7 +297,9 @@ class SnapshotCursorTest {
 
   @Test
   void holdsTheFieldsThatWereOverwrittenAndReadsThemFirst() {
-    Keyspace keyspace = new Keyspace(new Keyspace.Options(1, 1, Long.MAX_VALUE, true));
+    Keyspace keyspace =
+        new Keyspace(
+            BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 1, Long.MAX_VALUE, true));
     Database database = keyspace.database(0);
     int fields = 5000;
     for (int i = 0; i < fields; i++) {
@@ -316,7 +326,9 @@ class SnapshotCursorTest {
 
   @Test
   void smallRecordsDoNotWaitForCollections() {
-    Keyspace keyspace = new Keyspace(new Keyspace.Options(1, 1, Long.MAX_VALUE, true));
+    Keyspace keyspace =
+        new Keyspace(
+            BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 1, Long.MAX_VALUE, true));
     Database database = keyspace.database(0);
     for (int i = 0; i < 5000; i++) {
       putField(database, i);
@@ -337,13 +349,15 @@ class SnapshotCursorTest {
   private static void putField(Database database, int number) {
     Arguments words = Arguments.of("hash", "field" + number, "v".repeat(100));
     long record = database.lookupWrite(words, 0);
-    HashValues hashes = database.hashes();
+    HashValues hashes = HashValues.of(database);
     hashes.put(record == 0 ? hashes.create(words, 0) : record, words, 1, 2);
   }
 
   @Test
   void ofNothingIsDoneAtOnce() {
-    Keyspace keyspace = new Keyspace(new Keyspace.Options(1, 1, Long.MAX_VALUE, true));
+    Keyspace keyspace =
+        new Keyspace(
+            BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 1, Long.MAX_VALUE, true));
     SnapshotCursor cursor = keyspace.openSnapshot();
     assertThat(cursor.isDone()).isTrue();
     assertThat(cursor.step(100, new ImageBuffer(100))).isZero();

@@ -7,6 +7,7 @@ import io.vigil.core.keyspace.Database;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.spec.ArgumentSpec;
 import io.vigil.core.spec.Command;
+import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.KeyFlag;
 import io.vigil.core.spec.KeyPositions;
 import java.nio.charset.StandardCharsets;
@@ -105,7 +106,11 @@ class CommandPropertiesTest {
     tester.configure("proto-max-bulk-len", "1mb");
     Shadow shadow = Shadow.of(tester);
     List<Declared> commands = declared();
-    assertThat(commands).hasSizeGreaterThan(40).extracting(Declared::name).contains("set", "arset");
+    assertThat(commands)
+        .hasSizeGreaterThan(40)
+        .extracting(Declared::name)
+        .contains("set", "arset")
+        .containsAll(TestTypes.ALL.commands().stream().map(CommandSpec::name).toList());
     Random random = new Random(seed);
     for (int call = 1; call <= CALLS; call++) {
       Declared command = commands.get(random.nextInt(commands.size()));

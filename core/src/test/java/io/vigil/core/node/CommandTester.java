@@ -7,6 +7,8 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.env.ConnectionEvents;
 import io.vigil.core.env.Env;
 import io.vigil.core.resp.Reply;
+import io.vigil.core.type.DataTypes;
+import io.vigil.core.type.builtin.BuiltinTypes;
 import java.util.List;
 
 /**
@@ -41,6 +43,10 @@ public final class CommandTester {
   }
 
   CommandTester(String options, MemoryDisk disk, long dataLimitBytes) {
+    this(options, disk, dataLimitBytes, BuiltinTypes.ALL);
+  }
+
+  CommandTester(String options, MemoryDisk disk, long dataLimitBytes, DataTypes types) {
     world.dataLimitBytes = dataLimitBytes;
     this.disk = disk;
     Env env = world.env(disk);
@@ -50,7 +56,7 @@ public final class CommandTester {
     } catch (ConfigError wrong) {
       throw new AssertionError(wrong);
     }
-    node = new Node(env, config);
+    node = new Node(env, config, types);
     client = connect();
     node.start(() -> {});
     world.runTurns();

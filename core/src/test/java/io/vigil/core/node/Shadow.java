@@ -22,7 +22,7 @@ final class Shadow {
   private static final String OPTIONS = "enable-debug-command yes\nrepl-diskless-sync-delay 0\n";
 
   private final CommandTester original;
-  private final CommandTester copy = new CommandTester(OPTIONS);
+  private final CommandTester copy = original();
   private final TestClient link;
 
   private Shadow(CommandTester original) {
@@ -37,7 +37,7 @@ final class Shadow {
 
   /** As the other, with {@code more} lines of configuration. */
   static CommandTester original(String more) {
-    return new CommandTester(OPTIONS + more);
+    return TestTypes.node(OPTIONS + more, new MemoryDisk());
   }
 
   /** Follows a node made by {@link #original}, which is still empty. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.node.TestClient;
+import io.vigil.core.type.hash.HashValues;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,7 +27,7 @@ class FieldDeadlineReplicationTest extends PlayedPrimary {
 
   private long storedFields() {
     Database database = tester.node().keyspace().database(0);
-    return database.hashes().count(database.peekStored(new byte[] {'h'}, 0, 1));
+    return HashValues.of(database).count(database.peekStored(new byte[] {'h'}, 0, 1));
   }
 
   @Test

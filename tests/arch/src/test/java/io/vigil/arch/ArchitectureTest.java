@@ -39,6 +39,8 @@ class ArchitectureTest {
         new Wall("cycles", Rules::packagesHaveNoCycles, "core.base.Upwards"),
         new Wall("families", Rules::familiesDoNotSeeEachOther, "core.command.data.StringCommands"),
         new Wall("data", Rules::sentinelAndCliSeeNoData, "core.sentinel.Curious", "cli.Curious"),
+        new Wall("types", Rules::dataTypesAreSelfContained, "core.persist.store.HashSaver"),
+        new Wall("records", Rules::onlyStorageSeesRecords, "core.persist.store.HashSaver"),
         new Wall("codec", Rules::codecReachesNoMemory, "core.persist.rdb.Curious"),
         new Wall("outside world", Rules::coreHasNoThreadsFilesOrSockets, "core.node.Outside"),
         new Wall("JDK only", Rules::coreUsesNothingButTheJdk, "core.node.Foreign"),

@@ -49,6 +49,9 @@ final class Rules {
           "command.data",
           "script",
           "propagation",
+          "persist.rdb",
+          "type",
+          "command.sort",
           "persist",
           "link",
           "consensus",
@@ -105,6 +108,50 @@ final class Rules {
 
   static ArchRule packagesHaveNoCycles(String root) {
     return slices().matching(root + ".(**)").should().beFreeOfCycles().allowEmptyShould(true);
+  }
+
+  /** The exceptions are commands that Redis defines across types: SORT, and ZUNION on sets. */
+  static ArchRule dataTypesAreSelfContained(String root) {
+    String core = root + ".core.";
+    String registry = core + "type.builtin";
+    ArchCondition<JavaClass> nameNoOtherType =
+        new ArchCondition<>("name no data type but their own") {
+          @Override
+          public void check(JavaClass item, ConditionEvents events) {
+            String from = item.getPackageName();
+            for (Dependency dependency : item.getDirectDependenciesFromSelf()) {
+              String to = dependency.getTargetClass().getBaseComponentType().getPackageName();
+              boolean allowed =
+                  to.equals(from)
+                      || from.equals(core + "type.zset") && to.equals(core + "type.set")
+                      || to.equals(registry)
+                          && (from.equals(core + "node") || !from.startsWith(core));
+              if (to.startsWith(core + "type.") && !allowed) {
+                events.add(SimpleConditionEvent.violated(item, dependency.getDescription()));
+              }
+            }
+          }
+        };
+    return classes()
+        .that()
+        .resideOutsideOfPackages(registry, core + "command.sort")
+        .should(nameNoOtherType)
+        .because("a type is added by one registration");
+  }
+
+  /** These classes are public only so that data types can implement their storage. */
+  static ArchRule onlyStorageSeesRecords(String root) {
+    return noClasses()
+        .that(
+            describe(
+                "are commands, or outside keyspace and types",
+                (JavaClass item) ->
+                    item.getName().matches(".*Commands?([$].*)?")
+                        || !resideInAnyPackage(root + ".core.keyspace", root + ".core.type..")
+                            .test(item)))
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching(root + ".core.keyspace.(Records|RecordStore|Contents|ElementTable)");
   }
 
   /** A family is a file `...Commands` in command.data, or a package below it. */

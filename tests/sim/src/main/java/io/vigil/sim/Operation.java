@@ -1,8 +1,13 @@
 package io.vigil.sim;
 
+import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.resp.Reply;
+import io.vigil.core.type.DataTypes;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -18,7 +23,7 @@ record Operation(Type type, String tag, long id) {
     FIELD_TTL("HSET @fields # # short 1;HPEXPIRE @fields 300 FIELDS 1 short", "HEXISTS @fields #"),
     LIST("RPUSH @list #", "EVAL_RO return(redis.call('LPOS',KEYS[1],ARGV[1])and(1)) 1 @list #"),
     SET("SADD @set #", "SISMEMBER @set #"),
-    SORTED_SET("ZADD @zset # #", "ZSCORE @zset #"),
+    ZSET("ZADD @zset # #", "ZSCORE @zset #"),
     STREAM("XADD @stream:# * field #", "XLEN @stream:#"),
     ARRAY("ARSET @array # #", "ARGET @array #"),
     BITMAP("SETBIT @bits # 1", "GETBIT @bits #"),
@@ -46,6 +51,18 @@ record Operation(Type type, String tag, long id) {
     Type(String commands, String probes) {
       this.commands = commands;
       this.probes = probes;
+    }
+
+    /**
+     * The mix to draw from. Fails unless each registered data type has an operation of its name.
+     */
+    static List<Type> workload(DataTypes registry) {
+      Set<Type> mix = EnumSet.of(STRING, TTL, FIELD_TTL);
+      mix.addAll(EnumSet.range(BITMAP, BLOCKING_POP));
+      for (ValueType type : registry.valueTypes()) {
+        mix.add(valueOf(type.redisName().toUpperCase(Locale.ROOT)));
+      }
+      return List.copyOf(mix);
     }
   }
 

@@ -4,6 +4,7 @@ import io.vigil.core.base.Rng;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers;
 import io.vigil.core.resp.Reply;
+import io.vigil.core.type.builtin.BuiltinTypes;
 import io.vigil.sim.Operation.Type;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,7 @@ final class Workload {
   private static final long POP_TIMEOUT_MS = 1_500;
   private static final long RETRY_MS = 50;
   private static final long BURST_PACE_MS = 3;
+  private static final List<Type> TYPES = Type.workload(BuiltinTypes.ALL);
 
   private final Env env;
   private final Locator locator;
@@ -57,7 +59,7 @@ final class Workload {
   }
 
   private static Type drawType(Rng rng) {
-    Type type = Type.values()[rng.nextInt(Type.values().length)];
+    Type type = TYPES.get(rng.nextInt(TYPES.size()));
     return type == Type.BLOCKING_POP ? Type.ENQUEUE : type;
   }
 

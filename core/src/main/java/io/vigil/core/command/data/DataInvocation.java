@@ -12,7 +12,6 @@ import io.vigil.core.command.common.Invocation;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.keyspace.BlockedKeys.Need;
 import io.vigil.core.keyspace.Database;
-import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.keyspace.ExpiryMode;
 import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.Keyspace;
@@ -229,19 +228,19 @@ public final class DataInvocation extends Invocation {
   }
 
   /**
-   * As {@link #waitForKeys}, for streams.
+   * As {@link #waitForKeys}, for a command that is retried with other arguments.
    *
    * @param words the command's words as they shall be when it is run again; views will do
-   * @param needsKey whether it must also be run again when the stream at a key is no more
+   * @param needsKey whether it must also be run again when a key is deleted
    */
-  public boolean waitForStreams(
-      int firstKey, int count, Arguments words, long timeoutMs, boolean needsKey) {
+  public boolean waitWithArguments(
+      int firstKey, int count, ValueType type, Arguments words, long timeoutMs, boolean needsKey) {
     if (!mayBlock()) {
       return false;
     }
     Arguments kept = beside(words::retain);
     Need need = needsKey ? Need.KEY_OR_ITS_END : Need.KEY;
-    blockedCommands.block(this, kept, firstKey, count, ValueType.STREAM, timeoutMs, need);
+    blockedCommands.block(this, kept, firstKey, count, type, timeoutMs, need);
     return true;
   }
 
@@ -274,10 +273,10 @@ public final class DataInvocation extends Invocation {
     stillWaits = true;
   }
 
-  /** True when there is a stream at the key at argument {@code index}. */
-  public boolean isStreamAt(int index) {
+  /** True when there is a value of the type at the key at argument {@code index}. */
+  public boolean hasType(int index, ValueType type) {
     long record = database().lookupReadNoTouch(arguments(), index);
-    return record != 0 && database().type(record) == ValueType.STREAM;
+    return record != 0 && database().type(record) == type;
   }
 
   /** Ends the wait of those who wait for a key in vain. To be called between commands. */
@@ -587,16 +586,6 @@ public final class DataInvocation extends Invocation {
     return deadlineMs <= nowMs()
         && !origin().mustObey()
         && keyspace.expiryMode() == ExpiryMode.DELETE;
-  }
-
-  /** What the reported Redis version calls the encoding of a value. */
-  public String encodingName(long record) {
-    Database database = database();
-    boolean listpack =
-        redisVersion().hasListpackLists()
-            && database.type(record) == ValueType.LIST
-            && database.lists().fitsListpack(record);
-    return listpack ? Encoding.LISTPACK.redisName() : database.encodingName(record);
   }
 
   /** True when an LFU policy is chosen: access clocks count frequency. */

@@ -30,6 +30,10 @@ import io.vigil.core.spec.KeyPositions;
 import io.vigil.core.spec.KeySpec;
 import io.vigil.core.spec.Origin;
 import io.vigil.core.type.CollectionBuilder;
+import io.vigil.core.type.list.ListBuilder;
+import io.vigil.core.type.list.ListValues;
+import io.vigil.core.type.set.SetValues;
+import io.vigil.core.type.zset.ZsetValues;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -192,12 +196,12 @@ public final class SortCommands {
   private static void sort(DataInvocation call, boolean mayStore) {
     Options options = options(call, mayStore);
     long record = call.database().lookupRead(call.arguments(), 1);
-    ValueType type = record == 0 ? ValueType.LIST : call.database().type(record);
-    if (type != ValueType.LIST && type != ValueType.SET && type != ValueType.ZSET) {
+    ValueType type = record == 0 ? ListValues.TYPE : call.database().type(record);
+    if (type != ListValues.TYPE && type != SetValues.TYPE && type != ZsetValues.TYPE) {
       throw CommandError.WRONG_TYPE;
     }
     if (options.unsorted
-        && type == ValueType.SET
+        && type == SetValues.TYPE
         && (options.target > 0 || call.origin() == Origin.SCRIPT)) {
       // What is stored, or seen by a script, must not depend on how a table lies.
       options.unsorted = false;
@@ -232,10 +236,9 @@ public final class SortCommands {
     List<Element> part = new ArrayList<>();
     Database database = call.database();
     long size = database.collections(type).count(record);
-    if (type == ValueType.LIST) {
+    if (type == ListValues.TYPE) {
       long first = descending ? size - 1 - start : start;
-      database
-          .lists()
+      ListValues.of(database)
           .visit(
               record,
               first,
@@ -244,11 +247,10 @@ public final class SortCommands {
                 part.add(new Element(call.copyOf(item)));
                 return part.size() < end - start;
               });
-    } else if (type == ValueType.ZSET) {
+    } else if (type == ZsetValues.TYPE) {
       long from = descending ? size - end : start;
       long to = descending ? size - start : end;
-      database
-          .zsets()
+      ZsetValues.of(database)
           .range(
               record,
               from,
@@ -282,7 +284,8 @@ public final class SortCommands {
       }
     }
     boolean stores = options.target > 0;
-    elements.sort(new SortOrder(options.alpha, stores, type != ValueType.LIST, options.descending));
+    elements.sort(
+        new SortOrder(options.alpha, stores, type != ListValues.TYPE, options.descending));
     return elements;
   }
 
@@ -323,7 +326,7 @@ public final class SortCommands {
         call.dirty(1);
       }
     } else {
-      CollectionBuilder list = call.database().builder(ValueType.LIST);
+      CollectionBuilder list = new ListBuilder(call.database());
       values.forEach(value -> list.add(value, 0, value.length));
       list.attach(target, 0, target.length, Database.NO_DEADLINE);
       call.modified(options.target);

@@ -116,7 +116,7 @@ final class SortPattern {
    * must not find it either.
    */
   private Item fieldOf(DataInvocation call, long record) {
-    HashValues hashes = call.database().hashes();
+    HashValues hashes = HashValues.of(call.database());
     long hash = hashes.expire(record, field, 0, field.length);
     return hash == 0 ? null : hashes.get(hash, field, 0, field.length);
   }
@@ -132,7 +132,7 @@ final class SortPattern {
     System.arraycopy(element, 0, key, star, element.length);
     System.arraycopy(pattern, star + 1, key, star + element.length, suffix);
     long record = call.database().lookupRead(key, 0, key.length);
-    ValueType wanted = field == null ? ValueType.STRING : ValueType.HASH;
+    ValueType wanted = field == null ? ValueType.STRING : HashValues.TYPE;
     return record == 0 || call.database().type(record) != wanted ? 0 : record;
   }
 }

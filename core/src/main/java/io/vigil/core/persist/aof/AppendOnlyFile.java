@@ -383,7 +383,9 @@ public final class AppendOnlyFile {
     }
     boolean stamped = settings.aofTimestampEnabled.get();
     return new CommandsTarget(
-        target, stamped ? SegmentWriter.timestamp(nowSeconds()) : new byte[0]);
+        persistence.settings().types,
+        target,
+        stamped ? SegmentWriter.timestamp(nowSeconds()) : new byte[0]);
   }
 
   private void cancelRewrite() {

@@ -4,6 +4,7 @@ import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.persist.rdb.RdbException;
 import io.vigil.core.persist.rdb.RdbReader;
 import io.vigil.core.persist.store.SnapshotTarget;
+import io.vigil.core.type.DataTypes;
 import java.io.IOException;
 
 /**
@@ -20,15 +21,17 @@ import java.io.IOException;
 public final class CommandsTarget implements SnapshotTarget {
   private final SnapshotTarget file;
   private final OutputBuffer commands = new OutputBuffer();
-  private final DataAsCommands translation = new DataAsCommands(commands);
-  private final RdbReader reader = new RdbReader(translation, Integer.MAX_VALUE, false);
+  private final DataAsCommands translation;
+  private final RdbReader reader;
 
   /**
    * @param file where the commands go
    * @param head what stands before them, such as a timestamp; may be empty
    */
-  public CommandsTarget(SnapshotTarget file, byte[] head) {
+  public CommandsTarget(DataTypes types, SnapshotTarget file, byte[] head) {
     this.file = file;
+    this.translation = new DataAsCommands(types, commands);
+    this.reader = new RdbReader(types, translation, Integer.MAX_VALUE, false);
     commands.write(head);
   }
 

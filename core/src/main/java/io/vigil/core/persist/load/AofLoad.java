@@ -312,7 +312,10 @@ public final class AofLoad {
     private final DataSet.Loading loading;
     private final RdbReader reader =
         new RdbReader(
-            this, persistence.settings().databases, !persistence.settings().skipsChecksums);
+            persistence.settings().types,
+            this,
+            persistence.settings().databases,
+            !persistence.settings().skipsChecksums);
 
     Base() {
       this(data.loadBeside());

@@ -85,7 +85,10 @@ final class DataFileLoad extends DataFileVisitor {
     }
     reader =
         new RdbReader(
-            this, persistence.settings().databases, !persistence.settings().skipsChecksums);
+            persistence.settings().types,
+            this,
+            persistence.settings().databases,
+            !persistence.settings().skipsChecksums);
     state.begin(fileBytes, false);
     step();
   }

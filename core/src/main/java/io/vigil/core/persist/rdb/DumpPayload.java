@@ -20,30 +20,20 @@ public final class DumpPayload {
   private DumpPayload() {}
 
   /** The payload of the type and value that have been written to {@code encoder}. */
-  public static byte[] of(RdbEncoder encoder) {
-    int version = versionOf(encoder.array()[0]);
+  public static byte[] of(RdbEncoder encoder, int version) {
     encoder.littleEndian(version, 2);
     encoder.littleEndian(Crc64.update(0, encoder.array(), 0, encoder.size()), CHECKSUM_BYTES);
     return Arrays.copyOf(encoder.array(), encoder.size());
   }
 
   /** Completes the payload that {@code encoder} has streamed, unless its target has overflowed. */
-  public static void finish(RdbEncoder encoder) {
+  public static void finish(RdbEncoder encoder, int version) {
     OutputBuffer payload = encoder.drain();
     if (!payload.isOverflown()) {
-      encoder.littleEndian(versionOf(payload.headArray()[payload.headOffset()]), 2);
+      encoder.littleEndian(version, 2);
       encoder.littleEndian(encoder.drain().crc64(), CHECKSUM_BYTES);
       encoder.drain();
     }
-  }
-
-  private static int versionOf(int type) {
-    return switch (type) {
-      case RdbFormat.TYPE_HASH_DEADLINES -> RdbFormat.FIELD_DEADLINES_VERSION;
-      case RdbFormat.TYPE_VALKEY_HASH -> RdbFormat.VALKEY_VERSION;
-      case RdbFormat.TYPE_ARRAY -> RdbFormat.ARRAYS_VERSION;
-      default -> RdbFormat.WRITTEN_VERSION;
-    };
   }
 
   private static int version(byte[] array, int offset, int length) {
@@ -91,7 +81,7 @@ public final class DumpPayload {
       encoder.octet(RdbFormat.FUNCTION2);
       encoder.string(source, 0, source.length);
     }
-    return of(encoder);
+    return of(encoder, RdbFormat.WRITTEN_VERSION);
   }
 
   /**
@@ -113,20 +103,14 @@ public final class DumpPayload {
       }
       int from = input.stringOffset;
       sources.add(Arrays.copyOfRange(input.stringArray, from, from + input.stringLength));
-      input.commit(false);
+      input.commit();
     }
     return sources;
   }
 
-  /** Is told the value in a payload. */
-  public interface Receiver extends ValueVisitor {
-    /** The value, or its beginning. */
-    void value(RdbValue value) throws RdbException;
-
-    /** The longest string that there is memory to decompress. */
-    default long longestStringBytes() {
-      return Long.MAX_VALUE;
-    }
+  /** Takes the start of the value in a payload, and returns the receiver of its elements. */
+  public interface Receiver {
+    ValueVisitor value(int rdbType, RdbValue value);
   }
 
   /**
@@ -134,31 +118,32 @@ public final class DumpPayload {
    *
    * @throws RdbException when it does not hold exactly one value of a type we have
    */
-  public static void read(byte[] array, int offset, int length, Receiver receiver)
+  public static void read(
+      ValueDecoder types,
+      byte[] array,
+      int offset,
+      int length,
+      long longestStringBytes,
+      Receiver receiver)
       throws RdbException {
     RdbInput input = new RdbInput();
-    input.wrap(array, offset, length - FOOTER_BYTES, receiver.longestStringBytes());
+    input.wrap(array, offset, length - FOOTER_BYTES, longestStringBytes);
     int type = input.octet();
     if (type == RdbFormat.TYPE_MODULE || type == RdbFormat.TYPE_MODULE_2) {
       String module = RdbReader.moduleName(input.identifier());
       requireFed(input);
       throw new RdbException(RdbException.Kind.UNSUPPORTED, 0, "needs the module '" + module + "'");
     }
-    ElementReader elements = new ElementReader(input);
-    elements.version(version(array, offset, length));
-    if (!elements.knows(type)) {
+    input.version = version(array, offset, length);
+    if (!input.knows(types, type)) {
       throw RdbInput.corrupt(0, "type " + type);
     }
-    RdbValue value = elements.begin(type);
+    RdbValue value = input.value(types, type);
     requireFed(input);
-    receiver.value(value);
-    while (!elements.isDone()) {
-      elements.next(receiver);
-      requireFed(input);
-    }
-    if (value instanceof RdbValue.Elements) {
-      receiver.elementsEnd();
-    }
+    ValueVisitor elements = receiver.value(type, value);
+    value.read(elements);
+    requireFed(input);
+    elements.end();
   }
 
   private static void requireFed(RdbInput input) throws RdbException {

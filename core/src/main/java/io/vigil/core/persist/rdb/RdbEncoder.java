@@ -2,7 +2,6 @@ package io.vigil.core.persist.rdb;
 
 import io.vigil.core.base.Lzf;
 import io.vigil.core.base.OutputBuffer;
-import io.vigil.core.type.array.ArrayElement;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -152,17 +151,6 @@ public final class RdbEncoder {
     }
     length(length);
     raw(source, offset, length);
-  }
-
-  /** An element of an array. */
-  public void arrayElement(byte[] source, int offset, int length) {
-    ArrayElement.write(this, source, offset, length);
-  }
-
-  /** What stands before an element of an array that is longer than any number. */
-  public void longArrayElement(long length) {
-    octet(ArrayElement.STRING);
-    length(length);
   }
 
   /**

@@ -14,6 +14,7 @@ public final class RdbEntry {
   byte[] keyArray;
   int keyOffset;
   int keyLength;
+  int type;
   RdbValue value;
   long deadlineMs = NONE;
   long idleSeconds = NONE;
@@ -57,6 +58,11 @@ public final class RdbEntry {
   /** Gives the key an array of its own: what it lies in is about to change. */
   void keepKey() {
     key(key(), 0, keyLength);
+  }
+
+  /** The RDB type of the value. */
+  public int type() {
+    return type;
   }
 
   public RdbValue value() {

@@ -33,6 +33,11 @@ public final class RdbException extends Exception {
     this.offset = offset;
   }
 
+  /** A value that is invalid, at no particular offset. */
+  public static RdbException corrupt(String reason) {
+    return new RdbException(Kind.CORRUPT, 0, reason);
+  }
+
   public Kind kind() {
     return kind;
   }

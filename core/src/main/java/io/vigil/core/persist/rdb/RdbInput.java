@@ -41,6 +41,7 @@ public final class RdbInput {
   private int missing;
   private long committedBytes;
   private long checksum;
+  private final RdbValue.Text text = new RdbValue.Text();
   private LongSupplier longestStringBytes = () -> Long.MAX_VALUE;
 
   /** Strings made since the last commit, one behind the other. */
@@ -53,6 +54,12 @@ public final class RdbInput {
 
   public int stringOffset;
   public int stringLength;
+
+  /** Whether committed bytes are added to the checksum. */
+  boolean checksums;
+
+  /** The RDB version, which decides what the types above 21 mean. */
+  int version;
 
   /** Reads complete input in place; nothing may be appended. */
   void wrap(byte[] source, int offset, int length, long longestString) {
@@ -150,7 +157,7 @@ public final class RdbInput {
   }
 
   /** Makes what has been read final. */
-  void commit(boolean checksums) {
+  public void commit() {
     if (checksums) {
       checksum = Crc64.update(checksum, buffer, mark, position - mark);
     }
@@ -337,6 +344,40 @@ public final class RdbInput {
   /** A copy of the string just read. */
   public byte[] copyString() {
     return Arrays.copyOfRange(stringArray, stringOffset, stringOffset + stringLength);
+  }
+
+  /** Passes on the string just read and commits; false if starved. */
+  public boolean passString(ValueVisitor visitor) throws RdbException {
+    if (!starved) {
+      visitor.element(stringArray, stringOffset, stringLength);
+      commit();
+    }
+    return !starved;
+  }
+
+  /** Reads a string that holds a collection. */
+  public RdbValue packed(RdbValue.Unpacker format) throws RdbException {
+    string();
+    return new RdbValue.Packed(format, stringArray, stringOffset, stringLength);
+  }
+
+  public boolean isValkey() {
+    return version == RdbFormat.VALKEY_VERSION;
+  }
+
+  boolean knows(ValueDecoder types, int type) {
+    return type == RdbFormat.TYPE_STRING
+        || types.knows(type) && (!isValkey() || type <= RdbFormat.LAST_VALKEY_TYPE);
+  }
+
+  /** Reads the start of a value of a known type. */
+  RdbValue value(ValueDecoder types, int type) throws RdbException {
+    if (type != RdbFormat.TYPE_STRING) {
+      return types.read(type, this);
+    }
+    string();
+    text.set(stringArray, stringOffset, stringLength);
+    return text;
   }
 
   /** The string just read as text, one character per byte. */

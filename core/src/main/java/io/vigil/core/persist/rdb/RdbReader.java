@@ -22,13 +22,14 @@ public final class RdbReader {
       "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
   private final RdbInput input = new RdbInput();
-  private final ElementReader elements = new ElementReader(input);
+  private final ValueDecoder types;
+  private final boolean stringsInParts;
   private final RdbVisitor visitor;
   private final RdbEntry entry = new RdbEntry();
   private final int databases;
   private final boolean verifies;
   private State state = State.SIGNATURE;
-  private int version;
+  private ValueVisitor elements;
   private boolean summed;
 
   private enum State {
@@ -48,25 +49,26 @@ public final class RdbReader {
    * @param databases how many databases there are; an entry of a higher one is an error
    * @param verifies whether the checksum is compared
    */
-  public RdbReader(RdbVisitor visitor, int databases, boolean verifies) {
+  public RdbReader(ValueDecoder types, RdbVisitor visitor, int databases, boolean verifies) {
+    this.types = types;
     this.visitor = visitor;
     this.databases = databases;
     this.verifies = verifies;
     input.limitStrings(visitor::longestStringBytes);
-    elements.stringsInParts(visitor.takesStringParts());
+    this.stringsInParts = visitor.takesStringParts();
   }
 
   /** Takes bytes that have arrived; bytes after the end are kept for {@link #surplus}. */
   public void feed(byte[] source, int offset, int length) throws RdbException {
     input.append(source, offset, length);
     while (state != State.DONE && input.worthTrying()) {
-      boolean summed = state != State.CHECKSUM;
+      input.checksums = verifies && state != State.CHECKSUM;
       step();
       if (input.starved()) {
         input.rollback();
         return;
       }
-      input.commit(verifies && summed);
+      input.commit();
     }
   }
 
@@ -102,7 +104,7 @@ public final class RdbReader {
     switch (state) {
       case SIGNATURE -> signature();
       case ITEMS -> item();
-      case ELEMENTS -> element();
+      case ELEMENTS -> readElements();
       case CHECKSUM -> checksum();
       case DONE -> throw new IllegalStateException("the RDB has ended");
     }
@@ -126,8 +128,7 @@ public final class RdbReader {
         : digits < RdbFormat.OLDEST_VERSION || digits > RdbFormat.NEWEST_VERSION) {
       throw new RdbException(Kind.VERSION, 5, "Can't handle RDB format version " + digits);
     }
-    version = digits;
-    elements.version(version);
+    input.version = digits;
     state = State.ITEMS;
   }
 
@@ -157,7 +158,7 @@ public final class RdbReader {
       case RdbFormat.TYPE_MODULE, RdbFormat.TYPE_MODULE_2 -> moduleValue(at, code);
       case RdbFormat.MODULE_AUX -> moduleAux(at);
       case RdbFormat.EOF ->
-          state = version >= RdbFormat.CHECKSUM_SINCE ? State.CHECKSUM : State.DONE;
+          state = input.version >= RdbFormat.CHECKSUM_SINCE ? State.CHECKSUM : State.DONE;
       default -> keyAndValue(at, code);
     }
   }
@@ -244,8 +245,7 @@ public final class RdbReader {
               + entry.database
               + " has type "
               + type
-              + " ("
-              + RdbFormat.typeName(type)
+              + (type == RdbFormat.TYPE_MODULE ? " (module value (version 1)" : " (module value")
               + ") of the module '"
               + moduleName(id)
               + "'. Vigil does not support modules");
@@ -254,7 +254,7 @@ public final class RdbReader {
 
   /** The name and slot ranges of an unfinished import. Its keys are ordinary entries. */
   private void skipSlotImport(long at) throws RdbException {
-    if (version != RdbFormat.VALKEY_VERSION) {
+    if (!input.isValkey()) {
       throw unknownType(at, RdbFormat.VALKEY_SLOT_IMPORT);
     }
     input.string();
@@ -273,13 +273,15 @@ public final class RdbReader {
   }
 
   private void keyAndValue(long at, int type) throws RdbException {
-    if (!elements.knows(type)) {
+    if (!input.knows(types, type)) {
       throw unknownType(at, type);
     }
     input.string();
     entry.key(input.stringArray, input.stringOffset, input.stringLength);
-    RdbValue value = elements.begin(type);
-    if (value == null) {
+    long longBytes = stringsInParts && type == RdbFormat.TYPE_STRING ? input.longStringLength() : 0;
+    RdbValue value =
+        longBytes > 0 ? new RdbValue.LongText(input, longBytes) : input.value(types, type);
+    if (input.starved()) {
       return;
     }
     if (value instanceof RdbValue.Elements) {
@@ -288,36 +290,31 @@ public final class RdbReader {
     if (entry.value != value) {
       entry.value = value;
     }
-    visitor.entry(entry);
-    if (value instanceof RdbValue.Elements) {
-      state = State.ELEMENTS;
-      endElements();
-    } else {
+    entry.type = type;
+    ValueVisitor receiver = visitor.entry(entry);
+    if (value instanceof RdbValue.Text) {
       entry.forgetMetadata();
+      return;
+    }
+    elements = receiver;
+    state = State.ELEMENTS;
+    if (value instanceof RdbValue.Packed) {
+      readElements(); // Before the commit invalidates key and value.
     }
   }
 
-  private void element() throws RdbException {
-    elements.next(visitor);
+  private void readElements() throws RdbException {
+    entry.value.read(elements);
     if (!input.starved()) {
-      endElements();
-    }
-  }
-
-  private void endElements() throws RdbException {
-    if (elements.isDone()) {
+      elements.end();
       visitor.elementsEnd();
       entry.forgetMetadata();
       state = State.ITEMS;
     }
   }
 
-  private RdbException unknownType(long at, int type) {
-    String name = version == RdbFormat.VALKEY_VERSION ? null : RdbFormat.typeName(type);
-    return name == null
-        ? RdbInput.corrupt(at, "Unknown RDB encoding type " + type)
-        : unsupported(
-            at, "a value of type " + type + " (" + name + "), which Vigil does not support");
+  private static RdbException unknownType(long at, int type) {
+    return RdbInput.corrupt(at, "Unknown RDB encoding type " + type);
   }
 
   private static RdbException unsupported(long at, String what) {

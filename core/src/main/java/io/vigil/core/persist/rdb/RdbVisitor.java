@@ -1,7 +1,7 @@
 package io.vigil.core.persist.rdb;
 
 /** Receives what {@link RdbReader} finds, in the order of the file. */
-public interface RdbVisitor extends ValueVisitor {
+public interface RdbVisitor {
   /** Facts about the file: {@code redis-ver}, {@code repl-id} and the like. */
   default void aux(String name, String value) {}
 
@@ -12,10 +12,7 @@ public interface RdbVisitor extends ValueVisitor {
    */
   default void library(byte[] source) throws RdbException {}
 
-  /**
-   * True if a long string may come as {@link RdbValue.Elements} whose count is its length, followed
-   * by its parts.
-   */
+  /** True if a long string may come as {@link RdbValue.LongText}. */
   default boolean takesStringParts() {
     return false;
   }
@@ -34,9 +31,9 @@ public interface RdbVisitor extends ValueVisitor {
    */
   default void sizes(int database, long keys, long keysWithDeadline) {}
 
-  /**
-   * A key. The entry is reused for the next one. If its value is {@link RdbValue.Elements}, they
-   * follow, and {@link #elementsEnd}.
-   */
-  void entry(RdbEntry entry) throws RdbException;
+  /** A key; returns the receiver of its elements. The entry is reused for the next key. */
+  ValueVisitor entry(RdbEntry entry) throws RdbException;
+
+  /** The value is complete. Not called for {@link RdbValue.Text}, which is so from the start. */
+  default void elementsEnd() {}
 }

@@ -1,35 +1,27 @@
 package io.vigil.core.persist.rdb;
 
-import io.vigil.core.type.stream.StreamPart;
-
-/** Receives the elements of a collection that is told one by one. */
+/** Receives a decoded collection. Each data type defines the sequence of calls. */
 public interface ValueVisitor {
-  /** A field, value, member or list element. */
+  /** Skips a value without unpacking or validating its listpacks. */
+  ValueVisitor SKIP = new ValueVisitor() {};
+
+  /** A structured piece of a value, of a class that only its data type knows. */
+  interface Part {
+    /** The size of its variable-length data. */
+    default int bytes() {
+      return 0;
+    }
+  }
+
+  /** A string, valid during the call. */
   default void element(byte[] array, int offset, int length) throws RdbException {}
 
-  /** The deadline of the field that is told next, in milliseconds since 1970. */
-  default void fieldDeadline(long deadlineMs) throws RdbException {}
+  default void integer(long value) {}
 
-  /** The score of the member told last. */
-  default void score(double score) throws RdbException {}
+  default void real(double value) {}
 
-  /**
-   * A node of a list.
-   *
-   * @param type {@link RdbFormat#TYPE_LIST_ZIPLIST} for a ziplist, else {@link
-   *     RdbFormat#NODE_PLAIN} or {@link RdbFormat#NODE_PACKED}
-   */
-  default void node(int type, byte[] array, int offset, int length) throws RdbException {}
+  default void part(Part part) throws RdbException {}
 
-  /** The next part of a stream. */
-  default void stream(StreamPart part) throws RdbException {}
-
-  /** Where the next insertion into an array goes: told before its elements. */
-  default void arrayNext(long index) throws RdbException {}
-
-  /** The element at an index of an array. */
-  default void arrayElement(long index, byte[] array, int offset, int length) throws RdbException {}
-
-  /** All elements have been told. */
-  default void elementsEnd() throws RdbException {}
+  /** The value is complete. */
+  default void end() {}
 }

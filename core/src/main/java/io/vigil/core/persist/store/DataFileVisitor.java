@@ -1,19 +1,21 @@
 package io.vigil.core.persist.store;
 
 import io.vigil.core.env.Log;
-import io.vigil.core.persist.rdb.ForwardingVisitor;
 import io.vigil.core.persist.rdb.RdbEntry;
 import io.vigil.core.persist.rdb.RdbException;
 import io.vigil.core.persist.rdb.RdbReader;
 import io.vigil.core.persist.rdb.RdbVisitor;
+import io.vigil.core.persist.rdb.ValueVisitor;
 
 /** Passes the entries of a data file or payload on, and keeps what it says of itself. */
-public abstract class DataFileVisitor extends ForwardingVisitor {
+public abstract class DataFileVisitor implements RdbVisitor {
+  private final RdbVisitor data;
   private final Log log;
   private final FileFacts facts;
+  private boolean wanted;
 
   protected DataFileVisitor(RdbVisitor data, Log log, long nowMs) {
-    super(data);
+    this.data = data;
     this.log = log;
     this.facts = new FileFacts(log, nowMs);
   }
@@ -29,6 +31,39 @@ public abstract class DataFileVisitor extends ForwardingVisitor {
   }
 
   @Override
+  public final boolean takesStringParts() {
+    return data.takesStringParts();
+  }
+
+  @Override
+  public final long longestStringBytes() {
+    return data.longestStringBytes();
+  }
+
+  @Override
+  public void library(byte[] source) throws RdbException {
+    data.library(source);
+  }
+
+  @Override
+  public void sizes(int database, long keys, long keysWithDeadline) {
+    data.sizes(database, keys, keysWithDeadline);
+  }
+
+  @Override
+  public final ValueVisitor entry(RdbEntry entry) throws RdbException {
+    wanted = wants(entry);
+    return wanted ? data.entry(entry) : ValueVisitor.SKIP;
+  }
+
+  @Override
+  public final void elementsEnd() {
+    if (wanted) {
+      data.elementsEnd();
+    }
+  }
+
+  /** False for a key that is to be skipped. */
   protected boolean wants(RdbEntry entry) {
     facts.keyLoaded();
     return true;

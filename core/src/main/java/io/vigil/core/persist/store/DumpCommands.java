@@ -18,18 +18,19 @@ import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.NewerCommand;
 import io.vigil.core.keyspace.Database;
+import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.keyspace.NotifyClass;
-import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.persist.rdb.DumpPayload;
 import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.rdb.RdbEncoder;
 import io.vigil.core.persist.rdb.RdbException;
-import io.vigil.core.persist.rdb.RdbValue;
+import io.vigil.core.persist.rdb.RdbFormat;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
-import io.vigil.core.type.stream.StreamPart;
+import io.vigil.core.type.DataType;
+import io.vigil.core.type.DataTypes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,11 +96,7 @@ public final class DumpCommands {
     } else {
       OutputBuffer payload =
           payload(
-              in.database(),
-              record,
-              settings.packsStrings,
-              settings.fieldTtls,
-              in.budget().availableBytes());
+              in.database(), record, settings, settings.fieldTtls, in.budget().availableBytes());
       if (payload.isOverflown()) {
         throw in.noBuffer(payload.droppedBytes());
       }
@@ -111,38 +108,64 @@ public final class DumpCommands {
 
   /** The payload of a record, in blocks. It overflows if it needs more than {@code mostBytes}. */
   public static OutputBuffer payload(
-      Database database, long record, boolean packs, FieldTtlFormat ttls, long mostBytes) {
+      Database database,
+      long record,
+      PersistenceSettings settings,
+      FieldTtlFormat ttls,
+      long mostBytes) {
     OutputBuffer payload = new OutputBuffer();
     payload.bound(() -> mostBytes);
-    encode(database, record, packs, ttls, mostBytes, payload);
+    RdbEncoder out = streaming(settings.packsStrings, mostBytes, payload);
+    DumpPayload.finish(out, encode(out, settings.types, database, record, ttls));
     return payload;
   }
 
   /** The size of a record's serialized type and value, measured without keeping them. */
-  public static long serializedBytes(Database database, long record, long freeBytes) {
+  public static long serializedBytes(
+      DataTypes types, Database database, long record, long freeBytes) {
     OutputBuffer counter = new OutputBuffer();
     counter.discard();
-    encode(database, record, true, FieldTtlFormat.REDIS, freeBytes, counter);
+    RdbEncoder out = streaming(true, freeBytes, counter);
+    DumpPayload.finish(out, encode(out, types, database, record, FieldTtlFormat.REDIS));
     return counter.droppedBytes();
   }
 
-  private static void encode(
-      Database database,
-      long record,
-      boolean packs,
-      FieldTtlFormat ttls,
-      long freeBytes,
-      OutputBuffer target) {
+  private static RdbEncoder streaming(boolean packs, long freeBytes, OutputBuffer target) {
     RdbEncoder encoder = new RdbEncoder(packs);
     encoder.streamTo(target, Math.max(MemoryBudget.SMALL_BYTES, freeBytes / 8));
-    ValueEncoder.record(encoder, database, record, ttls);
-    DumpPayload.finish(encoder);
+    return encoder;
+  }
+
+  /** Writes the type and value of a record, and returns the RDB version that they need. */
+  private static int encode(
+      RdbEncoder out, DataTypes types, Database database, long record, FieldTtlFormat ttls) {
+    DataType type = types.ofCode(database.type(record).code());
+    if (type == null) {
+      out.octet(RdbFormat.TYPE_STRING);
+      long length = database.strings().length(record);
+      if (out.streams(length)) {
+        out.length(length);
+        database.strings().writeTo(record, 0, length, out.drain());
+      } else {
+        out.string(database.strings().bytes(record), 0, (int) length);
+      }
+      return RdbFormat.WRITTEN_VERSION;
+    }
+    ImageBuffer image = ImageBuffer.of(database, record);
+    int rdbType = type.rdbType(image, ttls);
+    out.octet(rdbType);
+    if (image.hasItems()) {
+      database.collections(type.valueType()).tell(record, type.beginBig(out, rdbType, image));
+    } else {
+      type.writeSmall(out, rdbType, image);
+    }
+    boolean hasTtls = database.expiry().earliestFieldMs(record) != Long.MAX_VALUE;
+    return (hasTtls ? ttls : FieldTtlFormat.NONE).version(type.minRdbVersion());
   }
 
   private byte[] reencode(Database database, long record, FieldTtlFormat ttls) {
     RdbEncoder encoder = new RdbEncoder(settings.packsStrings);
-    ValueEncoder.record(encoder, database, record, ttls);
-    return DumpPayload.of(encoder);
+    return DumpPayload.of(encoder, encode(encoder, settings.types, database, record, ttls));
   }
 
   // ---- RESTORE
@@ -252,7 +275,7 @@ public final class DumpCommands {
     if (!DumpPayload.isIntact(array, offset, length, settings.skipsChecksums || unchecked)) {
       throw WRONG_PAYLOAD;
     }
-    ValueLoader loader = new ValueLoader();
+    ValueLoader loader = new ValueLoader(settings.types);
     long longest = Long.MAX_VALUE;
     if (!in.origin().mustObey()) {
       loader.limit(bytes -> in.hasRoom(in.database(), bytes));
@@ -262,7 +285,8 @@ public final class DumpCommands {
       in.requireBuffer(REENCODING_COPIES * length);
     }
     try {
-      DumpPayload.read(array, offset, length, new Payload(in.database(), loader, longest));
+      DumpPayload.Receiver receiver = (type, value) -> loader.begin(in.database(), type, value);
+      DumpPayload.read(settings.types, array, offset, length, longest, receiver);
     } catch (RdbException e) {
       loader.abandon();
       if (e.kind() == RdbException.Kind.UNSUPPORTED) {
@@ -283,50 +307,6 @@ public final class DumpCommands {
       throw BAD_FORMAT;
     }
     return loader;
-  }
-
-  /** Feeds a loader with what is in a payload. */
-  private record Payload(Database database, ValueLoader loader, long longestStringBytes)
-      implements DumpPayload.Receiver {
-    @Override
-    public void value(RdbValue value) throws RdbException {
-      loader.begin(database, value);
-    }
-
-    @Override
-    public void element(byte[] array, int offset, int length) throws RdbException {
-      loader.element(array, offset, length);
-    }
-
-    @Override
-    public void fieldDeadline(long deadlineMs) throws RdbException {
-      loader.fieldDeadline(deadlineMs);
-    }
-
-    @Override
-    public void score(double score) throws RdbException {
-      loader.score(score);
-    }
-
-    @Override
-    public void stream(StreamPart part) throws RdbException {
-      loader.stream(part);
-    }
-
-    @Override
-    public void arrayNext(long index) {
-      loader.arrayNext(index);
-    }
-
-    @Override
-    public void arrayElement(long index, byte[] array, int offset, int length) throws RdbException {
-      loader.arrayElement(index, array, offset, length);
-    }
-
-    @Override
-    public void node(int type, byte[] array, int offset, int length) throws RdbException {
-      loader.node(type, array, offset, length);
-    }
   }
 
   private static void store(
@@ -356,7 +336,7 @@ public final class DumpCommands {
     older[3] = reencode(database, record, FieldTtlFormat.NONE);
     in.preventPropagation();
     in.alsoPropagate(older);
-    if (database.type(record) == ValueType.HASH && database.hashes().mayHaveDeadlines(record)) {
+    if (database.expiry().earliestFieldMs(record) != Long.MAX_VALUE) {
       for (FieldTtlFormat ttls : List.of(FieldTtlFormat.VALKEY, FieldTtlFormat.REDIS)) {
         List<byte[]> again = new ArrayList<>(List.of(words));
         again.set(3, reencode(database, record, ttls));

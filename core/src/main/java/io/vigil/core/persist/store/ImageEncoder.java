@@ -5,11 +5,11 @@ import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.keyspace.ValueType;
-import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.rdb.RdbEncoder;
 import io.vigil.core.persist.rdb.RdbEntry;
 import io.vigil.core.persist.rdb.RdbFormat;
 import io.vigil.core.persist.rdb.RdbWriter;
+import io.vigil.core.type.DataType;
 import java.io.IOException;
 
 /**
@@ -62,29 +62,17 @@ final class ImageEncoder {
         image.deadlineMs() == Database.NO_DEADLINE ? RdbEntry.NONE : image.deadlineMs(),
         format.usage() == SnapshotRun.Usage.IDLE_TIME ? image.idleSeconds() : RdbEntry.NONE,
         format.usage() == SnapshotRun.Usage.FREQUENCY ? image.frequency() : (int) RdbEntry.NONE);
-    if (image.packsDeadlines()) {
-      ValueEncoder.withDeadlines(out, image, writer.fieldTtls());
-      return;
-    }
-    long earliestMs = image.earliestFieldDeadlineMs();
-    FieldTtlFormat ttls =
-        earliestMs == Database.NO_DEADLINE ? FieldTtlFormat.NONE : writer.fieldTtls();
-    int rdbType =
-        ttls != FieldTtlFormat.NONE
-            ? ttls.hashType()
-            : image.hasItems()
-                ? ValueEncoder.bigType(image.type())
-                : ValueEncoder.smallType(image.type(), image.encoding());
+    DataType type = format.types().ofCode(image.typeCode());
+    int rdbType = type == null ? RdbFormat.TYPE_STRING : type.rdbType(image, writer.fieldTtls());
     out.octet(rdbType);
     out.string(image.array(), image.keyOffset(), image.keyLength());
     if (rdbType == RdbFormat.TYPE_STRING) {
       text(image, out);
     } else if (image.hasItems()) {
-      ttls.header(out, earliestMs, image.valueLength());
-      items = new ItemReader(out, rdbType, ttls, earliestMs, packedBytes);
+      items = new ItemReader(out, type.beginBig(out, rdbType, image), packedBytes);
     } else {
       items = null;
-      ValueEncoder.small(out, rdbType, image.array(), image.valueOffset(), image.pieceLength());
+      type.writeSmall(out, rdbType, image);
     }
   }
 
@@ -104,7 +92,7 @@ final class ImageEncoder {
   }
 
   private void continuation(ImageBuffer image) {
-    if (image.type() != ValueType.STRING) {
+    if (image.typeCode() != ValueType.STRING.code()) {
       items.feed(image.array(), image.valueOffset(), image.pieceLength());
       return;
     }

@@ -1,65 +1,28 @@
 package io.vigil.core.persist.store;
 
-import io.vigil.core.keyspace.Database;
-import io.vigil.core.persist.rdb.FieldTtlFormat;
+import io.vigil.core.keyspace.ItemStream;
 import io.vigil.core.persist.rdb.RdbEncoder;
-import io.vigil.core.persist.rdb.RdbFormat;
+import io.vigil.core.type.ItemWriter;
+import java.util.Arrays;
 
-/**
- * Takes the items of a big collection (see {@code ItemStream}), cut into pieces anywhere, and
- * writes them as the elements of an RDB. Behind each deadline of a field come the field and its
- * value; where the RDB cannot say it, it is left out. What is longer than {@link #packedBytes}
- * bytes passes through as it comes, not packed.
- */
+/** Parses an {@link ItemStream} that is cut into pieces anywhere, and writes its items. */
 final class ItemReader {
-
-  /** Tags of the parts of a stream or an array that are no strings. */
-  private static final int LENGTH = 2;
-
-  private static final int BYTES = 3;
-  private static final int HEAD_BYTES = 8;
-
   private final RdbEncoder out;
-  private final int rdbType;
+  private final ItemWriter items;
   private final int packedBytes;
-  private final boolean array;
-
-  /** True of streams and arrays, whose items are not all strings. */
-  private final boolean tagged;
-
-  private final byte[] head = new byte[HEAD_BYTES];
+  private long head;
   private int headBytes;
+  private int tag;
   private long left;
   private boolean passesThrough;
   private byte[] whole = new byte[256];
   private int collected;
-  private boolean score;
-  private boolean isLength;
-  private final FieldTtlFormat ttls;
-  private long fieldExpiryMs;
 
-  /** Of a hash whose fields have deadlines: a moment no later than any of them. */
-  private final long earliestMs;
-
-  /** Items until the next deadline: it, a field, a value. */
-  private int untilDeadline;
-
-  /**
-   * @param earliestMs of a hash whose fields have deadlines, a moment no later than any of them;
-   *     else {@link Database#NO_DEADLINE}
-   */
-  ItemReader(RdbEncoder out, int rdbType, FieldTtlFormat ttls, long earliestMs, int packedBytes) {
-    this.ttls = ttls;
-    this.packedBytes = packedBytes;
+  /** Strings longer than {@code packedBytes} pass through uncompressed. */
+  ItemReader(RdbEncoder out, ItemWriter items, int packedBytes) {
     this.out = out;
-    this.rdbType = rdbType;
-    this.array = rdbType == RdbFormat.TYPE_ARRAY;
-    this.tagged = array || rdbType == RdbFormat.TYPE_STREAM_2;
-    this.earliestMs = earliestMs;
-  }
-
-  private boolean isDeadline() {
-    return earliestMs != Database.NO_DEADLINE && untilDeadline == 0;
+    this.items = items;
+    this.packedBytes = packedBytes;
   }
 
   /** Takes the next piece. */
@@ -67,9 +30,9 @@ final class ItemReader {
     int at = offset;
     int end = offset + length;
     while (at < end) {
-      if (headBytes < HEAD_BYTES) {
-        head[headBytes++] = source[at++];
-        if (headBytes == HEAD_BYTES) {
+      if (headBytes < Long.BYTES) {
+        head = head >>> 8 | (long) source[at++] << 56;
+        if (++headBytes == Long.BYTES) {
           begin();
         }
       } else {
@@ -81,25 +44,14 @@ final class ItemReader {
   }
 
   private void begin() {
-    long number = littleEndian(head);
-    left = number & (1L << 56) - 1;
-    if (rdbType == RdbFormat.TYPE_LIST_QUICKLIST_2) {
-      out.length(number >>> 56);
-    }
+    tag = (int) (head >>> 56);
+    left = head & (1L << 56) - 1;
     collected = 0;
-    if (tagged && number >>> 56 == BYTES) {
-      passesThrough = true;
-      return;
-    }
-    isLength = tagged && number >>> 56 == LENGTH;
-    passesThrough = left > packedBytes || score;
-    if (passesThrough && array) {
-      out.longArrayElement(left);
-    } else if (passesThrough && !score) {
-      out.length(left);
-    }
-    if (left == 0) {
-      end();
+    passesThrough = tag == ItemStream.STRING && left > packedBytes;
+    if (passesThrough) {
+      items.beginString(left);
+    } else if (left == 0) {
+      end(whole, 0, 0);
     }
   }
 
@@ -107,57 +59,39 @@ final class ItemReader {
     left -= length;
     if (passesThrough) {
       out.raw(source, at, length);
-    } else if (collected == 0 && left == 0 && !isLength && !isDeadline()) {
-      string(source, at, length);
-      ended();
-      return;
+      if (left == 0) {
+        items.endString();
+        headBytes = 0;
+      }
+    } else if (collected == 0 && left == 0) {
+      end(source, at, length);
     } else {
       if (whole.length - collected < length) {
-        whole = java.util.Arrays.copyOf(whole, (int) Math.max(collected + length + left, 64));
+        whole = Arrays.copyOf(whole, (int) (collected + length + left));
       }
       System.arraycopy(source, at, whole, collected, length);
       collected += length;
-    }
-    if (left == 0) {
-      end();
-    }
-  }
-
-  private void end() {
-    if (isDeadline()) {
-      fieldExpiryMs = littleEndian(whole);
-      ttls.beforeField(out, earliestMs, fieldExpiryMs);
-    } else if (isLength) {
-      out.length(littleEndian(whole));
-    } else if (!passesThrough) {
-      string(whole, 0, collected);
-    }
-    ended();
-  }
-
-  private void string(byte[] source, int offset, int length) {
-    if (array) {
-      out.arrayElement(source, offset, length);
-    } else {
-      out.string(source, offset, length);
+      if (left == 0) {
+        end(whole, 0, collected);
+      }
     }
   }
 
-  private static long littleEndian(byte[] bytes) {
+  private void end(byte[] source, int at, int length) {
+    headBytes = 0;
+    switch (tag) {
+      case ItemStream.STRING -> items.string(source, at, length);
+      case ItemStream.LENGTH -> items.length(littleEndian(source, at));
+      case ItemStream.NUMBER -> items.number(littleEndian(source, at));
+      default -> out.raw(source, at, length);
+    }
+  }
+
+  private static long littleEndian(byte[] bytes, int at) {
     long number = 0;
     for (int i = Long.BYTES - 1; i >= 0; i--) {
-      number = number << 8 | bytes[i] & 0xFF;
+      number = number << 8 | bytes[at + i] & 0xFF;
     }
     return number;
-  }
-
-  private void ended() {
-    headBytes = 0;
-    isLength = false;
-    if (untilDeadline == 1) {
-      ttls.afterValue(out, fieldExpiryMs);
-    }
-    untilDeadline = untilDeadline == 0 ? 2 : untilDeadline - 1;
-    score = rdbType == RdbFormat.TYPE_ZSET_2 && !score;
   }
 }

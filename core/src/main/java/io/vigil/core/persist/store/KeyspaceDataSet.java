@@ -3,13 +3,14 @@ package io.vigil.core.persist.store;
 import io.vigil.core.env.Log;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.keyspace.StringValues;
 import io.vigil.core.memory.MemoryAccount;
 import io.vigil.core.memory.Pages;
 import io.vigil.core.persist.rdb.RdbEntry;
 import io.vigil.core.persist.rdb.RdbException;
-import io.vigil.core.persist.rdb.RdbFormat;
 import io.vigil.core.persist.rdb.RdbValue;
-import io.vigil.core.type.stream.StreamPart;
+import io.vigil.core.persist.rdb.ValueVisitor;
+import io.vigil.core.type.DataTypes;
 import java.nio.charset.StandardCharsets;
 
 /** The keyspace as loading needs it. */
@@ -21,10 +22,12 @@ public final class KeyspaceDataSet implements DataSet {
   private static final int NAMED_EMPTY_KEYS = 10;
 
   private final Keyspace keyspace;
+  private final DataTypes types;
   private final LibraryStore libraries;
   private final Log log;
 
-  public KeyspaceDataSet(Keyspace keyspace, LibraryStore libraries, Log log) {
+  public KeyspaceDataSet(Keyspace keyspace, DataTypes types, LibraryStore libraries, Log log) {
+    this.types = types;
     this.libraries = libraries;
     this.keyspace = keyspace;
     this.log = log;
@@ -66,35 +69,22 @@ public final class KeyspaceDataSet implements DataSet {
 
   @Override
   public Loading loadBeside() {
-    Keyspace beside = keyspace.beside();
-    return new Load(keyspace, beside, libraries.loadBeside(), log);
+    return new Load();
   }
 
   /** One key at a time: its value is put together, then becomes that of the key. */
-  private static final class Load implements Loading {
-    private final Keyspace keyspace;
-    private final Keyspace beside;
-    private final LibraryStore.Loading libraries;
-    private final ValueLoader value = new ValueLoader();
-    private final Log log;
+  private final class Load implements Loading, ValueVisitor {
+    private final Keyspace beside = keyspace.beside();
+    private final LibraryStore.Loading newLibraries = libraries.loadBeside();
+    private final ValueLoader value = new ValueLoader(types);
     private long emptyKeys;
 
     /** The entry whose elements are being told, or null. */
     private RdbEntry open;
 
-    /** That entry is a long string, whose parts go straight into the data. */
-    private boolean inString;
-
-    Load(Keyspace keyspace, Keyspace beside, LibraryStore.Loading libraries, Log log) {
-      this.log = log;
-      this.keyspace = keyspace;
-      this.libraries = libraries;
-      this.beside = beside;
-    }
-
     @Override
     public void library(byte[] source) throws RdbException {
-      libraries.add(source);
+      newLibraries.add(source);
     }
 
     @Override
@@ -116,77 +106,44 @@ public final class KeyspaceDataSet implements DataSet {
     }
 
     @Override
-    public void entry(RdbEntry entry) throws RdbException {
+    public ValueVisitor entry(RdbEntry entry) throws RdbException {
       Database database = beside.database(entry.database());
-      requireNew(database, entry, log);
-      inString = isLongString(entry.value());
-      if (inString) {
-        database
-            .strings()
-            .setText(
-                entry.keyArray(),
-                entry.keyOffset(),
-                entry.keyLength(),
-                entry.keyArray(),
-                0,
-                0,
-                deadlineOf(entry));
-      } else {
-        value.begin(database, entry.value());
+      byte[] key = entry.keyArray();
+      int offset = entry.keyOffset();
+      int length = entry.keyLength();
+      if (entry.value() instanceof RdbValue.Text text) {
+        requireRoom(database, entry, text.length());
+        StringValues strings = database.strings();
+        if (!strings.setIfAbsent(
+            key, offset, length, text.array(), text.offset(), text.length(), deadlineOf(entry))) {
+          throw duplicate(entry);
+        }
+        restoreUse(database, entry);
+        return SKIP;
       }
-      if (open != entry) {
-        open = entry;
+      if (database.peekStored(key, offset, length) != 0) {
+        throw duplicate(entry);
       }
-      if (!(entry.value() instanceof RdbValue.Elements)) {
-        elementsEnd();
+      open = entry;
+      if (entry.value() instanceof RdbValue.LongText text) {
+        requireRoom(database, entry, text.remainingBytes());
+        database.strings().setText(key, offset, length, key, 0, 0, deadlineOf(entry));
+        return this;
       }
+      requireRoom(database, entry, 0);
+      return value.begin(database, entry.type(), entry.value());
     }
 
+    /** A part of a long string, which goes straight into the database. */
     @Override
-    public void element(byte[] array, int offset, int length) throws RdbException {
-      if (inString) {
-        beside
-            .database(open.database())
-            .strings()
-            .append(open.keyArray(), open.keyOffset(), open.keyLength(), array, offset, length);
-      } else {
-        value.element(array, offset, length);
-      }
-    }
-
-    @Override
-    public void fieldDeadline(long deadlineMs) throws RdbException {
-      value.fieldDeadline(deadlineMs);
-    }
-
-    @Override
-    public void score(double score) throws RdbException {
-      value.score(score);
-    }
-
-    @Override
-    public void stream(StreamPart part) throws RdbException {
-      value.stream(part);
-    }
-
-    @Override
-    public void arrayNext(long index) {
-      value.arrayNext(index);
-    }
-
-    @Override
-    public void arrayElement(long index, byte[] array, int offset, int length) throws RdbException {
-      value.arrayElement(index, array, offset, length);
-    }
-
-    @Override
-    public void node(int type, byte[] array, int offset, int length) throws RdbException {
-      value.node(type, array, offset, length);
+    public void element(byte[] array, int offset, int length) {
+      StringValues strings = beside.database(open.database()).strings();
+      strings.append(open.keyArray(), open.keyOffset(), open.keyLength(), array, offset, length);
     }
 
     @Override
     public void elementsEnd() {
-      if (inString) {
+      if (open.value() instanceof RdbValue.LongText) {
         restoreUse(beside.database(open.database()), open);
         return;
       }
@@ -206,7 +163,7 @@ public final class KeyspaceDataSet implements DataSet {
     @Override
     public void commit() {
       keyspace.takeOver(beside);
-      libraries.commit();
+      newLibraries.commit();
       if (emptyKeys > 0) {
         log.notice("empty keys skipped: " + emptyKeys);
       }
@@ -219,32 +176,16 @@ public final class KeyspaceDataSet implements DataSet {
     }
   }
 
-  private static void requireNew(Database database, RdbEntry entry, Log log) throws RdbException {
-    if (database.peekStored(entry.keyArray(), entry.keyOffset(), entry.keyLength()) != 0) {
-      throw new RdbException(
-          RdbException.Kind.CORRUPT,
-          0,
-          "RDB has duplicated key '"
-              + log.userData(new String(entry.key(), StandardCharsets.ISO_8859_1))
-              + "' in DB "
-              + entry.database());
-    }
-    long bytes =
-        entry.value() instanceof RdbValue.Text text
-            ? text.length()
-            : isLongString(entry.value()) ? ((RdbValue.Elements) entry.value()).count() : 0;
-    if (!database.keyspace().canTake(database, (long) entry.keyLength() + bytes + RECORD_BYTES)) {
-      throw new RdbException(
-          RdbException.Kind.NO_ROOM,
-          0,
-          "not enough memory for the data: the limit is "
-              + database.keyspace().memory().limitBytes()
-              + " bytes");
-    }
+  private RdbException duplicate(RdbEntry entry) {
+    String key = log.userData(new String(entry.key(), StandardCharsets.ISO_8859_1));
+    return RdbException.corrupt("RDB has duplicated key '" + key + "' in DB " + entry.database());
   }
 
-  private static boolean isLongString(RdbValue value) {
-    return value instanceof RdbValue.Elements parts && parts.type() == RdbFormat.TYPE_STRING;
+  private static void requireRoom(Database database, RdbEntry entry, long bytes)
+      throws RdbException {
+    if (!database.keyspace().canTake(database, entry.keyLength() + bytes + RECORD_BYTES)) {
+      throw ValueLoader.noRoom(database);
+    }
   }
 
   private static long deadlineOf(RdbEntry entry) {
@@ -252,7 +193,7 @@ public final class KeyspaceDataSet implements DataSet {
   }
 
   private static void store(Database database, RdbEntry entry, ValueLoader value) {
-    value.attachNew(entry.keyArray(), entry.keyOffset(), entry.keyLength(), deadlineOf(entry));
+    value.attach(entry.keyArray(), entry.keyOffset(), entry.keyLength(), deadlineOf(entry));
     restoreUse(database, entry);
   }
 

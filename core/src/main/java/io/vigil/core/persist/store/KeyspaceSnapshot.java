@@ -3,6 +3,7 @@ package io.vigil.core.persist.store;
 import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.keyspace.SnapshotCursor;
+import io.vigil.core.keyspace.ValueType;
 import java.util.BitSet;
 import java.util.List;
 
@@ -16,7 +17,7 @@ public final class KeyspaceSnapshot implements SnapshotSource {
 
   private final List<byte[]> libraries;
   private final boolean fieldDeadlines;
-  private final boolean arrays;
+  private final BitSet types;
 
   /** The keys of some hash slots, without the functions. */
   public static KeyspaceSnapshot ofSlots(Keyspace keyspace, BitSet slots) {
@@ -26,7 +27,7 @@ public final class KeyspaceSnapshot implements SnapshotSource {
   private KeyspaceSnapshot(Keyspace keyspace, BitSet slots) {
     this.libraries = List.of();
     this.fieldDeadlines = keyspace.hasFieldDeadlines();
-    this.arrays = keyspace.hasArrays();
+    this.types = keyspace.typesInUse();
     this.cursor = keyspace.openSnapshot(slots);
     // Nobody asks for how many have a deadline.
     this.sizes = new DatabaseSizes(new long[] {cursor.totalRecords()}, new long[1]);
@@ -42,7 +43,7 @@ public final class KeyspaceSnapshot implements SnapshotSource {
       keysWithDeadline[i] = keyspace.database(i).expiry().deadlineCount();
     }
     this.fieldDeadlines = keyspace.hasFieldDeadlines();
-    this.arrays = keyspace.hasArrays();
+    this.types = keyspace.typesInUse();
     this.sizes = new DatabaseSizes(keys, keysWithDeadline);
     this.cursor = keyspace.openSnapshot();
   }
@@ -58,8 +59,8 @@ public final class KeyspaceSnapshot implements SnapshotSource {
   }
 
   @Override
-  public boolean hasArrays() {
-    return arrays;
+  public boolean contains(ValueType type) {
+    return types.get(type.code());
   }
 
   @Override

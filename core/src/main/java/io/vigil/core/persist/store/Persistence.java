@@ -3,16 +3,18 @@ package io.vigil.core.persist.store;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
 import io.vigil.core.keyspace.ImageBuffer;
+import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.rdb.RdbFormat;
 import io.vigil.core.persist.rdb.RdbWriter;
+import io.vigil.core.type.DataType;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -43,8 +45,7 @@ public final class Persistence {
   private final Supplier<SnapshotSource> sources;
   private final Supplier<List<byte[]>> libraries;
   private final Function<Purpose, Map<String, String>> facts;
-  private final BooleanSupplier fieldDeadlines;
-  private final BooleanSupplier arrays;
+  private final Keyspace keyspace;
   private SnapshotRun run;
   private Purpose purpose;
   private boolean scheduled;
@@ -83,8 +84,6 @@ public final class Persistence {
    * @param sources opens a snapshot of the data set as it is now
    * @param libraries the sources of the libraries of functions as they are now
    * @param facts what stands at the head of a file that is written now for a purpose
-   * @param fieldDeadlines whether fields of hashes have deadlines now
-   * @param arrays whether there are arrays now
    */
   public Persistence(
       Env env,
@@ -93,10 +92,8 @@ public final class Persistence {
       Supplier<SnapshotSource> sources,
       Supplier<List<byte[]>> libraries,
       Function<Purpose, Map<String, String>> facts,
-      BooleanSupplier fieldDeadlines,
-      BooleanSupplier arrays) {
-    this.fieldDeadlines = fieldDeadlines;
-    this.arrays = arrays;
+      Keyspace keyspace) {
+    this.keyspace = keyspace;
     this.env = env;
     this.settings = settings;
     this.state = state;
@@ -134,14 +131,18 @@ public final class Persistence {
     return run != null;
   }
 
-  /** True when a data file begun now would have arrays, which older servers refuse. */
-  public boolean hasArrays() {
-    return arrays.getAsBoolean();
+  /** The types in use that raise the RDB version, so that older servers refuse the file. */
+  public List<DataType> newerTypes() {
+    BitSet used = keyspace.typesInUse();
+    return settings.types.all().stream()
+        .filter(type -> type.minRdbVersion() > RdbFormat.WRITTEN_VERSION)
+        .filter(type -> used.get(type.valueType().code()))
+        .toList();
   }
 
   /** True when a data file begun now would say deadlines of fields, which older servers refuse. */
   public boolean hasFieldDeadlines() {
-    return fieldDeadlines.getAsBoolean();
+    return keyspace.hasFieldDeadlines();
   }
 
   /** True while the open snapshot goes to the data file. */
@@ -175,6 +176,7 @@ public final class Persistence {
 
   private SnapshotRun.Format format(FieldTtlFormat fieldTtls) {
     return new SnapshotRun.Format(
+        settings.types,
         settings.packsStrings,
         settings.checksums,
         settings.usage,

@@ -1,6 +1,7 @@
 package io.vigil.core.persist.store;
 
 import io.vigil.core.persist.rdb.FieldTtlFormat;
+import io.vigil.core.type.DataTypes;
 import java.util.List;
 
 /** What the configuration says of the data file: plain values that the node keeps up to date. */
@@ -38,6 +39,13 @@ public final class PersistenceSettings {
 
   /** {@code databases}. */
   public int databases = 16;
+
+  /** The data types that files and payloads may hold. */
+  public final DataTypes types;
+
+  public PersistenceSettings(DataTypes types) {
+    this.types = types;
+  }
 
   /**
    * Save once {@code changes} changes have been made and {@code seconds} have passed since the last

@@ -9,6 +9,9 @@ public record RdbTarget(String name, int version) {
   private static final Pattern NAME =
       Pattern.compile("(redis|valkey)-(\\d{1,3})(?:\\.(\\d{1,2})(?:\\.\\d+)?)?");
 
+  /** Redis releases, as 100 * major + minor, and their RDB versions; newest first. */
+  private static final int[][] RELEASES = {{808, 14}, {704, 12}, {702, 11}, {700, 10}, {602, 9}};
+
   /** Parses a name such as {@code redis-6.2} or {@code valkey-9}; null if it is not supported. */
   public static RdbTarget parse(String name) {
     Matcher parts = NAME.matcher(name);
@@ -23,8 +26,7 @@ public record RdbTarget(String name, int version) {
           ? null
           : new RdbTarget(name, release < 900 ? 11 : RdbFormat.VALKEY_VERSION);
     }
-    int[][] versionSince = {{808, 14}, {704, 12}, {702, 11}, {700, 10}, {602, 9}};
-    for (int[] row : versionSince) {
+    for (int[] row : RELEASES) {
       if (release >= row[0]) {
         return new RdbTarget(name, row[1]);
       }
@@ -36,15 +38,17 @@ public record RdbTarget(String name, int version) {
     return version >= 10;
   }
 
-  public boolean hasArrays() {
-    return version == RdbFormat.ARRAYS_VERSION;
+  /** True if the target has the types of a Redis RDB version. Valkey forked at 11. */
+  boolean reads(int redisVersion) {
+    return redisVersion <= (version == RdbFormat.VALKEY_VERSION ? 11 : version);
   }
 
-  public int streamType() {
-    return switch (version) {
-      case 9 -> RdbFormat.TYPE_STREAM;
-      case 10 -> RdbFormat.TYPE_STREAM_2;
-      default -> RdbFormat.TYPE_STREAM_3;
-    };
+  /** The first Redis release that reads an RDB version, such as "8.8". */
+  public static String firstRedisRelease(int version) {
+    int release = RELEASES[0][0];
+    for (int[] row : RELEASES) {
+      release = row[1] >= version ? row[0] : release;
+    }
+    return release / 100 + "." + release % 100;
   }
 }

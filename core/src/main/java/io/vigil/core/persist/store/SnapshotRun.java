@@ -7,6 +7,8 @@ import io.vigil.core.persist.rdb.ByteSink;
 import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.rdb.RdbFormat;
 import io.vigil.core.persist.rdb.RdbWriter;
+import io.vigil.core.type.DataType;
+import io.vigil.core.type.DataTypes;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -113,10 +115,11 @@ public final class SnapshotRun {
    * @param packs {@code rdbcompression}
    * @param checksums {@code rdbchecksum}
    * @param usage what is said of the use of keys
-   * @param fieldTtls how hash field TTLs are written, unless arrays require the Redis format
+   * @param fieldTtls how hash field TTLs are written, unless a type requires the Redis format
    * @param keyDelayMicros slow motion: how long to wait per key; a lever of tests
    */
   public record Format(
+      DataTypes types,
       boolean packs,
       boolean checksums,
       Usage usage,
@@ -124,10 +127,14 @@ public final class SnapshotRun {
       long keyDelayMicros) {
     /** Writes what {@code source} has in this format. */
     RdbWriter writer(ByteSink sink, SnapshotSource source) {
+      int minVersion = RdbFormat.WRITTEN_VERSION;
+      for (DataType type : types.all()) {
+        if (source.contains(type.valueType())) {
+          minVersion = Math.max(minVersion, type.minRdbVersion());
+        }
+      }
       int version =
-          source.hasArrays()
-              ? RdbFormat.ARRAYS_VERSION
-              : source.hasFieldDeadlines() ? fieldTtls.version() : RdbFormat.WRITTEN_VERSION;
+          (source.hasFieldDeadlines() ? fieldTtls : FieldTtlFormat.NONE).version(minVersion);
       return new RdbWriter(sink, packs, checksums, version);
     }
   }

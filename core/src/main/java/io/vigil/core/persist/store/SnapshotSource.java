@@ -1,6 +1,7 @@
 package io.vigil.core.persist.store;
 
 import io.vigil.core.keyspace.ImageBuffer;
+import io.vigil.core.keyspace.ValueType;
 import java.util.List;
 
 /** The data set as it was at one moment, handed out step by step while commands go on. */
@@ -13,10 +14,8 @@ public interface SnapshotSource {
     return false;
   }
 
-  /** True when there were arrays at that moment. */
-  default boolean hasArrays() {
-    return false;
-  }
+  /** True if there was a value of the type at that moment. */
+  boolean contains(ValueType type);
 
   /** The sources of the libraries of functions at that moment. */
   default List<byte[]> libraries() {

@@ -6,10 +6,7 @@ import io.vigil.core.persist.rdb.RdbException.Kind;
 import io.vigil.core.persist.rdb.RdbValue;
 import io.vigil.core.persist.rdb.ValueVisitor;
 import io.vigil.core.type.CollectionBuilder;
-import io.vigil.core.type.PackedElements;
-import io.vigil.core.type.array.ArrayBuilder;
-import io.vigil.core.type.stream.StreamBuilder;
-import io.vigil.core.type.stream.StreamPart;
+import io.vigil.core.type.DataTypes;
 import java.util.function.LongPredicate;
 
 /**
@@ -21,42 +18,51 @@ final class ValueLoader implements ValueVisitor {
   /** What an element takes beside its bytes, for the question whether there is room. */
   private static final int ELEMENT_BYTES = 64;
 
+  private final DataTypes types;
   private Database database;
   private LongPredicate hasRoom = bytes -> true;
   private CollectionBuilder builder;
   private RdbValue.Text view;
 
-  /** Begins a value; a packed one is whole with this. */
-  void begin(Database target, RdbValue value) throws RdbException {
-    if (database != target) {
-      database = target;
-    }
-    builder = null;
-    switch (value) {
-      case RdbValue.Text string -> {
-        if (view != string) {
-          view = string;
-        }
-      }
-      case RdbValue.Packed packed -> {
-        builder = database.builder(ValueTypes.of(packed.type()));
-        PackedElements.tell(packed, this);
-      }
-      case RdbValue.Elements elements -> builder = database.builder(ValueTypes.of(elements.type()));
-    }
+  ValueLoader(DataTypes types) {
+    this.types = types;
+  }
+
+  /** Begins a value and returns the receiver of its elements. */
+  ValueVisitor begin(Database target, int rdbType, RdbValue value) {
+    database = target;
+    view = value instanceof RdbValue.Text text ? text : null;
+    builder = view == null ? types.ofRdbType(rdbType).builder(target) : null;
+    return this;
   }
 
   @Override
-  public void fieldDeadline(long deadlineMs) {
-    builder.fieldDeadline(deadlineMs);
+  public void integer(long value) {
+    builder.integer(value);
+  }
+
+  @Override
+  public void real(double value) {
+    builder.real(value);
+  }
+
+  @Override
+  public void part(Part part) throws RdbException {
+    requireRoom(part.bytes());
+    builder.part(part);
+  }
+
+  @Override
+  public void end() {
+    if (builder != null) {
+      builder.end();
+    }
   }
 
   @Override
   public void element(byte[] array, int offset, int length) throws RdbException {
     requireRoom(length);
-    if (!builder.add(array, offset, length)) {
-      throw corrupt("Duplicate elements detected");
-    }
+    builder.element(array, offset, length);
   }
 
   /** Adds a test of whether so many more bytes may be stored. */
@@ -67,86 +73,14 @@ final class ValueLoader implements ValueVisitor {
   private void requireRoom(int length) throws RdbException {
     if (!database.keyspace().canTake(database, (long) length + ELEMENT_BYTES)
         || !hasRoom.test(length)) {
-      throw new RdbException(
-          Kind.NO_ROOM,
-          0,
-          "not enough memory for the data: the limit is "
-              + database.keyspace().memory().limitBytes()
-              + " bytes");
+      throw noRoom(database);
     }
   }
 
-  @Override
-  public void score(double score) throws RdbException {
-    if (!builder.score(score)) {
-      throw corrupt("Duplicate zset fields detected");
-    }
-  }
-
-  @Override
-  public void node(int type, byte[] array, int offset, int length) throws RdbException {
-    PackedElements.tellNode(type, array, offset, length, this);
-  }
-
-  @Override
-  public void stream(StreamPart part) throws RdbException {
-    StreamBuilder stream = (StreamBuilder) builder;
-    requireRoom(0);
-    switch (part) {
-      case StreamPart.Node node -> {
-        requireRoom(node.listpack().length);
-        require(stream.node(node.id(), node.listpack()), "Stream listpack integrity check failed.");
-      }
-      case StreamPart.Facts facts ->
-          require(
-              stream.facts(facts.length(), facts.last(), facts.maxDeleted(), facts.entriesAdded()),
-              "Stream length inconsistent with rax entries");
-      case StreamPart.OldFacts facts ->
-          require(
-              stream.facts(facts.length(), facts.last()),
-              "Stream length inconsistent with rax entries");
-      case StreamPart.Group group ->
-          require(
-              stream.group(group.name(), group.last(), group.entriesRead()),
-              "Duplicated consumer group name");
-      case StreamPart.OldGroup group ->
-          require(stream.group(group.name(), group.last()), "Duplicated consumer group name");
-      case StreamPart.Pending pending -> {
-        require(
-            stream.pending(pending.id(), pending.deliveredAtMs(), pending.deliveries()),
-            "Duplicated global PEL entry loading stream consumer group");
-      }
-      case StreamPart.Consumer consumer ->
-          require(
-              stream.consumer(consumer.name(), consumer.seenAtMs(), consumer.activeAtMs()),
-              "Duplicate stream consumer detected.");
-      case StreamPart.Owned owned -> {
-        require(stream.owned(owned.id()), "Consumer entry not found in group global PEL, or owned");
-      }
-      case StreamPart.Ownerless entry -> {
-        require(
-            stream.ownerless(entry.id()), "NACKed entry not found in group global PEL, or owned");
-      }
-      case StreamPart.GroupEnd end ->
-          require(stream.groupIsWhole(), "Stream CG PEL entry without consumer");
-    }
-  }
-
-  @Override
-  public void arrayNext(long index) {
-    ((ArrayBuilder) builder).next(index);
-  }
-
-  @Override
-  public void arrayElement(long index, byte[] array, int offset, int length) throws RdbException {
-    requireRoom(length);
-    ((ArrayBuilder) builder).set(index, array, offset, length);
-  }
-
-  private static void require(boolean sound, String reason) throws RdbException {
-    if (!sound) {
-      throw corrupt(reason);
-    }
+  static RdbException noRoom(Database database) {
+    long limit = database.keyspace().memory().limitBytes();
+    return new RdbException(
+        Kind.NO_ROOM, 0, "not enough memory for the data: the limit is " + limit + " bytes");
   }
 
   /** True when the value is a collection without elements, which no key may have. */
@@ -166,29 +100,11 @@ final class ValueLoader implements ValueVisitor {
     }
   }
 
-  /**
-   * As {@link #attach}, of a key that {@link Database#peekStored} has just found missing, with
-   * nothing changed since.
-   */
-  void attachNew(byte[] key, int offset, int length, long deadlineMs) {
-    if (builder != null) {
-      attach(key, offset, length, deadlineMs);
-    } else {
-      database
-          .strings()
-          .setIfAbsent(key, offset, length, view.array(), view.offset(), view.length(), deadlineMs);
-    }
-  }
-
   /** Forgets the value. */
   void abandon() {
     if (builder != null) {
       builder.abandon();
       builder = null;
     }
-  }
-
-  private static RdbException corrupt(String reason) {
-    return new RdbException(Kind.CORRUPT, 0, reason);
   }
 }

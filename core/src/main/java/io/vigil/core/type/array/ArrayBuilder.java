@@ -2,7 +2,6 @@ package io.vigil.core.type.array;
 
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Encoding;
-import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.type.CollectionBuilder;
 
 /**
@@ -10,28 +9,27 @@ import io.vigil.core.type.CollectionBuilder;
  */
 public final class ArrayBuilder extends CollectionBuilder {
   private final SparseArray array;
+  private long index;
 
-  public ArrayBuilder(Database database) {
-    super(database);
+  ArrayBuilder(Database database) {
+    super(database, ArrayValues.TYPE);
     this.array = new SparseArray(database.contents());
   }
 
-  /** Where the next insertion goes; see {@link ArrayValues#next}. */
-  public void next(long value) {
-    array.setNext(value);
+  @Override
+  public void part(Part part) {
+    array.setNext(((ArrayReader.InsertIndex) part).next());
   }
 
-  /**
-   * Puts an element at an index, which is no greater than {@link ArrayValues#GREATEST}; one that is
-   * there already is replaced.
-   */
-  public void set(long index, byte[] value, int offset, int length) {
-    array.set(index, value, offset, length);
+  @Override
+  public void integer(long nextIndex) {
+    index = nextIndex;
   }
 
   @Override
   public boolean add(byte[] value, int offset, int length) {
-    throw new UnsupportedOperationException("an array is not a row of items");
+    array.set(index, value, offset, length);
+    return true;
   }
 
   @Override
@@ -43,20 +41,11 @@ public final class ArrayBuilder extends CollectionBuilder {
   public void attach(byte[] key, int offset, int length, long deadlineMs) {
     byte[] small = array.smallBytes();
     if (small == null) {
-      attachStructure(
-          ValueType.ARRAY, array, Encoding.SLICED_ARRAY, key, offset, length, deadlineMs);
+      attachStructure(array, Encoding.SLICED_ARRAY, key, offset, length, deadlineMs);
       return;
     }
     array.reclaim(Long.MAX_VALUE);
-    attachSmall(
-        ValueType.ARRAY,
-        Encoding.SLICED_ARRAY,
-        small,
-        small.length,
-        key,
-        offset,
-        length,
-        deadlineMs);
+    attachSmall(Encoding.SLICED_ARRAY, small, small.length, key, offset, length, deadlineMs);
   }
 
   @Override

@@ -18,11 +18,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The commands that get, set and remove elements of arrays by their indices. */
-public final class ArrayCommands {
+final class ArrayCommands {
   private ArrayCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(ARSET, ARMSET, ARGET, ARMGET, ARDEL, ARDELRANGE, ARLEN, ARCOUNT);
   }
 

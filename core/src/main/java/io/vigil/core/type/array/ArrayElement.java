@@ -2,6 +2,7 @@ package io.vigil.core.type.array;
 
 import io.vigil.core.base.Numbers;
 import io.vigil.core.persist.rdb.RdbEncoder;
+import io.vigil.core.type.ItemWriter;
 
 /**
  * An element of an array as it stands in an RDB. Redis keeps what is short in the place of a
@@ -16,8 +17,8 @@ import io.vigil.core.persist.rdb.RdbEncoder;
  *
  * <p>Numbers are little-endian.
  */
-public final class ArrayElement {
-  public static final int STRING = 0;
+final class ArrayElement extends ItemWriter {
+  static final int STRING = 0;
   static final int INTEGER = 1;
   static final int DOUBLE = 2;
   static final int SHORT = 3;
@@ -28,10 +29,18 @@ public final class ArrayElement {
   private static final long LEAST_INTEGER = -(1L << 61);
   private static final long GREATEST_INTEGER = (1L << 61) - 1;
 
-  private ArrayElement() {}
+  ArrayElement(RdbEncoder out) {
+    super(out);
+  }
 
-  /** Writes an element as Redis does. */
-  public static void write(RdbEncoder out, byte[] source, int offset, int length) {
+  @Override
+  public void beginString(long length) {
+    out.octet(STRING);
+    out.length(length);
+  }
+
+  @Override
+  public void string(byte[] source, int offset, int length) {
     if (length <= Numbers.MAX_LONG_CHARS && Numbers.isLong(source, offset, length)) {
       long value = Numbers.parseLong(source, offset, length, 0);
       if (value >= LEAST_INTEGER && value <= GREATEST_INTEGER) {

@@ -20,13 +20,13 @@ import io.vigil.core.spec.CommandSpec;
 import java.util.List;
 
 /** The commands that read ranges of arrays, and what there is to know of a whole one. */
-public final class ArrayRangeCommands {
+final class ArrayRangeCommands {
   private static final long MOST_PLACES = 1_000_000;
 
   private ArrayRangeCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(ARGETRANGE, ARSCAN, AROP, ARINFO);
   }
 

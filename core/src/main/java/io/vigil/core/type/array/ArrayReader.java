@@ -3,6 +3,7 @@ package io.vigil.core.type.array;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.persist.rdb.RdbException;
 import io.vigil.core.persist.rdb.RdbInput;
+import io.vigil.core.persist.rdb.RdbValue;
 import io.vigil.core.persist.rdb.ValueVisitor;
 
 /**
@@ -12,46 +13,42 @@ import io.vigil.core.persist.rdb.ValueVisitor;
  *   0 | 1 length(index of the last insertion)        [length(index) element] ...      see {@link ArrayElement}
  * </pre>
  */
-public final class ArrayReader {
-  private final RdbInput input;
-  private long left;
+final class ArrayReader extends RdbValue.Elements {
   private boolean begun;
 
-  public ArrayReader(RdbInput input) {
-    this.input = input;
+  /** Where the next insertion goes; see {@link ArrayValues#next}. */
+  record InsertIndex(long next) implements ValueVisitor.Part {}
+
+  ArrayReader(RdbInput input) throws RdbException {
+    super(input, input.length());
   }
 
-  public void begin(long count) {
-    left = count;
-    begun = false;
-  }
-
-  public boolean isDone() {
-    return begun && left == 0;
-  }
-
-  /** Reads the next part, unless starved. */
-  public void next(ValueVisitor visitor) throws RdbException {
+  @Override
+  public void read(ValueVisitor visitor) throws RdbException {
     if (!begun) {
       long next = nextInsertion();
-      if (!input.starved()) {
-        visitor.arrayNext(next);
-        begun = true;
+      if (input.starved()) {
+        return;
       }
-      return;
+      visitor.part(new InsertIndex(next));
+      input.commit();
+      begun = true;
     }
-    long at = input.offset();
-    long index = index(at);
-    byte[] number = element(at, input.octet());
-    if (input.starved()) {
-      return;
+    for (; left > 0; left--) {
+      long at = input.offset();
+      long index = index(at);
+      byte[] number = element(at, input.octet());
+      if (input.starved()) {
+        return;
+      }
+      visitor.integer(index);
+      if (number == null) {
+        input.passString(visitor);
+      } else {
+        visitor.element(number, 0, number.length);
+        input.commit();
+      }
     }
-    if (number == null) {
-      visitor.arrayElement(index, input.stringArray, input.stringOffset, input.stringLength);
-    } else {
-      visitor.arrayElement(index, number, 0, number.length);
-    }
-    left--;
   }
 
   private long nextInsertion() throws RdbException {

@@ -20,11 +20,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** ARGREP: where in an array texts are. */
-public final class ArraySearchCommand {
+final class ArraySearchCommand {
   private ArraySearchCommand() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(ARGREP);
   }
 

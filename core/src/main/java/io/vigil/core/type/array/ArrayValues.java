@@ -3,11 +3,12 @@ package io.vigil.core.type.array;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.keyspace.CollectionValues;
 import io.vigil.core.keyspace.Database;
+import io.vigil.core.keyspace.Digest;
 import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.ItemParts;
+import io.vigil.core.keyspace.ItemSink;
 import io.vigil.core.keyspace.ItemVisitor;
-import io.vigil.core.keyspace.StreamParts;
 import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.structure.Listpack;
 
@@ -21,14 +22,22 @@ import io.vigil.core.structure.Listpack;
  * </pre>
  */
 public final class ArrayValues extends CollectionValues {
+  public static final ValueType TYPE = ValueType.collection(7, "array", null, 2, ArrayValues::new);
+
   /** The greatest index there is: 2^64 - 2. */
   public static final long GREATEST = -2;
 
   /** The {@link #next} of an array into which nothing can be inserted any more. */
   public static final long EXHAUSTED = -1;
 
-  public ArrayValues(Database database) {
-    super(database, ValueType.ARRAY);
+  private static final long LONGEST_DIGESTED_GAP = 1000;
+
+  private ArrayValues(Database database) {
+    super(database, TYPE);
+  }
+
+  public static ArrayValues of(Database database) {
+    return (ArrayValues) database.collections(TYPE);
   }
 
   /** Is shown elements one by one; must not change the database. */
@@ -127,14 +136,14 @@ public final class ArrayValues extends CollectionValues {
 
   // ---- Whole, for those who write it down ----
 
-  /** Shows a big array as an RDB has it, behind the number of its elements. */
-  public void tell(long record, StreamParts parts) {
+  @Override
+  public void tell(long record, ItemSink parts) {
     tellNext(next(record), parts);
     visit(record, IndexRange.ALL, (index, element) -> tellElement(index, element, parts));
   }
 
   /** Shows a small array, copied out of its record, as an RDB has it. */
-  public static void tellSmall(byte[] array, int start, StreamParts parts) {
+  public static void tellSmall(byte[] array, int start, ItemSink parts) {
     parts.length(Listpack.count(array, start) / 2);
     tellNext(Listpack.integer(array, start + Listpack.HEADER_BYTES), parts);
     visitPairs(
@@ -148,14 +157,14 @@ public final class ArrayValues extends CollectionValues {
   }
 
   /** Shows whether anything was inserted and, if so, the index at which that was last. */
-  static void tellNext(long next, StreamParts parts) {
+  static void tellNext(long next, ItemSink parts) {
     parts.length(next == 0 ? 0 : 1);
     if (next != 0) {
       parts.length(next - 1);
     }
   }
 
-  static boolean tellElement(long index, Item element, StreamParts parts) {
+  static boolean tellElement(long index, Item element, ItemSink parts) {
     parts.length(index);
     parts.string(element);
     return true;
@@ -315,5 +324,30 @@ public final class ArrayValues extends CollectionValues {
       splice(record, first - start, end - first, 0, -2 * pairs);
     }
     return pairs;
+  }
+
+  @Override
+  protected void digest(long record, Digest digest) {
+    long[] expected = {0};
+    visit(
+        record,
+        IndexRange.ALL,
+        (index, element) -> {
+          digestGap(digest, index - expected[0]);
+          digest.mix(element);
+          expected[0] = index + 1;
+          return true;
+        });
+  }
+
+  /** As Redis 8.8, except that a long gap is mixed as its length: Redis would never finish. */
+  private static void digestGap(Digest digest, long gap) {
+    if (Long.compareUnsigned(gap, LONGEST_DIGESTED_GAP) > 0) {
+      digest.mix(Long.toUnsignedString(gap));
+      return;
+    }
+    for (long i = 0; i < gap; i++) {
+      digest.mix("(null)");
+    }
   }
 }

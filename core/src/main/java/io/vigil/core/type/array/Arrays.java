@@ -6,7 +6,6 @@ import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.NewerCommand;
 import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.NotifyClass;
-import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.Origin;
@@ -24,17 +23,17 @@ final class Arrays {
   private Arrays() {}
 
   static ArrayValues values(DataInvocation call) {
-    return call.database().arrays();
+    return ArrayValues.of(call.database());
   }
 
   /** The array at the key for reading, or 0. */
   static long lookup(DataInvocation call) {
-    return call.require(call.database().lookupRead(call.arguments(), 1), ValueType.ARRAY);
+    return call.require(call.database().lookupRead(call.arguments(), 1), ArrayValues.TYPE);
   }
 
   /** The array at the key for a change, or 0. */
   static long lookupWrite(DataInvocation call) {
-    return call.require(call.database().lookupWrite(call.arguments(), 1), ValueType.ARRAY);
+    return call.require(call.database().lookupWrite(call.arguments(), 1), ArrayValues.TYPE);
   }
 
   /** The same; a missing one is made, and must be given an element at once. */

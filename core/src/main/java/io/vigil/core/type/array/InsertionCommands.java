@@ -20,11 +20,11 @@ import java.util.List;
  * The commands that add to arrays where an insertion was last, and what was inserted lately. A ring
  * is an array of which only so many first indices are used, one after the other and then again.
  */
-public final class InsertionCommands {
+final class InsertionCommands {
   private InsertionCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(ARINSERT, ARNEXT, ARSEEK, ARRING, ARLASTITEMS);
   }
 

@@ -54,7 +54,7 @@ final class FieldEffects {
    * @param record of the hash, 0 for none yet
    */
   static void requireRoom(DataInvocation call, long record, FieldArguments fields) {
-    HashValues hashes = call.database().hashes();
+    HashValues hashes = HashValues.of(call.database());
     long bytes = hashes.bytesForDeadlines(record);
     if (record != 0 && hashes.copiesForDeadlines(record)) {
       for (int i = fields.first(); i < fields.end(); i += fields.step()) {
@@ -113,7 +113,7 @@ final class FieldEffects {
   static void propagateKept(DataInvocation call, long record, FieldArguments fields) {
     Map<Long, List<byte[]>> byDeadline = new LinkedHashMap<>();
     for (int i = fields.first(); i < fields.end(); i += fields.step()) {
-      long deadlineMs = call.database().hashes().deadlineMs(record, call.arguments(), i);
+      long deadlineMs = HashValues.of(call.database()).deadlineMs(record, call.arguments(), i);
       if (deadlineMs >= 0) {
         byDeadline
             .computeIfAbsent(deadlineMs, unused -> new ArrayList<>())

@@ -20,7 +20,7 @@ import io.vigil.core.spec.CommandSpec;
 import java.util.List;
 
 /** The commands that set and show the deadlines of single fields of hashes. */
-public final class FieldExpiryCommands {
+final class FieldExpiryCommands {
   // What HEXPIRE and its like answer of a field, beside HashValues.NO_FIELD.
   private static final int REFUSED = 0;
   private static final int SET = 1;
@@ -29,7 +29,7 @@ public final class FieldExpiryCommands {
   private FieldExpiryCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(
         HEXPIRE, HPEXPIRE, HEXPIREAT, HPEXPIREAT, HPERSIST, HTTL, HPTTL, HEXPIRETIME, HPEXPIRETIME);
   }
@@ -97,7 +97,7 @@ public final class FieldExpiryCommands {
     FieldArguments fields = FieldArguments.among(call, 3, options);
     Condition condition = options.condition();
     long record = HashCommands.lookupWrite(call, fields);
-    HashValues hashes = call.database().hashes();
+    HashValues hashes = HashValues.of(call.database());
     if (record != 0) {
       FieldEffects.requireRoom(call, record, fields);
     }
@@ -211,7 +211,7 @@ public final class FieldExpiryCommands {
     HashCommands.lookupWrite(call);
     FieldArguments fields = FieldArguments.of(call);
     long record = HashCommands.lookupWrite(call, fields);
-    HashValues hashes = call.database().hashes();
+    HashValues hashes = HashValues.of(call.database());
     if (record != 0) {
       FieldEffects.requireRoom(call, record, fields);
     }
@@ -277,7 +277,9 @@ public final class FieldExpiryCommands {
     call.reply().array(fields.count());
     for (int i = fields.first(); i < fields.end(); i++) {
       long deadlineMs =
-          record == 0 ? HashValues.NO_FIELD : call.database().hashes().deadlineMs(record, words, i);
+          record == 0
+              ? HashValues.NO_FIELD
+              : HashValues.of(call.database()).deadlineMs(record, words, i);
       call.reply()
           .integer(deadlineMs < 0 ? deadlineMs : (deadlineMs - baseMs + unitMs - 1) / unitMs);
     }

@@ -26,13 +26,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The commands that get or set values of fields of hashes together with their deadlines. */
-public final class FieldValueCommands {
+final class FieldValueCommands {
   private static final byte[] HSET = ascii("HSET");
 
   private FieldValueCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(HGETEX, HSETEX);
   }
 
@@ -135,7 +135,7 @@ public final class FieldValueCommands {
       if (record == 0 ? onlyOldKey : onlyNewKey) {
         return false;
       }
-      HashValues hashes = call.database().hashes();
+      HashValues hashes = HashValues.of(call.database());
       for (int i = fields.first(); i < fields.end() && (onlyNew || onlyOld); i += fields.step()) {
         boolean there = record != 0 && hashes.get(record, call.arguments(), i) != null;
         if (there == onlyNew) {
@@ -172,7 +172,8 @@ public final class FieldValueCommands {
     FieldEffects effects = new FieldEffects(call);
     call.reply().array(fields.count());
     for (int i = fields.first(); i < fields.end(); i++) {
-      Item value = record == 0 ? null : call.database().hashes().get(record, call.arguments(), i);
+      Item value =
+          record == 0 ? null : HashValues.of(call.database()).get(record, call.arguments(), i);
       if (value == null) {
         call.reply().nil();
         continue;
@@ -188,7 +189,7 @@ public final class FieldValueCommands {
   /** Gives a field that is there a deadline, or none. Returns where the record is now. */
   private static long expire(
       DataInvocation call, long record, int field, long deadlineMs, FieldEffects effects) {
-    HashValues hashes = call.database().hashes();
+    HashValues hashes = HashValues.of(call.database());
     Arguments words = call.arguments();
     if (deadlineMs != Database.NO_DEADLINE && call.isPassed(deadlineMs)) {
       hashes.remove(record, words, field);
@@ -229,7 +230,7 @@ public final class FieldValueCommands {
     Options options = new Options(call, true);
     FieldArguments fields = FieldArguments.among(call, 2, options);
     long record = HashCommands.lookupWrite(call, fields);
-    HashValues hashes = call.database().hashes();
+    HashValues hashes = HashValues.of(call.database());
     if (!options.allow(fields, record)) {
       call.reply().integer(0);
       return;
@@ -248,7 +249,7 @@ public final class FieldValueCommands {
 
   /** The fields are due at once: they are set and gone again, for whoever hears of events too. */
   private static void removeAll(DataInvocation call, long record, FieldArguments fields) {
-    HashValues hashes = call.database().hashes();
+    HashValues hashes = HashValues.of(call.database());
     FieldEffects effects = new FieldEffects(call);
     long current = record;
     for (int i = fields.first(); i < fields.end(); i += 2) {
@@ -264,7 +265,7 @@ public final class FieldValueCommands {
 
   private static void setAll(
       DataInvocation call, long record, FieldArguments fields, Expiry expiry) {
-    HashValues hashes = call.database().hashes();
+    HashValues hashes = HashValues.of(call.database());
     Arguments words = call.arguments();
     List<byte[]> effect = new ArrayList<>(List.of(HSET, words.copy(1)));
     long current = record;

@@ -12,7 +12,6 @@ import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.ItemParts;
 import io.vigil.core.keyspace.NotifyClass;
-import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.ArgumentSpec.Type;
 import io.vigil.core.spec.CommandFlag;
@@ -22,13 +21,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Commands that set, get and remove fields of hashes. */
-public final class HashCommands {
+final class HashCommands {
   private static final byte[] HDEL_WORD = ascii("HDEL");
 
   private HashCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(
         HSET, HMSET, HSETNX, HDEL, HGETDEL, HGET, HMGET, HGETALL, HKEYS, HVALS, HEXISTS, HLEN,
         HSTRLEN);
@@ -36,12 +35,12 @@ public final class HashCommands {
 
   /** The hash at the key for reading, 0 for none. */
   static long lookup(DataInvocation call) {
-    return call.require(call.database().lookupRead(call.arguments(), 1), ValueType.HASH);
+    return call.require(call.database().lookupRead(call.arguments(), 1), HashValues.TYPE);
   }
 
   /** The hash at the key for a change, 0 for none. */
   static long lookupWrite(DataInvocation call) {
-    return call.require(call.database().lookupWrite(call.arguments(), 1), ValueType.HASH);
+    return call.require(call.database().lookupWrite(call.arguments(), 1), HashValues.TYPE);
   }
 
   /**
@@ -60,7 +59,7 @@ public final class HashCommands {
 
   private static long lookupWrite(DataInvocation call, int firstField, int end, int step) {
     long record = lookupWrite(call);
-    HashValues hashes = call.database().hashes();
+    HashValues hashes = HashValues.of(call.database());
     if (record == 0 || hashes.earliestDeadlineMs(record) >= call.nowMs()) {
       return record;
     }
@@ -104,7 +103,7 @@ public final class HashCommands {
     if (call.count() % 2 != 0) {
       throw call.wrongArity();
     }
-    HashValues hashes = call.database().hashes();
+    HashValues hashes = HashValues.of(call.database());
     long record = lookupWrite(call, 2, 2);
     if (record == 0) {
       record = hashes.create(call.arguments(), 1);
@@ -153,7 +152,7 @@ public final class HashCommands {
           .handler((DataInvocation call) -> setNew(call));
 
   static void setNew(DataInvocation call) {
-    HashValues hashes = call.database().hashes();
+    HashValues hashes = HashValues.of(call.database());
     long record = lookupWrite(call, 2, 2);
     if (record != 0 && hashes.get(record, call.arguments(), 2) != null) {
       call.reply().integer(0);
@@ -182,7 +181,7 @@ public final class HashCommands {
           .handler((DataInvocation call) -> remove(call));
 
   static void remove(DataInvocation call) {
-    HashValues hashes = call.database().hashes();
+    HashValues hashes = HashValues.of(call.database());
     long record = lookupWrite(call, 2, 1);
     long removed = 0;
     for (int i = 2; i < call.count() && record != 0; i++) {
@@ -217,7 +216,7 @@ public final class HashCommands {
   static void take(DataInvocation call) {
     lookupWrite(call);
     FieldArguments.of(call);
-    HashValues hashes = call.database().hashes();
+    HashValues hashes = HashValues.of(call.database());
     long record = lookupWrite(call, 4, 1);
     List<byte[]> effect = new ArrayList<>(List.of(HDEL_WORD, call.arguments().copy(1)));
     call.reply().array(call.count() - 4L);
@@ -265,7 +264,8 @@ public final class HashCommands {
   }
 
   private static void replyValue(DataInvocation call, long record, int field) {
-    Item value = record == 0 ? null : call.database().hashes().get(record, call.arguments(), field);
+    Item value =
+        record == 0 ? null : HashValues.of(call.database()).get(record, call.arguments(), field);
     if (value == null) {
       call.reply().nil();
     } else {
@@ -310,13 +310,13 @@ public final class HashCommands {
 
   static void getAll(DataInvocation call) {
     long record = lookup(call);
-    call.reply().map(record == 0 ? 0 : call.database().hashes().liveCount(record));
+    call.reply().map(record == 0 ? 0 : HashValues.of(call.database()).liveCount(record));
     replyAll(call, record, ItemParts.BOTH);
   }
 
   private static void replyAll(DataInvocation call, long record, ItemParts parts) {
     if (record != 0) {
-      call.database().hashes().walkLive(record, parts, item -> item.writeTo(call.reply()));
+      HashValues.of(call.database()).walkLive(record, parts, item -> item.writeTo(call.reply()));
     }
   }
 
@@ -336,7 +336,7 @@ public final class HashCommands {
 
   static void replyParts(DataInvocation call, ItemParts parts) {
     long record = lookup(call);
-    call.reply().array(record == 0 ? 0 : call.database().hashes().liveCount(record));
+    call.reply().array(record == 0 ? 0 : HashValues.of(call.database()).liveCount(record));
     replyAll(call, record, parts);
   }
 
@@ -370,7 +370,7 @@ public final class HashCommands {
   static void exists(DataInvocation call) {
     long record = lookup(call);
     Arguments words = call.arguments();
-    boolean found = record != 0 && call.database().hashes().get(record, words, 2) != null;
+    boolean found = record != 0 && HashValues.of(call.database()).get(record, words, 2) != null;
     call.reply().integer(found ? 1 : 0);
   }
 
@@ -389,7 +389,7 @@ public final class HashCommands {
 
   static void length(DataInvocation call) {
     long record = lookup(call);
-    call.reply().integer(record == 0 ? 0 : call.database().hashes().liveCount(record));
+    call.reply().integer(record == 0 ? 0 : HashValues.of(call.database()).liveCount(record));
   }
 
   static final CommandSpec HSTRLEN =
@@ -407,7 +407,8 @@ public final class HashCommands {
 
   static void valueLength(DataInvocation call) {
     long record = lookup(call);
-    Item value = record == 0 ? null : call.database().hashes().get(record, call.arguments(), 2);
+    Item value =
+        record == 0 ? null : HashValues.of(call.database()).get(record, call.arguments(), 2);
     call.reply().integer(value == null ? 0 : value.length());
   }
 }

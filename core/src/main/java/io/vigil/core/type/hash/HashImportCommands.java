@@ -11,7 +11,6 @@ import io.vigil.core.base.ByteString;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.NotifyClass;
-import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.session.FieldSets.FieldSet;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.ArgumentSpec.Type;
@@ -31,7 +30,7 @@ import java.util.List;
  *   HIMPORT SET user:1 user Ann ann@host      as DEL user:1, HSET user:1 name Ann email ann@host
  * </pre>
  */
-public final class HashImportCommands {
+final class HashImportCommands {
   private static final byte[] DEL = ascii("DEL");
   private static final byte[] HSET = ascii("HSET");
   private static final String ALL_SHARDS = "request_policy:all_shards";
@@ -45,7 +44,7 @@ public final class HashImportCommands {
   private HashImportCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(HIMPORT);
   }
 
@@ -95,7 +94,7 @@ public final class HashImportCommands {
   static void set(DataInvocation call) {
     Arguments words = call.arguments();
     Database database = call.database();
-    long old = call.require(database.lookupWrite(words, 2), ValueType.HASH);
+    long old = call.require(database.lookupWrite(words, 2), HashValues.TYPE);
     FieldSet set = call.session().fieldSets().get(ByteString.copyOf(words, 3));
     if (set == null) {
       throw UNKNOWN;
@@ -104,7 +103,7 @@ public final class HashImportCommands {
       throw UNEQUAL;
     }
     byte[] key = words.copy(2);
-    CollectionBuilder hash = database.builder(ValueType.HASH);
+    CollectionBuilder hash = new HashBuilder(database);
     List<byte[]> effect = new ArrayList<>(List.of(HSET, key));
     for (int i = 0; i < set.count(); i++) {
       byte[] field = set.fields().get(i).array();

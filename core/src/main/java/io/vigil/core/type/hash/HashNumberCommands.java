@@ -20,13 +20,13 @@ import io.vigil.core.spec.CommandSpec;
 import java.util.List;
 
 /** Commands that count in fields of hashes. */
-public final class HashNumberCommands {
+final class HashNumberCommands {
   private static final byte[] HSET = Words.ascii("HSET");
 
   private HashNumberCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(HINCRBY, HINCRBYFLOAT);
   }
 
@@ -57,7 +57,7 @@ public final class HashNumberCommands {
   }
 
   private static long integerIn(DataInvocation call, long record) {
-    Item value = call.database().hashes().get(record, call.arguments(), 2);
+    Item value = HashValues.of(call.database()).get(record, call.arguments(), 2);
     if (value == null) {
       return 0;
     }
@@ -73,7 +73,7 @@ public final class HashNumberCommands {
 
   /** Sets the field, which keeps its deadline. Returns where the record is now. */
   private static long put(DataInvocation call, long record, byte[] value) {
-    HashValues hashes = call.database().hashes();
+    HashValues hashes = HashValues.of(call.database());
     Arguments words = call.arguments();
     long hash = record != 0 ? record : hashes.create(words, 1);
     return hashes.putKeepingDeadline(hash, words, 2, value, 0, value.length);
@@ -102,7 +102,7 @@ public final class HashNumberCommands {
       throw new CommandError("ERR value is NaN or Infinity");
     }
     long record = HashCommands.lookupWrite(call, 2, 2);
-    Item value = record == 0 ? null : call.database().hashes().get(record, words, 2);
+    Item value = record == 0 ? null : HashValues.of(call.database()).get(record, words, 2);
     LongDouble number = value == null ? LongDouble.ZERO : decimal(value);
     if (number == null) {
       throw new CommandError("ERR hash value is not a float");

@@ -4,11 +4,14 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Rng;
 import io.vigil.core.keyspace.CollectionValues;
 import io.vigil.core.keyspace.Database;
+import io.vigil.core.keyspace.Digest;
 import io.vigil.core.keyspace.ElementTable;
 import io.vigil.core.keyspace.Encoding;
+import io.vigil.core.keyspace.Expiry;
 import io.vigil.core.keyspace.ExpiryMode;
 import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.ItemParts;
+import io.vigil.core.keyspace.ItemSink;
 import io.vigil.core.keyspace.ItemVisitor;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.keyspace.ValueType;
@@ -27,7 +30,10 @@ import java.util.List;
  * hidden: {@link #get}, {@link #liveCount}, {@link #walkLive}, {@link #scan} and {@link #random}
  * pass it over, unless {@link ExpiryMode#KEEP} says that it is there.
  */
-public final class HashValues extends CollectionValues {
+public final class HashValues extends CollectionValues implements Expiry.Fields {
+  public static final ValueType TYPE =
+      ValueType.collection(4, "hash", "hashes_items", 2, HashValues::new);
+
   /** What {@link #deadlineMs} says of a field that is not there. */
   public static final long NO_FIELD = -2;
 
@@ -45,8 +51,12 @@ public final class HashValues extends CollectionValues {
 
   private boolean added;
 
-  public HashValues(Database database) {
-    super(database, ValueType.HASH);
+  private HashValues(Database database) {
+    super(database, TYPE);
+  }
+
+  public static HashValues of(Database database) {
+    return (HashValues) database.collections(TYPE);
   }
 
   private ElementTable table(long record) {
@@ -207,10 +217,7 @@ public final class HashValues extends CollectionValues {
         });
   }
 
-  /**
-   * A moment no later than the earliest deadline of the fields; {@link Long#MAX_VALUE} if none has
-   * one.
-   */
+  @Override
   public long earliestDeadlineMs(long record) {
     if (!mayHaveDeadlines(record)) {
       return Long.MAX_VALUE;
@@ -218,9 +225,12 @@ public final class HashValues extends CollectionValues {
     if (isBig(record)) {
       return table(record).earliestDeadlineMs();
     }
-    byte[] array = array(record);
+    return earliestInListpack(array(record), start(record));
+  }
+
+  static long earliestInListpack(byte[] array, int start) {
     long earliestMs = Long.MAX_VALUE;
-    int entry = Listpack.first(array, start(record));
+    int entry = Listpack.first(array, start);
     while (entry != Listpack.NONE) {
       int deadline = Listpack.end(array, Listpack.end(array, entry));
       long number = Listpack.integer(array, deadline);
@@ -300,7 +310,7 @@ public final class HashValues extends CollectionValues {
    * @param deadlineMs milliseconds since 1970, or {@link Database#NO_DEADLINE}
    * @return where the record is now
    */
-  public long setDeadline(long record, byte[] field, int offset, int length, long deadlineMs) {
+  long setDeadline(long record, byte[] field, int offset, int length, long deadlineMs) {
     long current = at(record);
     if (!isBig(current) && !mayHaveDeadlines(current)) {
       if (deadlineMs == Database.NO_DEADLINE) {
@@ -433,15 +443,10 @@ public final class HashValues extends CollectionValues {
     return all ? 0 : current;
   }
 
-  /**
-   * Deletes the due fields of a record if they may not merely be hidden. Returns where it is now,
-   * or 0 if no field is left.
-   */
+  @Override
   public long withoutDueFields(long record) {
     Keyspace keyspace = database.keyspace();
-    if (!records().hasFieldDeadlines(record)
-        || keyspace.expiryMode() != ExpiryMode.DELETE
-        || !keyspace.isLinearizable()) {
+    if (keyspace.expiryMode() != ExpiryMode.DELETE || !keyspace.isLinearizable()) {
       return record;
     }
     long current = record;
@@ -455,7 +460,7 @@ public final class HashValues extends CollectionValues {
     return current;
   }
 
-  /** Removes some of the due fields of a record; returns the work done. */
+  @Override
   public long removeDue(long record) {
     long nowMs = database.keyspace().wallMs();
     List<byte[]> due = new ArrayList<>();
@@ -632,7 +637,7 @@ public final class HashValues extends CollectionValues {
 
   /** Moves a small hash into a table. */
   private long grow(long record) {
-    ElementTable table = new ElementTable(database.contents(), ValueType.HASH);
+    ElementTable table = new ElementTable(database.contents(), ElementTable.Payload.STRING);
     forEachStored(
         record,
         (field, value, deadlineMs) -> {
@@ -686,5 +691,35 @@ public final class HashValues extends CollectionValues {
 
   public boolean remove(long record, Arguments words, int field) {
     return remove(record, words.array(field), words.offset(field), words.length(field));
+  }
+
+  @Override
+  protected void digest(long record, Digest digest) {
+    forEachStored(
+        record,
+        (field, value, expiryMs) -> {
+          Digest pair = digest.nested().mix(field).mix(value);
+          digest.combine(expiryMs == Database.NO_DEADLINE ? pair : pair.combine("!!hexpire!!"));
+        });
+  }
+
+  @Override
+  public void tell(long record, ItemSink out) {
+    boolean hasTtls = earliestDeadlineMs(record) != Long.MAX_VALUE;
+    forEachStored(
+        record,
+        (field, value, expiryMs) -> {
+          if (hasTtls) {
+            out.number(expiryMs);
+          }
+          out.string(field);
+          out.string(value);
+        });
+  }
+
+  @Override
+  protected String encodingName(long record) {
+    boolean extended = encoding(record) == Encoding.LISTPACK && mayHaveDeadlines(record);
+    return extended ? "listpackex" : super.encodingName(record);
   }
 }

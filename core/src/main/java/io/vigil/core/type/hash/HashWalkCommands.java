@@ -27,11 +27,11 @@ import java.util.List;
 import java.util.Set;
 
 /** Commands that walk through hashes, and those that leave the choice of fields to chance. */
-public final class HashWalkCommands {
+final class HashWalkCommands {
   private HashWalkCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(HSCAN, HRANDFIELD);
   }
 
@@ -70,8 +70,7 @@ public final class HashWalkCommands {
     // The cursor stands before what it is known after.
     List<byte[]> found = new ArrayList<>();
     long next =
-        call.database()
-            .hashes()
+        HashValues.of(call.database())
             .scan(
                 record,
                 cursor,
@@ -112,11 +111,10 @@ public final class HashWalkCommands {
   static void random(DataInvocation call) {
     if (call.count() == 2) {
       long record = HashCommands.lookup(call);
-      if (record == 0 || call.database().hashes().liveCount(record) == 0) {
+      if (record == 0 || HashValues.of(call.database()).liveCount(record) == 0) {
         call.reply().nil();
       } else {
-        call.database()
-            .hashes()
+        HashValues.of(call.database())
             .random(record, call.rng(), (field, value) -> field.writeTo(call.reply()));
       }
       return;
@@ -125,7 +123,7 @@ public final class HashWalkCommands {
     long count = asked.count();
     boolean withValues = asked.withSecond();
     long record = HashCommands.lookup(call);
-    if (record == 0 || count == 0 || call.database().hashes().liveCount(record) == 0) {
+    if (record == 0 || count == 0 || HashValues.of(call.database()).liveCount(record) == 0) {
       call.reply().emptyArray();
     } else if (count < 0) {
       withRepeats(call, record, -count, withValues);
@@ -152,7 +150,7 @@ public final class HashWalkCommands {
   private static void withRepeats(
       DataInvocation call, long record, long count, boolean withValues) {
     header(call, count, withValues);
-    HashValues hashes = call.database().hashes();
+    HashValues hashes = HashValues.of(call.database());
     Rng rng = call.rng();
     for (long i = 0; i < count && !call.reply().output().isDiscarding(); i++) {
       hashes.random(record, rng, (field, value) -> pair(call, withValues, field, value));
@@ -160,7 +158,7 @@ public final class HashWalkCommands {
   }
 
   private static void different(DataInvocation call, long record, long count, boolean withValues) {
-    HashValues hashes = call.database().hashes();
+    HashValues hashes = HashValues.of(call.database());
     long size = hashes.liveCount(record);
     long wanted = Math.min(count, size);
     header(call, wanted, withValues);
@@ -188,8 +186,7 @@ public final class HashWalkCommands {
       DataInvocation call, long record, RandomChoice choice, boolean withValues) {
     boolean[] state = {false, true};
     ReplyWriter reply = call.reply();
-    call.database()
-        .hashes()
+    HashValues.of(call.database())
         .walkLive(
             record,
             ItemParts.BOTH,

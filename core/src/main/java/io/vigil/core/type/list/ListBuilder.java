@@ -3,7 +3,6 @@ package io.vigil.core.type.list;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.keyspace.ListLimits;
-import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.structure.Listpack;
 import io.vigil.core.type.CollectionBuilder;
 import java.util.Arrays;
@@ -15,7 +14,7 @@ public final class ListBuilder extends CollectionBuilder {
   private long count;
 
   public ListBuilder(Database database) {
-    super(database);
+    super(database, ListValues.TYPE);
     Listpack.writeEmpty(small, 0);
   }
 
@@ -52,11 +51,10 @@ public final class ListBuilder extends CollectionBuilder {
   @Override
   public void attach(byte[] key, int offset, int length, long deadlineMs) {
     if (list != null) {
-      attachStructure(ValueType.LIST, list, Encoding.QUICKLIST, key, offset, length, deadlineMs);
+      attachStructure(list, Encoding.QUICKLIST, key, offset, length, deadlineMs);
     } else {
       int bytes = Listpack.bytes(small, 0);
-      attachSmall(
-          ValueType.LIST, Encoding.QUICKLIST, small, bytes, key, offset, length, deadlineMs);
+      attachSmall(Encoding.QUICKLIST, small, bytes, key, offset, length, deadlineMs);
     }
   }
 

@@ -10,7 +10,6 @@ import static io.vigil.core.spec.KeySpec.key;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.NotifyClass;
-import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.ArgumentSpec.Type;
 import io.vigil.core.spec.CommandError;
@@ -20,25 +19,25 @@ import io.vigil.core.spec.CommandSpec;
 import java.util.List;
 
 /** Commands that add, remove and show elements of one list. */
-public final class ListCommands {
+final class ListCommands {
   private static final CommandError INDEX = new CommandError("ERR index out of range");
 
   private ListCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(
         LPUSH, RPUSH, LPUSHX, RPUSHX, LPOP, RPOP, LLEN, LINDEX, LRANGE, LSET, LINSERT, LTRIM, LREM);
   }
 
   /** The list at a key for reading, 0 for none. */
   static long lookup(DataInvocation call) {
-    return call.require(call.database().lookupRead(call.arguments(), 1), ValueType.LIST);
+    return call.require(call.database().lookupRead(call.arguments(), 1), ListValues.TYPE);
   }
 
   /** The list at a key for a change, 0 for none. */
   static long lookupWrite(DataInvocation call, int key) {
-    return call.require(call.database().lookupWrite(call.arguments(), key), ValueType.LIST);
+    return call.require(call.database().lookupWrite(call.arguments(), key), ListValues.TYPE);
   }
 
   // ---- Adding ----
@@ -58,7 +57,7 @@ public final class ListCommands {
           .handler((DataInvocation call) -> push(call, true, false));
 
   static void push(DataInvocation call, boolean atHead, boolean onlyExisting) {
-    ListValues lists = call.database().lists();
+    ListValues lists = ListValues.of(call.database());
     long record = lookupWrite(call, 1);
     if (record == 0 && onlyExisting) {
       call.reply().integer(0);
@@ -140,7 +139,7 @@ public final class ListCommands {
     if (!after && !call.is(2, "BEFORE")) {
       throw CommandError.SYNTAX;
     }
-    ListValues lists = call.database().lists();
+    ListValues lists = ListValues.of(call.database());
     Arguments words = call.arguments();
     long record = lookupWrite(call, 1);
     if (record == 0) {
@@ -183,7 +182,7 @@ public final class ListCommands {
           .handler((DataInvocation call) -> set(call));
 
   static void set(DataInvocation call) {
-    ListValues lists = call.database().lists();
+    ListValues lists = ListValues.of(call.database());
     Arguments words = call.arguments();
     long record = lookupWrite(call, 1);
     if (record == 0) {
@@ -278,7 +277,7 @@ public final class ListCommands {
       call.reply().ok();
       return;
     }
-    ListValues lists = call.database().lists();
+    ListValues lists = ListValues.of(call.database());
     long count = lists.count(record);
     first = Math.max(0, first < 0 ? first + count : first);
     last = Math.min(count - 1, last < 0 ? last + count : last);
@@ -319,7 +318,7 @@ public final class ListCommands {
       call.reply().integer(0);
       return;
     }
-    ListValues lists = call.database().lists();
+    ListValues lists = ListValues.of(call.database());
     Arguments words = call.arguments();
     boolean backwards = wanted < 0;
     long limit = wanted == 0 ? Long.MAX_VALUE : Math.abs(wanted);
@@ -363,7 +362,7 @@ public final class ListCommands {
 
   static void length(DataInvocation call) {
     long record = lookup(call);
-    call.reply().integer(record == 0 ? 0 : call.database().lists().count(record));
+    call.reply().integer(record == 0 ? 0 : ListValues.of(call.database()).count(record));
   }
 
   static final CommandSpec LINDEX =
@@ -386,7 +385,7 @@ public final class ListCommands {
       call.reply().nil();
       return;
     }
-    ListValues lists = call.database().lists();
+    ListValues lists = ListValues.of(call.database());
     long index = call.integer(2);
     long count = lists.count(record);
     index = index < 0 ? index + count : index;
@@ -419,7 +418,7 @@ public final class ListCommands {
       call.reply().emptyArray();
       return;
     }
-    long count = call.database().lists().count(record);
+    long count = ListValues.of(call.database()).count(record);
     first = Math.max(0, first < 0 ? first + count : first);
     last = Math.min(count - 1, last < 0 ? last + count : last);
     if (first > last) {

@@ -11,7 +11,6 @@ import io.vigil.core.base.Numbers;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.Words;
 import io.vigil.core.keyspace.NotifyClass;
-import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.ArgumentSpec;
 import io.vigil.core.spec.ArgumentSpec.Type;
@@ -25,7 +24,7 @@ import java.util.List;
  * Commands that take elements off one of several lists or move them to another, and their forms
  * that wait for an element.
  */
-public final class ListMoveCommands {
+final class ListMoveCommands {
   private static final byte[] LPOP = Words.ascii("LPOP");
   private static final byte[] RPOP = Words.ascii("RPOP");
   private static final byte[] LMOVE_WORD = Words.ascii("LMOVE");
@@ -34,7 +33,7 @@ public final class ListMoveCommands {
   private ListMoveCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(LMOVE, RPOPLPUSH, LMPOP, BLPOP, BRPOP, BLMOVE, BRPOPLPUSH, BLMPOP);
   }
 
@@ -81,7 +80,7 @@ public final class ListMoveCommands {
   }
 
   private static void move(DataInvocation call, boolean fromHead, boolean toHead) {
-    ListValues lists = call.database().lists();
+    ListValues lists = ListValues.of(call.database());
     ListCommands.lookupWrite(call, 2);
     // The lookup of the one may have moved the other.
     long source = ListCommands.lookupWrite(call, 1);
@@ -157,7 +156,7 @@ public final class ListMoveCommands {
   private static void moveOrWait(
       DataInvocation call, boolean fromHead, boolean toHead, long timeoutMs) {
     if (ListCommands.lookupWrite(call, 1) == 0) {
-      if (!call.waitForKeys(1, 1, ValueType.LIST, timeoutMs)) {
+      if (!call.waitForKeys(1, 1, ListValues.TYPE, timeoutMs)) {
         call.reply().nil();
       }
       return;
@@ -220,7 +219,7 @@ public final class ListMoveCommands {
         return;
       }
     }
-    if (!call.waitForKeys(1, last - 1, ValueType.LIST, timeoutMs)) {
+    if (!call.waitForKeys(1, last - 1, ListValues.TYPE, timeoutMs)) {
       call.reply().nullArray();
     }
   }
@@ -332,7 +331,7 @@ public final class ListMoveCommands {
     Request request = Request.of(call, 2);
     long timeoutMs = call.timeoutMs(1);
     if (!popMany(call, request)
-        && !call.waitForKeys(request.firstKey, request.keys, ValueType.LIST, timeoutMs)) {
+        && !call.waitForKeys(request.firstKey, request.keys, ListValues.TYPE, timeoutMs)) {
       call.reply().nullArray();
     }
   }

@@ -12,7 +12,6 @@ import io.vigil.core.base.Numbers;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.Words;
 import io.vigil.core.keyspace.NotifyClass;
-import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.ArgumentSpec;
 import io.vigil.core.spec.ArgumentSpec.Type;
@@ -35,7 +34,7 @@ import java.util.List;
  * <p>The two differ only where elements are taken off the end to which they are added. Replicas get
  * a pop and a push, which older servers know.
  */
-public final class ListMoveManyCommands {
+final class ListMoveManyCommands {
   private static final byte[] LPOP = Words.ascii("LPOP");
   private static final byte[] RPOP = Words.ascii("RPOP");
   private static final byte[] LPUSH = Words.ascii("LPUSH");
@@ -48,7 +47,7 @@ public final class ListMoveManyCommands {
   private ListMoveManyCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(LMOVEM, BLMOVEM);
   }
 
@@ -144,14 +143,14 @@ public final class ListMoveManyCommands {
   static void moveManyOrWait(DataInvocation call) {
     Request request = Request.of(call, 6);
     long timeoutMs = call.timeoutMs(5);
-    if (!move(call, request) && !call.waitForMore(1, ValueType.LIST, timeoutMs)) {
+    if (!move(call, request) && !call.waitForMore(1, ListValues.TYPE, timeoutMs)) {
       call.reply().nullArray();
     }
   }
 
   /** False, and nothing has happened, when the source has too few elements. */
   private static boolean move(DataInvocation call, Request request) {
-    ListValues lists = call.database().lists();
+    ListValues lists = ListValues.of(call.database());
     long source = ListCommands.lookupWrite(call, 1);
     if (source == 0 || lists.count(source) < request.fewest()) {
       return false;

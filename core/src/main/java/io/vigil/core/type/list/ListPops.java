@@ -12,8 +12,7 @@ final class ListPops {
       DataInvocation call, long record, long first, long count, boolean reverse) {
     call.reply().array(count);
     long[] left = {count};
-    call.database()
-        .lists()
+    ListValues.of(call.database())
         .visit(
             record,
             reverse ? first + count - 1 : first,
@@ -27,7 +26,7 @@ final class ListPops {
 
   /** Removes and answers the element at an end. */
   static void popOne(DataInvocation call, long record, int key, boolean atHead) {
-    ListValues lists = call.database().lists();
+    ListValues lists = ListValues.of(call.database());
     long index = atHead ? 0 : lists.count(record) - 1;
     lists.get(record, index).writeTo(call.reply());
     call.requireReplyFits();
@@ -36,7 +35,7 @@ final class ListPops {
 
   /** Removes and answers, as an array, up to {@code count} elements; returns how many. */
   static long popRange(DataInvocation call, long record, int key, boolean atHead, long count) {
-    ListValues lists = call.database().lists();
+    ListValues lists = ListValues.of(call.database());
     long length = lists.count(record);
     long taken = Math.min(count, length);
     long first = atHead ? 0 : length - taken;

@@ -17,11 +17,11 @@ import io.vigil.core.spec.CommandSpec;
 import java.util.List;
 
 /** LPOS: where in a list elements are. */
-public final class ListSearchCommand {
+final class ListSearchCommand {
   private ListSearchCommand() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(LPOS);
   }
 
@@ -105,7 +105,7 @@ public final class ListSearchCommand {
       }
       return;
     }
-    ListValues lists = call.database().lists();
+    ListValues lists = ListValues.of(call.database());
     Arguments words = call.arguments();
     boolean backwards = options.rank < 0;
     ReplyWriter reply = call.reply();

@@ -1,10 +1,12 @@
 package io.vigil.core.type.list;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Numbers;
 import io.vigil.core.keyspace.CollectionValues;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.keyspace.Item;
+import io.vigil.core.keyspace.ItemSink;
 import io.vigil.core.keyspace.ListLimits;
 import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.structure.Listpack;
@@ -13,8 +15,15 @@ import io.vigil.core.structure.Listpack;
  * Lists of one database. A small one is a listpack in its record, a big one a {@link Quicklist}.
  */
 public final class ListValues extends CollectionValues {
-  public ListValues(Database database) {
-    super(database, ValueType.LIST);
+  public static final ValueType TYPE =
+      ValueType.collection(1, "list", "lists_items", 1, ListValues::new);
+
+  private ListValues(Database database) {
+    super(database, TYPE);
+  }
+
+  public static ListValues of(Database database) {
+    return (ListValues) database.collections(TYPE);
   }
 
   /** Is shown elements one by one. */
@@ -91,7 +100,7 @@ public final class ListValues extends CollectionValues {
   }
 
   /** True of a list that never outgrew one node, or has shrunk to half of one. */
-  public boolean fitsListpack(long record) {
+  private boolean fitsListpack(long record) {
     if (!isBig(record)) {
       return true;
     }
@@ -100,21 +109,27 @@ public final class ListValues extends CollectionValues {
         && settings().lists.admits(2 * (int) count(record) - 1, 2 * list.unpackedBytes());
   }
 
-  /** What DEBUG OBJECT tells of a list. */
-  public record Nodes(long count, boolean packed, long unpackedBytes) {}
-
-  /** How a list lies, in Redis's terms. */
-  public Nodes describe(long record) {
-    boolean packed = settings().lists.compressDepth() != 0;
-    if (!isBig(record)) {
-      return new Nodes(1, packed, Listpack.bytes(array(record), start(record)));
-    }
-    return new Nodes(list(record).nodeCount(), packed, list(record).unpackedBytes());
+  @Override
+  protected String encodingName(long record) {
+    boolean listpack = settings().redisVersion.hasListpackLists() && fitsListpack(record);
+    return listpack ? Encoding.LISTPACK.redisName() : super.encodingName(record);
   }
 
   @Override
-  public void nodes(long record, NodeVisitor visitor) {
-    list(record).nodes(visitor);
+  public String debugFields(long record) {
+    long nodes = isBig(record) ? parts(record) : 1;
+    long bytes =
+        isBig(record) ? list(record).unpackedBytes() : Listpack.bytes(array(record), start(record));
+    return (" ql_nodes:" + nodes)
+        + (" ql_avg_node:" + Numbers.fixed((double) count(record) / nodes, 2))
+        + (" ql_listpack_max:" + settings().lists.maxSize())
+        + (" ql_compressed:" + (settings().lists.compressDepth() != 0 ? 1 : 0))
+        + (" ql_uncompressed_size:" + bytes);
+  }
+
+  @Override
+  public void tell(long record, ItemSink out) {
+    list(record).tell(out);
   }
 
   // ---- Writing ----

@@ -6,6 +6,7 @@ import io.vigil.core.keyspace.CollectionValues;
 import io.vigil.core.keyspace.Contents;
 import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.ItemParts;
+import io.vigil.core.keyspace.ItemSink;
 import io.vigil.core.keyspace.ItemStream;
 import io.vigil.core.keyspace.ItemVisitor;
 import io.vigil.core.keyspace.ListLimits;
@@ -547,25 +548,21 @@ final class Quicklist extends Structure {
     return size;
   }
 
-  /** Shows the nodes. */
-  void nodes(CollectionValues.NodeVisitor visitor) {
+  void tell(ItemSink out) {
     for (int i = 0; i < size; i++) {
-      long node = node(i);
-      if (isPlain(node)) {
-        visitor.node(false, item.big(records(), pages().getLong(node + 8)).bytes());
-      } else {
-        visitor.node(true, listpack(node));
-      }
+      emit(node(i), out);
     }
   }
 
-  private byte[] listpack(long node) {
-    if (isPacked(node)) {
-      return unpacked(node);
+  private void emit(long node, ItemSink out) {
+    if (isPlain(node)) {
+      out.length(ListType.NODE_PLAIN);
+      out.string(item.big(records(), pages().getLong(node + 8)));
+    } else {
+      view(node);
+      out.length(ListType.NODE_PACKED);
+      out.string(item.text(viewArray, viewStart, listpackBytes(node)));
     }
-    byte[] copy = new byte[listpackBytes(node)];
-    pages().copyOut(listpackOf(node), copy, 0, copy.length);
-    return copy;
   }
 
   /**
@@ -823,12 +820,7 @@ final class Quicklist extends Structure {
       return false;
     }
     long node = frozen[readNext++];
-    if (isPlain(node)) {
-      out.item(item.big(records(), pages().getLong(node + 8)), 1);
-    } else {
-      view(node);
-      out.item(item.text(viewArray, viewStart, listpackBytes(node)), 2);
-    }
+    emit(node, out);
     if (isOrphan(node)) {
       freeOrphan(node);
     } else {

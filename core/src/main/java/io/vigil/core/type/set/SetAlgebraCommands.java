@@ -10,7 +10,6 @@ import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.ItemParts;
 import io.vigil.core.keyspace.ItemVisitor;
 import io.vigil.core.keyspace.NotifyClass;
-import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.CommandError;
@@ -21,7 +20,7 @@ import io.vigil.core.type.CollectionBuilder;
 import java.util.List;
 
 /** Intersections, unions and differences of sets. */
-public final class SetAlgebraCommands {
+final class SetAlgebraCommands {
   /** What a member takes beside its bytes, for the question whether there is room. */
   static final int MEMBER_BYTES = 64;
 
@@ -31,7 +30,7 @@ public final class SetAlgebraCommands {
   private SetAlgebraCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(SINTER, SINTERSTORE, SUNION, SUNIONSTORE, SDIFF, SDIFFSTORE);
   }
 
@@ -54,7 +53,7 @@ public final class SetAlgebraCommands {
   /** Shows the members of the result, each once but for those of a union. */
   private static void compute(
       DataInvocation call, Operation operation, long[] records, ItemVisitor result) {
-    SetValues sets = call.database().sets();
+    SetValues sets = SetValues.of(call.database());
     switch (operation) {
       case UNION -> {
         for (long record : records) {
@@ -154,14 +153,14 @@ public final class SetAlgebraCommands {
           record == 0
               ? 0
               : database.usage().memoryUsageBytes(record)
-                  + database.sets().count(record) * MEMBER_BYTES;
+                  + SetValues.of(database).count(record) * MEMBER_BYTES;
     }
     if (most > SMALL_UNION_BYTES) {
       call.requireRoom(most); // Once an answer has begun it cannot become an error.
     }
     ReplyWriter reply = call.reply();
     ReplyWriter.Deferred length = reply.deferred();
-    CollectionBuilder seen = database.builder(ValueType.SET);
+    CollectionBuilder seen = new SetBuilder(database);
     try {
       compute(
           call,
@@ -186,7 +185,7 @@ public final class SetAlgebraCommands {
   /** The result, put together outside the database; one that finds no room leaves nothing. */
   private static CollectionBuilder result(
       DataInvocation call, Operation operation, long[] records) {
-    CollectionBuilder result = call.database().builder(ValueType.SET);
+    CollectionBuilder result = new SetBuilder(call.database());
     try {
       compute(
           call,

@@ -9,7 +9,6 @@ import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.ScanArguments;
 import io.vigil.core.keyspace.ItemParts;
 import io.vigil.core.keyspace.NotifyClass;
-import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.ArgumentSpec.Type;
 import io.vigil.core.spec.CommandFlag;
@@ -19,22 +18,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Commands that add, remove and ask for members of one set. */
-public final class SetCommands {
+final class SetCommands {
   private SetCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(SADD, SREM, SMOVE, SISMEMBER, SMISMEMBER, SCARD, SMEMBERS, SSCAN);
   }
 
   /** The set at a key for reading, 0 for none. */
   static long lookup(DataInvocation call, int key) {
-    return call.require(call.database().lookupRead(call.arguments(), key), ValueType.SET);
+    return call.require(call.database().lookupRead(call.arguments(), key), SetValues.TYPE);
   }
 
   /** The set at a key for a change, 0 for none. */
   static long lookupWrite(DataInvocation call, int key) {
-    return call.require(call.database().lookupWrite(call.arguments(), key), ValueType.SET);
+    return call.require(call.database().lookupWrite(call.arguments(), key), SetValues.TYPE);
   }
 
   static final CommandSpec SADD =
@@ -52,7 +51,7 @@ public final class SetCommands {
           .handler((DataInvocation call) -> add(call));
 
   static void add(DataInvocation call) {
-    SetValues sets = call.database().sets();
+    SetValues sets = SetValues.of(call.database());
     long record = lookupWrite(call, 1);
     if (record == 0) {
       record = sets.create(call.arguments(), 1, 2);
@@ -85,7 +84,7 @@ public final class SetCommands {
           .handler((DataInvocation call) -> remove(call));
 
   static void remove(DataInvocation call) {
-    SetValues sets = call.database().sets();
+    SetValues sets = SetValues.of(call.database());
     long record = lookupWrite(call, 1);
     long removed = 0;
     for (int i = 2; i < call.count() && record != 0; i++) {
@@ -117,7 +116,7 @@ public final class SetCommands {
           .handler((DataInvocation call) -> move(call));
 
   static void move(DataInvocation call) {
-    SetValues sets = call.database().sets();
+    SetValues sets = SetValues.of(call.database());
     if (call.database().lookupWrite(call.arguments(), 1) == 0) {
       call.reply().integer(0);
       return;
@@ -168,7 +167,7 @@ public final class SetCommands {
 
   private static void replyMembership(DataInvocation call, long record, int member) {
     boolean there =
-        record != 0 && call.database().sets().contains(record, call.arguments(), member);
+        record != 0 && SetValues.of(call.database()).contains(record, call.arguments(), member);
     call.reply().integer(there ? 1 : 0);
   }
 
@@ -208,7 +207,7 @@ public final class SetCommands {
 
   static void count(DataInvocation call) {
     long record = lookup(call, 1);
-    call.reply().integer(record == 0 ? 0 : call.database().sets().count(record));
+    call.reply().integer(record == 0 ? 0 : SetValues.of(call.database()).count(record));
   }
 
   static final CommandSpec SMEMBERS =
@@ -231,7 +230,7 @@ public final class SetCommands {
 
   /** Answers all members of a set, or none. */
   static void replyAll(DataInvocation call, long record) {
-    SetValues sets = call.database().sets();
+    SetValues sets = SetValues.of(call.database());
     call.reply().set(record == 0 ? 0 : sets.count(record));
     if (record != 0) {
       sets.walk(record, ItemParts.BOTH, member -> member.writeTo(call.reply()));
@@ -269,8 +268,7 @@ public final class SetCommands {
     ScanArguments options = ScanArguments.of(call, 3);
     List<byte[]> found = new ArrayList<>();
     long next =
-        call.database()
-            .sets()
+        SetValues.of(call.database())
             .scan(
                 record,
                 cursor,

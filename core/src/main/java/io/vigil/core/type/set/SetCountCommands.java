@@ -9,7 +9,6 @@ import static io.vigil.core.spec.KeySpec.key;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.ItemParts;
-import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.ArgumentSpec.Type;
 import io.vigil.core.spec.CommandError;
@@ -21,7 +20,7 @@ import io.vigil.core.type.CollectionBuilder;
 import java.util.List;
 
 /** How many members an intersection, a union or a difference of sets has, counted up to a limit. */
-public final class SetCountCommands {
+final class SetCountCommands {
   private static final CommandError NO_KEYS =
       new CommandError("ERR numkeys should be greater than 0");
   private static final CommandError TOO_MANY_KEYS =
@@ -32,7 +31,7 @@ public final class SetCountCommands {
   private SetCountCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(SINTERCARD, SUNIONCARD, SDIFFCARD);
   }
 
@@ -97,7 +96,7 @@ public final class SetCountCommands {
 
   static void countIntersection(DataInvocation call) {
     Request request = Request.of(call, false);
-    SetValues sets = call.database().sets();
+    SetValues sets = SetValues.of(call.database());
     long smallest = SetAlgebraCommands.smallest(sets, request.records);
     countIf(
         call,
@@ -118,7 +117,7 @@ public final class SetCountCommands {
 
   static void countDifference(DataInvocation call) {
     Request request = Request.of(call, false);
-    SetValues sets = call.database().sets();
+    SetValues sets = SetValues.of(call.database());
     countIf(
         call,
         request.records[0],
@@ -130,8 +129,7 @@ public final class SetCountCommands {
       DataInvocation call, long record, long most, SetAlgebraCommands.Condition condition) {
     long[] count = {0};
     if (record != 0) {
-      call.database()
-          .sets()
+      SetValues.of(call.database())
           .walkWhile(
               record,
               () -> count[0] < most,
@@ -163,13 +161,12 @@ public final class SetCountCommands {
   }
 
   private static long countExactly(DataInvocation call, Request request) {
-    CollectionBuilder seen = call.database().builder(ValueType.SET);
+    CollectionBuilder seen = new SetBuilder(call.database());
     long[] bytes = {0};
     try {
       for (long record : request.records) {
         if (record != 0) {
-          call.database()
-              .sets()
+          SetValues.of(call.database())
               .walkWhile(
                   record,
                   () -> seen.count() < request.most,
@@ -194,7 +191,8 @@ public final class SetCountCommands {
     Estimate estimate = new Estimate(request.most);
     for (long record : request.records) {
       if (record != 0) {
-        call.database().sets().walkWhile(record, estimate::goesOn, ItemParts.BOTH, estimate::meet);
+        SetValues.of(call.database())
+            .walkWhile(record, estimate::goesOn, ItemParts.BOTH, estimate::meet);
       }
     }
     return estimate.seen.count();

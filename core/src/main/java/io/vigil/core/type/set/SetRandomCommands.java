@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Set;
 
 /** Commands that leave the choice of members to chance. */
-public final class SetRandomCommands {
+final class SetRandomCommands {
   private static final byte[] SREM = Words.ascii("SREM");
   private static final byte[] DEL = Words.ascii("DEL");
 
@@ -38,7 +38,7 @@ public final class SetRandomCommands {
   private SetRandomCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(SPOP, SRANDMEMBER);
   }
 
@@ -74,7 +74,7 @@ public final class SetRandomCommands {
     }
     byte[] member = popOne(call, record);
     call.event(NotifyClass.SET, "spop", 1);
-    if (call.database().sets().record() == 0) {
+    if (SetValues.of(call.database()).record() == 0) {
       call.event(NotifyClass.GENERIC, "del", 1);
     }
     call.modified(1);
@@ -84,7 +84,7 @@ public final class SetRandomCommands {
 
   /** Removes a member and answers it. */
   private static byte[] popOne(DataInvocation call, long record) {
-    SetValues sets = call.database().sets();
+    SetValues sets = SetValues.of(call.database());
     Item chosen = sets.random(record, call.rng());
     chosen.writeTo(call.reply());
     byte[] member = chosen.bytes();
@@ -102,7 +102,7 @@ public final class SetRandomCommands {
       call.reply().set(0);
       return;
     }
-    SetValues sets = call.database().sets();
+    SetValues sets = SetValues.of(call.database());
     long size = sets.count(record);
     if (count < size && count > MEMBERS_PER_EFFECT && call.keepsEffects()) {
       long memberBytes = call.database().usage().memoryUsageBytes(record) / size;
@@ -130,7 +130,7 @@ public final class SetRandomCommands {
 
   /** Removes fewer members than there are. */
   private static void popSome(DataInvocation call, long record, long count) {
-    SetValues sets = call.database().sets();
+    SetValues sets = SetValues.of(call.database());
     byte[] key = call.arguments().copy(1);
     call.reply().set(count);
     long left = count;
@@ -170,7 +170,7 @@ public final class SetRandomCommands {
     if (call.count() > 3) {
       throw CommandError.SYNTAX;
     }
-    SetValues sets = call.database().sets();
+    SetValues sets = SetValues.of(call.database());
     if (call.count() == 2) {
       long record = SetCommands.lookup(call, 1);
       if (record == 0) {
@@ -195,7 +195,7 @@ public final class SetRandomCommands {
   }
 
   private static void different(DataInvocation call, long record, long count) {
-    SetValues sets = call.database().sets();
+    SetValues sets = SetValues.of(call.database());
     long size = sets.count(record);
     long wanted = Math.min(count, size);
     Rng rng = call.rng();

@@ -6,6 +6,7 @@ import io.vigil.core.base.Rng;
 import io.vigil.core.keyspace.CollectionHandler;
 import io.vigil.core.keyspace.CollectionValues;
 import io.vigil.core.keyspace.Database;
+import io.vigil.core.keyspace.Digest;
 import io.vigil.core.keyspace.ElementTable;
 import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.keyspace.Item;
@@ -22,8 +23,15 @@ import io.vigil.core.structure.Table;
  * intset; any other small one is a listpack, whatever it is called.
  */
 public final class SetValues extends CollectionValues {
-  public SetValues(Database database) {
-    super(database, ValueType.SET);
+  public static final ValueType TYPE =
+      ValueType.collection(2, "set", "sets_items", 1, SetValues::new);
+
+  private SetValues(Database database) {
+    super(database, TYPE);
+  }
+
+  public static SetValues of(Database database) {
+    return (SetValues) database.collections(TYPE);
   }
 
   /**
@@ -32,7 +40,7 @@ public final class SetValues extends CollectionValues {
    * @param integers whether it has no other members
    * @param longestBytes of its members
    */
-  public static Encoding encoding(
+  static Encoding encoding(
       KeyspaceSettings settings, boolean integers, long count, long longestBytes) {
     if (integers && count <= settings.setMaxIntsetEntries) {
       return Encoding.INTSET;
@@ -102,7 +110,7 @@ public final class SetValues extends CollectionValues {
     return item.entry(array, Listpack.seek(array, start(record), index));
   }
 
-  /** One step of SSCAN; see {@link HashValues#scan}. */
+  /** One step of SSCAN; returns the next cursor, 0 at the end. */
   public long scan(long record, long cursor, int count, ItemVisitor visitor) {
     if (!isBig(record)) {
       walk(record, ItemParts.BOTH, visitor);
@@ -233,7 +241,7 @@ public final class SetValues extends CollectionValues {
 
   /** Moves a small set into a table. */
   private void grow(long record) {
-    ElementTable table = new ElementTable(database.contents(), ValueType.SET);
+    ElementTable table = new ElementTable(database.contents(), ElementTable.Payload.NONE);
     walk(
         record,
         ItemParts.BOTH,
@@ -280,5 +288,10 @@ public final class SetValues extends CollectionValues {
     Intset.remove(array(writable), start(writable), index);
     at(database.store().resize(writable, Intset.bytes(array(writable), start(writable))));
     return true;
+  }
+
+  @Override
+  protected void digest(long record, Digest digest) {
+    walk(record, ItemParts.BOTH, digest::combine);
   }
 }

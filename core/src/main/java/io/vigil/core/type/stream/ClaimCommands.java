@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** XCLAIM and XAUTOCLAIM: pending entries go from one consumer to another. */
-public final class ClaimCommands {
+final class ClaimCommands {
   private static final long DEFAULT_COUNT = 100;
   private static final long ATTEMPTS_PER_ENTRY = 10;
   private static final long MAX_COUNT = Long.MAX_VALUE / 16;
@@ -29,7 +29,7 @@ public final class ClaimCommands {
   private ClaimCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(XCLAIM, XAUTOCLAIM);
   }
 

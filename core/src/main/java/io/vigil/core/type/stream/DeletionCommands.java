@@ -24,7 +24,7 @@ import java.util.Map;
  * XDELEX and XACKDEL: entries are removed with regard to the groups that still refer to them, be it
  * that they are pending there or have yet to be read. Replicas are told by XDEL and XACK.
  */
-public final class DeletionCommands {
+final class DeletionCommands {
   /** What is answered for each ID. */
   private static final int NOT_FOUND = -1;
 
@@ -34,7 +34,7 @@ public final class DeletionCommands {
   private DeletionCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(XDELEX, XACKDEL);
   }
 

@@ -20,11 +20,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** XACK, XNACK and XPENDING: entries that were delivered and are not yet acknowledged. */
-public final class PendingCommands {
+final class PendingCommands {
   private PendingCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(XACK, XNACK, XPENDING);
   }
 

@@ -19,13 +19,13 @@ import java.util.List;
  * XCFGSET and XIDMPRECORD: what a stream knows of messages that its producers may send again.
  * Replicas are not told, as no Redis 7.0 could keep it.
  */
-public final class ProducerCommands {
+final class ProducerCommands {
   private static final long UNSET = 0;
 
   private ProducerCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(XCFGSET, XIDMPRECORD);
   }
 

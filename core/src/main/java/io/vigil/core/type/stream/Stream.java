@@ -69,7 +69,17 @@ public final class Stream extends Structure {
 
   Stream(Contents contents) {
     super(contents);
-    this.cursor = contents.streamCursor;
+    this.cursor = scratch().cursor;
+  }
+
+  /** Shared, because there may be many small streams. */
+  private static final class Scratch {
+    final StreamNode.Cursor cursor = new StreamNode.Cursor();
+    final StreamNode.Addition addition = new StreamNode.Addition();
+  }
+
+  private Scratch scratch() {
+    return (Scratch) contents.scratch(StreamValues.TYPE, Scratch::new);
   }
 
   /**
@@ -343,7 +353,7 @@ public final class Stream extends Structure {
     lookAtHead(block);
     long ms = id.ms() - nodes.ms(block);
     long seq = id.seq() - nodes.seq(block);
-    StreamNode.Addition addition = contents.streamAddition;
+    StreamNode.Addition addition = scratch().addition;
     addition.measure(array, start, ms, seq, words, first, fields);
     int bytes = nodeBytes(block);
     if (!nodes.isBig(block) && bytes + addition.growth() <= MAX_INLINE) {
@@ -388,7 +398,7 @@ public final class Stream extends Structure {
     int bytes = nodeBytes(block);
     lookAtHead(block);
     byte[] head = array;
-    StreamNode.Addition addition = contents.streamAddition;
+    StreamNode.Addition addition = scratch().addition;
     addition.writeHead(head, start, bytes);
     root = records().big.grow(root, (long) bytes + addition.growth());
     records().big.write(root, 0, head, 0, head.length);

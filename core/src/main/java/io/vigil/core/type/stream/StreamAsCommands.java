@@ -1,9 +1,12 @@
 package io.vigil.core.type.stream;
 
 import io.vigil.core.persist.rdb.RdbException;
+import io.vigil.core.persist.rdb.ValueVisitor;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.structure.Listpack;
+import io.vigil.core.type.CommandWriter;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * The commands that make one stream.
@@ -16,9 +19,8 @@ import java.util.Arrays;
  *   XGROUP CREATECONSUMER               for a consumer without any
  * </pre>
  */
-public final class StreamAsCommands {
-  private final ReplyWriter out;
-  private final byte[] key;
+final class StreamAsCommands implements ValueVisitor {
+  private final CommandWriter commands;
   private final StreamNode.Cursor cursor = new StreamNode.Cursor();
   private final PendingEntries pending = new PendingEntries();
   private byte[] group;
@@ -28,13 +30,13 @@ public final class StreamAsCommands {
 
   private byte[] consumer;
 
-  public StreamAsCommands(ReplyWriter out, byte[] key) {
-    this.out = out;
-    this.key = key;
+  StreamAsCommands(CommandWriter commands) {
+    this.commands = commands;
   }
 
-  public void part(StreamPart part) throws RdbException {
-    switch (part) {
+  @Override
+  public void part(Part part) throws RdbException {
+    switch ((StreamPart) part) {
       case StreamPart.Node node -> entries(node);
       case StreamPart.Facts facts ->
           facts(facts.length(), facts.last(), facts.entriesAdded(), facts.maxDeleted());
@@ -62,18 +64,15 @@ public final class StreamAsCommands {
     byte[] array = node.listpack();
     StreamId id = node.id();
     if (!StreamNode.isIntact(array, 0, array.length, id.ms(), id.seq())) {
-      throw new RdbException(
-          RdbException.Kind.CORRUPT, 0, "Stream listpack integrity check failed.");
+      throw RdbException.corrupt("Stream listpack integrity check failed.");
     }
     cursor.open(array, 0, id.ms(), id.seq(), false);
     while (cursor.next()) {
       if (cursor.isDeleted()) {
         continue;
       }
-      out.array(3 + 2L * cursor.fields());
-      out.bulk("XADD");
-      out.bulk(key);
-      id(new StreamId(cursor.ms(), cursor.seq()));
+      ReplyWriter out = commands.command(1 + 2L * cursor.fields(), "XADD");
+      out.bulk(new StreamId(cursor.ms(), cursor.seq()).toString());
       while (cursor.nextField()) {
         out.bulk(Listpack.element(array, cursor.field()));
         out.bulk(Listpack.element(array, cursor.value()));
@@ -81,52 +80,31 @@ public final class StreamAsCommands {
     }
   }
 
-  private void id(StreamId id) {
-    out.bulk(id.toString());
-  }
-
   private void facts(long length, StreamId last, long entriesAdded, StreamId maxDeleted) {
     if (length == 0) {
-      words("XADD", key, "MAXLEN", "0", "0-1", "x", "y");
+      List.of("MAXLEN", "0", "0-1", "x", "y").forEach(commands.command(5, "XADD")::bulk);
     }
-    out.array(7);
-    out.bulk("XSETID");
-    out.bulk(key);
-    id(last);
+    ReplyWriter out = commands.command(5, "XSETID");
+    out.bulk(last.toString());
     out.bulk("ENTRIESADDED");
     out.bulkInteger(entriesAdded);
     out.bulk("MAXDELETEDID");
-    id(maxDeleted);
-  }
-
-  private void words(String name, byte[] second, String... more) {
-    out.array(2L + more.length);
-    out.bulk(name);
-    out.bulk(second);
-    for (String word : more) {
-      out.bulk(word);
-    }
+    out.bulk(maxDeleted.toString());
   }
 
   private void group(byte[] name, StreamId last, long entriesRead) {
     group = name;
     pending.clear();
-    out.array(7);
-    out.bulk("XGROUP");
-    out.bulk("CREATE");
-    out.bulk(key);
+    ReplyWriter out = commands.command(4, "XGROUP", "CREATE");
     out.bulk(group);
-    id(last);
+    out.bulk(last.toString());
     out.bulk("ENTRIESREAD");
     out.bulkInteger(entriesRead);
   }
 
   private void consumerEnds() {
     if (idleConsumer != null) {
-      out.array(5);
-      out.bulk("XGROUP");
-      out.bulk("CREATECONSUMER");
-      out.bulk(key);
+      ReplyWriter out = commands.command(2, "XGROUP", "CREATECONSUMER");
       out.bulk(group);
       out.bulk(idleConsumer);
       idleConsumer = null;
@@ -136,13 +114,11 @@ public final class StreamAsCommands {
   private void claim(StreamId id) throws RdbException {
     idleConsumer = null;
     int at = pending.find(id);
-    out.array(12);
-    out.bulk("XCLAIM");
-    out.bulk(key);
+    ReplyWriter out = commands.command(10, "XCLAIM");
     out.bulk(group);
     out.bulk(consumer);
     out.bulk("0");
-    id(id);
+    out.bulk(id.toString());
     out.bulk("TIME");
     out.bulkInteger(pending.deliveredAtMs(at));
     out.bulk("RETRYCOUNT");
@@ -192,8 +168,7 @@ public final class StreamAsCommands {
           high = middle - 1;
         }
       }
-      throw new RdbException(
-          RdbException.Kind.CORRUPT, 0, "Consumer entry not found in group global PEL");
+      throw RdbException.corrupt("Consumer entry not found in group global PEL");
     }
 
     long deliveredAtMs(int at) {

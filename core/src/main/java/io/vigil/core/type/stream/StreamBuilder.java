@@ -2,7 +2,7 @@ package io.vigil.core.type.stream;
 
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Encoding;
-import io.vigil.core.keyspace.ValueType;
+import io.vigil.core.persist.rdb.RdbException;
 import io.vigil.core.type.CollectionBuilder;
 
 /**
@@ -17,8 +17,8 @@ public final class StreamBuilder extends CollectionBuilder {
   private StreamGroup group;
   private StreamConsumer consumer;
 
-  public StreamBuilder(Database database) {
-    super(database);
+  StreamBuilder(Database database) {
+    super(database, StreamValues.TYPE);
     this.stream = new Stream(database.contents());
   }
 
@@ -33,8 +33,49 @@ public final class StreamBuilder extends CollectionBuilder {
     return Math.max(1, stream.count());
   }
 
+  @Override
+  public void part(Part part) throws RdbException {
+    switch ((StreamPart) part) {
+      case StreamPart.Node node ->
+          require(node(node.id(), node.listpack()), "Stream listpack integrity check failed.");
+      case StreamPart.Facts facts ->
+          require(
+              facts(facts.length(), facts.last(), facts.maxDeleted(), facts.entriesAdded()),
+              "Stream length inconsistent with rax entries");
+      case StreamPart.OldFacts facts ->
+          require(
+              facts(facts.length(), facts.last()), "Stream length inconsistent with rax entries");
+      case StreamPart.Group group ->
+          require(
+              group(group.name(), group.last(), group.entriesRead()),
+              "Duplicated consumer group name");
+      case StreamPart.OldGroup group ->
+          require(group(group.name(), group.last()), "Duplicated consumer group name");
+      case StreamPart.Pending pending ->
+          require(
+              pending(pending.id(), pending.deliveredAtMs(), pending.deliveries()),
+              "Duplicated global PEL entry loading stream consumer group");
+      case StreamPart.Consumer consumer ->
+          require(
+              consumer(consumer.name(), consumer.seenAtMs(), consumer.activeAtMs()),
+              "Duplicate stream consumer detected.");
+      case StreamPart.Owned owned ->
+          require(owned(owned.id()), "Consumer entry not found in group global PEL, or owned");
+      case StreamPart.Ownerless entry ->
+          require(ownerless(entry.id()), "NACKed entry not found in group global PEL, or owned");
+      case StreamPart.GroupEnd end ->
+          require(groupIsWhole(), "Stream CG PEL entry without consumer");
+    }
+  }
+
+  private static void require(boolean sound, String reason) throws RdbException {
+    if (!sound) {
+      throw RdbException.corrupt(reason);
+    }
+  }
+
   /** Adds a node behind all others; the array belongs to it. False if it is damaged. */
-  public boolean node(StreamId id, byte[] node) {
+  private boolean node(StreamId id, byte[] node) {
     if (lastStored != null && id.compareTo(lastStored) <= 0
         || !StreamNode.isIntact(node, 0, node.length, id.ms(), id.seq())) {
       return false;
@@ -48,7 +89,7 @@ public final class StreamBuilder extends CollectionBuilder {
   }
 
   /** Sets the facts, after all nodes. False if they do not fit the nodes. */
-  public boolean facts(long length, StreamId last, StreamId maxDeleted, long entriesAdded) {
+  private boolean facts(long length, StreamId last, StreamId maxDeleted, long entriesAdded) {
     StreamEntries entries = stream.entries(StreamId.MIN, StreamId.MAX, false);
     // Which entry is the first can be seen, and is not taken from the file.
     StreamId first = entries.next() ? entries.id() : StreamId.MIN;
@@ -57,12 +98,12 @@ public final class StreamBuilder extends CollectionBuilder {
   }
 
   /** As old files have it: the rest is guessed. */
-  public boolean facts(long length, StreamId last) {
+  private boolean facts(long length, StreamId last) {
     return facts(length, last, StreamId.MIN, length);
   }
 
   /** Adds a group; false if there is one of that name. */
-  public boolean group(byte[] name, StreamId lastId, long entriesRead) {
+  private boolean group(byte[] name, StreamId lastId, long entriesRead) {
     if (stream.group(name) != null) {
       return false;
     }
@@ -72,17 +113,17 @@ public final class StreamBuilder extends CollectionBuilder {
   }
 
   /** As old files have it: how much was read is guessed. */
-  public boolean group(byte[] name, StreamId lastId) {
+  private boolean group(byte[] name, StreamId lastId) {
     return group(name, lastId, stream.entriesUpTo(lastId));
   }
 
   /** Adds a pending entry to the group; false if it is there already. */
-  public boolean pending(StreamId id, long deliveredAtMs, long deliveries) {
+  private boolean pending(StreamId id, long deliveredAtMs, long deliveries) {
     return group.loadPending(id, deliveredAtMs, deliveries);
   }
 
   /** Adds a consumer to the group; false if there is one of that name. */
-  public boolean consumer(byte[] name, long seenAtMs, long activeAtMs) {
+  private boolean consumer(byte[] name, long seenAtMs, long activeAtMs) {
     if (group.consumer(name) != null) {
       return false;
     }
@@ -92,7 +133,7 @@ public final class StreamBuilder extends CollectionBuilder {
   }
 
   /** Says that a pending entry is the consumer's; false if it is not pending, or another's. */
-  public boolean owned(StreamId id) {
+  private boolean owned(StreamId id) {
     return group.loadOwner(id, consumer);
   }
 
@@ -100,14 +141,14 @@ public final class StreamBuilder extends CollectionBuilder {
    * Gives a pending entry that nobody owns to a consumer without a name; false if it is not
    * pending, or somebody's.
    */
-  public boolean ownerless(StreamId id) {
+  private boolean ownerless(StreamId id) {
     StreamConsumer nobody = group.consumer(StreamConsumer.NOBODY);
     consumer = nobody != null ? nobody : group.addConsumer(StreamConsumer.NOBODY, 0);
     return owned(id);
   }
 
   /** True when every pending entry of the group has its consumer. */
-  public boolean groupIsWhole() {
+  private boolean groupIsWhole() {
     long owned = 0;
     for (StreamConsumer each : group.consumers()) {
       owned += each.pendingCount();
@@ -119,12 +160,11 @@ public final class StreamBuilder extends CollectionBuilder {
   public void attach(byte[] key, int offset, int length, long deadlineMs) {
     byte[] small = stream.smallBytes();
     if (small == null) {
-      attachStructure(ValueType.STREAM, stream, Encoding.STREAM, key, offset, length, deadlineMs);
+      attachStructure(stream, Encoding.STREAM, key, offset, length, deadlineMs);
       return;
     }
     stream.reclaim(Long.MAX_VALUE);
-    attachSmall(
-        ValueType.STREAM, Encoding.STREAM, small, small.length, key, offset, length, deadlineMs);
+    attachSmall(Encoding.STREAM, small, small.length, key, offset, length, deadlineMs);
   }
 
   @Override

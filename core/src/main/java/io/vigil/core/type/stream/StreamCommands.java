@@ -21,7 +21,7 @@ import io.vigil.core.type.stream.StreamProducers.Message;
 import java.util.List;
 
 /** Commands on the entries of a stream. */
-public final class StreamCommands {
+final class StreamCommands {
   private static final CommandError LEAST_ID =
       new CommandError("ERR The ID specified in XADD must be greater than 0-0");
   private static final CommandError EXHAUSTED =
@@ -36,7 +36,7 @@ public final class StreamCommands {
   private StreamCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(XADD, XLEN, XRANGE, XREVRANGE, XDEL, XTRIM, XSETID);
   }
 

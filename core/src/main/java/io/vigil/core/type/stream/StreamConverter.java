@@ -1,7 +1,7 @@
 package io.vigil.core.type.stream;
 
 import io.vigil.core.persist.rdb.RdbEncoder;
-import io.vigil.core.persist.rdb.RdbFormat;
+import io.vigil.core.type.ValueConverter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,9 +9,7 @@ import java.util.List;
 /**
  * Writes one stream in the same or an older encoding. Groups are held until they can be counted.
  */
-public final class StreamConverter {
-  private final RdbEncoder out;
-  private final int type;
+final class StreamConverter extends ValueConverter {
   private final List<Group> groups = new ArrayList<>();
 
   private record Group(
@@ -19,14 +17,15 @@ public final class StreamConverter {
 
   private record Consumer(StreamPart.Consumer head, List<StreamId> owned) {}
 
-  public StreamConverter(RdbEncoder out, int type) {
-    this.out = out;
-    this.type = type;
+  StreamConverter(RdbEncoder out, int type) {
+    super(out, type);
   }
 
-  public void add(StreamPart part) {
-    switch (part) {
+  @Override
+  public void part(Part part) {
+    switch ((StreamPart) part) {
       case StreamPart.Node node -> {
+        count++;
         out.length(2 * Long.BYTES);
         rawId(node.id());
         out.string(node.listpack(), 0, node.listpack().length);
@@ -38,13 +37,13 @@ public final class StreamConverter {
       case StreamPart.Facts facts -> {
         out.length(facts.length());
         id(facts.last());
-        if (type != RdbFormat.TYPE_STREAM) {
+        if (rdbType != StreamType.TYPE_STREAM) {
           id(facts.first());
           id(facts.maxDeleted());
           out.length(facts.entriesAdded());
         }
       }
-      case StreamPart.OldGroup group -> add(new StreamPart.Group(group.name(), group.last(), -1));
+      case StreamPart.OldGroup group -> part(new StreamPart.Group(group.name(), group.last(), -1));
       case StreamPart.Group group ->
           groups.add(new Group(group, new ArrayList<>(), new ArrayList<>()));
       case StreamPart.Pending entry -> groups.getLast().pending.add(entry);
@@ -64,16 +63,17 @@ public final class StreamConverter {
         return consumer;
       }
     }
-    add(new StreamPart.Consumer(new byte[0], 0, 0));
+    part(new StreamPart.Consumer(new byte[0], 0, 0));
     return consumers.getLast();
   }
 
-  public void finish() {
+  @Override
+  public void end() {
     out.length(groups.size());
     for (Group group : groups) {
       out.string(group.head.name(), 0, group.head.name().length);
       id(group.head.last());
-      if (type != RdbFormat.TYPE_STREAM) {
+      if (rdbType != StreamType.TYPE_STREAM) {
         out.length(group.head.entriesRead());
       }
       out.length(group.pending.size());
@@ -90,7 +90,7 @@ public final class StreamConverter {
   private void write(Consumer consumer) {
     out.string(consumer.head.name(), 0, consumer.head.name().length);
     out.milliseconds(consumer.head.seenAtMs());
-    if (type == RdbFormat.TYPE_STREAM_3) {
+    if (rdbType == StreamType.TYPE_STREAM_3) {
       out.milliseconds(consumer.head.activeAtMs());
     }
     out.length(consumer.owned.size());

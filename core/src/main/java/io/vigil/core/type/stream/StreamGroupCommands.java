@@ -21,7 +21,7 @@ import io.vigil.core.spec.CommandSpec;
 import java.util.List;
 
 /** XGROUP: groups of a stream and their consumers. */
-public final class StreamGroupCommands {
+final class StreamGroupCommands {
   private static final CommandError NO_KEY =
       new CommandError(
           "ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you may want"
@@ -51,7 +51,7 @@ public final class StreamGroupCommands {
   private StreamGroupCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(XGROUP);
   }
 

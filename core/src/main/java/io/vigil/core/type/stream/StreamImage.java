@@ -2,7 +2,7 @@ package io.vigil.core.type.stream;
 
 import io.vigil.core.keyspace.IdRow;
 import io.vigil.core.keyspace.Item;
-import io.vigil.core.keyspace.StreamParts;
+import io.vigil.core.keyspace.ItemSink;
 import io.vigil.core.structure.Listpack;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -66,7 +66,7 @@ final class StreamImage {
   }
 
   /** Tells all of a small stream, which is the block of its node, copied to an array. */
-  static void tellSmall(byte[] array, int block, StreamParts out) {
+  static void tellSmall(byte[] array, int block, ItemSink out) {
     ByteBuffer numbers = ByteBuffer.wrap(array).order(ByteOrder.LITTLE_ENDIAN);
     long ms = numbers.getLong(block + IdRow.MS_AT);
     long seq = numbers.getLong(block + IdRow.SEQ_AT);
@@ -92,7 +92,7 @@ final class StreamImage {
   }
 
   /** Tells some more; false once there is no more. */
-  boolean tell(StreamParts out) {
+  boolean tell(ItemSink out) {
     if (nodes.hasNext()) {
       long block = nodes.peek();
       id(out, stream.nodes().ms(block), stream.nodes().seq(block));
@@ -134,7 +134,7 @@ final class StreamImage {
     }
   }
 
-  private void id(StreamParts out, long ms, long seq) {
+  private void id(ItemSink out, long ms, long seq) {
     byte[] id = idBytes(ms, seq);
     out.string(item.text(id, 0, id.length));
   }
@@ -156,7 +156,7 @@ final class StreamImage {
     return bytes;
   }
 
-  private void name(StreamParts out, byte[] name) {
+  private void name(ItemSink out, byte[] name) {
     out.string(item.text(name, 0, name.length));
   }
 
@@ -173,7 +173,7 @@ final class StreamImage {
       this.count = list.count();
     }
 
-    boolean tell(StreamParts out, boolean withDelivery) {
+    boolean tell(ItemSink out, boolean withDelivery) {
       if (!begun) {
         begun = true;
         out.length(count);
@@ -217,7 +217,7 @@ final class StreamImage {
       }
     }
 
-    boolean tell(StreamParts out) {
+    boolean tell(ItemSink out) {
       if (!begun) {
         begun = true;
         name(out, groupName);

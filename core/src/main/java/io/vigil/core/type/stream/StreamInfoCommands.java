@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /** XINFO: streams, their groups and consumers as they are. */
-public final class StreamInfoCommands {
+final class StreamInfoCommands {
   private static final long DEFAULT_COUNT = 10;
   private static final List<String> HELP_LINES =
       List.of(
@@ -33,7 +33,7 @@ public final class StreamInfoCommands {
   private StreamInfoCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(XINFO);
   }
 

@@ -1,9 +1,16 @@
 package io.vigil.core.type.stream;
 
+import io.vigil.core.persist.rdb.ValueVisitor;
+
 /** A part of a stream, in the order in which an RDB has them. Arrays belong to the part. */
-public sealed interface StreamPart {
+public sealed interface StreamPart extends ValueVisitor.Part {
   /** A node, as it stands there. */
-  record Node(StreamId id, byte[] listpack) implements StreamPart {}
+  record Node(StreamId id, byte[] listpack) implements StreamPart {
+    @Override
+    public int bytes() {
+      return listpack.length;
+    }
+  }
 
   /** What is known of the whole stream, behind all nodes. */
   record Facts(long length, StreamId last, StreamId first, StreamId maxDeleted, long entriesAdded)

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** XREAD and XREADGROUP: new entries of several streams, waited for if there are none. */
-public final class StreamReadCommands {
+final class StreamReadCommands {
   /** Most entries for one who has waited and named no count: it may have named a low ID. */
   private static final long COUNT_AFTER_WAIT = 1000;
 
@@ -63,7 +63,7 @@ public final class StreamReadCommands {
   private StreamReadCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(XREAD, XREADGROUP);
   }
 
@@ -457,7 +457,8 @@ public final class StreamReadCommands {
         later.add(words.array(i), words.offset(i), words.length(i));
       }
     }
-    return call.waitForStreams(query.firstKey, query.keys, later, query.timeoutMs, query.grouped());
+    return call.waitWithArguments(
+        query.firstKey, query.keys, StreamValues.TYPE, later, query.timeoutMs, query.grouped());
   }
 
   private static void beginStream(DataInvocation call, int keyIndex) {
@@ -484,7 +485,7 @@ public final class StreamReadCommands {
       keyIndex++;
     }
     ReadLimits limits = query.limits.orCount(COUNT_AFTER_WAIT);
-    if (!call.isStreamAt(keyIndex)) {
+    if (!call.hasType(keyIndex, StreamValues.TYPE)) {
       if (query.grouped()) {
         throw KEY_GONE;
       }

@@ -1,8 +1,9 @@
 package io.vigil.core.type.stream;
 
 import io.vigil.core.persist.rdb.RdbException;
-import io.vigil.core.persist.rdb.RdbFormat;
 import io.vigil.core.persist.rdb.RdbInput;
+import io.vigil.core.persist.rdb.RdbValue;
+import io.vigil.core.persist.rdb.ValueVisitor;
 
 /**
  * Reads a stream part by part.
@@ -21,13 +22,11 @@ import io.vigil.core.persist.rdb.RdbInput;
  * <p>What is known of producers is read and let go: those who send a message again after that have
  * it added twice.
  */
-public final class StreamReader {
+final class StreamReader extends RdbValue.Elements {
   private static final int ID_BYTES = 16;
 
-  private final RdbInput input;
-  private int type;
-  private State state = State.DONE;
-  private long nodes;
+  private final int type;
+  private State state = State.NODES;
   private long groups;
   private long pending;
   private long consumers;
@@ -51,23 +50,27 @@ public final class StreamReader {
     DONE
   }
 
-  public StreamReader(RdbInput input) {
-    this.input = input;
+  StreamReader(RdbInput input, int type) throws RdbException {
+    super(input, input.length());
+    this.type = type;
   }
 
-  /** A stream of so many nodes begins. */
-  public void begin(int newType, long nodeCount) {
-    type = newType;
-    nodes = nodeCount;
-    state = State.NODES;
-  }
-
-  public boolean isDone() {
-    return state == State.DONE;
+  @Override
+  public void read(ValueVisitor visitor) throws RdbException {
+    while (state != State.DONE) {
+      StreamPart part = next();
+      if (input.starved()) {
+        return;
+      }
+      if (part != null) {
+        visitor.part(part);
+      }
+      input.commit();
+    }
   }
 
   /** The next part; null when starved, or when nothing but a step to another state was read. */
-  public StreamPart next() throws RdbException {
+  private StreamPart next() throws RdbException {
     return switch (state) {
       case NODES -> node();
       case FACTS -> facts();
@@ -104,7 +107,7 @@ public final class StreamReader {
   }
 
   private StreamPart node() throws RdbException {
-    if (nodes == 0) {
+    if (left == 0) {
       state = State.FACTS;
       return facts();
     }
@@ -118,7 +121,7 @@ public final class StreamReader {
     if (input.starved()) {
       return null;
     }
-    nodes--;
+    left--;
     return new StreamPart.Node(
         new StreamId(bigEndian(key, 0), bigEndian(key, Long.BYTES)), input.copyString());
   }
@@ -126,7 +129,7 @@ public final class StreamReader {
   private StreamPart facts() throws RdbException {
     long length = input.length();
     StreamId last = id();
-    boolean old = type == RdbFormat.TYPE_STREAM;
+    boolean old = type == StreamType.TYPE_STREAM;
     StreamId first = old ? null : id();
     StreamId maxDeleted = old ? null : id();
     long added = old ? 0 : input.identifier();
@@ -145,7 +148,7 @@ public final class StreamReader {
     if (groups > 0) {
       state = State.GROUPS;
     } else {
-      state = type < RdbFormat.TYPE_STREAM_4 ? State.DONE : State.PRODUCERS;
+      state = type < StreamType.TYPE_STREAM_4 ? State.DONE : State.PRODUCERS;
     }
   }
 
@@ -153,7 +156,7 @@ public final class StreamReader {
     input.string();
     byte[] name = input.starved() ? null : input.copyString();
     StreamId last = id();
-    boolean old = type == RdbFormat.TYPE_STREAM;
+    boolean old = type == StreamType.TYPE_STREAM;
     long read = old ? 0 : input.identifier();
     long count = input.length();
     if (input.starved()) {
@@ -192,7 +195,7 @@ public final class StreamReader {
     byte[] name = input.starved() ? null : input.copyString();
     long seenAtMs = input.littleEndian(8);
     // Older files do not tell the two apart.
-    long activeAtMs = type >= RdbFormat.TYPE_STREAM_3 ? input.littleEndian(8) : seenAtMs;
+    long activeAtMs = type >= StreamType.TYPE_STREAM_3 ? input.littleEndian(8) : seenAtMs;
     long count = input.length();
     if (input.starved()) {
       return null;
@@ -204,7 +207,7 @@ public final class StreamReader {
   }
 
   private StreamPart consumersEnd() throws RdbException {
-    if (type < RdbFormat.TYPE_STREAM_5) {
+    if (type < StreamType.TYPE_STREAM_5) {
       groupsGoOn();
       return new StreamPart.GroupEnd();
     }

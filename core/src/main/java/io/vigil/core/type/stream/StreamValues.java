@@ -2,14 +2,16 @@ package io.vigil.core.type.stream;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.keyspace.BlockedKeys;
+import io.vigil.core.keyspace.CollectionHandler;
 import io.vigil.core.keyspace.CollectionValues;
 import io.vigil.core.keyspace.Database;
+import io.vigil.core.keyspace.Digest;
 import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.keyspace.IdRow;
 import io.vigil.core.keyspace.ItemParts;
+import io.vigil.core.keyspace.ItemSink;
 import io.vigil.core.keyspace.ItemVisitor;
 import io.vigil.core.keyspace.Records;
-import io.vigil.core.keyspace.StreamParts;
 import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.memory.Pages;
 import io.vigil.core.structure.Listpack;
@@ -27,11 +29,19 @@ import io.vigil.core.structure.Listpack;
  * is; before any other change it becomes a big one, and stays one.
  */
 public final class StreamValues extends CollectionValues {
+  public static final ValueType TYPE =
+      new ValueType(
+          6, "stream", null, true, new CollectionHandler(IdRow.HEADER_BYTES, 1), StreamValues::new);
+
   private final StreamNode.Cursor cursor = new StreamNode.Cursor();
   private final StreamNode.Addition addition = new StreamNode.Addition();
 
-  public StreamValues(Database database) {
-    super(database, ValueType.STREAM);
+  private StreamValues(Database database) {
+    super(database, TYPE);
+  }
+
+  public static StreamValues of(Database database) {
+    return (StreamValues) database.collections(TYPE);
   }
 
   // ---- Reading ----
@@ -76,17 +86,12 @@ public final class StreamValues extends CollectionValues {
     return get(address).nodeCount();
   }
 
-  /** Shows a big stream as an RDB has it, behind the number of its nodes. */
-  public void tell(long address, StreamParts parts) {
+  @Override
+  public void tell(long address, ItemSink parts) {
     StreamImage image = new StreamImage(get(address), false);
     while (image.tell(parts)) {
       // Each call tells a part.
     }
-  }
-
-  /** Shows a small stream, copied out of its record, as an RDB has it. */
-  public static void tellSmall(byte[] array, int offset, StreamParts parts) {
-    StreamImage.tellSmall(array, offset, parts);
   }
 
   // ---- Writing ----
@@ -192,6 +197,17 @@ public final class StreamValues extends CollectionValues {
     BlockedKeys blocked = database.keyspace().blockedKeys();
     if (!blocked.isEmpty()) {
       blocked.signal(database.index(), words.copy(key));
+    }
+  }
+
+  @Override
+  protected void digest(long record, Digest digest) {
+    StreamEntries entries = get(record).entries(StreamId.MIN, StreamId.MAX, false);
+    while (entries.next()) {
+      digest.mix(entries.id().toString().replace('-', '.'));
+      while (entries.nextField()) {
+        digest.mix(entries.field(item)).mix(entries.value(item));
+      }
     }
   }
 }

@@ -6,7 +6,6 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.Item;
-import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.CommandError;
 import java.util.ArrayList;
@@ -27,7 +26,7 @@ final class Streams {
   private Streams() {}
 
   static StreamValues values(DataInvocation call) {
-    return call.database().streams();
+    return StreamValues.of(call.database());
   }
 
   // ---- Lookup ----
@@ -35,13 +34,13 @@ final class Streams {
   /** The stream at the key at argument {@code index} for reading, or null. */
   static Stream lookup(DataInvocation call, int index) {
     long record = call.database().lookupRead(call.arguments(), index);
-    return call.require(record, ValueType.STREAM) == 0 ? null : values(call).get(record);
+    return call.require(record, StreamValues.TYPE) == 0 ? null : values(call).get(record);
   }
 
   /** The record of the stream at the key at argument {@code index} for a change, or 0. */
   static long record(DataInvocation call, int index) {
     long record = call.database().lookupWrite(call.arguments(), index);
-    return call.require(record, ValueType.STREAM);
+    return call.require(record, StreamValues.TYPE);
   }
 
   /** The stream at the key at argument {@code index} for any change, or null. */

@@ -6,6 +6,7 @@ import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.ItemParts;
 import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.spec.CommandError;
+import io.vigil.core.type.set.SetValues;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -103,10 +104,10 @@ final class Algebra {
   private Source source(int index) {
     long record = call.database().lookupRead(call.arguments(), index);
     if (record == 0) {
-      return new Source(ValueType.ZSET, 0, 0);
+      return new Source(ZsetValues.TYPE, 0, 0);
     }
     ValueType type = call.database().type(record);
-    if (type != ValueType.ZSET && type != ValueType.SET) {
+    if (type != ZsetValues.TYPE && type != SetValues.TYPE) {
       throw CommandError.WRONG_TYPE;
     }
     return new Source(type, record, call.database().collections(type).count(record));
@@ -269,11 +270,11 @@ final class Algebra {
     if (source.record == 0) {
       return;
     }
-    if (source.type == ValueType.ZSET) {
+    if (source.type == ZsetValues.TYPE) {
       Zsets.values(call).forEach(source.record, visitor::element);
     } else {
       call.database()
-          .collections(ValueType.SET)
+          .collections(SetValues.TYPE)
           .walk(source.record, ItemParts.FIRST, member -> visitor.element(member, 1));
     }
   }
@@ -289,10 +290,10 @@ final class Algebra {
     if (source.record == 0) {
       return Double.NaN;
     }
-    if (source.type == ValueType.ZSET) {
+    if (source.type == ZsetValues.TYPE) {
       return Zsets.values(call).score(source.record, member, 0, member.length);
     }
-    return call.database().sets().contains(source.record, member, 0, member.length)
+    return SetValues.of(call.database()).contains(source.record, member, 0, member.length)
         ? 1
         : Double.NaN;
   }

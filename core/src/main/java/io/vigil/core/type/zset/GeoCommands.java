@@ -26,11 +26,11 @@ import io.vigil.core.type.zset.Geohash.Point;
 import java.util.List;
 
 /** Places on the globe: sorted sets whose scores are cells of a grid. */
-public final class GeoCommands {
+final class GeoCommands {
   private GeoCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(
         GEOADD,
         GEOPOS,

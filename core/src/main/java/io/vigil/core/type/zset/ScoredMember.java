@@ -24,7 +24,7 @@ record ScoredMember(byte[] member, double score) implements Comparable<ScoredMem
 
   void addTo(CollectionBuilder builder) {
     builder.add(member, 0, member.length);
-    builder.score(score);
+    builder.real(score);
   }
 
   @Override

@@ -7,7 +7,6 @@ import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.ItemParts;
 import io.vigil.core.keyspace.ItemVisitor;
 import io.vigil.core.keyspace.Records;
-import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.memory.Pages;
 import java.util.Arrays;
 
@@ -35,7 +34,7 @@ final class SortedTable extends ElementTable {
   private boolean movingOrder;
 
   SortedTable(Contents contents) {
-    super(contents, ValueType.ZSET);
+    super(contents, Payload.DOUBLE);
     this.order = new SortedIndex(contents.records.allocator, this::compare);
   }
 
@@ -74,6 +73,11 @@ final class SortedTable extends ElementTable {
 
   SortedIndex order() {
     return order;
+  }
+
+  @Override
+  public Item value(long element, Item target) {
+    return ZsetText.score(score(element), target);
   }
 
   /** The rank of an element. */

@@ -19,11 +19,11 @@ import io.vigil.core.type.zset.Algebra.Operation;
 import java.util.List;
 
 /** Commands that join, intersect and subtract sorted sets. */
-public final class ZsetAlgebraCommands {
+final class ZsetAlgebraCommands {
   private ZsetAlgebraCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(ZUNION, ZUNIONSTORE, ZINTER, ZINTERSTORE, ZINTERCARD, ZDIFF, ZDIFFSTORE);
   }
 

@@ -5,7 +5,6 @@ import io.vigil.core.keyspace.CollectionValues;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.keyspace.KeyspaceSettings;
-import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.structure.Listpack;
 import io.vigil.core.type.CollectionBuilder;
 import java.util.ArrayList;
@@ -18,7 +17,7 @@ import java.util.Set;
  * Puts together a sorted set, in any order: as a list on the heap while it is small, then in a
  * table.
  */
-public final class ZsetBuilder extends CollectionBuilder {
+final class ZsetBuilder extends CollectionBuilder {
   private record Element(byte[] member, double score) implements Comparable<Element> {
     @Override
     public int compareTo(Element other) {
@@ -35,8 +34,8 @@ public final class ZsetBuilder extends CollectionBuilder {
   private long longest;
   private long smallBytes = Listpack.EMPTY_BYTES;
 
-  public ZsetBuilder(Database database) {
-    super(database);
+  ZsetBuilder(Database database) {
+    super(database, ZsetValues.TYPE);
   }
 
   @Override
@@ -53,14 +52,14 @@ public final class ZsetBuilder extends CollectionBuilder {
   }
 
   @Override
-  public boolean score(double score) {
+  public void real(double score) {
     if (Double.isNaN(score)) {
-      return false;
+      return;
     }
     longest = Math.max(longest, member.length);
     if (table != null) {
       table.add(member, 0, member.length, score);
-      return true;
+      return;
     }
     byte[] scoreText = ZsetText.write(score, true);
     smallBytes +=
@@ -70,7 +69,6 @@ public final class ZsetBuilder extends CollectionBuilder {
     if (!staysSmall()) {
       useTable();
     }
-    return true;
   }
 
   private boolean staysSmall() {
@@ -100,10 +98,10 @@ public final class ZsetBuilder extends CollectionBuilder {
   public void attach(byte[] key, int offset, int length, long deadlineMs) {
     Encoding encoding = encoding();
     if (table != null) {
-      attachStructure(ValueType.ZSET, table, encoding, key, offset, length, deadlineMs);
+      attachStructure(table, encoding, key, offset, length, deadlineMs);
     } else {
       byte[] bytes = listpack(encoding);
-      attachSmall(ValueType.ZSET, encoding, bytes, bytes.length, key, offset, length, deadlineMs);
+      attachSmall(encoding, bytes, bytes.length, key, offset, length, deadlineMs);
     }
   }
 

@@ -20,11 +20,11 @@ import io.vigil.core.spec.CommandSpec;
 import java.util.List;
 
 /** Commands that add, change, remove and look at single members of sorted sets. */
-public final class ZsetCommands {
+final class ZsetCommands {
   private ZsetCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(ZADD, ZINCRBY, ZREM, ZCARD, ZSCORE, ZMSCORE, ZRANK, ZREVRANK);
   }
 

@@ -10,7 +10,6 @@ import static io.vigil.core.spec.KeySpec.key;
 
 import io.vigil.core.base.Numbers;
 import io.vigil.core.command.data.DataInvocation;
-import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.ArgumentSpec.Type;
 import io.vigil.core.spec.CommandError;
@@ -20,11 +19,11 @@ import io.vigil.core.spec.CommandSpec;
 import java.util.List;
 
 /** Commands that take members off the ends of sorted sets. */
-public final class ZsetPopCommands {
+final class ZsetPopCommands {
   private ZsetPopCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(ZPOPMIN, ZPOPMAX, ZMPOP, BZPOPMIN, BZPOPMAX, BZMPOP);
   }
 
@@ -167,7 +166,7 @@ public final class ZsetPopCommands {
     PopQuery query = PopQuery.of(call, 2);
     long timeoutMs = call.timeoutMs(1);
     if (!popFromFirst(call, query)
-        && !call.waitForKeys(query.firstKey(), query.keys(), ValueType.ZSET, timeoutMs)) {
+        && !call.waitForKeys(query.firstKey(), query.keys(), ZsetValues.TYPE, timeoutMs)) {
       call.reply().nullArray();
     }
   }
@@ -214,7 +213,7 @@ public final class ZsetPopCommands {
         return;
       }
     }
-    if (!call.waitForKeys(1, last - 1, ValueType.ZSET, timeoutMs)) {
+    if (!call.waitForKeys(1, last - 1, ZsetValues.TYPE, timeoutMs)) {
       call.reply().nullArray();
     }
   }

@@ -20,11 +20,11 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** Commands on ranges of sorted sets: by rank, by score, by member. */
-public final class ZsetRangeCommands {
+final class ZsetRangeCommands {
   private ZsetRangeCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(
         ZRANGE,
         ZRANGESTORE,

@@ -6,10 +6,10 @@ import io.vigil.core.structure.Listpack;
 import java.nio.charset.StandardCharsets;
 
 /** Scores as text: in listpacks, and as digests and copies of sorted sets see them. */
-public final class ZsetText {
+final class ZsetText {
   private ZsetText() {}
 
-  public static Item score(double score, Item target) {
+  static Item score(double score, Item target) {
     byte[] text = Numbers.doubleText(score).getBytes(StandardCharsets.ISO_8859_1);
     return target.text(text, 0, text.length);
   }

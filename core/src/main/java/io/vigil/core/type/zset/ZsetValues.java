@@ -1,11 +1,14 @@
 package io.vigil.core.type.zset;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.RedisVersion;
 import io.vigil.core.base.Rng;
 import io.vigil.core.keyspace.CollectionValues;
 import io.vigil.core.keyspace.Database;
+import io.vigil.core.keyspace.Digest;
 import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.keyspace.Item;
+import io.vigil.core.keyspace.ItemSink;
 import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.structure.Listpack;
 import java.util.Arrays;
@@ -16,10 +19,17 @@ import java.util.Arrays;
  * member.
  */
 public final class ZsetValues extends CollectionValues {
+  public static final ValueType TYPE =
+      ValueType.collection(3, "zset", "zsets_items", 2, ZsetValues::new);
+
   private static final double NONE = Double.NaN;
 
-  public ZsetValues(Database database) {
-    super(database, ValueType.ZSET);
+  private ZsetValues(Database database) {
+    super(database, TYPE);
+  }
+
+  public static ZsetValues of(Database database) {
+    return (ZsetValues) database.collections(TYPE);
   }
 
   private SortedTable table(long record) {
@@ -336,5 +346,24 @@ public final class ZsetValues extends CollectionValues {
     if (count(record()) == 0) {
       deleteEmpty(record());
     }
+  }
+
+  @Override
+  protected void digest(long record, Digest digest) {
+    RedisVersion version = settings().redisVersion;
+    forEach(
+        record,
+        (member, score) ->
+            digest.combine(digest.nested().mix(member).mix(version.digestText(score))));
+  }
+
+  @Override
+  public void tell(long record, ItemSink out) {
+    Visitor writer =
+        (member, score) -> {
+          out.string(member);
+          out.number(Double.doubleToRawLongBits(score));
+        };
+    range(record, 0, count(record), true, writer);
   }
 }

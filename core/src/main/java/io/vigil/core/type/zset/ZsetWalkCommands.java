@@ -28,11 +28,11 @@ import java.util.List;
 import java.util.Set;
 
 /** Commands that walk through sorted sets, or choose of them by chance. */
-public final class ZsetWalkCommands {
+final class ZsetWalkCommands {
   private ZsetWalkCommands() {}
 
   /** All declarations of this file. */
-  public static List<CommandSpec> all() {
+  static List<CommandSpec> all() {
     return List.of(ZSCAN, ZRANDMEMBER);
   }
 

@@ -8,7 +8,6 @@ import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.NotifyClass;
-import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.type.CollectionBuilder;
 import java.util.ArrayList;
@@ -28,17 +27,17 @@ public final class Zsets {
   private Zsets() {}
 
   static ZsetValues values(DataInvocation call) {
-    return call.database().zsets();
+    return ZsetValues.of(call.database());
   }
 
   /** The sorted set at the key at argument {@code index} for reading, 0 for none. */
   public static long lookup(DataInvocation call, int index) {
-    return call.require(call.database().lookupRead(call.arguments(), index), ValueType.ZSET);
+    return call.require(call.database().lookupRead(call.arguments(), index), ZsetValues.TYPE);
   }
 
   /** The sorted set at the key at argument {@code index} for a change, 0 for none. */
   static long lookupWrite(DataInvocation call, int index) {
-    return call.require(call.database().lookupWrite(call.arguments(), index), ValueType.ZSET);
+    return call.require(call.database().lookupWrite(call.arguments(), index), ZsetValues.TYPE);
   }
 
   /** The word at {@code index} as a score, or {@code otherwise}. */
@@ -120,7 +119,7 @@ public final class Zsets {
       bytes += 2L * each.member().length;
     }
     call.requireRoom(bytes);
-    CollectionBuilder builder = call.database().builder(ValueType.ZSET);
+    CollectionBuilder builder = new ZsetBuilder(call.database());
     for (ScoredMember each : elements) {
       each.addTo(builder);
     }

@@ -6,6 +6,7 @@ import io.vigil.core.node.CommandTester;
 import io.vigil.core.node.TestClient;
 import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.store.FileTarget;
+import io.vigil.core.type.builtin.BuiltinTypes;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -28,7 +29,8 @@ class CommandsTargetTest {
         .node()
         .persistence()
         .startStream(
-            new CommandsTarget(file, "#TS:5\r\n".getBytes(StandardCharsets.ISO_8859_1)),
+            new CommandsTarget(
+                BuiltinTypes.ALL, file, "#TS:5\r\n".getBytes(StandardCharsets.ISO_8859_1)),
             FieldTtlFormat.REDIS,
             (failure, cancelled) -> {
               assertThat(failure).isNull();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vigil.core.base.Rng;
+import io.vigil.core.type.builtin.BuiltinTypes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -35,10 +36,10 @@ class RdbRoundTripTest {
     }
 
     @Override
-    public void entry(RdbEntry entry) {
+    public ValueVisitor entry(RdbEntry entry) {
       if (!(entry.value() instanceof RdbValue.Text text)) {
         lines.add("collection");
-        return;
+        return ValueVisitor.SKIP;
       }
       String value =
           new String(text.array(), text.offset(), text.length(), StandardCharsets.ISO_8859_1);
@@ -51,6 +52,7 @@ class RdbRoundTripTest {
                   entry.deadlineMs(),
                   entry.idleSeconds(),
                   entry.frequency()));
+      return ValueVisitor.SKIP;
     }
   }
 
@@ -100,7 +102,7 @@ class RdbRoundTripTest {
 
   private static List<String> read(byte[] file, int pieceBytes) throws RdbException {
     Found found = new Found();
-    RdbReader reader = new RdbReader(found, 16, true);
+    RdbReader reader = new RdbReader(BuiltinTypes.ALL, found, 16, true);
     for (int at = 0; at < file.length; at += pieceBytes) {
       reader.feed(file, at, Math.min(pieceBytes, file.length - at));
     }
@@ -197,11 +199,11 @@ class RdbRoundTripTest {
 
   @Test
   void aLengthAloneTakesNoMemory() throws Exception {
-    RdbReader reader = new RdbReader(new Found(), 16, true);
+    RdbReader reader = new RdbReader(BuiltinTypes.ALL, new Found(), 16, true);
     byte[] header = HexFormat.of().parseHex("524544495330303130" + "0001618170000000" + "00000000");
     assertThatThrownBy(() -> reader.feed(header, 0, header.length))
         .hasMessageContaining("a string of");
-    RdbReader second = new RdbReader(new Found(), 16, true);
+    RdbReader second = new RdbReader(BuiltinTypes.ALL, new Found(), 16, true);
     byte[] twoGigabytes = HexFormat.of().parseHex("524544495330303130" + "000161807fffff00");
     second.feed(twoGigabytes, 0, twoGigabytes.length);
     assertThat(second.isDone()).isFalse();
@@ -211,7 +213,7 @@ class RdbRoundTripTest {
   void bytesAfterTheEndAreCounted() throws Exception {
     byte[] file = sample(true, true);
     byte[] more = Arrays.copyOf(file, file.length + 5);
-    RdbReader reader = new RdbReader(new Found(), 16, true);
+    RdbReader reader = new RdbReader(BuiltinTypes.ALL, new Found(), 16, true);
     reader.feed(more, 0, more.length);
     assertThat(reader.isDone()).isTrue();
     assertThat(reader.surplusBytes()).isEqualTo(5);
@@ -224,11 +226,20 @@ class RdbRoundTripTest {
     RdbEncoder encoder = new RdbEncoder(true);
     encoder.octet(RdbFormat.TYPE_STRING);
     encoder.string(bytes("a".repeat(100)), 0, 100);
-    byte[] payload = DumpPayload.of(encoder);
+    byte[] payload = DumpPayload.of(encoder, RdbFormat.WRITTEN_VERSION);
     assertThat(HexFormat.of().formatHex(payload)).isEqualTo(runOfA);
     assertThat(DumpPayload.isIntact(payload, 0, payload.length, false)).isTrue();
     RdbValue[] value = new RdbValue[1];
-    DumpPayload.read(payload, 0, payload.length, found -> value[0] = found);
+    DumpPayload.read(
+        BuiltinTypes.ALL,
+        payload,
+        0,
+        payload.length,
+        Long.MAX_VALUE,
+        (type, found) -> {
+          value[0] = found;
+          return ValueVisitor.SKIP;
+        });
     RdbValue.Text text = (RdbValue.Text) value[0];
     assertThat(Arrays.copyOfRange(text.array(), text.offset(), text.offset() + text.length()))
         .isEqualTo(bytes("a".repeat(100)));

@@ -10,6 +10,7 @@ import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.ItemStream;
 import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.type.builtin.BuiltinTypes;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -26,9 +27,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ArrayModelTest {
   private static final Arguments KEY = Arguments.of("a");
 
-  private final Keyspace keyspace = new Keyspace(new Keyspace.Options(1, 7, Long.MAX_VALUE, true));
+  private final Keyspace keyspace =
+      new Keyspace(BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 7, Long.MAX_VALUE, true));
   private final Database database = keyspace.database(0);
-  private final ArrayValues arrays = database.arrays();
+  private final ArrayValues arrays = ArrayValues.of(database);
   private final TreeMap<Long, String> twin = new TreeMap<>(Long::compareUnsigned);
   private Rng rng;
   private long next;

@@ -11,6 +11,7 @@ import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.keyspace.ListLimits;
 import io.vigil.core.keyspace.SnapshotCursor;
 import io.vigil.core.structure.Listpack;
+import io.vigil.core.type.builtin.BuiltinTypes;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -35,7 +36,8 @@ class ListModelTest {
     return new String(array, StandardCharsets.ISO_8859_1);
   }
 
-  private final Keyspace keyspace = new Keyspace(new Keyspace.Options(1, 7, Long.MAX_VALUE, true));
+  private final Keyspace keyspace =
+      new Keyspace(BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 7, Long.MAX_VALUE, true));
   private final Database database = keyspace.database(0);
   private final Map<String, List<String>> twin = new TreeMap<>();
   private Rng rng;
@@ -79,7 +81,7 @@ class ListModelTest {
   }
 
   private void change(String key, List<String> list, long record, Arguments words) {
-    ListValues lists = database.lists();
+    ListValues lists = ListValues.of(database);
     assertThat(record == 0).isEqualTo(list == null);
     byte[] value = bytes(value());
     if (record == 0) {
@@ -147,12 +149,10 @@ class ListModelTest {
         .forEach(
             record -> {
               List<String> elements = new ArrayList<>();
-              database
-                  .lists()
+              ListValues.of(database)
                   .walk(record, ItemParts.BOTH, item -> elements.add(text(item.bytes())));
               List<String> backwards = new ArrayList<>();
-              database
-                  .lists()
+              ListValues.of(database)
                   .visit(
                       record,
                       elements.size() - 1,
@@ -207,11 +207,12 @@ class ListModelTest {
     List<String> elements = new ArrayList<>();
     int at = 0;
     while (at < stream.length) {
+      boolean packed = stream[at + 8] == 2;
+      at += 16;
       int length = 0;
       for (int i = 3; i >= 0; i--) {
         length = length << 8 | stream[at + i] & 0xFF;
       }
-      boolean packed = stream[at + 7] == 2;
       at += 8;
       if (packed) {
         assertThat(Listpack.isIntact(stream, at, length)).isTrue();

@@ -7,6 +7,7 @@ import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.keyspace.ListLimits;
 import io.vigil.core.memory.Allocator;
+import io.vigil.core.type.builtin.BuiltinTypes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,14 +16,16 @@ class LongListTest {
   private static final byte[] ELEMENT = new byte[100];
   private static final int PER_NODE = 77;
 
-  private final Keyspace keyspace = new Keyspace(new Keyspace.Options(1, 7, Long.MAX_VALUE, false));
+  private final Keyspace keyspace =
+      new Keyspace(
+          BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 7, Long.MAX_VALUE, false));
   private final Database database = keyspace.database(0);
   private final Allocator allocator = database.records().allocator;
 
   private void create() {
     Arguments key = Arguments.of("list");
     database.lookupWrite(key, 0);
-    database.lists().create(key, 0);
+    ListValues.of(database).create(key, 0);
   }
 
   /** Pushes so many elements; returns how often memory was asked for or given back. */
@@ -31,7 +34,7 @@ class LongListTest {
     for (int i = 0; i < elements; i++) {
       long usedBytes = allocator.usedBytes();
       long record = database.lookupWrite(Arguments.of("list"), 0);
-      database.lists().push(record, atHead, ELEMENT, 0, ELEMENT.length);
+      ListValues.of(database).push(record, atHead, ELEMENT, 0, ELEMENT.length);
       changes += allocator.usedBytes() == usedBytes ? 0 : 1;
     }
     return changes;
@@ -54,7 +57,7 @@ class LongListTest {
     for (int i = 0; i < 16 * 100; i++) {
       byte[] element = new byte[i == 16 * 40 ? 8000 : 20];
       long record = database.lookupWrite(Arguments.of("list"), 0);
-      database.lists().push(record, false, element, 0, element.length);
+      ListValues.of(database).push(record, false, element, 0, element.length);
     }
     assertThat(allocator.usedBytes()).isLessThan(100 * 450 + 6 * 8200);
   }

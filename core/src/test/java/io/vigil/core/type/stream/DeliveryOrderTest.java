@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Rng;
 import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.type.builtin.BuiltinTypes;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -17,11 +18,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DeliveryOrderTest {
   private static final int IDS = 3000;
 
-  private final Keyspace keyspace = new Keyspace(new Keyspace.Options(1, 7, Long.MAX_VALUE, true));
+  private final Keyspace keyspace =
+      new Keyspace(BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 7, Long.MAX_VALUE, true));
   private final StreamGroup group =
-      keyspace
-          .database(0)
-          .streams()
+      StreamValues.of(keyspace.database(0))
           .create(Arguments.of("s"), 0)
           .addGroup(new byte[] {'g'}, StreamId.MIN, 0);
   private final StreamConsumer consumer = group.addConsumer(new byte[] {'c'}, 0);

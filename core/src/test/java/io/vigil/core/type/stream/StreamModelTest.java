@@ -11,6 +11,7 @@ import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.ItemStream;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.keyspace.SnapshotCursor;
+import io.vigil.core.type.builtin.BuiltinTypes;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -29,7 +30,8 @@ class StreamModelTest {
   private static final byte[] GROUP = {'g'};
   private static final Arguments KEY = Arguments.of("s");
 
-  private final Keyspace keyspace = new Keyspace(new Keyspace.Options(1, 7, Long.MAX_VALUE, true));
+  private final Keyspace keyspace =
+      new Keyspace(BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 7, Long.MAX_VALUE, true));
   private final Database database = keyspace.database(0);
   private final TreeMap<StreamId, List<String>> twin = new TreeMap<>();
 
@@ -40,7 +42,7 @@ class StreamModelTest {
   private long ms;
 
   private Stream stream() {
-    return database.streams().change(database.lookupWrite(KEY, 0));
+    return StreamValues.of(database).change(database.lookupWrite(KEY, 0));
   }
 
   private String word() {
@@ -179,7 +181,7 @@ class StreamModelTest {
   private void begin(long seed) {
     rng = Rng.stream(seed, "streams");
     database.lookupWrite(KEY, 0);
-    database.streams().create(KEY, 0);
+    StreamValues.of(database).create(KEY, 0);
     keyspace.settings().streamNodeMaxBytes = List.of(4096L, 0L, 300L, 100_000L).get((int) seed % 4);
     keyspace.settings().streamNodeMaxEntries = List.of(100L, 7L, 0L).get((int) seed % 3);
   }
@@ -240,7 +242,7 @@ class StreamModelTest {
     nodes.length(1);
     int nodeCountBytes = nodes.staged();
     ItemStream items = new ItemStream();
-    StreamValues.tellSmall(array, offset, items);
+    StreamImage.tellSmall(array, offset, items);
     return Arrays.copyOfRange(items.stage(), nodeCountBytes, items.staged());
   }
 
@@ -267,7 +269,7 @@ class StreamModelTest {
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
   void aSmallStreamIsWhatABigOneIs(long seed) {
     begin(seed);
-    StreamValues streams = database.streams();
+    StreamValues streams = StreamValues.of(database);
     Map<String, byte[]> expected = new TreeMap<>();
     for (int i = 0; i < 600; i++) {
       addToOne(streams, "k" + rng.nextInt(60));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.type.builtin.BuiltinTypes;
 import io.vigil.core.type.stream.StreamProducers.Message;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +19,9 @@ class StreamProducersTest {
   void producersThatComeOnceGiveWayToOthers() {
     StreamProducers producers =
         new Stream(
-                new Keyspace(new Keyspace.Options(1, 1, Long.MAX_VALUE, true))
+                new Keyspace(
+                        BuiltinTypes.ALL.valueTypes(),
+                        new Keyspace.Options(1, 1, Long.MAX_VALUE, true))
                     .database(0)
                     .contents())
             .changeProducers();

@@ -55,7 +55,7 @@ public final class ObjectCommands {
   static void encoding(DataInvocation call) {
     long record = lookup(call);
     if (record != 0) {
-      call.reply().bulk(call.encodingName(record));
+      call.reply().bulk(call.database().encodingName(record));
     }
   }
 

@@ -16,7 +16,6 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
-import io.vigil.core.type.list.ListValues;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -305,33 +304,19 @@ public final class DebugCommands {
                 + " refcount:"
                 + call.referenceCount(record)
                 + " encoding:"
-                + call.encodingName(record)
+                + database.encodingName(record)
                 + " serializedlength:"
                 + levers.serializedBytes(database, record)
                 + " lru:"
                 + database.usage().accessClock(record)
                 + " lru_seconds_idle:"
                 + database.usage().idleSeconds(record)
-                + nodes(call, record));
+                + typeFields(database, record));
   }
 
-  private static String nodes(DataInvocation call, long record) {
-    Database database = call.database();
-    if (database.type(record) != ValueType.LIST) {
-      return "";
-    }
-    ListValues.Nodes nodes = database.lists().describe(record);
-    double average = (double) database.lists().count(record) / nodes.count();
-    return " ql_nodes:"
-        + nodes.count()
-        + " ql_avg_node:"
-        + Numbers.fixed(average, 2)
-        + " ql_listpack_max:"
-        + call.keyspace().settings().lists.maxSize()
-        + " ql_compressed:"
-        + (nodes.packed() ? 1 : 0)
-        + " ql_uncompressed_size:"
-        + nodes.unpackedBytes();
+  private static String typeFields(Database database, long record) {
+    ValueType type = database.type(record);
+    return type == ValueType.STRING ? "" : database.collections(type).debugFields(record);
   }
 
   private static void setLargeElement(DataInvocation call) {

@@ -1,0 +1,62 @@
+package io.vigil.core.type;
+
+import io.vigil.core.keyspace.Database;
+import io.vigil.core.keyspace.ImageBuffer;
+import io.vigil.core.keyspace.ValueType;
+import io.vigil.core.persist.rdb.FieldTtlFormat;
+import io.vigil.core.persist.rdb.RdbEncoder;
+import io.vigil.core.persist.rdb.RdbException;
+import io.vigil.core.persist.rdb.RdbFormat;
+import io.vigil.core.persist.rdb.RdbInput;
+import io.vigil.core.persist.rdb.RdbValue;
+import io.vigil.core.persist.rdb.ValueDecoder;
+import io.vigil.core.persist.rdb.ValueVisitor;
+import io.vigil.core.spec.CommandSpec;
+import java.util.List;
+
+/**
+ * A collection type: its storage, commands and codecs. Implementations are stateless, because nodes
+ * share them and the codecs run on background threads too.
+ *
+ * <p>{@link #read} defines the {@link ValueVisitor} calls that {@link #builder}, {@link #rewriter}
+ * and {@link #converter} receive.
+ */
+public interface DataType {
+  /** The storage: digest, copy, memory usage, defragmentation and incremental free. */
+  ValueType valueType();
+
+  /** The commands, in groups. */
+  List<List<CommandSpec>> commands();
+
+  /** The RDB types that {@link #read} accepts. */
+  List<Integer> rdbTypes();
+
+  /** The oldest RDB version that can hold the type. */
+  default int minRdbVersion() {
+    return RdbFormat.OLDEST_VERSION;
+  }
+
+  /** The RDB type to write for a value. */
+  int rdbType(ImageBuffer value, FieldTtlFormat ttls);
+
+  /** Writes a value that was stored in its record. */
+  void writeSmall(RdbEncoder out, int rdbType, ImageBuffer value);
+
+  /** Writes the header of a big value, and returns the writer for its items. */
+  default ItemWriter beginBig(RdbEncoder out, int rdbType, ImageBuffer value) {
+    out.length(value.valueLength());
+    return new ItemWriter(out);
+  }
+
+  /** As {@link ValueDecoder#read}. */
+  RdbValue read(int rdbType, RdbInput input) throws RdbException;
+
+  /** Loads one value into a database. */
+  CollectionBuilder builder(Database database);
+
+  /** Writes one value as commands, for AOF rewrite and slot migration. */
+  ValueVisitor rewriter(CommandWriter out);
+
+  /** Re-encodes one value for another RDB version, for {@code vigil-check-rdb --target}. */
+  ValueConverter converter(RdbEncoder out, int sourceType, int version);
+}

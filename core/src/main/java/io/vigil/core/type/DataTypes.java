@@ -1,0 +1,65 @@
+package io.vigil.core.type;
+
+import io.vigil.core.keyspace.ValueType;
+import io.vigil.core.persist.rdb.RdbException;
+import io.vigil.core.persist.rdb.RdbInput;
+import io.vigil.core.persist.rdb.RdbValue;
+import io.vigil.core.persist.rdb.ValueDecoder;
+import io.vigil.core.spec.CommandSpec;
+import java.util.List;
+
+/** An immutable registry of data types. Strings are built into the keyspace and not listed. */
+public final class DataTypes implements ValueDecoder {
+  private final List<DataType> all;
+  private final DataType[] byCode = new DataType[ValueType.CODES];
+  private final DataType[] byRdbType = new DataType[256];
+
+  public DataTypes(List<DataType> types) {
+    all = List.copyOf(types);
+    for (DataType type : all) {
+      register(byCode, type.valueType().code(), type);
+      for (int rdbType : type.rdbTypes()) {
+        register(byRdbType, rdbType, type);
+      }
+    }
+  }
+
+  private static void register(DataType[] index, int number, DataType type) {
+    if (number <= 0 || number >= index.length || index[number] != null) {
+      throw new IllegalArgumentException(
+          "Type number " + number + " is not available for " + type.valueType().redisName());
+    }
+    index[number] = type;
+  }
+
+  public List<DataType> all() {
+    return all;
+  }
+
+  public List<ValueType> valueTypes() {
+    return all.stream().map(DataType::valueType).toList();
+  }
+
+  public List<CommandSpec> commands() {
+    return all.stream().flatMap(type -> type.commands().stream()).flatMap(List::stream).toList();
+  }
+
+  /** The type with a {@link ValueType#code}; null for strings. */
+  public DataType ofCode(int code) {
+    return byCode[code];
+  }
+
+  public DataType ofRdbType(int rdbType) {
+    return byRdbType[rdbType];
+  }
+
+  @Override
+  public boolean knows(int rdbType) {
+    return byRdbType[rdbType] != null;
+  }
+
+  @Override
+  public RdbValue read(int rdbType, RdbInput input) throws RdbException {
+    return byRdbType[rdbType].read(rdbType, input);
+  }
+}

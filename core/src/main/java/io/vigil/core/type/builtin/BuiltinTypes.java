@@ -1,0 +1,25 @@
+package io.vigil.core.type.builtin;
+
+import io.vigil.core.type.DataTypes;
+import io.vigil.core.type.array.ArrayType;
+import io.vigil.core.type.hash.HashType;
+import io.vigil.core.type.list.ListType;
+import io.vigil.core.type.set.SetType;
+import io.vigil.core.type.stream.StreamType;
+import io.vigil.core.type.zset.ZsetType;
+import java.util.List;
+
+/** The data types that Vigil ships. */
+public final class BuiltinTypes {
+  public static final DataTypes ALL =
+      new DataTypes(
+          List.of(
+              new ListType(),
+              new SetType(),
+              new HashType(),
+              new ZsetType(),
+              new StreamType(),
+              new ArrayType()));
+
+  private BuiltinTypes() {}
+}

@@ -1,0 +1,68 @@
+package io.vigil.core.type.set;
+
+import io.vigil.core.base.Numbers;
+import io.vigil.core.keyspace.Database;
+import io.vigil.core.keyspace.Encoding;
+import io.vigil.core.structure.Intset;
+import io.vigil.core.structure.Listpack;
+import io.vigil.core.type.TableBuilder;
+
+/** Builds a set from its members. */
+final class SetBuilder extends TableBuilder {
+  private boolean integers = true;
+
+  SetBuilder(Database database) {
+    super(database, SetValues.TYPE, false);
+  }
+
+  @Override
+  public boolean add(byte[] array, int offset, int length) {
+    if (contains(array, offset, length)) {
+      return false;
+    }
+    longest = Math.max(longest, length);
+    integers = integers && Numbers.isLong(array, offset, length);
+    count++;
+    int more = Listpack.entryBytes(array, offset, length);
+    if (staysSmall(more)) {
+      int at = gap(more, 1);
+      Listpack.writeEntry(small, at, array, offset, length);
+    } else {
+      useTable();
+      table.putMember(array, offset, length);
+    }
+    return true;
+  }
+
+  @Override
+  protected Encoding encoding() {
+    return SetValues.encoding(database.keyspace().settings(), integers, count, longest);
+  }
+
+  @Override
+  public void attach(byte[] key, int offset, int length, long keyExpiryMs) {
+    Encoding encoding = encoding();
+    if (!staysSmall(0)) {
+      useTable();
+      attachStructure(table, encoding, key, offset, length, keyExpiryMs);
+      return;
+    }
+    byte[] bytes = encoding == Encoding.INTSET ? asIntset() : small;
+    int size = encoding == Encoding.INTSET ? bytes.length : Listpack.bytes(bytes, 0);
+    attachSmall(encoding, bytes, size, key, offset, length, keyExpiryMs);
+  }
+
+  private byte[] asIntset() {
+    long[] values = new long[(int) count];
+    int width = 2;
+    int at = 0;
+    for (int entry = Listpack.first(small, 0);
+        entry != Listpack.NONE;
+        entry = Listpack.next(small, entry)) {
+      values[at] = Listpack.integer(small, entry);
+      width = Math.max(width, Intset.widthOf(values[at]));
+      at++;
+    }
+    return Intset.of(values, width);
+  }
+}

@@ -1,0 +1,90 @@
+package io.vigil.core.type.stream;
+
+import io.vigil.core.keyspace.Database;
+import io.vigil.core.keyspace.ImageBuffer;
+import io.vigil.core.keyspace.ValueType;
+import io.vigil.core.persist.rdb.FieldTtlFormat;
+import io.vigil.core.persist.rdb.RdbEncoder;
+import io.vigil.core.persist.rdb.RdbException;
+import io.vigil.core.persist.rdb.RdbInput;
+import io.vigil.core.persist.rdb.RdbValue;
+import io.vigil.core.persist.rdb.ValueVisitor;
+import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.type.CollectionBuilder;
+import io.vigil.core.type.CommandWriter;
+import io.vigil.core.type.DataType;
+import io.vigil.core.type.ItemWriter;
+import io.vigil.core.type.ValueConverter;
+import java.util.List;
+
+/** Streams. Decoded as a sequence of {@link StreamPart}s. */
+public final class StreamType implements DataType {
+  /** Nodes of a stream, each an ID and a listpack; facts; groups. */
+  static final int TYPE_STREAM = 15;
+
+  /** With more facts of the stream, and of each group how much it has read. */
+  static final int TYPE_STREAM_2 = 19;
+
+  /** With one more time of each consumer. */
+  static final int TYPE_STREAM_3 = 21;
+
+  /** A stream with what producers sent lately, so that nothing is added twice: of Redis 8.6. */
+  static final int TYPE_STREAM_4 = 26;
+
+  /** Such a stream, each group with the pending entries that no consumer owns: of Redis 8.8. */
+  static final int TYPE_STREAM_5 = 27;
+
+  @Override
+  public ValueType valueType() {
+    return StreamValues.TYPE;
+  }
+
+  @Override
+  public List<List<CommandSpec>> commands() {
+    return List.of(
+        StreamCommands.all(),
+        StreamReadCommands.all(),
+        StreamGroupCommands.all(),
+        PendingCommands.all(),
+        ClaimCommands.all(),
+        DeletionCommands.all(),
+        ProducerCommands.all(),
+        StreamInfoCommands.all());
+  }
+
+  @Override
+  public List<Integer> rdbTypes() {
+    return List.of(TYPE_STREAM, TYPE_STREAM_2, TYPE_STREAM_3, TYPE_STREAM_4, TYPE_STREAM_5);
+  }
+
+  @Override
+  public int rdbType(ImageBuffer value, FieldTtlFormat ttls) {
+    return TYPE_STREAM_2;
+  }
+
+  @Override
+  public void writeSmall(RdbEncoder out, int rdbType, ImageBuffer value) {
+    StreamImage.tellSmall(value.array(), value.valueOffset(), new ItemWriter(out));
+  }
+
+  @Override
+  public RdbValue read(int rdbType, RdbInput input) throws RdbException {
+    return new StreamReader(input, rdbType);
+  }
+
+  @Override
+  public CollectionBuilder builder(Database database) {
+    return new StreamBuilder(database);
+  }
+
+  @Override
+  public ValueVisitor rewriter(CommandWriter out) {
+    return new StreamAsCommands(out);
+  }
+
+  @Override
+  public ValueConverter converter(RdbEncoder out, int sourceType, int version) {
+    int newest = version < 10 ? TYPE_STREAM : version == 10 ? TYPE_STREAM_2 : TYPE_STREAM_3;
+    return new StreamConverter(out, Math.min(sourceType, newest));
+  }
+}
