@@ -108,7 +108,7 @@ public abstract class CollectionValues {
     }
   }
 
-  /** Shows items to a visitor: of every element in order, what is asked for. */
+  /** Visits the requested parts of each element, if the elements are strings or pairs of them. */
   public void walk(long address, ItemParts parts, ItemVisitor visitor) {
     if (isBig(address)) {
       structure(address).walk(parts, visitor);

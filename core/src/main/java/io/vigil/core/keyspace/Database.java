@@ -360,6 +360,6 @@ public final class Database {
 
   /** Checks the whole database and fails where something is wrong. For tests and the simulator. */
   public void verify() {
-    DatabaseCheck.verify(this);
+    new DatabaseCheck(this).run();
   }
 }

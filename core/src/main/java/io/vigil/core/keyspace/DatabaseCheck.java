@@ -13,19 +13,14 @@ final class DatabaseCheck {
   private long fieldDeadlines;
   private long blockBytes;
 
-  private DatabaseCheck(Database database) {
+  DatabaseCheck(Database database) {
     this.database = database;
     this.contents = database.contents();
     this.records = contents.records;
     this.table = contents.table;
   }
 
-  /** Fails where something is wrong. */
-  static void verify(Database database) {
-    new DatabaseCheck(database).run();
-  }
-
-  private void run() {
+  void run() {
     contents.keyspace.reclaimer().finish();
     contents.structures.forEach(Structure::verify);
     table.verify();

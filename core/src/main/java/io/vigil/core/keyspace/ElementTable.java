@@ -80,9 +80,12 @@ public class ElementTable extends Structure {
     return table.random(rng);
   }
 
-  /** As {@link Table#step}. */
-  public long step(long cursor, Table.Visitor visitor) {
-    return table.step(cursor, visitor);
+  /** Visits every element. */
+  public final void forEach(Table.Visitor visitor) {
+    long cursor = 0;
+    do {
+      cursor = table.step(cursor, visitor);
+    } while (cursor != 0);
   }
 
   /**
@@ -467,10 +470,7 @@ public class ElementTable extends Structure {
 
   @Override
   public void forgetPartEpochs() {
-    long cursor = 0;
-    do {
-      cursor = table.step(cursor, element -> records().setEpoch(element, 0));
-    } while (cursor != 0);
+    forEach(element -> records().setEpoch(element, 0));
   }
 
   // ---- Whole ----
@@ -488,34 +488,24 @@ public class ElementTable extends Structure {
   @Override
   public ElementTable copyTo(Contents other) {
     ElementTable copy = new ElementTable(other, payload);
-    copyElementsTo(copy);
-    return copy;
-  }
-
-  /** Adds copies of all elements to another table. */
-  final void copyElementsTo(ElementTable copy) {
     Item first = new Item();
     Item second = new Item();
-    long cursor = 0;
-    do {
-      cursor =
-          table.step(
-              cursor,
-              element -> {
-                byte[] key = key(element, first).bytes();
-                switch (payload) {
-                  case STRING -> {
-                    byte[] value = value(element, second).bytes();
-                    copy.putText(key, 0, key.length, value, 0, value.length);
-                    if (records().hasDeadline(element)) {
-                      copy.setDeadline(key, 0, key.length, records().deadlineMs(element));
-                    }
-                  }
-                  case DOUBLE -> copy.putScore(key, 0, key.length, score(element));
-                  default -> copy.putMember(key, 0, key.length);
-                }
-              });
-    } while (cursor != 0);
+    forEach(
+        element -> {
+          byte[] key = key(element, first).bytes();
+          switch (payload) {
+            case STRING -> {
+              byte[] value = value(element, second).bytes();
+              copy.putText(key, 0, key.length, value, 0, value.length);
+              if (records().hasDeadline(element)) {
+                copy.setDeadline(key, 0, key.length, records().deadlineMs(element));
+              }
+            }
+            case DOUBLE -> copy.putScore(key, 0, key.length, score(element));
+            default -> copy.putMember(key, 0, key.length);
+          }
+        });
+    return copy;
   }
 
   @Override
@@ -558,21 +548,16 @@ public class ElementTable extends Structure {
   public void verify() {
     table.verify();
     long[] sums = {0, 0};
-    long cursor = 0;
-    do {
-      cursor =
-          table.step(
-              cursor,
-              element -> {
-                sums[0] += bytesOf(element);
-                if (records().hasDeadline(element)) {
-                  sums[1]++;
-                  Invariant.check(
-                      table.earliestDeadlineMs() <= records().deadlineMs(element),
-                      "deadline of an element unknown to its table");
-                }
-              });
-    } while (cursor != 0);
+    forEach(
+        element -> {
+          sums[0] += bytesOf(element);
+          if (records().hasDeadline(element)) {
+            sums[1]++;
+            Invariant.check(
+                table.earliestDeadlineMs() <= records().deadlineMs(element),
+                "deadline of an element unknown to its table");
+          }
+        });
     Invariant.check(sums[0] == elementBytes, "bytes of elements miscounted");
     Invariant.check(sums[1] == deadlines, "elements with a deadline miscounted");
   }

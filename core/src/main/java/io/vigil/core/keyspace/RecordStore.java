@@ -132,11 +132,7 @@ public final class RecordStore {
     if (!mustPreserve(record)) {
       return record;
     }
-    int bytes = records.allocator.capacity(record);
-    long copy = records.allocator.allocate(bytes);
-    records.pages.copy(record, copy, bytes);
-    records.duplicateLongKey(copy);
-    records.handler(copy).duplicate(records, copy);
+    long copy = records.duplicate(record);
     records.setEpoch(copy, keyspace.epoch());
     relink(record, copy);
     contents.snapshot.takeOver(contents, record);

@@ -360,6 +360,16 @@ public final class Records implements KeyTable.Keys {
     }
   }
 
+  /** A copy of a record that shares its long key and value, for a snapshot. */
+  long duplicate(long record) {
+    int bytes = allocator.capacity(record);
+    long copy = allocator.allocate(bytes);
+    pages.copy(record, copy, bytes);
+    duplicateLongKey(copy);
+    handler(copy).duplicate(this, copy);
+    return copy;
+  }
+
   /** Bytes of the blocks that hold the record's header and key. */
   long ownBytes(long record) {
     int flags = flags(record);

@@ -226,11 +226,7 @@ public final class SnapshotCursor {
     if (records.hasLongValue(record)) {
       // Copied piece by piece while writers may change it: from a record of our own over shared
       // chunks.
-      int bytes = records.allocator.capacity(record);
-      long copy = records.allocator.allocate(bytes);
-      records.pages.copy(record, copy, bytes);
-      records.duplicateLongKey(copy);
-      records.handler(copy).duplicate(records, copy);
+      long copy = records.duplicate(record);
       handOver(contents, copy);
     } else {
       copyWhole(contents, record, target);

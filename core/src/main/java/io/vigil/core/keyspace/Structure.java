@@ -57,8 +57,10 @@ public abstract class Structure {
   /** Number of elements. */
   public abstract long count();
 
-  /** Shows the elements as they are now, item by item in the order of an RDB. */
-  public abstract void walk(ItemParts parts, ItemVisitor visitor);
+  /** Visits the current elements in RDB order. Optional: streams and arrays have their own API. */
+  public void walk(ItemParts parts, ItemVisitor visitor) {
+    throw Invariant.broken("not a sequence of strings");
+  }
 
   /** Bytes of the blocks it owns now, those preserved for a snapshot not included. */
   public abstract long blockBytes();

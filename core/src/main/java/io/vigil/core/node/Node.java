@@ -48,7 +48,6 @@ import io.vigil.core.persist.backup.Backup;
 import io.vigil.core.persist.load.DataLoader;
 import io.vigil.core.persist.load.FunctionFiles;
 import io.vigil.core.persist.store.DataSet;
-import io.vigil.core.persist.store.KeyspaceDataSet;
 import io.vigil.core.persist.store.KeyspaceSnapshot;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.persist.store.Persistence;
@@ -168,7 +167,7 @@ public final class Node implements ServerRole {
     scripting = new Scripting(services, settings, scriptCalls, conditions);
     functions = new FunctionFiles(scripting.functions());
 
-    DataSet data = new KeyspaceDataSet(keyspace, types, functions, env.log());
+    DataSet data = new DataSet(keyspace, types, functions, env.log());
     loader = new DataLoader(env, settings, persistence, aof, loading, data, sessions, core);
     LongSupplier nanos = dispatcher::boundaryNanos;
     replication =

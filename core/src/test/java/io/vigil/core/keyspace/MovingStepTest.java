@@ -66,10 +66,7 @@ class MovingStepTest {
     Set<Long> addresses = new HashSet<>();
     long record = database.peek(key, 0, key.length);
     ElementTable table = (ElementTable) CollectionHandler.structure(database.records(), record);
-    long cursor = 0;
-    do {
-      cursor = table.step(cursor, addresses::add);
-    } while (cursor != 0);
+    table.forEach(addresses::add);
     return addresses;
   }
 

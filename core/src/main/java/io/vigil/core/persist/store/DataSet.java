@@ -1,41 +1,209 @@
 package io.vigil.core.persist.store;
 
+import io.vigil.core.env.Log;
+import io.vigil.core.keyspace.Database;
+import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.keyspace.StringValues;
+import io.vigil.core.memory.MemoryAccount;
+import io.vigil.core.memory.Pages;
+import io.vigil.core.persist.rdb.RdbEntry;
+import io.vigil.core.persist.rdb.RdbException;
+import io.vigil.core.persist.rdb.RdbValue;
 import io.vigil.core.persist.rdb.RdbVisitor;
+import io.vigil.core.persist.rdb.ValueVisitor;
+import io.vigil.core.type.DataTypes;
+import java.nio.charset.StandardCharsets;
 
-/**
- * The keyspace as loading needs it: new data are put together beside the old, and take their place
- * in one step.
- */
-public interface DataSet {
-  /** Begins to put together new data. */
-  Loading loadBeside();
+/** Loads new data beside the keyspace, which they then replace in one step. */
+public final class DataSet {
+  /** What a record takes beside key and value, for the question whether there is room. */
+  private static final int RECORD_BYTES = 128;
+
+  /** Keys without elements that are logged by name; a file may hold very many. */
+  private static final int NAMED_EMPTY_KEYS = 10;
+
+  private final Keyspace keyspace;
+  private final DataTypes types;
+  private final LibraryStore libraries;
+  private final Log log;
+
+  public DataSet(Keyspace keyspace, DataTypes types, LibraryStore libraries, Log log) {
+    this.types = types;
+    this.libraries = libraries;
+    this.keyspace = keyspace;
+    this.log = log;
+  }
 
   /** True when no database has a key. */
-  boolean isEmpty();
+  public boolean isEmpty() {
+    return keyspace.size() == 0;
+  }
 
   /** Keys of all databases. */
-  long size();
+  public long size() {
+    return keyspace.size();
+  }
 
   /** Bytes of memory that all data hold, those being put together included. */
-  long committedBytes();
+  public long committedBytes() {
+    return keyspace.memory().committedBytes();
+  }
 
   /** Most bytes of memory that data may hold. */
-  long limitBytes();
+  public long limitBytes() {
+    return keyspace.memory().limitBytes();
+  }
 
   /**
    * Makes room for a replayed command of {@code bytes}, compacting if need be; false if it cannot.
    */
-  boolean makeRoom(int database, long bytes);
+  public boolean makeRoom(int database, long bytes) {
+    long needed = bytes + RECORD_BYTES;
+    // A small command may be a deletion, and adds a page at most, which the idle reserve covers.
+    return keyspace.compactUntil(() -> keyspace.canTake(keyspace.database(database), needed))
+        || keyspace.canTake(keyspace.database(0), needed)
+        || needed < Pages.PAGE_BYTES / 2 && keyspace.memory().committedBytes() <= limitBytes();
+  }
 
   /** Forgets all data, in one step. */
-  void drop();
+  public void drop() {
+    keyspace.flushAll();
+  }
 
-  /** Data being put together; ends by {@link #commit} or {@link #discard}. */
-  interface Loading extends RdbVisitor {
-    /** The new data take the place of the old, which are freed bit by bit. */
-    void commit();
+  /** Begins to put together new data. */
+  public Loading loadBeside() {
+    return new Loading();
+  }
 
-    /** Forgets the new data; the old have not been touched. */
-    void discard();
+  /** Data being loaded, one key at a time; ends with {@link #commit} or {@link #discard}. */
+  public final class Loading implements RdbVisitor, ValueVisitor {
+    private final Keyspace beside = keyspace.beside();
+    private final LibraryStore.Loading newLibraries = libraries.loadBeside();
+    private final ValueLoader value = new ValueLoader(types);
+    private long emptyKeys;
+
+    /** The entry whose elements are being told, or null. */
+    private RdbEntry open;
+
+    @Override
+    public void library(byte[] source) throws RdbException {
+      newLibraries.add(source);
+    }
+
+    @Override
+    public boolean takesStringParts() {
+      return true;
+    }
+
+    /** A string is held once for reading and once as data. Buffers are idle during a load. */
+    @Override
+    public long longestStringBytes() {
+      MemoryAccount memory = keyspace.memory();
+      long beyondLimit = Math.clamp(memory.limitBytes() / 10, 4L << 20, 100L << 20);
+      return (memory.limitBytes() - memory.committedBytes()) / 2 + beyondLimit / 2;
+    }
+
+    @Override
+    public void sizes(int database, long keys, long keysWithDeadline) {
+      beside.database(database).expect(keys);
+    }
+
+    @Override
+    public ValueVisitor entry(RdbEntry entry) throws RdbException {
+      Database database = beside.database(entry.database());
+      byte[] key = entry.keyArray();
+      int offset = entry.keyOffset();
+      int length = entry.keyLength();
+      if (entry.value() instanceof RdbValue.Text text) {
+        requireRoom(database, entry, text.length());
+        StringValues strings = database.strings();
+        if (!strings.setIfAbsent(
+            key, offset, length, text.array(), text.offset(), text.length(), deadlineOf(entry))) {
+          throw duplicate(entry);
+        }
+        restoreUse(database, entry);
+        return SKIP;
+      }
+      if (database.peekStored(key, offset, length) != 0) {
+        throw duplicate(entry);
+      }
+      open = entry;
+      if (entry.value() instanceof RdbValue.LongText text) {
+        requireRoom(database, entry, text.remainingBytes());
+        database.strings().setText(key, offset, length, key, 0, 0, deadlineOf(entry));
+        return this;
+      }
+      requireRoom(database, entry, 0);
+      return value.begin(database, entry.type(), entry.value());
+    }
+
+    /** A part of a long string, which goes straight into the database. */
+    @Override
+    public void element(byte[] array, int offset, int length) {
+      StringValues strings = beside.database(open.database()).strings();
+      strings.append(open.keyArray(), open.keyOffset(), open.keyLength(), array, offset, length);
+    }
+
+    @Override
+    public void elementsEnd() {
+      if (open.value() instanceof RdbValue.LongText) {
+        restoreUse(beside.database(open.database()), open);
+        return;
+      }
+      // Old versions of Redis could leave keys without elements: they are dropped, as it does.
+      if (value.isEmpty()) {
+        value.abandon();
+        if (emptyKeys++ < NAMED_EMPTY_KEYS) {
+          log.notice(
+              "skipping empty key: "
+                  + log.userData(new String(open.key(), StandardCharsets.ISO_8859_1)));
+        }
+      } else {
+        value.attach(open.keyArray(), open.keyOffset(), open.keyLength(), deadlineOf(open));
+        restoreUse(beside.database(open.database()), open);
+      }
+    }
+
+    /** Replaces the old data. */
+    public void commit() {
+      keyspace.takeOver(beside);
+      newLibraries.commit();
+      if (emptyKeys > 0) {
+        log.notice("empty keys skipped: " + emptyKeys);
+      }
+    }
+
+    /** Drops the new data; the old are untouched. */
+    public void discard() {
+      value.abandon();
+      beside.flushAll();
+    }
+  }
+
+  private RdbException duplicate(RdbEntry entry) {
+    String key = log.userData(new String(entry.key(), StandardCharsets.ISO_8859_1));
+    return RdbException.corrupt("RDB has duplicated key '" + key + "' in DB " + entry.database());
+  }
+
+  private static void requireRoom(Database database, RdbEntry entry, long bytes)
+      throws RdbException {
+    if (!database.keyspace().canTake(database, entry.keyLength() + bytes + RECORD_BYTES)) {
+      throw ValueLoader.noRoom(database);
+    }
+  }
+
+  private static long deadlineOf(RdbEntry entry) {
+    return entry.deadlineMs() == RdbEntry.NONE ? Database.NO_DEADLINE : entry.deadlineMs();
+  }
+
+  private static void restoreUse(Database database, RdbEntry entry) {
+    byte[] key = entry.keyArray();
+    int offset = entry.keyOffset();
+    int length = entry.keyLength();
+    if (entry.idleSeconds() != RdbEntry.NONE) {
+      database.usage().setIdleSeconds(database.peek(key, offset, length), entry.idleSeconds());
+    } else if (entry.frequency() != RdbEntry.NONE) {
+      database.usage().setFrequency(database.peek(key, offset, length), entry.frequency());
+    }
   }
 }

@@ -7,8 +7,8 @@ import io.vigil.core.keyspace.ValueType;
 import java.util.BitSet;
 import java.util.List;
 
-/** A snapshot of the keyspace. */
-public final class KeyspaceSnapshot implements SnapshotSource {
+/** The keyspace at one moment, handed out in steps while commands continue. */
+public final class KeyspaceSnapshot {
   /** The cursor counts work in units of about so many bytes. */
   private static final int UNIT_BYTES = 64;
 
@@ -48,38 +48,42 @@ public final class KeyspaceSnapshot implements SnapshotSource {
     this.cursor = keyspace.openSnapshot();
   }
 
-  @Override
+  /** How many keys there were at that moment. */
   public DatabaseSizes sizes() {
     return sizes;
   }
 
-  @Override
+  /** True when fields of hashes had deadlines at that moment. */
   public boolean hasFieldDeadlines() {
     return fieldDeadlines;
   }
 
-  @Override
+  /** True if there was a value of the type at that moment. */
   public boolean contains(ValueType type) {
     return types.get(type.code());
   }
 
-  @Override
+  /** The sources of the libraries of functions at that moment. */
   public List<byte[]> libraries() {
     return libraries;
   }
 
-  @Override
+  /**
+   * Adds records to {@code image} until about {@code workBytes} have been copied.
+   *
+   * @return false once there are no more
+   */
   public boolean step(ImageBuffer image, int workBytes) {
     cursor.step(workBytes / UNIT_BYTES, image);
     return !cursor.isDone();
   }
 
-  @Override
+  /** Records handed out so far. */
   public long records() {
     return cursor.doneRecords();
   }
 
-  @Override
+  /** Lets go of that moment, whether or not everything was handed out; a second call is none. */
   public void close() {
     cursor.close();
   }

@@ -42,7 +42,7 @@ public final class Persistence {
   private final Env env;
   private final PersistenceSettings settings;
   private final SaveState state;
-  private final Supplier<SnapshotSource> sources;
+  private final Supplier<KeyspaceSnapshot> sources;
   private final Supplier<List<byte[]>> libraries;
   private final Function<Purpose, Map<String, String>> facts;
   private final Keyspace keyspace;
@@ -89,7 +89,7 @@ public final class Persistence {
       Env env,
       PersistenceSettings settings,
       SaveState state,
-      Supplier<SnapshotSource> sources,
+      Supplier<KeyspaceSnapshot> sources,
       Supplier<List<byte[]>> libraries,
       Function<Purpose, Map<String, String>> facts,
       Keyspace keyspace) {
@@ -224,7 +224,7 @@ public final class Persistence {
 
   /** Writes all data to {@code target} before it returns; only while nothing runs. */
   public void writeNow(SnapshotTarget target, Purpose wanted) throws IOException {
-    SnapshotSource source = sources.get();
+    KeyspaceSnapshot source = sources.get();
     try {
       RdbWriter writer = format(settings.fieldTtls).writer(target::write, source);
       writer.begin(facts.apply(wanted));
@@ -334,7 +334,7 @@ public final class Persistence {
   }
 
   /** Starts to hand {@code part} of the data to a target; only while nothing runs. */
-  public void startSlots(SnapshotSource part, SnapshotTarget target, SnapshotRun.Done then) {
+  public void startSlots(KeyspaceSnapshot part, SnapshotTarget target, SnapshotRun.Done then) {
     start(Purpose.SLOTS, part, target, settings.fieldTtls, then);
   }
 
@@ -350,7 +350,7 @@ public final class Persistence {
 
   private void start(
       Purpose wanted,
-      SnapshotSource source,
+      KeyspaceSnapshot source,
       SnapshotTarget target,
       FieldTtlFormat fieldTtls,
       SnapshotRun.Done then) {

@@ -38,7 +38,7 @@ public final class SnapshotRun {
   private static final int SLOW_STEP_BYTES = 256;
 
   private final Env env;
-  private final SnapshotSource source;
+  private final KeyspaceSnapshot source;
   private final SnapshotTarget target;
   private final Done done;
   private final RdbWriter writer;
@@ -79,7 +79,7 @@ public final class SnapshotRun {
   public SnapshotRun(
       Env env,
       String lane,
-      SnapshotSource source,
+      KeyspaceSnapshot source,
       SnapshotTarget target,
       Format format,
       Map<String, String> facts,
@@ -126,7 +126,7 @@ public final class SnapshotRun {
       FieldTtlFormat fieldTtls,
       long keyDelayMicros) {
     /** Writes what {@code source} has in this format. */
-    RdbWriter writer(ByteSink sink, SnapshotSource source) {
+    RdbWriter writer(ByteSink sink, KeyspaceSnapshot source) {
       int minVersion = RdbFormat.WRITTEN_VERSION;
       for (DataType type : types.all()) {
         if (source.contains(type.valueType())) {

@@ -6,9 +6,7 @@ import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Digest;
 import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.keyspace.Item;
-import io.vigil.core.keyspace.ItemParts;
 import io.vigil.core.keyspace.ItemSink;
-import io.vigil.core.keyspace.ItemVisitor;
 import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.structure.Listpack;
 
@@ -116,17 +114,6 @@ public final class ArrayValues extends CollectionValues {
       position = range.backwards() ? pair : ArrayNode.next(array, pair);
     }
     return true;
-  }
-
-  @Override
-  public void walk(long record, ItemParts parts, ItemVisitor visitor) {
-    visit(
-        record,
-        IndexRange.ALL,
-        (index, element) -> {
-          visitor.item(element);
-          return true;
-        });
   }
 
   /** In how many nodes an array lies, of which a small one is one. */

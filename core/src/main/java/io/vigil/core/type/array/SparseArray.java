@@ -4,9 +4,7 @@ import io.vigil.core.base.Invariant;
 import io.vigil.core.keyspace.Contents;
 import io.vigil.core.keyspace.IdRow;
 import io.vigil.core.keyspace.Item;
-import io.vigil.core.keyspace.ItemParts;
 import io.vigil.core.keyspace.ItemStream;
-import io.vigil.core.keyspace.ItemVisitor;
 import io.vigil.core.keyspace.Structure;
 import io.vigil.core.memory.Allocator;
 import io.vigil.core.memory.Pages;
@@ -233,16 +231,6 @@ final class SparseArray extends Structure {
     }
     look(block);
     return ArrayValues.visitPairs(array, start, firstPair(), base, range, item, visitor);
-  }
-
-  @Override
-  public void walk(ItemParts parts, ItemVisitor visitor) {
-    visit(
-        IndexRange.ALL,
-        (index, element) -> {
-          visitor.item(element);
-          return true;
-        });
   }
 
   // ---- Change ----

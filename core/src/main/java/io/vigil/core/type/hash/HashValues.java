@@ -254,17 +254,12 @@ public final class HashValues extends CollectionValues implements Expiry.Fields 
     Item field = new Item();
     if (isBig(record)) {
       ElementTable table = table(record);
-      long cursor = 0;
-      do {
-        cursor =
-            table.step(
-                cursor,
-                element ->
-                    visitor.field(
-                        table.key(element, field),
-                        table.value(element, item),
-                        records().deadlineMs(element)));
-      } while (cursor != 0);
+      table.forEach(
+          element ->
+              visitor.field(
+                  table.key(element, field),
+                  table.value(element, item),
+                  records().deadlineMs(element)));
       return;
     }
     boolean deadlines = mayHaveDeadlines(record);
@@ -413,9 +408,8 @@ public final class HashValues extends CollectionValues implements Expiry.Fields 
   }
 
   /**
-   * Removes a field that is due and tells {@link Effects}, where the mode lets it; to be called
-   * before a field of a record is changed. Returns where the record is now, 0 when that was the
-   * last field.
+   * Removes a field that is due and reports it, where the mode lets it; to be called before a field
+   * of a record is changed. Returns where the record is now, 0 when that was the last field.
    */
   public long expire(long record, byte[] field, int offset, int length) {
     ExpiryMode mode = database.keyspace().expiryMode();

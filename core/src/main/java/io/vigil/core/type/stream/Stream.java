@@ -7,9 +7,7 @@ import io.vigil.core.keyspace.CollectionValues;
 import io.vigil.core.keyspace.Contents;
 import io.vigil.core.keyspace.IdRow;
 import io.vigil.core.keyspace.Item;
-import io.vigil.core.keyspace.ItemParts;
 import io.vigil.core.keyspace.ItemStream;
-import io.vigil.core.keyspace.ItemVisitor;
 import io.vigil.core.keyspace.KeyspaceSettings;
 import io.vigil.core.keyspace.Structure;
 import io.vigil.core.memory.Allocator;
@@ -455,22 +453,6 @@ public final class Stream extends Structure {
   /** A walk over the entries from one ID to another, both included. */
   public StreamEntries entries(StreamId from, StreamId to, boolean backwards) {
     return new StreamEntries(this, from, to, backwards);
-  }
-
-  @Override
-  public void walk(ItemParts parts, ItemVisitor visitor) {
-    Item item = new Item();
-    StreamEntries entries = entries(StreamId.MIN, StreamId.MAX, false);
-    while (entries.next()) {
-      while (entries.nextField()) {
-        if (parts.hasFirst()) {
-          visitor.item(entries.field(item));
-        }
-        if (parts.hasSecond()) {
-          visitor.item(entries.value(item));
-        }
-      }
-    }
   }
 
   // ---- Removing ----

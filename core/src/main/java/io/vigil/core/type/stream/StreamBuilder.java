@@ -39,30 +39,27 @@ public final class StreamBuilder extends CollectionBuilder {
       case StreamPart.Node node ->
           require(node(node.id(), node.listpack()), "Stream listpack integrity check failed.");
       case StreamPart.Facts facts ->
-          require(
-              facts(facts.length(), facts.last(), facts.maxDeleted(), facts.entriesAdded()),
-              "Stream length inconsistent with rax entries");
-      case StreamPart.OldFacts facts ->
-          require(
-              facts(facts.length(), facts.last()), "Stream length inconsistent with rax entries");
-      case StreamPart.Group group ->
-          require(
-              group(group.name(), group.last(), group.entriesRead()),
-              "Duplicated consumer group name");
-      case StreamPart.OldGroup group ->
-          require(group(group.name(), group.last()), "Duplicated consumer group name");
+          facts(facts.length(), facts.last(), facts.maxDeleted(), facts.entriesAdded());
+      case StreamPart.OldFacts old -> facts(old.length(), old.last(), StreamId.MIN, old.length());
+      case StreamPart.Group next -> group(next.name(), next.last(), next.entriesRead());
+      case StreamPart.OldGroup old -> group(old.name(), old.last(), stream.entriesUpTo(old.last()));
       case StreamPart.Pending pending ->
           require(
-              pending(pending.id(), pending.deliveredAtMs(), pending.deliveries()),
+              group.loadPending(pending.id(), pending.deliveredAtMs(), pending.deliveries()),
               "Duplicated global PEL entry loading stream consumer group");
-      case StreamPart.Consumer consumer ->
-          require(
-              consumer(consumer.name(), consumer.seenAtMs(), consumer.activeAtMs()),
-              "Duplicate stream consumer detected.");
+      case StreamPart.Consumer next -> {
+        require(group.consumer(next.name()) == null, "Duplicate stream consumer detected.");
+        consumer = group.addConsumer(next.name(), next.seenAtMs());
+        group.active(consumer, next.activeAtMs());
+      }
       case StreamPart.Owned owned ->
-          require(owned(owned.id()), "Consumer entry not found in group global PEL, or owned");
+          require(
+              group.loadOwner(owned.id(), consumer),
+              "Consumer entry not found in group global PEL, or owned");
       case StreamPart.Ownerless entry ->
-          require(ownerless(entry.id()), "NACKed entry not found in group global PEL, or owned");
+          require(
+              group.loadOwner(entry.id(), unnamedConsumer()),
+              "NACKed entry not found in group global PEL, or owned");
       case StreamPart.GroupEnd end ->
           require(groupIsWhole(), "Stream CG PEL entry without consumer");
     }
@@ -88,63 +85,26 @@ public final class StreamBuilder extends CollectionBuilder {
     return true;
   }
 
-  /** Sets the facts, after all nodes. False if they do not fit the nodes. */
-  private boolean facts(long length, StreamId last, StreamId maxDeleted, long entriesAdded) {
+  /** Sets the facts, after all nodes, which they must match. */
+  private void facts(long length, StreamId last, StreamId maxDeleted, long entriesAdded)
+      throws RdbException {
     StreamEntries entries = stream.entries(StreamId.MIN, StreamId.MAX, false);
     // Which entry is the first can be seen, and is not taken from the file.
     StreamId first = entries.next() ? entries.id() : StreamId.MIN;
     stream.setFacts(length, last, first, maxDeleted, entriesAdded);
-    return length == stored && (lastStored == null || lastStored.compareTo(last) <= 0);
+    boolean ordered = lastStored == null || lastStored.compareTo(last) <= 0;
+    require(length == stored && ordered, "Stream length inconsistent with rax entries");
   }
 
-  /** As old files have it: the rest is guessed. */
-  private boolean facts(long length, StreamId last) {
-    return facts(length, last, StreamId.MIN, length);
-  }
-
-  /** Adds a group; false if there is one of that name. */
-  private boolean group(byte[] name, StreamId lastId, long entriesRead) {
-    if (stream.group(name) != null) {
-      return false;
-    }
+  private void group(byte[] name, StreamId lastId, long entriesRead) throws RdbException {
+    require(stream.group(name) == null, "Duplicated consumer group name");
     group = stream.addGroup(name, lastId, entriesRead);
-    consumer = null;
-    return true;
   }
 
-  /** As old files have it: how much was read is guessed. */
-  private boolean group(byte[] name, StreamId lastId) {
-    return group(name, lastId, stream.entriesUpTo(lastId));
-  }
-
-  /** Adds a pending entry to the group; false if it is there already. */
-  private boolean pending(StreamId id, long deliveredAtMs, long deliveries) {
-    return group.loadPending(id, deliveredAtMs, deliveries);
-  }
-
-  /** Adds a consumer to the group; false if there is one of that name. */
-  private boolean consumer(byte[] name, long seenAtMs, long activeAtMs) {
-    if (group.consumer(name) != null) {
-      return false;
-    }
-    consumer = group.addConsumer(name, seenAtMs);
-    group.active(consumer, activeAtMs);
-    return true;
-  }
-
-  /** Says that a pending entry is the consumer's; false if it is not pending, or another's. */
-  private boolean owned(StreamId id) {
-    return group.loadOwner(id, consumer);
-  }
-
-  /**
-   * Gives a pending entry that nobody owns to a consumer without a name; false if it is not
-   * pending, or somebody's.
-   */
-  private boolean ownerless(StreamId id) {
+  /** Owns the entries released by XNACK. */
+  private StreamConsumer unnamedConsumer() {
     StreamConsumer nobody = group.consumer(StreamConsumer.NOBODY);
-    consumer = nobody != null ? nobody : group.addConsumer(StreamConsumer.NOBODY, 0);
-    return owned(id);
+    return nobody != null ? nobody : group.addConsumer(StreamConsumer.NOBODY, 0);
   }
 
   /** True when every pending entry of the group has its consumer. */

@@ -2,7 +2,6 @@ package io.vigil.core.type.stream;
 
 import io.vigil.core.persist.rdb.RdbEncoder;
 import io.vigil.core.type.ValueConverter;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -103,7 +102,7 @@ final class StreamConverter extends ValueConverter {
   }
 
   private void rawId(StreamId id) {
-    byte[] bytes = ByteBuffer.allocate(2 * Long.BYTES).putLong(id.ms()).putLong(id.seq()).array();
+    byte[] bytes = StreamImage.idBytes(id.ms(), id.seq());
     out.raw(bytes, 0, bytes.length);
   }
 }

@@ -139,21 +139,8 @@ final class StreamImage {
     out.string(item.text(id, 0, id.length));
   }
 
-  private static byte[] idBytes(long ms, long seq) {
-    byte[] id = new byte[16];
-    for (int i = 0; i < 8; i++) {
-      id[i] = (byte) (ms >>> (56 - 8 * i));
-      id[8 + i] = (byte) (seq >>> (56 - 8 * i));
-    }
-    return id;
-  }
-
-  private static byte[] littleEndian(long value) {
-    byte[] bytes = new byte[8];
-    for (int i = 0; i < 8; i++) {
-      bytes[i] = (byte) (value >>> (8 * i));
-    }
-    return bytes;
+  static byte[] idBytes(long ms, long seq) {
+    return ByteBuffer.allocate(2 * Long.BYTES).putLong(ms).putLong(seq).array();
   }
 
   private void name(ItemSink out, byte[] name) {
@@ -186,7 +173,7 @@ final class StreamImage {
           (ms, seq, deliveredAtMs, deliveries) -> {
             out.bytes(idBytes(ms, seq));
             if (withDelivery) {
-              out.bytes(littleEndian(deliveredAtMs));
+              out.number(deliveredAtMs);
               out.length(deliveries);
             }
           });
@@ -239,7 +226,7 @@ final class StreamImage {
       if (!nextBegun) {
         nextBegun = true;
         name(out, consumer.consumer.name());
-        out.bytes(littleEndian(consumer.seenAtMs));
+        out.number(consumer.seenAtMs);
       }
       if (!consumer.pending.tell(out, false)) {
         next++;

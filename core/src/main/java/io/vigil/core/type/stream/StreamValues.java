@@ -8,9 +8,7 @@ import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Digest;
 import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.keyspace.IdRow;
-import io.vigil.core.keyspace.ItemParts;
 import io.vigil.core.keyspace.ItemSink;
-import io.vigil.core.keyspace.ItemVisitor;
 import io.vigil.core.keyspace.Records;
 import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.memory.Pages;
@@ -74,11 +72,6 @@ public final class StreamValues extends CollectionValues {
   @Override
   public long count(long address) {
     return get(address).count();
-  }
-
-  @Override
-  public void walk(long address, ItemParts parts, ItemVisitor visitor) {
-    get(address).walk(parts, visitor);
   }
 
   @Override
