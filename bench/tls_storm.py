@@ -34,6 +34,7 @@ def client_context() -> ssl.SSLContext:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname = False
     context.verify_mode = ssl.CERT_NONE
+    context.set_ecdh_curve("prime256v1")  # Otherwise servers negotiate groups of very different cost.
     return context
 
 

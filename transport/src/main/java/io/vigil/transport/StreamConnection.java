@@ -42,6 +42,9 @@ final class StreamConnection implements Connection, EventLoop.Ready {
   /** Encrypted bytes that the kernel does not take are kept in memory. */
   private static final int TLS_WRITE_BYTES = 64 * 1024;
 
+  /** Follows TLS output in the stage, so that its record fits in the same place. */
+  private static final byte[] RECORD_PADDING = new byte[32];
+
   private enum State {
     CONNECTING,
     OPEN,
@@ -95,6 +98,11 @@ final class StreamConnection implements Connection, EventLoop.Ready {
   private int writtenBytes;
   private String writeFailure;
   private int writeTicket = -1;
+  private boolean padded;
+
+  // A TLS record in the ring's batch.
+  private ByteBuffer recordStage;
+  private int recordBytes;
 
   /** A connection that is still being made; {@link #attach} follows. */
   StreamConnection(EventLoop loop, String remoteAddress, ConnectionEvents events) {
@@ -411,6 +419,11 @@ final class StreamConnection implements Connection, EventLoop.Ready {
     stagedFrom = stage.size();
     output.listSendable(wanted, stage);
     stagedBytes = stage.size() - stagedFrom;
+    padded =
+        tls != null && !urgent && loop.ring != null && stage.remaining() >= RECORD_PADDING.length;
+    if (padded) {
+      stage.accept(RECORD_PADDING, 0, RECORD_PADDING.length);
+    }
     return true;
   }
 
@@ -431,10 +444,27 @@ final class StreamConnection implements Connection, EventLoop.Ready {
         }
       }
       buffer.limit(stagedFrom + stagedBytes).position(stagedFrom);
+      if (padded && stagedBytes > 0 && tls.encryptShort(buffer, loop.encrypted.clear())) {
+        queueRecord(loop.encrypted.flip(), buffer.clear());
+        writtenBytes = stagedBytes;
+        return;
+      }
       writtenBytes =
           tls == null ? channel.write(buffer) : tls.write(channel, loop.encrypted, buffer);
     } catch (IOException e) {
       writeFailure = SystemErrors.reason(e);
+    }
+  }
+
+  /** Adds a TLS record to the ring's batch, in place of its plain text, or else writes it now. */
+  private void queueRecord(ByteBuffer record, ByteBuffer stage) throws IOException {
+    recordBytes = record.remaining();
+    if (recordBytes <= stagedBytes + RECORD_PADDING.length) {
+      recordStage = stage.put(stagedFrom, record, 0, recordBytes);
+      writeTicket = loop.ring.queueWrite(channel, stage, stagedFrom, recordBytes);
+    }
+    if (writeTicket < 0) {
+      tls.send(channel, record);
     }
   }
 
@@ -477,7 +507,12 @@ final class StreamConnection implements Connection, EventLoop.Ready {
 
   private void collectWrite() {
     try {
-      writtenBytes = loop.ring.written(writeTicket);
+      int sent = loop.ring.written(writeTicket);
+      if (tls == null) {
+        writtenBytes = sent;
+      } else if (sent < recordBytes) {
+        tls.keep(recordStage.clear().slice(stagedFrom + sent, recordBytes - sent));
+      }
     } catch (IOException e) {
       writeFailure = SystemErrors.reason(e);
     }

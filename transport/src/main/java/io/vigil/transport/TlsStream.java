@@ -137,6 +137,14 @@ abstract class TlsStream {
    */
   abstract int write(SocketChannel channel, ByteBuffer net, ByteBuffer plain) throws IOException;
 
+  /**
+   * After the handshake: encrypts all of {@code plain} into {@code net}, for the caller to send or
+   * {@link #keep}. False if {@link #write} must be used instead.
+   */
+  boolean encryptShort(ByteBuffer plain, ByteBuffer net) throws IOException {
+    return false;
+  }
+
   /** Writes kept output; false if some remains. */
   boolean flush(SocketChannel channel) throws IOException {
     if (keptOut == null) {
@@ -162,10 +170,15 @@ abstract class TlsStream {
     if (!net.hasRemaining()) {
       return true;
     }
+    keep(net);
+    return false;
+  }
+
+  /** Keeps what the kernel did not take. There must be no kept output yet. */
+  void keep(ByteBuffer net) {
     keptOut = new byte[net.remaining()];
     net.get(keptOut);
     keptOutFrom = 0;
-    return false;
   }
 
   /** Sends the closing alert if the kernel takes it, and frees the engine. Called once. */

@@ -1,13 +1,12 @@
 package io.vigil.transport;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -46,6 +45,14 @@ final class OpenSslStream extends TlsStream {
   private static final int BYTES_PER_HANDSHAKE_BYTE = 4;
 
   private static final int MAX_HANDSHAKE_INPUT_BYTES = 128 * 1024;
+
+  /** For handshakes and alerts: an arena per use costs more until the JIT has compiled it. */
+  private static final ThreadLocal<Scratch> SCRATCH = ThreadLocal.withInitial(Scratch::new);
+
+  private static final class Scratch {
+    final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
+    final long address = MemorySegment.ofBuffer(buffer).address();
+  }
 
   private final long context;
   private final OpenSslVerifier verifier;
@@ -108,8 +115,8 @@ final class OpenSslStream extends TlsStream {
       }
       stepRunning = true;
     }
-    try (Arena arena = Arena.ofConfined()) {
-      handshake(arena);
+    try {
+      handshake(SCRATCH.get());
     } catch (IOException e) {
       stepFailure = e;
     } finally {
@@ -124,13 +131,13 @@ final class OpenSslStream extends TlsStream {
     }
   }
 
-  private void handshake(Arena arena) throws IOException {
+  private void handshake(Scratch scratch) throws IOException {
     if (ssl == 0) {
-      create(arena);
+      create(scratch);
     }
     if (stepInput.length > 0) {
-      long records = arena.allocateFrom(JAVA_BYTE, stepInput).address();
-      OpenSsl.check(OpenSsl.BIO_WRITE.call(input, records, stepInput.length));
+      scratch.buffer.clear().put(stepInput);
+      OpenSsl.check(OpenSsl.BIO_WRITE.call(input, scratch.address, stepInput.length));
     }
     try {
       int result = verifier.handshake(ssl);
@@ -139,7 +146,7 @@ final class OpenSslStream extends TlsStream {
         throw OpenSsl.takeError();
       }
     } finally {
-      stepOutput = takeOutput(arena); // After a failure, the alert.
+      stepOutput = takeOutput(scratch); // After a failure, the alert.
     }
     stepConsumed = stepInput.length - (int) OpenSsl.BIO_CTRL.call(input, BIO_CTRL_PENDING);
     if (stepFinished) {
@@ -148,14 +155,14 @@ final class OpenSslStream extends TlsStream {
     }
   }
 
-  private void create(Arena arena) throws IOException {
+  private void create(Scratch scratch) throws IOException {
     ssl = OpenSsl.SSL_NEW.create(context);
     replaceInput();
     replaceOutput();
     (outgoing ? OpenSsl.SSL_SET_CONNECT_STATE : OpenSsl.SSL_SET_ACCEPT_STATE).call(ssl);
     if (serverName != null) {
-      long name = arena.allocateFrom(serverName).address();
-      OpenSsl.check(OpenSsl.SSL_CTRL.call(ssl, CTRL_SET_TLSEXT_HOSTNAME, 0, name));
+      scratch.buffer.clear().put(serverName.getBytes(StandardCharsets.US_ASCII)).put((byte) 0);
+      OpenSsl.check(OpenSsl.SSL_CTRL.call(ssl, CTRL_SET_TLSEXT_HOSTNAME, 0, scratch.address));
     }
   }
 
@@ -170,14 +177,25 @@ final class OpenSslStream extends TlsStream {
   }
 
   /** Null when there is none. */
-  private byte[] takeOutput(Arena arena) throws IOException {
+  private byte[] takeOutput(Scratch scratch) throws IOException {
     long pending = OpenSsl.BIO_CTRL.call(output, BIO_CTRL_PENDING);
     if (pending <= 0) {
       return null;
     }
-    MemorySegment bytes = arena.allocate(pending);
-    OpenSsl.check(OpenSsl.BIO_READ.call(output, bytes.address(), pending));
-    return bytes.toArray(JAVA_BYTE);
+    byte[] bytes = new byte[(int) pending];
+    for (int taken = 0; taken < bytes.length; ) {
+      int count = OpenSsl.check(OpenSsl.BIO_READ.call(output, scratch.address, BUFFER_BYTES));
+      scratch.buffer.clear().get(bytes, taken, count);
+      taken += count;
+    }
+    return bytes;
+  }
+
+  /** Channels write direct buffers faster. */
+  private static ByteBuffer toBuffer(byte[] bytes) {
+    return bytes.length > BUFFER_BYTES
+        ? ByteBuffer.wrap(bytes)
+        : SCRATCH.get().buffer.clear().put(bytes).flip();
   }
 
   @Override
@@ -196,7 +214,7 @@ final class OpenSslStream extends TlsStream {
   /** Applies the result of the last step and prepares the next. */
   private void continueHandshake(SocketChannel channel, ByteBuffer net) throws IOException {
     if (stepOutput != null) {
-      send(channel, ByteBuffer.wrap(stepOutput));
+      send(channel, toBuffer(stepOutput));
       stepOutput = null;
     }
     if (stepFailure != null) {
@@ -305,6 +323,15 @@ final class OpenSslStream extends TlsStream {
     return written;
   }
 
+  @Override
+  boolean encryptShort(ByteBuffer plain, ByteBuffer net) throws IOException {
+    if (ended || hasKeptOutput() || plain.remaining() > KEPT_BIO_BYTES) {
+      return false;
+    }
+    encrypt(plain, net);
+    return true;
+  }
+
   private void encrypt(ByteBuffer plain, ByteBuffer net) throws IOException {
     int bytes = Math.min(plain.remaining(), MAX_PLAIN_BYTES);
     if ((int) OpenSsl.SSL_WRITE.call(ssl, writeAddress.atPosition(plain), bytes) != bytes) {
@@ -333,10 +360,10 @@ final class OpenSslStream extends TlsStream {
     if (!broken && (int) OpenSsl.SSL_SHUTDOWN.call(ssl) < 0) {
       OpenSsl.clearErrors();
     }
-    try (Arena arena = Arena.ofConfined()) {
-      byte[] alert = takeOutput(arena);
+    try {
+      byte[] alert = takeOutput(SCRATCH.get());
       if (alert != null) {
-        channel.write(ByteBuffer.wrap(alert));
+        channel.write(toBuffer(alert));
       }
     } catch (IOException e) {
       peerClosed = true; // The peer is already gone.

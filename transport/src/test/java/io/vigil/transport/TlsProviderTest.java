@@ -19,6 +19,7 @@ import java.nio.channels.spi.SelectorProvider;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
@@ -109,6 +110,7 @@ class TlsProviderTest {
           }
         };
     transport = new Transport(new SystemHost(_ -> {}), log, 2, failures::add, sockets);
+    transport.allowIoUring();
     runner = Thread.ofPlatform().start(transport::run);
     reload();
     var address = new Network.ListenAddress("127.0.0.1", 0, 511, null, 0, true);
@@ -302,6 +304,38 @@ class TlsProviderTest {
     assertThatIOException().isThrownBy(() -> acceptLink("rsa"));
     assertThat(clientHello("localhost")).contains("localhost");
     assertThat(clientHello("127.0.0.1")).doesNotContain("127.0.0.1");
+  }
+
+  /** With io_uring, short records are written in batches. */
+  @ParameterizedTest
+  @EnumSource
+  void busyClientsGetTheirOwnReplies(Provider chosen) throws Exception {
+    start(chosen);
+    List<SSLSocket> sockets = new ArrayList<>();
+    for (int i = 0; i < 12; i++) {
+      sockets.add(connect(null));
+      ping(sockets.getLast());
+    }
+    Random random = new Random(1);
+    byte[][] sent = new byte[sockets.size()][];
+    for (int round = 0; round < 100; round++) {
+      // Written while the loops are held up, so that they find many sockets ready.
+      inCore(
+          () -> {
+            for (int i = 0; i < sent.length; i++) {
+              sent[i] = new byte[random.nextInt(2, 1100)];
+              random.nextBytes(sent[i]);
+              sockets.get(i).getOutputStream().write(sent[i]);
+            }
+            return null;
+          });
+      for (int i = 0; i < sent.length; i++) {
+        assertThat(sockets.get(i).getInputStream().readNBytes(sent[i].length)).isEqualTo(sent[i]);
+      }
+    }
+    for (SSLSocket socket : sockets) {
+      socket.close();
+    }
   }
 
   private void link(String host, int peerPort) throws Exception {
