@@ -74,7 +74,7 @@ class CommandsPageTest {
 
   private static TreeSet<String> declared() {
     TreeSet<String> names = new TreeSet<>();
-    CommandTester tester = Shadow.original();
+    CommandTester tester = new CommandTester();
     for (Reply each : ((Reply.Array) tester.run("COMMAND")).elements()) {
       List<Reply> fields = ((Reply.Array) each).elements();
       names.add(fields.getFirst().asText());
