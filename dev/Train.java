@@ -33,6 +33,9 @@ final class Train {
 
   private static final int BIG_ELEMENTS = 20_000;
 
+  /** Enough for the optimizing compiler to reach the common commands. */
+  private static final int LOAD_ROUNDS = 4_000;
+
   /** A word of a command, or one in quotes. */
   private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|\\S+");
 
@@ -65,12 +68,21 @@ final class Train {
     try (Socket client = connect(server, serverPort)) {
       end(start(jars, "cli", "vigil-cli", List.of("-p", "" + serverPort, "PING")), "cli");
       exercise(client);
+      load(serverPort, LOAD_ROUNDS);
+      send(client, "FLUSHALL", "PING");
+      drain(client);
       growAndDelete(client);
       synchronise(client);
     }
     failOver();
     server.destroy();
     end(server, "server");
+  }
+
+  private static void load(int port, int rounds) throws IOException {
+    try (TrainingLoad load = new TrainingLoad(port, PATIENCE_SECONDS * 1000)) {
+      load.run(rounds);
+    }
   }
 
   private Process startServer(Path results, String program, String bind, int port)
@@ -163,11 +175,13 @@ final class Train {
       send(server, "REPLICAOF 127.0.0.1 " + primaryPort, "PING");
       drain(server);
       awaitReplica(primaryClient);
+      load(primaryPort, LOAD_ROUNDS / 20);
       send(server, "REPLICAOF NO ONE", "BGSAVE", "PING"); // The replica waits until that has ended.
       drain(server);
       send(replicaClient, "REPLICAOF 127.0.0.1 " + serverPort, "PING");
       drain(replicaClient);
       awaitReplica(server);
+      load(serverPort, LOAD_ROUNDS / 20);
     } finally {
       primary.destroyForcibly();
       replica.destroyForcibly();
