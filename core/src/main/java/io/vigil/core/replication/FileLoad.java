@@ -201,10 +201,15 @@ final class FileLoad {
     }
   }
 
-  /** The memory for all of the file, by what its first part took. */
+  /**
+   * The memory for all of the file, by what its first part took. That part may be compressed far
+   * better than the rest, so the primary's own figure caps the estimate.
+   */
   private long wouldNeed() {
     double part = readBytes == 0 ? 1 : (double) readBytes / fileBytes;
-    return (long) (partBytes / part);
+    long estimate = (long) (partBytes / part);
+    long stated = visitor.facts().usedBytes();
+    return stated > 0 ? Math.min(estimate, stated) : estimate;
   }
 
   private void check() {

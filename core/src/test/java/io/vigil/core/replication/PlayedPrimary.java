@@ -59,10 +59,14 @@ abstract class PlayedPrimary {
 
   /** {@code keysTold}: what the payload says of the number of its keys. */
   static String snapshot(long keysTold, String... keysAndValues) {
+    return snapshot(Map.of("repl-stream-db", "0"), keysTold, keysAndValues);
+  }
+
+  static String snapshot(Map<String, String> facts, long keysTold, String... keysAndValues) {
     try {
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       RdbWriter writer = new RdbWriter(out::write, true, true, RdbFormat.WRITTEN_VERSION);
-      writer.begin(Map.of("repl-stream-db", "0"));
+      writer.begin(facts);
       writer.database(0, keysTold, 0);
       for (int i = 0; i < keysAndValues.length; i += 2) {
         RdbEncoder entry = writer.entry();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.node.TestClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -162,6 +163,22 @@ class SafeFullSyncTest extends PlayedPrimary {
     int links = tester.world().outgoing().size();
     tester.world().advanceMs(900);
     assertThat(tester.world().outgoing()).hasSize(links);
+  }
+
+  @Test
+  void aWellCompressedStartDoesNotMakeTheDataLookTooLarge() {
+    limitMemory();
+    Random random = new Random(4);
+    String[] entries = new String[2 * 1700];
+    for (int i = 0; i < 1700; i++) {
+      String value = value(random);
+      entries[2 * i] = "new:" + i;
+      entries[2 * i + 1] = i < 1400 ? "x".repeat(value.length()) : value;
+    }
+    follow();
+    handshake();
+    send(snapshot(Map.of("used-mem", "" + LIMIT_BYTES * 3 / 4), 1700, entries));
+    assertThat(keys()).isEqualTo(":1700\r\n");
   }
 
   @Test

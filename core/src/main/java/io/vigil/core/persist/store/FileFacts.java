@@ -14,6 +14,7 @@ public final class FileFacts {
   private long replicationOffset = -1;
   private int streamDatabase = -1;
   private long keysLoaded;
+  private long usedBytes;
   private Position position;
   private String view = "";
 
@@ -36,12 +37,14 @@ public final class FileFacts {
           log.notice(
               String.format(
                   Locale.ROOT, "RDB age %d seconds", Math.max(0, nowMs / 1000 - number(value, 0))));
-      case "used-mem" ->
-          log.notice(
-              String.format(
-                  java.util.Locale.ROOT,
-                  "RDB memory usage when created %.2f Mb",
-                  number(value, 0) / (1024.0 * 1024)));
+      case "used-mem" -> {
+        usedBytes = number(value, 0);
+        log.notice(
+            String.format(
+                java.util.Locale.ROOT,
+                "RDB memory usage when created %.2f Mb",
+                number(value, 0) / (1024.0 * 1024)));
+      }
       case "aof-base" -> {
         if (number(value, 0) != 0) {
           log.notice("RDB is base AOF");
@@ -61,6 +64,11 @@ public final class FileFacts {
     } catch (NumberFormatException e) {
       return otherwise;
     }
+  }
+
+  /** The memory that the data took where the file was written; 0 if it does not say. */
+  public long usedBytes() {
+    return usedBytes;
   }
 
   public void keyLoaded() {
