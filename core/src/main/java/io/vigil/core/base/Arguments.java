@@ -76,6 +76,26 @@ public final class Arguments {
     totalBytes += length;
   }
 
+  /** Becomes the slices {@code [from, to)} of {@code array}. */
+  public void view(byte[] array, int[] sliceOffsets, int[] sliceLengths, int from, int to) {
+    if (to - from != count) {
+      clear();
+      for (int i = from; i < to; i++) {
+        add(array, sliceOffsets[i], sliceLengths[i]);
+      }
+      return;
+    }
+    totalBytes = 0;
+    for (int i = 0; i < count; i++) {
+      if (arrays[i] != array) { // Storing a reference costs the collector a memory fence.
+        arrays[i] = array;
+      }
+      offsets[i] = sliceOffsets[from + i];
+      lengths[i] = sliceLengths[from + i];
+      totalBytes += lengths[i];
+    }
+  }
+
   private void grow() {
     int capacity = count * 2;
     arrays = java.util.Arrays.copyOf(arrays, capacity);

@@ -33,6 +33,10 @@ public final class Database {
   private Records records;
   private KeyTable table;
   private LookupListener lookups;
+
+  /** A key that is not in its home bucket is in the next. */
+  private static final int CACHE_LINE_BYTES = 64;
+
   private final long[] upcomingHashes = new long[UpcomingKeys.MOST];
   private final long[] upcoming = new long[UpcomingKeys.MOST];
 
@@ -243,7 +247,7 @@ public final class Database {
       upcomingHashes[i] = records.keyHash(keys.array(), keys.offset(i), keys.length(i));
       upcoming[i] = table.homeLine(upcomingHashes[i]);
     }
-    long touched = records.pages.touch(upcoming, count, 0);
+    long touched = records.pages.touch(upcoming, count, CACHE_LINE_BYTES);
     for (int i = 0; i < count; i++) {
       upcoming[i] = table.likelyElement(upcomingHashes[i]);
     }

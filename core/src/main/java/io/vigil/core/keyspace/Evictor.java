@@ -43,7 +43,12 @@ public final class Evictor {
   private final Keyspace keyspace;
   private final AccessClock clock;
   private final Rng rng;
-  private final Table.Visitor offer = this::offer;
+  private final Table.Visitor collect = this::collect;
+
+  // Samples are read in a loop of their own, so that their cache misses overlap.
+  private final long[] samples = new long[POOL];
+  private final long[] usages = new long[POOL];
+  private int sampleCount;
 
   // The pool: the key's hash, its database and its score when it came in, the lowest score first.
   private final long[] hashes = new long[POOL];
@@ -119,12 +124,13 @@ public final class Evictor {
   }
 
   private Outcome evictBest() {
-    int samples = Math.min(keyspace.settings().evictionSamples, MOST_SAMPLES);
+    int wanted = Math.min(keyspace.settings().evictionSamples, MOST_SAMPLES);
     for (int i = 0; i < keyspace.databaseCount(); i++) {
       Database database = keyspace.database(i);
       if (hasCandidates(database)) {
         sampled = database;
-        database.contents().table.sample(rng, samples, pooledFor.onlyWithDeadline(), offer);
+        database.contents().table.sample(rng, wanted, pooledFor.onlyWithDeadline(), collect);
+        offerSamples();
       }
     }
     while (pooled > 0) {
@@ -136,9 +142,25 @@ public final class Evictor {
     return afterNothing();
   }
 
+  private void collect(long record) {
+    samples[sampleCount++] = record;
+    if (sampleCount == samples.length) {
+      offerSamples();
+    }
+  }
+
+  private void offerSamples() {
+    for (int i = 0; i < sampleCount; i++) {
+      usages[i] = usage(sampled, samples[i]);
+    }
+    for (int i = 0; i < sampleCount; i++) {
+      offer(samples[i], score(usages[i]));
+    }
+    sampleCount = 0;
+  }
+
   /** Takes a key that was sampled into the pool, if it is better than the worst there. */
-  private void offer(long record) {
-    long score = score(sampled, record);
+  private void offer(long record, long score) {
     if (pooled == POOL && score <= scores[0] || !sampled.slotKeys().isServed(record)) {
       return;
     }
@@ -181,7 +203,7 @@ public final class Evictor {
         record == 0
             || !database.slotKeys().isServed(record)
             || pooledFor.onlyWithDeadline() && !database.records().hasDeadline(record);
-    if (gone || score(database, record) < scores[index]) {
+    if (gone || score(usage(database, record)) < scores[index]) {
       return false;
     }
     evict(database, record);
@@ -206,16 +228,20 @@ public final class Evictor {
     keyspace.effects().evicted(database.index(), name, 0, length);
   }
 
+  /** What the policy reads of a record: its expiry time or its access clock. */
+  private long usage(Database database, long record) {
+    return pooledFor.ranking() == EvictionPolicy.Ranking.DEADLINE
+        ? database.records().deadlineMs(record)
+        : database.records().clock(record);
+  }
+
   /** How gladly a key is let go. */
-  private long score(Database database, long record) {
-    Records records = database.records();
+  private long score(long usage) {
     return switch (pooledFor.ranking()) {
-      case IDLENESS -> clock.idleSeconds(records.clock(record));
-      case FREQUENCY -> {
-        int used = records.clock(record);
-        yield (255L - clock.frequency(used)) << 16 | clock.idleMinutes(used);
-      }
-      case DEADLINE -> Long.MAX_VALUE - records.deadlineMs(record);
+      case IDLENESS -> clock.idleSeconds((int) usage);
+      case FREQUENCY ->
+          (255L - clock.frequency((int) usage)) << 16 | clock.idleMinutes((int) usage);
+      case DEADLINE -> Long.MAX_VALUE - usage;
       case NONE, CHANCE -> 0;
     };
   }

@@ -207,7 +207,9 @@ public final class Keyspace {
   }
 
   public void setExpiryMode(ExpiryMode mode) {
-    expiryMode = mode;
+    if (expiryMode != mode) { // A reference costs more to store than to compare.
+      expiryMode = mode;
+    }
   }
 
   public ExpiryMode expiryMode() {

@@ -34,14 +34,18 @@ public final class BigBytes {
 
   /** A string of {@code length} zero bytes; returns its root. */
   public long create(long length) {
+    return create(length, true);
+  }
+
+  private long create(long length, boolean zeroed) {
     long root = allocator.allocate(16);
     pages.putLong(root, 1L << 56);
-    return grow(root, length);
+    return grow(root, length, zeroed);
   }
 
   /** A copy of the bytes given; returns its root. */
   public long create(byte[] source, int offset, int length) {
-    long root = create(length);
+    long root = create(length, false);
     write(root, 0, source, offset, length);
     return root;
   }
@@ -78,6 +82,10 @@ public final class BigBytes {
 
   /** Lengthens a string with zero bytes. Returns its root, which may be another one. */
   public long grow(long root, long length) {
+    return grow(root, length, true);
+  }
+
+  private long grow(long root, long length, boolean zeroed) {
     long oldLength = length(root);
     int oldChunks = chunks(oldLength);
     int newChunks = chunks(length);
@@ -93,7 +101,9 @@ public final class BigBytes {
       current = ensureSlot(current, index, newChunks);
       int bytes = chunkBytes(length, index);
       long chunk = allocator.allocate(bytes);
-      pages.fill(chunk, bytes, 0);
+      if (zeroed) {
+        pages.fill(chunk, bytes, 0);
+      }
       pages.putLong(slot(current, index), chunk);
     }
     pages.putLong(current, (long) level(current) << 56 | length);
@@ -269,7 +279,7 @@ public final class BigBytes {
   /** A copy, in this allocator, of a string that may lie in another. */
   public long copyFrom(BigBytes other, long otherRoot) {
     long length = other.length(otherRoot);
-    long root = create(length);
+    long root = create(length, false);
     for (int i = 0; i < chunks(length); i++) {
       pages.copyFrom(other.pages, other.chunk(otherRoot, i), chunk(root, i), chunkBytes(length, i));
     }

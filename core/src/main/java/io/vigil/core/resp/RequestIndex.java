@@ -94,10 +94,7 @@ public final class RequestIndex {
 
   /** Consumes the request that {@link #lengthAt} found. */
   void take(Arguments into) {
-    int end = firstArguments[next + 1];
-    for (int i = firstArguments[next]; i < end; i++) {
-      into.add(buffer, offsets[i], lengths[i]);
-    }
+    into.view(buffer, offsets, lengths, firstArguments[next], firstArguments[next + 1]);
     next++;
   }
 

@@ -322,7 +322,6 @@ public final class RequestParser {
     if (length == 0 || length > maxBulkBytes || length > maxCommandBytes) {
       return next(into);
     }
-    into.clear();
     index.take(into);
     commandStart = fromPrimary ? rawStart : position;
     position += length;
