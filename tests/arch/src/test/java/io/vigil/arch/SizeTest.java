@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import javax.tools.JavaFileManager;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
@@ -35,6 +36,10 @@ class SizeTest {
   private static final Path CLONE = Path.of("../..");
   private static final List<String> MODULES =
       List.of("core", "lua", "transport", "server", "embed", "junit", "cli", "tests/sim");
+
+  /** Shared, since a new one opens the whole class path again. */
+  private static final JavaFileManager FILES =
+      ToolProvider.getSystemJavaCompiler().getStandardFileManager(null, null, null);
 
   @Test
   void methodsAndClassesStayWithinTheirLimits() throws IOException {
@@ -112,7 +117,8 @@ class SizeTest {
           }
         };
     var compiler = ToolProvider.getSystemJavaCompiler();
-    var task = (JavacTask) compiler.getTask(null, null, null, List.of(), null, List.of(file));
+    var task =
+        (JavacTask) compiler.getTask(null, FILES, null, List.of("-proc:none"), null, List.of(file));
     Reading reading = new Reading(name, Trees.instance(task).getSourcePositions());
     try {
       for (CompilationUnitTree unit : task.parse()) {
