@@ -176,10 +176,13 @@ public final class Lzf {
         length++;
       }
     }
-    while (length < longest && source[match + length] == source[at + length]) {
-      length++;
+    if (length >= longest) {
+      return length;
     }
-    return length;
+    int same =
+        java.util.Arrays.mismatch(
+            source, match + length, match + longest, source, at + length, at + longest);
+    return same < 0 ? longest : length + same;
   }
 
   /**
@@ -214,9 +217,12 @@ public final class Lzf {
       if (run > outEnd - out || from < targetOffset) {
         return false;
       }
-      // Byte by byte: the copy may overlap what it writes.
-      for (int i = 0; i < run; i++) {
-        target[out++] = target[from++];
+      // A copy that overlaps its source repeats a pattern, which doubles with each step.
+      while (run > 0) {
+        int part = Math.min(run, out - from);
+        System.arraycopy(target, from, target, out, part);
+        out += part;
+        run -= part;
       }
     }
     return out == outEnd;

@@ -12,6 +12,8 @@ package io.vigil.core.base;
 public final class Pace {
   static final long TARGET_NANOS = 300_000;
 
+  static final long SHORT_TARGET_NANOS = 40_000;
+
   private final int least;
   private final int most;
   private int units;
@@ -30,9 +32,18 @@ public final class Pace {
 
   /** A step of as many units as it was told, or one that ended early, took {@code nanos}. */
   public void took(long nanos) {
-    if (nanos > TARGET_NANOS) {
-      units = (int) Math.max(least, Math.max(units / 4, units * TARGET_NANOS / nanos));
-    } else if (nanos < TARGET_NANOS / 2) {
+    took(nanos, Long.MAX_VALUE);
+  }
+
+  /**
+   * The same after {@code otherNanos} of other work. Between a few light requests, steps stay
+   * short.
+   */
+  public void took(long nanos, long otherNanos) {
+    long target = Math.clamp(otherNanos / 2, SHORT_TARGET_NANOS, TARGET_NANOS);
+    if (nanos > target) {
+      units = (int) Math.max(least, Math.max(units / 4, units * target / nanos));
+    } else if (nanos < target / 2) {
       units = Math.min(most, units + units / 2);
     }
   }

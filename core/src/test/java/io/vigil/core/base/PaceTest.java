@@ -19,6 +19,18 @@ class PaceTest {
   }
 
   @Test
+  void stepsAreLongOnlyWhileTheEventLoopHasMuchElseToDo() {
+    for (int i = 0; i < 50; i++) {
+      pace.took(pace.units() * 10L, 1_000_000);
+    }
+    assertThat(pace.units() * 10L).isBetween(Pace.TARGET_NANOS / 2, Pace.TARGET_NANOS);
+    for (int i = 0; i < 5; i++) {
+      pace.took(pace.units() * 10L, 20_000);
+    }
+    assertThat(pace.units() * 10L).isLessThanOrEqualTo(Pace.SHORT_TARGET_NANOS);
+  }
+
+  @Test
   void stepsGrowToTheTargetAndNotBeyond() {
     assertThat(pace.units()).isEqualTo(100);
     assertThat(run(100, 20)).isLessThanOrEqualTo(Pace.TARGET_NANOS);

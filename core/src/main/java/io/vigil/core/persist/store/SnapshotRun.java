@@ -53,6 +53,7 @@ public final class SnapshotRun {
   private ImageBuffer filling;
 
   private long owedMicros;
+  private long scheduledNanos;
   private int jobs;
   private boolean sourceEmpty;
   private boolean finishing;
@@ -197,6 +198,7 @@ public final class SnapshotRun {
   private void scheduleStep() {
     if (!stepScheduled && !over) {
       stepScheduled = true;
+      scheduledNanos = env.clock().monotonicNanos();
       env.timers().schedule(owedMicros / 1000, this::step);
       owedMicros = 0;
     }
@@ -247,7 +249,7 @@ public final class SnapshotRun {
       source.close();
     }
     long tookNanos = env.clock().monotonicNanos() - startNanos;
-    pace.took(tookNanos);
+    pace.took(tookNanos, startNanos - scheduledNanos);
     stepTimes.accept(tookNanos);
     owedMicros += (source.records() - before) * keyDelayMicros;
   }
