@@ -103,7 +103,10 @@ public final class ReplyGate {
   private void open(Session session) {
     depth = 1;
     client = session;
-    leadership = primary.consensus().leadership();
+    Leadership current = primary.consensus().leadership();
+    if (leadership != current) { // A reference costs more to store than to compare.
+      leadership = current;
+    }
     startOffset = primary.stream().offset();
     removedKey = false;
   }
@@ -257,7 +260,9 @@ public final class ReplyGate {
         held.closeAll(abandonedBecause);
       }
     }
-    unitDependency = Dependency.NONE;
+    if (unitDependency != Dependency.NONE) {
+      unitDependency = Dependency.NONE;
+    }
     abandonedBecause = null;
   }
 
