@@ -145,8 +145,20 @@ final class HttpDoor {
         host.equals("*")
             ? new InetSocketAddress(port)
             : new InetSocketAddress(InetAddress.getByName(host), port);
+    BoundAddresses bound =
+        address.getAddress().isAnyLocalAddress()
+            ? new BoundAddresses(settings.bindAddresses.get())
+            : null;
     HttpServer server = HttpServer.create(address, settings.tcpBacklog.getInt());
-    server.createContext("/", this::serve);
+    server.createContext(
+        "/",
+        exchange -> {
+          if (bound == null || bound.contains(exchange.getLocalAddress().getAddress())) {
+            serve(exchange);
+          } else {
+            exchange.close();
+          }
+        });
     server.setExecutor(threads);
     server.start();
     return server;
