@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -76,6 +77,7 @@ class SmallHeapIT {
   }
 
   @Test
+  @Tag("slow")
   void aFullPrimaryRefusesWritesAndDoesAllElse() throws Exception {
     try (DataNode primary = small();
         DataNode replica = large()) {
@@ -105,6 +107,7 @@ class SmallHeapIT {
   }
 
   @Test
+  @Tag("slow")
   void aFullReplicaLivesOnAndComesBackWhenThereIsRoom() throws Exception {
     try (DataNode primary = large();
         DataNode replica = small()) {
@@ -129,6 +132,7 @@ class SmallHeapIT {
   }
 
   @Test
+  @Tag("slow")
   void aSynchronisationThatTakesAllTheRoomKeepsTheReplicaAlive() throws Exception {
     try (DataNode primary = large();
         DataNode replica = small()) {

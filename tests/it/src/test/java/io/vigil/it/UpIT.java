@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** `vigil up`: a group from the outside, as its user sees it. */
+@Tag("slow")
 @Tag("alone") // `vigil up` uses short timeouts, which a busy neighbour can trip
 class UpIT {
   private static final Duration SOON = Duration.ofSeconds(30);
@@ -84,7 +85,6 @@ class UpIT {
   }
 
   @Test
-  @Tag("slow")
   void aStrongGroupFormsAndResumes() throws Exception {
     int port = Ports.block(3);
     try (RunningUp up = up("up.log", "--port", Integer.toString(port), "--consistency", "strong")) {
