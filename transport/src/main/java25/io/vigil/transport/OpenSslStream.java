@@ -1,6 +1,5 @@
 package io.vigil.transport;
 
-
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;

@@ -1,6 +1,5 @@
 package io.vigil.core.replication;
 
-
 /** What the configuration says of replication: plain values that the node keeps up to date. */
 public final class ReplicationSettings {
 
