@@ -116,6 +116,11 @@ public final class NodeEffects implements EffectSink, Effects {
   }
 
   @Override
+  public int copies() {
+    return propagation.copies();
+  }
+
+  @Override
   public boolean isRecording() {
     return propagation.isActive();
   }

@@ -95,16 +95,15 @@ public final class ReplicationStream {
     void drop(String file);
   }
 
-  /** Full blocks in a row, the oldest that are in memory. They never change. */
+  /**
+   * Full blocks in a row, the oldest that are in memory. They never change. It refers to no block,
+   * which would keep all later ones alive during a slow write.
+   */
   public static final class Run {
-    private final Block from;
     private final List<byte[]> pieces = new ArrayList<>();
-    private Block last;
     private int length;
 
-    private Run(Block from) {
-      this.from = from;
-    }
+    private Run() {}
 
     /** The bytes, in order; every array is used to its end. */
     public List<byte[]> pieces() {
@@ -328,11 +327,10 @@ public final class ReplicationStream {
     if (memoryBytes() <= bytes) {
       return null;
     }
-    Run run = new Run(afterFiles());
-    for (Block block = run.from; block != tail && run.length < bytes; block = block.next) {
+    Run run = new Run();
+    for (Block block = afterFiles(); block != tail && run.length < bytes; block = block.next) {
       run.pieces.add(block.bytes);
       run.length += block.used;
-      run.last = block;
     }
     return run.length < bytes ? null : run;
   }
@@ -350,13 +348,17 @@ public final class ReplicationStream {
    * part of the history, so that nobody needs the file.
    */
   public boolean spilled(Run run, String file) {
-    if (afterFiles() != run.from) {
+    Block from = afterFiles();
+    if (from == null || from.bytes != run.pieces.getFirst()) {
       return false;
     }
-    Block whole = new Block(file, run.length, run.from.firstOffset);
-    whole.next = run.last.next;
-    Block before = first == run.from ? null : first;
-    while (before != null && before.next != run.from) {
+    Block whole = new Block(file, run.length, from.firstOffset);
+    whole.next = from;
+    for (int i = 0; i < run.pieces.size(); i++) {
+      whole.next = whole.next.next;
+    }
+    Block before = first == from ? null : first;
+    while (before != null && before.next != from) {
       before = before.next;
     }
     if (before == null) {
@@ -364,7 +366,7 @@ public final class ReplicationStream {
     } else {
       before.next = whole;
     }
-    Block block = run.from;
+    Block block = from;
     while (block != whole.next) {
       Block following = block.next;
       block.replacement = whole;

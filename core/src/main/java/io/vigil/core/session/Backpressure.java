@@ -77,6 +77,11 @@ public final class Backpressure {
   /** True if {@code session} may allocate a query buffer of {@code bytes} now. */
   boolean admitsInput(Session session, long bytes) {
     // Executing a request takes up to twice its size again, for replicas and the AOF.
+    if (sessions.exclusive().isActive() && bytes > MemoryBudget.SMALL_BYTES) {
+      return 3 * bytes
+          <= budget.slackBytes()
+              - budget.capacityBytes() / 2; // A running script may use the other half.
+    }
     if (3 * bytes <= budget.slackBytes()) {
       return true;
     }
@@ -242,7 +247,7 @@ public final class Backpressure {
     long nowMs = sessions.nowMs();
     long sinceMs = Math.max(wait.sinceMs, resumedMs);
     if (supply.shortfall(wait.demand) <= 0) {
-      return true;
+      return !sessions.exclusive().isActive();
     }
     MemorySupply.Progress progress = supply.reclaim(wait.demand, nowMs - sinceMs);
     if (progress != MemorySupply.Progress.EXHAUSTED) {

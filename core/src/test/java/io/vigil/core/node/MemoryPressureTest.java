@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.resp.Reply;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -85,6 +87,42 @@ class MemoryPressureTest {
   private void fillCache() {
     tester.configure("maxmemory-policy", "allkeys-random");
     write(40, 8000);
+  }
+
+  @Test
+  void uploadsLeaveARunningScriptItsShare() {
+
+    connect(1).getFirst().arrives(TestClient.encode("EVAL", "for i = 1, 3e6 do end", "0"));
+    for (TestClient uploader : connect(40)) {
+      uploader.arrives("*2\r\n$4\r\nECHO\r\n$900000\r\n" + "v".repeat(65_536));
+    }
+
+    assertThat(tester.node().sessions().exclusive().isActive()).isTrue();
+    assertThat(budget.freeBytes()).isGreaterThan(budget.capacityBytes() / 2);
+    tester.world().advanceMs(100);
+    assertThat(call("SCRIPT", "FLUSH")).isEqualTo(OK);
+  }
+
+  @Test
+  void aPayloadThatExpandsLeavesRoomForItsPropagation() {
+    Random random = new Random(1);
+    byte[] noise = new byte[10_000];
+    for (int i = 0; i < 2_200; i++) {
+      random.nextBytes(noise);
+      call(
+          "HSET",
+          "k",
+          "f" + i,
+          i < 550 ? new String(noise, StandardCharsets.ISO_8859_1) : "v".repeat(noise.length));
+    }
+    String payload = ((Reply.Bulk) tester.run("DUMP", "k")).text();
+    call("FLUSHALL");
+    tester.configure("appendonly", "yes");
+    tester.node().stream().activate();
+    tester.world().advanceMs(1000);
+
+    assertThat(call("RESTORE", "k", "0", payload)).startsWith("-OOM");
+    assertThat(call("EXISTS", "k")).isEqualTo(":0\r\n");
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.base.Rng;
+import java.lang.ref.WeakReference;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +35,22 @@ class ReplicationStreamTest {
     assertThat(stream.firstOffset()).isEqualTo(1);
     assertThat(stream.covers(1)).isTrue();
     assertThat(stream.covers(2)).isFalse();
+  }
+
+  @Test
+  void aSlowSpillKeepsNoLaterBlockAlive() {
+    ReplicationStream stream = new ReplicationStream(ID, 16_384);
+    stream.activate();
+    stream.append(new byte[10_000], 0, 10_000);
+    ReplicationStream.Run beingWritten = stream.oldestRun(2_000);
+    stream.append(new byte[100_000], 0, 100_000);
+    WeakReference<byte[]> later = new WeakReference<>(stream.oldestRun(1).pieces().getFirst());
+
+    stream.append(new byte[100_000], 0, 100_000);
+    System.gc();
+
+    assertThat(later.refersTo(null)).isTrue();
+    assertThat(stream.spilled(beingWritten, "file")).isFalse();
   }
 
   @Test

@@ -449,7 +449,12 @@ public final class DataInvocation extends Invocation {
       return false;
     }
     long pages = keyspace.newPageBytes(target, bytes);
-    return pages == 0 || pages <= budget().freeBytes();
+    return pages == 0 || pages + propagatedBytes() <= budget().freeBytes();
+  }
+
+  /** What replicas and the AOF will take once the command has run. */
+  private long propagatedBytes() {
+    return arguments().totalBytes() * sink.copies();
   }
 
   /**
@@ -463,7 +468,9 @@ public final class DataInvocation extends Invocation {
     } else if (mayRetry() && bytes < budget().dataLimitBytes()) {
       session()
           .memory()
-          .retryWith(new MemoryDemand(0, session().memory().escalate(bytes), target.index()));
+          .retryWith(
+              new MemoryDemand(
+                  propagatedBytes(), session().memory().escalate(bytes), target.index()));
     }
     return OUT_OF_MEMORY;
   }

@@ -35,6 +35,11 @@ public interface EffectSink extends Watches.Keys {
     return false;
   }
 
+  /** The number of buffers that each effect is copied into. */
+  default int copies() {
+    return 0;
+  }
+
   /** A transaction or script begins: its effects belong together. */
   void beginUnit();
 
