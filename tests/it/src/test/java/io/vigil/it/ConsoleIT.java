@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 @Tag("peer")
+@Tag("alone") // `vigil up` uses short timeouts, which a busy neighbour can trip
 class ConsoleIT {
   @TempDir Path folder;
 

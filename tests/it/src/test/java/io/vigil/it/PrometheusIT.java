@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The metrics, alert rules and dashboard, against promtool and a real Prometheus. */
 @Tag("slow")
 @Tag("peer")
+@Tag("alone") // `vigil up` uses short timeouts, which a busy neighbour can trip
 class PrometheusIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Path MONITORING = Programs.root().resolve("deploy/monitoring");
