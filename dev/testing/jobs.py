@@ -15,6 +15,7 @@ LOGS = Path("target/tests")
 TIME_LIMIT_SECONDS = 30 * 60
 
 # The share of a core that the scheduler reserves for a job.
+MANY_SERVERS = 1.5
 COMPUTES = 1.0
 WAITS = 0.5
 ALONE = float("inf")

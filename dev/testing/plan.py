@@ -5,7 +5,7 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
-from jobs import ALONE, COMPUTES, LOGS, WAITS, Job
+from jobs import ALONE, COMPUTES, LOGS, MANY_SERVERS, WAITS, Job
 
 SUITES = ["redis-suite", "sentinel-suite", "cluster-suite"]
 KINDS = ["static", "unit", "architecture", "simulator", "clients", "integration", "install", *SUITES]
@@ -90,6 +90,6 @@ def suite_jobs(tiers: list[str], isolated: bool) -> Iterator[Job]:
                 f"{suite}-suite" if suite in ("sentinel", "cluster") else "redis-suite",
                 " ".join(files),
                 ["tests/conformance/run", "--jobs", "1", *(["--tls"] if tier == "tls" else []), *files],
-                WAITS if isolated else ALONE,
+                (MANY_SERVERS if suite == "cluster" else WAITS) if isolated else ALONE,
                 may_retry=tier != "fast",
             )
