@@ -61,7 +61,7 @@ abstract class PayloadReceiver {
     }
     boolean sameHistory =
         side.settings.disklessLoad == ReplicationSettings.DisklessLoad.SWAPDB
-            && id.equals(side.stream.id());
+            && side.holdsDataOf(id);
     return new ParsedPayload(side, link, length, endMark, id, sameHistory);
   }
 

@@ -870,6 +870,11 @@ public final class ReplicaSide implements PrimarySide.Upstream {
     return needsDisk || diverged.isSaving();
   }
 
+  /** Whether the data come from this history, even if its stream could not be applied further. */
+  boolean holdsDataOf(String id) {
+    return id.equals(stream.id()) || (!syncError.isEmpty() && id.equals(heldId));
+  }
+
   /** A payload could not be written or loaded. */
   void payloadFailed(Exception failure) {
     boolean noRoom = failure instanceof RdbException rdb && rdb.kind() == RdbException.Kind.NO_ROOM;
