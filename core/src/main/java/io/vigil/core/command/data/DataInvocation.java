@@ -452,9 +452,12 @@ public final class DataInvocation extends Invocation {
     return pages == 0 || pages + propagatedBytes() <= budget().freeBytes();
   }
 
-  /** What replicas and the AOF will take once the command has run. */
+  /**
+   * What replicas and the AOF will take once the command has run. Scripts reserve that themselves.
+   */
   private long propagatedBytes() {
-    return arguments().totalBytes() * sink.copies();
+    boolean fromClient = arguments() != null && origin() == Origin.CLIENT;
+    return fromClient ? arguments().totalBytes() * sink.copies() : 0;
   }
 
   /**
