@@ -34,6 +34,8 @@ final class BusLink implements ConnectionEvents {
   private long skippedBytes;
 
   private long chargedBytes;
+  private long messagesReceived;
+  private boolean opened;
   private boolean closed;
 
   /** Whose link it is; null while the other side has not said who it is. */
@@ -80,6 +82,15 @@ final class BusLink implements ConnectionEvents {
     return createdMs;
   }
 
+  /** True once an outbound link has connected. */
+  boolean wasOpened() {
+    return opened;
+  }
+
+  long messagesReceived() {
+    return messagesReceived;
+  }
+
   Connection connection() {
     return connection;
   }
@@ -123,6 +134,7 @@ final class BusLink implements ConnectionEvents {
   @Override
   public void opened() {
     if (!closed) {
+      opened = true;
       events.opened(this);
     }
   }
@@ -219,6 +231,7 @@ final class BusLink implements ConnectionEvents {
       return;
     }
     if (message != null) {
+      messagesReceived++;
       events.received(this, message);
     }
   }

@@ -54,7 +54,7 @@ import java.util.List;
  * them; a primary cut off from the majority goes on for {@code cluster-node-timeout}.
  */
 public final class Cluster {
-  private static final int TICK_MS = 100;
+  static final int TICK_MS = 100;
   private static final int FREE_CHECK_MS = 5;
 
   final Env env;
@@ -69,6 +69,7 @@ public final class Cluster {
   final FailureDetector failures;
   final Gossip gossip;
   final Locator locator;
+  final Handshakes handshakes;
   final SlotClaims claims;
   final Candidacy candidacy;
   final Handover handover;
@@ -113,6 +114,7 @@ public final class Cluster {
     this.failures = new FailureDetector(this);
     this.gossip = new Gossip(this, rng);
     this.locator = new Locator(this);
+    this.handshakes = new Handshakes(this);
     this.claims = new SlotClaims(this);
     this.announcement = new Announcement(this);
     this.heartbeat = new Heartbeat(this, rng);
@@ -261,6 +263,7 @@ public final class Cluster {
       timer = null;
     }
     locator.clear();
+    handshakes.clear();
     for (ClusterNode node : map.nodes()) {
       bus.drop(node.link, "shutdown");
       bus.drop(node.inboundLink, "shutdown");
@@ -483,6 +486,7 @@ public final class Cluster {
       if (sender != null && sender != map.myself() && !sender.is(NodeFlag.HANDSHAKE)) {
         learnProgress(sender, message.header());
         elections.heard(sender, message);
+        handshakes.heard(sender, link);
       }
       if (message.type().isGreeting()) {
         greetings.received(link, message, sender);
@@ -748,14 +752,7 @@ public final class Cluster {
 
   /** Starts to make one cluster of this node's and that of the node at an address. */
   void meet(NodeAddress address) {
-    for (ClusterNode node : map.nodes()) {
-      if (node.is(NodeFlag.HANDSHAKE) && node.address.equals(address)) {
-        return;
-      }
-    }
-    ClusterNode node = newNode(NodeFlag.HANDSHAKE.bit() | NodeFlag.MEET.bit());
-    node.address = address;
-    map.add(node);
+    handshakes.start(address);
   }
 
   /** This replica takes the place of its primary without asking anybody. */
@@ -785,6 +782,7 @@ public final class Cluster {
       }
     }
     locator.clear();
+    handshakes.clear();
     map.releaseAll(self);
     if (hard) {
       map.currentEpoch = 0;

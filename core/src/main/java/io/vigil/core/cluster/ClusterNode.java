@@ -43,6 +43,12 @@ final class ClusterNode {
   /** In a handshake that the peer began with MEET: the id it must reply with. Otherwise null. */
   String expectedId;
 
+  /** How long this node has been running since the handshake began. */
+  long handshakeMs;
+
+  /** When it was last sent a MEET; {@link #NEVER} once it has shown that it knows this node. */
+  long meetSentMs = NEVER;
+
   /** What it wants to be called, for clients; empty for nothing. */
   String hostname = "";
 

@@ -69,7 +69,7 @@ final class Gossip {
   /** Asks some nodes at once how they are. */
   void ping(List<ClusterNode> nodes) {
     for (ClusterNode node : nodes) {
-      if (!node.is(NodeFlag.MYSELF)) {
+      if (!node.is(NodeFlag.MYSELF) && !node.is(NodeFlag.HANDSHAKE)) {
         greet(node.link, Type.PING);
       }
     }

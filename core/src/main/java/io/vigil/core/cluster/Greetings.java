@@ -8,12 +8,6 @@ import io.vigil.core.cluster.BusMessage.Type;
 /**
  * What a node learns from a ping, a pong or a meet about the one that sent it: that it is there,
  * where it is, whom it follows and which slots it serves.
- *
- * <pre>
- *   CLUSTER MEET at A --> A knows "somebody at B's address" (HANDSHAKE) --meet--> B
- *   B knows "somebody at A's address" (HANDSHAKE) --ping--> A                   <--pong (with B's id)--
- *   ... the id takes the place of the made-up one, and gossip does the rest
- * </pre>
  */
 final class Greetings {
   private final Cluster cluster;
@@ -37,14 +31,14 @@ final class Greetings {
     }
     if (type != Type.PONG) {
       cluster.locator.learnOwnHost(link, type == Type.MEET);
-      if (sender == null && type == Type.MEET) {
-        admit(link, header);
-      }
       cluster.gossip.greet(link, Type.PONG);
+      if (type == Type.MEET) {
+        cluster.handshakes.accept(link, header, sender);
+      }
     }
     if (!link.isInbound()
         && link.node.is(NodeFlag.HANDSHAKE)
-        && !completeHandshake(link, header, sender)) {
+        && !cluster.handshakes.complete(link, header, sender)) {
       return;
     }
     if (!link.isInbound() && type == Type.PONG) {
@@ -67,39 +61,6 @@ final class Greetings {
     cluster.gossip.heard(sender, greeting.rumours());
     learnNames(sender, header, greeting.extensions());
     cluster.strong.heard(sender);
-  }
-
-  /** Somebody wants to be let in: this node calls it back to learn more. */
-  private void admit(BusLink link, Header header) {
-    ClusterNode node = cluster.newNode(NodeFlag.HANDSHAKE.bit());
-    node.address = Locator.addressOf(link, header);
-    node.expectedId = header.sender();
-    map.add(node);
-  }
-
-  /** The first reply gives the id of a node known only by address; false if it is not admitted. */
-  private boolean completeHandshake(BusLink link, Header header, ClusterNode sender) {
-    ClusterNode called = link.node;
-    boolean expected = called.expectedId == null || called.expectedId.equals(header.sender());
-    if (sender != null || !expected || !ClusterNode.isId(header.sender())) {
-      alreadyKnown(link, header, sender);
-      return false;
-    }
-    map.rename(called, header.sender());
-    cluster.log.debug("Handshake with node " + called + " completed.");
-    called.set(NodeFlag.HANDSHAKE, false);
-    called.flags |= header.flags() & (NodeFlag.PRIMARY.bit() | NodeFlag.REPLICA.bit());
-    cluster.changed();
-    return true;
-  }
-
-  private void alreadyKnown(BusLink link, Header header, ClusterNode sender) {
-    if (sender != null && sender != map.myself()) {
-      cluster.log.verbose(
-          "Handshake: we already know node " + sender + ", updating the address if needed.");
-      updateAddress(sender, link, header);
-    }
-    cluster.remove(link.node);
   }
 
   private void updateAddress(ClusterNode node, BusLink link, Header header) {

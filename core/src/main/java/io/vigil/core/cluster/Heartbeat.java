@@ -44,6 +44,7 @@ final class Heartbeat {
   boolean tick() {
     cluster.failures.recorder.tick();
     ticks++;
+    cluster.handshakes.tick();
     keepLinks();
     if (ticks % TICKS_PER_SECOND == 0) {
       pingTheMostSilent();
@@ -64,7 +65,6 @@ final class Heartbeat {
   }
 
   private void keepLinks() {
-    long handshakeMs = cluster.exchangeTimeoutMs();
     linkBytes = 0;
     for (ClusterNode node : cluster.map.nodes()) {
       if (node.is(NodeFlag.MYSELF)) {
@@ -72,9 +72,7 @@ final class Heartbeat {
       }
       cluster.bus.limit(node);
       linkBytes += heldBytes(node.link) + heldBytes(node.inboundLink);
-      if (node.is(NodeFlag.HANDSHAKE) && cluster.nowMs() - node.createdMs > handshakeMs) {
-        cluster.remove(node);
-      } else if (node.link == null) {
+      if (node.link == null) {
         // Counts as asked: where nobody can be reached, silence must not go unnoticed.
         node.pingSentMs = node.pingSentMs == ClusterNode.NEVER ? cluster.nowMs() : node.pingSentMs;
         if (node.hasAddress()) {
@@ -120,7 +118,8 @@ final class Heartbeat {
       // Perhaps it is the connection: the next one is made at the next tick.
       cluster.bus.drop(node.link, "no answer");
     }
-    boolean old = !waits && nowMs - node.pongReceivedMs > halfMs;
+    boolean old =
+        !waits && (nowMs - node.pongReceivedMs > halfMs || cluster.handshakes.isMeetDue(node));
     if (node.link != null && (old || cluster.handover.successor() == node)) {
       cluster.gossip.greet(node.link, Type.PING);
       return false;

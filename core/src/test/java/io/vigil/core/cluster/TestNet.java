@@ -10,6 +10,7 @@ import io.vigil.core.env.ConnectionEvents;
 import io.vigil.core.env.Dns;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Network;
+import io.vigil.core.env.Timers;
 import io.vigil.core.node.ManualEnv;
 import io.vigil.core.node.MemoryDisk;
 import io.vigil.core.propagation.Position;
@@ -111,6 +112,9 @@ final class TestNet {
     boolean stopped;
     private boolean suspended;
 
+    /** Timers and network events that wait for {@link #resume}; null unless paused. */
+    private List<Runnable> deferred;
+
     private Member(String host, MemoryDisk disk, String... directives) {
       this.host = host;
       this.disk = disk;
@@ -124,7 +128,7 @@ final class TestNet {
       Env own =
           new Env(
               env.clock(),
-              env.timers(),
+              this::schedule,
               env.entropy(),
               this,
               disk,
@@ -187,6 +191,41 @@ final class TestNet {
       List.copyOf(pipes).forEach(pipe -> pipe.close("killed"));
     }
 
+    /** As SIGSTOP: the kernel still accepts connections and buffers their input. */
+    void pause() {
+      deferred = new ArrayList<>();
+    }
+
+    void resume() {
+      List<Runnable> events = deferred;
+      deferred = null;
+      events.forEach(Runnable::run);
+    }
+
+    int openConnections() {
+      return pipes.size();
+    }
+
+    private void run(Runnable event) {
+      if (deferred == null) {
+        event.run();
+      } else {
+        deferred.add(event);
+      }
+    }
+
+    private Timers.Timer schedule(long delayMs, Runnable action) {
+      boolean[] cancelled = {false};
+      Runnable unlessCancelled =
+          () -> {
+            if (!cancelled[0]) {
+              action.run();
+            }
+          };
+      world.schedule(delayMs, () -> run(unlessCancelled));
+      return () -> cancelled[0] = true;
+    }
+
     /** The machine gets another address; connections break. */
     void move(String newHost) {
       host = newHost;
@@ -233,7 +272,7 @@ final class TestNet {
       end.events = events;
       end.other = pipe;
       pipe.other = end;
-      pipe.events.opened();
+      run(pipe.events::opened);
       pipe.deliver();
     }
 
@@ -474,7 +513,7 @@ final class TestNet {
       output.consume(bytes.length);
       boolean lost = closed || other.closed || cut.contains(List.of(owner, other.owner));
       if (bytes.length > 0 && !lost) {
-        other.events.received(bytes, 0, bytes.length);
+        other.owner.run(() -> other.events.received(bytes, 0, bytes.length));
       }
     }
 
@@ -492,7 +531,7 @@ final class TestNet {
       if (!closed) {
         closed = true;
         owner.pipes.remove(this);
-        world.schedule(0, () -> events.closed(reason));
+        owner.schedule(0, () -> events.closed(reason));
       }
     }
 
