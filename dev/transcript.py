@@ -9,6 +9,7 @@ hundredth request is DEBUG DIGEST. The same family, seed and count give the same
 """
 import argparse
 import random
+import re
 import socket
 import subprocess
 import tempfile
@@ -260,6 +261,11 @@ def quoted(data):
     return '"' + "".join(special.get(b) or (chr(b) if 32 <= b < 127 else "\\x%02x" % b) for b in data) + '"'
 
 
+def without_descriptions(reply):
+    """Vigil words the descriptions in a HELP reply differently; TranscriptTest compares the rest."""
+    return re.sub(rb"\n\+    [^\r]*", b"\n+    ...", reply) if b"Subcommands are:\r\n" in reply else reply
+
+
 def requests(family, rng, count):
     commands = FAMILIES[family]
     names = sorted(commands)
@@ -313,7 +319,7 @@ def record(options, port):
     for words in requests(options.family, random.Random(options.seed), options.count):
         data = [word.encode("latin-1") for word in words]
         print(" ".join(quoted(word) for word in data))
-        print("= " + quoted(connection.call(data)))
+        print("= " + quoted(without_descriptions(connection.call(data))))
 
 
 if __name__ == "__main__":

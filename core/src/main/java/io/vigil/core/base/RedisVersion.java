@@ -11,7 +11,6 @@ public enum RedisVersion {
 
   /** Texts that the versions word differently. */
   public enum Message {
-    HELP("    Prints this help.", "    Print this help."),
     HUGE_TIMEOUT("ERR timeout is negative", "ERR timeout is out of range"),
     MISPLACED_NOVALUES("ERR syntax error", "ERR NOVALUES option can only be used in HSCAN"),
     UNBALANCED_XREAD(

@@ -223,34 +223,34 @@ final class DebugCommands {
   private static final String HELP =
       """
       Redis Lua debugger help:
-      [h]elp               Show this help.
-      [s]tep               Run current line and stop again.
-      [n]ext               Alias for step.
-      [c]ontinue           Run till next breakpoint.
-      [l]ist               List source code around current line.
-      [l]ist [line]        List source code around [line].
-                           line = 0 means: current position.
-      [l]ist [line] [ctx]  In this form [ctx] specifies how many lines
-                           to show before/after [line].
-      [w]hole              List all source code. Alias for 'list 1 1000000'.
-      [p]rint              Show all the local variables.
-      [p]rint <var>        Show the value of the specified variable.
-                           Can also show global vars KEYS and ARGV.
-      [b]reak              Show all breakpoints.
-      [b]reak <line>       Add a breakpoint to the specified line.
-      [b]reak -<line>      Remove breakpoint from the specified line.
-      [b]reak 0            Remove all breakpoints.
-      [t]race              Show a backtrace.
-      [e]val <code>        Execute some Lua code (in a different callframe).
-      [r]edis <cmd>        Execute a Redis command.
-      [m]axlen [len]       Trim logged Redis replies and Lua var dumps to len.
-                           Specifying zero as <len> means unlimited.
-      [a]bort              Stop the execution of the script. In sync
-                           mode dataset changes will be retained.
+      [h]elp               List these commands.
+      [s]tep               Execute one line.
+      [n]ext               The same as step.
+      [c]ontinue           Resume until a breakpoint or the end.
+      [l]ist               Print the source near the current line.
+      [l]ist [line]        Print the source near that line,
+                           or near the current one for 0.
+      [l]ist [line] [ctx]  The same, with [ctx] lines of context
+                           on each side.
+      [w]hole              Print the entire script.
+      [p]rint              Print every local variable.
+      [p]rint <var>        Print one local variable,
+                           or KEYS or ARGV.
+      [b]reak              List the breakpoints.
+      [b]reak <line>       Set a breakpoint.
+      [b]reak -<line>      Clear a breakpoint.
+      [b]reak 0            Clear every breakpoint.
+      [t]race              Print the call stack.
+      [e]val <code>        Run Lua code, which cannot see local variables.
+      [r]edis <cmd>        Run a server command and print its reply.
+      [m]axlen [len]       Show or set the length at which output is cut off.
+                           0 turns the limit off.
+      [a]bort              End the script with an error. In sync mode,
+                           its writes so far remain.
 
-      Debugger functions you can call from Lua scripts:
-      redis.debug()        Produce logs in the debugger console.
-      redis.breakpoint()   Stop execution like if there was a breakpoint in the
-                           next line of code.
+      A script can call:
+      redis.debug()        Print its arguments in the debugger.
+      redis.breakpoint()   Pause before the next line,
+                           as at a breakpoint.
       """;
 }

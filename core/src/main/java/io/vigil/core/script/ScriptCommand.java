@@ -177,19 +177,19 @@ final class ScriptCommand {
   private static final List<String> HELP =
       List.of(
           "DEBUG (YES|SYNC|NO)",
-          "    Set the debug mode for subsequent scripts executed.",
+          "    Choose whether this connection's next script runs in the Lua debugger.",
           "EXISTS <sha1> [<sha1> ...]",
-          "    Return information about the existence of the scripts in the script cache.",
+          "    For each digest, reply 1 if that script is cached and 0 if not.",
           "FLUSH [ASYNC|SYNC]",
-          "    Flush the Lua scripts cache. Very dangerous on replicas.",
-          "    When called without the optional mode argument, the behavior is determined by the",
-          "    lazyfree-lazy-user-flush configuration directive. Valid modes are:",
-          "    * ASYNC: Asynchronously flush the scripts cache.",
-          "    * SYNC: Synchronously flush the scripts cache.",
+          "    Empty the script cache.",
+          "    Both modes are accepted for compatibility,",
+          "    and the scripts are gone before the reply in either:",
+          "    * ASYNC",
+          "    * SYNC",
           "KILL",
-          "    Kill the currently executing Lua script.",
+          "    Stop the script that is executing, unless it has written data.",
           "LOAD <script>",
-          "    Load a script into the scripts cache without executing it.",
+          "    Compile and cache a script, and reply with its SHA1 digest for EVALSHA.",
           "SHOW <sha1>",
-          "    Show a script from the scripts cache.");
+          "    Reply with the source of a cached script.");
 }

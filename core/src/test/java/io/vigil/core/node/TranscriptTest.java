@@ -35,7 +35,7 @@ class TranscriptTest {
     while (lines.hasNext()) {
       String[] request = SplitArguments.of(lines.next()).toArray(String[]::new);
       String expected = SplitArguments.of(lines.next().substring(2)).getFirst();
-      assertThat(tester.text(request))
+      assertThat(withoutDescriptions(tester.text(request)))
           .as("reply %d, to %s", compared, List.of(request))
           .isEqualTo(expected);
       if (++compared % 200 == 0) {
@@ -43,6 +43,13 @@ class TranscriptTest {
       }
     }
     assertThat(compared).isGreaterThanOrEqualTo(1000);
+  }
+
+  /** Of a HELP reply, a transcript has the syntax lines and a placeholder for each other line. */
+  private static String withoutDescriptions(String reply) {
+    return reply.contains("Subcommands are:\r\n")
+        ? reply.replaceAll("\n\\+    [^\r]+", "\n+    ...")
+        : reply;
   }
 
   private static List<String> transcript(String family) throws IOException {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,6 +15,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Redis's own client debugs a script on our server and sees what it sees on a stock one. */
 @Tag("peer")
 class ScriptDebuggerIT {
+  private static final Pattern HELP =
+      Pattern.compile("(?s)\\[h]elp .*?\nredis\\.breakpoint\\(\\) [^\n]*\n[^\n]*");
+
   private static final String SCRIPT =
       """
       local function add(a, b)
@@ -102,6 +107,15 @@ class ScriptDebuggerIT {
             variables,
             "/usr/bin/redis-cli -p $port $mode --eval script.lua key , value < said");
     assertThat(result.code()).isZero();
-    return result.output().replaceAll("function@0x[0-9a-f]+", "function");
+    return withoutDescriptions(result.output()).replaceAll("function@0x[0-9a-f]+", "function");
+  }
+
+  /** Keeps the first column of the help; the rest of it is in Vigil's own words. */
+  private static String withoutDescriptions(String output) {
+    Matcher help = HELP.matcher(output);
+    assertThat(help.find()).as(output).isTrue();
+    String syntax = help.group().replaceAll("(?m)^(.{20} )\\S.*$|^.*:$", "$1");
+    assertThat(syntax).contains("[b]reak -<line>", "redis.debug()");
+    return output.substring(0, help.start()) + syntax + output.substring(help.end());
   }
 }

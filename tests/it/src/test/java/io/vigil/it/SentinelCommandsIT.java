@@ -150,7 +150,6 @@ final class SentinelCommandsIT {
       debug info-period -1
       debug info-period 10000 ping-period
       debug INFO-period 10000 ping-period 1000
-      help
       help x
       nope
       monitor
@@ -224,6 +223,11 @@ final class SentinelCommandsIT {
         String[] words = words(line);
         softly.assertThat(ask(ours, words)).as("SENTINEL " + line).isEqualTo(ask(stock, words));
       }
+      softly
+          .assertThat(syntaxLines(ask(ours, words("help"))))
+          .as("SENTINEL HELP")
+          .contains("MYID")
+          .isEqualTo(syntaxLines(ask(stock, words("help"))));
       for (String line : List.of("masters", "master mymaster", "replicas mymaster")) {
         softly
             .assertThat(instances(ask(ours, words(line))))
@@ -249,6 +253,14 @@ final class SentinelCommandsIT {
           .isEqualTo(groups(ask(stock, "INFO", "sentinel")));
     }
     softly.assertAll();
+  }
+
+  /** The indented descriptions are Vigil's own. */
+  private static List<String> syntaxLines(Reply help) {
+    return ((Reply.Array) help)
+        .elements().stream()
+            .map(line -> ((Reply.Simple) line).text().replaceAll("^ +\\S.*", "..."))
+            .toList();
   }
 
   /** A node's INFO gains its group id, and the error of our probe, in the first seconds. */

@@ -155,12 +155,14 @@ public final class ConfigCommands {
                     in,
                     List.of(
                         "GET <pattern>",
-                        "    Return parameters matching the glob-like <pattern> and their values.",
+                        "    Show the name and value of each directive that matches the glob"
+                            + " pattern.",
                         "SET <directive> <value>",
-                        "    Set the configuration <directive> to <value>.",
+                        "    Change a directive at runtime.",
                         "RESETSTAT",
-                        "    Reset statistics reported by the INFO command.",
+                        "    Set the counters in INFO back to zero.",
                         "REWRITE",
-                        "    Rewrite the configuration file.")));
+                        "    Save the running configuration to the file that the server started"
+                            + " with.")));
   }
 }

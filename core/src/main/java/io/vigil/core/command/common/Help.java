@@ -1,6 +1,5 @@
 package io.vigil.core.command.common;
 
-import io.vigil.core.base.RedisVersion.Message;
 import io.vigil.core.resp.ReplyWriter;
 import java.util.List;
 import java.util.Locale;
@@ -20,6 +19,6 @@ public final class Help {
       reply.simple(line);
     }
     reply.simple("HELP");
-    reply.simple(Message.HELP.in(in.redisVersion()));
+    reply.simple("    List the subcommands.");
   }
 }

@@ -285,26 +285,25 @@ public final class HotkeyCommands {
       List.of(
           "START <METRICS count [CPU] [NET]> [COUNT k] [DURATION duration] [SAMPLE ratio]"
               + " [SLOTS count slot...]",
-          "    Starts hotkeys tracking with specified metrics.",
+          "    Begin to measure which keys cause the most load.",
           "    * METRICS count [CPU] [NET]",
-          "        Specify count of metrics and choose amongst:",
-          "        - CPU: Track hotkeys by CPU time percentage",
-          "        - NET: Track hotkeys by network bytes percentage",
+          "        How many metrics follow, and which:",
+          "        - CPU: rank keys by their share of execution time",
+          "        - NET: rank keys by their share of traffic",
           "    * COUNT k",
-          "        Specifies the value of K for the top-K hotkeys tracking. Default: 10",
+          "        How many keys to report for each metric, 10 by default.",
           "    * DURATION duration",
-          "        Specifies tracking duration in seconds. 0 means tracking will continue until"
-              + " manually stopped. Default: 0",
+          "        Stop after this many seconds. With 0, the default, run until STOP.",
           "    * SAMPLE ratio",
-          "        Keys are tracked with probability 1/ratio. Default: 1 (tracks every key)",
+          "        Measure one in <ratio> commands, chosen at random. The default, 1, measures"
+              + " all.",
           "    * SLOTS count slot...",
-          "        Specify which slots to track keys from. Only available in cluster mode. Default:"
-              + " empty (track all slots)",
+          "        In cluster mode, measure only these slots instead of all.",
           "STOP",
-          "    Stop hotkeys tracking. Results are still available via GET",
+          "    End the measurement and keep its results.",
           "GET",
-          "    Get results from hotkeys tracking.",
+          "    Show the results of the current or last measurement.",
           "RESET",
-          "    Reset memory used for hotkeys tracking. Tracking must have been stopped.",
-          "    Results will no longer be available after this command.");
+          "    Discard the results and free their memory.",
+          "    A running measurement needs STOP first.");
 }

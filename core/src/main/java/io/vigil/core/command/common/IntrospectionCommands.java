@@ -217,23 +217,23 @@ public final class IntrospectionCommands {
         in,
         List.of(
             "(no subcommand)",
-            "    Return details about all Redis commands.",
+            "    Describe every command, as INFO does.",
             "COUNT",
-            "    Return the total number of commands in this Redis server.",
+            "    Show how many commands the server has.",
             "LIST",
-            "    Return a list of all commands in this Redis server.",
+            "    Show the names of the commands.",
             "INFO [<command-name> ...]",
-            "    Return details about multiple Redis commands.",
-            "    If no command names are given, documentation details for all",
-            "    commands are returned.",
+            "    Show the arity, flags, key positions and ACL categories",
+            "    of the named commands,",
+            "    or of every command if none is named.",
             "DOCS [<command-name> ...]",
-            "    Return documentation details about multiple Redis commands.",
-            "    If no command names are given, documentation details for all",
-            "    commands are returned.",
+            "    Show the summary, version, complexity and arguments",
+            "    of the named commands,",
+            "    or of every command if none is named.",
             "GETKEYS <full-command>",
-            "    Return the keys from a full Redis command.",
+            "    Show which arguments of a command line are keys.",
             "GETKEYSANDFLAGS <full-command>",
-            "    Return the keys and the access flags from a full Redis command."));
+            "    As GETKEYS, with flags that say how each key is used."));
   }
 
   public static final CommandSpec COMMAND =

@@ -226,19 +226,18 @@ public final class LatencyCommands {
                     in,
                     List.of(
                         "DOCTOR",
-                        "    Return a human readable latency analysis report.",
+                        "    Summarize the recorded latency spikes in plain text.",
                         "GRAPH <event>",
-                        "    Return an ASCII latency graph for the <event> class.",
+                        "    Draw the event's recent spikes as a text chart.",
                         "HISTORY <event>",
-                        "    Return time-latency samples for the <event> class.",
+                        "    List the event's spikes, each with its timestamp and duration.",
                         "LATEST",
-                        "    Return the latest latency samples for all events.",
+                        "    Show the last and the longest spike of each event.",
                         "RESET [<event> ...]",
-                        "    Reset latency data of one or more <event> classes.",
-                        "    (default: reset all data for all event classes)",
+                        "    Discard the spikes of the named events,",
+                        "    or of every event if none is named.",
                         "HISTOGRAM [COMMAND ...]",
-                        "    Return a cumulative distribution of latencies in the format of a"
-                            + " histogram for the specified command names.",
-                        "    If no commands are specified then all histograms are replied.")));
+                        "    Show cumulative call counts by execution time for the named commands,",
+                        "    or for every command that has run if none is named.")));
   }
 }

@@ -150,14 +150,14 @@ public final class LogCommands {
         "6.2.0",
         List.of(
             "GET [<count>]",
-            "    Return top <count> entries from the slowlog (default: 10, -1 mean all).",
-            "    Entries are made of:",
-            "    id, timestamp, time in microseconds, arguments array, client IP and port,",
-            "    client name",
+            "    Show the newest <count> entries: 10 by default, all with -1.",
+            "    An entry has an ID, a Unix time, the duration in microseconds,",
+            "    the command with its arguments,",
+            "    and the client's address and name.",
             "LEN",
-            "    Return the length of the slowlog.",
+            "    Count the entries.",
             "RESET",
-            "    Reset the slowlog."));
+            "    Delete all entries."));
   }
 
   // ---- COMMANDLOG
@@ -233,18 +233,17 @@ public final class LogCommands {
         "8.1.0",
         List.of(
             "GET <count> <type>",
-            "    Return top <count> entries of the specified <type> from the commandlog (-1 mean"
-                + " all).",
-            "    Entries are made of:",
-            "    id, timestamp,",
-            "        time in microseconds for type of slow,",
-            "        or size in bytes for type of large-request,",
-            "        or size in bytes for type of large-reply",
-            "    arguments array, client IP and port,",
-            "    client name",
+            "    Show the newest <count> entries of a log, or all with -1.",
+            "    An entry has an ID, a Unix time",
+            "    and a measurement that depends on <type>:",
+            "        slow: the duration in microseconds",
+            "        large-request: the bytes of the request",
+            "        large-reply: the bytes of the reply",
+            "    The command with its arguments follows,",
+            "    then the client's address and name.",
             "LEN <type>",
-            "    Return the length of the specified type of commandlog.",
+            "    Count the entries of a log.",
             "RESET <type>",
-            "    Reset the specified type of commandlog."));
+            "    Delete all entries of a log."));
   }
 }

@@ -104,14 +104,12 @@ public final class ModuleCommands {
                     in,
                     List.of(
                         "LIST",
-                        "    Return a list of loaded modules.",
+                        "    Reply with an empty list: Vigil does not load modules.",
                         "LOAD <path> [<arg> ...]",
-                        "    Load a module library from <path>, passing to it any optional"
-                            + " arguments.",
+                        "    Always fails, because modules are not supported.",
                         "LOADEX <path> [[CONFIG NAME VALUE] [CONFIG NAME VALUE]] [ARGS ...]",
-                        "    Load a module library from <path>, while passing it module"
-                            + " configurations and optional arguments.",
+                        "    Always fails, as LOAD does.",
                         "UNLOAD <name>",
-                        "    Unload a module.")));
+                        "    Always fails, because no module is loaded.")));
   }
 }

@@ -278,17 +278,16 @@ public final class PubSubCommands {
         in,
         List.of(
             "CHANNELS [<pattern>]",
-            "    Return the currently active channels matching a <pattern> (default: '*').",
+            "    List the channels that have subscribers, optionally filtered by a glob pattern.",
             "NUMPAT",
-            "    Return number of subscriptions to patterns.",
+            "    Count the distinct patterns that clients subscribe to.",
             "NUMSUB [<channel> ...]",
-            "    Return the number of subscribers for the specified channels, excluding",
-            "    pattern subscriptions(default: no channels).",
+            "    Count the subscribers of each named channel.",
+            "    Clients that match it only through PSUBSCRIBE are left out.",
             "SHARDCHANNELS [<pattern>]",
-            "    Return the currently active shard level channels matching a <pattern> (default:"
-                + " '*').",
+            "    As CHANNELS, for shard channels.",
             "SHARDNUMSUB [<shardchannel> ...]",
-            "    Return the number of subscribers for the specified shard level channel(s)"));
+            "    As NUMSUB, for shard channels."));
   }
 
   public static final CommandSpec PUBSUB_CONTAINER =

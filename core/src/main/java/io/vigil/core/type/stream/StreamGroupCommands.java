@@ -34,19 +34,19 @@ final class StreamGroupCommands {
   private static final List<String> HELP_LINES =
       List.of(
           "CREATE <key> <groupname> <id|$> [option]",
-          "    Create a new consumer group. Options are:",
+          "    Add a consumer group that reads the entries after <id>. Options:",
           "    * MKSTREAM",
-          "      Create the empty stream if it does not exist.",
+          "      A missing key becomes an empty stream instead of an error.",
           "    * ENTRIESREAD entries_read",
-          "      Set the group's entries_read counter (internal use).",
+          "      How many entries the group counts as read, from which its lag is computed.",
           "CREATECONSUMER <key> <groupname> <consumer>",
-          "    Create a new consumer in the specified group.",
+          "    Add a consumer to the group.",
           "DELCONSUMER <key> <groupname> <consumer>",
-          "    Remove the specified consumer.",
+          "    Delete a consumer together with its pending entries.",
           "DESTROY <key> <groupname>",
-          "    Remove the specified group.",
+          "    Delete the group with its consumers and pending entries.",
           "SETID <key> <groupname> <id|$> [ENTRIESREAD entries_read]",
-          "    Set the current group ID and entries_read counter.");
+          "    Move the group's last delivered ID, and optionally its count of entries read.");
 
   private StreamGroupCommands() {}
 

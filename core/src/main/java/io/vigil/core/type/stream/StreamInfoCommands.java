@@ -24,11 +24,11 @@ final class StreamInfoCommands {
   private static final List<String> HELP_LINES =
       List.of(
           "CONSUMERS <key> <groupname>",
-          "    Show consumers of <groupname>.",
+          "    List the group's consumers, with their pending counts and idle times.",
           "GROUPS <key>",
-          "    Show the stream consumer groups.",
+          "    List the groups, with their last delivered IDs and lag.",
           "STREAM <key> [FULL [COUNT <count>]",
-          "    Show information about the stream.");
+          "    Describe the stream. FULL adds its entries, groups and consumers.");
 
   private StreamInfoCommands() {}
 

@@ -169,17 +169,16 @@ public final class MemoryCommands {
                       in,
                       List.of(
                           "DOCTOR",
-                          "    Return memory problems reports.",
+                          "    Describe any problems with memory use in plain text.",
                           "MALLOC-STATS",
-                          "    Return internal statistics report from the memory allocator.",
+                          "    Show the allocator's own statistics.",
                           "PURGE",
-                          "    Attempt to purge dirty pages for reclamation by the allocator.",
+                          "    Start a defragmentation pass to release memory.",
                           "STATS",
-                          "    Return information about the memory usage of the server.",
+                          "    Break down the server's memory use by purpose.",
                           "USAGE <key> [SAMPLES <count>]",
-                          "    Return memory in bytes used by <key> and its value. Nested values"
-                              + " are",
-                          "    sampled up to <count> times (default: 5, 0 means sample all).")));
+                          "    Show how many bytes the key and its value take.",
+                          "    SAMPLES has no effect, because the size is exact.")));
 
   private CommandSpec memory() {
     return command("memory")

@@ -18,17 +18,17 @@ import java.util.List;
 public final class ObjectCommands {
   private static final String[] HELP_LINES = {
     "ENCODING <key>",
-    "    Return the kind of internal representation used in order to store the value",
-    "    associated with a <key>.",
+    "    Show the name of the value's encoding,",
+    "    such as int, listpack or hashtable.",
     "FREQ <key>",
-    "    Return the access frequency index of the <key>. The returned integer is",
-    "    proportional to the logarithm of the recent access frequency of the key.",
+    "    Show the key's LFU counter, which grows logarithmically with use.",
+    "    Needs an LFU maxmemory-policy.",
     "IDLETIME <key>",
-    "    Return the idle time of the <key>, that is the approximated number of",
-    "    seconds elapsed since the last access to the key.",
+    "    Show roughly how many seconds ago the key was last used.",
+    "    Not available under an LFU maxmemory-policy.",
     "REFCOUNT <key>",
-    "    Return the number of references of the value associated with the specified",
-    "    <key>."
+    "    Show the value's reference count.",
+    "    Provided for compatibility."
   };
 
   private ObjectCommands() {}
