@@ -94,6 +94,9 @@ abstract class TlsStream {
     try {
       step();
     } catch (RuntimeException e) {
+      // The connection's own error is logged like any rejected peer, which would hide a bug.
+      System.getLogger(TlsStream.class.getName())
+          .log(System.Logger.Level.ERROR, "Unexpected failure in a TLS handshake", e);
       workFailure = e;
     }
   }

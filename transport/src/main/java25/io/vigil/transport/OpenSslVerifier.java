@@ -62,6 +62,9 @@ final class OpenSslVerifier {
     if (failure instanceof Error error) {
       throw error;
     }
+    if (failure instanceof RuntimeException unexpected) {
+      throw unexpected; // Not a verdict on the peer: TlsStream.work logs it.
+    }
     if (failure != null) {
       throw new SSLException(failure.getMessage(), failure);
     }

@@ -13,12 +13,19 @@ import io.vigil.core.env.TlsOptions.Clients;
 import io.vigil.transport.epoll.EpollProvider;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
 import java.nio.channels.spi.SelectorProvider;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -26,12 +33,15 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,7 +106,9 @@ class TlsProviderTest {
     provider = chosen;
     SelectorProvider sockets =
         chosen == Provider.JDK ? SelectorProvider.provider() : EpollProvider.orElseOfJdk();
-    assumeTrue(chosen == Provider.JDK || sockets instanceof EpollProvider);
+    assumeTrue(
+        chosen == Provider.JDK || sockets instanceof EpollProvider,
+        "OpenSSL needs native access on Linux");
     Log log =
         new Log() {
           @Override
@@ -188,6 +200,61 @@ class TlsProviderTest {
 
     @Override
     public void closed(String reason) {}
+  }
+
+  @Test
+  void aBugInTheVerifierIsLoggedButARejectedPeerIsNot() throws Exception {
+    start(Provider.OPENSSL);
+    RuntimeException bug = new IllegalStateException("a bug");
+    List<Throwable> reported = new ArrayList<>();
+    Logger logger = Logger.getLogger(TlsStream.class.getName());
+    logger.setFilter(record -> !reported.add(record.getThrown()));
+    try {
+      assertThatIOException()
+          .isThrownBy(() -> connectWithVerifierThatThrows(new CertificateException("untrusted")))
+          .withMessage("untrusted");
+      assertThat(reported).isEmpty();
+      assertThatIOException().isThrownBy(() -> connectWithVerifierThatThrows(bug)).withCause(bug);
+      assertThat(reported).containsExactly(bug);
+    } finally {
+      logger.setFilter(null);
+    }
+  }
+
+  private void connectWithVerifierThatThrows(Exception failure) throws IOException {
+    X509TrustManager trust =
+        (X509TrustManager)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {X509TrustManager.class},
+                (_, _, _) -> {
+                  throw failure;
+                });
+    long context = OpenSsl.SSL_CTX_NEW.create(OpenSsl.TLS_METHOD.call(0));
+    OpenSsl.SSL_CTX_SET_VERIFY.call(context, 1);
+    OpenSsl.SSL_CTX_SET_CERT_VERIFY_CALLBACK.call(context, OpenSslVerifier.CALLBACK);
+    TlsStream stream = new OpenSslStream(context, trust, true, null);
+    OpenSsl.SSL_CTX_FREE.call(context);
+    ByteBuffer net = ByteBuffer.allocateDirect(TlsStream.BUFFER_BYTES);
+    ByteBuffer plain = ByteBuffer.allocateDirect(TlsStream.BUFFER_BYTES);
+    try (SocketChannel channel = SocketChannel.open(new InetSocketAddress("127.0.0.1", port));
+        Selector selector = Selector.open()) {
+      channel.configureBlocking(false).register(selector, SelectionKey.OP_READ);
+      try {
+        while (!stream.isEstablished()) {
+          if (stream.needsWork()) {
+            stream.workBegins();
+            stream.work();
+            stream.workDone();
+          } else {
+            assertThat(selector.select(_ -> {}, TIMEOUT_MS)).isOne();
+          }
+          assertThat(stream.read(channel, net, plain)).isZero();
+        }
+      } finally {
+        stream.end(channel);
+      }
+    }
   }
 
   private static SSLContext context(String name) throws IOException {
