@@ -2,10 +2,14 @@ package io.vigil.it;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.InetAddress;
+import java.net.Proxy;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -163,6 +167,32 @@ class HttpIT {
           }
         }
       }
+    }
+  }
+
+  @Test
+  void anIpv6WildcardDoesNotServeOtherIpv4Addresses() throws IOException {
+    int port = Ports.block(1);
+    try (DataNode server =
+        DataNode.ours(
+            folder, "--save", "", "--bind", "127.0.0.1 -::*", "--vigil-http-port", "" + port)) {
+      assertThat(health("127.0.0.1", port)).isEqualTo(200);
+      assertThatIOException()
+          .isThrownBy(() -> health("127.0.0.2", port))
+          .isNotInstanceOf(SocketTimeoutException.class);
+      assertThat(server.call("CONFIG", "SET", "bind", "* -::*")).isEqualTo("OK");
+      assertThat(health("127.0.0.2", port)).isEqualTo(200);
+    }
+  }
+
+  private static int health(String host, int port) throws IOException {
+    URI address = URI.create("http://" + host + ":" + port + "/health");
+    HttpURLConnection http = (HttpURLConnection) address.toURL().openConnection(Proxy.NO_PROXY);
+    http.setReadTimeout((int) PATIENCE.toMillis());
+    try {
+      return http.getResponseCode();
+    } finally {
+      http.disconnect();
     }
   }
 
