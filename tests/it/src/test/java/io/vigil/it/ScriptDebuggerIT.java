@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("peer")
 class ScriptDebuggerIT {
   private static final Pattern HELP =
-      Pattern.compile("(?s)\\[h]elp .*?\nredis\\.breakpoint\\(\\) [^\n]*\n[^\n]*");
+      Pattern.compile("(?s)\\[h]elp .*?redis\\.breakpoint\\(\\) [^\n]*\n[^\n]*");
 
   private static final String SCRIPT =
       """
@@ -114,7 +114,8 @@ class ScriptDebuggerIT {
   private static String withoutDescriptions(String output) {
     Matcher help = HELP.matcher(output);
     assertThat(help.find()).as(output).isTrue();
-    String syntax = help.group().replaceAll("(?m)^(.{20} )\\S.*$|^.*:$", "$1");
+    String plain = help.group().replaceAll("\\e\\[[0-9;]*m", "");
+    String syntax = plain.replaceAll("(?m)^(.{20} )\\S.*$|^.*:$", "$1");
     assertThat(syntax).contains("[b]reak -<line>", "redis.debug()");
     return output.substring(0, help.start()) + syntax + output.substring(help.end());
   }
