@@ -41,6 +41,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real sockets against one transport, driven from the test's thread through {@code execute}. */
 class TransportTest {
+  /** The label is too long for DNS, so the lookup fails without a query leaving this host. */
+  private static final String UNRESOLVABLE = "x".repeat(64) + ".invalid";
+
   /** For what comes at once, unless this machine has much else to do. */
   private static final int PATIENCE_MS = 20_000;
 
@@ -433,8 +436,7 @@ class TransportTest {
         });
     assertThat(connectFailure("127.0.0.1", listener.port(), PATIENCE_MS))
         .isEqualTo("Connection refused");
-    assertThat(connectFailure("no-such-host.invalid", 1, PATIENCE_MS))
-        .isEqualTo("Name or service not known");
+    assertThat(connectFailure(UNRESOLVABLE, 1, PATIENCE_MS)).isEqualTo("Name or service not known");
   }
 
   @Test
@@ -443,7 +445,7 @@ class TransportTest {
     int port = listen(TransportTest::echo).port();
     assertThat(connectFailure("127.0.0.1", port, "::1", PATIENCE_MS))
         .isEqualTo("Address family not supported by protocol");
-    assertThat(connectFailure("127.0.0.1", port, "no-such-host.invalid", PATIENCE_MS))
+    assertThat(connectFailure("127.0.0.1", port, UNRESOLVABLE, PATIENCE_MS))
         .isEqualTo("Name or service not known");
   }
 
@@ -717,6 +719,7 @@ class TransportTest {
           throw new IllegalStateException("a bug");
         });
     runner.join(PATIENCE_MS);
+    assertThat(runner.isAlive()).isFalse();
     assertThat(failure.getAndSet(null)).hasMessage("a bug");
   }
 

@@ -53,7 +53,7 @@ class ClusterFileIT {
         file,
         (SELF + " 127.0.0.1:1@2 myself,master - 0 0 3 connected 0-99 200 [7->-" + OTHER + "]")
             + (" [300-<-" + OTHER + "]\n")
-            + (OTHER + " 127.0.0.1:1@2,other.example.org master,fail - 1 1 2 connected 300-400\n")
+            + (OTHER + " 127.0.0.1:1@2,localhost master,fail - 1 1 2 connected 300-400\n")
             + (REPLICA + " 127.0.0.1:3@4 slave,nofailover " + SELF + " 0 0 3 connected\n")
             + "vars currentEpoch 6 lastVoteEpoch 5\n");
     List<String> expected;

@@ -286,11 +286,13 @@ class ReplicationIT {
       try (ServerSocket socket = new ServerSocket(0)) {
         closed = Integer.toString(socket.getLocalPort());
       }
+      // The label is too long for DNS, so the lookup fails without a query leaving this host.
+      String unresolvable = "x".repeat(64) + ".invalid";
       for (DataNode node : List.of(ours, stock)) {
         node.call("SET", "a", "1");
         assertThat(node.call("MIGRATE", "127.0.0.1", closed, "a", "0", "5000"))
             .isEqualTo("-IOERR error or timeout writing to target instance");
-        assertThat(node.call("MIGRATE", "no.such.host.invalid", closed, "a", "0", "5000"))
+        assertThat(node.call("MIGRATE", unresolvable, closed, "a", "0", "5000"))
             .isEqualTo("-IOERR error or timeout connecting to the client");
         assertThat(node.call("GET", "a")).isEqualTo("1");
       }
