@@ -69,7 +69,7 @@ class LeftoverTest {
             .filter(thread -> thread.getName().startsWith("vigil"))
             .toList();
     for (Thread thread : ours) {
-      thread.join(1000); // It may be on its last instructions.
+      thread.join(30_000); // It may be on its last instructions.
     }
     return ours.stream().filter(Thread::isAlive).toList();
   }

@@ -230,7 +230,8 @@ class LuaLimitsTest {
             "local s, r, t, empty = ('x'):rep(1e6), ('x'):rep(1e6), {}, {} "
                 + "for i = 1, 1e5 do empty[i] = i end for i = 1, 1e5 do empty[i] = nil end "
                 + ("while true do round() " + work + " end"));
-    while (rounds[0] == 0) {
+    for (int slices = 0; rounds[0] == 0; slices++) {
+      assertThat(slices).as("slices until the first round").isLessThan(100_000);
       run.advance(10_000);
     }
     rounds[0] = 0;

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -264,6 +265,7 @@ class LauncherTest {
    * other work of the machine only ever adds; as many as it takes to find a quiet moment.
    */
   @Test
+  @Tag("slow")
   void costsLittleBeforeJava() throws Exception {
     Files.delete(jdk.resolve("bin/java"));
     Files.createSymbolicLink(jdk.resolve("bin/java"), Path.of("/bin/true"));

@@ -70,9 +70,12 @@ class IoUringTest {
             .listen(new ListenAddress("127.0.0.1", 0, 511, null, 0), this::echo)
             .port();
     runner = Thread.ofPlatform().start(transport::run);
-    assumeTrue(EpollProvider.orElseOfJdk() instanceof EpollProvider);
+    assumeTrue(
+        EpollProvider.orElseOfJdk() instanceof EpollProvider,
+        "io_uring needs native access on Linux");
     connectBusy(24);
     String verdict = logged.poll(30, TimeUnit.SECONDS);
+    assertThat(verdict).as("the log says whether io_uring is used").isNotNull();
     assumeTrue(verdict.startsWith("Using io_uring"), verdict);
   }
 

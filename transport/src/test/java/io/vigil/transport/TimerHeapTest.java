@@ -22,11 +22,25 @@ class TimerHeapTest {
 
   @Test
   void firesInOrderOfDeadlineThenOfSetting() {
-    for (int delay : new int[] {30, 10, 20, 10, 0, 30}) {
-      timers.schedule(delay, () -> fired.add(delay));
+    int[] delaysMs = {30, 10, 20, 10, 0, 30};
+    // The heap reads the clock itself, so each deadline is known only to lie between two readings.
+    long[] nanos = new long[delaysMs.length + 1];
+    nanos[0] = System.nanoTime();
+    for (int i = 0; i < delaysMs.length; i++) {
+      int number = i;
+      timers.schedule(delaysMs[i], () -> fired.add(number));
+      nanos[i + 1] = System.nanoTime();
     }
     runUntilEmpty();
-    assertThat(fired).containsExactly(0, 10, 10, 20, 30, 30);
+    assertThat(fired).containsExactlyInAnyOrder(0, 1, 2, 3, 4, 5);
+    for (int first = 0; first < delaysMs.length; first++) {
+      for (int second = 0; second < delaysMs.length; second++) {
+        long gapNanos = (delaysMs[second] - delaysMs[first]) * 1_000_000L;
+        if (first != second && nanos[first + 1] - nanos[second] <= gapNanos) {
+          assertThat(fired).containsSubsequence(first, second);
+        }
+      }
+    }
   }
 
   @Test

@@ -217,7 +217,7 @@ final class FailoverTest {
     long epoch = first.self().configEpoch;
     first.stop();
     int waitedMs = 0;
-    while (second.self().isReplica()) {
+    while (second.self().isReplica() && waitedMs < 4 * TestNet.TIMEOUT_MS) {
       net.passMs(50);
       waitedMs += 50;
     }

@@ -2,6 +2,7 @@ package io.vigil.core.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.vigil.core.config.ConfigLoader.SentinelLine;
 import java.nio.charset.StandardCharsets;
@@ -231,7 +232,7 @@ class ConfigLoaderTest {
   void filesOfDebianAreTaken() throws Exception {
     for (String name : List.of("redis.conf", "sentinel.conf")) {
       Path file = Path.of("/etc/redis", name);
-      org.junit.jupiter.api.Assumptions.assumeTrue(Files.isReadable(file));
+      assumeTrue(Files.isReadable(file), "needs to read Debian's " + file);
       String text = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
       ConfigLoader loader = load(text, "", name.startsWith("sentinel"));
       assertThat(settings.daemonize.get()).isTrue();

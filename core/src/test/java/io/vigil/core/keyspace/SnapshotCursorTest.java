@@ -315,7 +315,8 @@ class SnapshotCursorTest {
     assertThat(keyspace.usedBytes()).isGreaterThan(liveBytes + 100 * fields);
     assertThat(keyspace.usedBytes() - cursor.heldBytes()).isEqualTo(liveBytes);
     ImageBuffer buffer = new ImageBuffer(20_000);
-    while (cursor.heldBytes() > 0) {
+    for (int steps = 0; cursor.heldBytes() > 0; steps++) {
+      assertThat(steps).as("steps until the old version is released").isLessThan(1_000_000);
       cursor.step(1, buffer);
       buffer.clear();
     }

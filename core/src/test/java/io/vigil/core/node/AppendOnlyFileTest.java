@@ -187,6 +187,7 @@ class AppendOnlyFileTest {
     node.run("BGREWRITEAOF");
     int during = 0;
     while (isRewriting()) {
+      assertThat(during).as("writes until the rewrite ends").isLessThan(100_000);
       node.run("APPEND", "key:" + during % 1000, "y");
       node.run("INCR", "n");
       during++;

@@ -1,9 +1,10 @@
 package io.vigil.core.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import io.vigil.core.resp.Reply;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
@@ -62,7 +63,13 @@ class ListCommandsTest {
     for (int i = 0; i < 100; i++) {
       tester.run(words);
     }
-    String removed = assertTimeout(Duration.ofSeconds(8), () -> tester.text("LREM", "l", "0", "a"));
+    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    long startNanos = threads.getCurrentThreadCpuTime();
+    String removed = tester.text("LREM", "l", "0", "a");
+    assertThat(Duration.ofNanos(threads.getCurrentThreadCpuTime() - startNanos))
+        .as("CPU time")
+        .isPositive()
+        .isLessThan(Duration.ofSeconds(8));
     assertThat(removed).isEqualTo(":1000000\r\n");
     assertThat(tester.text("LLEN", "l")).isEqualTo(":1000000\r\n");
   }

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.JavaFileManager;
 import javax.tools.JavaFileObject;
@@ -34,8 +35,6 @@ class SizeTest {
   private static final int METHOD_LINES = 70;
   private static final int CLASS_LINES = 1000;
   private static final Path CLONE = Path.of("../..");
-  private static final List<String> MODULES =
-      List.of("core", "lua", "transport", "server", "embed", "junit", "cli", "tests/sim");
 
   /** Shared, since a new one opens the whole class path again. */
   private static final JavaFileManager FILES =
@@ -44,7 +43,7 @@ class SizeTest {
   @Test
   void methodsAndClassesStayWithinTheirLimits() throws IOException {
     Map<String, Integer> tooLong = new TreeMap<>();
-    for (Path source : sources(MODULES)) {
+    for (Path source : sources(modules())) {
       Reading reading = read(CLONE.relativize(source).toString(), Files.readString(source));
       tooLong.putAll(reading.tooLong);
     }
@@ -82,6 +81,17 @@ class SizeTest {
   void aSynchronizedBlockIsFound() {
     assertThat(read("A.java", "class A { void f() {\n synchronized (this) {}\n } }").locks)
         .containsExactly("A.java:2");
+  }
+
+  private static List<String> modules() throws IOException {
+    List<String> modules =
+        Pattern.compile("<module>(.+?)</module>")
+            .matcher(Files.readString(CLONE.resolve("pom.xml")))
+            .results()
+            .map(module -> module.group(1))
+            .toList();
+    assertThat(modules).contains("core", "tests/sim");
+    return modules;
   }
 
   private static List<Path> sources(List<String> modules) throws IOException {

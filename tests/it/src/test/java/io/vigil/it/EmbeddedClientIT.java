@@ -52,6 +52,7 @@ class EmbeddedClientIT {
     try (VigilServer server = VigilServer.start();
         Jedis jedis = new Jedis(server.host(), server.port())) {
       jedis.set("name", "vigil");
+      assertThat(jedis.get("name")).isEqualTo("vigil");
     }
   }
 

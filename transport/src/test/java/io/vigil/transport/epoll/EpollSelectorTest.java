@@ -48,7 +48,7 @@ class EpollSelectorTest {
             InetAddress.getLoopbackAddress(),
             ((InetSocketAddress) listener.getLocalAddress()).getPort());
     opened.add(peer);
-    peer.setSoTimeout(200);
+    peer.setSoTimeout(30_000);
     EpollSocket own = (EpollSocket) listener.accept();
     opened.add(own);
     own.configureBlocking(false);
@@ -122,6 +122,7 @@ class EpollSelectorTest {
   }
 
   private static boolean hears(Socket peer) throws IOException {
+    peer.setSoTimeout(200);
     try {
       return peer.getInputStream().read() >= 0;
     } catch (SocketTimeoutException _) {
