@@ -1,6 +1,5 @@
 package io.vigil.core.replication;
 
-import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.store.FileTarget;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -61,7 +60,7 @@ final class DivergedData {
     String temporary = "temp-" + side.env.host().processId() + ".0.rdb";
     side.persistence.startStream(
         new FileTarget(side.env.disk(), temporary, path),
-        FieldTtlFormat.REDIS,
+        side.persistence.fileVersion(),
         (failure, cancelled) -> ended(path, failure, cancelled));
   }
 

@@ -3,6 +3,7 @@ package io.vigil.core.replication;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
 import io.vigil.core.persist.rdb.FieldTtlFormat;
+import io.vigil.core.persist.rdb.RdbFormat;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.persist.store.RdbTarget;
 import io.vigil.core.propagation.ReplicationStream;
@@ -27,7 +28,8 @@ import java.util.Locale;
  *
  * <p>If there are hash field TTLs, each {@link FieldTtlFormat} gets a snapshot of its own, one
  * after the other. Formats other than the RDB file's are streamed, whatever {@code
- * repl-diskless-sync} says.
+ * repl-diskless-sync} says. A streamed snapshot has the newest RDB version that all its receivers
+ * read; one to disk is the RDB file.
  */
 final class FullSync {
   private final Env env;
@@ -119,12 +121,20 @@ final class FullSync {
     }
   }
 
-  /** Redis 7.4 reads field TTLs, but its handshake is that of 7.2, which does not. */
   private FieldTtlFormat formatFor(Replica replica, FieldTtlFormat ofFile) {
-    FieldTtlFormat announced = replica.fieldTtls(ofFile);
-    return announced == FieldTtlFormat.NONE && settings.alwaysSyncsFieldTtls
-        ? FieldTtlFormat.REDIS
-        : announced;
+    // A client that only stores the file wants it whole.
+    return replica.onlyDataFile
+        ? ofFile
+        : replica.formats.fieldTtls(ofFile, settings.alwaysSyncsFieldTtls);
+  }
+
+  private int streamedVersion(List<Replica> receivers, FieldTtlFormat ttls) {
+    int version = receivers.getFirst().formats.preferredVersion();
+    for (Replica replica : receivers) {
+      version = RdbFormat.commonVersion(version, replica.formats.preferredVersion());
+    }
+    boolean fits = !persistence.hasFieldDeadlines() || FieldTtlFormat.of(version) == ttls;
+    return fits ? version : ttls.version();
   }
 
   private void start() {
@@ -143,7 +153,7 @@ final class FullSync {
               "A waiting replica cannot read hash field TTLs: the full sync omits them."
                   + " If it is Redis 7.4 or later, set vigil-always-sync-field-ttls.");
     }
-    if (waiting.stream().anyMatch(each -> !each.readsFieldDeadlines && !each.onlyDataFile)) {
+    if (waiting.stream().anyMatch(each -> !each.formats.readsRedisTtls() && !each.onlyDataFile)) {
       for (DataType type : persistence.newerTypes()) {
         String found = "The dataset contains " + type.valueType().redisName() + "s";
         String older =
@@ -161,7 +171,7 @@ final class FullSync {
     }
     if (diskless) {
       streaming = new StreamTarget(waiting, env.entropy().nextId());
-      persistence.startStream(streaming, ttls, this::streamEnded);
+      persistence.startStream(streaming, streamedVersion(waiting, ttls), this::streamEnded);
       env.log().notice("Background RDB transfer started by pid " + Log.NO_CHILD_PID);
     } else {
       startOfDiskSnapshot = here;

@@ -42,12 +42,7 @@ abstract class PayloadReceiver {
    */
   static PayloadReceiver create(
       ReplicaSide side, PrimaryLink link, long length, String endMark, String id) {
-    boolean toParser =
-        switch (side.settings.disklessLoad) {
-          case DISABLED -> false;
-          case WHEN_EMPTY -> side.dataSet.isEmpty();
-          case SWAPDB -> !side.needsDisk();
-        };
+    boolean toParser = loadsDiskless(side);
     String where = toParser ? "to parser" : "to disk";
     if (endMark != null) {
       side.log()
@@ -63,6 +58,15 @@ abstract class PayloadReceiver {
         side.settings.disklessLoad == ReplicationSettings.DisklessLoad.SWAPDB
             && side.holdsDataOf(id);
     return new ParsedPayload(side, link, length, endMark, id, sameHistory);
+  }
+
+  /** True if a payload that began now would be loaded without becoming the RDB file. */
+  static boolean loadsDiskless(ReplicaSide side) {
+    return switch (side.settings.disklessLoad) {
+      case DISABLED -> false;
+      case WHEN_EMPTY -> side.dataSet.isEmpty();
+      case SWAPDB -> !side.needsDisk();
+    };
   }
 
   abstract void start();

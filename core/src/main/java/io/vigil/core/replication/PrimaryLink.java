@@ -306,12 +306,15 @@ final class PrimaryLink implements ConnectionEvents {
                 "capa",
                 "psync2",
                 "capa",
-                PrimarySide.READS_FIELD_DEADLINES,
+                ReplicaFormats.VIGIL,
                 "capa",
                 SyncOffer.CAPABILITY + side.claim().encode()));
     String voter = side.consensus().handshakes().claim();
     if (voter != null) {
       command.addAll(List.of("capa", SyncOffer.VOTER_CAPABILITY + voter));
+    }
+    if (PayloadReceiver.loadsDiskless(side)) {
+      command.addAll(List.of("capa", ReplicaFormats.VIGIL_DISKLESS));
     }
     // Valkey picks the RDB format by this. It goes last: Redis applies the rest, then rejects it.
     command.addAll(List.of("version", "9.0.0"));

@@ -1,7 +1,6 @@
 package io.vigil.core.replication;
 
 import io.vigil.core.base.MemoryBudget;
-import io.vigil.core.base.Numbers;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.Consensus;
@@ -37,12 +36,6 @@ import java.util.function.Predicate;
  * loop, by reference.
  */
 public final class PrimarySide {
-  /** What a replica says by REPLCONF capa when it reads RDB 12; others pass it over. */
-  static final String READS_FIELD_DEADLINES = "rdb12";
-
-  /** What Redis says since 8.0, for another reason; it reads RDB 12 as well. */
-  private static final String REDIS_8 = "rdb-channel-repl";
-
   private static final int MAX_ADDRESS_LENGTH = 255;
 
   /** What is handed to a replica's connection before it has taken it. */
@@ -243,15 +236,14 @@ public final class PrimarySide {
       of(session).position = Position.parse(capability.substring(SyncOffer.CAPABILITY.length()));
     } else if (capability.startsWith(SyncOffer.VOTER_CAPABILITY)) {
       of(session).voter = Status.parse(capability.substring(SyncOffer.VOTER_CAPABILITY.length()));
-    } else if (capability.equalsIgnoreCase(READS_FIELD_DEADLINES)
-        || capability.equalsIgnoreCase(REDIS_8)) {
-      of(session).readsFieldDeadlines = true;
+    } else {
+      of(session).formats.capability(capability);
     }
   }
 
-  /** REPLCONF version, which Valkey and Vigil send and Redis does not. */
+  /** REPLCONF version. */
   void version(Session session, String version) {
-    of(session).readsValkeyFormat = Numbers.parseLong(version.split("\\.", -1)[0]).orElse(0) >= 9;
+    of(session).formats.release(version);
   }
 
   /** REPLCONF rdb-only. */

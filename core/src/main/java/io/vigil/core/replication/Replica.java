@@ -1,7 +1,6 @@
 package io.vigil.core.replication;
 
 import io.vigil.core.consensus.Status;
-import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.session.ClientType;
@@ -38,11 +37,7 @@ final class Replica implements Peer {
   /** It wants functions although it wants no keys. */
   boolean wantsFunctions;
 
-  /** It reads data files that say deadlines of fields of hashes. */
-  boolean readsFieldDeadlines;
-
-  /** It announced Valkey 9 or later. */
-  boolean readsValkeyFormat;
+  final ReplicaFormats formats = new ReplicaFormats();
 
   /** It came by SYNC: it sends no acknowledgements and knows no offsets. */
   boolean isOld;
@@ -113,18 +108,6 @@ final class Replica implements Peer {
 
   Session session() {
     return session;
-  }
-
-  /** The format for its full sync, which is that of the RDB file if it can be. */
-  FieldTtlFormat fieldTtls(FieldTtlFormat ofFile) {
-    // A client that only stores the file wants it whole.
-    if (onlyDataFile || (readsFieldDeadlines && readsValkeyFormat)) {
-      return ofFile;
-    }
-    if (readsValkeyFormat) {
-      return FieldTtlFormat.VALKEY;
-    }
-    return readsFieldDeadlines ? FieldTtlFormat.REDIS : FieldTtlFormat.NONE;
   }
 
   /** True from PSYNC or SYNC on. */

@@ -3,7 +3,6 @@ package io.vigil.core.type;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.keyspace.ValueType;
-import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.rdb.RdbEncoder;
 import io.vigil.core.persist.rdb.RdbException;
 import io.vigil.core.persist.rdb.RdbFormat;
@@ -36,8 +35,8 @@ public interface DataType {
     return RdbFormat.OLDEST_VERSION;
   }
 
-  /** The RDB type to write for a value. */
-  int rdbType(ImageBuffer value, FieldTtlFormat ttls);
+  /** The RDB type to write for a value in an RDB version. */
+  int rdbType(ImageBuffer value, int version);
 
   /** Writes a value that was stored in its record. */
   void writeSmall(RdbEncoder out, int rdbType, ImageBuffer value);

@@ -57,7 +57,7 @@ public class ItemWriter implements ItemSink {
   public void endString() {}
 
   @Override
-  public final void length(long value) {
+  public void length(long value) {
     out.length(value);
   }
 

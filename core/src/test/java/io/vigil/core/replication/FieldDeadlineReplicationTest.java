@@ -98,7 +98,7 @@ class FieldDeadlineReplicationTest extends PlayedPrimary {
     tester.configure("repl-diskless-sync-delay", "1");
     tester.run("HSETEX", "h", "EX", "100", "FIELDS", "1", "field", "value");
     String[][] kinds = {
-      {"version", "8.1.0", "REDIS0010"},
+      {"version", "8.1.0", "REDIS0011"},
       {"version", "9.1.0", "VALKEY080"},
       {"capa", "rdb-channel-repl", "REDIS0012"}
     };

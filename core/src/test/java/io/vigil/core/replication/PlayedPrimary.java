@@ -43,7 +43,7 @@ abstract class PlayedPrimary {
     assertThat(link.takeText())
         .contains(
             TestClient.encode("REPLCONF", "capa", "eof", "capa", "psync2", "capa", "rdb12", "capa")
-                .replace("*8", "*11"),
+                .replace("*8", ""),
             "vigil-position=");
     link.sendRaw("+OK\r\n+OK\r\n");
     return link.takeText();

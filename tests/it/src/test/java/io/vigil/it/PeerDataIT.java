@@ -176,6 +176,18 @@ class PeerDataIT {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void aFullSyncKeepsTheActiveTimeOfConsumers(Peer peer) throws IOException {
+    try (DataNode vigil = DataNode.ours(directory);
+        DataNode replica = DataNode.of(peer, directory)) {
+      vigil.call("XGROUP", "CREATE", "s", "group", "0", "MKSTREAM");
+      vigil.call("XGROUP", "CREATECONSUMER", "s", "group", "unused");
+      replica.follow(vigil);
+      assertThat(replica.call("XINFO", "CONSUMERS", "s", "group")).contains("inactive, -1");
+    }
+  }
+
   @Test
   void fieldTtlsCanBeSentToAReplicaThatDoesNotAnnounceThem() throws IOException {
     // Without the RDB channel, Redis 8 has the handshake of 7.4.

@@ -20,10 +20,8 @@ public enum FieldTtlFormat {
     return version == VALKEY.version ? VALKEY : version >= REDIS.version ? REDIS : NONE;
   }
 
-  /** The RDB version to write. Types that need a newer one than 10 force the Redis format. */
-  public int version(int minVersion) {
-    return minVersion <= NONE.version
-        ? version
-        : Math.max(minVersion, Math.min(version, REDIS.version));
+  /** The oldest RDB version with this format. */
+  public int version() {
+    return version;
   }
 }

@@ -30,6 +30,9 @@ public final class RdbFormat {
    */
   public static final int VALKEY_VERSION = 80;
 
+  /** The last version that Redis and Valkey share: that of Redis 7.2 and of Valkey 7.2 to 8.1. */
+  public static final int SHARED_VERSION = 11;
+
   /** Higher types are unknown in that version. */
   static final int LAST_VALKEY_TYPE = 22;
 
@@ -76,6 +79,23 @@ public final class RdbFormat {
   static final int PACKING_SAVES_BYTES = 4;
 
   private RdbFormat() {}
+
+  /** The newest version that both a reader of {@code one} and a reader of {@code other} read. */
+  public static int commonVersion(int one, int other) {
+    int older = Math.min(one, other);
+    boolean forked = (one == VALKEY_VERSION) != (other == VALKEY_VERSION);
+    return forked ? Math.min(older, SHARED_VERSION) : older;
+  }
+
+  /**
+   * {@code version}, or the Redis version that replaces it to hold a type of {@code minVersion}.
+   */
+  public static int versionHolding(int version, int minVersion) {
+    if (minVersion <= WRITTEN_VERSION) {
+      return version;
+    }
+    return Math.max(minVersion, version == VALKEY_VERSION ? FIELD_DEADLINES_VERSION : version);
+  }
 
   /** True if a file that begins with {@code head} is an RDB of Redis or Valkey. */
   public static boolean hasSignature(String head) {

@@ -47,9 +47,8 @@ public final class RdbWriter {
     flush();
   }
 
-  /** How this version stores hash field TTLs. */
-  public FieldTtlFormat fieldTtls() {
-    return FieldTtlFormat.of(version);
+  public int version() {
+    return version;
   }
 
   /** A library of functions; they stand before the first database. */

@@ -151,16 +151,19 @@ public final class DumpCommands {
       }
       return RdbFormat.WRITTEN_VERSION;
     }
+    boolean hasTtls = database.expiry().earliestFieldMs(record) != Long.MAX_VALUE;
+    int version =
+        RdbFormat.versionHolding(
+            hasTtls ? ttls.version() : RdbFormat.WRITTEN_VERSION, type.minRdbVersion());
     ImageBuffer image = ImageBuffer.of(database, record);
-    int rdbType = type.rdbType(image, ttls);
+    int rdbType = type.rdbType(image, version);
     out.octet(rdbType);
     if (image.hasItems()) {
       database.collections(type.valueType()).tell(record, type.beginBig(out, rdbType, image));
     } else {
       type.writeSmall(out, rdbType, image);
     }
-    boolean hasTtls = database.expiry().earliestFieldMs(record) != Long.MAX_VALUE;
-    return (hasTtls ? ttls : FieldTtlFormat.NONE).version(type.minRdbVersion());
+    return version;
   }
 
   private byte[] reencode(Database database, long record, FieldTtlFormat ttls) {

@@ -63,7 +63,7 @@ final class ImageEncoder {
         format.usage() == SnapshotRun.Usage.IDLE_TIME ? image.idleSeconds() : RdbEntry.NONE,
         format.usage() == SnapshotRun.Usage.FREQUENCY ? image.frequency() : (int) RdbEntry.NONE);
     DataType type = format.types().ofCode(image.typeCode());
-    int rdbType = type == null ? RdbFormat.TYPE_STRING : type.rdbType(image, writer.fieldTtls());
+    int rdbType = type == null ? RdbFormat.TYPE_STRING : type.rdbType(image, writer.version());
     out.octet(rdbType);
     out.string(image.array(), image.keyOffset(), image.keyLength());
     if (rdbType == RdbFormat.TYPE_STRING) {

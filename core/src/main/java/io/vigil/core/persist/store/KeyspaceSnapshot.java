@@ -16,7 +16,6 @@ public final class KeyspaceSnapshot {
   private final DatabaseSizes sizes;
 
   private final List<byte[]> libraries;
-  private final boolean fieldDeadlines;
   private final BitSet types;
 
   /** The keys of some hash slots, without the functions. */
@@ -26,7 +25,6 @@ public final class KeyspaceSnapshot {
 
   private KeyspaceSnapshot(Keyspace keyspace, BitSet slots) {
     this.libraries = List.of();
-    this.fieldDeadlines = keyspace.hasFieldDeadlines();
     this.types = keyspace.typesInUse();
     this.cursor = keyspace.openSnapshot(slots);
     // Nobody asks for how many have a deadline.
@@ -42,7 +40,6 @@ public final class KeyspaceSnapshot {
       keys[i] = keyspace.database(i).size();
       keysWithDeadline[i] = keyspace.database(i).expiry().deadlineCount();
     }
-    this.fieldDeadlines = keyspace.hasFieldDeadlines();
     this.types = keyspace.typesInUse();
     this.sizes = new DatabaseSizes(keys, keysWithDeadline);
     this.cursor = keyspace.openSnapshot();
@@ -51,11 +48,6 @@ public final class KeyspaceSnapshot {
   /** How many keys there were at that moment. */
   public DatabaseSizes sizes() {
     return sizes;
-  }
-
-  /** True when fields of hashes had deadlines at that moment. */
-  public boolean hasFieldDeadlines() {
-    return fieldDeadlines;
   }
 
   /** True if there was a value of the type at that moment. */

@@ -4,7 +4,6 @@ import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
 import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.keyspace.Keyspace;
-import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.rdb.RdbFormat;
 import io.vigil.core.persist.rdb.RdbWriter;
 import io.vigil.core.type.DataType;
@@ -145,6 +144,11 @@ public final class Persistence {
     return keyspace.hasFieldDeadlines();
   }
 
+  /** The oldest RDB version that holds the field TTLs there are now, so most servers load it. */
+  public int fileVersion() {
+    return hasFieldDeadlines() ? settings.fieldTtls.version() : RdbFormat.WRITTEN_VERSION;
+  }
+
   /** True while the open snapshot goes to the data file. */
   public boolean isRunningToFile() {
     return isRunning(Purpose.DATA_FILE);
@@ -174,13 +178,13 @@ public final class Persistence {
     return env.clock().wallMs() / 1000;
   }
 
-  private SnapshotRun.Format format(FieldTtlFormat fieldTtls) {
+  private SnapshotRun.Format format(int version) {
     return new SnapshotRun.Format(
         settings.types,
         settings.packsStrings,
         settings.checksums,
         settings.usage,
-        fieldTtls,
+        version,
         settings.keySaveDelayMicros);
   }
 
@@ -226,14 +230,14 @@ public final class Persistence {
   public void writeNow(SnapshotTarget target, Purpose wanted) throws IOException {
     KeyspaceSnapshot source = sources.get();
     try {
-      RdbWriter writer = format(settings.fieldTtls).writer(target::write, source);
+      RdbWriter writer = format(fileVersion()).writer(target::write, source);
       writer.begin(facts.apply(wanted));
       for (byte[] library : source.libraries()) {
         writer.library(library);
       }
       ImageEncoder encoder =
           new ImageEncoder(
-              writer, source.sizes(), format(settings.fieldTtls), env.host().dataLimitBytes());
+              writer, source.sizes(), format(fileVersion()), env.host().dataLimitBytes());
       ImageBuffer image = new ImageBuffer(SnapshotRun.STEP_BYTES);
       boolean more = true;
       while (more) {
@@ -297,7 +301,7 @@ public final class Persistence {
     start(
         Purpose.DATA_FILE,
         target,
-        settings.fieldTtls,
+        fileVersion(),
         (failure, cancelled) -> {
           fileEnded(failure, cancelled);
           then.ended(failure, cancelled);
@@ -326,33 +330,32 @@ public final class Persistence {
   /**
    * Starts a snapshot to a target of the caller's; only while nothing {@linkplain #isRunning runs}.
    *
-   * @param fieldTtls see {@link SnapshotRun.Format}
+   * @param version see {@link SnapshotRun.Format}
    */
-  public void startStream(SnapshotTarget target, FieldTtlFormat fieldTtls, SnapshotRun.Done then) {
+  public void startStream(SnapshotTarget target, int version, SnapshotRun.Done then) {
     state.saves++;
-    start(Purpose.STREAM, target, fieldTtls, then);
+    start(Purpose.STREAM, target, version, then);
   }
 
   /** Starts to hand {@code part} of the data to a target; only while nothing runs. */
   public void startSlots(KeyspaceSnapshot part, SnapshotTarget target, SnapshotRun.Done then) {
-    start(Purpose.SLOTS, part, target, settings.fieldTtls, then);
+    start(Purpose.SLOTS, part, target, fileVersion(), then);
   }
 
   /** Starts to write the base of the append-only file; only while nothing runs. */
   public void startBase(SnapshotTarget target, SnapshotRun.Done then) {
-    start(Purpose.BASE, target, settings.fieldTtls, then);
+    start(Purpose.BASE, target, fileVersion(), then);
   }
 
-  private void start(
-      Purpose wanted, SnapshotTarget target, FieldTtlFormat fieldTtls, SnapshotRun.Done then) {
-    start(wanted, sources.get(), target, fieldTtls, then);
+  private void start(Purpose wanted, SnapshotTarget target, int version, SnapshotRun.Done then) {
+    start(wanted, sources.get(), target, version, then);
   }
 
   private void start(
       Purpose wanted,
       KeyspaceSnapshot source,
       SnapshotTarget target,
-      FieldTtlFormat fieldTtls,
+      int version,
       SnapshotRun.Done then) {
     purpose = wanted;
     startedSeconds = nowSeconds();
@@ -362,7 +365,7 @@ public final class Persistence {
             LANE,
             source,
             target,
-            format(fieldTtls),
+            format(version),
             facts.apply(wanted),
             stepTimes,
             (failure, cancelled) -> {

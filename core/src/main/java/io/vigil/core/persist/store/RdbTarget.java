@@ -24,7 +24,8 @@ public record RdbTarget(String name, int version) {
     if (parts.group(1).equals("valkey")) {
       return release < 700
           ? null
-          : new RdbTarget(name, release < 900 ? 11 : RdbFormat.VALKEY_VERSION);
+          : new RdbTarget(
+              name, release < 900 ? RdbFormat.SHARED_VERSION : RdbFormat.VALKEY_VERSION);
     }
     for (int[] row : RELEASES) {
       if (release >= row[0]) {
@@ -38,9 +39,10 @@ public record RdbTarget(String name, int version) {
     return version >= 10;
   }
 
-  /** True if the target has the types of a Redis RDB version. Valkey forked at 11. */
+  /** True if the target has the types of a Redis RDB version. */
   boolean reads(int redisVersion) {
-    return redisVersion <= (version == RdbFormat.VALKEY_VERSION ? 11 : version);
+    return redisVersion
+        <= (version == RdbFormat.VALKEY_VERSION ? RdbFormat.SHARED_VERSION : version);
   }
 
   /** The first Redis release that reads an RDB version, such as "8.8". */

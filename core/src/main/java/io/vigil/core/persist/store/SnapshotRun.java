@@ -4,7 +4,6 @@ import io.vigil.core.base.Pace;
 import io.vigil.core.env.Env;
 import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.persist.rdb.ByteSink;
-import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.rdb.RdbFormat;
 import io.vigil.core.persist.rdb.RdbWriter;
 import io.vigil.core.type.DataType;
@@ -116,7 +115,7 @@ public final class SnapshotRun {
    * @param packs {@code rdbcompression}
    * @param checksums {@code rdbchecksum}
    * @param usage what is said of the use of keys
-   * @param fieldTtls how hash field TTLs are written, unless a type requires the Redis format
+   * @param version the RDB version, unless a type requires a newer one
    * @param keyDelayMicros slow motion: how long to wait per key; a lever of tests
    */
   public record Format(
@@ -124,7 +123,7 @@ public final class SnapshotRun {
       boolean packs,
       boolean checksums,
       Usage usage,
-      FieldTtlFormat fieldTtls,
+      int version,
       long keyDelayMicros) {
     /** Writes what {@code source} has in this format. */
     RdbWriter writer(ByteSink sink, KeyspaceSnapshot source) {
@@ -134,9 +133,7 @@ public final class SnapshotRun {
           minVersion = Math.max(minVersion, type.minRdbVersion());
         }
       }
-      int version =
-          (source.hasFieldDeadlines() ? fieldTtls : FieldTtlFormat.NONE).version(minVersion);
-      return new RdbWriter(sink, packs, checksums, version);
+      return new RdbWriter(sink, packs, checksums, RdbFormat.versionHolding(version, minVersion));
     }
   }
 

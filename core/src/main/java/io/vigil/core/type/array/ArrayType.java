@@ -3,7 +3,6 @@ package io.vigil.core.type.array;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.keyspace.ValueType;
-import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.rdb.RdbEncoder;
 import io.vigil.core.persist.rdb.RdbException;
 import io.vigil.core.persist.rdb.RdbInput;
@@ -48,7 +47,7 @@ public final class ArrayType implements DataType {
   }
 
   @Override
-  public int rdbType(ImageBuffer value, FieldTtlFormat ttls) {
+  public int rdbType(ImageBuffer value, int version) {
     return TYPE_ARRAY;
   }
 

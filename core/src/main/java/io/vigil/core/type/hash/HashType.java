@@ -82,10 +82,10 @@ public final class HashType implements DataType {
   }
 
   @Override
-  public int rdbType(ImageBuffer value, FieldTtlFormat ttls) {
+  public int rdbType(ImageBuffer value, int version) {
     if (value.packsDeadlines() || value.hasItems()) {
       boolean hasTtls = FieldWriter.earliestMs(value) != Database.NO_DEADLINE;
-      return hasTtls ? FieldWriter.rdbType(ttls) : TYPE_HASH;
+      return hasTtls ? FieldWriter.rdbType(FieldTtlFormat.of(version)) : TYPE_HASH;
     }
     return value.encoding() == Encoding.LISTPACK ? TYPE_HASH_LISTPACK : TYPE_HASH;
   }

@@ -3,7 +3,6 @@ package io.vigil.core.type.list;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.keyspace.ValueType;
-import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.rdb.RdbEncoder;
 import io.vigil.core.persist.rdb.RdbException;
 import io.vigil.core.persist.rdb.RdbInput;
@@ -54,7 +53,7 @@ public final class ListType implements DataType {
   }
 
   @Override
-  public int rdbType(ImageBuffer value, FieldTtlFormat ttls) {
+  public int rdbType(ImageBuffer value, int version) {
     return TYPE_LIST_QUICKLIST_2;
   }
 

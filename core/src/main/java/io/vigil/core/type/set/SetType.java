@@ -5,7 +5,6 @@ import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.keyspace.ValueType;
-import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.rdb.RdbEncoder;
 import io.vigil.core.persist.rdb.RdbException;
 import io.vigil.core.persist.rdb.RdbInput;
@@ -47,7 +46,7 @@ public final class SetType implements DataType {
   }
 
   @Override
-  public int rdbType(ImageBuffer value, FieldTtlFormat ttls) {
+  public int rdbType(ImageBuffer value, int version) {
     return !value.hasItems() && value.encoding() == Encoding.INTSET ? TYPE_SET_INTSET : TYPE_SET;
   }
 

@@ -16,7 +16,7 @@ import java.util.List;
  * <pre>
  *   [ID, node] ...  length, IDs, entries added   groups
  *     of each group: name, last ID, entries read, pending [ID, time, deliveries] ..., consumers
- *       of each consumer: name, seen at, pending [ID] ...
+ *       of each consumer: name, seen at, active at, pending [ID] ...
  * </pre>
  *
  * <p>The number of nodes, which stands before all, is told by {@link #nodeCount}.
@@ -31,7 +31,8 @@ final class StreamImage {
   private boolean factsTold;
   private int group;
 
-  private record ConsumerImage(StreamConsumer consumer, long seenAtMs, ListImage pending) {}
+  private record ConsumerImage(
+      StreamConsumer consumer, long seenAtMs, long activeAtMs, ListImage pending) {}
 
   /**
    * @param frozen whether the stream preserves what this reads; if not, it must not change
@@ -200,7 +201,11 @@ final class StreamImage {
       this.pending = new ListImage(group.pending);
       for (StreamConsumer consumer : group.consumers()) {
         consumers.add(
-            new ConsumerImage(consumer, consumer.seenAtMs(), new ListImage(consumer.pending)));
+            new ConsumerImage(
+                consumer,
+                consumer.seenAtMs(),
+                consumer.activeAtMs(),
+                new ListImage(consumer.pending)));
       }
     }
 
@@ -227,6 +232,7 @@ final class StreamImage {
         nextBegun = true;
         name(out, consumer.consumer.name());
         out.number(consumer.seenAtMs);
+        out.number(consumer.activeAtMs);
       }
       if (!consumer.pending.tell(out, false)) {
         next++;

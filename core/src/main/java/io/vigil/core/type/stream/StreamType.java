@@ -3,7 +3,6 @@ package io.vigil.core.type.stream;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.keyspace.ValueType;
-import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.rdb.RdbEncoder;
 import io.vigil.core.persist.rdb.RdbException;
 import io.vigil.core.persist.rdb.RdbInput;
@@ -58,8 +57,41 @@ public final class StreamType implements DataType {
   }
 
   @Override
-  public int rdbType(ImageBuffer value, FieldTtlFormat ttls) {
-    return TYPE_STREAM_2;
+  public int rdbType(ImageBuffer value, int version) {
+    return newestWritten(version);
+  }
+
+  private static int newestWritten(int version) {
+    return version < 10 ? TYPE_STREAM : version == 10 ? TYPE_STREAM_2 : TYPE_STREAM_3;
+  }
+
+  @Override
+  public ItemWriter beginBig(RdbEncoder out, int rdbType, ImageBuffer value) {
+    out.length(value.valueLength());
+    return rdbType == TYPE_STREAM_3 ? new ItemWriter(out) : new WithoutActiveTimes(out);
+  }
+
+  /** A consumer's active time is the only number of a {@link StreamImage} that follows another. */
+  private static final class WithoutActiveTimes extends ItemWriter {
+    private boolean afterNumber;
+
+    WithoutActiveTimes(RdbEncoder out) {
+      super(out);
+    }
+
+    @Override
+    public void number(long value) {
+      if (!afterNumber) {
+        super.number(value);
+      }
+      afterNumber = true;
+    }
+
+    @Override
+    public void length(long value) {
+      afterNumber = false;
+      super.length(value);
+    }
   }
 
   @Override
@@ -84,7 +116,6 @@ public final class StreamType implements DataType {
 
   @Override
   public ValueConverter converter(RdbEncoder out, int sourceType, int version) {
-    int newest = version < 10 ? TYPE_STREAM : version == 10 ? TYPE_STREAM_2 : TYPE_STREAM_3;
-    return new StreamConverter(out, Math.min(sourceType, newest));
+    return new StreamConverter(out, Math.min(sourceType, newestWritten(version)));
   }
 }

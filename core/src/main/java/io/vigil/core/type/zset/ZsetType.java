@@ -5,7 +5,6 @@ import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.keyspace.ValueType;
-import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.rdb.RdbEncoder;
 import io.vigil.core.persist.rdb.RdbException;
 import io.vigil.core.persist.rdb.RdbInput;
@@ -54,7 +53,7 @@ public final class ZsetType implements DataType {
   }
 
   @Override
-  public int rdbType(ImageBuffer value, FieldTtlFormat ttls) {
+  public int rdbType(ImageBuffer value, int version) {
     boolean listpack = !value.hasItems() && value.encoding() == Encoding.LISTPACK;
     return listpack ? TYPE_ZSET_LISTPACK : TYPE_ZSET_2;
   }

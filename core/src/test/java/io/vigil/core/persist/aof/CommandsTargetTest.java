@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.node.CommandTester;
 import io.vigil.core.node.TestClient;
-import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.store.FileTarget;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import java.io.ByteArrayOutputStream;
@@ -31,7 +30,7 @@ class CommandsTargetTest {
         .startStream(
             new CommandsTarget(
                 BuiltinTypes.ALL, file, "#TS:5\r\n".getBytes(StandardCharsets.ISO_8859_1)),
-            FieldTtlFormat.REDIS,
+            tester.node().persistence().fileVersion(),
             (failure, cancelled) -> {
               assertThat(failure).isNull();
               ended[0] = true;

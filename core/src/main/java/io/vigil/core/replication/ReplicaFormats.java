@@ -1,0 +1,69 @@
+package io.vigil.core.replication;
+
+import io.vigil.core.base.Numbers;
+import io.vigil.core.persist.rdb.FieldTtlFormat;
+import io.vigil.core.persist.rdb.RdbFormat;
+
+/**
+ * The RDB versions that a replica reads, as far as its handshake shows. Releases with the same
+ * handshake count as the oldest of them.
+ */
+final class ReplicaFormats {
+  /**
+   * The capability of every Vigil. It keeps the payload as its RDB file, which must stay loadable
+   * by Redis 7.0, so it gets version 12 only for hash field TTLs.
+   */
+  static final String VIGIL = "rdb12";
+
+  /** Added by a Vigil that loads the payload without keeping it. */
+  static final String VIGIL_DISKLESS = "rdb14";
+
+  /** Redis announces this since 8.0, which reads version 12. */
+  private static final String REDIS_8 = "rdb-channel-repl";
+
+  private boolean vigil;
+  private int redisVersion = RdbFormat.WRITTEN_VERSION;
+
+  /** From REPLCONF version, which Valkey and Vigil send and Redis does not; else 0. */
+  private long valkeyMajor;
+
+  void capability(String name) {
+    if (name.equalsIgnoreCase(VIGIL)) {
+      vigil = true;
+    } else if (name.equalsIgnoreCase(VIGIL_DISKLESS)) {
+      redisVersion = RdbFormat.NEWEST_VERSION;
+    } else if (name.equalsIgnoreCase(REDIS_8)) {
+      redisVersion = Math.max(redisVersion, RdbFormat.FIELD_DEADLINES_VERSION);
+    }
+  }
+
+  void release(String version) {
+    valkeyMajor = Numbers.parseLong(version.split("\\.", -1)[0]).orElse(0);
+  }
+
+  boolean readsRedisTtls() {
+    return vigil || redisVersion >= RdbFormat.FIELD_DEADLINES_VERSION;
+  }
+
+  /**
+   * How it gets field TTLs: as the RDB file has them if it can.
+   *
+   * @param assumesRedis74 a replica that announces nothing is Redis 7.4 rather than 7.0 or 7.2
+   */
+  FieldTtlFormat fieldTtls(FieldTtlFormat ofFile, boolean assumesRedis74) {
+    if (valkeyMajor >= 9) {
+      return readsRedisTtls() ? ofFile : FieldTtlFormat.VALKEY;
+    }
+    return readsRedisTtls() || (assumesRedis74 && valkeyMajor == 0)
+        ? FieldTtlFormat.REDIS
+        : FieldTtlFormat.NONE;
+  }
+
+  /** The version to send unless the data need another. */
+  int preferredVersion() {
+    if (readsRedisTtls() || valkeyMajor < 7) {
+      return redisVersion;
+    }
+    return valkeyMajor >= 9 ? RdbFormat.VALKEY_VERSION : RdbFormat.SHARED_VERSION;
+  }
+}
