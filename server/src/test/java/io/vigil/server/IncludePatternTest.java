@@ -63,6 +63,12 @@ class IncludePatternTest {
   }
 
   @Test
+  void skipsADirectoryThatMatches() throws Exception {
+    write("conf.d/old/auth.conf", "requirepass outdated\n");
+    assertThat(passwordAfterIncluding("conf.d/*")).isEqualTo("secret");
+  }
+
+  @Test
   void anErrorNamesTheMatchedFileAndItsLine() throws Exception {
     write("conf.d/2.conf", "port x\n");
     assertThatThrownBy(() -> passwordAfterIncluding("conf.d/*"))

@@ -95,7 +95,7 @@ public final class ConfigLoader {
     StringBuilder text = new StringBuilder();
     if (file != null) {
       for (String match : files(file)) {
-        appendLines(text, read(match));
+        appendLines(text, read(match, file));
       }
     }
     long linesOfFile = text.chars().filter(c -> c == '\n').count() + 1;
@@ -138,10 +138,14 @@ public final class ConfigLoader {
     }
   }
 
-  private String read(String file) throws ConfigError {
+  private String read(String file, String pattern) throws ConfigError {
     try {
       return ConfigText.read(disk, file);
     } catch (IOException e) {
+      if (FilePattern.hasWildcard(pattern) && "Is a directory".equals(e.getMessage())) {
+        log.warning("Skipping the directory '" + file + "', which matches '" + pattern + "'");
+        return "";
+      }
       throw cannotOpen(file, e);
     }
   }
@@ -288,7 +292,7 @@ public final class ConfigLoader {
     }
     depth++;
     for (String file : files(path)) {
-      parse(read(file), file, Long.MAX_VALUE);
+      parse(read(file, path), file, Long.MAX_VALUE);
     }
     depth--;
   }
