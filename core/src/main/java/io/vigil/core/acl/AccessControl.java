@@ -329,7 +329,7 @@ public final class AccessControl {
    */
   public String loadFile(Session self) {
     String path = settings.aclFile.get();
-    AclFile file = new AclFile(rules, path);
+    AclFile file = new AclFile(rules, path, env.log());
     String errors = file.read(env.disk());
     if (errors == null) {
       users.replaceAll(file.users(), rules.newDefaultUser(), self);

@@ -5,6 +5,7 @@ import io.vigil.core.base.SplitArguments;
 import io.vigil.core.config.ConfigText;
 import io.vigil.core.config.LineHints;
 import io.vigil.core.env.Disk;
+import io.vigil.core.env.Log;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -20,10 +21,12 @@ import java.util.Map;
 final class AclFile {
   private final Rules rules;
   private final String path;
+  private final Log log;
   private final Map<String, User> users = new LinkedHashMap<>();
   private final StringBuilder errors = new StringBuilder();
 
-  AclFile(Rules rules, String path) {
+  AclFile(Rules rules, String path, Log log) {
+    this.log = log;
     this.rules = rules;
     this.path = path;
   }
@@ -47,9 +50,11 @@ final class AclFile {
       if (!line.isEmpty() && !line.startsWith("#")) {
         int before = errors.length();
         line(List.of(line.split(" ", -1)), path + ":" + (i + 1), i + 1);
-        String hint = errors.length() > before ? LineHints.of(line) : null;
-        if (hint != null) {
+        String hint = LineHints.ofAclFile(line);
+        if (hint != null && errors.length() > before) {
           errors.append(hint).append(' ');
+        } else if (hint != null) {
+          log.warning("Check line " + (i + 1) + " of " + path + ". " + hint);
         }
       }
     }

@@ -104,7 +104,11 @@ final class RuleText {
       rules.addFirst(selector.allowsFutureCommands() ? "+@all" : "-@all");
       return String.join(" ", rules);
     }
-    return new Description(selector).words();
+    StringBuilder summary = new StringBuilder(new Description(selector).words());
+    selector.commandRules().stream()
+        .filter(AbsentCommands::isDenial)
+        .forEach(rule -> summary.append(' ').append(rule));
+    return summary.toString();
   }
 
   /** The description of one selector's commands, as far as it has come. */

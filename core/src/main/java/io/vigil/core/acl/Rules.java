@@ -185,6 +185,10 @@ final class Rules {
       selector.databases(DatabaseRule.parse(rule));
       return;
     }
+    if (AbsentCommands.isDenial(rule)) {
+      selector.remember(rule.toLowerCase(Locale.ROOT));
+      return;
+    }
     char mark = rule.isEmpty() ? 0 : rule.charAt(0);
     boolean category = rule.length() > 1 && rule.charAt(1) == '@';
     switch (mark) {

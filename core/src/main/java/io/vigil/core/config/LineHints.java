@@ -7,7 +7,17 @@ public final class LineHints {
   /** A regular expression for a string in single or double quotes. */
   static final String QUOTED = "\"(?:[^\"\\\\]|\\\\.)*+\"|'(?:\\\\'|[^'])*+'";
 
+  private static final String TYPOGRAPHIC = "Typographic quotes are read as part of the value; ";
+
   private LineHints() {}
+
+  /** As {@link #of}, for a format in which straight quotes are no remedy. */
+  public static String ofAclFile(String line) {
+    String hint = of(line);
+    return hint != null && hint.startsWith(TYPOGRAPHIC)
+        ? TYPOGRAPHIC + "an ACL file has no quoting."
+        : hint;
+  }
 
   /** A sentence about the likely mistake in a trimmed line, or null if there is none. */
   public static String of(String line) {
@@ -21,7 +31,7 @@ public final class LineHints {
       return "A trailing comment is read as arguments; put it on a line of its own.";
     }
     if (contains(bare, "[\\s>](\\xe2\\x80[\\x98-\\x9e]|\\xc2[\\xab\\xbb]|[\\x91-\\x94])")) {
-      return "Typographic quotes are read as part of the value; use straight quotes (\").";
+      return TYPOGRAPHIC + "use straight quotes (\").";
     }
     if (NonBreakingSpaces.occurIn(bare)) {
       return "A non-breaking space is read as part of the value; use an ordinary space.";

@@ -31,6 +31,30 @@ class NewerAclTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"7", "8"})
+  void denialsOfAbsentCommandsAreKept(String version) throws IOException {
+    startWithFile("user u on nopass +@all -VADD -cluster|migration -@json -ft.dropindex\n");
+    tester.configure("vigil-redis-version", version);
+    assertThat(tester.text("ACL", "SAVE")).isEqualTo("+OK\r\n");
+    assertThat(tester.disk().readText("users.acl"))
+        .contains("+@all -vadd -cluster|migration -@json -ft.dropindex");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"+vadd", "+@json", "-flushal"})
+  void grantsOfAbsentCommandsAndTyposAreRefused(String rule) {
+    assertThat(tester.text("ACL", "SETUSER", "u", rule)).contains("Unknown command or category");
+  }
+
+  @Test
+  void typographicQuotesInAFileAreReportedWithoutThePassword() throws IOException {
+    startWithFile("user a on nopass\nuser b on >\u201csecret\u201d\n");
+    assertThat(String.join("\n", tester.world().logged()))
+        .contains("Check line 2 of users.acl. Typographic quotes")
+        .doesNotContain("Check line 1", "secret");
+  }
+
+  @ParameterizedTest
   @ValueSource(
       strings = {
         "GET a",

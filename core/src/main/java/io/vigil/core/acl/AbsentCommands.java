@@ -1,0 +1,23 @@
+package io.vigil.core.acl;
+
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/**
+ * The commands and categories of Redis 8 that Vigil lacks. A rule that denies one asks for nothing
+ * that is missing, so it is accepted, and saved again in case the file goes back to Redis.
+ */
+final class AbsentCommands {
+  private static final Pattern DENIAL =
+      Pattern.compile(
+          "-(v(add|card|dim|emb|getattr|info|ismember|links|randmember|range|rem|setattr|sim)"
+              + "|cluster\\|migration"
+              + "|(json|_?ft|ts|bf|cf|cms|topk|tdigest)\\.[a-z_|]{1,40}"
+              + "|@(json|search|timeseries|bloom|cuckoo|cms|topk|tdigest))");
+
+  private AbsentCommands() {}
+
+  static boolean isDenial(String rule) {
+    return DENIAL.matcher(rule.toLowerCase(Locale.ROOT)).matches();
+  }
+}
