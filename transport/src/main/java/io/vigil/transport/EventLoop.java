@@ -104,6 +104,10 @@ final class EventLoop implements Runnable {
   private final Consumer<SelectionKey> collect = this::collect;
   private SelectionKey[] ready = new SelectionKey[64];
   private int readyCount;
+
+  /** An iteration ends outside the core's lock, so the next one adds its time to the counters. */
+  private long lastCycleNanos;
+
   private volatile boolean stopped;
   private volatile Thread thread;
 
@@ -177,10 +181,13 @@ final class EventLoop implements Runnable {
     } else {
       selector.select(collect, Math.max(waitMs, 0));
     }
+    long startNanos = System.nanoTime();
     serveReady();
     readAgain();
     if (timers != null) {
       enterCore();
+      core.counters.cycles++;
+      core.counters.cycleNanos += lastCycleNanos;
       runTasks();
       if (!stopped) {
         timers.runDue();
@@ -191,6 +198,7 @@ final class EventLoop implements Runnable {
     if (side.hasMarked()) {
       writeOutputs();
     }
+    lastCycleNanos = System.nanoTime() - startNanos;
   }
 
   private void serveReady() throws IOException {

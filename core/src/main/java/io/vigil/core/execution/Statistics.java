@@ -45,6 +45,7 @@ public final class Statistics implements AfterCommand {
   /** A command has ended that waited for keys, or that let others run meanwhile, as scripts do. */
   public void served(Invocation invocation, long nanos) {
     long micros = nanos / 1000;
+    observed.stats.commandNanos += nanos;
     observed.commands.served(
         invocation.command().id(),
         micros,
@@ -70,6 +71,11 @@ public final class Statistics implements AfterCommand {
     // One that waits has not been answered yet: its time is told when it is served.
     boolean waits = invocation.session().isBlocked();
     observed.stats.commands++;
+    // The time of EXEC or of a script includes that of its commands.
+    boolean queued = context.inTransaction() && !invocation.spec().has(CommandFlag.NOT_QUEUED);
+    if (context.origin() != Origin.SCRIPT && !queued) {
+      observed.stats.commandNanos += durationNanos;
+    }
     observed.commands.called(
         invocation.command().id(),
         micros,
@@ -86,6 +92,7 @@ public final class Statistics implements AfterCommand {
     long micros = nanos / 1000;
     long replyBytes = invocation.takeReplyBytes();
     if (exceeds(micros, settings.slowlogLogSlowerThanMicros)) {
+      observed.stats.slowCommand(micros);
       log(observed.slowLog, invocation, micros, settings.slowlogMaxLen);
     }
     if (invocation.origin() == Origin.SCRIPT) {

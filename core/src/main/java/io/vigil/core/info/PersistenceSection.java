@@ -37,6 +37,7 @@ public record PersistenceSection(
     long savingSeconds = persistence.isSaving() ? persistence.runningSeconds() : -1;
     out.field("rdb_current_bgsave_time_sec", savingSeconds);
     out.field("rdb_saves", state.saves);
+    out.field("rdb_saves_consecutive_failures", state.consecutiveFailures);
     out.field("rdb_last_cow_size", 0);
     out.field("rdb_last_load_keys_expired", state.keysExpiredWhileLoading);
     out.field("rdb_last_load_keys_loaded", state.keysLoaded);

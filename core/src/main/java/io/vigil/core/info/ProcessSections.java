@@ -59,6 +59,7 @@ public final class ProcessSections {
       out.field("availability_zone", settings.availabilityZone.get());
     }
     listeners(out);
+    out.field("server_mode", services.role().mode());
     out.field("vigil_version", Version.VIGIL);
   }
 

@@ -75,7 +75,22 @@ public record StatsSection(
     out.field("client_query_buffer_limit_disconnections", clients.queryLimitDisconnections);
     out.field("client_output_buffer_limit_disconnections", clients.outputLimitDisconnections);
     denied(out, services.access().log());
+    eventLoop(out, stats);
+    out.field("slowlog_commands_count", stats.slowCommands);
+    out.field("slowlog_commands_time_ms_max", Numbers.fixed(stats.slowestCommandMicros / 1e3, 2));
+    out.field("slowlog_commands_time_ms_sum", Numbers.fixed(stats.slowCommandMicros / 1e3, 2));
     observed.steps.write(out);
+  }
+
+  private void eventLoop(InfoText out, Stats stats) {
+    double cycles = stats.cycleRate.perSecond();
+    out.field("eventloop_cycles", io.cycles);
+    out.field("eventloop_duration_sum", io.cycleNanos / 1000);
+    out.field("eventloop_duration_cmd_sum", stats.commandNanos / 1000);
+    out.field("instantaneous_eventloop_cycles_per_sec", (long) cycles);
+    out.field(
+        "instantaneous_eventloop_duration_usec",
+        cycles == 0 ? 0 : (long) (stats.cycleNanosRate.perSecond() / cycles / 1000));
   }
 
   /** Takes a sample of the counters whose growth is shown; about ten times a second. */
@@ -85,6 +100,8 @@ public record StatsSection(
     long used = memory.usedBytes();
     stats.peakMemoryBytes = Math.max(stats.peakMemoryBytes, used);
     stats.commandRate.sample(stats.commands, nowMs);
+    stats.cycleRate.sample(io.cycles, nowMs);
+    stats.cycleNanosRate.sample(io.cycleNanos, nowMs);
     stats.inputRate.sample(clients.inputBytes, nowMs);
     stats.outputRate.sample(services.sessions().outputBytes(false), nowMs);
     stats.replicationInputRate.sample(replicationInputBytes(), nowMs);

@@ -66,6 +66,7 @@ public final class ReplicaSide implements PrimarySide.Upstream {
   private int database;
 
   private long downSinceMs = -1;
+  private long upSinceMs;
 
   /** When a link that was up last heard of a primary; -1 where the data are none of a replica. */
   private long heardMs = -1;
@@ -569,6 +570,10 @@ public final class ReplicaSide implements PrimarySide.Upstream {
     return downSinceMs < 0 ? -1 : (nowMs() - downSinceMs) / 1000;
   }
 
+  long upSeconds() {
+    return (nowMs() - upSinceMs) / 1000;
+  }
+
   /**
    * For how long this node has not heard of its primary, in milliseconds; {@link Long#MAX_VALUE}
    * when it never has.
@@ -662,6 +667,7 @@ public final class ReplicaSide implements PrimarySide.Upstream {
   void connected(PrimaryLink from) {
     if (from == link) {
       state = LinkState.CONNECTED;
+      upSinceMs = nowMs();
       downSinceMs = -1;
       historyHeld();
     }

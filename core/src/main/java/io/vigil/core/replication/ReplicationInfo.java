@@ -122,6 +122,9 @@ public final class ReplicationInfo {
     out.field("slave_priority", settings.replicaPriority);
     out.field("slave_read_only", settings.replicaReadOnly ? 1 : 0);
     out.field("replica_announced", settings.replicaAnnounced ? 1 : 0);
+    if (connected) {
+      out.field("master_link_up_since_seconds", replica.upSeconds());
+    }
   }
 
   private long secondsSinceHeard(PrimaryLink link) {

@@ -52,6 +52,18 @@ class IoThreadsIT {
     server.close();
   }
 
+  @Test
+  void infoShowsTheWorkOfTheEventLoop() {
+    for (String field :
+        List.of(
+            "eventloop_cycles",
+            "eventloop_duration_sum",
+            "instantaneous_eventloop_cycles_per_sec",
+            "instantaneous_eventloop_duration_usec")) {
+      Await.until(server::output, PATIENCE, () -> Long.parseLong(server.info(field)) > 0);
+    }
+  }
+
   private static void await(List<Future<Void>> running) throws Exception {
     for (Future<Void> each : running) {
       try {

@@ -223,6 +223,7 @@ public final class Persistence {
     state.changes = 0;
     state.lastSaveSeconds = nowSeconds();
     state.lastBackgroundSaveOk = true;
+    state.consecutiveFailures = 0;
     return true;
   }
 
@@ -316,12 +317,14 @@ public final class Persistence {
       env.log().warning("Write error saving DB on disk: " + failure.getMessage());
       env.log().warning("Background saving error");
       state.lastBackgroundSaveOk = false;
+      state.consecutiveFailures++;
     } else {
       env.log().notice("DB saved on disk");
       env.log().notice("Background saving terminated with success");
       state.changes -= changesAtStart;
       state.lastSaveSeconds = nowSeconds();
       state.lastBackgroundSaveOk = true;
+      state.consecutiveFailures = 0;
       scheduled |= outdated;
     }
     outdated = false;

@@ -11,6 +11,9 @@ public final class SaveState {
   /** {@code rdb_last_bgsave_status} is ok. */
   public boolean lastBackgroundSaveOk = true;
 
+  /** Background saves that have failed since the last successful save. */
+  public long consecutiveFailures;
+
   /** {@code rdb_last_bgsave_time_sec}; -1 before the first. */
   public long lastBackgroundSaveDurationSeconds = -1;
 
