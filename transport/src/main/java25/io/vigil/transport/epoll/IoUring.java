@@ -175,12 +175,10 @@ final class IoUring {
     enter(0, ENTER_GETEVENTS, 0, 0);
   }
 
-  /** The same, and waits for one completion. */
-  void await(int timeoutMs) throws IOException {
-    arguments
-        .putLong(TIMEOUT_AT, timeoutMs / 1000)
-        .putLong(TIMEOUT_AT + 8, timeoutMs % 1000 * 1_000_000L);
-    enter(1, waitFlags, argumentsAddress + WAIT_AT, WAIT_BYTES);
+  /** The same, and waits for {@code completions}, for less than a second. */
+  void await(int completions, int timeoutMicros) throws IOException {
+    arguments.putLong(TIMEOUT_AT + 8, timeoutMicros * 1000L);
+    enter(completions, waitFlags, argumentsAddress + WAIT_AT, WAIT_BYTES);
   }
 
   private void enter(int wanted, int flags, long argument, int argumentBytes) throws IOException {

@@ -39,6 +39,7 @@ final class RingSockets implements IoUring.Completions {
     private int first = NONE;
     private int last = NONE;
     private int offset;
+    private int window;
 
     private Receiver(EpollKey key, long tag) {
       this.key = key;
@@ -49,6 +50,7 @@ final class RingSockets implements IoUring.Completions {
   private final IoUring ring;
   private final int epoll;
   private final IntFunction<EpollKey> keys;
+  private final BatchWait batchWait = new BatchWait();
   private final int[] nextBuffer = new int[IoUring.BUFFERS];
   private final int[] lengths = new int[IoUring.BUFFERS];
   private final int[] sendResults = new int[IoUring.SUBMISSIONS];
@@ -96,7 +98,9 @@ final class RingSockets implements IoUring.Completions {
       ring.pollOnce(EPOLL_TAG, epoll);
     }
     if (timeoutMs != 0 && !readable) {
-      ring.await(timeoutMs < 0 ? MAX_WAIT_MS : Math.min(timeoutMs, MAX_WAIT_MS));
+      int batch = batchWait.next();
+      int waitMs = timeoutMs < 0 ? MAX_WAIT_MS : Math.min(timeoutMs, MAX_WAIT_MS);
+      ring.await(batch, batch > 1 ? BatchWait.MAX_MICROS : waitMs * 1000);
     }
     ring.reap(this);
     for (int i = 0; i < MAX_SUBMITS_PER_TURN && ring.hasWork(); i++) {
@@ -188,6 +192,7 @@ final class RingSockets implements IoUring.Completions {
       nextBuffer[receiver.last] = buffer;
     }
     receiver.last = buffer;
+    receiver.window = batchWait.received(receiver.window);
     receiver.bulk |= bytes == IoUring.BUFFER_BYTES;
     heldBuffers++;
   }
@@ -257,7 +262,7 @@ final class RingSockets implements IoUring.Completions {
   void release(Receiver receiver) throws IOException {
     cancel(receiver);
     while (receiver.active) {
-      ring.await(MAX_WAIT_MS);
+      ring.await(1, MAX_WAIT_MS * 1000);
       ring.reap(this);
     }
     while (receiver.first != NONE) {
@@ -270,7 +275,7 @@ final class RingSockets implements IoUring.Completions {
   void close() throws IOException {
     cancelAll();
     while (activeReceives > 0) {
-      ring.await(MAX_WAIT_MS);
+      ring.await(1, MAX_WAIT_MS * 1000);
       ring.reap(this);
     }
     ring.close();
