@@ -70,7 +70,7 @@ final class JdkTlsStream extends TlsStream {
       if (!net.hasRemaining() && status != HandshakeStatus.NEED_UNWRAP_AGAIN) {
         return;
       }
-      SSLEngineResult result = engine.unwrap(net, plain);
+      SSLEngineResult result = call(() -> engine.unwrap(net, plain));
       note(result);
       peerSpoke |= result.bytesConsumed() > 0;
       switch (result.getStatus()) {
@@ -86,6 +86,19 @@ final class JdkTlsStream extends TlsStream {
     }
   }
 
+  private interface EngineCall {
+    SSLEngineResult run() throws SSLException;
+  }
+
+  /** The engine rethrows what a handshake task threw, which must end only this connection. */
+  private static SSLEngineResult call(EngineCall call) throws SSLException {
+    try {
+      return call.run();
+    } catch (RuntimeException e) {
+      throw new SSLException(e);
+    }
+  }
+
   private void note(SSLEngineResult result) {
     if (result.getHandshakeStatus() == HandshakeStatus.FINISHED) {
       established = true;
@@ -98,7 +111,7 @@ final class JdkTlsStream extends TlsStream {
       return false;
     }
     ByteBuffer net = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
-    SSLEngineResult result = engine.wrap(NOTHING, net);
+    SSLEngineResult result = call(() -> engine.wrap(NOTHING, net));
     note(result);
     net.flip();
     return send(channel, net) && result.getStatus() == SSLEngineResult.Status.OK;
@@ -123,7 +136,7 @@ final class JdkTlsStream extends TlsStream {
     while (taken && plain.hasRemaining()) {
       net.clear();
       while (plain.hasRemaining() && net.remaining() >= packet) {
-        SSLEngineResult result = engine.wrap(plain, net);
+        SSLEngineResult result = call(() -> engine.wrap(plain, net));
         if (result.getStatus() != SSLEngineResult.Status.OK) {
           throw new SSLException("the stream is closed");
         }

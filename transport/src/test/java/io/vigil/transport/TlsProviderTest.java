@@ -35,6 +35,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Logger;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
@@ -221,26 +222,44 @@ class TlsProviderTest {
     }
   }
 
+  @Test
+  void anUncheckedFailureOfTheJdksHandshakeEndsOnlyTheConnection() throws Exception {
+    start(Provider.JDK);
+    RuntimeException bug = new IllegalStateException("a bug");
+    SSLEngine engine = TlsFiles.context(null, trustThatThrows(bug)).createSSLEngine();
+    engine.setUseClientMode(true);
+    assertThatIOException()
+        .isThrownBy(() -> handshake(new JdkTlsStream(engine)))
+        .withRootCauseInstanceOf(IllegalStateException.class);
+  }
+
+  private X509TrustManager trustThatThrows(Exception failure) {
+    return (X509TrustManager)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {X509TrustManager.class},
+            (_, _, _) -> {
+              throw failure;
+            });
+  }
+
   private void connectWithVerifierThatThrows(Exception failure) throws IOException {
-    X509TrustManager trust =
-        (X509TrustManager)
-            Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {X509TrustManager.class},
-                (_, _, _) -> {
-                  throw failure;
-                });
     long context = OpenSsl.SSL_CTX_NEW.create(OpenSsl.TLS_METHOD.call(0));
     OpenSsl.SSL_CTX_SET_VERIFY.call(context, 1);
     OpenSsl.SSL_CTX_SET_CERT_VERIFY_CALLBACK.call(context, OpenSslVerifier.CALLBACK);
-    TlsStream stream = new OpenSslStream(context, trust, true, null);
+    TlsStream stream = new OpenSslStream(context, trustThatThrows(failure), true, null);
     OpenSsl.SSL_CTX_FREE.call(context);
+    handshake(stream);
+  }
+
+  private void handshake(TlsStream stream) throws IOException {
     ByteBuffer net = ByteBuffer.allocateDirect(TlsStream.BUFFER_BYTES);
     ByteBuffer plain = ByteBuffer.allocateDirect(TlsStream.BUFFER_BYTES);
     try (SocketChannel channel = SocketChannel.open(new InetSocketAddress("127.0.0.1", port));
         Selector selector = Selector.open()) {
       channel.configureBlocking(false).register(selector, SelectionKey.OP_READ);
       try {
+        assertThat(stream.read(channel, net, plain)).isZero();
         while (!stream.isEstablished()) {
           if (stream.needsWork()) {
             stream.workBegins();
