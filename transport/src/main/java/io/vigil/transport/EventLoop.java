@@ -175,7 +175,7 @@ final class EventLoop implements Runnable {
 
   private void turn() throws IOException {
     boolean busy = side.hasMarked() || !tasks.isEmpty() || !again.isEmpty();
-    long waitMs = busy ? 0 : timers == null ? -1 : nextTimerMs();
+    long waitMs = busy ? 0 : timers == null ? -1 : timers.nextDelayMs();
     if (waitMs == 0) {
       selector.selectNow(collect);
     } else {
@@ -244,13 +244,6 @@ final class EventLoop implements Runnable {
     }
     selector.selectNow();
     selector.selectedKeys().clear(); // What was ready still is at the next turn.
-  }
-
-  private long nextTimerMs() {
-    enterCore();
-    long delayMs = timers.nextDelayMs();
-    exitCore();
-    return delayMs;
   }
 
   private void runTasks() {

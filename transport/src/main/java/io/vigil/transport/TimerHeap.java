@@ -5,13 +5,16 @@ import java.util.Arrays;
 
 /**
  * The timers of a node: a binary heap ordered by deadline, then by the order of setting, so that
- * equal deadlines fire in order. Used only inside the core.
+ * equal deadlines fire in order. Used only inside the core, except {@link #nextDelayMs}.
  */
 final class TimerHeap implements Timers {
   private final Runnable onEarlier;
   private Entry[] heap = new Entry[32];
   private int size;
   private long sequence;
+
+  /** The root, published only while the heap is in order. */
+  private volatile Entry first;
 
   /** {@code onEarlier} is run when a new timer is due before all others. */
   TimerHeap(Runnable onEarlier) {
@@ -54,6 +57,7 @@ final class TimerHeap implements Timers {
     place(entry, size++);
     siftUp(entry);
     if (entry.index == 0) {
+      first = entry;
       onEarlier.run();
     }
     return entry;
@@ -61,10 +65,11 @@ final class TimerHeap implements Timers {
 
   /** Milliseconds, rounded up, until the first timer is due; -1 when there is none. */
   long nextDelayMs() {
-    if (size == 0) {
+    Entry next = first;
+    if (next == null) {
       return -1;
     }
-    long nanos = heap[0].deadlineNanos - System.nanoTime();
+    long nanos = next.deadlineNanos - System.nanoTime();
     return nanos <= 0 ? 0 : (nanos + 999_999) / 1_000_000;
   }
 
@@ -99,12 +104,12 @@ final class TimerHeap implements Timers {
   private void removeAt(int index) {
     Entry last = heap[--size];
     heap[size] = null;
-    if (index == size) {
-      return;
+    if (index < size) {
+      place(last, index);
+      siftUp(last);
+      siftDown(last);
     }
-    place(last, index);
-    siftUp(last);
-    siftDown(last);
+    first = heap[0];
   }
 
   private void siftUp(Entry entry) {
