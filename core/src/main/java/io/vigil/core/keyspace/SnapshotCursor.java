@@ -36,6 +36,9 @@ public final class SnapshotCursor {
   /** Buckets or nodes of a big collection that one piece is made of at most. */
   private static final int STEPS_PER_PIECE = 64;
 
+  private static final int PREFETCH_BUCKETS = 8;
+  private static final int CACHE_LINE_BYTES = 64;
+
   private final Keyspace keyspace;
   private final AccessClock clock;
   private final List<Contents> parts = new ArrayList<>();
@@ -62,6 +65,12 @@ public final class SnapshotCursor {
   private int bucketSize;
   private Records bucketRecords;
   private final Table.Visitor noting = this::note;
+  private final Table.Visitor listing = this::list;
+  private int prefetchedBuckets;
+
+  /** A sum over prefetched bytes, which keeps the compiler from dropping the reads. */
+  @SuppressWarnings("unused")
+  private long prefetchSum;
 
   // The long value being copied, piece by piece, and its record, which belong to this snapshot.
   private HandedOver longValue;
@@ -186,17 +195,35 @@ public final class SnapshotCursor {
   private void copyBucket(ImageBuffer target) {
     Contents contents = parts.get(part);
     bucketRecords = contents.records;
+    if (prefetchedBuckets == 0) {
+      prefetch(contents);
+    }
+    prefetchedBuckets--;
     bucketSize = 0;
-    hashCursor =
-        slots == null
-            ? contents.table.step(hashCursor, noting)
-            : contents.table.stepInSlot(slot, hashCursor, noting);
+    hashCursor = visitBucket(contents, hashCursor, noting);
     for (int i = 0; i < bucketSize; i++) {
       copy(contents, bucket[i], target);
     }
     if (hashCursor == 0) {
       nextTable();
     }
+  }
+
+  private long visitBucket(Contents contents, long cursor, Table.Visitor visitor) {
+    return slots == null
+        ? contents.table.step(cursor, visitor)
+        : contents.table.stepInSlot(slot, cursor, visitor);
+  }
+
+  /** Records in hash order are scattered in memory, so their cache misses are taken together. */
+  private void prefetch(Contents contents) {
+    bucketSize = 0;
+    long cursor = hashCursor;
+    do {
+      cursor = visitBucket(contents, cursor, listing);
+    } while (++prefetchedBuckets < PREFETCH_BUCKETS && cursor != 0);
+    prefetchSum += contents.records.pages.touch(bucket, bucketSize, CACHE_LINE_BYTES);
+    prefetchSum += contents.records.pages.touch(bucket, bucketSize, 2 * CACHE_LINE_BYTES);
   }
 
   private void nextTable() {
@@ -207,18 +234,18 @@ public final class SnapshotCursor {
     }
   }
 
-  /**
-   * Notes a record of the bucket that is yet to be read. Records of a bucket have nothing but their
-   * hashes in common: a look at each before the first is copied makes the processor wait for all of
-   * them at once.
-   */
+  /** Notes a record of the bucket that is yet to be read. */
   private void note(long record) {
     if (bucketRecords.epoch(record) != keyspace.epoch()) {
-      if (bucketSize == bucket.length) {
-        bucket = Arrays.copyOf(bucket, 2 * bucketSize);
-      }
-      bucket[bucketSize++] = record;
+      list(record);
     }
+  }
+
+  private void list(long record) {
+    if (bucketSize == bucket.length) {
+      bucket = Arrays.copyOf(bucket, 2 * bucketSize);
+    }
+    bucket[bucketSize++] = record;
   }
 
   private void copy(Contents contents, long record, ImageBuffer target) {

@@ -24,9 +24,9 @@ import java.util.function.LongConsumer;
  * </pre>
  *
  * <p>A step in the core copies at most {@value #STEP_BYTES} bytes (one record more when it is
- * larger), and as few as its {@link Pace} asks for, so no command waits longer than that. While a
- * job runs, small steps gather in one image. The writer belongs to whichever job runs; jobs of one
- * run never overlap.
+ * larger), and as few as its {@link Pace} asks for, so no command waits longer than that. Small
+ * steps gather in one image, since each job costs two thread wake-ups. The writer belongs to
+ * whichever job runs; jobs of one run never overlap.
  */
 public final class SnapshotRun {
   static final int STEP_BYTES = 128 * 1024;
@@ -223,8 +223,7 @@ public final class SnapshotRun {
       return;
     }
     copySome();
-    boolean wanted = sourceEmpty || jobs == 0 || keyDelayMicros > 0;
-    if (wanted || filling.length() >= STEP_BYTES / 2) {
+    if (sourceEmpty || keyDelayMicros > 0 || filling.length() >= STEP_BYTES / 2) {
       ImageBuffer image = filling;
       filling = null;
       submit(
