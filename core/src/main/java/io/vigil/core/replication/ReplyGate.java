@@ -57,6 +57,10 @@ public final class ReplyGate {
   private Leadership leadership;
 
   private Dependency dependency = Dependency.NONE;
+
+  /** Stands for {@link Dependency#READ}, so that a read pays for no GC write barrier. */
+  private boolean hasRead;
+
   private String abandonedBecause;
 
   /** Accumulated over a script or transaction that spans event-loop iterations. */
@@ -102,9 +106,11 @@ public final class ReplyGate {
 
   private void open(Session session) {
     depth = 1;
-    client = session;
+    if (client != session) { // A reference costs more to store than to compare.
+      client = session;
+    }
     Leadership current = primary.consensus().leadership();
-    if (leadership != current) { // A reference costs more to store than to compare.
+    if (leadership != current) {
       leadership = current;
     }
     startOffset = primary.stream().offset();
@@ -138,7 +144,11 @@ public final class ReplyGate {
       Dependency strong = Dependency.of(call, leadership.uncommitted());
       boolean ignored =
           strong == Dependency.EARLIER_WRITES && env.hasBug(PlantedBug.STRONG_DIRTY_READ);
-      dependency = dependency.max(ignored ? Dependency.READ : strong);
+      if (ignored || strong == Dependency.READ) {
+        hasRead = true;
+      } else {
+        dependency = dependency.max(strong);
+      }
     } else if (depth > 0 && dependency != Dependency.WRITE) {
       dependency = dependency.max(dependencyOf(call));
     }
@@ -195,18 +205,25 @@ public final class ReplyGate {
       } else {
         completeScope();
       }
-      client = null;
-      dependency = Dependency.NONE;
+      if (dependency != Dependency.NONE) {
+        dependency = Dependency.NONE;
+      }
+      hasRead = false;
       deliveries.clear();
     }
   }
 
+  private Dependency scopeDependency() {
+    return hasRead ? dependency.max(Dependency.READ) : dependency;
+  }
+
   /** The effects are not in the stream yet, so their offset is unknown. */
   private void suspendScope() {
-    unitDependency = unitDependency.max(dependency);
+    unitDependency = unitDependency.max(scopeDependency());
     boolean partOfUnit =
         client != null
-            && (dependency != Dependency.NONE || client.blockedReason() == BlockedReason.RUNNING);
+            && (scopeDependency() != Dependency.NONE
+                || client.blockedReason() == BlockedReason.RUNNING);
     // The Lua debugger must be able to prompt in the middle of a script.
     if (partOfUnit && !client.input().hasDialog()) {
       held.open(client, replyPosition);
@@ -242,7 +259,7 @@ public final class ReplyGate {
 
   /** Even a blocked client is held, since its timeout will show that its keys were empty. */
   private void completeStrongScope() {
-    Dependency total = dependency.max(unitDependency);
+    Dependency total = scopeDependency().max(unitDependency);
     if (total != Dependency.NONE || held.hasOpen()) {
       long nowMs =
           (client == null ? env.clock().monotonicNanos() : commandNanos.getAsLong()) / 1_000_000;
@@ -287,6 +304,9 @@ public final class ReplyGate {
 
   /** Runs each time before the transport takes output. */
   public void beforeOutput() {
+    if (depth == 0) {
+      client = null;
+    }
     writeAof.run();
     primary.consensus().beforeOutput();
     primary.beforeOutput();
