@@ -69,7 +69,10 @@ final class Train {
       end(start(jars, "cli", "vigil-cli", List.of("-p", "" + serverPort, "PING")), "cli");
       exercise(client);
       load(serverPort, LOAD_ROUNDS);
-      send(client, "FLUSHALL", "PING");
+      send(client, "CONFIG SET appendonly yes", "PING");
+      drain(client);
+      load(serverPort, LOAD_ROUNDS / 4);
+      send(client, "CONFIG SET appendonly no", "FLUSHALL", "PING");
       drain(client);
       growAndDelete(client);
       synchronise(client);
