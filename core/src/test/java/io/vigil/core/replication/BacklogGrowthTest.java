@@ -169,7 +169,8 @@ class BacklogGrowthTest {
   void writersAreSlowedToHalfWhileTheReplicaGetsOn() {
     tester.configure("vigil-backlog-limit", "20mb");
     write(12);
-    while (!tester.node().sessions().pause().isActive()) {
+    for (int ms = 0; !tester.node().sessions().pause().isActive(); ms++) {
+      assertThat(ms).as("milliseconds until writers are throttled").isLessThan(10_000);
       tester.world().advanceMs(1);
     }
     TestClient writer = tester.connect();
