@@ -6,11 +6,10 @@ for --follow seconds, under 2,000 writes per second.
 """
 import argparse
 import itertools
-import statistics
 import time
 from contextlib import ExitStack
 
-from production import SCENARIOS, Result, measure
+from production import SCENARIOS, Result, measure, medians_of
 from servers import Server, fill, parse_targets
 
 PORTS = itertools.count(7500)
@@ -52,7 +51,7 @@ def promoted(targets: list[tuple[str, str]], rounds: int, follow_s: int) -> list
 
 
 def report(scenario: str, names: list[str], rounds: list[list[Result]]) -> None:
-    medians = [Result(*map(statistics.median, zip(*results, strict=True))) for results in zip(*rounds, strict=True)]
+    medians = medians_of(rounds)
     for name, result in zip(names, medians, strict=True):
         speed, p99, cpu = (f"({own / first:.2f}x)" for own, first in zip(result, medians[0], strict=True))
         print(f"{scenario:9} {name:8} {result.per_second:8.0f} req/s {speed} | p99 {result.p99_ms:6.2f} ms {p99}"

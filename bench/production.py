@@ -67,6 +67,11 @@ def measure(server: Server, scenario: Scenario) -> Result:
     )
 
 
+def medians_of(rounds: list[list[Result]]) -> list[Result]:
+    """One result per server, each figure the median of its rounds."""
+    return [Result(*map(statistics.median, zip(*results, strict=True))) for results in zip(*rounds, strict=True)]
+
+
 def compare(name: str, args: argparse.Namespace, tls_options: list[str]) -> None:
     scenario = SCENARIOS[name]
     with ExitStack() as cleanup:
@@ -82,7 +87,7 @@ def compare(name: str, args: argparse.Namespace, tls_options: list[str]) -> None
         rounds = [[measure(server, scenario) for server in servers]]
         if scenario.warm:
             rounds = [[measure(server, scenario) for server in servers] for _ in range(args.rounds)]
-    medians = [Result(*map(statistics.median, zip(*results, strict=True))) for results in zip(*rounds, strict=True)]
+    medians = medians_of(rounds)
     for server, result in zip(servers, medians, strict=True):
         print(f"{name:12} {server.name:8} {result.per_second:9.0f} {result.p99_ms:8.2f} {result.cpu_us:10.2f}"
               f" {result.cpu_us / medians[0].cpu_us:8.2f}x", flush=True)
