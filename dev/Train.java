@@ -1,7 +1,9 @@
+import io.vigil.server.SampleLoad;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +14,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,8 +25,8 @@ import java.util.stream.Stream;
  * flags it will really have, lets it do a little of its work and ends it; the JVM then writes which
  * classes it loaded, linked and how it ran them.
  *
- * <p>Usage: {@code java Train.java FOLDER-OF-JARS}, from the root of the clone, after target/built
- * names that folder.
+ * <p>Usage: {@code java -cp server.jar Train.java FOLDER-OF-JARS}, from the root of the clone,
+ * after target/built names that folder.
  */
 final class Train {
   private static final int PATIENCE_SECONDS = 60;
@@ -83,8 +86,16 @@ final class Train {
   }
 
   private static void load(int port, int rounds) throws IOException {
-    try (TrainingLoad load = new TrainingLoad(port, PATIENCE_SECONDS * 1000)) {
+    // An interrupt ends a blocked read, so a server that hangs cannot hang the build.
+    CompletableFuture<Void> watchdog =
+        CompletableFuture.runAsync(
+            Thread.currentThread()::interrupt,
+            CompletableFuture.delayedExecutor(10L * PATIENCE_SECONDS, TimeUnit.SECONDS));
+    try (SampleLoad load =
+        new SampleLoad(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))) {
       load.run(rounds);
+    } finally {
+      watchdog.cancel(false);
     }
   }
 

@@ -12,6 +12,7 @@ import io.vigil.core.service.Served;
 import io.vigil.core.service.ServedNode;
 import io.vigil.core.service.ServedSentinel;
 import io.vigil.core.service.StartedFrom;
+import io.vigil.transport.GuestHost;
 import io.vigil.transport.HeapReserve;
 import io.vigil.transport.SystemDisk;
 import io.vigil.transport.Transport;

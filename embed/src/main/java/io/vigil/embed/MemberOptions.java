@@ -1,5 +1,6 @@
 package io.vigil.embed;
 
+import io.vigil.transport.GuestHost;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -4,6 +4,7 @@ import io.vigil.core.node.Node;
 import io.vigil.core.replication.ReplicaSide.LinkState;
 import io.vigil.core.service.ServedNode;
 import io.vigil.embed.Waiting.Deadline;
+import io.vigil.transport.GuestHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -19,6 +19,7 @@ import io.vigil.transport.Transport;
 import io.vigil.transport.epoll.EpollProvider;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 
 /**
  * One process, server or Sentinel, from its arguments to its end.
@@ -119,7 +120,8 @@ final class ServerProcess {
     Transport transport =
         new Transport(
             host, log, settings.ioThreads.getInt(), failure -> Failure.stop(log, failure));
-    if (!"no".equals(System.getenv("VIGIL_IO_URING"))) {
+    boolean allowsIoUring = !"no".equals(System.getenv("VIGIL_IO_URING"));
+    if (allowsIoUring) {
       transport.allowIoUring();
     }
     Env env = transport.env();
@@ -149,6 +151,10 @@ final class ServerProcess {
     // not saved in time is lost.
     StandardInputWatch.startIfAsked(
         () -> transport.execute(() -> endBy(settings.shutdownOnSigterm, true)));
+    if (!sentinel) {
+      new WarmUp(log, Path.of(System.getProperty("java.io.tmpdir")), allowsIoUring)
+          .scheduleFor(env.timers(), () -> served.role() == 'S');
+    }
     served.start(shutdown, this::ready);
     transport.run();
     return 0;

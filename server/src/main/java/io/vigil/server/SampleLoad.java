@@ -1,19 +1,24 @@
+package io.vigil.server;
+
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.Socket;
+import java.net.SocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
 /**
- * Typical traffic for {@link Train}: caches, counters, queues, leaderboards and scripts. The JVM
- * stores which methods this made hot, and a server compiles those as it starts.
+ * Typical traffic: caches, counters, queues, leaderboards and scripts. The build records which
+ * methods it makes hot, so that a server compiles those as it starts, and {@link WarmUp} replays
+ * it.
  */
-final class TrainingLoad implements AutoCloseable {
+public final class SampleLoad implements AutoCloseable {
   private static final int CLIENTS = 8;
   private static final int KEYS = 20_000;
 
@@ -56,20 +61,21 @@ final class TrainingLoad implements AutoCloseable {
           "EVAL return(redis.call('HSET',KEYS[1],'job',cjson.encode({tonumber(ARGV[1])+%})))"
               + " 1 user:# #");
 
-  private final List<Socket> clients = new ArrayList<>();
+  private final List<SocketChannel> clients = new ArrayList<>();
   private final List<InputStream> replies = new ArrayList<>();
   private final Random random = new Random(1);
+  private final SocketAddress server;
 
-  TrainingLoad(int port, int timeoutMs) throws IOException {
-    for (int i = 0; i < CLIENTS; i++) {
-      clients.add(new Socket(InetAddress.getLoopbackAddress(), port));
-      clients.getLast().setSoTimeout(timeoutMs);
-      replies.add(new BufferedInputStream(clients.getLast().getInputStream()));
-    }
+  public SampleLoad(SocketAddress server) {
+    this.server = server;
   }
 
   /** Each round sends about 100 commands: most in pipelines, some alone. */
-  void run(int rounds) throws IOException {
+  public void run(int rounds) throws IOException {
+    while (clients.size() < CLIENTS) {
+      clients.add(SocketChannel.open(server));
+      replies.add(new BufferedInputStream(Channels.newInputStream(clients.getLast())));
+    }
     int[] sent = new int[CLIENTS];
     for (int round = 0; round < rounds; round++) {
       for (int client = 0; client < CLIENTS; client++) {
@@ -83,18 +89,18 @@ final class TrainingLoad implements AutoCloseable {
     }
   }
 
-  private int send(Socket client, String form, int times) throws IOException {
+  private int send(SocketChannel client, String form, int times) throws IOException {
     StringBuilder text = new StringBuilder();
-    String[] commands = form.split(";");
+    String[] commands = form.split(";", -1);
     for (int i = 0; i < times * commands.length; i++) {
-      String[] arguments = commands[i % commands.length].split(" ");
+      String[] arguments = commands[i % commands.length].split(" ", -1);
       text.append('*').append(arguments.length).append("\r\n");
       for (String each : arguments) {
         String argument = fill(each);
         text.append('$').append(argument.length()).append("\r\n").append(argument).append("\r\n");
       }
     }
-    client.getOutputStream().write(text.toString().getBytes(StandardCharsets.ISO_8859_1));
+    client.write(ByteBuffer.wrap(text.toString().getBytes(StandardCharsets.ISO_8859_1)));
     return times * commands.length;
   }
 
@@ -113,7 +119,7 @@ final class TrainingLoad implements AutoCloseable {
       int type = in.read();
       String line = readLine(in);
       if (type == '-') {
-        throw new IOException("the training load got an error: " + line);
+        throw new IOException("the sample load got an error: " + line);
       } else if (type == '*') {
         skip(in, Integer.parseInt(line));
       } else if (type == '$' && !line.equals("-1")) {
@@ -136,7 +142,7 @@ final class TrainingLoad implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    for (Socket client : clients) {
+    for (SocketChannel client : clients) {
       client.close();
     }
   }

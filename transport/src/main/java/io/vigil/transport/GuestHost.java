@@ -1,7 +1,6 @@
-package io.vigil.embed;
+package io.vigil.transport;
 
 import io.vigil.core.env.Host;
-import io.vigil.transport.SystemHost;
 import java.io.IOException;
 import java.util.function.IntConsumer;
 
@@ -10,14 +9,14 @@ import java.util.function.IntConsumer;
  * no page before it needs one, holds no spare one, never asks the collector for anything, and keeps
  * to a limit that follows from its {@code maxmemory}.
  */
-final class GuestHost implements Host {
+public final class GuestHost implements Host {
   private static final long MIB = 1L << 20;
 
   private final SystemHost process;
   private volatile long maxMemoryBytes;
 
   /** {@code exit} is told when the node wants to end, and with what status. */
-  GuestHost(IntConsumer exit) {
+  public GuestHost(IntConsumer exit) {
     process = new SystemHost(exit);
   }
 
@@ -25,13 +24,13 @@ final class GuestHost implements Host {
    * What each of some nodes may hold that were not told: an eighth of the heap for one, a quarter
    * for several together, but 32 MiB at least.
    */
-  static long defaultMaxMemoryBytes(int nodes) {
+  public static long defaultMaxMemoryBytes(int nodes) {
     long share = Runtime.getRuntime().maxMemory() / (4L * Math.max(2, nodes));
     return Math.max(32 * MIB, share / MIB * MIB);
   }
 
   /** {@code maxmemory} as the node starts; 0 for all there is. */
-  void maxMemory(long bytes) {
+  public void maxMemory(long bytes) {
     maxMemoryBytes = bytes;
   }
 

@@ -1,0 +1,169 @@
+package io.vigil.server;
+
+import io.vigil.core.base.Quote;
+import io.vigil.core.config.ConfigError;
+import io.vigil.core.config.ConfigLoader;
+import io.vigil.core.config.ConfigRegistry;
+import io.vigil.core.config.Settings;
+import io.vigil.core.env.Env;
+import io.vigil.core.env.Log;
+import io.vigil.core.env.Timers;
+import io.vigil.core.lifecycle.ShutdownSequence;
+import io.vigil.core.service.Doors;
+import io.vigil.core.service.Served;
+import io.vigil.core.service.ServedNode;
+import io.vigil.core.service.StartedFrom;
+import io.vigil.transport.GuestHost;
+import io.vigil.transport.SystemText;
+import io.vigil.transport.Transport;
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Runs typical commands once on a scratch node, so that a replica does not load and link a
+ * primary's code under full load after its promotion. The scratch node shares only the JVM with the
+ * real one, and listens only on a Unix socket in a private directory. Its failure is just logged.
+ */
+final class WarmUp {
+  static final int CHECK_EVERY_MS = 10_000;
+
+  /** About 30,000 commands. More cost CPU and gain nothing measurable. */
+  private static final int ROUNDS = 300;
+
+  private static final long SCRATCH_BYTES = 32L << 20;
+
+  /** The scratch node is outside the memory budget, so the heap must have plenty to spare. */
+  private static final long MIN_FREE_HEAP_BYTES = 8 * SCRATCH_BYTES;
+
+  private final Log log;
+  private final Path temporaryDirectory;
+  private final boolean allowsIoUring;
+
+  WarmUp(Log log, Path temporaryDirectory, boolean allowsIoUring) {
+    this.log = log;
+    this.temporaryDirectory = temporaryDirectory;
+    this.allowsIoUring = allowsIoUring;
+  }
+
+  /** Starts the warm-up in the background at the first check that finds the node a replica. */
+  void scheduleFor(Timers timers, BooleanSupplier isReplica) {
+    timers.schedule(
+        CHECK_EVERY_MS,
+        () -> {
+          if (isReplica.getAsBoolean() && freeHeapBytes() >= MIN_FREE_HEAP_BYTES) {
+            start("vigil-warm-up", this::run);
+          } else {
+            scheduleFor(timers, isReplica);
+          }
+        });
+  }
+
+  private static long freeHeapBytes() {
+    Runtime runtime = Runtime.getRuntime();
+    return runtime.maxMemory() - runtime.totalMemory() + runtime.freeMemory();
+  }
+
+  private boolean start(String name, Runnable task) {
+    try {
+      Thread.ofPlatform().daemon().priority(Thread.MIN_PRIORITY).name(name).start(task);
+      return true;
+    } catch (OutOfMemoryError noThread) {
+      report(noThread);
+      return false;
+    }
+  }
+
+  private void run() {
+    try {
+      Path directory = Files.createTempDirectory(temporaryDirectory, "vigil-warm-up");
+      Path socket = directory.resolve("socket");
+      boolean completed;
+      try {
+        completed = new Scratch(socket).serve();
+      } finally {
+        Files.deleteIfExists(socket);
+        Files.delete(directory);
+      }
+      if (completed) {
+        log.notice("Warmed up for a promotion.");
+      }
+    } catch (IOException | ConfigError | RuntimeException e) {
+      report(e);
+    }
+  }
+
+  private void report(Throwable failure) {
+    log.notice("Skipped the warm-up, so a promotion will start slower: " + failure);
+  }
+
+  /** The scratch node and its only client. It logs nothing. */
+  private final class Scratch implements Log {
+    private final Path socket;
+    private final GuestHost host = new GuestHost(status -> fail(new IOException("it exited")));
+    private final Transport transport = new Transport(host, this, 1, this::fail);
+    private volatile boolean completed;
+
+    Scratch(Path socket) {
+      this.socket = socket;
+    }
+
+    boolean serve() throws IOException, ConfigError {
+      boolean started = false;
+      try {
+        open();
+        started = start("vigil-warm-up-client", this::sendLoad);
+      } finally {
+        if (!started) {
+          transport.stop();
+        }
+        transport.run(); // Once stopped, it only cleans up.
+      }
+      return completed;
+    }
+
+    private void open() throws IOException, ConfigError {
+      host.maxMemory(SCRATCH_BYTES);
+      host.changeDirectory(SystemText.encoded(socket.getParent().toString()));
+      if (allowsIoUring) {
+        transport.allowIoUring();
+      }
+      Env env = transport.env();
+      ConfigRegistry registry = new ConfigRegistry(new Settings(host));
+      ConfigLoader loader = new ConfigLoader(registry, env.disk(), host, this, false);
+      String path = Quote.ifNeeded(SystemText.encoded(socket.toString()));
+      loader.load(null, null, "port 0\nsave \"\"\nunixsocket " + path);
+      Served served = new ServedNode(env, new StartedFrom(registry, loader, null, "", null));
+      Doors doors = new Doors(registry, env, served);
+      if (!doors.open()) {
+        throw new IOException("cannot listen on " + socket);
+      }
+      served.start(new ShutdownSequence(env, served.owner(doors::close)), () -> {});
+    }
+
+    private void sendLoad() {
+      try (SampleLoad load = new SampleLoad(UnixDomainSocketAddress.of(socket))) {
+        load.run(ROUNDS);
+        completed = true;
+      } catch (IOException | RuntimeException e) {
+        report(e);
+      }
+      transport.stop();
+    }
+
+    private void fail(Throwable failure) {
+      report(failure);
+      transport.stop();
+    }
+
+    @Override
+    public boolean isEnabled(Level level) {
+      return false;
+    }
+
+    @Override
+    public void log(Level level, String message) {}
+  }
+}
