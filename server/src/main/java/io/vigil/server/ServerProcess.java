@@ -152,12 +152,18 @@ final class ServerProcess {
     StandardInputWatch.startIfAsked(
         () -> transport.execute(() -> endBy(settings.shutdownOnSigterm, true)));
     if (!sentinel) {
-      new WarmUp(log, Path.of(System.getProperty("java.io.tmpdir")), allowsIoUring)
+      new WarmUp(log, scratchDirectory(), allowsIoUring)
           .scheduleFor(env.timers(), () -> served.role() == 'S');
     }
     served.start(shutdown, this::ready);
     transport.run();
     return 0;
+  }
+
+  /** In a container with a read-only root, only the data directory is writable. */
+  private Path scratchDirectory() {
+    Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+    return Files.isWritable(temporary) ? temporary : SystemHost.resolve(host, ".");
   }
 
   private void announce() {
