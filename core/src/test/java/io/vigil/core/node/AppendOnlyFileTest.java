@@ -180,7 +180,7 @@ class AppendOnlyFileTest {
   @ValueSource(strings = {"yes", "no"})
   void whatChangesDuringARewriteIsInTheNewIncrement(String dataFile) {
     node.configure("aof-use-rdb-preamble", dataFile);
-    for (int i = 0; i < 1000; i++) {
+    for (int i = 0; i < 3000; i++) {
       node.run("SET", "key:" + i, "x".repeat(1000));
     }
     node.world().mostTurns(1);
