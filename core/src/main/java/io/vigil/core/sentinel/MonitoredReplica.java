@@ -25,6 +25,7 @@ final class MonitoredReplica extends DataNode {
   String reportedPrimaryHost;
   int reportedPrimaryPort;
   private long reportedPrimarySinceMs;
+  private boolean wasReplica;
   boolean linkUp;
   int priority = 100;
   long offset;
@@ -156,6 +157,7 @@ final class MonitoredReplica extends DataNode {
       }
       return;
     }
+    wasReplica = true;
     if (!follows(primary.address)) {
       redirectWhenAstray(nowMs);
     } else if (fenceEpoch != 0
@@ -183,11 +185,15 @@ final class MonitoredReplica extends DataNode {
   /**
    * A node that calls itself primary while the group has a sane one: most likely the one before,
    * which goes on taking writes that will be lost. A newer configuration, in which it is the
-   * primary, has time to arrive; where all Sentinels have spoken since, there is none.
+   * primary, has time to arrive; where all Sentinels have spoken since, there is none. But a leader
+   * announces the old one until it has seen its promotion, and a stock leader sets no fence.
    */
   private void demoteWhenAstray(long nowMs) {
     long againMs = sentinel.timings().publishPeriodMs * 4;
-    long patienceMs = primary.haveAllSpokenSince(roleReportedSinceMs) ? 0 : againMs;
+    boolean mayBePromoted =
+        wasReplica && Long.compareUnsigned(sentinel.currentEpoch(), primary.configEpoch) > 0;
+    boolean certain = !mayBePromoted && primary.haveAllSpokenSince(roleReportedSinceMs);
+    long patienceMs = certain ? 0 : againMs;
     if (bringBack(roleReportedSinceMs, patienceMs, againMs, nowMs)) {
       sentinel.events().notice("+convert-to-slave", this, "");
     }

@@ -53,6 +53,25 @@ final class PromotionTest {
   }
 
   @Test
+  void aPromotionByAStockLeaderIsNotUndoneBeforeItCanBeAnnounced() {
+    ScriptedGroup group = new ScriptedGroup(1);
+    group.start(1, "repl-diskless-sync-delay 0");
+    group.start(2, "replicaof 10.0.0.1 6379");
+    group.run(2_000);
+    group.start(3, "sentinel monitor mymaster 10.0.0.1 6379 2");
+    group.run(2_000);
+    assertThat(group.text(3, "SENTINEL DEBUG info-period 500")).isEqualTo("OK");
+    group.list(3, "SENTINEL is-master-down-by-addr 10.0.0.1 6379 1 " + LEADER);
+
+    assertThat(group.text(2, "REPLICAOF NO ONE")).isEqualTo("OK");
+
+    group.run(7_000);
+    assertThat(group.text(2, "INFO replication")).contains("role:master");
+    group.run(3_000);
+    assertThat(group.text(2, "INFO replication")).as("never announced").contains("role:slave");
+  }
+
+  @Test
   void anAbandonedFenceStartsAnElectionThatKeepsThePrimary() {
     SentinelGroup group = SentinelGroup.start(scenario, 2, "", "");
     SimMachine replica = group.server(1);
