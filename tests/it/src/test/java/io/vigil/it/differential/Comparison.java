@@ -133,6 +133,8 @@ final class Comparison implements Closeable {
       case Reply.SetReply set -> set.elements().stream().flatMap(Comparison::flat);
       case Reply.MapReply map ->
           Stream.concat(map.keys().stream(), map.values().stream()).flatMap(Comparison::flat);
+      case Reply.Simple(String line) when line.startsWith("    ") ->
+          Stream.of(); // A HELP description.
       default -> Stream.of(reply);
     };
   }

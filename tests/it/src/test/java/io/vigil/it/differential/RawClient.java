@@ -56,7 +56,12 @@ final class RawClient implements Closeable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return bytes.toString(StandardCharsets.ISO_8859_1);
+    return comparable(bytes);
+  }
+
+  /** Blanks the indented descriptions in HELP replies, which Vigil words differently. */
+  private static String comparable(ByteArrayOutputStream bytes) {
+    return bytes.toString(StandardCharsets.ISO_8859_1).replaceAll("\r\n\\+ {4}[^\r]*", "\r\n+");
   }
 
   /** The next reply; {@code words} are what it answers, for the error. */
@@ -65,7 +70,7 @@ final class RawClient implements Closeable {
     try {
       for (Reply reply = reader.next(); ; reply = reader.next()) {
         if (reply != null) {
-          return new Answer(reply, bytes.toString(StandardCharsets.ISO_8859_1));
+          return new Answer(reply, comparable(bytes));
         }
         int count = socket.getInputStream().read(buffer);
         if (count < 0) {
