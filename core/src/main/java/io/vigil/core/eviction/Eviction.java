@@ -233,18 +233,19 @@ public final class Eviction {
     long otherBytes = memory.clientBytes() - messageBytes();
     State state = freeUntil(memory.countedDataBytes() - excess, startNanos);
     effects.alone(false);
-    told(otherBytes);
-    long nanos = clock.monotonicNanos() - startNanos;
+    long endNanos = clock.monotonicNanos();
+    told(otherBytes, endNanos);
+    long nanos = endNanos - startNanos;
     observed.steps.add(StepTimes.Kind.EVICT, nanos);
     addLatency("eviction-cycle", nanos);
     return state;
   }
 
   /** What clients hold beyond {@code otherBytes} are messages about keys that went. */
-  private void told(long otherBytes) {
+  private void told(long otherBytes, long nowNanos) {
     otherClientBytes = otherBytes;
     toldBytes = Math.max(0, memory.clientBytes() - otherBytes);
-    toldNanos = clock.monotonicNanos();
+    toldNanos = nowNanos;
   }
 
   /**

@@ -30,6 +30,12 @@ public final class Evictor {
   /** Looking at more than this would make a single eviction long, and choose no better. */
   private static final int MOST_SAMPLES = 1024;
 
+  /**
+   * A database this large is sampled for several evictions at once, so that they share the wait for
+   * memory. A smaller one is in the CPU cache, and each new key may well be its best candidate.
+   */
+  private static final int BATCHED_FROM_KEYS = 2048;
+
   /** What came of an attempt. */
   public enum Outcome {
     /** A key is gone. */
@@ -56,6 +62,9 @@ public final class Evictor {
   private final long[] scores = new long[POOL];
   private int pooled;
   private EvictionPolicy pooledFor = EvictionPolicy.NOEVICTION;
+
+  /** Evictions until large databases are sampled again. */
+  private int batchLeft;
 
   private Database sampled;
   private int lastDatabase;
@@ -95,7 +104,11 @@ public final class Evictor {
   }
 
   private boolean hasCandidates(Database database) {
-    return (pooledFor.onlyWithDeadline() ? database.expiry().deadlineCount() : database.size()) > 0;
+    return candidateCount(database) > 0;
+  }
+
+  private long candidateCount(Database database) {
+    return pooledFor.onlyWithDeadline() ? database.expiry().deadlineCount() : database.size();
   }
 
   /** Nothing was found to let go: is there anything? Keys of unserved slots stay. */
@@ -125,12 +138,20 @@ public final class Evictor {
 
   private Outcome evictBest() {
     int wanted = Math.min(keyspace.settings().evictionSamples, MOST_SAMPLES);
+    int batch = Math.max(1, POOL / wanted);
+    boolean batchDue = --batchLeft <= 0 || pooled == 0;
+    if (batchDue) {
+      batchLeft = batch;
+    }
     for (int i = 0; i < keyspace.databaseCount(); i++) {
       Database database = keyspace.database(i);
-      if (hasCandidates(database)) {
-        sampled = database;
-        database.contents().table.sample(rng, wanted, pooledFor.onlyWithDeadline(), collect);
-        offerSamples();
+      long candidates = candidateCount(database);
+      if (candidates >= BATCHED_FROM_KEYS) {
+        if (batchDue) {
+          sample(database, batch * wanted);
+        }
+      } else if (candidates > 0) {
+        sample(database, wanted);
       }
     }
     while (pooled > 0) {
@@ -140,6 +161,12 @@ public final class Evictor {
       }
     }
     return afterNothing();
+  }
+
+  private void sample(Database database, int count) {
+    sampled = database;
+    database.contents().table.sample(rng, count, pooledFor.onlyWithDeadline(), collect);
+    offerSamples();
   }
 
   private void collect(long record) {

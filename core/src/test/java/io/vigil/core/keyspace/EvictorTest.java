@@ -125,6 +125,21 @@ class EvictorTest {
     assertThat(evictedBelow(KEYS / 2) - evictedBelow(KEYS / 8)).isGreaterThan(KEYS * 2 / 10);
   }
 
+  /** The large database is sampled in batches, the small one for each eviction. */
+  @Test
+  void aSmallDatabaseOfNewerKeysOutlastsALargeOne() {
+    policy(EvictionPolicy.ALLKEYS_LRU);
+    for (int i = 0; i < KEYS; i++) {
+      set(0, "k:" + i, Database.NO_DEADLINE);
+      advanceSeconds(1);
+    }
+    for (int i = 0; i < 100; i++) {
+      set(1, "k:" + i, Database.NO_DEADLINE);
+    }
+    evict(KEYS / 4);
+    assertThat(keyspace.database(1).size()).isEqualTo(100);
+  }
+
   @Test
   void moreSamplesComeCloserToTheTrueOrder() {
     policy(EvictionPolicy.ALLKEYS_LRU);
