@@ -15,9 +15,6 @@ public final class Database {
   /** For writing: the deadline the key has, if any. */
   public static final long KEEP_DEADLINE = -2;
 
-  /** Into the cache line after that of a record's header. */
-  private static final int FAR_BYTES = 40;
-
   private final Keyspace keyspace;
   private final int index;
   private final AccessClock clock;
@@ -33,12 +30,6 @@ public final class Database {
   private Records records;
   private KeyTable table;
   private LookupListener lookups;
-
-  /** A key that is not in its home bucket is in the next. */
-  private static final int CACHE_LINE_BYTES = 64;
-
-  private final long[] upcomingHashes = new long[UpcomingKeys.MOST];
-  private final long[] upcoming = new long[UpcomingKeys.MOST];
 
   Database(
       Keyspace keyspace, int index, AccessClock clock, KeyspaceStats stats, Contents contents) {
@@ -234,26 +225,9 @@ public final class Database {
     return peek(words.array(word), words.offset(word), words.length(word));
   }
 
-  /**
-   * Touches what lookups of {@code keys} will touch: first every line of the table, then every
-   * record, so that the processor waits for them all at once instead of one after the other. It
-   * looks only some hundred instructions ahead, so the loops that touch do nothing else.
-   *
-   * @return a sum over what was read, so that the reads are not optimised away
-   */
+  /** See {@link Prefetcher#keys}. */
   public long prefetch(UpcomingKeys keys) {
-    int count = keys.count();
-    for (int i = 0; i < count; i++) {
-      upcomingHashes[i] = records.keyHash(keys.array(), keys.offset(i), keys.length(i));
-      upcoming[i] = table.homeLine(upcomingHashes[i]);
-    }
-    long touched = records.pages.touch(upcoming, count, CACHE_LINE_BYTES);
-    for (int i = 0; i < count; i++) {
-      upcoming[i] = table.likelyElement(upcomingHashes[i]);
-    }
-    // The key and what follows it: a record rarely begins where a cache line does. The end of a
-    // page is never in use, so a read past the record stays within the page.
-    return touched + records.pages.touch(upcoming, count, FAR_BYTES);
+    return keyspace.prefetcher.keys(keys, table, records);
   }
 
   /** The record of a key that is about to change, or 0 if it is missing or expired. */

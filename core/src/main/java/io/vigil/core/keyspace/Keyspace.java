@@ -69,6 +69,7 @@ public final class Keyspace {
 
   private final Reclaimer reclaimer;
   private final Evictor evictor;
+  final Prefetcher prefetcher = new Prefetcher();
 
   /** Made when a list first packs a node: its table is a quarter of a megabyte. */
   private Lzf lzf;

@@ -37,7 +37,6 @@ public final class SnapshotCursor {
   private static final int STEPS_PER_PIECE = 64;
 
   private static final int PREFETCH_BUCKETS = 8;
-  private static final int CACHE_LINE_BYTES = 64;
 
   private final Keyspace keyspace;
   private final AccessClock clock;
@@ -222,8 +221,7 @@ public final class SnapshotCursor {
     do {
       cursor = visitBucket(contents, cursor, listing);
     } while (++prefetchedBuckets < PREFETCH_BUCKETS && cursor != 0);
-    prefetchSum += contents.records.pages.touch(bucket, bucketSize, CACHE_LINE_BYTES);
-    prefetchSum += contents.records.pages.touch(bucket, bucketSize, 2 * CACHE_LINE_BYTES);
+    prefetchSum += keyspace.prefetcher.records(bucket, bucketSize, contents.records);
   }
 
   private void nextTable() {
