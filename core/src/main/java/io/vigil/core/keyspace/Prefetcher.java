@@ -54,7 +54,9 @@ final class Prefetcher {
         sum += records.pages.touch(lines, lineCount, 0);
         lineCount = 0;
       }
-      int bytes = Math.min(records.allocator.capacity(record) + VECTOR_BYTES, MAX_RECORD_BYTES);
+      int capacity = records.allocator.capacity(record);
+      // Tiny records are often counters, which are not copied.
+      int bytes = Math.min(capacity + Math.min(capacity / 4, VECTOR_BYTES), MAX_RECORD_BYTES);
       // The same number of reads whatever the alignment, so that this loop is predicted.
       for (int offset = 0; offset < bytes; offset += CACHE_LINE_BYTES) {
         lines[lineCount++] = record + offset;
