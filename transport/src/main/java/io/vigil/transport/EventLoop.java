@@ -3,6 +3,7 @@ package io.vigil.transport;
 import io.vigil.core.base.BlockPool;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.IoCounters;
+import io.vigil.core.env.Log;
 import io.vigil.core.resp.RequestIndex;
 import io.vigil.transport.epoll.RingSelector;
 import java.io.IOException;
@@ -98,6 +99,9 @@ final class EventLoop implements Runnable {
 
   /** Shared by all loops; set before the start. */
   HandshakePool handshakes;
+
+  /** Set before the start. */
+  Log log;
 
   private Runnable gate = () -> {};
 

@@ -291,7 +291,7 @@ final class StreamConnection implements Connection, EventLoop.Ready {
 
   /** On a handshake thread. */
   private void work() {
-    tls.work();
+    tls.work(loop.log);
     if (state != State.CLOSED) {
       loop.readAgain(this);
     }

@@ -1,6 +1,9 @@
 package io.vigil.transport;
 
+import io.vigil.core.env.Log;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.security.cert.X509Certificate;
@@ -90,13 +93,14 @@ abstract class TlsStream {
   }
 
   /** Runs on a handshake thread. The next {@link #read} reports a failure. */
-  void work() {
+  void work(Log log) {
     try {
       step();
     } catch (RuntimeException e) {
       // The connection's own error is logged like any rejected peer, which would hide a bug.
-      System.getLogger(TlsStream.class.getName())
-          .log(System.Logger.Level.ERROR, "Unexpected failure in a TLS handshake", e);
+      StringWriter trace = new StringWriter();
+      e.printStackTrace(new PrintWriter(trace));
+      log.warning("Unexpected failure in a TLS handshake: " + trace.toString().strip());
       workFailure = e;
     }
   }

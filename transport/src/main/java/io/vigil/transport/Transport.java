@@ -56,6 +56,7 @@ public final class Transport {
     handshakes = new HandshakePool(onFailure);
     for (EventLoop loop : this.loops) {
       loop.handshakes = handshakes;
+      loop.log = log;
     }
     releaseBlocks(timers);
     Clock clock = new SystemClock();

@@ -33,7 +33,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.logging.Logger;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLServerSocket;
@@ -65,6 +64,7 @@ class TlsProviderTest {
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
   private final List<Integer> reportedBytes = new CopyOnWriteArrayList<>();
   private volatile List<String> peerNames;
+  private Log log;
   private Provider provider;
   private Transport transport;
   private Thread runner;
@@ -110,7 +110,7 @@ class TlsProviderTest {
     assumeTrue(
         chosen == Provider.JDK || sockets instanceof EpollProvider,
         "OpenSSL needs native access on Linux");
-    Log log =
+    log =
         new Log() {
           @Override
           public boolean isEnabled(Level level) {
@@ -207,19 +207,16 @@ class TlsProviderTest {
   void aBugInTheVerifierIsLoggedButARejectedPeerIsNot() throws Exception {
     start(Provider.OPENSSL);
     RuntimeException bug = new IllegalStateException("a bug");
-    List<Throwable> reported = new ArrayList<>();
-    Logger logger = Logger.getLogger(TlsStream.class.getName());
-    logger.setFilter(record -> !reported.add(record.getThrown()));
-    try {
-      assertThatIOException()
-          .isThrownBy(() -> connectWithVerifierThatThrows(new CertificateException("untrusted")))
-          .withMessage("untrusted");
-      assertThat(reported).isEmpty();
-      assertThatIOException().isThrownBy(() -> connectWithVerifierThatThrows(bug)).withCause(bug);
-      assertThat(reported).containsExactly(bug);
-    } finally {
-      logger.setFilter(null);
-    }
+    assertThatIOException()
+        .isThrownBy(() -> connectWithVerifierThatThrows(new CertificateException("untrusted")))
+        .withMessage("untrusted");
+    assertThat(logged).noneMatch(line -> line.contains("Unexpected failure"));
+    assertThatIOException().isThrownBy(() -> connectWithVerifierThatThrows(bug)).withCause(bug);
+    assertThat(logged)
+        .filteredOn(line -> line.contains("Unexpected failure in a TLS handshake"))
+        .singleElement()
+        .asString()
+        .contains(bug.toString(), "at io.vigil.transport.");
   }
 
   @Test
@@ -263,7 +260,7 @@ class TlsProviderTest {
         while (!stream.isEstablished()) {
           if (stream.needsWork()) {
             stream.workBegins();
-            stream.work();
+            stream.work(log);
             stream.workDone();
           } else {
             assertThat(selector.select(_ -> {}, TIMEOUT_MS)).isOne();
