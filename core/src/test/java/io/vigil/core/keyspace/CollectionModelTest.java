@@ -338,7 +338,8 @@ class CollectionModelTest {
       ImageBuffer buffer = new ImageBuffer(100_000);
       Reader reader = new Reader();
       boolean abandoned = round == 2;
-      while (!cursor.isDone()) {
+      for (int steps = 0; !cursor.isDone(); steps++) {
+        assertThat(steps).as("snapshot steps").isLessThan(1_000_000);
         cursor.step(1 + world.rng.nextInt(60), buffer);
         reader.read(buffer);
         buffer.clear();

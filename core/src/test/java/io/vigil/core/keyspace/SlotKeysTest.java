@@ -180,7 +180,8 @@ class SlotKeysTest {
     assertThat(slotKeys.delete(slot, 30)).isZero();
     assertThat(disowned).containsExactlyInAnyOrderElementsOf(twin.remove(slot));
     checkSlots();
-    while (!snapshot.isDone()) {
+    for (int steps = 0; !snapshot.isDone(); steps++) {
+      assertThat(steps).as("snapshot steps").isLessThan(1_000_000);
       snapshot.step(1000, buffer);
       collect(buffer, images);
     }

@@ -212,7 +212,8 @@ class SnapshotCursorTest {
       Reader reader = new Reader();
       ImageBuffer buffer = new ImageBuffer(20_000);
       boolean abort = round == 2;
-      while (!cursor.isDone() && !(abort && cursor.doneRecords() > 20)) {
+      for (int steps = 0; !cursor.isDone() && !(abort && cursor.doneRecords() > 20); steps++) {
+        assertThat(steps).as("snapshot steps").isLessThan(1_000_000);
         cursor.step(writer.rng.nextInt(400) + 1, buffer);
         reader.read(buffer);
         for (int i = writer.rng.nextInt(12); i > 0; i--) {

@@ -244,7 +244,8 @@ class ListModelTest {
       SnapshotCursor cursor = keyspace.openSnapshot();
       ImageBuffer buffer = new ImageBuffer(60_000);
       boolean abandoned = round == 3;
-      while (!cursor.isDone() && !(abandoned && rng.nextInt(20) == 0)) {
+      for (int steps = 0; !cursor.isDone() && !(abandoned && rng.nextInt(20) == 0); steps++) {
+        assertThat(steps).as("snapshot steps").isLessThan(1_000_000);
         cursor.step(1 + rng.nextInt(30), buffer);
         read(buffer);
         buffer.clear();

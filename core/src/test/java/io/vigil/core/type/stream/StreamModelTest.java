@@ -293,7 +293,8 @@ class StreamModelTest {
     database.delete(KEY, 0);
     SnapshotCursor snapshot = keyspace.openSnapshot();
     ImageBuffer buffer = new ImageBuffer(1000);
-    while (!snapshot.isDone()) {
+    for (int steps = 0; !snapshot.isDone(); steps++) {
+      assertThat(steps).as("snapshot steps").isLessThan(1_000_000);
       addToOne(streams, "k" + rng.nextInt(60));
       buffer.clear();
       snapshot.step(20, buffer);
