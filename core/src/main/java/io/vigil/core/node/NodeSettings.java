@@ -112,6 +112,7 @@ final class NodeSettings {
     registry.onChange("oom-score-adj-values", node.outOfMemoryScore::apply);
     registry.onChange("vigil-script-memory", node.scripting::limitMemory);
     bind(settings.keyLoadDelayMicros, value -> node.loading.keyDelayMicros(value.getInt()));
+    bind(settings.loadingProcessEventsIntervalBytes, value -> node.loading.youngBytes(value.get()));
     bind(settings.vigilMinSentinelsToWrite, value -> node.replication.lease.needed(value.getInt()));
     bind(settings.trackingTableMaxKeys, value -> node.services.tracking().maxKeys(value.get()));
   }

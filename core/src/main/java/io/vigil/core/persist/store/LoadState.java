@@ -9,16 +9,21 @@ import java.util.function.LongConsumer;
  * Whether a data set is being loaded, and how far: what the LOADING guard asks and INFO shows.
  *
  * <p>Redis loads a small data set without a look at its clients, who never see it. Here they are
- * seen to meanwhile, so in the first moments of a load their commands wait rather than fail.
+ * seen to meanwhile, so in the first moments of a load their commands wait rather than fail. A busy
+ * machine or a cold JVM can take long over a small load, so the wait also lasts, up to a limit,
+ * until {@code loading-process-events-interval-bytes} are loaded.
  */
 public final class LoadState {
   private static final int YOUNG_MS = 200;
+  private static final int MAX_YOUNG_MS = 3000;
   private static final int SLOW_STEP_BYTES = 1024;
 
   private final Clock clock;
   private final Timers timers;
   private int keyDelayMicros;
+  private long youngBytes;
   private boolean active;
+  private boolean young;
   private boolean besideServedData;
   private long startedSeconds;
   private long totalBytes;
@@ -41,7 +46,21 @@ public final class LoadState {
 
   /** True in the first moments of a load. */
   public boolean isYoung() {
-    return active && clock.monotonicMs() - startedMs < YOUNG_MS;
+    return active && young;
+  }
+
+  /** {@code loading-process-events-interval-bytes}. */
+  public void youngBytes(long bytes) {
+    youngBytes = bytes;
+  }
+
+  private void checkAge() {
+    if (loadedBytes < youngBytes && clock.monotonicMs() - startedMs < MAX_YOUNG_MS) {
+      growing = timers.schedule(YOUNG_MS, this::checkAge);
+    } else {
+      young = false;
+      grown.run();
+    }
   }
 
   /** Tells {@code receiver} for how many nanoseconds each step of a load kept the core. */
@@ -82,11 +101,15 @@ public final class LoadState {
    * @param beside whether clients go on reading the old data meanwhile: {@code async_loading}
    */
   public void begin(long bytes, boolean beside) {
+    if (active) {
+      growing.cancel();
+    }
     active = true;
+    young = true;
     besideServedData = beside;
     startedSeconds = clock.wallMs() / 1000;
     startedMs = clock.monotonicMs();
-    growing = timers.schedule(YOUNG_MS, grown);
+    growing = timers.schedule(YOUNG_MS, this::checkAge);
     totalBytes = bytes;
     loadedBytes = 0;
   }
