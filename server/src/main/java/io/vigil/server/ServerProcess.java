@@ -152,7 +152,8 @@ final class ServerProcess {
     StandardInputWatch.startIfAsked(
         () -> transport.execute(() -> endBy(settings.shutdownOnSigterm, true)));
     if (!sentinel) {
-      new WarmUp(log, scratchDirectory(), allowsIoUring)
+      new WarmUp(
+              log, scratchDirectory(), allowsIoUring, () -> IdleCpu.isAvailable(System::nanoTime))
           .scheduleFor(env.timers(), () -> served.role() == 'S');
     }
     served.start(shutdown, this::ready);

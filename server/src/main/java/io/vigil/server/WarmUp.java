@@ -20,12 +20,16 @@ import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
  * Runs typical commands once on a scratch node, so that a replica does not load and link a
  * primary's code under full load after its promotion. The scratch node shares only the JVM with the
  * real one, and listens only on a Unix socket in a private directory. Its failure is just logged.
+ *
+ * <p>It waits for an idle CPU instead of running at a low priority. Every garbage collection stops
+ * the real node until all threads have reached a safepoint, which a starved thread does late.
  */
 final class WarmUp {
   static final int CHECK_EVERY_MS = 10_000;
@@ -41,23 +45,29 @@ final class WarmUp {
   private final Log log;
   private final Path temporaryDirectory;
   private final boolean allowsIoUring;
+  private final BooleanSupplier hasIdleCpu;
+  private final AtomicBoolean attempted = new AtomicBoolean();
 
-  WarmUp(Log log, Path temporaryDirectory, boolean allowsIoUring) {
+  /** {@code hasIdleCpu} may be slow: it is not called on the event loop. */
+  WarmUp(Log log, Path temporaryDirectory, boolean allowsIoUring, BooleanSupplier hasIdleCpu) {
     this.log = log;
     this.temporaryDirectory = temporaryDirectory;
     this.allowsIoUring = allowsIoUring;
+    this.hasIdleCpu = hasIdleCpu;
   }
 
-  /** Starts the warm-up in the background at the first check that finds the node a replica. */
+  /** Starts the warm-up in the background at the first check that finds an idle replica. */
   void scheduleFor(Timers timers, BooleanSupplier isReplica) {
     timers.schedule(
         CHECK_EVERY_MS,
         () -> {
-          if (isReplica.getAsBoolean() && freeHeapBytes() >= MIN_FREE_HEAP_BYTES) {
-            start("vigil-warm-up", this::run);
-          } else {
-            scheduleFor(timers, isReplica);
+          if (attempted.get()) {
+            return;
           }
+          if (isReplica.getAsBoolean() && freeHeapBytes() >= MIN_FREE_HEAP_BYTES) {
+            start("vigil-warm-up", this::runIfIdle);
+          }
+          scheduleFor(timers, isReplica);
         });
   }
 
@@ -68,11 +78,18 @@ final class WarmUp {
 
   private boolean start(String name, Runnable task) {
     try {
-      Thread.ofPlatform().daemon().priority(Thread.MIN_PRIORITY).name(name).start(task);
+      Thread.ofPlatform().daemon().name(name).start(task);
       return true;
     } catch (OutOfMemoryError noThread) {
+      attempted.set(true);
       report(noThread);
       return false;
+    }
+  }
+
+  private void runIfIdle() {
+    if (hasIdleCpu.getAsBoolean() && attempted.compareAndSet(false, true)) {
+      run();
     }
   }
 

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,20 +30,40 @@ class WarmUpTest implements Log {
 
   @Test
   void runsOnceWhenTheNodeIsAReplicaAndLeavesNoFiles() throws Exception {
-    new WarmUp(this, directory, true).scheduleFor(timers, () -> replica);
+    new WarmUp(this, directory, true, () -> true).scheduleFor(timers, () -> replica);
     checks.remove().run();
     assertThat(checks).as("a primary checks again").hasSize(1);
 
     replica = true;
     checks.remove().run();
     assertThat(lines.take()).isEqualTo("Warmed up for a promotion.");
+    checks.remove().run();
     assertThat(checks).isEmpty();
     assertThat(directory).isEmptyDirectory();
   }
 
   @Test
+  void waitsForAnIdleCpuAndNeverRunsAtALowPriority() throws Exception {
+    BlockingQueue<Thread> probes = new LinkedBlockingQueue<>();
+    AtomicBoolean idle = new AtomicBoolean();
+    new WarmUp(this, directory, true, () -> probes.add(Thread.currentThread()) && idle.get())
+        .scheduleFor(timers, () -> true);
+    checks.remove().run();
+    Thread probe = probes.take();
+    assertThat(probe).isNotSameAs(Thread.currentThread());
+    assertThat(probe.getPriority()).isEqualTo(Thread.NORM_PRIORITY);
+    probe.join();
+    assertThat(lines).isEmpty();
+
+    idle.set(true);
+    checks.remove().run();
+    assertThat(lines.take()).isEqualTo("Warmed up for a promotion.");
+  }
+
+  @Test
   void aMissingTemporaryDirectoryIsOnlyLogged() throws Exception {
-    new WarmUp(this, directory.resolve("missing"), true).scheduleFor(timers, () -> true);
+    new WarmUp(this, directory.resolve("missing"), true, () -> true)
+        .scheduleFor(timers, () -> true);
     checks.remove().run();
     assertThat(lines.take()).startsWith("Skipped the warm-up").contains("missing");
   }
@@ -50,7 +71,7 @@ class WarmUpTest implements Log {
   @Test
   void aSocketPathThatIsTooLongIsOnlyLogged() throws IOException, InterruptedException {
     Path deep = Files.createDirectory(directory.resolve("d".repeat(120)));
-    new WarmUp(this, deep, true).scheduleFor(timers, () -> true);
+    new WarmUp(this, deep, true, () -> true).scheduleFor(timers, () -> true);
     checks.remove().run();
     assertThat(lines.take()).startsWith("Skipped the warm-up").contains("cannot listen");
     assertThat(deep).isEmptyDirectory();
