@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
@@ -32,7 +33,9 @@ import java.util.function.BooleanSupplier;
  * the real node until all threads have reached a safepoint, which a starved thread does late.
  */
 final class WarmUp {
-  static final int CHECK_EVERY_MS = 10_000;
+  // Random intervals keep replicas that start together from always probing the CPU together.
+  private static final int MIN_CHECK_INTERVAL_MS = 5_000;
+  private static final int MAX_CHECK_INTERVAL_MS = 15_000;
 
   /** About 30,000 commands. More cost CPU and gain nothing measurable. */
   private static final int ROUNDS = 300;
@@ -59,7 +62,7 @@ final class WarmUp {
   /** Starts the warm-up in the background at the first check that finds an idle replica. */
   void scheduleFor(Timers timers, BooleanSupplier isReplica) {
     timers.schedule(
-        CHECK_EVERY_MS,
+        ThreadLocalRandom.current().nextInt(MIN_CHECK_INTERVAL_MS, MAX_CHECK_INTERVAL_MS),
         () -> {
           if (attempted.get()) {
             return;
