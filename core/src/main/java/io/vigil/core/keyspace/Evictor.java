@@ -95,8 +95,7 @@ public final class Evictor {
   public boolean hasCandidates() {
     EvictionPolicy policy = keyspace.settings().evictionPolicy;
     for (int i = 0; policy != EvictionPolicy.NOEVICTION && i < keyspace.databaseCount(); i++) {
-      Database database = keyspace.database(i);
-      if ((policy.onlyWithDeadline() ? database.expiry().deadlineCount() : database.size()) > 0) {
+      if (candidateCount(keyspace.database(i), policy) > 0) {
         return true;
       }
     }
@@ -104,11 +103,11 @@ public final class Evictor {
   }
 
   private boolean hasCandidates(Database database) {
-    return candidateCount(database) > 0;
+    return candidateCount(database, pooledFor) > 0;
   }
 
-  private long candidateCount(Database database) {
-    return pooledFor.onlyWithDeadline() ? database.expiry().deadlineCount() : database.size();
+  private static long candidateCount(Database database, EvictionPolicy policy) {
+    return policy.onlyWithDeadline() ? database.expiry().deadlineCount() : database.size();
   }
 
   /** Nothing was found to let go: is there anything? Keys of unserved slots stay. */
@@ -145,7 +144,7 @@ public final class Evictor {
     }
     for (int i = 0; i < keyspace.databaseCount(); i++) {
       Database database = keyspace.database(i);
-      long candidates = candidateCount(database);
+      long candidates = candidateCount(database, pooledFor);
       if (candidates >= BATCHED_FROM_KEYS) {
         if (batchDue) {
           sample(database, batch * wanted);
