@@ -3,8 +3,9 @@ package io.vigil.server;
 import java.util.function.LongSupplier;
 
 /**
- * Finds out whether there is CPU time to spare by using some. Unlike the load average, this sees a
- * container's CPU limit and ignores cores that the process cannot use.
+ * Finds out whether there is CPU time to spare by using some. Unlike the load average, this ignores
+ * cores that the process cannot use. It sees a container's CPU quota only if that runs out
+ * meanwhile.
  */
 final class IdleCpu {
   /** Several scheduler time slices, since a thread that has just woken gets the first at once. */
