@@ -62,7 +62,8 @@ final class SlotMigrationCommands {
     BitSet all = new BitSet(KeySlot.COUNT);
     int at = 2;
     while (at < in.count()) {
-      if (!in.is(at, "SLOTSRANGE")) {
+      // valkey-cli 9.1 sends the C string's terminator too, and Valkey stops comparing there.
+      if (!in.is(at, "SLOTSRANGE") && !in.is(at, "SLOTSRANGE\0")) {
         throw CommandError.SYNTAX;
       }
       BitSet slots = new BitSet(KeySlot.COUNT);

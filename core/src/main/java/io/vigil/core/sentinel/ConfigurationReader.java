@@ -282,7 +282,7 @@ public final class ConfigurationReader {
   static long number(String text) {
     int end = 0;
     while (end < text.length()
-        && (Character.isDigit(text.charAt(end)) || end == 0 && text.charAt(0) == '-')) {
+        && (Character.isDigit(text.charAt(end)) || end == 0 && "+-".indexOf(text.charAt(0)) >= 0)) {
       end++;
     }
     try {

@@ -217,6 +217,12 @@ class SlotMigrationTest {
     assertThat(tester.text("CLUSTER", "GETSLOTMIGRATIONS")).isEqualTo("*0\r\n");
   }
 
+  @Test
+  void acceptsTheTrailingNulOfValkeyCli() {
+    assertThat(migrate("SLOTSRANGE\0 1 2 NODE OTHER SLOTSRANGE\0 5 6 NODE OTHER")).isEqualTo("+OK\r\n");
+    assertThat(tester.text("CLUSTER", "GETSLOTMIGRATIONS")).contains("1-2", "5-6");
+  }
+
   private String migrate(String words) {
     String all = "CLUSTER MIGRATESLOTS " + words.replace("OTHER", OTHER).replace("SELF", SELF);
     return tester.text(all.split(" "));
