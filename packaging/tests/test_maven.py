@@ -1,4 +1,4 @@
-"""The Maven artifacts: complete, compatible with the last release, and usable on Java 21."""
+"""The Maven artifacts: complete, compatible with every release, and usable on Java 21."""
 
 import os
 import shutil
@@ -6,7 +6,6 @@ import zipfile
 
 from support import CLONE, JAVA_21, JAVA_25, InstallTest, artifact, run
 
-RELEASED = "a59095c7"
 PUBLIC = ["lua", "embed", "junit"]
 MODULES = ["core", "transport", *PUBLIC]
 MAVEN = [os.environ["MVN"], "-B", "-ntp"]
@@ -41,13 +40,22 @@ class MavenTest(InstallTest):
         self.assertIn("using Java 21", output)
         self.assertIn("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0", output)
 
-    def test_the_public_api_is_compatible_with_the_release(self):
+    def test_the_public_api_is_compatible_with_0_1_0(self):
+        reverse = self.assert_compatible("a59095c7")
+        # The other way round, methods disappear: the check can fail.
+        self.assertIn("advanceClock", run(*reverse, status=1))
+
+    def test_the_public_api_is_compatible_with_0_2_0(self):
+        self.assert_compatible("55527b6a")
+
+    def assert_compatible(self, commit):
+        """Returns the command that compares in the other direction."""
         run(
             "git",
             "archive",
             "-o",
             self.scratch / "old.tar",
-            RELEASED,
+            commit,
             *(f"{module}/src/main/java" for module in MODULES),
             cwd=CLONE,
         )
@@ -75,5 +83,4 @@ class MavenTest(InstallTest):
             *["--only-incompatible", "--error-on-binary-incompatibility", "--error-on-source-incompatibility"],
         ]
         run(*japicmp, "--old", old, "--new", new)
-        # The other way round, methods disappear: the check can fail.
-        self.assertIn("advanceClock", run(*japicmp, "--old", new, "--new", old, status=1))
+        return [*japicmp, "--old", new, "--new", old]

@@ -219,7 +219,8 @@ class SlotMigrationTest {
 
   @Test
   void acceptsTheTrailingNulOfValkeyCli() {
-    assertThat(migrate("SLOTSRANGE\0 1 2 NODE OTHER SLOTSRANGE\0 5 6 NODE OTHER")).isEqualTo("+OK\r\n");
+    assertThat(migrate("SLOTSRANGE\0 1 2 NODE OTHER SLOTSRANGE\0 5 6 NODE OTHER"))
+        .isEqualTo("+OK\r\n");
     assertThat(tester.text("CLUSTER", "GETSLOTMIGRATIONS")).contains("1-2", "5-6");
   }
 
