@@ -1,5 +1,6 @@
 package io.vigil.core.acl;
 
+import io.vigil.core.spec.CommandTable;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
@@ -13,11 +14,12 @@ final class AbsentCommands {
           "-(v(add|card|dim|emb|getattr|info|ismember|links|randmember|range|rem|setattr|sim)"
               + "|cluster\\|migration"
               + "|(json|_?ft|ts|bf|cf|cms|topk|tdigest)\\.[a-z_|]{1,40}"
-              + "|@(json|search|timeseries|bloom|cuckoo|cms|topk|tdigest))");
+              + "|@search)");
 
   private AbsentCommands() {}
 
-  static boolean isDenial(String rule) {
-    return DENIAL.matcher(rule.toLowerCase(Locale.ROOT)).matches();
+  static boolean isDenial(CommandTable table, String rule) {
+    String lower = rule.toLowerCase(Locale.ROOT);
+    return DENIAL.matcher(lower).matches() && table.declared(lower.substring(1)) == null;
   }
 }

@@ -106,7 +106,7 @@ final class RuleText {
     }
     StringBuilder summary = new StringBuilder(new Description(selector).words());
     selector.commandRules().stream()
-        .filter(AbsentCommands::isDenial)
+        .filter(rule -> AbsentCommands.isDenial(table, rule))
         .forEach(rule -> summary.append(' ').append(rule));
     return summary.toString();
   }

@@ -185,7 +185,7 @@ final class Rules {
       selector.databases(DatabaseRule.parse(rule));
       return;
     }
-    if (AbsentCommands.isDenial(rule)) {
+    if (AbsentCommands.isDenial(table, rule)) {
       selector.remember(rule.toLowerCase(Locale.ROOT));
       return;
     }

@@ -154,10 +154,10 @@ public final class Routing {
 
   private Refusal findSlot(Command command, Arguments words) {
     CommandSpec spec = command.spec();
-    if (spec.keys().isEmpty() && spec.keyFinder() == null) {
+    if (spec.keys().isEmpty() && !spec.namesKeys()) {
       return null;
     }
-    if (spec.keyRange().isOneKey()) {
+    if (spec.hasOneKey()) {
       return take(words, spec.keyRange().first());
     }
     if (!command.findPlacedKeys(words, 0, positions)) {

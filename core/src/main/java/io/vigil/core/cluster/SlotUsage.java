@@ -43,7 +43,7 @@ public final class SlotUsage implements CommandMeters.Meter {
 
   /** The position of the first key, or 0. */
   private int firstKey(Command command, Arguments words) {
-    if (command.spec().keyRange().isOneKey()) {
+    if (command.spec().hasOneKey()) {
       return command.spec().keyRange().first();
     }
     boolean found = command.findPlacedKeys(words, 0, positions) && positions.count() > 0;

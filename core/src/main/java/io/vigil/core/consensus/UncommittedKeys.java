@@ -36,7 +36,7 @@ public final class UncommittedKeys {
 
   /** Adds the keys of a write command, or all keys if it names none. */
   public void add(Command command, Arguments arguments) {
-    if (command.spec().keyRange().isOneKey() && command.spec().keyFinder() == null) {
+    if (command.spec().hasOneKey() && command.spec().keyFinder() == null) {
       add(arguments, command.spec().keyRange().first());
       return;
     }

@@ -17,6 +17,9 @@ final class CommandGrowth {
 
   /** {@code longestString} is {@code proto-max-bulk-len}, beyond which a command fails anyway. */
   static long of(Command command, Arguments arguments, Database database, long longestString) {
+    if (command.spec().growth() != null) {
+      return command.spec().growth().bytes(command, arguments, database, longestString);
+    }
     return switch (command.spec().name()) {
       case "setrange" -> padding(number(arguments, 2), arguments, database, longestString);
       case "setbit" -> padding(number(arguments, 2) / 8, arguments, database, longestString);
@@ -33,6 +36,9 @@ final class CommandGrowth {
 
   /** The index of the key that grows. */
   static int destination(Command command) {
+    if (command.spec().growth() != null) {
+      return command.spec().growingKey();
+    }
     String name = command.spec().name();
     return name.equals("copy") || name.equals("bitop") ? 2 : 1;
   }

@@ -25,7 +25,14 @@ public enum AclCategory {
   DANGEROUS,
   CONNECTION,
   TRANSACTION,
-  SCRIPTING;
+  SCRIPTING,
+  JSON,
+  BLOOM,
+  CUCKOO,
+  CMS,
+  TOPK,
+  TDIGEST,
+  TIMESERIES;
 
   /** The name without the leading {@code @}. */
   public String wireName() {

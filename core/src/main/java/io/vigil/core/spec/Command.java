@@ -85,6 +85,16 @@ public final class Command {
    * not fit the declaration. {@code result} is cleared first.
    */
   public boolean findKeys(Arguments arguments, int base, KeyPositions result) {
+    if (spec.actualKeys() == null) {
+      return findDeclaredKeys(arguments, base, result);
+    }
+    result.clear();
+    return acceptsCount(arguments.count() - base) && spec.actualKeys().find(arguments, base, result)
+        || findDeclaredKeys(arguments, base, result);
+  }
+
+  /** As {@link #findKeys}, without the keys that only {@link CommandSpec#actualKeys} knows. */
+  public boolean findDeclaredKeys(Arguments arguments, int base, KeyPositions result) {
     result.clear();
     boolean variable = false;
     for (KeySpec key : spec.keys()) {

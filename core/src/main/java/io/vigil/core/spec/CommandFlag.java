@@ -8,6 +8,7 @@ public enum CommandFlag {
   WRITE("write"),
   READONLY("readonly"),
   DENYOOM("denyoom"),
+  MODULE("module"),
   ADMIN("admin"),
   PUBSUB("pubsub"),
   NOSCRIPT("noscript"),

@@ -19,7 +19,8 @@ public enum CommandGroup {
   GEO("geo"),
   STREAM("stream"),
   BITMAP("bitmap"),
-  ARRAY("array");
+  ARRAY("array"),
+  MODULE("module");
 
   private final String wireName;
 

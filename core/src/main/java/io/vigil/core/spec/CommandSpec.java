@@ -1,6 +1,7 @@
 package io.vigil.core.spec;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.keyspace.Database;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -25,12 +26,16 @@ import java.util.List;
 public final class CommandSpec {
   private final String name;
   private final CommandGroup group;
+  private final BundledModule module;
   private final String since;
   private final int arity;
   private final long flags;
   private final long categories;
   private final List<KeySpec> keys;
   private final KeySpec.KeyFinder keyFinder;
+  private final KeySpec.KeyFinder actualKeys;
+  private final Growth growth;
+  private final int growingKey;
   private final KeyRange keyRange;
   private final ChannelUse channels;
   private final boolean namesKeys;
@@ -56,7 +61,18 @@ public final class CommandSpec {
     long flags(Arguments arguments, long declared);
   }
 
+  /** Estimates what a command stores beyond its arguments, which are not validated yet. */
+  @FunctionalInterface
+  public interface Growth {
+    /** {@code longestString} is {@code proto-max-bulk-len}. Must not throw or change anything. */
+    long bytes(Command command, Arguments arguments, Database database, long longestString);
+  }
+
   private CommandSpec(Builder builder) {
+    module = builder.module;
+    actualKeys = builder.actualKeys;
+    growth = builder.growth;
+    growingKey = builder.growingKey;
     name = builder.name;
     group = builder.group;
     since = builder.since;
@@ -67,7 +83,10 @@ public final class CommandSpec {
     categories = builder.categories | impliedCategories(builder.flags, builder.categories);
     keyFinder = builder.keyFinder;
     channels = builder.channels;
-    namesKeys = keyFinder != null || keys.stream().anyMatch(key -> !key.has(KeyFlag.NOT_KEY));
+    namesKeys =
+        keyFinder != null
+            || actualKeys != null
+            || keys.stream().anyMatch(key -> !key.has(KeyFlag.NOT_KEY));
     flagFinder = builder.flagFinder;
     arguments = List.copyOf(builder.arguments);
     tips = List.copyOf(builder.tips);
@@ -103,6 +122,9 @@ public final class CommandSpec {
     if (has(flags, CommandFlag.BLOCKING)) {
       categories |= AclCategory.BLOCKING.mask();
     }
+    if (has(flags, CommandFlag.MODULE)) {
+      return categories; // Redis gives a module's command @fast only if asked, and never @slow.
+    }
     boolean fast = has(flags, CommandFlag.FAST) || (given & AclCategory.FAST.mask()) != 0;
     return categories | (fast ? AclCategory.FAST : AclCategory.SLOW).mask();
   }
@@ -119,6 +141,26 @@ public final class CommandSpec {
 
   public CommandGroup group() {
     return group;
+  }
+
+  /** The module that has the command in Redis, or null. */
+  public BundledModule module() {
+    return module;
+  }
+
+  /** Null unless the command uses keys that it does not declare. */
+  public KeySpec.KeyFinder actualKeys() {
+    return actualKeys;
+  }
+
+  /** Null if the command stores no more than its arguments. */
+  public Growth growth() {
+    return growth;
+  }
+
+  /** The index of the key to which {@link #growth} applies. */
+  public int growingKey() {
+    return growingKey;
   }
 
   /** Redis version that brought the command. */
@@ -162,6 +204,11 @@ public final class CommandSpec {
   /** True when some words of the command may be keys. */
   public boolean namesKeys() {
     return namesKeys;
+  }
+
+  /** True when the only key is at {@code keyRange().first()}, whatever the arguments. */
+  public boolean hasOneKey() {
+    return keyRange.isOneKey() && actualKeys == null;
   }
 
   /** Which words are channels. */
@@ -231,6 +278,10 @@ public final class CommandSpec {
     private long categories;
     private final List<KeySpec> keys = new ArrayList<>();
     private KeySpec.KeyFinder keyFinder;
+    private KeySpec.KeyFinder actualKeys;
+    private BundledModule module;
+    private Growth growth;
+    private int growingKey;
     private ChannelUse channels = ChannelUse.NONE;
     private FlagFinder flagFinder;
     private final List<ArgumentSpec> arguments = new ArrayList<>();
@@ -250,6 +301,31 @@ public final class CommandSpec {
 
     public Builder group(CommandGroup value) {
       group = value;
+      return this;
+    }
+
+    /** Marks a command that Redis has in a module; sets its group and the flag. */
+    public Builder module(BundledModule value) {
+      module = value;
+      return group(CommandGroup.MODULE).flags(CommandFlag.MODULE);
+    }
+
+    /**
+     * Finds all keys of a command whose declaration in Redis omits some. COMMAND reports the
+     * declaration; access control, routing and tracking use these.
+     */
+    public Builder actualKeys(KeySpec.KeyFinder finder) {
+      actualKeys = finder;
+      return this;
+    }
+
+    /**
+     * Declares that the key at index {@code key} may grow by more than the arguments. A transaction
+     * reserves that before its first write, because it cannot be undone or evict halfway.
+     */
+    public Builder growth(int key, Growth estimate) {
+      growingKey = key;
+      growth = estimate;
       return this;
     }
 

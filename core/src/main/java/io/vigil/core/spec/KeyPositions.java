@@ -27,6 +27,10 @@ public final class KeyPositions {
     count++;
   }
 
+  public void addFlags(int index, int keyFlags) {
+    flags[index] |= keyFlags;
+  }
+
   public int count() {
     return count;
   }

@@ -31,7 +31,7 @@ public abstract class CollectionBuilder implements ValueVisitor {
   public abstract boolean add(byte[] array, int offset, int length);
 
   @Override
-  public final void element(byte[] array, int offset, int length) throws RdbException {
+  public void element(byte[] array, int offset, int length) throws RdbException {
     if (!add(array, offset, length)) {
       throw RdbException.corrupt("Duplicate elements detected");
     }

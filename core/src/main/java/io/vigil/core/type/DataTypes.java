@@ -1,25 +1,32 @@
 package io.vigil.core.type;
 
 import io.vigil.core.keyspace.ValueType;
+import io.vigil.core.persist.rdb.ModuleId;
+import io.vigil.core.persist.rdb.ModuleValue;
 import io.vigil.core.persist.rdb.RdbException;
 import io.vigil.core.persist.rdb.RdbInput;
 import io.vigil.core.persist.rdb.RdbValue;
 import io.vigil.core.persist.rdb.ValueDecoder;
 import io.vigil.core.spec.CommandSpec;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** An immutable registry of data types. Strings are built into the keyspace and not listed. */
 public final class DataTypes implements ValueDecoder {
   private final List<DataType> all;
   private final DataType[] byCode = new DataType[ValueType.CODES];
   private final DataType[] byRdbType = new DataType[256];
+  private final Map<String, ModuleType> byModuleName = new LinkedHashMap<>();
 
   public DataTypes(List<DataType> types) {
     all = List.copyOf(types);
     for (DataType type : all) {
       register(byCode, type.valueType().code(), type);
-      for (int rdbType : type.rdbTypes()) {
-        register(byRdbType, rdbType, type);
+      if (type instanceof ModuleType module) {
+        byModuleName.put(type.valueType().redisName(), module);
+      } else {
+        type.rdbTypes().forEach(rdbType -> register(byRdbType, rdbType, type));
       }
     }
   }
@@ -49,8 +56,24 @@ public final class DataTypes implements ValueDecoder {
     return byCode[code];
   }
 
-  public DataType ofRdbType(int rdbType) {
-    return byRdbType[rdbType];
+  /** The type of a value that was read. */
+  public DataType of(int rdbType, RdbValue value) {
+    return value instanceof ModuleValue module
+        ? byModuleName.get(ModuleId.name(module.id()))
+        : byRdbType[rdbType];
+  }
+
+  @Override
+  public String missingModule(long id) {
+    String name = ModuleId.name(id);
+    ModuleType type = byModuleName.get(name);
+    if (type == null) {
+      return "needs the module '" + name + "'";
+    }
+    int version = ModuleId.version(id);
+    return type.reads(version)
+        ? null
+        : "has encoding version " + version + " of '" + name + "', which Vigil cannot read";
   }
 
   @Override

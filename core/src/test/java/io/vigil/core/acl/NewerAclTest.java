@@ -33,15 +33,15 @@ class NewerAclTest {
   @ParameterizedTest
   @ValueSource(strings = {"7", "8"})
   void denialsOfAbsentCommandsAreKept(String version) throws IOException {
-    startWithFile("user u on nopass +@all -VADD -cluster|migration -@json -ft.dropindex\n");
+    startWithFile("user u on nopass +@all -VADD -cluster|migration -@search -ft.dropindex\n");
     tester.configure("vigil-redis-version", version);
     assertThat(tester.text("ACL", "SAVE")).isEqualTo("+OK\r\n");
     assertThat(tester.disk().readText("users.acl"))
-        .contains("+@all -vadd -cluster|migration -@json -ft.dropindex");
+        .contains("+@all -vadd -cluster|migration -@search -ft.dropindex");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"+vadd", "+@json", "-flushal"})
+  @ValueSource(strings = {"+vadd", "+@search", "-flushal"})
   void grantsOfAbsentCommandsAndTyposAreRefused(String rule) {
     assertThat(tester.text("ACL", "SETUSER", "u", rule)).contains("Unknown command or category");
   }

@@ -166,6 +166,9 @@ final class CommandReplies {
     optionalPair("since", spec.since());
     pair("group", spec.group().wireName());
     optionalPair("complexity", spec.complexity());
+    if (spec.module() != null) {
+      pair("module", spec.module().wireName());
+    }
     if (hasDocFlags(spec)) {
       List<String> names = new ArrayList<>();
       if (spec.deprecatedSince() != null) {
@@ -215,6 +218,7 @@ final class CommandReplies {
         + one(hasDocFlags(spec))
         + one(spec.deprecatedSince() != null)
         + one(spec.replacedBy() != null)
+        + one(spec.module() != null)
         + one(!spec.history().isEmpty())
         + one(!spec.arguments().isEmpty())
         + one(command.isContainer());

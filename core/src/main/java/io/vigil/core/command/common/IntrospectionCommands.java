@@ -142,7 +142,8 @@ public final class IntrospectionCommands {
   private static Predicate<Command> filter(Invocation in) {
     String value = in.text(4);
     if (in.is(3, "MODULE")) {
-      return command -> false;
+      return command ->
+          command.spec().module() != null && command.spec().module().wireName().equals(value);
     }
     if (in.is(3, "ACLCAT")) {
       AclCategory category = AclCategory.named(value);
@@ -180,14 +181,18 @@ public final class IntrospectionCommands {
     if (command == null) {
       throw new CommandError("ERR Invalid command specified");
     }
-    if (!command.spec().namesKeys()) {
+    CommandSpec spec = command.spec();
+    if (!spec.namesKeys() || (spec.keys().isEmpty() && spec.keyFinder() == null)) {
       throw new CommandError("ERR The command has no key arguments");
     }
     if (!command.acceptsCount(in.count() - 2)) {
       throw new CommandError("ERR Invalid number of arguments specified for command");
     }
     KeyPositions keys = new KeyPositions();
-    boolean found = command.findPlacedKeys(in.arguments(), 2, keys);
+    boolean found =
+        spec.actualKeys() == null
+            ? command.findPlacedKeys(in.arguments(), 2, keys)
+            : command.findDeclaredKeys(in.arguments(), 2, keys);
     ReplyWriter reply = in.reply();
     if (!found && !command.spec().has(CommandFlag.NO_MANDATORY_KEYS)) {
       throw new CommandError("ERR Invalid arguments specified for command");

@@ -46,7 +46,7 @@ final class DataAsCommands implements RdbVisitor {
       elementsEnd();
       return ValueVisitor.SKIP;
     }
-    return types.ofRdbType(entry.type()).rewriter(commands);
+    return types.of(entry.type(), entry.value()).rewriter(commands);
   }
 
   @Override

@@ -129,21 +129,30 @@ public final class DumpPayload {
     RdbInput input = new RdbInput();
     input.wrap(array, offset, length - FOOTER_BYTES, longestStringBytes);
     int type = input.octet();
-    if (type == RdbFormat.TYPE_MODULE || type == RdbFormat.TYPE_MODULE_2) {
-      String module = RdbReader.moduleName(input.identifier());
-      requireFed(input);
-      throw new RdbException(RdbException.Kind.UNSUPPORTED, 0, "needs the module '" + module + "'");
-    }
     input.version = version(array, offset, length);
+    RdbValue value = start(types, type, input);
+    ValueVisitor elements = receiver.value(type, value);
+    value.read(elements);
+    requireFed(input);
+    elements.end();
+  }
+
+  private static RdbValue start(ValueDecoder types, int type, RdbInput input) throws RdbException {
+    if (type == RdbFormat.TYPE_MODULE || type == RdbFormat.TYPE_MODULE_2) {
+      ModuleValue value = new ModuleValue(input);
+      requireFed(input);
+      String missing = value.missing(types, type);
+      if (missing != null) {
+        throw new RdbException(RdbException.Kind.UNSUPPORTED, 0, missing);
+      }
+      return value;
+    }
     if (!input.knows(types, type)) {
       throw RdbInput.corrupt(0, "type " + type);
     }
     RdbValue value = input.value(types, type);
     requireFed(input);
-    ValueVisitor elements = receiver.value(type, value);
-    value.read(elements);
-    requireFed(input);
-    elements.end();
+    return value;
   }
 
   private static void requireFed(RdbInput input) throws RdbException {

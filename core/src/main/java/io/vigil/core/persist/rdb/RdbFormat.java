@@ -43,7 +43,7 @@ public final class RdbFormat {
   static final int CHECKSUM_SINCE = 5;
 
   static final int TYPE_MODULE = 6;
-  static final int TYPE_MODULE_2 = 7;
+  public static final int TYPE_MODULE_2 = 7;
   static final int VALKEY_SLOT_IMPORT = 243;
   static final int SLOT_INFO = 244;
   static final int FUNCTION2 = 245;

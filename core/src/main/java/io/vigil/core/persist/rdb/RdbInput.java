@@ -96,6 +96,20 @@ public final class RdbInput {
     return length;
   }
 
+  /** As {@link #longStringLength}, for any length, but only if the string has not all arrived. */
+  long incompleteStringLength() throws RdbException {
+    if (complete || !has(1) || (buffer[position] & 0xC0) != RdbFormat.LENGTH_32_BITS) {
+      return 0;
+    }
+    int start = position;
+    long length = length();
+    if (length < LONG_ELEMENT / 4 || length <= limit - position) {
+      position = start;
+      return 0;
+    }
+    return length;
+  }
+
   /** Takes what has arrived of the next {@code most} bytes as a string, at least one byte. */
   void stringPart(long most) {
     if (has(1)) {

@@ -14,13 +14,10 @@ import java.util.Arrays;
  *                 ELEMENTS of a big value
  * </pre>
  *
- * <p>Limits: value types that this server does not have yet, modules and function libraries are
- * refused by name, with their offset. After an exception the reader is of no more use.
+ * <p>Limits: unknown value types and the data of unknown modules are refused by name, with their
+ * offset. After an exception the reader is of no more use.
  */
 public final class RdbReader {
-  private static final String MODULE_NAME_CHARACTERS =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-
   private final RdbInput input = new RdbInput();
   private final ValueDecoder types;
   private final boolean stringsInParts;
@@ -227,29 +224,24 @@ public final class RdbReader {
       throw unsupported(
           at,
           "The RDB file contains AUX module data I can't load: no matching module '"
-              + moduleName(id)
+              + ModuleId.name(id)
               + "'");
     }
   }
 
   private void moduleValue(long at, int type) throws RdbException {
     input.string();
+    entry.key(input.stringArray, input.stringOffset, input.stringLength);
     String key = input.text();
-    long id = input.identifier();
-    if (!input.starved()) {
-      throw unsupported(
-          at,
-          "The key '"
-              + key
-              + "' in database "
-              + entry.database
-              + " has type "
-              + type
-              + (type == RdbFormat.TYPE_MODULE ? " (module value (version 1)" : " (module value")
-              + ") of the module '"
-              + moduleName(id)
-              + "'. Vigil does not support modules");
+    ModuleValue value = new ModuleValue(input);
+    if (input.starved()) {
+      return;
     }
+    String missing = value.missing(types, type);
+    if (missing != null) {
+      throw unsupported(at, "The key '" + key + "' in database " + entry.database + " " + missing);
+    }
+    begin(type, value);
   }
 
   /** The name and slot ranges of an unfinished import. Its keys are ordinary entries. */
@@ -264,14 +256,6 @@ public final class RdbReader {
     }
   }
 
-  static String moduleName(long id) {
-    StringBuilder name = new StringBuilder();
-    for (int shift = 58; shift >= 10; shift -= 6) {
-      name.append(MODULE_NAME_CHARACTERS.charAt((int) (id >>> shift) & 63));
-    }
-    return name.toString();
-  }
-
   private void keyAndValue(long at, int type) throws RdbException {
     if (!input.knows(types, type)) {
       throw unknownType(at, type);
@@ -281,9 +265,12 @@ public final class RdbReader {
     long longBytes = stringsInParts && type == RdbFormat.TYPE_STRING ? input.longStringLength() : 0;
     RdbValue value =
         longBytes > 0 ? new RdbValue.LongText(input, longBytes) : input.value(types, type);
-    if (input.starved()) {
-      return;
+    if (!input.starved()) {
+      begin(type, value);
     }
+  }
+
+  private void begin(int type, RdbValue value) throws RdbException {
     if (value instanceof RdbValue.Elements) {
       entry.keepKey();
     }

@@ -16,12 +16,12 @@ public interface ValueVisitor {
   /** A string, valid during the call. */
   default void element(byte[] array, int offset, int length) throws RdbException {}
 
-  default void integer(long value) {}
+  default void integer(long value) throws RdbException {}
 
-  default void real(double value) {}
+  default void real(double value) throws RdbException {}
 
   default void part(Part part) throws RdbException {}
 
   /** The value is complete. */
-  default void end() {}
+  default void end() throws RdbException {}
 }

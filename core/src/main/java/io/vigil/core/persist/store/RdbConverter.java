@@ -62,13 +62,13 @@ public final class RdbConverter implements RdbVisitor {
       return ValueVisitor.SKIP;
     }
     body.clear();
-    value = types.ofRdbType(entry.type()).converter(body, entry.type(), target.version());
+    value = types.of(entry.type(), entry.value()).converter(body, entry.type(), target.version());
     return value;
   }
 
   @Override
   public void elementsEnd() {
-    DataType type = types.ofRdbType(entry.type());
+    DataType type = types.of(entry.type(), entry.value());
     if (!target.reads(type.minRdbVersion())) {
       report("the " + type.valueType().redisName());
       return;

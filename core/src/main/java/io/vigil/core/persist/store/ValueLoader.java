@@ -32,17 +32,17 @@ final class ValueLoader implements ValueVisitor {
   ValueVisitor begin(Database target, int rdbType, RdbValue value) {
     database = target;
     view = value instanceof RdbValue.Text text ? text : null;
-    builder = view == null ? types.ofRdbType(rdbType).builder(target) : null;
+    builder = view == null ? types.of(rdbType, value).builder(target) : null;
     return this;
   }
 
   @Override
-  public void integer(long value) {
+  public void integer(long value) throws RdbException {
     builder.integer(value);
   }
 
   @Override
-  public void real(double value) {
+  public void real(double value) throws RdbException {
     builder.real(value);
   }
 
@@ -53,7 +53,7 @@ final class ValueLoader implements ValueVisitor {
   }
 
   @Override
-  public void end() {
+  public void end() throws RdbException {
     if (builder != null) {
       builder.end();
     }

@@ -1,7 +1,6 @@
 package io.vigil.core.type.zset;
 
 import io.vigil.core.command.data.DataInvocation;
-import io.vigil.core.type.CollectionBuilder;
 import io.vigil.core.type.zset.RangeQuery.Ranks;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,7 +21,7 @@ record ScoredMember(byte[] member, double score) implements Comparable<ScoredMem
     return copies;
   }
 
-  void addTo(CollectionBuilder builder) {
+  void addTo(ZsetBuilder builder) {
     builder.add(member, 0, member.length);
     builder.real(score);
   }

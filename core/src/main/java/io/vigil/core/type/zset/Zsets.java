@@ -119,7 +119,7 @@ public final class Zsets {
       bytes += 2L * each.member().length;
     }
     call.requireRoom(bytes);
-    CollectionBuilder builder = new ZsetBuilder(call.database());
+    ZsetBuilder builder = new ZsetBuilder(call.database());
     for (ScoredMember each : elements) {
       each.addTo(builder);
     }

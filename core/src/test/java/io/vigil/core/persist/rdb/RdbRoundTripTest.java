@@ -165,7 +165,7 @@ class RdbRoundTripTest {
         "524544495330303130" + "06016b8145e25238df912c03",
         RdbException.Kind.UNSUPPORTED,
         9,
-        "'k' in database 0 has type 6 (module value (version 1)) of the module 'ReJSON-RL'");
+        "'k' in database 0 needs the module 'ReJSON-RL' in the format of");
     assertRefused(
         "524544495330303130" + "dc", RdbException.Kind.CORRUPT, 9, "Unknown RDB encoding type 220");
     assertRefused(

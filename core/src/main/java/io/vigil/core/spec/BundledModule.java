@@ -1,0 +1,21 @@
+package io.vigil.core.spec;
+
+/** The modules of Redis 8 whose commands and types are built into Vigil. */
+public enum BundledModule {
+  JSON("ReJSON"),
+  BLOOM("bf"),
+  TIMESERIES("timeseries");
+
+  /** The release whose behaviour they have, 8.8.0, as MODULE LIST reports it. */
+  public static final int VERSION = 80800;
+
+  private final String wireName;
+
+  BundledModule(String wireName) {
+    this.wireName = wireName;
+  }
+
+  public String wireName() {
+    return wireName;
+  }
+}
