@@ -103,13 +103,17 @@ public final class Keyspace {
 
   /** A keyspace for strings and the given collection types. */
   public Keyspace(List<ValueType> collections, Options options) {
+    this(collections, options, new KeyspaceSettings());
+  }
+
+  private Keyspace(List<ValueType> collections, Options options, KeyspaceSettings settings) {
     this.types = new ValueType[ValueType.CODES];
     types[ValueType.STRING.code()] = ValueType.STRING;
     for (ValueType type : collections) {
       types[type.code()] = type;
     }
     this.options = options;
-    this.settings = new KeyspaceSettings();
+    this.settings = settings;
     this.stats = new KeyspaceStats();
     this.account = new MemoryAccount(options.limitBytes());
     this.keyHash = new KeyHash(options.seed());
@@ -439,6 +443,14 @@ public final class Keyspace {
    */
   public Keyspace beside() {
     return new Keyspace(this);
+  }
+
+  /** An empty keyspace of one database with the same encodings, outside this one's memory. */
+  public Keyspace scratch() {
+    Keyspace scratch =
+        new Keyspace(types(), new Options(1, options.seed(), Long.MAX_VALUE, false), settings);
+    scratch.setExpiryMode(ExpiryMode.KEEP);
+    return scratch;
   }
 
   /**

@@ -123,6 +123,10 @@ public final class Allocator {
     return slabsTaken;
   }
 
+  long blocksOfClass(int sizeClass) {
+    return blocksOfClass[sizeClass];
+  }
+
   /** The size of the block that {@link #allocate} would give for {@code bytes}. */
   public static int blockBytes(int bytes) {
     return SizeClasses.bytes(SizeClasses.of(bytes));

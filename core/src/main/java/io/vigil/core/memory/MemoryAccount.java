@@ -40,6 +40,24 @@ public final class MemoryAccount {
   }
 
   /**
+   * How far a load may exceed the limit, since the same data can take a little more in another
+   * order. It comes out of the reserve for buffers, which are idle meanwhile.
+   */
+  public long overdraftBytes() {
+    return Math.clamp(limitBytes / 32, Pages.PAGE_BYTES, 32L << 20);
+  }
+
+  /** The buffer that a load may use for one element, however full the pages are. */
+  public long readBufferBytes() {
+    return Math.clamp(limitBytes / 32, 2L << 20, 32L << 20);
+  }
+
+  /** Bytes below the limit that loading an element of this length needs besides the element. */
+  public long headroomFor(long elementBytes) {
+    return Math.max(0, elementBytes - readBufferBytes());
+  }
+
+  /**
    * Says who makes the arrays of pages: given a length in bytes, a new one of zeros. By default
    * they are made when they are needed.
    */

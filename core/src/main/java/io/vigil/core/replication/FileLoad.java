@@ -1,13 +1,12 @@
 package io.vigil.core.replication;
 
-import io.vigil.core.persist.rdb.RdbEntry;
 import io.vigil.core.persist.rdb.RdbException;
 import io.vigil.core.persist.rdb.RdbReader;
 import io.vigil.core.persist.rdb.RdbVisitor;
-import io.vigil.core.persist.rdb.ValueVisitor;
 import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.persist.store.FileFacts;
 import io.vigil.core.persist.store.Persistence;
+import io.vigil.core.persist.store.SizeEstimate;
 
 /**
  * Brings a payload that is being written to a file into the data set, whatever room there is.
@@ -15,9 +14,9 @@ import io.vigil.core.persist.store.Persistence;
  * <pre>
  *   BESIDE the old data --- all of it fits ---> accepted? renamed --> swapped
  *     | no room for both; wait until the file is whole
- *   CHECK: checksum and structure, nothing is stored; the old data are served meanwhile
- *     | well formed
- *   renamed --> old data dropped --> ALONE, clients hear LOADING --> done
+ *   CHECK: checksum, structure and size, nothing is stored; the old data are served meanwhile
+ *     | well formed, and fits by itself
+ *   old data dropped --> ALONE, clients hear LOADING --> renamed --> done
  * </pre>
  *
  * <p>What has arrived is loaded while the rest arrives, so that a synchronisation takes about as
@@ -25,9 +24,8 @@ import io.vigil.core.persist.store.Persistence;
  * on they hear LOADING, as in Redis.
  *
  * <p>Up to the drop everything can fail and the old data, their history and their file stay. The
- * file gets its final name only once it is known to be well formed, so that the node can always
- * start again from what lies there. Old data are not dropped for new ones that would need more than
- * the limit by themselves, as far as that can be told from the part that did fit.
+ * file gets its final name only once it has been loaded, so that the node can always start again
+ * from what lies there.
  */
 final class FileLoad {
   private final ReplicaSide side;
@@ -45,8 +43,6 @@ final class FileLoad {
   private DataSet.Loading loading;
   private PayloadVisitor visitor;
   private FilePass pass;
-  private long bytesBefore;
-  private long partBytes;
   private long readBytes;
   private long readKeys;
 
@@ -85,7 +81,6 @@ final class FileLoad {
 
   /** Begins to load what there is of the file, which jobs on the lane are still writing. */
   void follow() {
-    bytesBefore = side.dataSet.committedBytes();
     prepare();
     read(temporaryPath, visitor, this::besideEnded);
     pass.follow();
@@ -103,7 +98,7 @@ final class FileLoad {
     fileBytes = bytes;
     side.log().notice("MASTER <-> REPLICA sync: Loading DB in memory");
     if (noRoom) {
-      decide();
+      check();
     } else if (pass != null) {
       announce();
       pass.whole();
@@ -168,11 +163,10 @@ final class FileLoad {
         over = true;
         outcome.refused();
       } else {
-        side.whenKept(() -> rename(this::commit));
+        side.whenKept(this::rename);
       }
       return;
     }
-    partBytes = side.dataSet.committedBytes() - bytesBefore;
     discard();
     boolean isFull = failure instanceof RdbException rdb && rdb.kind() == RdbException.Kind.NO_ROOM;
     if (!isFull || side.dataSet.isEmpty()) {
@@ -180,68 +174,41 @@ final class FileLoad {
     } else if (fileBytes < 0) {
       noRoom = true;
     } else {
-      decide();
+      check();
     }
   }
 
   /** The old data leave no room for the new ones; the file is whole. */
-  private void decide() {
-    if (wouldNeed() > side.dataSet.limitBytes()) {
+  private void check() {
+    side.log()
+        .warning(
+            "MASTER <-> REPLICA sync: no memory for the new data beside the old. The file is"
+                + " checked first; if it fits by itself, the old data are dropped");
+    SizeEstimate size = side.dataSet.estimate();
+    read(temporaryPath, size, failure -> checked(size, failure));
+    pass.start();
+  }
+
+  private void checked(SizeEstimate size, Exception failure) {
+    long neededBytes = size.bytes(visitor.facts().usedBytes());
+    if (failure != null) {
+      fail(failure);
+    } else if (!side.dataSet.fitsAlone(neededBytes)) {
       fail(
           new RdbException(
               RdbException.Kind.NO_ROOM,
               readBytes,
               "the new data would need about "
-                  + wouldNeed()
+                  + neededBytes
                   + " bytes of memory by themselves; the limit is "
                   + side.dataSet.limitBytes()
                   + ". The old data are kept"));
     } else {
-      check();
+      // From here on nobody may begin to save the old data.
+      readBytes = 0;
+      announce();
+      side.whenKept(() -> side.whenNoScriptRuns(() -> goOn(this::loadAlone)));
     }
-  }
-
-  /**
-   * The memory for all of the file, by what its first part took. That part may be compressed far
-   * better than the rest, so the primary's own figure caps the estimate.
-   */
-  private long wouldNeed() {
-    double part = readBytes == 0 ? 1 : (double) readBytes / fileBytes;
-    long estimate = (long) (partBytes / part);
-    long stated = visitor.facts().usedBytes();
-    return stated > 0 ? Math.min(estimate, stated) : estimate;
-  }
-
-  private void check() {
-    side.log()
-        .warning(
-            "MASTER <-> REPLICA sync: no memory for the new data beside the old. The file is"
-                + " checked first, then the old data are dropped");
-    read(
-        temporaryPath,
-        new RdbVisitor() {
-          @Override
-          public ValueVisitor entry(RdbEntry entry) {
-            // Whatever the reader hands over is well formed; nothing of it is kept.
-            return ValueVisitor.SKIP;
-          }
-
-          @Override
-          public boolean takesStringParts() {
-            return true;
-          }
-        },
-        failure -> {
-          if (failure != null) {
-            fail(failure);
-          } else {
-            // From here on nobody may begin to save the old data.
-            readBytes = 0;
-            announce();
-            side.whenKept(() -> rename(this::loadAlone));
-          }
-        });
-    pass.start();
   }
 
   private void loadAlone() {
@@ -249,21 +216,23 @@ final class FileLoad {
     alone = true;
     prepare();
     read(
-        side.persistence.settings().dataFileName,
+        temporaryPath,
         visitor,
         failure -> {
           if (failure == null) {
-            commit();
+            rename();
             return;
           }
           discard();
+          // No save point may replace the old file with the empty dataset.
+          side.persistence.state().changes = 0;
           fail(failure);
         });
     pass.start();
   }
 
   /** A save of the old data is given up, or has ended before: it must not replace the new file. */
-  private void rename(Runnable then) {
+  private void rename() {
     if (over) {
       return;
     }
@@ -284,7 +253,7 @@ final class FileLoad {
               }
               if (failure == null) {
                 renamed = true;
-                side.whenNoScriptRuns(() -> goOn(then));
+                side.whenNoScriptRuns(() -> goOn(this::commit));
                 return;
               }
               side.log()
@@ -292,8 +261,13 @@ final class FileLoad {
                       "Failed trying to rename the temp DB into "
                           + dataFile
                           + " in MASTER <-> REPLICA synchronization");
-              discard();
-              fail(failure);
+              if (alone) {
+                // These are the only data now; the next save stores them.
+                side.whenNoScriptRuns(() -> goOn(this::commit));
+              } else {
+                discard();
+                fail(failure);
+              }
             });
   }
 

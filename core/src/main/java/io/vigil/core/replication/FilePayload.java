@@ -164,7 +164,8 @@ final class FilePayload extends PayloadReceiver implements FileLoad.Outcome {
   @Override
   public void loaded(FileFacts facts) {
     over = true;
-    cleanUp(side.deletesSyncFiles() ? side.persistence.settings().dataFileName : null);
+    String unwanted = side.deletesSyncFiles() ? side.persistence.settings().dataFileName : null;
+    cleanUp(load.isRenamed() ? unwanted : path);
     link.payloadLoaded(facts);
   }
 

@@ -166,6 +166,42 @@ class SafeFullSyncTest extends PlayedPrimary {
   }
 
   @Test
+  void aFullReplicaKeepsItsDataAndItsFileWhenThePrimaryHasOutgrownIt() {
+    limitMemory();
+    Random random = new Random(5);
+    int more = 0;
+    while (tester.text("SET", "more:" + more, value(random)).equals("+OK\r\n")) {
+      more++;
+    }
+    assertThat(tester.text("SAVE")).isEqualTo("+OK\r\n");
+    byte[] oldFile = tester.disk().bytes("dump.rdb");
+    String oldKeys = keys();
+    follow();
+    handshake();
+    send(largePayload(3500));
+    assertThat(keys()).isEqualTo(oldKeys);
+    assertThat(tester.disk().bytes("dump.rdb")).isEqualTo(oldFile);
+    assertThat(tester.text("INFO", "replication")).contains("vigil_full_sync_refused:no-room\r\n");
+  }
+
+  @Test
+  void theOldFileStaysUntilTheNewOneHasBeenLoaded() {
+    limitMemory();
+    assertThat(tester.text("SAVE")).isEqualTo("+OK\r\n");
+    byte[] oldFile = tester.disk().bytes("dump.rdb");
+    tester.run("SET", "unsaved", "1");
+    tester.configure("save", "10 1");
+    follow();
+    handshake();
+    sendUntilOldDataAreGone(largePayload(1700));
+    tester.node().keyspace().memory().setLimitBytes(LIMIT_BYTES / 4);
+    tester.world().mostTurns(Integer.MAX_VALUE);
+    tester.world().advanceMs(20_000);
+    assertThat(tester.text("INFO", "replication")).contains("vigil_full_sync_refused:no-room\r\n");
+    assertThat(tester.disk().bytes("dump.rdb")).isEqualTo(oldFile);
+  }
+
+  @Test
   void aWellCompressedStartDoesNotMakeTheDataLookTooLarge() {
     limitMemory();
     Random random = new Random(4);

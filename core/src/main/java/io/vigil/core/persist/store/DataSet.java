@@ -44,11 +44,6 @@ public final class DataSet {
     return keyspace.size();
   }
 
-  /** Bytes of memory that all data hold, those being put together included. */
-  public long committedBytes() {
-    return keyspace.memory().committedBytes();
-  }
-
   /** Most bytes of memory that data may hold. */
   public long limitBytes() {
     return keyspace.memory().limitBytes();
@@ -63,6 +58,17 @@ public final class DataSet {
     return keyspace.compactUntil(() -> keyspace.canTake(keyspace.database(database), needed))
         || keyspace.canTake(keyspace.database(0), needed)
         || needed < Pages.PAGE_BYTES / 2 && keyspace.memory().committedBytes() <= limitBytes();
+  }
+
+  /** Begins to measure a file. */
+  public SizeEstimate estimate() {
+    return new SizeEstimate(keyspace, types);
+  }
+
+  /** True if data of an estimated size can be loaded, with half of the overdraft for its error. */
+  public boolean fitsAlone(long bytes) {
+    long pageBytes = limitBytes() / Pages.PAGE_BYTES * Pages.PAGE_BYTES;
+    return bytes <= pageBytes + keyspace.memory().overdraftBytes() / 2;
   }
 
   /** Forgets all data, in one step. */
@@ -192,7 +198,7 @@ public final class DataSet {
     }
   }
 
-  private static long deadlineOf(RdbEntry entry) {
+  static long deadlineOf(RdbEntry entry) {
     return entry.deadlineMs() == RdbEntry.NONE ? Database.NO_DEADLINE : entry.deadlineMs();
   }
 
