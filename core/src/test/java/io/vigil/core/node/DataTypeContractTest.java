@@ -26,23 +26,22 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** What the server guarantees for every registered data type, in its small and its big form. */
 class DataTypeContractTest {
-  /** By type, a command that adds element number {@code #} to the key {@code @}. */
-  private static final Map<String, String> WRITES =
-      Map.of(
-          "list",
-          "RPUSH @ element-number-#",
-          "set",
-          "SADD @ element-number-#",
-          "hash",
-          "HINCRBY @ element-number-# 1",
-          "zset",
-          "ZINCRBY @ #.5 element-number-#",
-          "stream",
-          "XADD @ * element number-#",
-          "array",
-          "ARSET @ #0 element-number-#",
-          "bag",
-          "BAG.ADD @ element-number-# 1");
+  /**
+   * @param write a command that adds element number {@code #} to the key {@code @}
+   * @param create a command that must run once before, or null
+   * @param hasBothForms whether one element is stored in the record and many in a structure
+   */
+  record Sample(String write, String create, boolean hasBothForms) {}
+
+  private static final Map<String, Sample> SAMPLES =
+      Map.ofEntries(
+          sample("list", "RPUSH @ element-number-#"),
+          sample("set", "SADD @ element-number-#"),
+          sample("hash", "HINCRBY @ element-number-# 1"),
+          sample("zset", "ZINCRBY @ #.5 element-number-#"),
+          sample("stream", "XADD @ * element number-#"),
+          sample("array", "ARSET @ #0 element-number-#"),
+          sample("bag", "BAG.ADD @ element-number-# 1"));
 
   private static final String SMALL = "{b}small";
   private static final String BIG = "{b}big";
@@ -50,6 +49,14 @@ class DataTypeContractTest {
   private static final String OK = "+OK\r\n";
 
   private final List<CommandTester> nodes = new ArrayList<>();
+
+  private static Map.Entry<String, Sample> sample(String type, String write) {
+    return Map.entry(type, new Sample(write, null, true));
+  }
+
+  static Map.Entry<String, Sample> module(String type, String create, String write) {
+    return Map.entry(type, new Sample(write, create, false));
+  }
 
   static List<String> types() {
     return TestTypes.ALL.valueTypes().stream().map(ValueType::redisName).toList();
@@ -229,14 +236,23 @@ class DataTypeContractTest {
   }
 
   private static CommandTester filled(String type, CommandTester node) {
+    assertThat(SAMPLES).as("a sample for each registered type").containsKey(type);
+    Sample sample = SAMPLES.get(type);
+    if (sample.create != null) {
+      for (String key : List.of(SMALL, BIG)) {
+        assertThat(node.text(sample.create.replace("@", key).split(" "))).doesNotStartWith("-");
+      }
+    }
     write(node, type, SMALL, 1);
     write(node, type, BIG, ELEMENTS);
     Database database = node.node().keyspace().database(0);
     for (String key : List.of(SMALL, BIG)) {
       long record = database.peek(Arguments.of(key), 0);
       assertThat(database.type(record).redisName()).isEqualTo(type);
-      assertThat(database.collections(database.type(record)).isSmall(record))
-          .isEqualTo(key.equals(SMALL));
+      if (sample.hasBothForms) {
+        assertThat(database.collections(database.type(record)).isSmall(record))
+            .isEqualTo(key.equals(SMALL));
+      }
     }
     return node;
   }
@@ -248,10 +264,11 @@ class DataTypeContractTest {
   }
 
   private static String writes(String type, String key, int count) {
-    assertThat(WRITES).as("a sample write for each registered type").containsKey(type);
     StringBuilder commands = new StringBuilder();
     for (int i = 1; i <= count; i++) {
-      commands.append(WRITES.get(type).replace("@", key).replace("#", "" + i)).append("\r\n");
+      commands
+          .append(SAMPLES.get(type).write.replace("@", key).replace("#", "" + i))
+          .append("\r\n");
     }
     return commands.toString();
   }

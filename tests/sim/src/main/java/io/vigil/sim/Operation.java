@@ -54,13 +54,15 @@ record Operation(Type type, String tag, long id) {
     }
 
     /**
-     * The mix to draw from. Fails unless each registered data type has an operation of its name.
+     * The mix to draw from. Fails unless each registered data type has an operation of its name,
+     * such as REJSON_RL for ReJSON-RL and MBBLOOM for MBbloom--.
      */
     static List<Type> workload(DataTypes registry) {
       Set<Type> mix = EnumSet.of(STRING, TTL, FIELD_TTL);
       mix.addAll(EnumSet.range(BITMAP, BLOCKING_POP));
       for (ValueType type : registry.valueTypes()) {
-        mix.add(valueOf(type.redisName().toUpperCase(Locale.ROOT)));
+        String name = type.redisName().replaceAll("-+$", "").replace('-', '_');
+        mix.add(valueOf(name.toUpperCase(Locale.ROOT)));
       }
       return List.copyOf(mix);
     }
