@@ -60,6 +60,7 @@ final class SocketListener implements Listener, EventLoop.Ready {
   private Set<InetAddress> ipv4;
 
   private Supplier<TlsProvider> tls;
+  private boolean mutualTls;
 
   /** Those turned away that were still shaking hands when the last of them came. */
   private final List<StreamConnection> leaving = new ArrayList<>();
@@ -99,8 +100,9 @@ final class SocketListener implements Listener, EventLoop.Ready {
   }
 
   /** From before the start: connections are encrypted, with what is in force as each comes. */
-  void secure(Supplier<TlsProvider> contexts) {
+  void secure(Supplier<TlsProvider> contexts, boolean mutual) {
     tls = contexts;
+    mutualTls = mutual;
   }
 
   /** From before the start: the socket is one of both families, but only IPv4 was asked for. */
@@ -211,7 +213,7 @@ final class SocketListener implements Listener, EventLoop.Ready {
   }
 
   private void secure(StreamConnection connection) throws IOException {
-    connection.secure(tls.get().forAccepted());
+    connection.secure(tls.get().forAccepted(mutualTls));
     Timers.Timer timer = timers.schedule(HANDSHAKE_MS, () -> cutHandshake(connection));
     connection.onClosed(timer::cancel);
   }

@@ -109,7 +109,7 @@ final class SocketNetwork implements Network {
     boolean anyIpv6 = name.equals("::*") || name.equals("::");
     try {
       InetAddress bindTo = bindAddress(name, anyIpv6);
-      if (address.tls() && tls == null) {
+      if (address.encryption() != Encryption.NONE && tls == null) {
         throw new IOException("TLS is not configured");
       }
       if (EpollProvider.servesApart(sockets)) {
@@ -148,8 +148,8 @@ final class SocketNetwork implements Network {
 
   private SocketListener attach(SocketListener listener, InetAddress bindTo, ListenAddress address)
       throws IOException {
-    if (address.tls()) {
-      listener.secure(() -> tls);
+    if (address.encryption() != Encryption.NONE) {
+      listener.secure(() -> tls, address.encryption() == Encryption.MUTUAL_TLS);
     }
     listener.attach(bind(bindTo, address));
     return listener;

@@ -41,6 +41,7 @@ final class TlsContexts implements TlsProvider {
   }
 
   private final SSLContext accepting;
+  private final SSLContext acceptingMutual;
   private final SSLContext connecting;
   final String[] protocols;
   final String[] ciphers;
@@ -65,10 +66,15 @@ final class TlsContexts implements TlsProvider {
     server = files.identity(options.own());
     client = options.asClient() == null ? server : files.identity(options.asClient());
     accepting = TlsFiles.context(server.keys(), trust);
+    acceptingMutual = TlsFiles.context(server.keys(), trust);
     connecting = options.asClient() == null ? accepting : TlsFiles.context(client.keys(), trust);
     ciphers = CipherNames.enabled(accepting, options.ciphers(), options.cipherSuites());
     checkParameters(files);
-    SSLSessionContext sessions = accepting.getServerSessionContext();
+    limitSessions(accepting.getServerSessionContext());
+    limitSessions(acceptingMutual.getServerSessionContext());
+  }
+
+  private void limitSessions(SSLSessionContext sessions) {
     // Nobody comes back within a second of a cache of one: the JDK cannot do without.
     sessions.setSessionCacheSize(options.cachedSessions() < 0 ? 1 : options.cachedSessions());
     sessions.setSessionTimeout(options.cachedSessions() < 0 ? 1 : options.cacheSeconds());
@@ -115,12 +121,12 @@ final class TlsContexts implements TlsProvider {
   }
 
   @Override
-  public TlsStream forAccepted() throws IOException {
-    SSLEngine engine = accepting.createSSLEngine();
+  public TlsStream forAccepted(boolean mutual) throws IOException {
+    SSLEngine engine = (mutual ? acceptingMutual : accepting).createSSLEngine();
     engine.setUseClientMode(false);
     SSLParameters parameters = parameters(engine);
     parameters.setUseCipherSuitesOrder(options.prefersOwnOrder());
-    switch (options.clients()) {
+    switch (mutual ? TlsOptions.Clients.MUST_SHOW_ONE : options.clients()) {
       case NEED_NONE -> parameters.setNeedClientAuth(false);
       case MAY_SHOW_ONE -> parameters.setWantClientAuth(true);
       case MUST_SHOW_ONE -> parameters.setNeedClientAuth(true);

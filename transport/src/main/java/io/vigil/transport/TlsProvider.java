@@ -9,7 +9,11 @@ interface TlsProvider {
   /** The name for the log. */
   String name();
 
-  TlsStream forAccepted() throws IOException;
+  /**
+   * With {@code mutual} the peer needs a certificate whatever the options say, and cannot resume a
+   * session that began without that requirement.
+   */
+  TlsStream forAccepted(boolean mutual) throws IOException;
 
   TlsStream forConnecting(String peer) throws IOException;
 

@@ -49,6 +49,7 @@ final class OpenSslProvider implements TlsProvider {
 
   private final TlsContexts settings;
   private long accepting;
+  private long acceptingMutual;
   private long connecting;
 
   OpenSslProvider(TlsContexts settings) throws IOException {
@@ -57,10 +58,9 @@ final class OpenSslProvider implements TlsProvider {
     boolean configured = false;
     try (Arena arena = Arena.ofConfined()) {
       accepting = OpenSsl.SSL_CTX_NEW.create(OpenSsl.TLS_METHOD.call(0));
-      configure(accepting, arena);
-      useIdentity(accepting, settings.server);
-      configureClientAuthentication();
-      configureSessions(arena);
+      configureAccepting(accepting, settings.options.clients(), arena);
+      acceptingMutual = OpenSsl.SSL_CTX_NEW.create(OpenSsl.TLS_METHOD.call(0));
+      configureAccepting(acceptingMutual, TlsOptions.Clients.MUST_SHOW_ONE, arena);
       connecting = OpenSsl.SSL_CTX_NEW.create(OpenSsl.TLS_METHOD.call(0));
       configure(connecting, arena);
       useIdentity(connecting, settings.client);
@@ -74,6 +74,14 @@ final class OpenSslProvider implements TlsProvider {
         release();
       }
     }
+  }
+
+  private void configureAccepting(long context, TlsOptions.Clients clients, Arena arena)
+      throws IOException, CertificateEncodingException {
+    configure(context, arena);
+    useIdentity(context, settings.server);
+    configureClientAuthentication(context, clients);
+    configureSessions(context, arena);
   }
 
   private void configure(long context, Arena arena) throws IOException {
@@ -132,14 +140,15 @@ final class OpenSslProvider implements TlsProvider {
     }
   }
 
-  private void configureClientAuthentication() throws IOException, CertificateEncodingException {
+  private void configureClientAuthentication(long context, TlsOptions.Clients clients)
+      throws IOException, CertificateEncodingException {
     int mode =
-        switch (settings.options.clients()) {
+        switch (clients) {
           case NEED_NONE -> VERIFY_NONE;
           case MAY_SHOW_ONE -> VERIFY_PEER;
           case MUST_SHOW_ONE -> VERIFY_PEER | VERIFY_FAIL_IF_NO_PEER_CERT;
         };
-    OpenSsl.SSL_CTX_SET_VERIFY.call(accepting, mode);
+    OpenSsl.SSL_CTX_SET_VERIFY.call(context, mode);
     // Clients with several certificates choose by the names of the CAs.
     X509Certificate[] issuers = settings.trust.getAcceptedIssuers();
     int nameBytes = 0;
@@ -151,26 +160,26 @@ final class OpenSslProvider implements TlsProvider {
     }
     for (X509Certificate issuer : issuers) {
       long certificate = decode(OpenSsl.D2I_X509, issuer.getEncoded());
-      long result = OpenSsl.SSL_CTX_ADD_CLIENT_CA.call(accepting, certificate);
+      long result = OpenSsl.SSL_CTX_ADD_CLIENT_CA.call(context, certificate);
       OpenSsl.X509_FREE.call(certificate);
       OpenSsl.check(result);
     }
   }
 
-  private void configureSessions(Arena arena) throws IOException {
+  private void configureSessions(long context, Arena arena) throws IOException {
     TlsOptions options = settings.options;
     MemorySegment id = arena.allocateFrom("vigil");
     OpenSsl.check(
-        OpenSsl.SSL_CTX_SET_SESSION_ID_CONTEXT.call(accepting, id.address(), id.byteSize()));
+        OpenSsl.SSL_CTX_SET_SESSION_ID_CONTEXT.call(context, id.address(), id.byteSize()));
     int size = options.cachedSessions();
-    OpenSsl.SSL_CTX_SET_NUM_TICKETS.call(accepting, size < 0 ? 0 : 1);
+    OpenSsl.SSL_CTX_SET_NUM_TICKETS.call(context, size < 0 ? 0 : 1);
     if (size < 0) {
-      OpenSsl.SSL_CTX_CTRL.call(accepting, CTRL_SET_SESS_CACHE_MODE, 0);
-      OpenSsl.SSL_CTX_SET_OPTIONS.call(accepting, OP_NO_TICKET);
+      OpenSsl.SSL_CTX_CTRL.call(context, CTRL_SET_SESS_CACHE_MODE, 0);
+      OpenSsl.SSL_CTX_SET_OPTIONS.call(context, OP_NO_TICKET);
     } else {
       long limit = size == 0 ? MAX_SESSIONS : Math.min(size, MAX_SESSIONS);
-      OpenSsl.SSL_CTX_CTRL.call(accepting, CTRL_SET_SESS_CACHE_SIZE, limit);
-      OpenSsl.SSL_CTX_SET_TIMEOUT.call(accepting, options.cacheSeconds());
+      OpenSsl.SSL_CTX_CTRL.call(context, CTRL_SET_SESS_CACHE_SIZE, limit);
+      OpenSsl.SSL_CTX_SET_TIMEOUT.call(context, options.cacheSeconds());
     }
   }
 
@@ -180,8 +189,8 @@ final class OpenSslProvider implements TlsProvider {
   }
 
   @Override
-  public TlsStream forAccepted() {
-    return new OpenSslStream(accepting, settings.trust, false, null);
+  public TlsStream forAccepted(boolean mutual) {
+    return new OpenSslStream(mutual ? acceptingMutual : accepting, settings.trust, false, null);
   }
 
   @Override
@@ -194,8 +203,10 @@ final class OpenSslProvider implements TlsProvider {
   @Override
   public void release() {
     OpenSsl.SSL_CTX_FREE.call(accepting);
+    OpenSsl.SSL_CTX_FREE.call(acceptingMutual);
     OpenSsl.SSL_CTX_FREE.call(connecting);
     accepting = 0;
+    acceptingMutual = 0;
     connecting = 0;
   }
 }

@@ -126,7 +126,11 @@ class TlsProviderTest {
     transport.allowIoUring();
     runner = Thread.ofPlatform().start(transport::run);
     reload();
-    var address = new Network.ListenAddress("127.0.0.1", 0, 511, null, 0, true);
+    listen(Network.Encryption.TLS);
+  }
+
+  private void listen(Network.Encryption encryption) throws Exception {
+    var address = new Network.ListenAddress("127.0.0.1", 0, 511, null, 0, encryption);
     port = inCore(() -> transport.env().network().listen(address, Echo::new).port());
   }
 
@@ -332,6 +336,35 @@ class TlsProviderTest {
       assertThatIOException().isThrownBy(() -> session(null, protocol));
       session("ec", protocol);
       assertThat(peerNames).containsExactly("ec");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void mutualTlsNeedsACertificateWhateverClientsNeed(Provider chosen) throws Exception {
+    start(chosen);
+    listen(Network.Encryption.MUTUAL_TLS);
+    for (Clients each : Clients.values()) {
+      clients = each;
+      reload();
+      for (String protocol : List.of("TLSv1.2", "TLSv1.3")) {
+        assertThatIOException().isThrownBy(() -> session(null, protocol));
+        assertThatIOException().isThrownBy(() -> session("rsa", protocol));
+        session("ec", protocol);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void mutualTlsResumesNoSessionOfTheClientPort(Provider chosen) throws Exception {
+    start(chosen);
+    for (String mode : List.of("-tls1_3", "-tls1_2", "-tls1_2 -no_ticket")) {
+      listen(Network.Encryption.TLS);
+      stockClient(mode + " -sess_out session");
+      listen(Network.Encryption.MUTUAL_TLS);
+      assertThat(stockClient(mode + " -cert ec.crt -key ec.key -sess_in session"))
+          .contains("New, ");
     }
   }
 

@@ -842,7 +842,8 @@ class TransportTest {
     return inCore(
         network -> {
           network.secure(options);
-          ListenAddress address = new ListenAddress("127.0.0.1", 0, 511, null, 0, true);
+          ListenAddress address =
+              new ListenAddress("127.0.0.1", 0, 511, null, 0, Network.Encryption.TLS);
           return network.listen(address, handler::apply).port();
         });
   }

@@ -46,12 +46,26 @@ public interface Network {
   /** Where to connect to; {@code bindAddress} is null for any source address. */
   record ConnectTarget(String host, int port, String bindAddress, long timeoutMs, boolean tls) {}
 
+  /** What a listener requires of its peers. */
+  enum Encryption {
+    NONE,
+    /** TLS, with a certificate as {@link TlsOptions#clients} says. */
+    TLS,
+    /** TLS, always with a certificate. */
+    MUTUAL_TLS
+  }
+
   /** Where to listen: an address and port, or a unix socket when {@code unixPath} is not null. */
   record ListenAddress(
-      String host, int port, int acceptBacklog, String unixPath, int unixMode, boolean tls) {
+      String host,
+      int port,
+      int acceptBacklog,
+      String unixPath,
+      int unixMode,
+      Encryption encryption) {
     /** Without TLS. */
     public ListenAddress(String host, int port, int acceptBacklog, String unixPath, int unixMode) {
-      this(host, port, acceptBacklog, unixPath, unixMode, false);
+      this(host, port, acceptBacklog, unixPath, unixMode, Encryption.NONE);
     }
   }
 

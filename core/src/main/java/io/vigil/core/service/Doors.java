@@ -5,6 +5,7 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Network;
+import io.vigil.core.env.Network.Encryption;
 import java.io.IOException;
 
 /**
@@ -36,7 +37,7 @@ public final class Doors {
     this.log = env.log();
     this.served = served;
     listeners = new Listeners(network, log, served.acceptor());
-    tlsListeners = new Listeners(network, log, served.acceptor(), true);
+    tlsListeners = new Listeners(network, log, served.acceptor(), () -> Encryption.TLS);
     tls = new TlsSetup(settings, network, log);
     tlsReload = new TlsReload(env, settings, tls);
   }
@@ -103,12 +104,23 @@ public final class Doors {
               + " than your Redis port. Your Redis port number must be 55535 or less.");
       return false;
     }
-    busListeners = new Listeners(network, log, door.acceptor(), settings.tlsCluster.get());
+    busListeners = new Listeners(network, log, door.acceptor(), this::busEncryption);
     if (!busListeners.listenTcp(settings.bindAddresses.get(), door.port(), backlog)) {
       log.warning("Failed listening on port " + door.port() + " (cluster), aborting.");
       return false;
     }
     return true;
+  }
+
+  /** The bus checks no password, so a certificate is its only authentication. */
+  private Encryption busEncryption() {
+    return settings.tlsCluster.get() ? Encryption.MUTUAL_TLS : Encryption.NONE;
+  }
+
+  private void reopenBus() {
+    if (busListeners != null && !busListeners.reopenTcp(settings.tcpBacklog.getInt())) {
+      log.warning("Cannot reopen the cluster bus port after the change of tls-cluster.");
+    }
   }
 
   /** CONFIG SET of where to listen. */
@@ -119,6 +131,7 @@ public final class Doors {
         "bind", () -> moved() && tlsMoved() ? null : "Failed to bind to specified addresses.");
     registry.onChange("tls-port", this::tlsPortChanged);
     registry.afterChange("tls-auto-reload-interval", tlsReload::schedule);
+    registry.afterChange("tls-cluster", this::reopenBus);
     ConfigRegistry.ChangeHook reload = () -> !tls.isWanted() || tls.apply() ? null : TLS_FAILED;
     for (String name : TlsSetup.NAMES) {
       registry.onChange(name, reload);

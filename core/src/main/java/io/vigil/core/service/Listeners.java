@@ -3,11 +3,13 @@ package io.vigil.core.service;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Network;
 import io.vigil.core.env.Network.Acceptor;
+import io.vigil.core.env.Network.Encryption;
 import io.vigil.core.env.Network.ListenAddress;
 import io.vigil.core.env.Network.Listener;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * The sockets that a node accepts clients on: one per {@code bind} address on one port, and perhaps
@@ -18,19 +20,19 @@ public final class Listeners {
   private final Network network;
   private final Log log;
   private final Acceptor acceptor;
-  private final boolean tls;
+  private final Supplier<Encryption> encryption;
   private List<Listener> tcp = new ArrayList<>();
   private List<String> addresses = List.of();
   private int port;
   private Listener unix;
 
   public Listeners(Network network, Log log, Acceptor acceptor) {
-    this(network, log, acceptor, false);
+    this(network, log, acceptor, () -> Encryption.NONE);
   }
 
-  /** With {@code tls}, what is accepted on TCP is encrypted. */
-  public Listeners(Network network, Log log, Acceptor acceptor, boolean tls) {
-    this.tls = tls;
+  /** {@code encryption} is read whenever a TCP socket is opened. */
+  public Listeners(Network network, Log log, Acceptor acceptor, Supplier<Encryption> encryption) {
+    this.encryption = encryption;
     this.network = network;
     this.log = log;
     this.acceptor = acceptor;
@@ -60,7 +62,9 @@ public final class Listeners {
     boolean optional = address.startsWith("-");
     String host = optional ? address.substring(1) : address;
     try {
-      opened.add(network.listen(new ListenAddress(host, port, backlog, null, 0, tls), acceptor));
+      opened.add(
+          network.listen(
+              new ListenAddress(host, port, backlog, null, 0, encryption.get()), acceptor));
       return true;
     } catch (IOException e) {
       String remedy =
@@ -97,6 +101,11 @@ public final class Listeners {
     }
     listenTcp(addresses, port, backlog);
     return false;
+  }
+
+  /** Opens the TCP sockets again, to apply another encryption; false if that fails. */
+  boolean reopenTcp(int backlog) {
+    return moveTcp(addresses, port, backlog);
   }
 
   /**

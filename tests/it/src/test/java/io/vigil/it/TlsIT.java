@@ -314,6 +314,31 @@ class TlsIT {
     replica.awaitOutput("certificate verify failed");
   }
 
+  @Test
+  void theClusterBusNeedsACertificateOnceTlsClusterIsOn() throws Exception {
+    int bus = tlsPort + 1;
+    String cluster = "--tls-auth-clients no --cluster-enabled yes --cluster-port " + bus;
+    DataNode node =
+        keep(startVigil(directory.resolve("a"), options(tlsPort, "ec", cluster.split(" "))));
+    assertThat(node.call("CONFIG", "SET", "tls-cluster", "yes")).isEqualTo("OK");
+    assertThat(completesHandshake(tlsPort, "")).isTrue();
+    assertThat(completesHandshake(bus, "")).isFalse();
+    assertThat(completesHandshake(bus, " -cert node.crt -key node.key")).isTrue();
+  }
+
+  private boolean completesHandshake(int port, String options) throws Exception {
+    String command = "openssl s_client -tls1_2 -connect 127.0.0.1:" + port + options;
+    Process process =
+        new ProcessBuilder(command.split(" "))
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            .start();
+    process.getOutputStream().close();
+    assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
+    return process.exitValue() == 0;
+  }
+
   /** Clients send the host they connect to, whatever it looks like; Docker likes underscores. */
   @Test
   void anyNameThatAClientAsksForWillDo() throws Exception {
