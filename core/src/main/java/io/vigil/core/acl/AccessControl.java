@@ -197,7 +197,7 @@ public final class AccessControl {
     if (denial != null) {
       String object =
           denial.position() == 0
-              ? command.fullName()
+              ? denial.commandName(command)
               : words.text(denial.position(), AclLog.MOST_CHARACTERS);
       record(denial.kind().wireName(), context, object, session.identity().name(), session);
     }

@@ -45,7 +45,7 @@ final class Rules {
 
   /** A user to whom no rule has been applied. */
   User newUser(String name) {
-    return new User(name, allChannelsByDefault.getAsBoolean());
+    return new User(name, allChannelsByDefault.getAsBoolean(), table);
   }
 
   /** The default user as it is when nobody says anything of it. */

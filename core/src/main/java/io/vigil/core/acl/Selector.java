@@ -235,8 +235,12 @@ final class Selector {
     return denial;
   }
 
+  boolean allowsCommand(Command command) {
+    return allCommands || commands.get(command.id()) || command.spec().has(CommandFlag.NO_AUTH);
+  }
+
   private boolean allowsCommand(Command command, Arguments words, int base) {
-    if (allCommands || commands.get(command.id()) || command.spec().has(CommandFlag.NO_AUTH)) {
+    if (allowsCommand(command)) {
       return true;
     }
     if (words.count() - base < 2) {

@@ -3,6 +3,7 @@ package io.vigil.core.acl;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.RedisVersion;
 import io.vigil.core.spec.Command;
+import io.vigil.core.spec.CommandTable;
 import io.vigil.core.spec.Denial;
 import io.vigil.core.spec.Identity;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ public final class User implements Identity {
   private static final long PASSWORD_BYTES = 256;
 
   private final String name;
+  private final CommandTable table;
   private final FoundKeys found = new FoundKeys();
   private final Set<String> passwords = new LinkedHashSet<>();
   private final List<Selector> selectors = new ArrayList<>(1);
@@ -44,14 +46,15 @@ public final class User implements Identity {
   private RedisVersion descriptionVersion;
 
   /** A user that is off and may do nothing but, with {@code allChannels}, use every channel. */
-  User(String name, boolean allChannels) {
+  User(String name, boolean allChannels, CommandTable table) {
+    this.table = table;
     this.name = name;
     selectors.add(new Selector(allChannels));
   }
 
   /** A copy to try rules on. */
   User copy() {
-    User copy = new User(name, false);
+    User copy = new User(name, false, table);
     copy.become(this);
     return copy;
   }
@@ -191,11 +194,22 @@ public final class User implements Identity {
     for (Selector selector : selectors) {
       Denial denial = selector.check(command, words, base, database, found);
       if (denial == null) {
-        return null;
+        return ControlMessages.check(this, command, words, base);
       }
       telling = denial.outranks(telling) ? denial : telling;
     }
     return telling;
+  }
+
+  @Override
+  public boolean mayRun(String commandName) {
+    Command command = table.declared(commandName);
+    return command != null && selectors.stream().anyMatch(each -> each.allowsCommand(command));
+  }
+
+  @Override
+  public boolean mayActAsSentinel() {
+    return unrestricted || ControlMessages.mayActAsSentinel(this);
   }
 
   @Override

@@ -12,8 +12,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What data nodes and Sentinels send in strong mode. All are forms of REPLCONF, which their ACL
- * users already have.
+ * What data nodes and Sentinels send in strong mode. VOTER needs the ACL right to run PSYNC, and
+ * the others that to run REPLICAOF.
  *
  * <pre>
  * REPLCONF VOTER status                        replies with this node's status
@@ -78,7 +78,9 @@ public final class ConsensusRequests {
         && !sender.sharesGroupWith(own)) {
       node.soughtMs = node.nowMs();
     }
-    if (in.count() == 7 && in.text(4).equals(own.id()) && sender.isRelatedTo(own)) {
+    // Outside a strong group, a replica's user must have no say in this node's role.
+    boolean obeys = node.takesPart() || node.view().isActive();
+    if (obeys && in.count() == 7 && in.text(4).equals(own.id()) && sender.isRelatedTo(own)) {
       if (in.is(3, "ELECT")) {
         node.voteRequested(sender, number(option(in, 5, "EPOCH")));
       } else if (in.is(3, "FOLLOW") && !node.isClustered()) {

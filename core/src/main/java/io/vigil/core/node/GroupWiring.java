@@ -25,7 +25,7 @@ final class GroupWiring {
     replica.joinGroup(
         new GroupMember.Context(
             node.isClustered(),
-            () -> pubSub.subscribers(PubSub.Kind.CHANNEL, HELLO_CHANNEL) > 0,
+            () -> pubSub.hasSubscriber(HELLO_CHANNEL, each -> each.identity().mayActAsSentinel()),
             () -> node.replication().mayWrite() && node.primary().hasEnoughReplicas(),
             changes,
             node.observed()::rewriter));

@@ -306,6 +306,12 @@ public final class PubSub {
     return sessions == null ? 0 : sessions.size();
   }
 
+  /** True if a subscriber of {@code channel} meets the condition. */
+  public boolean hasSubscriber(ByteString channel, Predicate<Session> condition) {
+    Collection<Session> sessions = channels.get(channel);
+    return sessions != null && sessions.stream().anyMatch(condition);
+  }
+
   /** Number of different names of one kind. */
   public int names(Kind kind) {
     return listeners(kind).size();

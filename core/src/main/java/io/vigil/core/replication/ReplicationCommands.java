@@ -319,6 +319,7 @@ public final class ReplicationCommands {
 
   private void replicaof(Invocation in) {
     in.refuseInCluster("ERR REPLICAOF not allowed in cluster mode.");
+    in.session().markSentReplicaOf();
     boolean bySentinel = in.session().isSentinel();
     if (failover.isActive() && !bySentinel) {
       throw new CommandError("ERR REPLICAOF not allowed while failing over.");

@@ -9,6 +9,8 @@ import io.vigil.core.command.common.Invocation;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.session.ClientPause;
 import io.vigil.core.spec.CommandError;
+import io.vigil.core.spec.CommandTable;
+import java.util.stream.Stream;
 
 /**
  * What Sentinels send to a data node besides its lease.
@@ -21,6 +23,8 @@ import io.vigil.core.spec.CommandError;
  *   REPLCONF UNFENCE epoch                  follow the primary again, unless a later fence stands
  *   REPLICAOF ...                           as from any client, but the node keeps protecting its data
  * </pre>
+ *
+ * <p>All need the ACL right to run REPLICAOF.
  */
 final class SentinelOrders {
   /** By then Sentinels and replicas that know an older group id have had time to name it. */
@@ -53,6 +57,10 @@ final class SentinelOrders {
     if (side.consensus().isMember() && !in.is(1, "GROUP")) {
       throw new CommandError("ERR Under strong consistency the data nodes elect their primary");
     }
+    if (!in.is(1, "GROUP") && !couldSendReplicaOf(in)) {
+      throw new CommandError(
+          "NOPERM REPLICAOF is renamed or disabled, and this connection has not used its new name");
+    }
     if (resolves) {
       resolve(in);
     } else if (in.is(1, "GROUP")) {
@@ -61,6 +69,15 @@ final class SentinelOrders {
       fence(in);
     }
     return true;
+  }
+
+  /** Operators also guard REPLICAOF with {@code rename-command}, which a fence must not bypass. */
+  private static boolean couldSendReplicaOf(Invocation in) {
+    CommandTable table = in.services().table();
+    return in.session().hasSentReplicaOf()
+        || Stream.of("replicaof", "slaveof")
+            .filter(name -> table.declared(name).equals(table.named(name)))
+            .anyMatch(in.session().identity()::mayRun);
   }
 
   private void group(Invocation in) {

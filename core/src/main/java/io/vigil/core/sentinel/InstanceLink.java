@@ -294,9 +294,12 @@ final class InstanceLink {
       if (opener instanceof DataNode node && !node.identity.carriesHellos()) {
         return;
       }
-      if (!channel.equals(LeavingMessage.CHANNEL)) {
+      if (channel.equals(HelloMessage.CHANNEL)) {
         sentinel.receivedHello(payload);
-      } else if (opener instanceof MonitoredPrimary primary) {
+      } else if (channel.equals(LeavingMessage.CHANNEL)
+          && opener instanceof MonitoredPrimary primary
+          && primary.report.knowsPositions() // Redis lets any application publish there.
+          && payload.equals(primary.report.runId)) {
         primary.leaves();
       }
     }

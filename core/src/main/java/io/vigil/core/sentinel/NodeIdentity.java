@@ -29,6 +29,9 @@ final class NodeIdentity {
   }
 
   void connected() {
+    if (!node.command("SLAVEOF").equalsIgnoreCase("SLAVEOF")) {
+      probedRunId = null; // Only a connection that has used the new name may fence the node.
+    }
     checked = false;
     introduced = false;
     introductionRefused = false;

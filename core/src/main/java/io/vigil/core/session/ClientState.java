@@ -34,6 +34,7 @@ public abstract class ClientState extends ClientMemory.Share {
   private int database;
   private boolean monitor;
   private boolean sentinel;
+  private boolean sentReplicaOf;
   private boolean noEvict;
   private boolean noTouch;
   private boolean importSource;
@@ -80,13 +81,22 @@ public abstract class ClientState extends ClientMemory.Share {
                 .matches();
   }
 
-  /** True if the client says it is a Sentinel. That grants no access rights. */
+  /** True if the client says it is a Sentinel, and its user has a Sentinel's rights. */
   public final boolean isSentinel() {
-    return sentinel;
+    return sentinel && identity.mayActAsSentinel();
   }
 
   public final void markSentinel() {
     sentinel = true;
+  }
+
+  /** True once it has sent REPLICAOF or SLAVEOF, and so knows what they were renamed to. */
+  public final boolean hasSentReplicaOf() {
+    return sentReplicaOf;
+  }
+
+  public final void markSentReplicaOf() {
+    sentReplicaOf = true;
   }
 
   /** The client library in use, as CLIENT SETINFO told it, or null. */

@@ -7,8 +7,9 @@ import io.vigil.core.base.RedisVersion;
  *
  * @param kind what is not allowed
  * @param position of the key or channel among the words; 0 where the command itself is refused
+ * @param lacking the other command whose right the request needs, or null
  */
-public record Denial(Kind kind, int position) {
+public record Denial(Kind kind, int position, String lacking) {
   /** What is not allowed, the more telling later: of several denials the last is told. */
   public enum Kind {
     DATABASE("database", "can't access the database"),
@@ -37,6 +38,20 @@ public record Denial(Kind kind, int position) {
 
   public static final Denial OF_COMMAND = new Denial(Kind.COMMAND, 0);
 
+  public Denial(Kind kind, int position) {
+    this(kind, position, null);
+  }
+
+  /** The request does what {@code command} does, which the user may not run. */
+  public static Denial lacking(String command) {
+    return new Denial(Kind.COMMAND, 0, command);
+  }
+
+  /** The name of the command that the user may not run, when {@code sent} was denied. */
+  public String commandName(Command sent) {
+    return lacking == null ? sent.fullName() : lacking;
+  }
+
   /** True when this says more than {@code other}, which may be null. */
   public boolean outranks(Denial other) {
     if (other == null || kind != other.kind) {
@@ -53,7 +68,7 @@ public record Denial(Kind kind, int position) {
     return switch (kind) {
       case DATABASE -> "NOPERM " + reason(command, user);
       case COMMAND ->
-          "NOPERM this user has no permissions to run the '" + command.fullName() + "' command";
+          "NOPERM this user has no permissions to run the '" + commandName(command) + "' command";
       case KEY -> "NOPERM this user has no permissions to access one of the keys used as arguments";
       case CHANNEL ->
           "NOPERM this user has no permissions to access one of the channels used as arguments";
@@ -74,7 +89,7 @@ public record Denial(Kind kind, int position) {
           "User "
               + user.name()
               + " has no permissions to run the '"
-              + command.fullName()
+              + commandName(command)
               + "' command";
       case KEY, CHANNEL -> "No permissions to access a " + kind.wireName();
     };

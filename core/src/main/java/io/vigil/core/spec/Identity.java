@@ -34,6 +34,12 @@ public interface Identity {
    */
   boolean mayUseEveryKey(Command command, Arguments words, int database, int keyFlags);
 
+  /** True if the rules allow the command declared as {@code name}, with any first argument. */
+  boolean mayRun(String name);
+
+  /** True if it may change a node's role or, on a Sentinel, ask for a vote. */
+  boolean mayActAsSentinel();
+
   /** Allowed everything. */
   final class Unbounded implements Identity {
     private Unbounded() {}
@@ -65,6 +71,16 @@ public interface Identity {
 
     @Override
     public boolean mayUseEveryKey(Command command, Arguments words, int database, int keyFlags) {
+      return true;
+    }
+
+    @Override
+    public boolean mayRun(String name) {
+      return true;
+    }
+
+    @Override
+    public boolean mayActAsSentinel() {
       return true;
     }
   }

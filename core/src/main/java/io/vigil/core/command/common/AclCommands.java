@@ -260,7 +260,7 @@ public final class AclCommands {
     String argument = Ascii.untilNul(in.text(denial.position()));
     String action =
         switch (denial.kind()) {
-          case COMMAND -> "run the '" + command.fullName() + "' command";
+          case COMMAND -> "run the '" + denial.commandName(command) + "' command";
           case DATABASE ->
               "access database "
                   + (denial.position() == 3 ? "for '" + command.fullName() + "'" : argument);

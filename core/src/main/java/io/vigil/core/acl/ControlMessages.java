@@ -1,0 +1,61 @@
+package io.vigil.core.acl;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.spec.Command;
+import io.vigil.core.spec.Denial;
+import io.vigil.core.spec.Identity;
+import java.util.List;
+
+/**
+ * The rights that control messages need beyond the command that carries them. Every replica's user
+ * has REPLCONF and most applications have PUBLISH, so neither may be enough to change a role.
+ * docs/security.md lists the messages.
+ */
+final class ControlMessages {
+  private static final List<String> FROM_SENTINELS =
+      List.of("GROUP", "LEASE", "FENCE", "UNFENCE", "CATCHUP", "PROMOTE", "PEERS", "NOMINATE");
+
+  /** A data node has only the first two, and a Sentinel only the others. */
+  private static final List<String> SENTINEL_RIGHTS =
+      List.of(
+          "replicaof",
+          "slaveof",
+          "sentinel|is-master-down-by-addr",
+          "sentinel|is-primary-down-by-addr");
+
+  private ControlMessages() {}
+
+  static boolean mayActAsSentinel(Identity user) {
+    return SENTINEL_RIGHTS.stream().anyMatch(user::mayRun);
+  }
+
+  /** Why {@code user}, who may run {@code command}, may not send this message; null if it may. */
+  static Denial check(Identity user, Command command, Arguments words, int base) {
+    if (words.count() < base + 2) {
+      return null;
+    }
+    return switch (command.fullName()) {
+      case "replconf" -> checkReplconf(user, words, base + 1);
+      case "publish" -> checkPublish(user, words, base + 1);
+      default -> null;
+    };
+  }
+
+  private static Denial checkReplconf(Identity user, Arguments words, int index) {
+    if (words.is(index, "VOTER")) {
+      return user.mayRun("psync") ? null : Denial.lacking("psync");
+    }
+    for (String message : FROM_SENTINELS) {
+      if (words.is(index, message)) {
+        return mayActAsSentinel(user) ? null : Denial.lacking("replicaof");
+      }
+    }
+    return null;
+  }
+
+  private static Denial checkPublish(Identity user, Arguments words, int index) {
+    boolean control =
+        words.is(index, "__SENTINEL__:HELLO") || words.is(index, "__SENTINEL__:LEAVING");
+    return control && !mayActAsSentinel(user) ? new Denial(Denial.Kind.CHANNEL, index) : null;
+  }
+}
