@@ -33,7 +33,7 @@ class ArchiveTest(InstallTest):
         self.machine.env["JDK_JAVA_OPTIONS"] = "-XX:AOTMode=on -Xlog:class+load"
         for program, heap in ("server", 256), ("server", 31744), ("server", 65536), ("sentinel", 256), ("cli", 256):
             self.machine.env["VIGIL_HEAP"] = heap
-            for name in f"bin/vigil-{program}", f"bin/compat/redis-{program}":
+            for name in f"bin/vigil-{program}", f"bin/compat/redis-{program}", f"bin/compat/valkey-{program}":
                 loaded = [line for line in self.machine.run(name, "--version").splitlines() if "Main source" in line]
                 self.assertIn("shared objects file", loaded[0], name)
 

@@ -21,7 +21,8 @@ class ImageTest(InstallTest):
         self.assertIn("PONG", container.execute("redis-cli", "ping"))
         self.assertEqual(container.stop(), 0)
         self.assertEqual((self.data / "dump.rdb").stat().st_uid, 999)
-        self.start("redis-server")
+        self.assertEqual((self.data / "dump.rdb").stat().st_mode & 0o777, 0o600)
+        self.assertIn("valkey-cli", self.start("valkey-server").execute("valkey-cli", "--version"))
         self.assertEqual(connect(6379).get("key"), "value")
 
     def test_health_follows_any_port_and_password(self):

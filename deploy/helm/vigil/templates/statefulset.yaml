@@ -44,7 +44,7 @@ spec:
           image: "{{ $.Values.image.repository }}:{{ $.Values.image.tag | default $.Chart.AppVersion }}"
           imagePullPolicy: {{ $.Values.image.pullPolicy }}
           workingDir: /data
-          command: [vigil, join]
+          command: [docker-entrypoint.sh, vigil, join]
           args:
             {{- if eq $.Values.mode "cluster" }}
             - cluster

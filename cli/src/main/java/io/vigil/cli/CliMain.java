@@ -13,6 +13,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -52,12 +53,24 @@ public final class CliMain {
       boolean inputIsTerminal,
       boolean outputIsTerminal) {
     this.arguments = arguments;
-    this.environment = environment;
+    this.environment = withValkeyNames(environment);
     this.in = in;
     this.out = out;
     this.err = err;
     this.inputIsTerminal = inputIsTerminal;
     this.outputIsTerminal = outputIsTerminal;
+  }
+
+  /** Each VALKEYCLI_ variable takes the place of its REDISCLI_ counterpart, as in valkey-cli. */
+  private static Map<String, String> withValkeyNames(Map<String, String> environment) {
+    Map<String, String> merged = new HashMap<>(environment);
+    environment.forEach(
+        (name, value) -> {
+          if (name.startsWith("VALKEYCLI_")) {
+            merged.put(name.replace("VALKEYCLI_", "REDISCLI_"), value);
+          }
+        });
+    return merged;
   }
 
   /** Runs the tool on the process's own streams and ends the process. */

@@ -3,27 +3,26 @@ package io.vigil.cli;
 import io.vigil.core.base.Numbers;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * {@code redis[s]://[[user]:password@][host[:port]][/database]}, with percent escapes in user and
- * password.
+ * password. The scheme may also be {@code valkey[s]}.
  */
 final class ServerUri {
-  private static final String SCHEME = "redis://";
-  private static final String TLS_SCHEME = "rediss://";
+  private static final Pattern SCHEME = Pattern.compile("(?i)(?:redis|valkey)(s)?://");
 
   private ServerUri() {}
 
   /** Sets what the URI names; what it leaves out keeps its value. */
   static void apply(String uri, CliOptions options) {
-    String lower = uri.toLowerCase(Locale.ROOT);
-    String scheme = lower.startsWith(TLS_SCHEME) ? TLS_SCHEME : SCHEME;
-    if (!lower.startsWith(scheme)) {
+    Matcher scheme = SCHEME.matcher(uri);
+    if (!scheme.lookingAt()) {
       throw new CliExit(1, "Invalid URI scheme");
     }
-    options.tls |= scheme.equals(TLS_SCHEME);
-    String rest = uri.substring(scheme.length());
+    options.tls |= scheme.group(1) != null;
+    String rest = uri.substring(scheme.end());
     int at = rest.indexOf('@');
     if (at >= 0) {
       credentials(rest.substring(0, at), options);

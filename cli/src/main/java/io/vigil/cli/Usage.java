@@ -12,7 +12,7 @@ final class Usage {
   /** The line of {@code --version}; it starts as redis-cli's does when started under that name. */
   static String version() {
     String name = System.getProperty("vigil.cli.name", "vigil-cli");
-    return name.equals("redis-cli")
+    return !name.equals("vigil-cli")
         ? name + " " + REDIS_VERSION
         : name + " " + Version.VIGIL + " (as redis-cli " + REDIS_VERSION + ")";
   }

@@ -235,6 +235,15 @@ class CliMainTest {
   }
 
   @Test
+  void acceptsValkeysVariablesAndScheme() throws IOException {
+    try (FakeServer server = new FakeServer("+OK\r\n", "+OK\r\n", "+PONG\r\n")) {
+      Map<String, String> environment = Map.of("VALKEYCLI_AUTH", "new", "REDISCLI_AUTH", "old");
+      run(environment, "", false, "-u", "valkey://127.0.0.1:" + server.port() + "/3", "ping");
+      assertThat(server.commands()).containsExactly("AUTH new", "SELECT 3", "ping");
+    }
+  }
+
+  @Test
   void argumentFromStandardInput() throws IOException {
     try (FakeServer server = new FakeServer("+OK\r\n", "+OK\r\n")) {
       run(server, "a\nb", "-x", "set", "k");
