@@ -120,7 +120,7 @@ final class ServerProcess {
     Transport transport =
         new Transport(
             host, log, settings.ioThreads.getInt(), failure -> Failure.stop(log, failure));
-    boolean allowsIoUring = !"no".equals(System.getenv("VIGIL_IO_URING"));
+    boolean allowsIoUring = IoUringPolicy.isAllowed(log);
     if (allowsIoUring) {
       transport.allowIoUring();
     }

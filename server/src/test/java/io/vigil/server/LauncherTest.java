@@ -86,6 +86,8 @@ class LauncherTest {
     for (var entry : mains.entrySet()) {
       String launcher = root.resolve("bin").resolve(entry.getKey()).toString();
       assertThat(run(scratch, launcher).getLast()).isEqualTo(entry.getValue());
+      String valkey = launcher.replace("compat/redis-", "compat/valkey-");
+      assertThat(run(scratch, valkey).getLast()).isEqualTo(entry.getValue());
     }
     assertThat(run(scratch, root.resolve("vigil").toString(), "up").getLast())
         .isEqualTo("io.vigil.cli.up.UpMain");
@@ -364,6 +366,24 @@ class LauncherTest {
             return FileVisitResult.CONTINUE;
           }
         });
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "[always],2,true",
+    "[madvise],2,true",
+    "[never],2,false",
+    "[always],32,false",
+    "[madvise],512,false"
+  })
+  void hugePagesAreUsedOnlyIfTheyHaveTwoMib(String mode, long mib, boolean used) throws Exception {
+    Files.writeString(scratch.resolve("enabled"), mode + "\n");
+    Files.writeString(scratch.resolve("hpage_pmd_size"), (mib << 20) + "\n");
+    Path launcher = root.resolve("bin/launch");
+    Files.writeString(
+        launcher, Files.readString(launcher).replace("/sys/kernel/mm/transparent_hugepage", "."));
+    List<String> flags = run(scratch, launcher.toString(), "server");
+    assertThat(flags.contains("-XX:+UseTransparentHugePages")).isEqualTo(used);
   }
 
   @ParameterizedTest

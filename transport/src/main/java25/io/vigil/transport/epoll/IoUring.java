@@ -115,11 +115,14 @@ final class IoUring {
           .putInt(REGISTRATION_AT + 8, BUFFERS);
       SystemCalls.require(
           REGISTER, descriptor, REGISTER_PBUF_RING, argumentsAddress + REGISTRATION_AT, 1, 0);
+      arguments.putLong(WAIT_AT + 16, argumentsAddress + TIMEOUT_AT);
+      // A sandbox may allow the calls above and refuse these: find out before a socket needs them.
+      submit();
+      await(0, 0);
     } catch (IOException e) {
       close();
       throw e;
     }
-    arguments.putLong(WAIT_AT + 16, argumentsAddress + TIMEOUT_AT);
     for (int i = 0; i < BUFFERS; i++) {
       recycle(i);
     }
