@@ -68,6 +68,11 @@ public enum RedisVersion {
     return this == V8;
   }
 
+  /** Whether HELLO lists the built-in modules, as MODULE LIST always does. */
+  public boolean greetsWithModules() {
+    return this == V8;
+  }
+
   public boolean namesUserInAclErrors() {
     return this == V8;
   }

@@ -187,7 +187,7 @@ final class ClusterScanCommand {
 
     private static String type(Keyspace keyspace, String word) {
       String name = word.toLowerCase(Locale.ROOT);
-      if (keyspace.types().stream().noneMatch(type -> type.redisName().equals(name))) {
+      if (keyspace.types().stream().noneMatch(type -> type.redisName().equalsIgnoreCase(name))) {
         throw new CommandError("ERR unknown type name '" + word + "'");
       }
       return name;

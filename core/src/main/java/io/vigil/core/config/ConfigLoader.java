@@ -268,7 +268,7 @@ public final class ConfigLoader {
     } else if (name.equals("user") && count >= 2) {
       settings.userLines.add(new UserLine(List.copyOf(words.subList(1, count)), place));
     } else if (name.equals("loadmodule") && count >= 2) {
-      throw new Malformed(Settings.missing(place.line(), "modules"));
+      loadModule(words, place);
     } else if (name.equals("sentinel")) {
       sentinelLine(words.subList(1, count), place);
     } else if (name.contains(".")) {
@@ -278,6 +278,18 @@ public final class ConfigLoader {
               : Settings.missing(place.line(), "modules"));
     } else {
       throw new Malformed("Bad directive or wrong number of arguments");
+    }
+  }
+
+  /** Accepts the lines with which Redis 8 and Redis Stack load what Vigil has built in. */
+  private static void loadModule(List<String> words, Place place) throws Malformed {
+    if (!words.get(1).matches("(.*/)?(lib)?(rejson|json|redisbloom|redistimeseries)\\.so")) {
+      throw new Malformed(Settings.missing(place.line(), "loadable modules"));
+    }
+    if (words.size() > 2) {
+      throw new Malformed(
+          "This module is built in and takes no arguments. Use its directives instead, such as"
+              + " bf-error-rate or ts-retention-policy");
     }
   }
 

@@ -470,6 +470,13 @@ public final class Settings {
   public final FlagDirective vigilAlwaysSyncFieldTtls = flag("vigil-always-sync-field-ttls", false);
 
   /**
+   * Whether Redis and Valkey replicas are served while the dataset has JSON, probabilistic or time
+   * series keys. Set it if they have the modules; one that does not would exit.
+   */
+  public final FlagDirective vigilAlwaysSyncModuleTypes =
+      flag("vigil-always-sync-module-types", false);
+
+  /**
    * The Redis version to report: 7.2 or 8.8. It also selects the spelling of doubles, encoding
    * names, ACL rules and errors.
    */

@@ -182,15 +182,18 @@ public final class MemoryAdmission {
 
   private long furtherGrowth(
       Invocation in, Transaction.Queued queued, int database, Map<ByteString, Long> growth) {
+    CommandSpec spec = queued.command().spec();
+    if (spec.growth() == null) {
+      return 0;
+    }
     long longest = in.services().sessions().limits().maxBulkBytes;
     long bytes =
-        CommandGrowth.of(
-            queued.command(), queued.arguments(), keyspace.database(database), longest);
+        spec.growth()
+            .bytes(queued.command(), queued.arguments(), keyspace.database(database), longest);
     if (bytes == 0) {
       return 0;
     }
-    ByteString key =
-        ByteString.copyOf(queued.arguments(), CommandGrowth.destination(queued.command()));
+    ByteString key = ByteString.copyOf(queued.arguments(), spec.growingKey());
     long before = growth.getOrDefault(key, 0L);
     return growth.merge(key, bytes, Math::max) - before;
   }

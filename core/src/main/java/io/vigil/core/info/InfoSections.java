@@ -11,6 +11,7 @@ import io.vigil.core.observe.InfoText;
 import io.vigil.core.observe.LatencyHistogram;
 import io.vigil.core.observe.Observations;
 import io.vigil.core.replication.ReplicationInfo;
+import io.vigil.core.spec.BundledModule;
 import io.vigil.core.spec.Command;
 
 /**
@@ -40,6 +41,7 @@ public record InfoSections(Services services, Observations observed, Keyspace ke
     info.section("stats", stats::write);
     info.section("replication", out -> replication.write(out::field));
     info.section("cpu", process::cpu);
+    info.section("modules", InfoSections::modules);
     info.section("commandstats", this::commands);
     info.section("errorstats", observed.errors::write);
     info.section("latencystats", this::latencies);
@@ -47,6 +49,18 @@ public record InfoSections(Services services, Observations observed, Keyspace ke
         "cluster", out -> out.field("cluster_enabled", services.role().isClustered() ? 1 : 0));
     info.section("keyspace", this::keyspace);
     info.section("keysizes", new SizesSection(keyspace)::write);
+  }
+
+  private static void modules(InfoText out) {
+    for (BundledModule module : BundledModule.values()) {
+      out.field(
+          "module",
+          "name="
+              + module.wireName()
+              + ",ver="
+              + BundledModule.VERSION
+              + ",api=1,filters=0,usedby=[],using=[],options=[handle-io-errors]");
+    }
   }
 
   private void commands(InfoText out) {

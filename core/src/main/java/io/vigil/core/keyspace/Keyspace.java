@@ -101,6 +101,9 @@ public final class Keyspace {
     }
   }
 
+  /** A bit for the code of each type of which a value was stored since its reader cleared this. */
+  public int storedTypes;
+
   /** A keyspace for strings and the given collection types. */
   public Keyspace(List<ValueType> collections, Options options) {
     this(collections, options, new KeyspaceSettings());

@@ -53,6 +53,7 @@ public final class RecordStore {
 
   /** As {@link #put}, for a key that is known to be missing. */
   long create(long hash, byte[] key, int offset, int length, Records.Shape value, long expiryMs) {
+    keyspace.storedTypes |= 1 << value.type;
     value.epoch = keyspace.epoch();
     value.clock = clock.fresh();
     value.deadlineMs = expiryMs == KEEP_DEADLINE ? NO_DEADLINE : expiryMs;
@@ -82,6 +83,7 @@ public final class RecordStore {
 
   /** As {@link #put}, for an existing record. */
   long overwrite(long old, Records.Shape value, long deadlineMs) {
+    keyspace.storedTypes |= 1 << value.type;
     value.epoch = keyspace.epoch();
     wakeBlocked(old);
     contents.fieldDeadlines -= records.hasFieldDeadlines(old) ? 1 : 0;

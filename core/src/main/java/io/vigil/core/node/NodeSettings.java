@@ -53,6 +53,7 @@ final class NodeSettings {
     "repl-ping-replica-period",
     "repl-diskless-sync",
     "vigil-always-sync-field-ttls",
+    "vigil-always-sync-module-types",
     "repl-diskless-sync-delay",
     "repl-diskless-sync-max-replicas",
     "repl-diskless-load",
@@ -238,6 +239,7 @@ final class NodeSettings {
     replication.timeoutSeconds = settings.replTimeoutSeconds.getInt();
     replication.pingPeriodSeconds = settings.replPingReplicaPeriodSeconds.getInt();
     replication.alwaysSyncsFieldTtls = settings.vigilAlwaysSyncFieldTtls.get();
+    replication.alwaysSyncsModuleTypes = settings.vigilAlwaysSyncModuleTypes.get();
     replication.disklessSync = settings.replDisklessSync.get();
     replication.disklessSyncDelaySeconds = settings.replDisklessSyncDelaySeconds.getInt();
     replication.disklessSyncMaxReplicas = settings.replDisklessSyncMaxReplicas.getInt();

@@ -308,6 +308,8 @@ final class PrimaryLink implements ConnectionEvents {
                 "capa",
                 ReplicaFormats.VIGIL,
                 "capa",
+                ReplicaFormats.moduleCapability(side.persistence.settings().types),
+                "capa",
                 SyncOffer.CAPABILITY + side.claim().encode()));
     String voter = side.consensus().handshakes().claim();
     if (voter != null) {

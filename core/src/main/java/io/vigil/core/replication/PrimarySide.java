@@ -13,6 +13,7 @@ import io.vigil.core.propagation.Propagation;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.session.ClientPause;
 import io.vigil.core.session.Session;
+import io.vigil.core.spec.CommandError;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -48,6 +49,8 @@ public final class PrimarySide {
   private final ReplicationCounters counters;
   private final Upstream upstream;
   private final FullSync fullSync;
+  private final ModuleTypeGate moduleTypes;
+  private final Backoff refusalLog = new Backoff();
   private final WaitingClients waiting;
   private final BacklogSpill spill;
   private final Map<Session, Replica> replicas = new LinkedHashMap<>();
@@ -96,6 +99,7 @@ public final class PrimarySide {
     this.counters = counters;
     this.upstream = upstream;
     this.fullSync = new FullSync(env, this, settings, persistence);
+    this.moduleTypes = new ModuleTypeGate(persistence, stream, settings, upstream::isReplica);
     this.waiting = new WaitingClients(this);
     this.spill = new BacklogSpill(env, stream, settings);
     this.noReplicasSinceMs = nowMs();
@@ -286,6 +290,28 @@ public final class PrimarySide {
 
   // ---- PSYNC and SYNC
 
+  /** Refuses a replica that cannot hold the dataset; {@code id} and {@code offset} are PSYNC's. */
+  void requireTypes(Session session, String id, long offset) {
+    Replica replica = of(session);
+    moduleTypes.update(replicas.values());
+    boolean resumes = isOurHistory(id, offset) && stream.covers(offset);
+    String refusal = moduleTypes.refusal(replica, resumes ? offset - 1 : -1);
+    if (refusal == null) {
+      return;
+    }
+    if (refusalLog.mayTry(nowMs())) {
+      refusalLog.failed(nowMs());
+      log().warning("Replica " + replica.name() + " is refused: " + refusal + ".");
+    }
+    // After ERR a replica would forget its offset and try SYNC.
+    throw new CommandError("NOMASTERLINK Can't SYNC: " + refusal);
+  }
+
+  private boolean isOurHistory(String id, long offset) {
+    return id.equalsIgnoreCase(stream.id())
+        || (id.equalsIgnoreCase(stream.secondId()) && offset <= stream.secondIdLimit());
+  }
+
   /**
    * Serves PSYNC.
    *
@@ -313,10 +339,8 @@ public final class PrimarySide {
   }
 
   private boolean continues(Replica replica, String id, long offset) {
-    boolean firstId = id.equalsIgnoreCase(stream.id());
-    boolean secondId = id.equalsIgnoreCase(stream.secondId());
-    if (!firstId && (!secondId || offset > stream.secondIdLimit())) {
-      logForeignHistory(replica, id, offset, secondId);
+    if (!isOurHistory(id, offset)) {
+      logForeignHistory(replica, id, offset, id.equalsIgnoreCase(stream.secondId()));
       return false;
     }
     if (!stream.covers(offset)) {
@@ -337,6 +361,10 @@ public final class PrimarySide {
                         + " master replication offset.",
                     replica.name()));
       }
+      return false;
+    }
+    if (moduleTypes.needsFullSync(replica, offset - 1)) {
+      log().notice("Partial resynchronization not accepted: the backlog has module commands");
       return false;
     }
     replica.state = Replica.State.ONLINE;
@@ -447,6 +475,7 @@ public final class PrimarySide {
   private void feedAll() {
     for (Replica replica : List.copyOf(replicas.values())) {
       feed(replica);
+      dropIfRefused(replica);
     }
     cursorsChanged();
     spill.check();
@@ -458,7 +487,10 @@ public final class PrimarySide {
    * waits in the backlog, which may be on disk.
    */
   private void feed(Replica replica) {
-    if (!replica.counts() || replica.session().isClosing()) {
+    if (moduleTypes.hasNewType()) {
+      moduleTypes.update(replicas.values());
+    }
+    if (!replica.counts() || replica.session().isClosing() || replica.refusal != null) {
       return;
     }
     OutputBuffer output = replica.session().connection().output();
@@ -472,6 +504,12 @@ public final class PrimarySide {
       }
     }
     replica.session().pushed();
+  }
+
+  private void dropIfRefused(Replica replica) {
+    if (replica.refusal != null && !replica.session().isClosing()) {
+      drop(replica, "module-type", replica.refusal);
+    }
   }
 
   private void feedFromFile(Replica replica) {
@@ -708,8 +746,10 @@ public final class PrimarySide {
         && pingGate.mayPing()) {
       propagation.control("PING");
     }
+    moduleTypes.update(replicas.values());
     for (Replica replica : replicas()) {
       keepAlive(replica);
+      dropIfRefused(replica);
       dropIfSilent(replica);
     }
     giveUpBacklog();

@@ -3,6 +3,9 @@ package io.vigil.core.replication;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.persist.rdb.FieldTtlFormat;
 import io.vigil.core.persist.rdb.RdbFormat;
+import io.vigil.core.type.DataTypes;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * The RDB versions that a replica reads, as far as its handshake shows. Releases with the same
@@ -21,14 +24,38 @@ final class ReplicaFormats {
   /** Redis announces this since 8.0, which reads version 12. */
   private static final String REDIS_8 = "rdb-channel-repl";
 
+  /** Precedes the names of the module types that a Vigil can hold, separated by commas. */
+  private static final String MODULE_TYPES = "vigil-types=";
+
+  private String moduleTypes = "";
   private boolean vigil;
   private int redisVersion = RdbFormat.WRITTEN_VERSION;
 
   /** From REPLCONF version, which Valkey and Vigil send and Redis does not; else 0. */
   private long valkeyMajor;
 
+  static String moduleCapability(DataTypes types) {
+    return types.moduleTypes().stream()
+        .map(type -> type.valueType().redisName())
+        .collect(Collectors.joining(",", MODULE_TYPES, ""));
+  }
+
+  boolean isVigil() {
+    return vigil;
+  }
+
+  void addModuleType(String moduleType) {
+    moduleTypes += "," + moduleType;
+  }
+
+  boolean hasModuleType(String moduleType) {
+    return List.of(moduleTypes.split(",", -1)).contains(moduleType);
+  }
+
   void capability(String name) {
-    if (name.equalsIgnoreCase(VIGIL)) {
+    if (name.startsWith(MODULE_TYPES)) {
+      moduleTypes = name.substring(MODULE_TYPES.length());
+    } else if (name.equalsIgnoreCase(VIGIL)) {
       vigil = true;
     } else if (name.equalsIgnoreCase(VIGIL_DISKLESS)) {
       redisVersion = RdbFormat.NEWEST_VERSION;

@@ -115,6 +115,7 @@ public final class ReplicationCommands {
                   + in.session().connection().remoteAddress()
                   + " asks for synchronization but with a wrong offset");
     }
+    primary.requireTypes(in.session(), in.text(1), in.integer(2));
     replica.member().admit(primary.of(in.session()), in.text(1), in.integer(2));
     primary.psync(in.session(), in.text(1), in.integer(2));
     replica.member().restart().replicaAttached();
@@ -179,6 +180,7 @@ public final class ReplicationCommands {
     }
     refuseUnlessServing(in);
     replica.member().refuseWhileBehind();
+    primary.requireTypes(in.session(), "?", -1);
     primary.sync(in.session());
   }
 

@@ -12,6 +12,9 @@ public final class ReplicationSettings {
   /** {@code vigil-always-sync-field-ttls}. */
   public boolean alwaysSyncsFieldTtls;
 
+  /** {@code vigil-always-sync-module-types}. */
+  public boolean alwaysSyncsModuleTypes;
+
   /** {@code repl-diskless-sync}. */
   public boolean disklessSync = true;
 

@@ -43,6 +43,10 @@ public final class DataTypes implements ValueDecoder {
     return all;
   }
 
+  public List<ModuleType> moduleTypes() {
+    return List.copyOf(byModuleName.values());
+  }
+
   public List<ValueType> valueTypes() {
     return all.stream().map(DataType::valueType).toList();
   }

@@ -1,14 +1,15 @@
 package io.vigil.core.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 
 class ModuleCommandsTest {
   @Test
-  void thereAreNone() {
+  void noneCanBeLoadedOrUnloaded() {
     CommandTester tester = new CommandTester("enable-module-command yes");
-    assertThat(tester.text("MODULE", "LIST")).isEqualTo("*0\r\n");
+    assertThat(tester.text("MODULE", "UNLOAD", "ReJSON")).contains("data types, can't unload");
     assertThat(tester.text("MODULE", "LOAD", "/usr/lib/search.so", "x"))
         .isEqualTo("-ERR Error loading the extension. Please check the server logs.\r\n");
     assertThat(tester.text("MODULE", "UNLOAD", "search"))
@@ -16,9 +17,31 @@ class ModuleCommandsTest {
   }
 
   @Test
+  void theBuiltInModulesAreListed() {
+    CommandTester tester = new CommandTester("vigil-redis-version 8");
+    String list = tester.text("MODULE", "LIST");
+    assertThat(list.replace("\r\n", " "))
+        .startsWith("*3 *8 $4 name $6 ReJSON $3 ver :80800 $4 path $0  $4 args *0 ")
+        .contains(" bf ", " timeseries ");
+    assertThat(tester.text("HELLO", "2")).endsWith(list);
+    assertThat(tester.text("INFO", "modules")).contains("\r\nmodule:name=bf,ver=80800,api=1,");
+  }
+
+  @Test
+  void aConfigurationMayLoadWhatIsBuiltIn() {
+    CommandTester tester =
+        new CommandTester("loadmodule ./modules/rejson.so\nloadmodule /lib/redisbloom.so");
+    assertThat(tester.text("PING")).isEqualTo("+PONG\r\n");
+    assertThatThrownBy(() -> new CommandTester("loadmodule redisbloom.so ERROR_RATE 0.1"))
+        .hasMessageContaining("takes no arguments");
+    assertThatThrownBy(() -> new CommandTester("loadmodule redisearch.so"))
+        .hasMessageContaining("needs loadable modules");
+  }
+
+  @Test
   void loadingNeedsASetting() {
     CommandTester tester = new CommandTester("enable-debug-command yes");
-    assertThat(tester.text("MODULE", "LIST")).isEqualTo("*0\r\n");
+    assertThat(tester.text("MODULE", "LIST")).startsWith("*3\r\n");
     assertThat(tester.text("MODULE", "LOADEX", "/usr/lib/search.so"))
         .isEqualTo(
             "-ERR MODULE command not allowed. If the enable-module-command option is set to"

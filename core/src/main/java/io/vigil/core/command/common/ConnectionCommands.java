@@ -174,7 +174,11 @@ public final class ConnectionCommands {
       reply.bulk(in.services().role().roleName());
     }
     reply.bulk("modules");
-    reply.emptyArray();
+    if (!sentinel && in.redisVersion().greetsWithModules()) {
+      ModuleCommands.list(reply);
+    } else {
+      reply.emptyArray();
+    }
     if (!zone.isEmpty()) {
       reply.bulk("availability_zone");
       reply.bulk(zone);

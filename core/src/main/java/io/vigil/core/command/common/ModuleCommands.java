@@ -12,20 +12,25 @@ import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
 
 import io.vigil.core.env.Log;
+import io.vigil.core.resp.ReplyWriter;
+import io.vigil.core.spec.BundledModule;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import java.util.Arrays;
 import java.util.List;
 
-/**
- * MODULE. There are no modules here, so the list that tools ask for is empty, and loading one fails
- * as it does in Redis when the file is none.
- */
+/** MODULE. It lists the modules that are built in; none can be loaded or unloaded. */
 public final class ModuleCommands {
   private static final CommandError NOT_LOADED =
       new CommandError("ERR Error loading the extension. Please check the server logs.");
   private static final CommandError NOT_THERE =
       new CommandError("ERR Error unloading module: no such module with that name");
+
+  private static final CommandError HAS_TYPES =
+      new CommandError(
+          "ERR Error unloading module: the module exports one or more module-side data types,"
+              + " can't unload");
 
   private final Log log;
 
@@ -39,7 +44,7 @@ public final class ModuleCommands {
         .group(CommandGroup.SERVER)
         .since("4.0.0")
         .arity(-2)
-        .summary("Module commands. Vigil does not support modules.")
+        .summary("Module commands. Vigil has built-in modules and loads no others.")
         .complexity("Depends on subcommand.")
         .container(help(), list(), load(), loadEx(), unload());
   }
@@ -52,15 +57,31 @@ public final class ModuleCommands {
     return sub("list", "4.0.0", 2)
         .flags(ADMIN, NOSCRIPT)
         .tips("nondeterministic_output_order")
-        .summary("Returns an empty list: modules are not supported.")
-        .handler((Invocation in) -> in.reply().emptyArray());
+        .summary("Lists the built-in modules.")
+        .handler((Invocation in) -> list(in.reply()));
+  }
+
+  /** The reply of MODULE LIST, which is also part of HELLO's. */
+  static void list(ReplyWriter reply) {
+    reply.array(BundledModule.values().length);
+    for (BundledModule module : BundledModule.values()) {
+      reply.map(4);
+      reply.bulk("name");
+      reply.bulk(module.wireName());
+      reply.bulk("ver");
+      reply.integer(BundledModule.VERSION);
+      reply.bulk("path");
+      reply.bulk("");
+      reply.bulk("args");
+      reply.emptyArray();
+    }
   }
 
   private CommandSpec load() {
     return sub("load", "4.0.0", -3)
         .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING, PROTECTED)
         .arguments(arg("path", STRING), arg("arg", STRING).optional().multiple())
-        .summary("Always fails: modules are not supported.")
+        .summary("Always fails: modules cannot be loaded.")
         .handler(this::refuse);
   }
 
@@ -74,12 +95,12 @@ public final class ModuleCommands {
                 .optional()
                 .multipleToken(),
             block("args", arg("arg", STRING)).token("ARGS").optional().multiple())
-        .summary("Always fails: modules are not supported.")
+        .summary("Always fails: modules cannot be loaded.")
         .handler(this::refuse);
   }
 
   private void refuse(Invocation in) {
-    log.warning("Module " + in.text(2) + " is not loaded: modules are not supported.");
+    log.warning("Module " + in.text(2) + " is not loaded: Vigil has only its built-in modules.");
     throw NOT_LOADED;
   }
 
@@ -87,10 +108,13 @@ public final class ModuleCommands {
     return sub("unload", "4.0.0", 3)
         .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING, PROTECTED)
         .arguments(arg("name", STRING))
-        .summary("Always fails: modules are not supported.")
+        .summary("Always fails: the modules are built in.")
         .handler(
             (Invocation in) -> {
-              throw NOT_THERE;
+              throw Arrays.stream(BundledModule.values())
+                      .anyMatch(module -> module.wireName().equals(in.text(2)))
+                  ? HAS_TYPES
+                  : NOT_THERE;
             });
   }
 
@@ -104,12 +128,12 @@ public final class ModuleCommands {
                     in,
                     List.of(
                         "LIST",
-                        "    Reply with an empty list: Vigil does not load modules.",
+                        "    List the built-in modules.",
                         "LOAD <path> [<arg> ...]",
-                        "    Always fails, because modules are not supported.",
+                        "    Always fails, because Vigil has only its built-in modules.",
                         "LOADEX <path> [[CONFIG NAME VALUE] [CONFIG NAME VALUE]] [ARGS ...]",
                         "    Always fails, as LOAD does.",
                         "UNLOAD <name>",
-                        "    Always fails, because no module is loaded.")));
+                        "    Always fails, because the modules are built in.")));
   }
 }

@@ -7,7 +7,7 @@ import io.vigil.core.keyspace.Database;
  * Which keys a walk through a database shows.
  *
  * @param pattern null for any
- * @param type as TYPE names it; null for any
+ * @param type as TYPE names it, in any case; null for any
  */
 public record KeyFilter(byte[] pattern, String type) {
   /**
@@ -22,6 +22,7 @@ public record KeyFilter(byte[] pattern, String type) {
       return true; // Reads of keys are counted, but this is none.
     }
     long record = database.lookupUntold(key, 0, key.length);
-    return record != 0 && (type == null || database.type(record).redisName().equals(type));
+    return record != 0
+        && (type == null || database.type(record).redisName().equalsIgnoreCase(type));
   }
 }

@@ -18,6 +18,8 @@ import java.util.Arrays;
  * offset. After an exception the reader is of no more use.
  */
 public final class RdbReader {
+  private static final int MOST_EMPTY_FIELDS = 16;
+
   private final RdbInput input = new RdbInput();
   private final ValueDecoder types;
   private final boolean stringsInParts;
@@ -218,14 +220,32 @@ public final class RdbReader {
     }
   }
 
+  /**
+   * Skips a record that holds only zeros, such as the counts of indexes and dictionaries that an
+   * unused RediSearch 2 writes into every file of Redis Stack.
+   */
   private void moduleAux(long at) throws RdbException {
-    long id = input.identifier();
-    if (!input.starved()) {
+    String module = ModuleId.name(input.identifier());
+    boolean empty = input.length() == ModuleValue.INTEGER;
+    input.length(); // Whether it precedes or follows the keys.
+    long tag = input.length();
+    for (int fields = 0; empty && tag != ModuleValue.END; fields++) {
+      empty = fields < MOST_EMPTY_FIELDS && tag == ModuleValue.INTEGER && input.identifier() == 0;
+      tag = empty ? input.length() : tag;
+    }
+    if (!empty && !input.starved()) {
       throw unsupported(
           at,
           "The RDB file contains AUX module data I can't load: no matching module '"
-              + ModuleId.name(id)
-              + "'");
+              + module
+              + "'"
+              + switch (module) {
+                case "ft_index0", "Vk-Search" ->
+                    ". Vigil has no search: drop the indexes with FT.DROPINDEX, which keeps the"
+                        + " keys";
+                case "scdtype00" -> ". Vigil has no search: empty the dictionaries with FT.DICTDEL";
+                default -> "";
+              });
     }
   }
 

@@ -125,6 +125,10 @@ public final class Persistence {
     return settings;
   }
 
+  public Keyspace keyspace() {
+    return keyspace;
+  }
+
   /** True while a snapshot is open. */
   public boolean isRunning() {
     return run != null;

@@ -1,5 +1,6 @@
 package io.vigil.core.persist.store;
 
+import io.vigil.core.persist.rdb.ModuleValue;
 import io.vigil.core.persist.rdb.RdbEncoder;
 import io.vigil.core.persist.rdb.RdbEntry;
 import io.vigil.core.persist.rdb.RdbFormat;
@@ -69,7 +70,9 @@ public final class RdbConverter implements RdbVisitor {
   @Override
   public void elementsEnd() {
     DataType type = types.of(entry.type(), entry.value());
-    if (!target.reads(type.minRdbVersion())) {
+    if (entry.value() instanceof ModuleValue module
+        ? !target.readsModule(module.id())
+        : !target.reads(type.minRdbVersion())) {
       report("the " + type.valueType().redisName());
       return;
     }

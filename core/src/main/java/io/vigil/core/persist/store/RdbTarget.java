@@ -1,11 +1,15 @@
 package io.vigil.core.persist.store;
 
+import io.vigil.core.persist.rdb.ModuleId;
 import io.vigil.core.persist.rdb.RdbFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A server release, and the RDB version to write for it. */
-public record RdbTarget(String name, int version) {
+/**
+ * A server release, and the RDB version to write for it. A release is 100 * major + minor of Redis;
+ * 0 for Valkey.
+ */
+public record RdbTarget(String name, int version, int redisRelease) {
   private static final Pattern NAME =
       Pattern.compile("(redis|valkey)-(\\d{1,3})(?:\\.(\\d{1,2})(?:\\.\\d+)?)?");
 
@@ -25,11 +29,11 @@ public record RdbTarget(String name, int version) {
       return release < 700
           ? null
           : new RdbTarget(
-              name, release < 900 ? RdbFormat.SHARED_VERSION : RdbFormat.VALKEY_VERSION);
+              name, release < 900 ? RdbFormat.SHARED_VERSION : RdbFormat.VALKEY_VERSION, 0);
     }
     for (int[] row : RELEASES) {
       if (release >= row[0]) {
-        return new RdbTarget(name, row[1]);
+        return new RdbTarget(name, row[1], release);
       }
     }
     return null;
@@ -43,6 +47,17 @@ public record RdbTarget(String name, int version) {
   boolean reads(int redisVersion) {
     return redisVersion
         <= (version == RdbFormat.VALKEY_VERSION ? RdbFormat.SHARED_VERSION : version);
+  }
+
+  /** True if the modules bundled with the target read a module value in this encoding. */
+  boolean readsModule(long id) {
+    int newestBefore88 =
+        switch (ModuleId.name(id)) {
+          case "ReJSON-RL" -> 3;
+          case "TSDB-TYPE" -> 8;
+          default -> Integer.MAX_VALUE;
+        };
+    return redisRelease >= (ModuleId.version(id) > newestBefore88 ? 808 : 800);
   }
 
   /** The first Redis release that reads an RDB version, such as "8.8". */

@@ -4,6 +4,7 @@ import static io.vigil.core.spec.ArgumentSpec.keyArg;
 import static io.vigil.core.spec.CommandSpec.command;
 import static io.vigil.core.spec.KeySpec.key;
 
+import io.vigil.core.command.data.CommandGrowth;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Item;
@@ -248,6 +249,7 @@ final class SetAlgebraCommands {
           .categories(AclCategory.SET)
           .keys(key(1).rw().update(), key(2).range(-1, 1, 0).ro().access())
           .arguments(keyArg("destination"), keyArg("key").keySpec(1).multiple())
+          .growth(1, CommandGrowth.SMALLEST_SOURCE)
           .summary("Stores the intersection of sets.")
           .complexity(
               "O(N*M) worst case where N is the cardinality of the smallest set and M is the"
@@ -277,6 +279,7 @@ final class SetAlgebraCommands {
           .categories(AclCategory.SET)
           .keys(key(1).ow().update(), key(2).range(-1, 1, 0).ro().access())
           .arguments(keyArg("destination"), keyArg("key").keySpec(1).multiple())
+          .growth(1, CommandGrowth.ALL_SOURCES)
           .summary("Stores the union of sets.")
           .complexity("O(N) where N is the total number of elements in all given sets.")
           .handler((DataInvocation call) -> store(call, Operation.UNION, "sunionstore"));
@@ -304,6 +307,7 @@ final class SetAlgebraCommands {
           .categories(AclCategory.SET)
           .keys(key(1).ow().update(), key(2).range(-1, 1, 0).ro().access())
           .arguments(keyArg("destination"), keyArg("key").keySpec(1).multiple())
+          .growth(1, CommandGrowth.FIRST_SOURCE)
           .summary("Stores the difference between the first set and the others.")
           .complexity("O(N) where N is the total number of elements in all given sets.")
           .handler((DataInvocation call) -> store(call, Operation.DIFFERENCE, "sdiffstore"));

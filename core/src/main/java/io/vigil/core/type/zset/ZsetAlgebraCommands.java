@@ -7,6 +7,7 @@ import static io.vigil.core.spec.ArgumentSpec.oneOf;
 import static io.vigil.core.spec.CommandSpec.command;
 import static io.vigil.core.spec.KeySpec.key;
 
+import io.vigil.core.command.data.CommandGrowth;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.ArgumentSpec;
@@ -131,6 +132,7 @@ final class ZsetAlgebraCommands {
               keyArg("key").keySpec(1).multiple(),
               WEIGHTS,
               AGGREGATE)
+          .growth(1, CommandGrowth.ALL_SOURCES)
           .summary("Stores the union of sorted sets.")
           .complexity(
               "O(N)+O(M log(M)) with N being the sum of the sizes of the input sorted sets, and M"
@@ -152,6 +154,7 @@ final class ZsetAlgebraCommands {
               keyArg("key").keySpec(1).multiple(),
               WEIGHTS,
               AGGREGATE)
+          .growth(1, CommandGrowth.SMALLEST_SOURCE)
           .summary("Stores the intersection of sorted sets.")
           .complexity(
               "O(N*K)+O(M*log(M)) worst case with N being the smallest input sorted set, K being"
@@ -171,6 +174,7 @@ final class ZsetAlgebraCommands {
               keyArg("destination"),
               arg("numkeys", Type.INTEGER),
               keyArg("key").keySpec(1).multiple())
+          .growth(1, CommandGrowth.FIRST_SOURCE)
           .summary("Stores the difference between the first sorted set and the others.")
           .complexity(
               "O(L + (N-K)log(N)) worst case where L is the total number of elements in all the"

@@ -10,6 +10,7 @@ import static io.vigil.core.spec.CommandSpec.command;
 import static io.vigil.core.spec.KeySpec.key;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.command.data.CommandGrowth;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.NotifyClass;
 import io.vigil.core.keyspace.ValueType;
@@ -42,6 +43,7 @@ public final class BitCommands {
           .categories(AclCategory.BITMAP)
           .keys(key(1).rw().access().update())
           .arguments(keyArg("key"), arg("offset", Type.INTEGER), arg("value", Type.INTEGER))
+          .growth(1, CommandGrowth.TO_BIT)
           .summary("Sets or clears a bit in a string and returns its previous value.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> setBit(call));
@@ -250,6 +252,7 @@ public final class BitCommands {
                   flag("one", "ONE").since("8.2.0")),
               keyArg("destkey"),
               keyArg("key").keySpec(1).multiple())
+          .growth(2, CommandGrowth.LARGEST_SOURCE)
           .summary("Applies a bitwise operation to strings and stores the result.")
           .complexity("O(N)")
           .history("8.2.0", "Accepts the operations DIFF, DIFF1, ANDOR and ONE.")

@@ -9,6 +9,7 @@ import static io.vigil.core.spec.CommandSpec.command;
 import static io.vigil.core.spec.KeySpec.key;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.command.data.CommandGrowth;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.bitmap.BitField.Overflow;
 import io.vigil.core.keyspace.NotifyClass;
@@ -112,6 +113,7 @@ public final class BitFieldCommands {
                                   arg("increment", Type.INTEGER)))))
                   .optional()
                   .multiple())
+          .growth(1, CommandGrowth.TO_BIT_FIELDS)
           .summary("Reads, sets or increments integer bit fields in a string.")
           .complexity("O(1) for each subcommand specified")
           .handler((DataInvocation call) -> bitField(call));

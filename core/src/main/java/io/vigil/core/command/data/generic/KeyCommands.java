@@ -7,6 +7,7 @@ import static io.vigil.core.spec.CommandSpec.command;
 import static io.vigil.core.spec.KeySpec.key;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.command.data.CommandGrowth;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.NotifyClass;
@@ -227,6 +228,7 @@ public final class KeyCommands {
               arg("destination", Type.KEY).keySpec(1),
               arg("destination-db", Type.INTEGER).token("DB").optional(),
               flag("replace", "REPLACE").optional())
+          .growth(2, CommandGrowth.COPY)
           .summary("Copies a key, including its TTL, to another key or database.")
           .complexity(
               "O(N) worst case for collections, where N is the number of nested items. O(1) for"

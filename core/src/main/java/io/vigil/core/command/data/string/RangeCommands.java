@@ -6,6 +6,7 @@ import static io.vigil.core.spec.CommandSpec.command;
 import static io.vigil.core.spec.KeySpec.key;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.command.data.CommandGrowth;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.NotifyClass;
 import io.vigil.core.spec.AclCategory;
@@ -85,6 +86,7 @@ public final class RangeCommands {
           .categories(AclCategory.STRING)
           .keys(key(1).rw().update())
           .arguments(keyArg("key"), arg("offset", Type.INTEGER), arg("value", Type.STRING))
+          .growth(1, CommandGrowth.TO_BYTE)
           .summary("Overwrites a part of a string, padding it with zero bytes where needed.")
           .complexity(
               "O(1), not counting the time taken to copy the new string in place. Usually, this"

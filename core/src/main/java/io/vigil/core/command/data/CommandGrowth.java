@@ -1,46 +1,39 @@
-package io.vigil.core.eviction;
+package io.vigil.core.command.data;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.spec.Command;
+import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.KeyPositions;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/**
- * How many bytes a command may store beyond its arguments. A transaction reserves that before its
- * first write, because nothing can be undone or evicted in the middle of it.
- */
-final class CommandGrowth {
-  private CommandGrowth() {}
+/** Estimates for {@link CommandSpec.Builder#growth}. Sources are the keys after the destination. */
+public enum CommandGrowth implements CommandSpec.Growth {
+  /** A string is padded up to the offset in argument 2. */
+  TO_BYTE,
+  TO_BIT,
+  TO_BIT_FIELDS,
+  /** A copy of the first key. */
+  COPY,
+  ALL_SOURCES,
+  LARGEST_SOURCE,
+  SMALLEST_SOURCE,
+  FIRST_SOURCE;
 
-  /** {@code longestString} is {@code proto-max-bulk-len}, beyond which a command fails anyway. */
-  static long of(Command command, Arguments arguments, Database database, long longestString) {
-    if (command.spec().growth() != null) {
-      return command.spec().growth().bytes(command, arguments, database, longestString);
-    }
-    return switch (command.spec().name()) {
-      case "setrange" -> padding(number(arguments, 2), arguments, database, longestString);
-      case "setbit" -> padding(number(arguments, 2) / 8, arguments, database, longestString);
-      case "bitfield" -> padding(highestBit(arguments) / 8, arguments, database, longestString);
-      case "copy" -> size(arguments, 1, database);
-      case "bitop" -> sources(command, arguments, database).max().orElse(0);
-      case "sunionstore", "zunionstore" -> sources(command, arguments, database).sum();
-      case "sinterstore", "zinterstore" -> sources(command, arguments, database).min().orElse(0);
-      case "sdiffstore", "zdiffstore" ->
-          sources(command, arguments, database).findFirst().orElse(0);
-      default -> 0;
+  @Override
+  public long bytes(Command command, Arguments arguments, Database database, long longestString) {
+    return switch (this) {
+      case TO_BYTE -> padding(number(arguments, 2), arguments, database, longestString);
+      case TO_BIT -> padding(number(arguments, 2) / 8, arguments, database, longestString);
+      case TO_BIT_FIELDS -> padding(highestBit(arguments) / 8, arguments, database, longestString);
+      case COPY -> size(arguments, 1, database);
+      case ALL_SOURCES -> sources(command, arguments, database).sum();
+      case LARGEST_SOURCE -> sources(command, arguments, database).max().orElse(0);
+      case SMALLEST_SOURCE -> sources(command, arguments, database).min().orElse(0);
+      case FIRST_SOURCE -> sources(command, arguments, database).findFirst().orElse(0);
     };
-  }
-
-  /** The index of the key that grows. */
-  static int destination(Command command) {
-    if (command.spec().growth() != null) {
-      return command.spec().growingKey();
-    }
-    String name = command.spec().name();
-    return name.equals("copy") || name.equals("bitop") ? 2 : 1;
   }
 
   private static long padding(
