@@ -5,6 +5,7 @@ import io.vigil.core.persist.aof.Manifest;
 import io.vigil.core.persist.aof.Manifest.Kind;
 import io.vigil.core.persist.aof.Manifest.Segment;
 import io.vigil.core.persist.aof.ManifestException;
+import io.vigil.core.persist.aof.Seal;
 import io.vigil.core.persist.rdb.RdbFormat;
 import java.io.IOException;
 import java.io.InputStream;
@@ -100,6 +101,7 @@ final class AofCheck {
     boolean incrementsBegun = false;
     for (Segment segment : segments) {
       Path file = path.resolveSibling(segment.name());
+      requireSealed(segment, file);
       boolean isBase = segment.kind() == Kind.BASE;
       boolean isDataFile = isBase && isDataFile(file);
       if (isBase) {
@@ -115,6 +117,24 @@ final class AofCheck {
           file(segment.name(), file, isLast, isDataFile));
     }
     out.println("All AOF files and manifest are valid");
+  }
+
+  /** No mode changes a file of a sealed backup. */
+  private void requireSealed(Segment segment, Path file) throws IOException {
+    if (segment.seal() == null) {
+      return;
+    }
+    Seal.Digest digest = new Seal.Digest();
+    byte[] piece = new byte[64 * 1024];
+    try (InputStream content = Files.newInputStream(file)) {
+      for (int length = content.read(piece); length >= 0; length = content.read(piece)) {
+        digest.update(piece, 0, length);
+      }
+    }
+    String mismatch = segment.seal().mismatch(segment.name(), digest);
+    if (mismatch != null) {
+      throw end(mismatch);
+    }
   }
 
   private Manifest parse(Path path) throws IOException {

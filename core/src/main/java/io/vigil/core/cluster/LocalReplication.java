@@ -25,6 +25,9 @@ public interface LocalReplication {
   /** True if this primary restarted with less data than one of its replicas holds. */
   boolean isBehindReplica();
 
+  /** True if a backup was restored here that the shard's primary lacks. */
+  boolean holdsNewRestore();
+
   /** After a restart, holds clients until this many replicas have attached; otherwise no effect. */
   void expectReplicas(int count);
 

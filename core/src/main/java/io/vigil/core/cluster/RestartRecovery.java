@@ -8,6 +8,8 @@ import io.vigil.core.cluster.BusMessage.Type;
  *
  * <p>Replication finds that out when the replica reconnects. The primary then declares itself
  * failed, which starts an ordinary election without the node timeout, on Redis nodes too.
+ *
+ * <p>Conversely, a primary that was replaced while it restored a backup takes its slots back.
  */
 final class RestartRecovery {
   /** Peers that had no link yet missed the message, and Redis clears the flag after a while. */
@@ -29,6 +31,9 @@ final class RestartRecovery {
   void tick() {
     ClusterNode self = cluster.map.myself();
     LocalServer server = cluster.server;
+    if (self.primary != null && server.holdsNewRestore()) {
+      cluster.takeOver();
+    }
     server.expectReplicas(self.slotCount == 0 ? 0 : self.workingReplicas());
     if (cluster.health.isOk()) {
       // By now gossip has added the replicas that an outdated nodes.conf lacked.

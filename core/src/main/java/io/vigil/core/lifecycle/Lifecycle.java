@@ -13,6 +13,7 @@ import io.vigil.core.persist.load.DataLoader;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.Propagation;
 import io.vigil.core.propagation.ReplicationStream;
+import io.vigil.core.propagation.RestoreId;
 import io.vigil.core.replication.Replication;
 
 /**
@@ -63,8 +64,13 @@ public record Lifecycle(
   }
 
   @Override
-  public boolean loaded(Position position) {
-    replication.replica.member().loaded(position, !settings.preloadFile.get().isEmpty());
+  public Position restoring(RestoreId id) {
+    return cluster == null || fitsCluster() ? replication.replica.lineage().restoring(id) : null;
+  }
+
+  @Override
+  public boolean loaded(Position position, DataLoader.Origin origin) {
+    replication.replica.member().loaded(position, origin);
     housekeeper.start();
     replication.primary.start();
     replication.replica.start();
@@ -72,6 +78,15 @@ public record Lifecycle(
   }
 
   private boolean joinCluster() {
+    if (!fitsCluster()) {
+      return false;
+    }
+    cluster.start();
+    return true;
+  }
+
+  /** Stops the node if it does not. */
+  private boolean fitsCluster() {
     if (hasMisplacedKeys()) {
       env.log()
           .warning(
@@ -79,7 +94,6 @@ public record Lifecycle(
       env.host().exit(1);
       return false;
     }
-    cluster.start();
     return true;
   }
 

@@ -5,6 +5,7 @@ import io.vigil.core.cluster.Cluster;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.config.ConfigRewriter;
 import io.vigil.core.config.FlagDirective;
+import io.vigil.core.persist.load.RestoreRecord;
 import io.vigil.core.replication.PrimarySide;
 import io.vigil.core.replication.ReplicaSide;
 import io.vigil.core.sentinel.LeavingMessage;
@@ -31,6 +32,7 @@ public final class Succession {
   private final ReplicaSide replica;
   private final Cluster cluster;
   private final Supplier<ConfigRewriter> rewriter;
+  private final RestoreRecord restores;
   private boolean asked;
 
   /**
@@ -43,13 +45,15 @@ public final class Succession {
       PrimarySide primary,
       ReplicaSide replica,
       Cluster cluster,
-      Supplier<ConfigRewriter> rewriter) {
+      Supplier<ConfigRewriter> rewriter,
+      RestoreRecord restores) {
     this.services = services;
     this.wanted = wanted;
     this.primary = primary;
     this.replica = replica;
     this.cluster = cluster;
     this.rewriter = rewriter;
+    this.restores = restores;
   }
 
   /** Asks for a successor; false when there is none, or nobody who would see to it. */
@@ -58,7 +62,8 @@ public final class Succession {
       return false;
     }
     if (cluster != null) {
-      return cluster.offerPlace();
+      asked = cluster.offerPlace();
+      return asked;
     }
     byte[] id = services.runId().getBytes(StandardCharsets.ISO_8859_1);
     asked = services.pubSub().publish(CHANNEL, id, 0, id.length) > 0;
@@ -79,8 +84,12 @@ public final class Succession {
 
   /** The node starts as a replica next time: clients must not find two primaries. */
   void remember() {
+    if (!asked || !replica.isReplica()) {
+      return;
+    }
+    restores.handedOver();
     ConfigRewriter file = rewriter.get();
-    if (!asked || !replica.isReplica() || file == null) {
+    if (cluster != null || file == null) {
       return;
     }
     try {

@@ -160,6 +160,11 @@ final class ClusterServer implements LocalServer {
   }
 
   @Override
+  public boolean holdsNewRestore() {
+    return replica.member().takeover().isWanted();
+  }
+
+  @Override
   public void expectReplicas(int count) {
     replica.member().restart().expect(count);
   }

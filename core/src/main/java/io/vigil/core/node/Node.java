@@ -47,6 +47,7 @@ import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.backup.Backup;
 import io.vigil.core.persist.load.DataLoader;
 import io.vigil.core.persist.load.FunctionFiles;
+import io.vigil.core.persist.load.RestoreRecord;
 import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.persist.store.KeyspaceSnapshot;
 import io.vigil.core.persist.store.LoadState;
@@ -409,7 +410,8 @@ public final class Node implements ServerRole {
             primary(),
             replica(),
             cluster,
-            observed::rewriter),
+            observed::rewriter,
+            new RestoreRecord(env, settings)),
         pidFile,
         stopListening);
   }

@@ -10,6 +10,7 @@ package io.vigil.core.propagation;
  * @param database the database selected in the replication stream at {@code offset}
  * @param flags one letter for each of the constants that applies; unknown letters are ignored
  * @param view in strong mode, the voters at this position; stored beside the token, never in it
+ * @param restore the last restore in this history
  */
 public record Position(
     String group,
@@ -18,7 +19,8 @@ public record Position(
     long offset,
     int database,
     String flags,
-    String view) {
+    String view,
+    RestoreId restore) {
   /** The name of the RDB auxiliary field for {@link #view}. */
   public static final String RDB_VIEW_FIELD = "vigil-view";
 
@@ -63,7 +65,7 @@ public record Position(
 
   public Position(
       String group, long epoch, String replicationId, long offset, int database, String flags) {
-    this(group, epoch, replicationId, offset, database, flags, "");
+    this(group, epoch, replicationId, offset, database, flags, "", RestoreId.NONE);
   }
 
   /** Returns null for malformed text. Fields that a later version appends are ignored. */
@@ -78,7 +80,8 @@ public record Position(
     if (epoch < 0 || offset < 0 || database < 0 || database > Integer.MAX_VALUE) {
       return null;
     }
-    return new Position(fields[0], epoch, fields[2], offset, (int) database, fields[5]);
+    return new Position(fields[0], epoch, fields[2], offset, (int) database, fields[5])
+        .withRestore(fields.length > FIELDS ? RestoreId.parse(fields[FIELDS]) : RestoreId.NONE);
   }
 
   /** A decimal number from 0 to {@link #MAX_NUMBER}, or -1 for anything else. */
@@ -97,7 +100,8 @@ public record Position(
   }
 
   public String encode() {
-    return group + ":" + epoch + ":" + replicationId + ":" + offset + ":" + database + ":" + flags;
+    String last = restore.equals(RestoreId.NONE) ? flags : flags + ":" + restore.encode();
+    return group + ":" + epoch + ":" + replicationId + ":" + offset + ":" + database + ":" + last;
   }
 
   public boolean has(char flag) {
@@ -110,16 +114,20 @@ public record Position(
       return this;
     }
     String changed = set ? flags + flag : flags.replace(String.valueOf(flag), "");
-    return new Position(group, epoch, replicationId, offset, database, changed, view);
+    return new Position(group, epoch, replicationId, offset, database, changed, view, restore);
   }
 
   /** A copy at another offset of the same history. */
   public Position at(long otherOffset) {
-    return new Position(group, epoch, replicationId, otherOffset, database, flags, view);
+    return new Position(group, epoch, replicationId, otherOffset, database, flags, view, restore);
   }
 
   public Position withView(String otherView) {
-    return new Position(group, epoch, replicationId, offset, database, flags, otherView);
+    return new Position(group, epoch, replicationId, offset, database, flags, otherView, restore);
+  }
+
+  public Position withRestore(RestoreId other) {
+    return new Position(group, epoch, replicationId, offset, database, flags, view, other);
   }
 
   /** True if this position of a group is later than {@code other}. */

@@ -4,6 +4,7 @@ import io.vigil.core.base.PlantedBug;
 import io.vigil.core.config.ConfigRewriter;
 import io.vigil.core.consensus.ConsensusInfo;
 import io.vigil.core.consensus.Handshakes;
+import io.vigil.core.persist.load.DataLoader.Origin;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.replication.ReplicaSide.RefusedSync;
@@ -19,6 +20,7 @@ import java.util.function.Supplier;
 public final class GroupMember {
   private final ReplicaSide side;
   private final RestartCheck restart;
+  private final RestoreTakeover takeover;
   final Fence fence;
   final RoleSwitch roleSwitch;
 
@@ -40,6 +42,7 @@ public final class GroupMember {
   GroupMember(ReplicaSide side, Context context) {
     this.side = side;
     this.restart = new RestartCheck(side, context.changes());
+    this.takeover = new RestoreTakeover(side);
     this.fence = new Fence(side);
     this.roleSwitch = new RoleSwitch(side, context.writable(), context.rewriter());
     side.lineage().managers(context.clustered(), context.watched());
@@ -49,13 +52,20 @@ public final class GroupMember {
     return restart;
   }
 
+  public RestoreTakeover takeover() {
+    return takeover;
+  }
+
   /**
    * The data are loaded.
    *
    * @param stored their position, or null if the files name none
-   * @param restored true if the operator chose them on purpose
    */
-  public void loaded(Position stored, boolean restored) {
+  public void loaded(Position stored, Origin origin) {
+    boolean restored = origin == Origin.BACKUP;
+    if (origin != Origin.OWN_FILES) {
+      takeover.restoredHere();
+    }
     String view = stored == null || restored ? "" : stored.view();
     boolean strong = side.consensus().open(view, stored == null ? 0 : stored.offset(), restored);
     if (strong) {
@@ -216,6 +226,9 @@ public final class GroupMember {
     out.field("vigil_synced", lineage.isSynced() ? 1 : 0);
     out.field("vigil_fence_epoch", fence.isActive() ? fence.epoch() : 0);
     out.field("vigil_restart_check", restart.wireName());
+    if (takeover.isWanted()) {
+      out.field("vigil_restore_takeover", 1);
+    }
     ConsensusInfo.write(side.consensus(), (name, value) -> out.field(name, value.toString()));
   }
 }

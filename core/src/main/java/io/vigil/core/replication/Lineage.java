@@ -1,6 +1,7 @@
 package io.vigil.core.replication;
 
 import io.vigil.core.propagation.Position;
+import io.vigil.core.propagation.RestoreId;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -25,6 +26,7 @@ public final class Lineage {
   private boolean established;
   private boolean synced;
   private long epoch;
+  private RestoreId restore = RestoreId.NONE;
 
   /** A replica stays in {@link #previousEpoch} until it has applied this offset. */
   private long epochStart;
@@ -79,6 +81,7 @@ public final class Lineage {
       group = stored.group();
       established = !group.isEmpty();
       synced = stored.has(Position.SYNCED);
+      restore = stored.restore();
       enter(stored.epoch());
       if (stored.has(Position.MANAGED)) {
         managedUntilMs = side.nowMs() + MANAGED_MS;
@@ -124,6 +127,22 @@ public final class Lineage {
     established = false;
   }
 
+  /** A backup has been loaded at the start; returns the position under which it is saved. */
+  public Position restoring(RestoreId id) {
+    restore = id;
+    synced = true;
+    return stored();
+  }
+
+  RestoreId restore() {
+    return restore;
+  }
+
+  /** The restore turned out to be one that the group has applied long ago. */
+  void forgetRestore() {
+    restore = RestoreId.NONE;
+  }
+
   public long epoch() {
     if (side.consensus().view().isActive()) {
       return side.consensus().view().epoch();
@@ -151,6 +170,7 @@ public final class Lineage {
    */
   void follows(Position primary, boolean replaced) {
     synced = true;
+    restore = primary == null ? RestoreId.NONE : primary.restore();
     if (primary == null) {
       enter(0);
       if (replaced) {
@@ -182,7 +202,10 @@ public final class Lineage {
 
   /** The position to store. An empty node's provisional id would make it a stranger next time. */
   public Position stored() {
-    Position position = position(established || synced || !side.dataSet.isEmpty() ? group : "");
+    boolean holdsData = synced || !side.dataSet.isEmpty();
+    // A restored backup may be about to join the group whose data it replaces.
+    boolean named = established || (holdsData && !restore.isRecent(side.env.clock().wallMs()));
+    Position position = position(named ? group : "");
     String view = side.consensus().storedView();
     return view.isEmpty() ? position : position.withView(view).with(Position.HAS_VIEW, true);
   }
@@ -200,6 +223,7 @@ public final class Lineage {
             groupId, epoch(), side.stream.id(), side.stream.offset(), Math.max(0, database), "")
         .with(Position.EXACT, exact)
         .with(Position.SYNCED, isSynced())
-        .with(Position.MANAGED, isManaged());
+        .with(Position.MANAGED, isManaged())
+        .withRestore(restore);
   }
 }

@@ -381,6 +381,9 @@ final class PrimaryLink implements ConnectionEvents {
   }
 
   private boolean mayCopy(boolean fullSync) {
+    if (side.member().takeover().refuses(offer)) {
+      return false;
+    }
     String objection =
         side.consensus().handshakes().accept(offer == null ? null : offer.voter(), fullSync);
     if (objection != null) {

@@ -376,6 +376,7 @@ public final class ReplicationCommands {
    * The operator's REPLICAOF, which gives up this node's data; false if it follows that already.
    */
   private boolean follow(String host, int port) {
+    replica.member().takeover().cancel();
     boolean changes = !replica.follows(host, port);
     if (changes) {
       replica.follow(host, port);

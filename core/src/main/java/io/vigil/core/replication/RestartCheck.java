@@ -2,6 +2,7 @@ package io.vigil.core.replication;
 
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.propagation.Position;
+import io.vigil.core.propagation.RestoreId;
 import io.vigil.core.session.ClientPause;
 import java.util.Collection;
 import java.util.HashSet;
@@ -150,6 +151,7 @@ public final class RestartCheck {
   }
 
   void replicaAttached() {
+    side.member().takeover().replicaAttached();
     if (expected >= 0) {
       expect(expected);
     }
@@ -214,6 +216,9 @@ public final class RestartCheck {
 
   /** True if the replica at {@code theirs} holds data that this primary lost and must keep them. */
   boolean protects(Position theirs, Replica replica) {
+    if (overridesByRestore(theirs)) {
+      return false;
+    }
     String name = replica.name();
     // Replicas behind one proxy share a name, so names count only once clients are served.
     boolean isCleared = state != State.WAITING && !isBehind() && cleared.contains(name);
@@ -245,6 +250,26 @@ public final class RestartCheck {
     }
     serveAfter(BEHIND_MS, "The replicas with newer data are gone");
     return true;
+  }
+
+  /** A restore outranks what a replica held before it, also after a further restart. */
+  private boolean overridesByRestore(Position theirs) {
+    if (!theirs.has(Position.PROTECTED) || side.isReplica() || side.consensus().isMember()) {
+      return false;
+    }
+    RestoreId own = side.lineage().restore();
+    if (state == State.RESTORED && own.repeats(theirs.restore())) {
+      side.log().warning("The group has restored this backup before, and keeps its newer data.");
+      side.lineage().forgetRestore();
+      startedEmpty = true;
+      state = State.UNCHECKED;
+      return false;
+    }
+    boolean overrides = !isBehind() && own.supersedes(theirs.restore(), side.env.clock().wallMs());
+    if (overrides) {
+      outrank(theirs);
+    }
+    return overrides;
   }
 
   /** For INFO, where Sentinels that do not know them yet can discover them. */

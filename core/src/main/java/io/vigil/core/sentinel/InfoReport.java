@@ -51,6 +51,9 @@ final class InfoReport {
   private boolean hasKeys;
   private String restartCheck = "";
 
+  /** A backup was restored on it that its group's primary lacks. */
+  boolean holdsNewRestore;
+
   final List<Address> replicas = new ArrayList<>();
 
   static InfoReport parse(String text) {
@@ -139,6 +142,7 @@ final class InfoReport {
       case "vigil_unavailable_ms" -> unavailableMs = number(value, 0);
       case "vigil_is_voter" -> isVoter = value.equals("1");
       case "vigil_synced" -> synced = value.equals("1");
+      case "vigil_restore_takeover" -> holdsNewRestore = value.equals("1");
       case "vigil_restart_check" -> restartCheck = value;
       case "replica_announced" -> announced = !value.equals("0");
       default -> takeReplica(field, value);

@@ -152,6 +152,8 @@ final class MonitoredReplica extends DataNode {
     if (report.isPrimary) {
       if (promoted && primary.failover.awaitsRole()) {
         primary.failover.promotionSeen();
+      } else if (report.holdsNewRestore) {
+        yieldToRestore(nowMs);
       } else if (!promoted) {
         demoteWhenAstray(nowMs);
       }
@@ -167,6 +169,20 @@ final class MonitoredReplica extends DataNode {
     }
     followReconfiguration();
     closeDeadLink();
+  }
+
+  /** Points the primary at this node. The Sentinels then follow it, as after a hand-over. */
+  private void yieldToRestore(long nowMs) {
+    boolean due =
+        !isSameProcess(primary)
+            && identity.isMember()
+            && !primary.failover.inProgress()
+            && primary.looksSane(nowMs)
+            && primary.report.consensus == ConsensusState.OFF;
+    if (due && primary.sendReplicaOf(address)) {
+      sentinel.events().warning("+restored-slave", this, "");
+      primary.requestInfo();
+    }
   }
 
   /** A link to a host that vanished looks healthy for longer than the restarted primary waits. */

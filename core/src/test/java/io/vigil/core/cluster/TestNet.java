@@ -345,6 +345,11 @@ final class TestNet {
     }
 
     @Override
+    public boolean holdsNewRestore() {
+      return false;
+    }
+
+    @Override
     public boolean isBehindReplica() {
       return false;
     }

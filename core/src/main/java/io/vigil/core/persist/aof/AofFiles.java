@@ -3,9 +3,16 @@ package io.vigil.core.persist.aof;
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Log;
+import io.vigil.core.persist.aof.Manifest.Kind;
+import io.vigil.core.persist.aof.Manifest.Segment;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Where the files of the append-only file lie: in a directory of their own, with the manifest that
@@ -50,6 +57,39 @@ public final class AofFiles {
   /** The path of the manifest. */
   public String manifestPath() {
     return path(Manifest.nameFor(fileName));
+  }
+
+  /** The base and incremental files in the directory, by their names, whatever a manifest says. */
+  public List<Segment> find() throws IOException {
+    List<String> names;
+    try {
+      names = disk.list(directory);
+    } catch (IOException e) {
+      if (disk.exists(directory)) {
+        throw e;
+      }
+      return List.of();
+    }
+    Pattern pattern =
+        Pattern.compile(
+            Pattern.quote(fileName) + "(?:\\.(\\d{1,18})\\.(?:base\\.(?:rdb|aof)|(incr)\\.aof))?");
+    List<Segment> found = new ArrayList<>();
+    for (String name : names) {
+      Matcher match = pattern.matcher(name);
+      if (match.matches()) {
+        long sequence = match.group(1) == null ? 1 : Long.parseLong(match.group(1));
+        found.add(new Segment(name, sequence, match.group(2) == null ? Kind.BASE : Kind.INCREMENT));
+      }
+    }
+    found.sort(Comparator.comparing(Segment::kind).thenComparingLong(Segment::sequence));
+    return found;
+  }
+
+  /** The length of a file that a manifest names. */
+  public long size(Segment segment) throws IOException {
+    try (DiskFile file = disk.open(path(segment.name()))) {
+      return file.size();
+    }
   }
 
   /** Reads the manifest; {@link Manifest#EMPTY} when there is none. */

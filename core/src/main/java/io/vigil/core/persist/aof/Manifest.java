@@ -4,8 +4,10 @@ import io.vigil.core.base.Numbers;
 import io.vigil.core.base.Quote;
 import io.vigil.core.base.SplitArguments;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -56,14 +58,24 @@ public record Manifest(Segment base, List<Segment> history, List<Segment> increm
     }
   }
 
-  /** One file; {@code name} has no directory. */
-  public record Segment(String name, long sequence, Kind kind) {
+  /** One file; {@code name} has no directory, and {@code seal} is null outside a backup. */
+  public record Segment(String name, long sequence, Kind kind, Seal seal) {
+    public Segment(String name, long sequence, Kind kind) {
+      this(name, sequence, kind, null);
+    }
+
+    public Segment withSeal(Seal other) {
+      return new Segment(name, sequence, kind, other);
+    }
+
     private Segment asHistory() {
       return new Segment(name, sequence, Kind.HISTORY);
     }
 
-    private String line() {
-      return "file " + quoted(name) + " seq " + sequence + " type " + kind.letter + "\n";
+    /** Its line in a manifest. */
+    public String line() {
+      String sealed = seal == null ? "" : seal.pairs();
+      return "file " + quoted(name) + " seq " + sequence + " type " + kind.letter + sealed + "\n";
     }
   }
 
@@ -102,7 +114,28 @@ public record Manifest(Segment base, List<Segment> history, List<Segment> increm
     if (number == 0) {
       throw new ManifestException("Found an empty AOF manifest", 0, null);
     }
+    manifest.requireAllParts();
     return manifest;
+  }
+
+  private void requireAllParts() throws ManifestException {
+    List<Segment> sealed = toLoad().stream().filter(each -> each.seal != null).toList();
+    if (sealed.stream().anyMatch(each -> each.seal.parts() != sealed.size())) {
+      throw new ManifestException("The manifest of the sealed backup is incomplete", 0, null);
+    }
+  }
+
+  /** True for the manifest of a sealed backup. */
+  public boolean isSealed() {
+    return toLoad().stream().anyMatch(each -> each.seal != null);
+  }
+
+  /** The same files, as an ordinary AOF. */
+  public Manifest withoutSeals() {
+    return new Manifest(
+        base == null ? null : base.withSeal(null),
+        history,
+        increments.stream().map(each -> each.withSeal(null)).toList());
   }
 
   /** Reads a line; pairs of words that are not known are those of a later version. */
@@ -112,22 +145,21 @@ public record Manifest(Segment base, List<Segment> history, List<Segment> increm
     String name = "";
     long sequence = 0;
     String type = "";
+    Map<String, String> others = new HashMap<>();
     for (int i = 0; i < words.size(); i += 2) {
       String value = words.get(i + 1);
       switch (words.get(i).toLowerCase(Locale.ROOT)) {
         case "file" -> name = value;
         case "seq" -> sequence = Numbers.parseLong(value).orElse(0);
         case "type" -> type = value;
-        default -> {
-          // Of a later version.
-        }
+        default -> others.put(words.get(i), value);
       }
     }
     check(name.indexOf('/') < 0 && name.indexOf('\\') < 0, "File can't be a path, just a filename");
     check(!name.isEmpty() && sequence != 0 && !type.isEmpty(), INVALID);
     Kind kind = Kind.of(type.charAt(0));
     check(kind != null, "Unknown AOF file type");
-    return new Segment(name, sequence, kind);
+    return new Segment(name, sequence, kind, Seal.of(others));
   }
 
   private static void check(boolean fine, String reason) {

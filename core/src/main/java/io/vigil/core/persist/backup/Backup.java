@@ -2,6 +2,7 @@ package io.vigil.core.persist.backup;
 
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
+import io.vigil.core.persist.aof.Seal;
 import io.vigil.core.persist.store.FileTarget;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.propagation.Propagation;
@@ -38,6 +39,7 @@ public final class Backup {
   private long startSeconds;
   private long endSeconds;
   private BackupFiles files;
+  private Seal.Digest baseDigest;
 
   /** What changes since the snapshot began; null while nothing is recorded. */
   private Increment increment;
@@ -120,7 +122,7 @@ public final class Backup {
     }
     try {
       increment.finish();
-      files.seal();
+      files.seal(baseDigest, increment.digest());
     } catch (IOException e) {
       fail("it can't be sealed: " + e.getMessage());
       throw new CommandError("ERR The backup failed: " + error);
@@ -209,8 +211,10 @@ public final class Backup {
     state = State.SNAPSHOTTING;
     propagation.backup(increment);
     Increment begun = increment;
+    baseDigest = new Seal.Digest();
     persistence.startBase(
-        new FileTarget(env.disk(), files.unfinished(files.base()), files.base()),
+        new DigestingTarget(
+            new FileTarget(env.disk(), files.unfinished(files.base()), files.base()), baseDigest),
         (failure, cancelled) -> baseEnded(begun, failure, cancelled));
     env.log().notice("Backup started in " + files.directory());
   }

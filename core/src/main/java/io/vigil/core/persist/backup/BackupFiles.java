@@ -3,6 +3,7 @@ package io.vigil.core.persist.backup;
 import io.vigil.core.env.Disk;
 import io.vigil.core.persist.aof.AofFiles;
 import io.vigil.core.persist.aof.Manifest;
+import io.vigil.core.persist.aof.Seal;
 import java.io.IOException;
 import java.util.List;
 
@@ -13,7 +14,7 @@ import java.util.List;
  * <pre>
  *   appendonly.aof.1.base.rdb    all data when it began
  *   appendonly.aof.1.incr.aof    what changed since
- *   appendonly.aof.manifest      is written last: where there is one, the backup is whole
+ *   appendonly.aof.manifest      is written last, with the sizes and checksums of both
  * </pre>
  */
 final class BackupFiles {
@@ -65,9 +66,14 @@ final class BackupFiles {
   }
 
   /** The increment gets its name, and then the whole its manifest. */
-  void seal() throws IOException {
+  void seal(Seal.Digest base, Seal.Digest changes) throws IOException {
     disk.rename(unfinished(increment()), increment());
-    files.writeManifest(manifest);
+    int parts = manifest.toLoad().size();
+    files.writeManifest(
+        new Manifest(
+            manifest.base().withSeal(base.seal(parts)),
+            List.of(),
+            List.of(manifest.increments().getLast().withSeal(changes.seal(parts)))));
   }
 
   /** Removes what a backup has written, whole or not; the manifest first. */

@@ -3,6 +3,7 @@ package io.vigil.core.persist.backup;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
+import io.vigil.core.persist.aof.Seal;
 import io.vigil.core.propagation.AofSink;
 import io.vigil.core.resp.ReplyWriter;
 import java.io.IOException;
@@ -26,6 +27,7 @@ final class Increment implements AofSink {
   private final DiskFile file;
   private final OutputBuffer buffer = new OutputBuffer();
   private final ReplyWriter out = new ReplyWriter(buffer);
+  private final Seal.Digest digest = new Seal.Digest();
   private int database = NO_DATABASE;
   private long unsyncedBytes;
   private Exception failure;
@@ -38,6 +40,11 @@ final class Increment implements AofSink {
   /** Why not all changes are in the file, or null. */
   Exception failure() {
     return failure;
+  }
+
+  /** Of what has been written. */
+  Seal.Digest digest() {
+    return digest;
   }
 
   @Override
@@ -61,7 +68,11 @@ final class Increment implements AofSink {
   private void write() {
     if (failure == null) {
       try {
-        buffer.writeTo(file::write);
+        buffer.writeTo(
+            (bytes, offset, length) -> {
+              file.write(bytes, offset, length);
+              digest.update(bytes, offset, length);
+            });
         unsyncedBytes += buffer.pendingBytes();
       } catch (IOException e) {
         failure = e;

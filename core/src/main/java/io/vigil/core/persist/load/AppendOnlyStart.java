@@ -1,28 +1,42 @@
 package io.vigil.core.persist.load;
 
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.persist.aof.AofFiles;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.aof.Manifest;
 import io.vigil.core.persist.aof.ManifestException;
+import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.propagation.Position;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /** Loads the append-only file, and has it gone on with. What is wrong with it stops the node. */
 final class AppendOnlyStart {
   private final Env env;
+  private final Settings settings;
   private final AppendOnlyFile file;
+  private final LoadState state;
+  private final UnlistedFiles unlisted;
   private final BiFunction<AofFiles, AofLoad.Owner, AofLoad> loads;
 
   /**
    * @param loads makes what loads files
    */
   AppendOnlyStart(
-      Env env, AppendOnlyFile file, BiFunction<AofFiles, AofLoad.Owner, AofLoad> loads) {
+      Env env,
+      Settings settings,
+      AppendOnlyFile file,
+      LoadState state,
+      UnlistedFiles unlisted,
+      BiFunction<AofFiles, AofLoad.Owner, AofLoad> loads) {
     this.env = env;
+    this.settings = settings;
     this.file = file;
+    this.state = state;
+    this.unlisted = unlisted;
     this.loads = loads;
   }
 
@@ -30,9 +44,30 @@ final class AppendOnlyStart {
   void run(Consumer<Position> then) {
     Manifest manifest = readManifest(file.files());
     if (manifest != null) {
-      loads
-          .apply(file.files(), result -> append(result, () -> then.accept(result.position())))
-          .start(manifest);
+      verifyAndLoad(
+          file.files(), manifest, result -> append(result, () -> then.accept(result.position())));
+    }
+  }
+
+  private void verifyAndLoad(AofFiles files, Manifest manifest, AofLoad.Owner owner) {
+    Consumer<String> verified =
+        problem -> {
+          if (problem == null) {
+            loads.apply(files, owner).start(manifest);
+          } else {
+            stop(problem);
+          }
+        };
+    String problem;
+    try {
+      problem = unlisted.problem(files, manifest);
+    } catch (IOException e) {
+      problem = "Fatal error: can't read the AOF directory: " + e.getMessage();
+    }
+    if (problem == null) {
+      new SealCheck(env, state, files, files == file.files(), verified).start(manifest);
+    } else {
+      stop(problem);
     }
   }
 
@@ -57,8 +92,20 @@ final class AppendOnlyStart {
   void load(String manifestPath, Runnable then) {
     AofFiles files = AofFiles.of(env.disk(), manifestPath);
     Manifest manifest = readManifest(files);
-    if (manifest != null) {
-      loads.apply(files, result -> then.run()).start(manifest);
+    if (manifest == null) {
+      return;
+    }
+    List<String> missing =
+        manifest.toLoad().stream()
+            .map(each -> files.path(each.name()))
+            .filter(path -> !env.disk().exists(path))
+            .toList();
+    if (manifest.toLoad().isEmpty()) {
+      stop("Fatal error: the manifest " + manifestPath + " lists no files");
+    } else if (!missing.isEmpty()) {
+      stop("Fatal error: the backup lacks " + String.join(" and ", missing));
+    } else {
+      verifyAndLoad(files, manifest, result -> then.run());
     }
   }
 
@@ -77,12 +124,47 @@ final class AppendOnlyStart {
 
   private void append(AofLoad.Result loaded, Runnable then) {
     try {
-      file.start(loaded.manifest(), loaded.baseBytes(), loaded.totalBytes());
+      if (loaded.manifest().toLoad().isEmpty()) {
+        keepUnloadedRdb();
+      }
+      file.start(unseal(loaded.manifest()), loaded.baseBytes(), loaded.totalBytes());
     } catch (IOException e) {
       stop("Can't open or create the append-only file: " + e.getMessage());
       return;
     }
     then.run();
+  }
+
+  /** A sealed backup that was put in the AOF directory is not appended to. */
+  private Manifest unseal(Manifest manifest) throws IOException {
+    if (!manifest.isSealed()) {
+      return manifest;
+    }
+    AofFiles files = file.files();
+    Manifest next = manifest.withoutSeals().withNextIncrement(files.fileName());
+    String path = files.path(next.increments().getLast().name());
+    if (env.disk().exists(path) && unlisted.holdsData(path)) {
+      new ReplacedFiles(env).move(path);
+    }
+    env.disk().create(path).close();
+    files.writeManifest(next);
+    return next;
+  }
+
+  /** As in Redis, the node starts empty without an AOF. Its next save would overwrite the data. */
+  private void keepUnloadedRdb() throws IOException {
+    String path = settings.dbFilename.get();
+    if (env.disk().exists(path) && unlisted.holdsData(path)) {
+      ReplacedFiles replaced = new ReplacedFiles(env);
+      replaced.copy(path);
+      env.log()
+          .warning(
+              "There is no AOF, and with appendonly yes "
+                  + path
+                  + " is not loaded. A copy is in "
+                  + replaced.directory()
+                  + "; preload-file can restore it.");
+    }
   }
 
   private void stop(String reason) {

@@ -9,8 +9,10 @@ import io.vigil.core.persist.store.FileFacts;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.propagation.Position;
+import io.vigil.core.propagation.RestoreId;
 import io.vigil.core.session.CommandRunner;
 import io.vigil.core.session.Sessions;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Loads the dataset from the RDB file, the AOF or {@code preload-file}. */
@@ -43,24 +45,48 @@ public final class DataLoader {
     this.runner = runner;
   }
 
+  /** Where the data of a start come from. */
+  public enum Origin {
+    OWN_FILES,
+
+    /** The node's own files, after a restore at an earlier start. */
+    EARLIER_RESTORE,
+
+    /** {@code preload-file}, for the first time. */
+    BACKUP
+  }
+
   /** The node that is starting. */
   public interface Owner {
     /** See {@link DataFileLoad.Owner#expired}. */
     void expired(int database, byte[] key);
 
+    /** A backup is loaded and about to be saved. Returns its position, or null to stop. */
+    Position restoring(RestoreId id);
+
     /** Returns false if the node cannot start. {@code position} is null if none was stored. */
-    boolean loaded(Position position);
+    boolean loaded(Position position, Origin origin);
   }
 
   /** Loads what the configuration names. A failure stops the node, and {@code ready} never runs. */
   public void loadAtStart(boolean isReplica, Owner owner, Runnable ready) {
-    String preload = settings.preloadFile.get();
-    Consumer<Position> done =
-        position -> {
-          if (owner.loaded(position) && (preload.isEmpty() || rewritePreloaded())) {
+    RestoreRecord record = new RestoreRecord(env, settings);
+    BiConsumer<Position, Origin> done =
+        (position, origin) -> {
+          record.started();
+          boolean earlier = origin == Origin.OWN_FILES && record.exists();
+          if (owner.loaded(position, earlier ? Origin.EARLIER_RESTORE : origin)) {
             ready.run();
           }
         };
+    if (settings.preloadFile.get().isEmpty()) {
+      loadOwnFiles(isReplica, owner, position -> done.accept(position, Origin.OWN_FILES));
+    } else {
+      new Restore(env, settings, persistence, aof, loading, this).start(isReplica, owner, done);
+    }
+  }
+
+  void loadOwnFiles(boolean isReplica, Owner owner, Consumer<Position> done) {
     DataFileLoad.Owner rdbOwner =
         new DataFileLoad.Owner() {
           @Override
@@ -73,38 +99,11 @@ public final class DataLoader {
             done.accept(facts == null ? null : facts.position());
           }
         };
-    if (settings.appendOnly.get() && preload.isEmpty()) {
+    if (settings.appendOnly.get()) {
       appendOnly().run(done);
     } else if (appendOnly().findFiles()) {
-      if (preload.isEmpty()) {
-        loadRdb(persistence.settings().dataFileName, isReplica, rdbOwner);
-      } else {
-        preload(preload, isReplica, rdbOwner);
-      }
+      loadRdb(persistence.settings().dataFileName, isReplica, rdbOwner);
     }
-  }
-
-  /** {@code preload-file}: starts with these data, not with those of the node's own files. */
-  private void preload(String source, boolean isReplica, DataFileLoad.Owner owner) {
-    String path = source.substring(source.indexOf(':') + 1);
-    env.log().warning("Loading " + path + " and not this node's own files, as preload-file says");
-    if (!env.disk().exists(path)) {
-      env.log().warning("Fatal error: there is no file " + path + ", which preload-file names");
-      env.host().exit(1);
-    } else if (source.startsWith("rdb:")) {
-      loadRdb(path, isReplica, owner);
-    } else {
-      appendOnly().load(path, () -> owner.loaded(null));
-    }
-  }
-
-  /** Replaces the node's own AOF with the preloaded data; false if that stopped the node. */
-  private boolean rewritePreloaded() {
-    if (settings.appendOnly.get() && !aof.turnOn()) {
-      env.host().exit(1);
-      return false;
-    }
-    return true;
   }
 
   void loadRdb(String path, boolean keepsExpired, DataFileLoad.Owner owner) {
@@ -113,12 +112,25 @@ public final class DataLoader {
   }
 
   AppendOnlyStart appendOnly() {
-    return new AppendOnlyStart(env, aof, this::aofLoad);
+    return new AppendOnlyStart(env, settings, aof, loading, unlisted(), this::aofLoad);
+  }
+
+  /** Only reads: a backup with a torn end is refused, whatever {@code aof-load-truncated} says. */
+  AppendOnlyStart backup() {
+    return new AppendOnlyStart(
+        env, settings, aof, loading, unlisted(), (files, owner) -> aofLoad(files, false, owner));
+  }
+
+  private UnlistedFiles unlisted() {
+    return new UnlistedFiles(env.disk(), persistence.settings().types);
   }
 
   /** Prepares a load of {@code files} that replaces the dataset. */
   public AofLoad aofLoad(AofFiles files, AofLoad.Owner owner) {
-    boolean truncate = settings.aofLoadTruncated.get();
+    return aofLoad(files, settings.aofLoadTruncated.get(), owner);
+  }
+
+  private AofLoad aofLoad(AofFiles files, boolean truncate, AofLoad.Owner owner) {
     return new AofLoad(env, persistence, loading, files, data, sessions, runner, truncate, owner);
   }
 }

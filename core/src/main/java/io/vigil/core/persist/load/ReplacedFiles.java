@@ -1,0 +1,64 @@
+package io.vigil.core.persist.load;
+
+import io.vigil.core.env.Disk;
+import io.vigil.core.env.Disk.DiskFile;
+import io.vigil.core.env.Env;
+import java.io.IOException;
+
+/** A new directory for files that a start takes out of use. Only the operator deletes it. */
+final class ReplacedFiles {
+  private final Disk disk;
+  private final String directory;
+  private boolean used;
+
+  ReplacedFiles(Env env) {
+    this.disk = env.disk();
+    this.directory = "vigil-replaced-" + env.clock().wallMs();
+  }
+
+  String directory() {
+    return directory;
+  }
+
+  boolean isEmpty() {
+    return !used;
+  }
+
+  /** Moves the file here, if it exists. */
+  void move(String path) throws IOException {
+    if (!disk.exists(path)) {
+      return;
+    }
+    String target = place(path);
+    try {
+      disk.rename(path, target);
+    } catch (IOException otherFileSystem) {
+      copy(path);
+      disk.delete(path);
+    }
+    disk.syncDirectory(directory);
+  }
+
+  /** Copies the file here, if it exists. */
+  void copy(String path) throws IOException {
+    if (!disk.exists(path)) {
+      return;
+    }
+    byte[] piece = new byte[256 * 1024];
+    try (DiskFile source = disk.open(path);
+        DiskFile target = disk.create(place(path))) {
+      int length;
+      while ((length = source.read(piece, 0, piece.length)) >= 0) {
+        target.write(piece, 0, length);
+      }
+      target.sync();
+    }
+    disk.syncDirectory(directory);
+  }
+
+  private String place(String path) throws IOException {
+    disk.createDirectory(directory);
+    used = true;
+    return directory + "/" + path.substring(path.lastIndexOf('/') + 1);
+  }
+}

@@ -1,0 +1,162 @@
+package io.vigil.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A restore reaches the whole group once, and lasts, under Sentinel and in a cluster. */
+final class GroupRestoreTest {
+  private static final String KEY = "{b}key";
+
+  private final Scenario scenario = new Scenario(1);
+  private SentinelGroup group;
+  private ClusterDeployment cluster;
+  private List<SimMachine> nodes;
+  private SimMachine first;
+  private byte[] backup;
+
+  private void form(boolean clustered, String config) {
+    if (clustered) {
+      cluster = new ClusterDeployment(scenario, 2, config, "vigil-hand-over-at-shutdown yes");
+      nodes = List.of(cluster.primary(), cluster.replicas().get(0), cluster.replicas().get(1));
+    } else {
+      group = SentinelGroup.start(scenario, 3, config + "\nvigil-hand-over-at-shutdown yes", "");
+      nodes = List.of(group.server(0), group.server(1), group.server(2));
+    }
+    first = nodes.getFirst();
+    scenario.run(3_000);
+    write("backup");
+    first.call("SAVE");
+    backup = first.disk().contentOf("dump.rdb");
+    write("mistake");
+  }
+
+  private SimMachine primary() {
+    if (cluster == null) {
+      return group.awaitHealthy().primary();
+    }
+    cluster.awaitHealthy();
+    return cluster.primary();
+  }
+
+  private void write(String value) {
+    assertThat(primary().call("SET", KEY, value)).isEqualTo("OK");
+    scenario.run(1_500);
+  }
+
+  private void startWithBackup() {
+    first.disk().install("backup.rdb", backup);
+    first.config(first.config() + "preload-file rdb:backup.rdb\n").start();
+  }
+
+  private void assertAllHold(String value) {
+    scenario.run(20_000);
+    primary();
+    for (SimMachine node : nodes) {
+      SimClient client = node.connect();
+      client.call("READONLY");
+      assertThat(client.call("GET", KEY)).as(node.address()).isEqualTo(value);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,appendonly yes", "true,appendonly yes", "false,save 900 1", "true,save ''"})
+  void aForgottenOptionDoesNotRestoreAgain(boolean clustered, String config) {
+    form(clustered, config);
+    first.kill();
+    startWithBackup();
+    assertAllHold("backup");
+    write("later");
+    first.kill().start();
+    assertAllHold("later");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,0", "true,0", "false,20000", "true,20000"})
+  void theGroupRemembersARestoreThatTheNodeForgot(boolean clustered, long downMs) {
+    form(clustered, "appendonly yes");
+    first.kill();
+    startWithBackup();
+    assertAllHold("backup");
+    write("later");
+    first.kill();
+    if (clustered) {
+      ClusterDeployment.restoreData(first, new SimDisk());
+    } else {
+      first.wipe();
+    }
+    first.disk().install("backup.rdb", backup);
+    scenario.run(downMs);
+    first.start();
+    assertAllHold("later");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,appendonly yes", "true,appendonly yes", "false,save 900 1", "true,save 900 1"})
+  void aHandOverAtShutdownDoesNotUndoIt(boolean clustered, String config) {
+    form(clustered, config);
+    first.connect().send("SHUTDOWN");
+    scenario.run(10_000);
+    assertThat(nodes.subList(1, 3)).anyMatch(SimMachine::isPrimary);
+    startWithBackup();
+    assertAllHold("backup");
+    write("later");
+    first.kill().start();
+    assertAllHold("later");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false", "true"})
+  void aFailoverDuringTheRestartDoesNotUndoIt(boolean clustered) {
+    form(clustered, "appendonly yes");
+    first.kill();
+    scenario.run(30_000);
+    assertThat(nodes.subList(1, 3)).anyMatch(SimMachine::isPrimary);
+    startWithBackup();
+    assertAllHold("backup");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,appendonly yes", "true,appendonly yes", "false,save 900 1"})
+  void aCrashBeforeTheReplicasHaveItDoesNotUndoIt(boolean clustered, String config) {
+    form(clustered, config);
+    first.kill();
+    scenario.partition(List.of(first), nodes.subList(1, 3), 600);
+    startWithBackup();
+    scenario.run(400);
+    assertThat(first.disk().exists("dump.rdb.restored")).isTrue();
+    first.kill().start();
+    assertAllHold("backup");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false", "true"})
+  void aReplicaDoesNotRestoreItsGroup(boolean clustered) {
+    form(clustered, "appendonly yes");
+    first = nodes.get(1).kill();
+    startWithBackup();
+    assertAllHold("mistake");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false", "true"})
+  void inStrongModeItLastsOnceTheLossIsAccepted(boolean clustered) {
+    form(clustered, "appendonly yes\nappendfsync always\nvigil-consistency strong");
+    first.connect().send("SHUTDOWN");
+    scenario.run(10_000);
+    nodes.subList(1, 3).forEach(SimMachine::kill);
+    startWithBackup();
+    scenario.run(1_000);
+    first.kill().start();
+    scenario.run(1_000);
+    assertThat(first.call("CONSISTENCY", "ACCEPT-LOSS")).isEqualTo("OK");
+    nodes.subList(1, 3).forEach(SimMachine::start);
+    assertAllHold("backup");
+    write("later");
+    nodes.forEach(SimMachine::kill);
+    nodes.forEach(SimMachine::start);
+    assertAllHold("later");
+  }
+}
