@@ -72,13 +72,19 @@ public final class MemoryBudget {
     return dataLimitBytes() + reserveBytes();
   }
 
-  /** What the data leave for buffers. Data loaded beyond their limit do not shrink the reserve. */
+  /**
+   * What the data leave for buffers. A load's overdraft beyond 4 MiB takes up to half of the
+   * reserve.
+   */
   public long capacityBytes() {
     return capacityBeside(usage == null ? 0 : usage.pageBytes());
   }
 
   public long capacityBeside(long pageBytes) {
-    return borrowable(Math.max(0, dataLimitBytes() - pageBytes)) + reserveBytes();
+    long free = dataLimitBytes() - pageBytes;
+    return free >= 0
+        ? borrowable(free) + reserveBytes()
+        : reserveBytes() - Math.clamp(-free - 4 * MIB, 0, reserveBytes() / 2);
   }
 
   /** An eighth of what is borrowed goes to the collector, which packs buffers worse than pages. */

@@ -182,13 +182,13 @@ public final class Eviction {
 
   /** The data limit less a margin for partly filled slabs. */
   private long heapLimitBytes() {
-    long limit = keyspace.memory().limitBytes();
+    long limit = keyspace.memory().writeLimitBytes();
     return limit - Math.max(limit / 32, Math.min(SLAB_MARGIN_BYTES, limit / 8));
   }
 
   /** The size at which keys are evicted or, without a policy, writes are refused. */
   public long effectiveLimitBytes() {
-    long heap = hasPolicy() ? heapLimitBytes() : keyspace.memory().limitBytes();
+    long heap = hasPolicy() ? heapLimitBytes() : keyspace.memory().writeLimitBytes();
     long configured = settings.maxMemoryBytes.get();
     return configured == 0 ? heap : Math.min(configured, heap);
   }

@@ -25,7 +25,6 @@ import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Origin;
 import io.vigil.core.spec.Refusal;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -72,17 +71,16 @@ public final class MemoryAdmission {
   /** True if the data have no room for the command and waiting will not make any. */
   public boolean isFull(Invocation in) {
     long bytes = EXTRA_DATA_BYTES + in.arguments().totalBytes();
-    int database = in.session().database();
     if (in.origin() == Origin.CLIENT) {
-      return reclaim.exceedsDataLimit(bytes, database) && !eviction.isEnabled();
+      return reclaim.exceedsDataLimit(bytes) && !eviction.isEnabled();
     }
     if (in.spec().has(RUNS_QUEUE) && in.session().inTransaction()) {
       bytes += in.session().transaction().argumentBytes();
     }
-    if (bytes > 2 * EXTRA_DATA_BYTES || reclaim.newPageBytes(bytes, database) > 0) {
-      reclaim.reclaimNow(bytes * propagation.copies(), bytes, database);
+    if (bytes > 2 * EXTRA_DATA_BYTES || reclaim.newPageBytes(bytes) > 0) {
+      reclaim.reclaimNow(bytes * propagation.copies(), bytes);
     }
-    return reclaim.exceedsDataLimit(bytes, database);
+    return reclaim.exceedsDataLimit(bytes);
   }
 
   /** Null if the command may run now. Otherwise it waits, or is refused. */
@@ -177,7 +175,7 @@ public final class MemoryAdmission {
       buffers += 2 * budget.floorBytes();
       data += eviction.isEnabled() ? budget.floorBytes() : 0;
     }
-    return require(session, buffers + pagesOfSelectedDatabases(transaction, data), data);
+    return require(session, buffers, data);
   }
 
   private long furtherGrowth(
@@ -208,30 +206,15 @@ public final class MemoryAdmission {
     return index >= 0 && index < databases ? (int) index : otherwise;
   }
 
-  private long pagesOfSelectedDatabases(Transaction transaction, long dataBytes) {
-    long bytes = 0;
-    BitSet seen = new BitSet(0);
-    for (Transaction.Queued queued : transaction.commands()) {
-      int index = selectedBy(queued, -1);
-      if (index >= 0 && !seen.get(index)) {
-        seen.set(index);
-        bytes += reclaim.newPageBytes(dataBytes, index);
-      }
-    }
-    return bytes;
-  }
-
   private Refusal require(Session session, long bufferBytes, long dataBytes) {
-    if (bufferBytes + dataBytes == 0
-        || reclaim.shortfall(bufferBytes, dataBytes, session.database()) <= 0) {
+    if (bufferBytes + dataBytes == 0 || reclaim.shortfall(bufferBytes, dataBytes) <= 0) {
       return null;
     }
-    boolean waits =
-        session.memory().retryWith(new MemoryDemand(bufferBytes, dataBytes, session.database()));
+    boolean waits = session.memory().retryWith(new MemoryDemand(bufferBytes, dataBytes));
     if (waits) {
       return Refusal.DROP;
     }
-    boolean dataFull = reclaim.exceedsDataLimit(dataBytes, session.database());
+    boolean dataFull = reclaim.exceedsDataLimit(dataBytes);
     return dataFull ? Guards.OUT_OF_MEMORY : Refusal.error(budget.refusal());
   }
 }

@@ -59,11 +59,11 @@ public final class MemoryReclaim implements MemorySupply {
 
   @Override
   public long shortfall(MemoryDemand demand) {
-    return shortfall(demand.bufferBytes(), demand.dataBytes(), demand.database());
+    return shortfall(demand.bufferBytes(), demand.dataBytes());
   }
 
-  long shortfall(long bufferBytes, long dataBytes, int database) {
-    long pages = newPageBytes(dataBytes, database);
+  long shortfall(long bufferBytes, long dataBytes) {
+    long pages = newPageBytes(dataBytes);
     long missing = bufferBytes - budget.freeBytes();
     return pages == 0 && (dataBytes == 0 || beyondDataLimit(0) <= 0)
         ? missing
@@ -72,17 +72,17 @@ public final class MemoryReclaim implements MemorySupply {
             beyondDataLimit(pages));
   }
 
-  long newPageBytes(long dataBytes, int database) {
-    return dataBytes == 0 ? 0 : keyspace.newPageBytes(keyspace.database(database), dataBytes);
+  long newPageBytes(long dataBytes) {
+    return dataBytes == 0 ? 0 : keyspace.newPageBytes(dataBytes);
   }
 
   /** True if the data alone leave no room, whatever buffers hold. */
-  boolean exceedsDataLimit(long dataBytes, int database) {
-    return dataBytes > 0 && beyondDataLimit(newPageBytes(dataBytes, database)) > 0;
+  boolean exceedsDataLimit(long dataBytes) {
+    return dataBytes > 0 && beyondDataLimit(newPageBytes(dataBytes)) > 0;
   }
 
   private long beyondDataLimit(long newPageBytes) {
-    return memory.pageBytes() + newPageBytes - budget.dataLimitBytes();
+    return memory.pageBytes() + newPageBytes - keyspace.memory().writeLimitBytes();
   }
 
   @Override
@@ -90,7 +90,7 @@ public final class MemoryReclaim implements MemorySupply {
     long kept = memory.countedDataBytes();
     if (eviction.isEnabled()) {
       kept = Math.min(kept, protectedBytes(demand));
-    } else if (exceedsDataLimit(demand.dataBytes(), demand.database())) {
+    } else if (exceedsDataLimit(demand.dataBytes())) {
       return false;
     }
     long data = kept + demand.dataBytes();
@@ -116,7 +116,7 @@ public final class MemoryReclaim implements MemorySupply {
     // Other writers may keep the disk busy forever, so a large request does not wait for it.
     boolean waitsForDisk =
         diskBusy && (demand.bufferBytes() < budget.reserveBytes() / 2 || waitedMs < STALL_MS);
-    boolean dataFull = exceedsDataLimit(demand.dataBytes(), demand.database());
+    boolean dataFull = exceedsDataLimit(demand.dataBytes());
     if (sessions.exclusive().isActive()
         || !dataFull && (waitsForDisk || waitedMs < BACKPRESSURE_MS)) {
       return Progress.PENDING;
@@ -128,7 +128,7 @@ public final class MemoryReclaim implements MemorySupply {
     if (keyspace.snapshotHeldBytes() > budget.dataLimitBytes() / 32) {
       bytesToEvict = 0;
       if (waitedMs >= STALL_MS
-          && newPageBytes(demand.dataBytes(), demand.database()) > 0
+          && newPageBytes(demand.dataBytes()) > 0
           && clock.monotonicMs() >= nextDropMs) {
         nextDropMs = clock.monotonicMs() + STALL_MS;
         primary.dropSlowestReceiver();
@@ -174,17 +174,18 @@ public final class MemoryReclaim implements MemorySupply {
     } else {
       return false;
     }
+    keyspace.dropViewsStep(STEP_UNITS);
     return true;
   }
 
   @Override
-  public void reclaimNow(long bufferBytes, long dataBytes, int database) {
-    long missing = shortfall(bufferBytes, dataBytes, database);
-    if (missing > 0 && !exceedsDataLimit(dataBytes, database)) {
+  public void reclaimNow(long bufferBytes, long dataBytes) {
+    long missing = shortfall(bufferBytes, dataBytes);
+    if (missing > 0 && !exceedsDataLimit(dataBytes)) {
       primary.shrinkBacklog();
       sessions.backpressure().closeLargestUntilFree(budget.freeBytes() + missing);
     }
     // Last, because it blocks the event loop.
-    keyspace.compactUntil(() -> shortfall(bufferBytes, dataBytes, database) <= 0);
+    keyspace.compactUntil(() -> shortfall(bufferBytes, dataBytes) <= 0);
   }
 }

@@ -45,6 +45,11 @@ public abstract class CollectionValues {
     this.handler = (CollectionHandler) type.handler();
   }
 
+  /** Drops cached references to pages; a subclass that keeps views of its own adds them. */
+  protected void dropViews() {
+    item.clear();
+  }
+
   protected final Records records() {
     return database.records();
   }

@@ -1,11 +1,12 @@
 package io.vigil.core.keyspace;
 
 import io.vigil.core.structure.KeyTable;
+import java.util.Arrays;
 import java.util.function.Supplier;
 
 /**
- * What one database holds, with memory of its own: SWAPDB exchanges two of these, FLUSHDB drops one
- * with all its pages.
+ * What one database holds, with slabs of its own: SWAPDB exchanges two of these, FLUSHDB drops one
+ * with all its slabs.
  */
 public final class Contents {
   public final Records records;
@@ -38,7 +39,7 @@ public final class Contents {
 
   private final Object[] scratch = new Object[ValueType.CODES];
 
-  /** True once the pages have been given back: what belonged to these contents is gone. */
+  /** True once the slabs have been given back: what belonged to these contents is gone. */
   private boolean discarded;
 
   private long objectBytes;
@@ -76,10 +77,17 @@ public final class Contents {
     }
   }
 
-  /** Drops everything at once, with its pages. */
+  /** Working state may hold views of pages. */
+  void dropScratch() {
+    Arrays.fill(scratch, null);
+  }
+
+  /** Drops everything at once, with its slabs. */
   void discard() {
     chargeObjects(-objectBytes);
     discarded = true;
+    structures.clear();
+    dropScratch();
     records.allocator.discard();
   }
 

@@ -123,9 +123,10 @@ public final class Database {
   void dropViews() {
     for (CollectionValues values : collections) {
       if (values != null) {
-        values.item.clear();
+        values.dropViews();
       }
     }
+    contents.dropScratch();
   }
 
   // ---- Lookup ----

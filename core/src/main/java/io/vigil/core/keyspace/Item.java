@@ -42,6 +42,7 @@ public final class Item {
   /** Drops the reference to a page, which would keep it from being collected. */
   public void clear() {
     array = null;
+    records = null;
   }
 
   public Item entry(byte[] bytes, int entry) {

@@ -5,6 +5,7 @@ import io.vigil.core.base.KeyHash;
 import io.vigil.core.base.Lzf;
 import io.vigil.core.base.Rng;
 import io.vigil.core.memory.MemoryAccount;
+import io.vigil.core.memory.SlabPool;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -29,9 +30,9 @@ import java.util.function.BooleanSupplier;
  * <p><b>Expiry.</b> {@link #setExpiryMode} says what a lookup makes of a due key; deletions are
  * told to {@link Effects}. Due keys that nobody asks for are found by {@link #expireStep}.
  *
- * <p><b>Memory.</b> Each database has pages of its own, so that a flush drops pages and not
- * records. Before the first mutation of a command that takes memory, ask {@link #canTake}. {@link
- * #moveStep} empties sparse slabs.
+ * <p><b>Memory.</b> Databases share pages, but each has slabs of its own, so that a flush drops
+ * slabs and not records. Before the first mutation of a command that takes memory, ask {@link
+ * #canTake}. {@link #moveStep} empties sparse slabs.
  *
  * <p><b>Snapshots.</b> {@link #openSnapshot} gives a {@link SnapshotCursor}, at most one at a time.
  *
@@ -55,6 +56,8 @@ public final class Keyspace {
   private final ValueType[] types;
   private final Options options;
   private final MemoryAccount account;
+  private final SlabPool pool;
+  private final ViewSweep views;
   private final KeyHash keyHash;
   private final KeyspaceSettings settings;
   private final KeyspaceStats stats;
@@ -119,6 +122,8 @@ public final class Keyspace {
     this.settings = settings;
     this.stats = new KeyspaceStats();
     this.account = new MemoryAccount(options.limitBytes());
+    this.pool = new SlabPool(account);
+    this.views = new ViewSweep(this, pool);
     this.keyHash = new KeyHash(options.seed());
     this.rng = Rng.stream(options.seed(), "keyspace");
     this.samplingRng = Rng.stream(options.seed(), "sampling");
@@ -136,6 +141,8 @@ public final class Keyspace {
     this.types = main.types;
     this.options = main.options;
     this.account = main.account;
+    this.pool = main.pool;
+    this.views = new ViewSweep(this, pool);
     this.keyHash = main.keyHash;
     this.settings = main.settings;
     this.stats = new KeyspaceStats();
@@ -154,7 +161,7 @@ public final class Keyspace {
 
   private Contents newContents() {
     return new Contents(
-        this, new Records(types, account, keyHash, options.checked(), options.bySlot()));
+        this, new Records(types, pool, keyHash, options.checked(), options.bySlot()));
   }
 
   /** Number of databases. */
@@ -270,9 +277,28 @@ public final class Keyspace {
     return database.records().allocator.canAllocate(bytes);
   }
 
-  /** Bytes of the pages that adding {@code bytes} to this database may commit. */
-  public long newPageBytes(Database database, long bytes) {
-    return database.records().allocator.newPageBytes(bytes);
+  /** As {@link #canTake} for a load, which may use the {@link MemoryAccount#overdraftBytes}. */
+  public boolean canLoad(long bytes) {
+    long committed = account.committedBytes() + pool.newPageBytes(bytes);
+    return committed - account.overdraftBytes() <= account.limitBytes();
+  }
+
+  /** Bytes of the pages that adding {@code bytes} may commit. */
+  public long newPageBytes(long bytes) {
+    return pool.newPageBytes(bytes);
+  }
+
+  SlabPool pool() {
+    return pool;
+  }
+
+  /**
+   * Drops references to released pages, so that they can be collected. Not within a command.
+   *
+   * @return the units used, fewer than {@code workUnits} when nothing is left to do
+   */
+  public long dropViewsStep(long workUnits) {
+    return views.step(workUnits);
   }
 
   /**
@@ -284,6 +310,15 @@ public final class Keyspace {
 
   /** Frees and compacts without pause until {@code enough} holds; false if it never does. */
   public boolean compactUntil(BooleanSupplier enough) {
+    if (enough.getAsBoolean()) {
+      return true;
+    }
+    boolean reached = compact(enough);
+    views.step(Long.MAX_VALUE);
+    return reached;
+  }
+
+  private boolean compact(BooleanSupplier enough) {
     long footprint = Long.MAX_VALUE;
     while (!enough.getAsBoolean()) {
       if (isReclaiming()) {
@@ -302,11 +337,7 @@ public final class Keyspace {
 
   /** Falls with every slab or page that compaction frees. */
   private long footprint() {
-    long bytes = memory().committedBytes();
-    for (Database database : databases) {
-      bytes += database.records().allocator.slabBytes();
-    }
-    return bytes;
+    return account.committedBytes() + pool.slabBytes();
   }
 
   /** True when sparse slabs hold so much free memory that {@link #moveStep} should be called. */
@@ -336,16 +367,20 @@ public final class Keyspace {
     return mover.isMoving();
   }
 
-  /** How pages and slabs are used, for people: a paragraph for each database that has pages. */
+  /** How pages and slabs are used, for people: a paragraph for each database that has slabs. */
   public String allocationReport() {
-    StringBuilder text = new StringBuilder();
+    if (pool.committedBytes() == 0) {
+      return "No pages are in use.\n";
+    }
+    StringBuilder text =
+        new StringBuilder().append(pool.committedBytes()).append(" bytes in pages\n");
     for (Database database : databases) {
-      if (database.records().allocator.committedBytes() > 0) {
+      if (database.records().allocator.slabBytes() > 0) {
         text.append("Database ").append(database.index()).append('\n');
         database.records().allocator.report(text);
       }
     }
-    return text.isEmpty() ? "No pages are in use.\n" : text.toString();
+    return text.toString();
   }
 
   /**
@@ -428,6 +463,7 @@ public final class Keyspace {
     databases[other].setContents(contents);
     blockedKeys.signalAll(one);
     blockedKeys.signalAll(other);
+    views.restart();
     mover.restart();
   }
 
@@ -460,6 +496,7 @@ public final class Keyspace {
    * The contents of {@code loaded}, made by {@link #beside}, take the place of all that is here.
    */
   public void takeOver(Keyspace loaded) {
+    loaded.mover.restart();
     for (int i = 0; i < databases.length; i++) {
       flush(databases[i]);
       Contents empty = databases[i].contents();
@@ -469,13 +506,14 @@ public final class Keyspace {
       loaded.databases[i].setContents(empty);
     }
     mover.restart();
-    loaded.mover.restart();
   }
 
   long flush(Database database) {
     Contents old = database.contents();
     long count = old.table.count();
-    if (count == 0 && old.records.allocator.committedBytes() == 0) {
+    database.dropViews();
+    if (count == 0 && old.records.allocator.slabsTaken() == 0) {
+      pool.trim();
       return 0;
     }
     database.setContents(newContents());
@@ -486,6 +524,7 @@ public final class Keyspace {
     } else {
       old.discard();
     }
+    mover.askForPages();
     return count;
   }
 

@@ -2,14 +2,17 @@ package io.vigil.core.keyspace;
 
 import io.vigil.core.memory.Allocator;
 import io.vigil.core.memory.BigBytes;
+import io.vigil.core.memory.MemoryAccount;
 import io.vigil.core.memory.Pages;
+import io.vigil.core.memory.SlabPool;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 
 /**
  * Empties sparse slabs by walking the tables: a pass goes over one database, moves the records and
- * structures that stand in slabs chosen at its start, and ends when the walk is through.
+ * structures that stand in slabs chosen at its start, and ends when the walk is through. A
+ * compaction is a pass over each database that also empties whole pages.
  */
 public final class Mover {
   /** A pass begins when it can win back this share of what is used, in percent, and a floor. */
@@ -43,6 +46,15 @@ public final class Mover {
    */
   private Contents contents;
 
+  /** The next database of the compaction under way; -1 if there is none. */
+  private int nextCompacted = -1;
+
+  /** A flush has left free slabs, which may be spread over pages that other databases use. */
+  private boolean pagesAsked;
+
+  /** The slabs in use when the last compaction ended: another would achieve no more. */
+  private long compactedSlabBytes;
+
   private long cursor;
   private boolean walked;
   private long used;
@@ -70,6 +82,11 @@ public final class Mover {
     asked = keyspace.databaseCount();
   }
 
+  /** A compaction begins if it can release enough pages. */
+  void askForPages() {
+    pagesAsked = true;
+  }
+
   boolean isMoving() {
     return contents != null;
   }
@@ -79,7 +96,20 @@ public final class Mover {
    * blocks cannot move, and one pass after another would find nothing.
    */
   boolean isDue() {
-    return contents != null || !keyspace.isReclaiming() && choose() != null;
+    return contents != null || !keyspace.isReclaiming() && (isCompactionDue() || choose() != null);
+  }
+
+  /** After a flush, and while pages exceed the limit for writes, as they may after a load. */
+  private boolean isCompactionDue() {
+    SlabPool pool = keyspace.pool();
+    MemoryAccount account = keyspace.memory();
+    long surplusBytes = (long) pool.surplusPages() * Pages.PAGE_BYTES;
+    pagesAsked &= surplusBytes > pool.committedBytes() / 100 * PERCENT;
+    return pagesAsked
+        || surplusBytes > 0
+            && account.committedBytes() > account.writeLimitBytes()
+            && pool.slabBytes() != compactedSlabBytes
+            && !keyspace.hasSnapshot();
   }
 
   private Contents choose() {
@@ -110,19 +140,21 @@ public final class Mover {
 
   /** Ends the pass under way: databases got other contents. */
   void restart() {
+    endPass();
+    if (nextCompacted >= 0) {
+      nextCompacted = -1;
+      pagesAsked = true;
+      keyspace.pool().endEvacuation();
+    }
+  }
+
+  private void endPass() {
     if (contents != null) {
       contents.records.allocator.endMoving();
-      dropViews();
       contents = null;
       structures.clear();
       structureCursor = 0;
       chunksPassed.clear();
-    }
-  }
-
-  private void dropViews() {
-    for (int i = 0; i < keyspace.databaseCount(); i++) {
-      keyspace.database(i).dropViews();
     }
   }
 
@@ -131,6 +163,13 @@ public final class Mover {
     if (contents == null && !begin()) {
       return 0;
     }
+    while (contents != null && used < workUnits) {
+      walk(workUnits);
+    }
+    return used;
+  }
+
+  private void walk(long workUnits) {
     Records records = contents.records;
     contents.sizes.settle();
     do {
@@ -147,9 +186,11 @@ public final class Mover {
       }
     } while (!(walked && structures.isEmpty()) && used < workUnits);
     if (walked && structures.isEmpty()) {
-      restart();
+      endPass();
+      if (nextCompacted >= 0) {
+        compactNext();
+      }
     }
-    return used;
   }
 
   /** A record met on the walk has a structure: its blocks are moved in steps of their own. */
@@ -209,6 +250,10 @@ public final class Mover {
   }
 
   private boolean begin() {
+    if (!keyspace.isReclaiming() && isCompactionDue()) {
+      beginCompaction();
+      return contents != null;
+    }
     Contents chosen = keyspace.isReclaiming() ? null : choose();
     if (chosen == null || chosen.records.allocator.beginMoving() == 0) {
       return false;
@@ -224,25 +269,34 @@ public final class Mover {
     walked = false;
   }
 
-  /** Begins a pass that also empties whole pages, in the database that can free the most. */
+  /** Begins to free slabs and whole pages in all databases, unless a pass is under way. */
   void beginCompaction() {
-    Contents best = null;
-    long bestBytes = LEAST_BYTES;
-    for (int i = 0; i < keyspace.databaseCount(); i++) {
-      Contents candidate = keyspace.database(i).contents();
-      Allocator allocator = candidate.records.allocator;
-      long bytes =
-          allocator.reclaimableBytes() + (long) allocator.surplusPages() * Pages.PAGE_BYTES;
-      if (bytes > bestBytes) {
-        best = candidate;
-        bestBytes = bytes;
+    if (contents != null) {
+      return;
+    }
+    long bytes = (long) keyspace.pool().surplusPages() * Pages.PAGE_BYTES;
+    for (int i = 0; i < keyspace.databaseCount() && bytes <= LEAST_BYTES; i++) {
+      bytes += keyspace.database(i).records().allocator.reclaimableBytes();
+    }
+    if (bytes > LEAST_BYTES) {
+      pagesAsked = false;
+      keyspace.pool().beginEvacuation();
+      nextCompacted = 0;
+      compactNext();
+    }
+  }
+
+  private void compactNext() {
+    while (nextCompacted < keyspace.databaseCount()) {
+      Contents next = keyspace.database(nextCompacted++).contents();
+      if (next.records.allocator.slabBytes() > 0 && next.records.allocator.beginMoving() > 0) {
+        start(next);
+        return;
       }
     }
-    if (contents == null
-        && best != null
-        && best.records.allocator.beginMoving() + best.records.allocator.evacuatePages() > 0) {
-      start(best);
-    }
+    nextCompacted = -1;
+    keyspace.pool().endEvacuation();
+    compactedSlabBytes = keyspace.pool().slabBytes();
   }
 
   private long move(Records records, long record) {

@@ -4,8 +4,8 @@ import io.vigil.core.base.KeyHash;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.memory.Allocator;
 import io.vigil.core.memory.BigBytes;
-import io.vigil.core.memory.MemoryAccount;
 import io.vigil.core.memory.Pages;
+import io.vigil.core.memory.SlabPool;
 import io.vigil.core.structure.KeyTable;
 import io.vigil.core.structure.Table;
 
@@ -58,10 +58,9 @@ public final class Records implements KeyTable.Keys {
   /** What these records are part of. */
   Contents contents;
 
-  Records(
-      ValueType[] types, MemoryAccount account, KeyHash keyHash, boolean checked, boolean bySlot) {
+  Records(ValueType[] types, SlabPool pool, KeyHash keyHash, boolean checked, boolean bySlot) {
     this.types = types;
-    this.allocator = new Allocator(account, checked);
+    this.allocator = new Allocator(pool, checked);
     this.pages = allocator.pages();
     this.big = new BigBytes(allocator);
     this.keyHash = keyHash;
@@ -277,7 +276,7 @@ public final class Records implements KeyTable.Keys {
     boolean longKey = length > MAX_INLINE_KEY;
     // The root of a long key is made first: an allocation may not come between an address and its
     // use.
-    long keyRoot = longKey ? big.create(key, offset, length) : 0;
+    long keyRoot = longKey ? big.createKey(key, offset, length) : 0;
     boolean deadline = shape.deadlineMs != Database.NO_DEADLINE;
     long record = allocator.allocate(recordBytes(length, deadline, shape.valueBytes));
     int flags = shape.valueFlags | (longKey ? FLAG_LONG_KEY : 0) | (deadline ? FLAG_DEADLINE : 0);

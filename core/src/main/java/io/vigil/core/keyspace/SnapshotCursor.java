@@ -443,6 +443,7 @@ public final class SnapshotCursor {
     frozen.clear();
     for (Contents contents : detached) {
       contents.discard();
+      keyspace.mover().askForPages();
     }
     parts.clear();
     part = 0;

@@ -185,7 +185,8 @@ public final class StringValues {
       Encoding encoding,
       long deadlineMs) {
     if (length > Records.MAX_INLINE_VALUE) {
-      setLong(key, keyOffset, keyLength, records().big.create(value, offset, length), deadlineMs);
+      setLong(
+          key, keyOffset, keyLength, records().big.createValue(value, offset, length), deadlineMs);
       return;
     }
     Records.Shape text = inline(encoding, 2 + length);

@@ -31,6 +31,19 @@ public final class Structures {
     return byHandle[(int) handle];
   }
 
+  /** All handles are below this. */
+  int end() {
+    return end;
+  }
+
+  /** Forgets all structures, with the pages that their views keep alive. */
+  void clear() {
+    byHandle = new Structure[4];
+    free = new int[4];
+    freeCount = 0;
+    end = 1;
+  }
+
   void remove(long handle) {
     byHandle[(int) handle] = null;
     if (freeCount == free.length) {

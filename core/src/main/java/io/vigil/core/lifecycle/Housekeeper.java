@@ -140,6 +140,9 @@ public final class Housekeeper {
     if (keyspace.isReclaiming() && !reclaiming) {
       reclaim();
     }
+    if (!sessions.exclusive().isActive()) {
+      spend(StepTimes.Kind.RECLAIM, MOST_UNITS, keyspace::dropViewsStep);
+    }
     tasks.everyRun();
     boolean newSecond = clock.monotonicMs() >= nextSecondMs;
     if (newSecond || sessions.count() <= FEW_CLIENTS) {

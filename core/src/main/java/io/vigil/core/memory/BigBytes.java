@@ -7,7 +7,7 @@ import io.vigil.core.base.OutputBuffer;
  * Byte strings longer than a block: chunks of one block each, found through an index.
  *
  * <pre>
- *   root  [level 8 bit | length 56 bit][address][address] ...     level 1: of chunks, up to 33 MB
+ *   root  [copies, level, length 56 bit][address][address] ...    level 1: of chunks, up to 33 MB
  *                                          |                      level 2: of index blocks, which hold those of chunks
  *                                        chunk of 16,320 bytes, the last one shorter
  * </pre>
@@ -15,6 +15,9 @@ import io.vigil.core.base.OutputBuffer;
  * <p>A string is known by the address of its root, which changes when the string grows. Chunks may
  * be shared with a snapshot; a write copies those it touches first. So the cost of a write is that
  * of the chunks it touches, and no array is ever longer than a page.
+ *
+ * <p>The root also says how many copies of the string a load holds on the heap before it is stored:
+ * see {@link Allocator#noteElement}.
  */
 public final class BigBytes {
   /** Bytes of every chunk but the last. */
@@ -24,6 +27,8 @@ public final class BigBytes {
   private static final int INDEX_SLOTS = Allocator.MAX_BLOCK_BYTES / 8;
   private static final long LENGTH_MASK = (1L << 56) - 1;
 
+  private static final int COPIES_SHIFT = 60;
+
   private final Allocator allocator;
   private final Pages pages;
 
@@ -32,22 +37,40 @@ public final class BigBytes {
     this.pages = allocator.pages();
   }
 
-  /** A string of {@code length} zero bytes; returns its root. */
+  /** A value of {@code length} zero bytes that is loaded piece by piece; returns its root. */
   public long create(long length) {
-    return create(length, true);
+    return create(length, 0, true);
   }
 
-  private long create(long length, boolean zeroed) {
+  private long create(long length, int copies, boolean zeroed) {
     long root = allocator.allocate(16);
-    pages.putLong(root, 1L << 56);
+    pages.putLong(root, (long) copies << COPIES_SHIFT | 1L << 56);
     return grow(root, length, zeroed);
   }
 
-  /** A copy of the bytes given; returns its root. */
+  /** A copy of an element of a collection, which is loaded whole; returns its root. */
   public long create(byte[] source, int offset, int length) {
-    long root = create(length, false);
+    return create(source, offset, length, 1);
+  }
+
+  /** The same for a string value, which is loaded piece by piece. */
+  public long createValue(byte[] source, int offset, int length) {
+    return create(source, offset, length, 0);
+  }
+
+  /** The same for a key, field or member, of which a load keeps a copy while it reads the value. */
+  public long createKey(byte[] source, int offset, int length) {
+    return create(source, offset, length, 2);
+  }
+
+  private long create(byte[] source, int offset, int length, int copies) {
+    long root = create(length, copies, false);
     write(root, 0, source, offset, length);
     return root;
+  }
+
+  private int copies(long root) {
+    return (int) (pages.getLong(root) >>> COPIES_SHIFT);
   }
 
   public long length(long root) {
@@ -55,7 +78,7 @@ public final class BigBytes {
   }
 
   private int level(long root) {
-    return (int) (pages.getLong(root) >>> 56);
+    return (int) (pages.getLong(root) >>> 56) & 15;
   }
 
   private static int chunks(long length) {
@@ -106,7 +129,9 @@ public final class BigBytes {
       }
       pages.putLong(slot(current, index), chunk);
     }
-    pages.putLong(current, (long) level(current) << 56 | length);
+    pages.putLong(current, pages.getLong(current) & ~LENGTH_MASK | length);
+    allocator.noteElement(-oldLength * copies(current));
+    allocator.noteElement(length * copies(current));
     return current;
   }
 
@@ -154,7 +179,7 @@ public final class BigBytes {
     long index = allocator.allocate(Allocator.MAX_BLOCK_BYTES);
     pages.copy(root + 8, index, used * 8);
     long newRoot = allocator.allocate(8 + 2 * 8);
-    pages.putLong(newRoot, 2L << 56 | length(root));
+    pages.putLong(newRoot, (long) copies(root) << COPIES_SHIFT | 2L << 56 | length(root));
     pages.putLong(newRoot + 8, index);
     allocator.free(root);
     return newRoot;
@@ -257,6 +282,7 @@ public final class BigBytes {
   public long duplicate(long root) {
     int count = chunks(length(root));
     long copy = copyBlock(root);
+    allocator.noteElement(length(root) * copies(root));
     if (level(root) == 2) {
       for (int i = 0; i * INDEX_SLOTS < count; i++) {
         long slot = copy + 8 + i * 8L;
@@ -279,7 +305,7 @@ public final class BigBytes {
   /** A copy, in this allocator, of a string that may lie in another. */
   public long copyFrom(BigBytes other, long otherRoot) {
     long length = other.length(otherRoot);
-    long root = create(length, false);
+    long root = create(length, other.copies(otherRoot), false);
     for (int i = 0; i < chunks(length); i++) {
       pages.copyFrom(other.pages, other.chunk(otherRoot, i), chunk(root, i), chunkBytes(length, i));
     }
@@ -287,6 +313,7 @@ public final class BigBytes {
   }
 
   public void free(long root) {
+    allocator.noteElement(-length(root) * copies(root));
     int count = chunks(length(root));
     for (int i = 0; i < count; i++) {
       allocator.free(chunk(root, i));

@@ -1,5 +1,6 @@
 package io.vigil.core.memory;
 
+import java.util.TreeMap;
 import java.util.function.IntFunction;
 
 /**
@@ -7,6 +8,12 @@ import java.util.function.IntFunction;
  * node share one.
  */
 public final class MemoryAccount {
+  static final long LEAST_READ_BUFFER_BYTES = 2L << 20;
+
+  /** How many stored elements need a read buffer of each size. */
+  private final TreeMap<Long, Integer> longElements = new TreeMap<>();
+
+  private long headroomBytes;
   private long usedBytes;
   private long committedBytes;
   private long limitBytes;
@@ -17,7 +24,7 @@ public final class MemoryAccount {
    *     limit
    */
   public MemoryAccount(long limitBytes) {
-    this.limitBytes = limitBytes;
+    setLimitBytes(limitBytes);
   }
 
   /** Bytes of blocks in use, each counted with the size of its class. */
@@ -37,6 +44,28 @@ public final class MemoryAccount {
 
   public void setLimitBytes(long bytes) {
     limitBytes = bytes;
+    updateHeadroom();
+  }
+
+  /**
+   * The limit for writes. A load holds each key or element of a collection in a buffer before it
+   * stores it, and the longest may come last, so writes leave room for that buffer. In a large heap
+   * they also leave what the overdraft lacks of 1/64 of the limit.
+   */
+  public long writeLimitBytes() {
+    return limitBytes - headroomBytes;
+  }
+
+  /** Counts a read buffer of {@code bytes}, or takes one back if negative. */
+  void noteElement(long bytes) {
+    longElements.merge(Math.abs(bytes), Long.signum(bytes), Integer::sum);
+    longElements.remove(Math.abs(bytes), 0);
+    updateHeadroom();
+  }
+
+  private void updateHeadroom() {
+    long forElement = longElements.isEmpty() ? 0 : headroomFor(longElements.lastKey());
+    headroomBytes = forElement + Math.max(0, limitBytes / 64 - overdraftBytes());
   }
 
   /**
@@ -49,7 +78,7 @@ public final class MemoryAccount {
 
   /** The buffer that a load may use for one element, however full the pages are. */
   public long readBufferBytes() {
-    return Math.clamp(limitBytes / 32, 2L << 20, 32L << 20);
+    return Math.clamp(limitBytes / 32, LEAST_READ_BUFFER_BYTES, 32L << 20);
   }
 
   /** Bytes below the limit that loading an element of this length needs besides the element. */

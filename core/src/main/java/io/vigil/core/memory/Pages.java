@@ -9,7 +9,7 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * The bytes of a data set, reached by a {@code long} address. The only class that knows how they
+ * The bytes of a node's data, reached by a {@code long} address. The only class that knows how they
  * are kept: one {@code byte[]} per page of 4 MiB, so that the collector sees one large array where
  * a map of objects would show it thirty thousand.
  *
@@ -97,10 +97,10 @@ public final class Pages {
     count--;
   }
 
-  /** Gives every page back to the collector. */
-  void releaseAll() {
-    Arrays.fill(arrays, null);
-    count = 0;
+  /** Forgets the numbers used so far; only while no page is held. */
+  void restartNumbers() {
+    arrays = new byte[4][];
+    nextNumber = 1;
   }
 
   /** The number of the page that {@code address} lies in. */

@@ -11,12 +11,21 @@ public final class SlabCensus {
     }
   }
 
+  /** Bytes of the blocks themselves. */
+  public long blockBytes() {
+    long bytes = 0;
+    for (int sizeClass = 0; sizeClass < blocks.length; sizeClass++) {
+      bytes += blocks[sizeClass] * SizeClasses.bytes(sizeClass);
+    }
+    return bytes;
+  }
+
   /** Bytes of pages that these blocks take, partly filled slabs included. */
   public long pageBytes() {
     long slabs = 0;
     for (int sizeClass = 0; sizeClass < blocks.length; sizeClass++) {
       slabs += Math.ceilDiv(blocks[sizeClass], SizeClasses.blocksPerSlab(sizeClass));
     }
-    return slabs * (Pages.PAGE_BYTES / (Pages.PAGE_BYTES / SizeClasses.SLAB_BYTES));
+    return slabs * (Pages.PAGE_BYTES / SlabPool.SLABS_PER_PAGE);
   }
 }

@@ -1,13 +1,13 @@
 package io.vigil.core.replication;
 
 import io.vigil.core.env.Log;
-import io.vigil.core.persist.rdb.RdbVisitor;
 import io.vigil.core.persist.store.DataFileVisitor;
+import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.persist.store.SaveState;
 
 /** Passes the entries of a primary's payload on. */
 final class PayloadVisitor extends DataFileVisitor {
-  PayloadVisitor(RdbVisitor data, Log log, long nowMs) {
+  PayloadVisitor(DataSet.Loading data, Log log, long nowMs) {
     super(data, log, nowMs);
   }
 

@@ -91,7 +91,7 @@ public final class Backpressure {
 
   /** Frees memory at once for the primary's stream; false if too little can be freed. */
   public boolean takeForPrimary(long bytes) {
-    supply.reclaimNow(bytes, 0, 0);
+    supply.reclaimNow(bytes, 0);
     // Failing costs a full sync, so the stream may overdraw a little.
     return bytes <= budget.freeBytes() + 2 * budget.floorBytes();
   }

@@ -21,5 +21,5 @@ public interface MemorySupply {
   Progress reclaim(MemoryDemand demand, long waitedMs);
 
   /** Makes room at once for a command of the primary, which can be neither delayed nor refused. */
-  void reclaimNow(long bufferBytes, long dataBytes, int database);
+  void reclaimNow(long bufferBytes, long dataBytes);
 }

@@ -125,10 +125,7 @@ public final class RequestMemory {
    */
   public boolean retryWith(MemoryDemand demand) {
     MemoryDemand total =
-        new MemoryDemand(
-            demand.bufferBytes() + session.parser().heldBytes(),
-            demand.dataBytes(),
-            demand.database());
+        new MemoryDemand(demand.bufferBytes() + session.parser().heldBytes(), demand.dataBytes());
     if (!memoryRefused && sessions.backpressure().isFeasible(total)) {
       retryDemand = demand;
     }

@@ -42,7 +42,7 @@ class AllocatorTest {
 
   @Test
   void blocksDoNotOverlapAndComeBack() {
-    Allocator allocator = new Allocator(account, true);
+    Allocator allocator = new Allocator(new SlabPool(account), true);
     Rng rng = new Rng(3);
     List<Block> blocks = new ArrayList<>();
     for (int i = 0; i < 20_000; i++) {
@@ -68,7 +68,8 @@ class AllocatorTest {
     }
     assertThat(allocator.ownedBytes()).isEqualTo(expected);
     assertThat(account.usedBytes()).isEqualTo(allocator.usedBytes());
-    assertThat(account.committedBytes()).isEqualTo(allocator.committedBytes());
+    assertThat(account.committedBytes())
+        .isEqualTo((long) allocator.pages().count() * Pages.PAGE_BYTES);
     blocks.forEach(block -> allocator.free(block.address));
     assertThat(allocator.ownedBytes()).isZero();
     allocator.verify();
@@ -104,7 +105,7 @@ class AllocatorTest {
 
   @Test
   void movingEmptiesSparseSlabs() {
-    Allocator allocator = new Allocator(account, true);
+    Allocator allocator = new Allocator(new SlabPool(account), true);
     Rng rng = new Rng(5);
     List<Block> blocks = new ArrayList<>();
     for (int i = 0; i < 100_000; i++) {
@@ -133,7 +134,7 @@ class AllocatorTest {
 
   @Test
   void sharedBlocksLiveUntilTheLastOwner() {
-    Allocator allocator = new Allocator(account, true);
+    Allocator allocator = new Allocator(new SlabPool(account), true);
     Block block = fill(allocator, 100, (byte) 7);
     allocator.share(block.address);
     assertThat(allocator.isShared(block.address)).isTrue();
@@ -162,7 +163,7 @@ class AllocatorTest {
 
   @Test
   void checkedMemoryFindsMisuse() {
-    Allocator allocator = new Allocator(account, true);
+    Allocator allocator = new Allocator(new SlabPool(account), true);
     long once = allocator.allocate(64);
     allocator.free(once);
     assertThatThrownBy(() -> allocator.free(once))

@@ -7,7 +7,8 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 class BigBytesTest {
-  private final Allocator allocator = new Allocator(new MemoryAccount(Long.MAX_VALUE), true);
+  private final Allocator allocator =
+      new Allocator(new SlabPool(new MemoryAccount(Long.MAX_VALUE)), true);
   private final BigBytes big = new BigBytes(allocator);
 
   private static byte[] random(Rng rng, int length) {

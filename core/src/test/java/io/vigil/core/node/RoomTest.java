@@ -90,7 +90,7 @@ class RoomTest {
     assertThat(tester.text("SUNION", "few", "nothing")).startsWith("*1\r\n");
   }
 
-  /** Free memory of the database that a value comes from is of no use to the other. */
+  /** Memory that one database has freed serves the others. */
   @Test
   void copiesToOtherDatabases() {
     int values = 4000;
@@ -103,8 +103,10 @@ class RoomTest {
       tester.run("DEL", "gone:" + i);
     }
     assertThat(keyspace.canTake(keyspace.database(0), values * 2000L)).isTrue();
-    assertThat(tester.text("COPY", "set", "set", "DB", "1")).isEqualTo(OUT_OF_MEMORY);
-    assertThat(tester.text("MOVE", "set", "1")).isEqualTo(OUT_OF_MEMORY);
+    assertThat(tester.text("COPY", "set", "set", "DB", "1")).isEqualTo(":1\r\n");
+    assertThat(tester.text("COPY", "set", "set", "DB", "3")).isEqualTo(":1\r\n");
+    assertRefused("COPY", "set", "set", "DB", "2");
+    assertRefused("MOVE", "set", "2");
     assertThat(tester.text("SCARD", "set")).isEqualTo(":" + values + "\r\n");
   }
 

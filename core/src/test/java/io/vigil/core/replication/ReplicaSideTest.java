@@ -91,11 +91,11 @@ class ReplicaSideTest extends PlayedPrimary {
     int part = payload.length() * 9 / 10;
     follow();
     handshake();
-    long before = tester.node().keyspace().memory().committedBytes();
+    long before = tester.node().keyspace().memory().usedBytes();
     lastLink().sendRaw("+FULLRESYNC " + ID + " 0\r\n$" + payload.length() + "\r\n");
     sendInPieces(lastLink(), payload.substring(0, part), 10_000);
     tester.world().runTurns();
-    assertThat(tester.node().keyspace().memory().committedBytes()).isGreaterThan(before + part / 2);
+    assertThat(tester.node().keyspace().memory().usedBytes()).isGreaterThan(before + part / 2);
     assertThat(tester.text("DBSIZE")).isEqualTo(":1\r\n");
     assertThat(get("old")).isEqualTo(bulk("data"));
     assertThat(tester.world().logged())

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.base.Rng;
 import io.vigil.core.memory.Allocator;
 import io.vigil.core.memory.MemoryAccount;
+import io.vigil.core.memory.SlabPool;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -17,7 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * hash is spread or not at will.
  */
 class TableTest {
-  private final Allocator allocator = new Allocator(new MemoryAccount(Long.MAX_VALUE), true);
+  private final Allocator allocator =
+      new Allocator(new SlabPool(new MemoryAccount(Long.MAX_VALUE)), true);
   private final Table table = new Table(allocator, new Numbers());
 
   private final class Numbers implements Table.Elements {

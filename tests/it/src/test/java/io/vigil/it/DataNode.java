@@ -126,6 +126,21 @@ public final class DataNode implements AutoCloseable {
     return Resp.field(call("INFO"), field);
   }
 
+  /** Bytes of the objects that survive a full collection. */
+  long liveHeapBytes() throws IOException {
+    Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
+    Process histogram =
+        new ProcessBuilder(jcmd.toString(), "" + pid(), "GC.class_histogram")
+            .redirectErrorStream(true)
+            .start();
+    List<String> lines = histogram.inputReader().lines().toList();
+    String[] total = lines.getLast().split(" +");
+    if (!total[0].equals("Total")) {
+      throw new IOException("jcmd failed: " + lines);
+    }
+    return Long.parseLong(total[2]);
+  }
+
   String digest() throws IOException {
     return call("DEBUG", "DIGEST");
   }

@@ -16,17 +16,22 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Mixes {@link Overload}s against a primary and a replica with heaps of 128 MiB. One pass runs each
- * load once, four at a time. Environment variables: {@code VIGIL_OVERLOAD_SEED}; {@code
- * VIGIL_OVERLOAD_MINUTES} repeats passes for so long, at about half a core.
+ * load once, four at a time. The data must then load again, and a flush must return the heap.
+ * Environment variables: {@code VIGIL_OVERLOAD_SEED}; {@code VIGIL_OVERLOAD_MINUTES} repeats passes
+ * for so long, at about half a core.
  */
 class OverloadIT {
   private static final List<String> HEAP = List.of("VIGIL_HEAP=128");
   private static final int LOADS_AT_ONCE = 4;
+
+  /** For the backlog, logs and loaded classes; less than one page of data. */
+  private static final long HEAP_TOLERANCE_BYTES = 7 << 19;
 
   @TempDir Path folder;
   private final long seed = variable("VIGIL_OVERLOAD_SEED", 1);
@@ -62,14 +67,21 @@ class OverloadIT {
         DataNode target = DataNode.oursWith(HEAP, folder, "--save", "")) {
       replica.follow(primary);
       try {
+        long primaryHeap = primary.liveHeapBytes();
+        long replicaHeap = replica.liveHeapBytes();
         do {
           pass(primary, replica, target);
         } while (elapsed().compareTo(duration) < 0);
         assertThat(Long.parseLong(primary.info("evicted_keys"))).isPositive();
         assertThat(Long.parseLong(primary.info("vigil_memory_waits"))).isPositive();
         String digest = primary.digest();
-        primary.process().destroy();
-        assertThat(primary.startAgain().digest()).isEqualTo(digest);
+        assertThat(replica.call("REPLICAOF", "NO", "ONE")).isEqualTo("OK");
+        assertThat(replica.call("SAVE")).isEqualTo("OK");
+        assertFlushReturnsHeap(replica, replicaHeap);
+        assertRestartsWith(replica, digest);
+        assertRestartsWith(primary, digest);
+        new RandomDataset(random).write(primary, 100);
+        assertFlushReturnsHeap(primary, primaryHeap);
         assertThat(primary.output() + replica.output() + target.output())
             .doesNotContain("OutOfMemoryError", "Exception");
       } catch (Exception | AssertionError failure) {
@@ -78,6 +90,57 @@ class OverloadIT {
             failure);
       }
     }
+  }
+
+  /** Whatever a node accepts until it is full loads again, from each kind of file. */
+  @Tag("slow")
+  @Test
+  void aFullNodeRestartsFromRdbAndAof() throws Exception {
+    try (DataNode node =
+        DataNode.oursWith(
+            HEAP,
+            folder,
+            "--save",
+            "",
+            "--appendonly",
+            "yes",
+            "--auto-aof-rewrite-percentage",
+            "0")) {
+      long heap = node.liveHeapBytes();
+      do {
+        new RandomDataset(random).fill(node);
+        String digest = node.digest();
+        assertRestartsWith(node, digest);
+        for (String preamble : List.of("no", "yes")) {
+          node.call("CONFIG", "SET", "aof-use-rdb-preamble", preamble);
+          node.call("BGREWRITEAOF");
+          Await.until(
+              "the rewrite ends",
+              Duration.ofSeconds(120),
+              () -> node.info("aof_rewrite_in_progress").equals("0"));
+          assertThat(node.info("aof_last_bgrewrite_status")).isEqualTo("ok");
+          assertRestartsWith(node, digest);
+        }
+        assertThat(node.call("DEBUG", "RELOAD")).isEqualTo("OK");
+        assertThat(node.digest()).isEqualTo(digest);
+        assertFlushReturnsHeap(node, heap);
+      } while (elapsed().compareTo(duration) < 0);
+    } catch (Exception | AssertionError failure) {
+      throw new AssertionError("seed " + seed, failure);
+    }
+  }
+
+  private static void assertRestartsWith(DataNode node, String digest) throws IOException {
+    node.process().destroy();
+    assertThat(node.startAgain().digest()).isEqualTo(digest);
+  }
+
+  private static void assertFlushReturnsHeap(DataNode node, long startBytes) throws IOException {
+    assertThat(node.call("FLUSHALL")).isEqualTo("OK");
+    Await.until(
+        "the live heap is back at " + startBytes + " bytes",
+        Duration.ofSeconds(30),
+        () -> node.liveHeapBytes() < startBytes + HEAP_TOLERANCE_BYTES);
   }
 
   private static String tail(DataNode node) {

@@ -434,21 +434,25 @@ public final class DataInvocation extends Invocation {
     requireRoom(database(), bytes);
   }
 
-  /** The same for what would be added to another database: each has its memory to itself. */
+  /** The same for what would be added to another database. */
   public void requireRoom(Database target, long bytes) {
-    if (!(origin().mustObey() ? keyspace.canTake(target, bytes) : hasRoom(target, bytes))) {
+    if (!hasRoom(target, bytes)) {
       throw noRoom(target, bytes);
     }
   }
 
   /**
    * True if neither the data limit nor the budget forbids adding {@code bytes} to {@code target}.
+   * The budget does not apply to a command that must be obeyed.
    */
   public boolean hasRoom(Database target, long bytes) {
+    if (origin().mustObey()) {
+      return origin() == Origin.LOADING ? keyspace.canLoad(bytes) : keyspace.canTake(target, bytes);
+    }
     if (!keyspace.canTake(target, bytes)) {
       return false;
     }
-    long pages = keyspace.newPageBytes(target, bytes);
+    long pages = keyspace.newPageBytes(bytes);
     return pages == 0 || pages + propagatedBytes() <= budget().freeBytes();
   }
 
@@ -471,9 +475,7 @@ public final class DataInvocation extends Invocation {
     } else if (mayRetry() && bytes < budget().dataLimitBytes()) {
       session()
           .memory()
-          .retryWith(
-              new MemoryDemand(
-                  propagatedBytes(), session().memory().escalate(bytes), target.index()));
+          .retryWith(new MemoryDemand(propagatedBytes(), session().memory().escalate(bytes)));
     }
     return OUT_OF_MEMORY;
   }

@@ -32,6 +32,11 @@ final class DataAsCommands implements RdbVisitor {
   }
 
   @Override
+  public boolean takesStringParts() {
+    return true;
+  }
+
+  @Override
   public ValueVisitor entry(RdbEntry entry) {
     if (entry.database() != database) {
       database = entry.database();
@@ -46,7 +51,23 @@ final class DataAsCommands implements RdbVisitor {
       elementsEnd();
       return ValueVisitor.SKIP;
     }
+    if (entry.value() instanceof RdbValue.LongText) {
+      return new StringParts();
+    }
     return types.of(entry.type(), entry.value()).rewriter(commands);
+  }
+
+  /**
+   * A long string goes piece by piece: neither the rewrite nor the load may have room for a copy.
+   */
+  private final class StringParts implements ValueVisitor {
+    private String command = "SET";
+
+    @Override
+    public void element(byte[] array, int offset, int length) {
+      commands.command(1, command).bulk(array, offset, length);
+      command = "APPEND";
+    }
   }
 
   @Override

@@ -28,6 +28,8 @@ public record DataReload(Env env, Persistence persistence, LoadState loading, Da
     tellWatchers(call);
     boolean keepsExpired = call.keyspace().expiryMode() != ExpiryMode.DELETE;
     Deferred later = call.defer();
+    // Two copies may not fit, and a load that fails stops the node anyway.
+    call.keyspace().flushAll();
     loader.loadRdb(
         persistence.settings().dataFileName,
         keepsExpired,

@@ -55,6 +55,9 @@ final class FileCommands {
   /** Runs what has become whole with these bytes; returns how many commands that were. */
   long run(byte[] array, int offset, int length) {
     readBytes += length;
+    // A long command's buffer is copied into one of twice the size.
+    long queuedBytes = session.inTransaction() ? session.transaction().heapBytes() : 0;
+    data.makeBufferRoom(3L * parser.pendingBytes() + queuedBytes);
     parser.feed(array, offset, length);
     runner.beginBurst();
     long count = 0;
@@ -91,9 +94,9 @@ final class FileCommands {
   private void runOne() {
     if (session.inTransaction() && arguments.is(0, "EXEC")) {
       // An upper bound, so falling short of it is no reason to stop.
-      data.makeRoom(session.database(), session.transaction().argumentBytes());
+      data.makeRoom(session.transaction().argumentBytes());
     }
-    if (!data.makeRoom(session.database(), arguments.totalBytes())) {
+    if (!data.makeRoom(arguments.totalBytes())) {
       failure = "not enough memory for the data: the limit is " + data.limitBytes() + " bytes";
       return;
     }

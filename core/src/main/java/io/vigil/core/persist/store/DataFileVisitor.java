@@ -9,12 +9,12 @@ import io.vigil.core.persist.rdb.ValueVisitor;
 
 /** Passes the entries of a data file or payload on, and keeps what it says of itself. */
 public abstract class DataFileVisitor implements RdbVisitor {
-  private final RdbVisitor data;
+  private final DataSet.Loading data;
   private final Log log;
   private final FileFacts facts;
   private boolean wanted;
 
-  protected DataFileVisitor(RdbVisitor data, Log log, long nowMs) {
+  protected DataFileVisitor(DataSet.Loading data, Log log, long nowMs) {
     this.data = data;
     this.log = log;
     this.facts = new FileFacts(log, nowMs);
@@ -47,7 +47,10 @@ public abstract class DataFileVisitor implements RdbVisitor {
 
   @Override
   public void sizes(int database, long keys, long keysWithDeadline) {
-    data.sizes(database, keys, keysWithDeadline);
+    // A table that is sized in advance is a little larger than one that has grown.
+    if (data.hasAmpleRoomFor(facts.usedBytes())) {
+      data.sizes(database, keys, keysWithDeadline);
+    }
   }
 
   @Override

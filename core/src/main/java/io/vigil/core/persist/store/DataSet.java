@@ -52,12 +52,21 @@ public final class DataSet {
   /**
    * Makes room for a replayed command of {@code bytes}, compacting if need be; false if it cannot.
    */
-  public boolean makeRoom(int database, long bytes) {
-    long needed = bytes + RECORD_BYTES;
-    // A small command may be a deletion, and adds a page at most, which the idle reserve covers.
-    return keyspace.compactUntil(() -> keyspace.canTake(keyspace.database(database), needed))
-        || keyspace.canTake(keyspace.database(0), needed)
-        || needed < Pages.PAGE_BYTES / 2 && keyspace.memory().committedBytes() <= limitBytes();
+  public boolean makeRoom(long bytes) {
+    return makeRoomIn(keyspace, bytes + RECORD_BYTES);
+  }
+
+  private static boolean makeRoomIn(Keyspace loaded, long bytes) {
+    return loaded.canLoad(bytes) || loaded.compactUntil(() -> loaded.canLoad(bytes));
+  }
+
+  /** Releases sparse pages until the heap has room for a buffer of {@code bytes}, if it can. */
+  public void makeBufferRoom(long bytes) {
+    MemoryAccount memory = keyspace.memory();
+    long needed = memory.headroomFor(bytes);
+    if (needed > 0) {
+      keyspace.compactUntil(() -> memory.committedBytes() + needed <= memory.limitBytes());
+    }
   }
 
   /** Begins to measure a file. */
@@ -68,7 +77,7 @@ public final class DataSet {
   /** True if data of an estimated size can be loaded, with half of the overdraft for its error. */
   public boolean fitsAlone(long bytes) {
     long pageBytes = limitBytes() / Pages.PAGE_BYTES * Pages.PAGE_BYTES;
-    return bytes <= pageBytes + keyspace.memory().overdraftBytes() / 2;
+    return bytes <= limitBytes() || bytes - keyspace.memory().overdraftBytes() / 2 <= pageBytes;
   }
 
   /** Forgets all data, in one step. */
@@ -85,7 +94,11 @@ public final class DataSet {
   public final class Loading implements RdbVisitor, ValueVisitor {
     private final Keyspace beside = keyspace.beside();
     private final LibraryStore.Loading newLibraries = libraries.loadBeside();
-    private final ValueLoader value = new ValueLoader(types);
+    private final ValueLoader value = new ValueLoader(types, this::hasRoom);
+
+    /** With no old data to serve, the load may compact and use the overdraft. */
+    private final boolean alone = isEmpty();
+
     private long emptyKeys;
 
     /** The entry whose elements are being told, or null. */
@@ -107,6 +120,10 @@ public final class DataSet {
       MemoryAccount memory = keyspace.memory();
       long beyondLimit = Math.clamp(memory.limitBytes() / 10, 4L << 20, 100L << 20);
       return (memory.limitBytes() - memory.committedBytes()) / 2 + beyondLimit / 2;
+    }
+
+    boolean hasAmpleRoomFor(long bytes) {
+      return bytes < limitBytes() / 4 * 3;
     }
 
     @Override
@@ -134,19 +151,30 @@ public final class DataSet {
         throw duplicate(entry);
       }
       open = entry;
-      if (entry.value() instanceof RdbValue.LongText text) {
-        requireRoom(database, entry, text.remainingBytes());
+      requireRoom(database, entry, 0);
+      if (entry.value() instanceof RdbValue.LongText) {
         database.strings().setText(key, offset, length, key, 0, 0, deadlineOf(entry));
         return this;
       }
-      requireRoom(database, entry, 0);
       return value.begin(database, entry.type(), entry.value());
+    }
+
+    private void requireRoom(Database database, RdbEntry entry, long bytes) throws RdbException {
+      if (!hasRoom(entry.keyLength() + bytes + RECORD_BYTES)) {
+        throw ValueLoader.noRoom(database);
+      }
+    }
+
+    private boolean hasRoom(long bytes) {
+      return alone ? makeRoomIn(beside, bytes) : beside.canTake(beside.database(0), bytes);
     }
 
     /** A part of a long string, which goes straight into the database. */
     @Override
-    public void element(byte[] array, int offset, int length) {
-      StringValues strings = beside.database(open.database()).strings();
+    public void element(byte[] array, int offset, int length) throws RdbException {
+      Database database = beside.database(open.database());
+      requireRoom(database, open, length);
+      StringValues strings = database.strings();
       strings.append(open.keyArray(), open.keyOffset(), open.keyLength(), array, offset, length);
     }
 
@@ -189,13 +217,6 @@ public final class DataSet {
   private RdbException duplicate(RdbEntry entry) {
     String key = log.userData(new String(entry.key(), StandardCharsets.ISO_8859_1));
     return RdbException.corrupt("RDB has duplicated key '" + key + "' in DB " + entry.database());
-  }
-
-  private static void requireRoom(Database database, RdbEntry entry, long bytes)
-      throws RdbException {
-    if (!database.keyspace().canTake(database, entry.keyLength() + bytes + RECORD_BYTES)) {
-      throw ValueLoader.noRoom(database);
-    }
   }
 
   static long deadlineOf(RdbEntry entry) {

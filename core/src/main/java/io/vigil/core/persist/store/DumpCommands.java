@@ -278,10 +278,9 @@ public final class DumpCommands {
     if (!DumpPayload.isIntact(array, offset, length, settings.skipsChecksums || unchecked)) {
       throw WRONG_PAYLOAD;
     }
-    ValueLoader loader = new ValueLoader(settings.types);
+    ValueLoader loader = new ValueLoader(settings.types, bytes -> in.hasRoom(in.database(), bytes));
     long longest = Long.MAX_VALUE;
     if (!in.origin().mustObey()) {
-      loader.limit(bytes -> in.hasRoom(in.database(), bytes));
       longest = Math.max(MemoryBudget.SMALL_BYTES, in.budget().availableBytes() / 2);
     }
     if (DumpPayload.isNewer(array, offset, length)) {

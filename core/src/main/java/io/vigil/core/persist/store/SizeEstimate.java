@@ -24,7 +24,7 @@ public final class SizeEstimate implements RdbVisitor, ValueVisitor {
   private static final int SAMPLE_BYTES = 1 << 20;
 
   /** A key's share of the key table, at its usual load factor. */
-  private static final int TABLE_BYTES_PER_KEY = 11;
+  private static final int TABLE_BYTES_PER_KEY = 10;
 
   private final MemoryAccount live;
   private final Keyspace scratch;
@@ -48,12 +48,12 @@ public final class SizeEstimate implements RdbVisitor, ValueVisitor {
   private long skippedItems;
   private long skippedBytes;
 
-  SizeEstimate(Keyspace keyspace, DataTypes types) {
+  public SizeEstimate(Keyspace keyspace, DataTypes types) {
     this.live = keyspace.memory();
     this.scratch = keyspace.scratch();
     this.database = scratch.database(0);
     this.allocator = database.records().allocator;
-    this.value = new ValueLoader(types);
+    this.value = new ValueLoader(types, bytes -> true);
     // A key that stays keeps the table's blocks out of the differences that are measured.
     byte[] resident = {0, 'v', 'i', 'g', 'i', 'l', 0};
     database.strings().set(resident, 0, resident.length, resident, 0, 0, Database.NO_DEADLINE);
@@ -66,13 +66,15 @@ public final class SizeEstimate implements RdbVisitor, ValueVisitor {
    */
   public long bytes(long statedBytes) {
     long bytes = otherBytes + extrapolatedBytes;
+    long holeBytes = 0;
     for (SlabCensus each : censusByDatabase.values()) {
-      bytes += each.pageBytes();
+      bytes += each.blockBytes();
+      holeBytes += each.pageBytes() - each.blockBytes();
     }
     if (writtenByVigil && statedBytes > 0) {
       bytes = Math.clamp(statedBytes, bytes - extrapolatedBytes / 4, bytes + extrapolatedBytes / 4);
     }
-    return bytes + live.headroomFor(longestElementBytes);
+    return bytes + holeBytes + live.headroomFor(longestElementBytes);
   }
 
   @Override
@@ -93,8 +95,8 @@ public final class SizeEstimate implements RdbVisitor, ValueVisitor {
   @Override
   public ValueVisitor entry(RdbEntry entry) {
     open = entry;
-    otherBytes += TABLE_BYTES_PER_KEY;
-    longestElementBytes = Math.max(longestElementBytes, entry.keyLength());
+    extrapolatedBytes += TABLE_BYTES_PER_KEY;
+    longestElementBytes = Math.max(longestElementBytes, 2L * entry.keyLength());
     long textBytes =
         switch (entry.value()) {
           case RdbValue.Text text -> text.length();

@@ -19,12 +19,16 @@ final class ValueLoader implements ValueVisitor {
   private static final int ELEMENT_BYTES = 64;
 
   private final DataTypes types;
+  private final LongPredicate hasRoom;
   private Database database;
-  private LongPredicate hasRoom = bytes -> true;
   private CollectionBuilder builder;
   private RdbValue.Text view;
 
-  ValueLoader(DataTypes types) {
+  /**
+   * @param hasRoom tells whether so many more bytes may be stored
+   */
+  ValueLoader(DataTypes types, LongPredicate hasRoom) {
+    this.hasRoom = hasRoom;
     this.types = types;
   }
 
@@ -65,14 +69,8 @@ final class ValueLoader implements ValueVisitor {
     builder.element(array, offset, length);
   }
 
-  /** Adds a test of whether so many more bytes may be stored. */
-  void limit(LongPredicate test) {
-    hasRoom = test;
-  }
-
   private void requireRoom(int length) throws RdbException {
-    if (!database.keyspace().canTake(database, (long) length + ELEMENT_BYTES)
-        || !hasRoom.test(length)) {
+    if (!hasRoom.test((long) length + ELEMENT_BYTES)) {
       throw noRoom(database);
     }
   }

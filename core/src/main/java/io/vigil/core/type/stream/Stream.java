@@ -898,6 +898,7 @@ public final class Stream extends Structure {
 
   @Override
   public void dropViews() {
+    cursor.close();
     array = null;
   }
 }

@@ -369,10 +369,11 @@ final class StreamCommands {
         throw CommandError.SYNTAX;
       }
     }
-    Stream stream = Streams.lookupWrite(call, 1);
-    if (stream == null) {
+    long record = Streams.record(call, 1);
+    if (record == 0) {
       throw CommandError.NO_SUCH_KEY;
     }
+    Stream stream = Streams.values(call).get(record);
     boolean reusesIds = id.compareTo(stream.maxDeletedId()) < 0 && !call.origin().mustObey();
     if (!reusesIds || !call.redisVersion().validatesStrictly()) {
       requireFit(stream, id, entriesAdded);
@@ -381,12 +382,17 @@ final class StreamCommands {
       throw new CommandError(
           "ERR The ID specified in XSETID is smaller than current max_deleted_entry_id");
     }
-    stream.setLastId(id);
-    if (entriesAdded != -1) {
-      stream.setEntriesAdded(entriesAdded);
-    }
-    if (!maxDeleted.isZero()) {
-      stream.setMaxDeletedId(maxDeleted);
+    // A rewritten AOF ends every stream with this command; a small one must stay small.
+    boolean sameCount = entriesAdded == -1 || entriesAdded == stream.entriesAdded();
+    if (!id.equals(stream.lastId()) || !sameCount || !maxDeleted.isZero()) {
+      stream = Streams.values(call).change(record);
+      stream.setLastId(id);
+      if (entriesAdded != -1) {
+        stream.setEntriesAdded(entriesAdded);
+      }
+      if (!maxDeleted.isZero()) {
+        stream.setMaxDeletedId(maxDeleted);
+      }
     }
     call.reply().ok();
     call.dirty(1);

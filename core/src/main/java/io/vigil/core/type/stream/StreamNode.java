@@ -375,6 +375,11 @@ public final class StreamNode {
       }
     }
 
+    /** Drops the reference to the node's page. */
+    void close() {
+      array = null;
+    }
+
     /** Goes to the next entry; false at the end. */
     public boolean next() {
       while (left > 0) {

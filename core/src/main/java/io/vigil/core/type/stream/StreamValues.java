@@ -42,6 +42,12 @@ public final class StreamValues extends CollectionValues {
     return (StreamValues) database.collections(TYPE);
   }
 
+  @Override
+  protected void dropViews() {
+    super.dropViews();
+    cursor.close();
+  }
+
   // ---- Reading ----
 
   /** The stream in a record, for reading; good as long as the key is there and does not change. */

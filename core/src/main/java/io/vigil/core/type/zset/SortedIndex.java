@@ -176,10 +176,17 @@ public final class SortedIndex {
     return copy;
   }
 
-  /** The node itself, or a larger copy when it has no room for one more entry. */
+  /**
+   * The node itself, or a larger copy when it has no room for one more entry. From half full on, a
+   * leaf grows by one size class: a set that was filled in order is loaded in the order of hashes,
+   * and must fit again.
+   */
   private long roomy(long node) {
     int entries = entries(node);
-    return entries < capacity(node) ? node : resized(node, entries + 1 + entries / 4);
+    if (entries < capacity(node)) {
+      return node;
+    }
+    return resized(node, entries + 1 + (entries < MAX_LEAF / 2 ? entries / 4 : 0));
   }
 
   private void openGap(long node, int index) {
@@ -501,11 +508,11 @@ public final class SortedIndex {
     long left = childAt(entry(node, child));
     int level = level(left);
     int moved = entries(left) - kept;
-    long right = create(level, moved + moved / 4);
+    long right = create(level, moved + 1);
     pages.copy(entry(left, kept), entry(right, 0), moved * entryBytes(level));
     setEntries(right, moved);
     setEntries(left, kept);
-    left = shrunk(left);
+    left = moved == 1 ? left : resized(left, kept + 1);
     openGap(node, child + 1);
     describe(entry(node, child), left);
     describe(entry(node, child + 1), right);

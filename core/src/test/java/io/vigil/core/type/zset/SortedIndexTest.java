@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.base.Rng;
 import io.vigil.core.memory.Allocator;
 import io.vigil.core.memory.MemoryAccount;
+import io.vigil.core.memory.SlabPool;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,7 +30,7 @@ class SortedIndexTest {
           .thenComparing(Element::member);
 
   private final MemoryAccount account = new MemoryAccount(1L << 30);
-  private final Allocator allocator = new Allocator(account, true);
+  private final Allocator allocator = new Allocator(new SlabPool(account), true);
   private final Map<Long, Element> byAddress = new HashMap<>();
   private final Map<Element, Long> addresses = new HashMap<>();
   private final SortedIndex index =
