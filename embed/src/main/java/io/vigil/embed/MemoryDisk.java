@@ -171,6 +171,11 @@ final class MemoryDisk implements Disk {
     }
 
     @Override
+    public void seek(long target) {
+      position = Math.toIntExact(target);
+    }
+
+    @Override
     public void sync() {
       // Nothing outlives the heap.
     }

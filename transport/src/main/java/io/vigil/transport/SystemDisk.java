@@ -245,6 +245,11 @@ public final class SystemDisk implements Disk, Closeable {
     }
 
     @Override
+    public void seek(long position) throws IOException {
+      channel.position(position);
+    }
+
+    @Override
     public void sync() throws IOException {
       try {
         channel.force(false);

@@ -1,15 +1,19 @@
 package io.vigil.cli.check;
 
 import io.vigil.cli.CliExit;
+import io.vigil.core.env.Disk;
+import io.vigil.core.persist.aof.AofScan;
 import io.vigil.core.persist.aof.Manifest;
 import io.vigil.core.persist.aof.Manifest.Kind;
 import io.vigil.core.persist.aof.Manifest.Segment;
 import io.vigil.core.persist.aof.ManifestException;
+import io.vigil.core.persist.aof.PositionAnnotations;
 import io.vigil.core.persist.aof.Seal;
 import io.vigil.core.persist.rdb.RdbFormat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -38,6 +42,9 @@ final class AofCheck {
   private final Mode mode;
   private final long untilSeconds;
   private final long nowMs;
+
+  /** The incremental AOF that was checked last, or null. */
+  private Path previous;
 
   /** What to do with what is found. */
   enum Mode {
@@ -115,6 +122,7 @@ final class AofCheck {
           (isBase ? "BASE AOF " : "INCR AOF ") + segment.name(),
           segment.name(),
           file(segment.name(), file, isLast, isDataFile));
+      previous = isBase ? null : file;
     }
     out.println("All AOF files and manifest are valid");
   }
@@ -176,10 +184,11 @@ final class AofCheck {
       }
       out.println("RDB preamble is OK, proceeding with AOF tail...");
     }
+    AofScan.Verdict verdict = beginsWithData ? AofScan.Verdict.unchecked(size) : verify(name, path);
     try (CommandScan scan = new CommandScan(path, from)) {
       long whole = from;
       boolean goesOn = true;
-      while (goesOn) {
+      while (goesOn && scan.position() <= verdict.goodBytes()) {
         whole = scan.inTransaction() ? whole : scan.position();
         int next = scan.peek();
         if (next == '#') {
@@ -198,8 +207,44 @@ final class AofCheck {
           goesOn = false;
         }
       }
-      return judge(name, path, isLast, scan, size, whole);
+      Outcome outcome = judge(name, path, isLast, scan, size, whole);
+      if (outcome == Outcome.VALID && verdict.fault() != AofScan.Fault.NONE) {
+        throw end("AOF " + name + " is not valid and cannot be fixed. Restore a backup.");
+      }
+      if (outcome == Outcome.CUT && verdict.fault() == AofScan.Fault.DAMAGE) {
+        markCut(path);
+      }
+      return outcome;
     }
+  }
+
+  private AofScan.Verdict verify(String name, Path path) throws IOException {
+    AofScan.Verdict verdict = null;
+    try (FileChannel file = FileChannel.open(path)) {
+      AofScan scan = new AofScan(new Channel(file));
+      while (verdict == null) {
+        verdict = scan.step();
+      }
+    }
+    String before = previous == null ? null : verdict.problemOfPrevious(Files.size(previous));
+    if (before != null) {
+      throw end("AOF " + previous.getFileName() + " is damaged: " + before + ". Restore a backup.");
+    }
+    if (verdict.fault() != AofScan.Fault.NONE) {
+      String state = verdict.fault() == AofScan.Fault.ZERO_TAIL ? " is torn: " : " is damaged: ";
+      out.println("AOF " + name + state + verdict.problem());
+    }
+    return verdict;
+  }
+
+  /** Tells a voter that its log once held more, which its own record may be too old to show. */
+  private static void markCut(Path path) throws IOException {
+    Files.writeString(
+        path,
+        PositionAnnotations.CUT + "\r\n",
+        StandardCharsets.ISO_8859_1,
+        StandardOpenOption.APPEND,
+        StandardOpenOption.SYNC);
   }
 
   private boolean isTooLate(String annotation, long offset, Path path) {
@@ -300,5 +345,22 @@ final class AofCheck {
   private CliExit end(String reason) {
     out.println(reason);
     return new CliExit(1, null);
+  }
+
+  private record Channel(FileChannel file) implements Disk.Seekable {
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+      return file.read(ByteBuffer.wrap(target, offset, length));
+    }
+
+    @Override
+    public void seek(long position) throws IOException {
+      file.position(position);
+    }
+
+    @Override
+    public long size() throws IOException {
+      return file.size();
+    }
   }
 }

@@ -1,6 +1,7 @@
 package io.vigil.core.base;
 
 import java.io.IOException;
+import java.util.zip.Checksum;
 
 /**
  * Bytes on their way out of one connection: a queue of slices. Small writes are packed into blocks
@@ -526,6 +527,18 @@ public final class OutputBuffer {
     for (Slice slice = head; slice != null; slice = slice.next) {
       if (slice.limit > slice.position) {
         target.write(slice.array, slice.position, slice.limit - slice.position);
+      }
+    }
+  }
+
+  /** Adds the pending bytes after the first {@code skipped} to {@code checksum}. */
+  public void addTo(Checksum checksum, long skipped) {
+    long toSkip = skipped;
+    for (Slice slice = head; slice != null; slice = slice.next) {
+      int from = slice.position + (int) Math.min(toSkip, slice.limit - slice.position);
+      toSkip -= from - slice.position;
+      if (slice.limit > from) {
+        checksum.update(slice.array, from, slice.limit - from);
       }
     }
   }

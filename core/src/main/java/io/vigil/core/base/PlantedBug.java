@@ -43,6 +43,10 @@ public enum PlantedBug {
   CLUSTER_REPLICAS_NOT_FENCED,
   /** A node of a cluster sends its vote before that is on disk. */
   CLUSTER_VOTE_NOT_SAVED,
+  /** An AOF is loaded although its checksums fail. */
+  AOF_CHECKSUMS_IGNORED,
+  /** A voter does not notice that its log has become shorter. */
+  STRONG_SHORT_LOG_IGNORED,
   /** A write commits with one acknowledgement less than a majority. */
   STRONG_MINORITY_COMMITS,
   /** A candidate takes office without a majority of votes. */

@@ -246,6 +246,10 @@ public final class Cluster {
     return ownsSlots() && handover.offer();
   }
 
+  public boolean hasReplicas() {
+    return !map.myself().replicas.isEmpty();
+  }
+
   public boolean ownsSlots() {
     return map.myself().slotCount > 0;
   }

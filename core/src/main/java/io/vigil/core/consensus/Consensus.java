@@ -92,7 +92,7 @@ public final class Consensus {
    * The data are loaded.
    *
    * @param stored the view in their files
-   * @param restored whether they are a backup, whose voters mean nothing here
+   * @param restored whether they are a backup, or otherwise not what this node last stored
    * @return whether this node is a member of a strong group
    */
   public boolean open(String stored, long offset, boolean restored) {
@@ -104,6 +104,11 @@ public final class Consensus {
         restored);
     install(loaded);
     return isMember();
+  }
+
+  /** True if this node took part in strong mode in its last run. */
+  public boolean hasVoterFile() {
+    return env.disk().exists(storage.voterFile());
   }
 
   /** Takes part from now on; the stream is at the loaded position. */
@@ -159,6 +164,9 @@ public final class Consensus {
   public void stop() {
     running = false;
     peers.close();
+    if (voter != null) {
+      voter.close();
+    }
     if (timer != null) {
       timer.cancel();
     }

@@ -14,6 +14,9 @@ public interface Storage {
   /** Writes pending effects; true if all data and the view are then on disk. */
   boolean isDurable();
 
+  /** The offset that the fsynced files would be loaded at; -1 if they name none. */
+  long durableOffset();
+
   /** Forces the data and their exact position to disk; false if that is not possible now. */
   boolean force();
 }

@@ -5,7 +5,10 @@ import io.vigil.core.env.Env;
 import io.vigil.core.propagation.Position;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
+import java.util.zip.CRC32C;
 
 /**
  * A voter's identity and promises, and the file that says whether they survive a restart.
@@ -31,6 +34,7 @@ final class VoterState {
   private final Env env;
   private final Storage storage;
   private String path;
+  private AcknowledgedMark mark;
   private String id = "";
   private long promised;
   private String group = "";
@@ -53,6 +57,7 @@ final class VoterState {
     this.env = env;
     this.storage = storage;
     this.path = storage.voterFile();
+    this.mark = new AcknowledgedMark(env, path);
   }
 
   /** Empty until the node takes part in strong mode. */
@@ -92,6 +97,7 @@ final class VoterState {
           .warning(
               "Cannot read " + path + ", so this node joins as a new voter: " + e.getMessage());
       savedMode = Mode.VOLATILE;
+      group = group.isEmpty() ? savedGroup : group;
       return;
     }
     boolean complete =
@@ -110,7 +116,13 @@ final class VoterState {
   }
 
   private long read() throws IOException {
-    String[] fields = env.disk().readText(path).strip().split(" ", -1);
+    String text = env.disk().readText(path);
+    String[] fields = text.strip().split(" ", -1);
+    boolean summed = fields.length > FIELDS; // Release 0.2.0 wrote neither a checksum nor a mark.
+    if (!text.endsWith("\n")
+        || (summed && !fields[FIELDS].equals(checksum(Arrays.asList(fields).subList(0, FIELDS))))) {
+      throw new IOException("the file is damaged");
+    }
     if (fields.length < FIELDS
         || !Position.isId(fields[1])
         || !(fields[3].equals(NO_GROUP) || Position.isId(fields[3]))) {
@@ -121,7 +133,19 @@ final class VoterState {
     long epoch = Long.parseLong(fields[2]);
     savedId = fields[1];
     savedGroup = fields[3].equals(NO_GROUP) ? "" : fields[3];
+    if (summed
+        && isDurable()
+        && !savedGroup.isEmpty()
+        && !env.hasBug(PlantedBug.STRONG_SHORT_LOG_IGNORED)) {
+      savedFloor = savedFloor.max(mark.read(savedId, savedGroup));
+    }
     return epoch;
+  }
+
+  private static String checksum(List<String> fields) {
+    CRC32C crc = new CRC32C();
+    crc.update(String.join(" ", fields).getBytes(StandardCharsets.ISO_8859_1));
+    return Long.toHexString(crc.getValue());
   }
 
   /** Becomes a voter that has promised and acknowledged nothing. */
@@ -143,11 +167,13 @@ final class VoterState {
   boolean promise(long epoch) {
     promised = epoch;
     if (isDurable()) {
-      return save(
-          Mode.DURABLE,
-          savedId.equals(id) && savedGroup.equals(group) ? savedFloor : LogPosition.START);
+      return save(Mode.DURABLE, isSaved() ? savedFloor.max(mark.position()) : LogPosition.START);
     }
     return update(null);
+  }
+
+  private boolean isSaved() {
+    return savedId.equals(id) && savedGroup.equals(group);
   }
 
   /** True if the data up to {@code current} may be acknowledged now, which the caller then does. */
@@ -156,8 +182,24 @@ final class VoterState {
     if (!update(current) || (isDurable() && waitsForDisk && !storage.isDurable())) {
       return false;
     }
+    if (isDurable() && !record(new LogPosition(current.epoch(), storage.durableOffset()))) {
+      return false;
+    }
     floor = floor.max(current);
     return true;
+  }
+
+  /** Lets the next start notice if the log no longer reaches {@code stored}. */
+  private boolean record(LogPosition stored) {
+    try {
+      if (stored.offset() >= 0) {
+        mark.advance(stored);
+      }
+      return true;
+    } catch (IOException e) {
+      failed(e);
+      return false;
+    }
   }
 
   /**
@@ -166,7 +208,7 @@ final class VoterState {
    * @param current the position of the data, or null to leave a volatile node volatile
    */
   boolean update(LogPosition current) {
-    boolean identified = !uncertain && savedId.equals(id) && savedGroup.equals(group);
+    boolean identified = !uncertain && isSaved() && (!isDurable() || mark.isOpen());
     boolean wantsDurable = storage.fsyncsAlways();
     if (identified && savedMode == (wantsDurable ? Mode.DURABLE : Mode.VOLATILE)) {
       return true;
@@ -209,6 +251,7 @@ final class VoterState {
     }
     try {
       env.disk().delete(path);
+      mark.delete();
       env.disk().syncDirectory(".");
       savedMode = null;
     } catch (IOException e) {
@@ -220,29 +263,36 @@ final class VoterState {
   void relocate() {
     if (!path.equals(storage.voterFile())) {
       delete();
-      path = savedMode == null ? storage.voterFile() : path;
+      if (savedMode == null) {
+        path = storage.voterFile();
+        mark = new AcknowledgedMark(env, path);
+      }
     }
+  }
+
+  void close() {
+    mark.close();
   }
 
   /** Blocks, like an AOF manifest: votes are rare, and nothing may overtake one. */
   private boolean save(Mode mode, LogPosition position) {
-    String line =
-        String.join(
-            " ",
+    List<String> fields =
+        List.of(
             mode.name().toLowerCase(Locale.ROOT),
             id,
             Long.toString(promised),
             group.isEmpty() ? NO_GROUP : group,
-            position.epoch() + " " + position.offset() + "\n");
+            Long.toString(position.epoch()),
+            Long.toString(position.offset()));
+    String line = String.join(" ", fields) + " " + checksum(fields) + "\n";
     try {
+      if (mode == Mode.DURABLE && !(mark.isOpen() && isSaved())) {
+        mark.create(id, group, position);
+      }
       env.disk().replace(path, path + ".tmp", line.getBytes(StandardCharsets.ISO_8859_1));
     } catch (IOException e) {
-      if (!uncertain) {
-        env.log().warning("Cannot save " + path + ": " + e.getMessage());
-      }
-      uncertain = true;
+      failed(e);
       savedMode = mode == Mode.DURABLE ? mode : savedMode;
-      retryMs = env.clock().monotonicMs() + RETRY_MS;
       return false;
     }
     uncertain = false;
@@ -251,5 +301,13 @@ final class VoterState {
     savedGroup = group;
     savedFloor = position;
     return true;
+  }
+
+  private void failed(IOException cause) {
+    if (!uncertain) {
+      env.log().warning("Cannot save " + path + ": " + cause.getMessage());
+    }
+    uncertain = true;
+    retryMs = env.clock().monotonicMs() + RETRY_MS;
   }
 }

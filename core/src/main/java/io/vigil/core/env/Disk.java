@@ -93,14 +93,23 @@ public interface Disk {
   /** Makes a rename or creation in {@code directory} durable. */
   void syncDirectory(String directory) throws IOException;
 
+  /** What reading a file takes. */
+  interface Seekable {
+    /** Reads up to {@code length} bytes; -1 at the end. */
+    int read(byte[] target, int offset, int length) throws IOException;
+
+    /** Moves to {@code position}, within the file. Not for a file opened for appending. */
+    void seek(long position) throws IOException;
+
+    /** Length in bytes. */
+    long size() throws IOException;
+  }
+
   /**
    * An open file. Not safe for use by two threads at once, but for {@link #sync}, which may run
    * beside a write.
    */
-  interface DiskFile extends AutoCloseable {
-    /** Reads up to {@code length} bytes; -1 at the end. */
-    int read(byte[] target, int offset, int length) throws IOException;
-
+  interface DiskFile extends Seekable, AutoCloseable {
     /** Reads {@code length} bytes, fewer only where the file ends; returns how many. */
     default int readFully(byte[] target, int offset, int length) throws IOException {
       int done = 0;
@@ -119,9 +128,6 @@ public interface Disk {
 
     /** Forces what was written to the device. */
     void sync() throws IOException;
-
-    /** Length in bytes. */
-    long size() throws IOException;
 
     /** Cuts the file to {@code size} bytes. */
     void truncate(long size) throws IOException;

@@ -69,6 +69,22 @@ public record Lifecycle(
   }
 
   @Override
+  public boolean hasPeers(boolean managed) {
+    return replication.replica.isReplica()
+        || (cluster == null ? managed || isVoter() : cluster.hasReplicas());
+  }
+
+  @Override
+  public boolean isVoter() {
+    return replication.replica.consensus().hasVoterFile();
+  }
+
+  @Override
+  public void repair(Runnable done) {
+    replication.replica.member().repair().begin(done);
+  }
+
+  @Override
   public boolean loaded(Position position, DataLoader.Origin origin) {
     replication.replica.member().loaded(position, origin);
     housekeeper.start();

@@ -71,6 +71,11 @@ final class ConsensusWiring {
     }
 
     @Override
+    public long durableOffset() {
+      return aof.durableOffset();
+    }
+
+    @Override
     public boolean force() {
       return aof.force();
     }

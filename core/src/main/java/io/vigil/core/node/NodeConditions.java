@@ -194,6 +194,7 @@ final class NodeConditions implements Conditions {
 
   @Override
   public boolean isStale() {
-    return replica.isStale() && !settings.replicaServeStaleData.get();
+    return replica.isStale()
+        && (!settings.replicaServeStaleData.get() || replica.member().repair().isPending());
   }
 }

@@ -39,6 +39,9 @@ public record Position(
   /** A view is stored with this position. */
   public static final char HAS_VIEW = 'q';
 
+  /** The log was cut at damage here, so it may have held more. */
+  public static final char TRUNCATED = 't';
+
   /** Handshake only: the group id is final. */
   public static final char ESTABLISHED = 'e';
 

@@ -220,8 +220,9 @@ public final class Propagation {
     if (count == 0) {
       return;
     }
+    Recipients framed = count > 1 ? framingRecipients() : Recipients.NONE;
     if (count > 1) {
-      write(pending.get(0).database, MULTI, Recipients.ALL);
+      write(pending.get(0).database, MULTI, framed);
     }
     int lastDatabase = pending.get(count - 1).database;
     for (int i = 0; i < count; i++) {
@@ -229,9 +230,19 @@ public final class Propagation {
       write(effect.database, effect.words, effect.recipients);
     }
     if (count > 1) {
-      write(lastDatabase, EXEC, Recipients.ALL);
+      write(lastDatabase, EXEC, framed);
     }
     clearPending();
+  }
+
+  /** A unit of messages alone must not cost an AOF write and an fsync. */
+  private Recipients framingRecipients() {
+    for (Effect effect : pending) {
+      if (effect.recipients.includeFile()) {
+        return Recipients.ALL;
+      }
+    }
+    return Recipients.REPLICAS;
   }
 
   private void write(int database, Arguments words, Recipients recipients) {

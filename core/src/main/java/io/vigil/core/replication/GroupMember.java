@@ -21,6 +21,7 @@ public final class GroupMember {
   private final ReplicaSide side;
   private final RestartCheck restart;
   private final RestoreTakeover takeover;
+  private final Repair repair;
   final Fence fence;
   final RoleSwitch roleSwitch;
 
@@ -43,6 +44,7 @@ public final class GroupMember {
     this.side = side;
     this.restart = new RestartCheck(side, context.changes());
     this.takeover = new RestoreTakeover(side);
+    this.repair = new Repair(side.lineage());
     this.fence = new Fence(side);
     this.roleSwitch = new RoleSwitch(side, context.writable(), context.rewriter());
     side.lineage().managers(context.clustered(), context.watched());
@@ -56,6 +58,10 @@ public final class GroupMember {
     return takeover;
   }
 
+  public Repair repair() {
+    return repair;
+  }
+
   /**
    * The data are loaded.
    *
@@ -67,7 +73,9 @@ public final class GroupMember {
       takeover.restoredHere();
     }
     String view = stored == null || restored ? "" : stored.view();
-    boolean strong = side.consensus().open(view, stored == null ? 0 : stored.offset(), restored);
+    boolean truncated = stored != null && stored.has(Position.TRUNCATED);
+    boolean strong =
+        side.consensus().open(view, stored == null ? 0 : stored.offset(), restored || truncated);
     if (strong) {
       resumeUnchanged(stored);
     } else if (stored != null) {
@@ -76,7 +84,9 @@ public final class GroupMember {
     side.lineage().loaded(stored);
     if (restored) {
       side.lineage().makeProvisional();
+      repair.finish();
     }
+    repair.finishIfSynced();
     if (!strong) {
       fence.load();
     }
@@ -229,6 +239,7 @@ public final class GroupMember {
     if (takeover.isWanted()) {
       out.field("vigil_restore_takeover", 1);
     }
+    out.field("vigil_repairing", repair.isPending() ? 1 : 0);
     ConsensusInfo.write(side.consensus(), (name, value) -> out.field(name, value.toString()));
   }
 }

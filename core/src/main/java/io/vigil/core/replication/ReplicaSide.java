@@ -945,6 +945,7 @@ public final class ReplicaSide implements PrimarySide.Upstream {
       timedOut();
     }
     lineage.tick();
+    member.repair().finishIfSynced();
     if (link == null) {
       connectIfIdle();
     } else {

@@ -119,7 +119,9 @@ public final class ReplicationInfo {
     if (!connected) {
       out.field("master_link_down_since_seconds", replica.downSeconds());
     }
-    out.field("slave_priority", settings.replicaPriority);
+    // Stock Sentinels do not know that a replica without its damaged files has nothing to offer.
+    out.field(
+        "slave_priority", replica.member().repair().isPending() ? 0 : settings.replicaPriority);
     out.field("slave_read_only", settings.replicaReadOnly ? 1 : 0);
     out.field("replica_announced", settings.replicaAnnounced ? 1 : 0);
     if (connected) {

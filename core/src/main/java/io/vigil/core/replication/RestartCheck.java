@@ -84,6 +84,12 @@ public final class RestartCheck {
       state = State.DONE;
     } else if (restored) {
       state = State.RESTORED;
+    } else if (side.member().repair().isPending()) {
+      state = State.BEHIND;
+      side.log()
+          .warning(
+              "This primary has no data and waits for a failover. REPLICAOF NO ONE makes it serve"
+                  + " an empty dataset instead.");
     } else if (stored != null && stored.has(Position.MANAGED) && stored.has(Position.SYNCED)) {
       await(WAIT_ALONE_MS);
     } else {
@@ -210,6 +216,7 @@ public final class RestartCheck {
   public void acceptLoss() {
     if (state == State.WAITING || state == State.BEHIND) {
       side.log().warning("By operator request, this node's data replace those of its replicas.");
+      side.member().repair().finish();
       finish(State.RESTORED);
     }
   }
@@ -242,13 +249,15 @@ public final class RestartCheck {
       // It cannot take over, but one that can may be about to connect.
       return isBehind() || uptimeMs() < WAIT_MANAGED_MS;
     }
-    if (!isBehind()) {
+    if (!isBehind() || ahead.isEmpty()) {
       fallBehind(theirs, name);
     }
     if (ahead.size() < MAX_REPLICAS) {
       ahead.put(name, replica);
     }
-    serveAfter(BEHIND_MS, "The replicas with newer data are gone");
+    if (!side.member().repair().isPending()) {
+      serveAfter(BEHIND_MS, "The replicas with newer data are gone");
+    }
     return true;
   }
 

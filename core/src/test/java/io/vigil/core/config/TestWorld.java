@@ -108,6 +108,11 @@ final class TestWorld implements Disk, Host, Log, Entropy {
     }
 
     @Override
+    public void seek(long target) {
+      position = Math.toIntExact(target);
+    }
+
+    @Override
     public void sync() {
       events.add("sync " + path);
       files.put(path, written.toString(StandardCharsets.ISO_8859_1));

@@ -65,7 +65,6 @@ class AofLoadTest {
     assertThat(result.manifest().increments()).hasSize(2);
     assertThat(result.baseBytes()).isEqualTo(52);
     assertThat(result.totalBytes()).isEqualTo(156);
-    assertThat(result.lastIncrementBytes()).isEqualTo(52);
     assertThat(tester.world().logged())
         .contains("DB loaded from base file appendonly.aof.1.base.aof: 0.000 seconds")
         .endsWith("DB loaded from append only file: 0.000 seconds");
@@ -88,7 +87,7 @@ class AofLoadTest {
     // It had not expired as the command ran.
     assertThat(tester.text("GET", "gone")).isEqualTo("$1\r\n1\r\n");
     assertThat(result.baseBytes()).isEqualTo(data.length + commands.length());
-    assertThat(result.lastIncrementBytes()).isZero();
+    assertThat(result.totalBytes()).isEqualTo(result.baseBytes());
   }
 
   @Test
@@ -99,7 +98,7 @@ class AofLoadTest {
       load(whole, torn);
       assertThat(tester.text("GET", "a")).isEqualTo("$1\r\n2\r\n");
       assertThat(increment(1)).isEqualTo(whole);
-      assertThat(result.lastIncrementBytes()).isEqualTo(whole.length());
+      assertThat(result.totalBytes()).isEqualTo(whole.length());
       assertThat(tester.world().logged())
           .contains(
               "!!! Truncating the AOF appendonly.aof.1.incr.aof at offset "

@@ -140,15 +140,61 @@ class AppendOnlyFileTest {
   }
 
   @Test
-  void aFailedSyncRefusesWritesUntilOneSucceeds() {
+  void aFailedSyncRefusesWritesUntilTheFileIsRewritten() {
     node.disk().failSyncs(new IOException("Input/output error"));
     node.world().advanceMs(1000);
     node.run("SET", "a", "1");
     node.world().runTurns();
     assertThat(node.text("SET", "b", "2")).startsWith("-MISCONF Errors writing to the AOF file");
     node.disk().failSyncs(null);
+    TestClient waiting = node.connect();
+    waiting.send("WAITAOF", "1", "0", "0");
+    assertThat(waiting.takeText()).isEmpty();
     node.world().advanceMs(2000);
+    assertThat(waiting.takeText()).isEqualTo("*2\r\n:1\r\n:0\r\n");
+    assertThat(node.disk().exists(FIRST)).isFalse();
     assertThat(node.text("SET", "b", "2")).isEqualTo("+OK\r\n");
+    assertThat(digest(restarted(node.disk().copy()))).isEqualTo(digest(node));
+  }
+
+  @Test
+  void aRestartAfterAFailedSyncRewritesTheFileToo() {
+    node.configure("appendfsync", "always");
+    node.disk().failSyncs(new IOException("Input/output error"));
+    node.run("SET", "a", "1");
+    CommandTester next = restarted(node.disk().copy());
+    next.world().advanceMs(1000);
+    assertThat(next.disk().exists(FIRST)).isFalse();
+    assertThat(next.text("INCR", "a")).isEqualTo(":2\r\n");
+  }
+
+  @Test
+  void theChecksumsGoOnAfterWhatAnotherServerAppended() {
+    node.run("SET", "a", "1");
+    MemoryDisk files = node.disk().copy();
+    String foreign = text(files.bytes(FIRST)) + TestClient.encode("SET", "b", "100");
+    files.put(FIRST, foreign.getBytes(StandardCharsets.ISO_8859_1));
+    CommandTester next = restarted(files);
+    next.run("SET", "c", "3");
+    assertThat(digest(restarted(next.disk().copy()))).isEqualTo(digest(next));
+
+    MemoryDisk damaged = next.disk().copy();
+    String changed = text(damaged.bytes(FIRST)).replace("\n100\r", "\n900\r");
+    damaged.put(FIRST, changed.getBytes(StandardCharsets.ISO_8859_1));
+    assertThat(restarted(damaged).world().exitStatus()).isEqualTo(1);
+  }
+
+  @Test
+  void messagesStayOutOfTheFile() {
+    node.run("PUBLISH", "chat", "one");
+    node.run(
+        "EVAL", "redis.call('publish', 'chat', 'two') redis.call('publish', 'chat', 'x')", "0");
+    assertThat(node.disk().bytes(FIRST)).isEmpty();
+    node.run("MULTI");
+    node.run("PUBLISH", "chat", "three");
+    node.run("SET", "a", "1");
+    node.run("EXEC");
+    assertThat(text(node.disk().bytes(FIRST))).contains("SET").doesNotContain("chat");
   }
 
   @Test

@@ -79,10 +79,16 @@ public final class MemoryDisk implements Disk {
 
   private final class Handle implements DiskFile {
     private final Content content;
+    private final boolean appends;
     private int position;
 
     Handle(Content content) {
+      this(content, false);
+    }
+
+    Handle(Content content, boolean appends) {
       this.content = content;
+      this.appends = appends;
     }
 
     @Override
@@ -100,15 +106,21 @@ public final class MemoryDisk implements Disk {
     @Override
     public void write(byte[] source, int offset, int length) throws IOException {
       mayWrite();
-      int end = content.bytes.length;
+      int end = appends ? content.bytes.length : position;
       int part = (int) Math.min(length, roomBytes);
       roomBytes -= part;
-      content.bytes = Arrays.copyOf(content.bytes, end + part);
+      content.bytes = Arrays.copyOf(content.bytes, Math.max(content.bytes.length, end + part));
+      position = end + part;
       System.arraycopy(source, offset, content.bytes, end, part);
       changed.run();
       if (part < length) {
         throw new IOException("No space left on device");
       }
+    }
+
+    @Override
+    public void seek(long target) {
+      position = Math.toIntExact(target);
     }
 
     @Override
@@ -130,6 +142,7 @@ public final class MemoryDisk implements Disk {
         throw new IOException("Operation not permitted");
       }
       content.bytes = Arrays.copyOf(content.bytes, (int) size);
+      position = Math.min(position, (int) size);
     }
 
     @Override
@@ -146,7 +159,7 @@ public final class MemoryDisk implements Disk {
 
   @Override
   public DiskFile append(String path) {
-    return new Handle(files.computeIfAbsent(path, absent -> new Content()));
+    return new Handle(files.computeIfAbsent(path, absent -> new Content()), true);
   }
 
   @Override

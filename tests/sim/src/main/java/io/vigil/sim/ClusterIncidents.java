@@ -17,6 +17,8 @@ final class ClusterIncidents {
     RESTART,
     RESTART_WITH_OLD_DATA,
     RESTART_EMPTY,
+    RESTART_DAMAGED,
+    REPLICA_DAMAGED,
     /** The primary loses nodes.conf too, and is added again under its new id. */
     RETURN_AS_STRANGER,
     /** The primary dies while its replicas wait for their first sync. */
@@ -57,6 +59,8 @@ final class ClusterIncidents {
       case RESTART -> startSoon(primary.powerOff());
       case RESTART_WITH_OLD_DATA -> startSoon(restoreData(primary.kill(), backup));
       case RESTART_EMPTY -> startSoon(restoreData(primary.kill(), new SimDisk()));
+      case RESTART_DAMAGED -> startSoon(damage(primary));
+      case REPLICA_DAMAGED -> startSoon(damage(replica));
       case RETURN_AS_STRANGER -> returnAsStranger(primary);
       case CRASH_BEFORE_SYNC -> crashBeforeSync(primary);
       case PLANNED_FAILOVER -> {
@@ -90,6 +94,12 @@ final class ClusterIncidents {
       }
       case REUSE_ADDRESS -> reuseAddress(primary);
     }
+  }
+
+  private SimMachine damage(SimMachine node) {
+    node.save();
+    Deployment.oneOf(rng, DiskDamage.values()).apply(node.kill(), rng);
+    return node;
   }
 
   private void startSoon(SimMachine node) {

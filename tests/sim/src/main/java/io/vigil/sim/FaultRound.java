@@ -34,6 +34,10 @@ final class FaultRound {
   private final Set<Runnable> networkRepairs = new LinkedHashSet<>();
   private final Map<SimMachine, Runnable> restarts = new LinkedHashMap<>();
   private final Set<SimMachine> shuttingDown = new LinkedHashSet<>();
+
+  /** Their processes may exit, as a primary does when it cannot persist a write. */
+  private final Set<SimMachine> failingDisks = new LinkedHashSet<>();
+
   private boolean membershipChanged;
 
   SimMachine actor;
@@ -109,6 +113,10 @@ final class FaultRound {
   private boolean injectIfTolerated(Fault fault, SimMachine machine, long durationMs) {
     return switch (fault) {
       case KILL, POWER_OFF, LOSE_DISK -> crash(fault, machine, durationMs);
+      case DAMAGE_FILES -> damage(Deployment.oneOf(rng, DiskDamage.values()), machine, durationMs);
+      case FLIP_DIGIT -> damage(DiskDamage.FLIP_DIGIT, machine, durationMs);
+      case TRUNCATE_LOG -> damage(DiskDamage.TRUNCATE, machine, durationMs);
+      case FULL_DISK, FAIL_FSYNC -> breakDisk(fault, machine, durationMs);
       case POWER_OFF_ALL ->
           deployment.plan.isDurable()
               && crashAll(Fault.POWER_OFF, deployment.machines(), durationMs);
@@ -202,6 +210,9 @@ final class FaultRound {
       machine.kill();
     } else {
       isolate(List.of(machine), durationMs); // A host without power resets no connection.
+      if (deployment.plan.mode() != StrongPlan.Mode.ASYNC) {
+        machine.disk().reorderWrites();
+      }
       machine.powerOff();
     }
     if (machine.isPaused()) {
@@ -219,6 +230,32 @@ final class FaultRound {
             restart.run();
           }
         });
+    return true;
+  }
+
+  /** A log that loses its last second right after a power cut is the one undetectable case. */
+  private boolean damage(DiskDamage damage, SimMachine machine, long durationMs) {
+    boolean undetectable = machine.hasLostPower() && damage.canShortenLog();
+    if (deployment.shardOf(machine) == null || undetectable || !tryLose(machine)) {
+      return false;
+    }
+    scenario.print(machine.id(), "-- " + damage);
+    crash(Fault.KILL, machine, durationMs);
+    return damage.apply(machine, rng);
+  }
+
+  private boolean breakDisk(Fault fault, SimMachine machine, long durationMs) {
+    if (deployment.shardOf(machine) == null || !tryLose(machine)) {
+      return false;
+    }
+    failingDisks.add(machine);
+    SimDisk disk = machine.disk();
+    if (fault == Fault.FAIL_FSYNC) {
+      disk.failSyncs(1 + rng.nextInt(3));
+    } else {
+      disk.full(true);
+      scenario.after(durationMs, () -> disk.full(false));
+    }
     return true;
   }
 
@@ -244,7 +281,8 @@ final class FaultRound {
     for (SimMachine machine : deployment.machines()) {
       if (!machine.isAlive() && !restarts.containsKey(machine)) {
         Violation.check(
-            shuttingDown.remove(machine), machine + " has exited: " + machine.log().getLast());
+            shuttingDown.remove(machine) || failingDisks.contains(machine),
+            machine + " has exited: " + machine.log().getLast());
         machine.start();
       }
     }
@@ -284,6 +322,10 @@ final class FaultRound {
     healNetwork();
     deployment.machines().stream().filter(SimMachine::isPaused).forEach(SimMachine::resume);
     deployment.machines().forEach(machine -> machine.slowDisk(0));
+    for (SimMachine machine : failingDisks) {
+      machine.disk().full(false);
+      machine.disk().failSyncs(0);
+    }
     restarts.values().forEach(Runnable::run);
     restarts.clear();
   }

@@ -70,6 +70,12 @@ record FaultStep(Moment moment, Fault fault, Target target, long durationMs) {
     LOSE_DISK,
     LOSE_SENTINEL_FILES,
     SLOW_DISK,
+    /** Any {@link DiskDamage}, while the node is down. */
+    DAMAGE_FILES,
+    FLIP_DIGIT,
+    TRUNCATE_LOG,
+    FULL_DISK,
+    FAIL_FSYNC,
     JUMP_CLOCK,
     /** Clients only read until the next election, so no open write holds up a stale read. */
     SUSPEND_WRITES,

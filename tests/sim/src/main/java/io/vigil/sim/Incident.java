@@ -13,6 +13,8 @@ enum Incident {
   EMPTY_REPLICA_RETURNS_FIRST(RestartIncidents::emptyReplicaReturnsFirst),
   PRIMARY_DIES_DURING_FIRST_SYNC(RestartIncidents::primaryDiesDuringFirstSync),
   REPLICAS_RESTART_ONE_STALE(RestartIncidents::replicasRestartOneStale),
+  PRIMARY_FILES_DAMAGED(RestartIncidents::primaryFilesDamaged),
+  REPLICA_FILES_DAMAGED(RestartIncidents::replicaFilesDamaged),
 
   SENTINEL_FAILOVER(PlannedIncidents::sentinelFailover),
   SERVER_FAILOVER(PlannedIncidents::serverFailover),

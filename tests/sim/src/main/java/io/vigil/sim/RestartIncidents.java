@@ -25,6 +25,20 @@ final class RestartIncidents {
     restartWithinDownAfter(in);
   }
 
+  static void primaryFilesDamaged(IncidentContext in) {
+    in.primary.save();
+    in.primaryFailsNow();
+    Deployment.oneOf(in.rng, DiskDamage.values()).apply(in.primary.kill(), in.rng);
+    restartWithinDownAfter(in);
+  }
+
+  static void replicaFilesDamaged(IncidentContext in) {
+    in.replica.save();
+    Deployment.oneOf(in.rng, DiskDamage.values()).apply(in.replica.kill(), in.rng);
+    in.scenario.run(in.between(1, 2_000));
+    in.replica.start();
+  }
+
   private static void restartWithinDownAfter(IncidentContext in) {
     in.scenario.run(in.between(1, in.coin() ? 100 : in.downAfterMs));
     in.primary.start();

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -15,12 +16,17 @@ import java.util.TreeMap;
  * before.
  *
  * <p>Faults: un-synced bytes lost or torn at a crash, death in the middle of a write, un-synced
- * renames undone, "no space left" while {@link #full} is set.
+ * renames undone, "no space left" while {@link #full} is set, fsyncs that fail and drop their pages
+ * as Linux does. {@link DiskDamage} changes files at rest.
  */
 final class SimDisk implements Disk {
+  private static final int SECTOR_BYTES = 512;
+
   private TreeMap<String, Content> names = new TreeMap<>();
   private TreeMap<String, Content> durableNames = new TreeMap<>();
   private boolean full;
+  private boolean reordersWrites;
+  private int failingSyncs;
   private String barred;
   private long tornBytes;
   private long refusedWrites;
@@ -32,11 +38,46 @@ final class SimDisk implements Disk {
     byte[] bytes = new byte[0];
     int length;
     byte[] durable = new byte[0];
+
+    /** Bytes that a failed fsync has dropped: readers see them, but no later fsync writes them. */
+    final BitSet dropped = new BitSet();
+
+    void sync() {
+      durable = Arrays.copyOf(bytes, length);
+      dropped.stream().filter(at -> at < length).forEach(at -> durable[at] = 0);
+    }
   }
 
   /** While set, every write fails for want of space. */
   void full(boolean value) {
     full = value;
+  }
+
+  /** The next {@code count} fsyncs of files or directories fail. */
+  void failSyncs(int count) {
+    failingSyncs = count;
+  }
+
+  /** Lets a power cut keep later sectors of an unsynced write while it loses earlier ones. */
+  void reorderWrites() {
+    reordersWrites = true;
+  }
+
+  /** The kernel has written back everything that it still could. */
+  void settle() {
+    names.values().forEach(Content::sync);
+    durableNames = new TreeMap<>(names);
+  }
+
+  List<String> paths() {
+    return List.copyOf(names.keySet());
+  }
+
+  private void requireSync() throws IOException {
+    if (failingSyncs > 0) {
+      failingSyncs--;
+      throw new IOException("Input/output error");
+    }
   }
 
   /** While set, no file whose name begins so can be made; null for none. */
@@ -70,6 +111,7 @@ final class SimDisk implements Disk {
     names = after;
     durableNames = new TreeMap<>(after);
     full = false;
+    failingSyncs = 0;
     writesToDeath = 0;
   }
 
@@ -83,6 +125,8 @@ final class SimDisk implements Disk {
       int kept = synced + rng.nextInt(content.length - synced + 1);
       tornBytes += content.length - kept;
       survivor.bytes = Arrays.copyOf(content.bytes, kept);
+      content.dropped.stream().filter(at -> at < kept).forEach(at -> survivor.bytes[at] = 0);
+      zeroSomeSectors(survivor.bytes, synced, rng);
     } else {
       tornBytes += Math.abs(content.length - synced);
       survivor.bytes = content.durable;
@@ -90,6 +134,17 @@ final class SimDisk implements Disk {
     survivor.length = survivor.bytes.length;
     survivor.durable = survivor.bytes.clone();
     return survivor;
+  }
+
+  /** The file's length can reach the disk before its content. */
+  private void zeroSomeSectors(byte[] bytes, int synced, Rng rng) {
+    int sector =
+        synced / SECTOR_BYTES + rng.nextInt(2 * (bytes.length - synced) / SECTOR_BYTES + 2);
+    int from = Math.max(synced, sector * SECTOR_BYTES);
+    int to = reordersWrites && rng.nextInt(2) == 0 ? (sector + 1) * SECTOR_BYTES : bytes.length;
+    if (from < bytes.length) {
+      Arrays.fill(bytes, from, Math.min(to, bytes.length), (byte) 0);
+    }
   }
 
   private static String normal(String path) {
@@ -163,7 +218,8 @@ final class SimDisk implements Disk {
   }
 
   @Override
-  public void syncDirectory(String directory) {
+  public void syncDirectory(String directory) throws IOException {
+    requireSync();
     durableNames = new TreeMap<>(names);
   }
 
@@ -215,6 +271,7 @@ final class SimDisk implements Disk {
     public void write(byte[] source, int offset, int length) throws IOException {
       if (full) {
         refusedWrites++;
+        put(source, offset, Math.min(length / 2, -content.length & (SECTOR_BYTES - 1)));
         throw new IOException("No space left on device");
       }
       boolean dies = writesToDeath > 0 && --writesToDeath == 0;
@@ -232,13 +289,23 @@ final class SimDisk implements Disk {
         content.bytes = Arrays.copyOf(content.bytes, Math.max(end, content.bytes.length * 2));
       }
       System.arraycopy(source, offset, content.bytes, position, length);
+      content.dropped.clear(position, end);
       position = end;
       content.length = Math.max(content.length, end);
     }
 
     @Override
-    public void sync() {
-      content.durable = Arrays.copyOf(content.bytes, content.length);
+    public void seek(long target) {
+      position = Math.toIntExact(target);
+    }
+
+    @Override
+    public void sync() throws IOException {
+      if (failingSyncs > 0 && content.length > content.durable.length) {
+        content.dropped.set(content.durable.length, content.length);
+      }
+      requireSync();
+      content.sync();
     }
 
     @Override

@@ -36,6 +36,7 @@ final class SimMachine {
   private SimDisk disk = new SimDisk();
   private SimProcess process;
   private Served served;
+  private boolean lostPower;
   private Runnable onKill = () -> {};
 
   SimMachine(Scenario scenario, String id, boolean sentinel, String config) {
@@ -52,6 +53,7 @@ final class SimMachine {
     scenario.print(id, "-- start at " + address());
     scenario.totals.restarts += process == null ? 0 : 1;
     process = scenario.newProcess(id, disk);
+    lostPower = false;
     Env env = process.env().withBug(scenario.bug);
     ConfigRegistry registry = new ConfigRegistry(new Settings(env.host()));
     ConfigLoader loader = new ConfigLoader(registry, disk, env.host(), env.log(), sentinel);
@@ -92,7 +94,13 @@ final class SimMachine {
   SimMachine powerOff() {
     kill();
     disk.crash(rng);
+    lostPower = true;
     return this;
+  }
+
+  /** True from a power cut until the next start. */
+  boolean hasLostPower() {
+    return lostPower;
   }
 
   /** SIGSTOP, and SIGCONT after the duration. */

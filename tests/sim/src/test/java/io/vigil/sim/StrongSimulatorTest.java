@@ -52,7 +52,7 @@ final class StrongSimulatorTest {
   }
 
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "STRONG_.*")
+  @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "(STRONG|AOF)_.*")
   void aPlantedBugIsRejected(PlantedBug bug) {
     Storage storage =
         bug == PlantedBug.STRONG_LOST_STATE_IGNORED ? Storage.AOF : Storage.AOF_ALWAYS;
@@ -73,6 +73,8 @@ final class StrongSimulatorTest {
       case STRONG_READ_WITHOUT_LEASE -> FaultScript.ISOLATED_READERS;
       case STRONG_LEASE_NOT_AWAITED -> FaultScript.FRESH_LEASE;
       case STRONG_SLOTS_NOT_CHECKED -> FaultScript.UNHEARD_CLAIM;
+      case STRONG_SHORT_LOG_IGNORED -> FaultScript.SHORTENED_LOG;
+      case AOF_CHECKSUMS_IGNORED -> FaultScript.CHANGED_VALUE;
       default -> throw new AssertionError("No script shows " + bug);
     };
   }

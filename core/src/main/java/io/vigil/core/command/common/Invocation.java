@@ -174,6 +174,9 @@ public class Invocation extends CommandContext {
    */
   public void forcePropagation() {}
 
+  /** As {@link #forcePropagation}, but not to the AOF. */
+  public void propagateToReplicas() {}
+
   /**
    * True when the command may make its client wait: not inside a transaction, a script, or on a
    * link.

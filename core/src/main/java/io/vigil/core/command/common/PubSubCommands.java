@@ -157,7 +157,7 @@ public final class PubSubCommands {
     // A Sentinel publishes even during a pause, in which the stream must not move.
     boolean local = in.session().isSentinel() && in.services().sessions().pause().isActive();
     if (!in.services().pubSub().relay(channel, in.arguments().copy(2), toShard) && !local) {
-      in.forcePropagation();
+      in.propagateToReplicas();
     }
   }
 

@@ -719,6 +719,12 @@ public final class DataInvocation extends Invocation {
     forced = true;
   }
 
+  @Override
+  public void propagateToReplicas() {
+    forced = true;
+    recipients = Recipients.of(false, recipients.includeReplicas());
+  }
+
   /** Looks at keys for WATCH. */
   Watches.Keys watchedKeys() {
     return sink;

@@ -24,7 +24,8 @@ import java.util.function.Supplier;
  *
  * <pre>
  *   OFF --CONFIG SET, full synchronisation--> WAITING --first base is whole--> ON
- *    ^-------------------- CONFIG SET appendonly no ---------------------------'
+ *    ^                                          ^----- failed fsync -------------|
+ *    '-------------------- CONFIG SET appendonly no -----------------------------'
  * </pre>
  *
  * <p>A rewrite replaces what has grown long by what the data are now. Nothing is read for it: a
@@ -45,6 +46,8 @@ import java.util.function.Supplier;
  * written in the core: at the begin and the end of a rewrite it waits for the device.
  */
 public final class AppendOnlyFile {
+  private static final long MAX_RETRY_MS = 30_000;
+
   private final Env env;
   private final Settings settings;
   private final Persistence persistence;
@@ -60,6 +63,12 @@ public final class AppendOnlyFile {
   private Rewrite rewrite;
 
   private boolean scheduled;
+
+  /** Why the files were abandoned; null unless they still wait for their rewrite. */
+  private String abandonedFor;
+
+  private long retryMs;
+  private long retryDelayMs;
 
   /** Bytes of all files but the last increment. */
   private long closedBytes;
@@ -90,7 +99,7 @@ public final class AppendOnlyFile {
     this.settings = observed.settings;
     this.persistence = persistence;
     this.propagation = propagation;
-    this.writer = new SegmentWriter(env, observed, persistence::isRunning, stream::offset);
+    this.writer = new SegmentWriter(env, observed, new WriterOwner(stream));
     this.limit = new RewriteLimit(env.log());
     this.files =
         new AofFiles(env.disk(), settings.appendDirname.get(), settings.appendFilename.get());
@@ -125,9 +134,16 @@ public final class AppendOnlyFile {
    * @param loaded {@link Manifest#EMPTY} where there was nothing
    * @param baseBytes length of the base
    * @param totalBytes length of all files
+   * @param last the scan of the last file
    * @throws IOException when that is not possible: the node must not go on
    */
-  public void start(Manifest loaded, long baseBytes, long totalBytes) throws IOException {
+  public void start(Manifest loaded, long baseBytes, long totalBytes, AofScan.Verdict last)
+      throws IOException {
+    if (last.needsRewrite()) {
+      manifest = loaded;
+      abandon("an earlier fsync failed");
+      return;
+    }
     disk().createDirectory(files.directory());
     Manifest next = loaded;
     long bytes = totalBytes;
@@ -144,18 +160,22 @@ public final class AppendOnlyFile {
       next = next.withNextIncrement(files.fileName());
     }
     String name = next.increments().getLast().name();
-    // A new one may have the name of a file that no manifest lists.
-    DiskFile file = opens ? disk().append(files.path(name)) : disk().create(files.path(name));
+    if (!opens) {
+      // A new one may have the name of a file that no manifest lists.
+      writer.open(disk().create(files.path(name)), -1);
+    }
     if (!next.equals(loaded)) {
       files.writeManifest(next);
     }
     manifest = next;
-    writer.open(file, file.size());
+    state = State.ON;
+    propagation.appendOnlyFile(writer);
+    if (opens) {
+      writer.resume(files.path(name), last.tail());
+    }
     log().notice((opens ? "Opening" : "Creating") + " AOF incr file " + name + " on server start");
     closedBytes = bytes - (opens ? writer.fileBytes() : 0);
     bytesAfterRewrite = loaded.base() == null ? closedBytes : baseBytes;
-    state = State.ON;
-    propagation.appendOnlyFile(writer);
     deleteHistory();
   }
 
@@ -234,6 +254,7 @@ public final class AppendOnlyFile {
     }
     stopRecording();
     state = State.OFF;
+    abandonedFor = null;
     scheduled = false;
     closedBytes = 0;
     synced.run();
@@ -242,10 +263,29 @@ public final class AppendOnlyFile {
   /** The data are others now, by a full synchronisation: the file begins anew with them. */
   public void dataReplaced() {
     if (state != State.OFF) {
+      String failure = failure();
       turnOff();
+      abandonedFor = failure;
       state = State.WAITING;
       scheduled = true;
     }
+  }
+
+  /** Leaves the files as they are, and confirms nothing until a rewrite has replaced them. */
+  private void abandon(String reason) {
+    if (abandonedFor == null) {
+      log().warning("The AOF cannot be continued (" + reason + ") and will be rewritten.");
+      retryDelayMs = 0;
+      retryMs = env.clock().monotonicMs();
+    }
+    abandonedFor = reason;
+    if (rewrite != null) {
+      cancelRewrite();
+    }
+    propagation.appendOnlyFile(null);
+    writer.discard();
+    state = State.WAITING;
+    scheduled = true;
   }
 
   private void stopRecording() {
@@ -268,13 +308,24 @@ public final class AppendOnlyFile {
       return;
     }
     if (scheduled) {
-      if (!limit.holdsBack(nowSeconds())) {
+      if (abandonedFor == null ? !limit.holdsBack(nowSeconds()) : takeRetry()) {
         startRewrite();
       }
     } else if (state == State.ON && hasGrown() && !limit.holdsBack(nowSeconds())) {
       log().notice("Starting automatic rewriting of AOF on " + growthPercent() + "% growth");
       startRewrite();
     }
+  }
+
+  /** The node has no usable AOF, so it retries far sooner than {@link RewriteLimit} would. */
+  private boolean takeRetry() {
+    long now = env.clock().monotonicMs();
+    if (now < retryMs) {
+      return false;
+    }
+    retryDelayMs = Math.min(MAX_RETRY_MS, retryDelayMs + 1_000);
+    retryMs = now + retryDelayMs;
+    return true;
   }
 
   private boolean hasGrown() {
@@ -342,7 +393,7 @@ public final class AppendOnlyFile {
   /** Effects go to a new increment from now on. */
   private void openIncrement() throws IOException {
     if (state == State.WAITING) {
-      writer.open(disk().create(temporaryIncrement()), 0);
+      writer.open(disk().create(temporaryIncrement()), -1);
       propagation.appendOnlyFile(writer);
       log().notice("Creating AOF incr file " + temporaryName() + " on background rewrite");
       return;
@@ -363,7 +414,7 @@ public final class AppendOnlyFile {
     }
     manifest = next;
     closedBytes += writer.fileBytes();
-    writer.open(file, 0);
+    writer.open(file, writer.fileBytes());
     log().notice("Creating AOF incr file " + name + " on background rewrite");
   }
 
@@ -385,7 +436,8 @@ public final class AppendOnlyFile {
     return new CommandsTarget(
         persistence.settings().types,
         target,
-        stamped ? SegmentWriter.timestamp(nowSeconds()) : new byte[0]);
+        stamped ? SegmentWriter.timestamp(nowSeconds()) : new byte[0],
+        new ChecksumChain(env.entropy().nextLong()));
   }
 
   private void cancelRewrite() {
@@ -450,17 +502,29 @@ public final class AppendOnlyFile {
     } catch (IOException e) {
       log().warning("Error trying to put the rewritten AOF in place: " + e.getMessage());
       failed();
+      adoptIfInPlace(next);
       return;
     }
     bytesAfterRewrite = currentBytes();
     if (state == State.WAITING) {
       state = State.ON;
+      abandonedFor = null;
+      writer.baseInstalled();
       synced.run();
     }
     lastRewriteOk = true;
     limit.succeeded();
     log().notice("Background AOF rewrite finished successfully");
     deleteHistory();
+  }
+
+  /** If only the directory's fsync failed, the next rewrite must not reuse the listed names. */
+  private void adoptIfInPlace(Manifest next) {
+    try {
+      manifest = files.readManifest().equals(next) ? next : manifest;
+    } catch (IOException | ManifestException e) {
+      log().warning("Error reading the AOF manifest: " + e.getMessage());
+    }
   }
 
   private long lengthOf(String name) throws IOException {
@@ -518,10 +582,10 @@ public final class AppendOnlyFile {
     return manifest;
   }
 
-  /** The files were loaded again; a torn end of the last, now of so many bytes, was cut off. */
-  public void loadedAgain(long lastBytes) {
+  /** The files were loaded again, which may have truncated the last one. */
+  public void loadedAgain(AofScan.Verdict last) throws IOException {
     if (state == State.ON) {
-      writer.cutTo(lastBytes);
+      writer.resume(files.path(manifest.increments().getLast().name()), last.tail());
     }
   }
 
@@ -539,7 +603,7 @@ public final class AppendOnlyFile {
 
   /** Why changes cannot be made to last, or null. */
   public String failure() {
-    return state == State.OFF ? null : writer.failure();
+    return state == State.OFF ? null : abandonedFor != null ? abandonedFor : writer.failure();
   }
 
   /** True while a rewrite waits for another snapshot to end. */
@@ -622,8 +686,41 @@ public final class AppendOnlyFile {
     return state == State.ON ? writer.syncedOffset() : -1;
   }
 
+  /** The replication offset that a restart would find after a power cut; -1 if unknown. */
+  public long durableOffset() {
+    return state == State.ON ? writer.durableOffset() : -1;
+  }
+
   /** Waits so long before each write: a lever of tests. */
   public void flushSleepMicros(long micros) {
     writer.flushSleepMicros(micros);
+  }
+
+  private final class WriterOwner implements SegmentWriter.Owner {
+    private final ReplicationStream stream;
+
+    WriterOwner(ReplicationStream stream) {
+      this.stream = stream;
+    }
+
+    @Override
+    public boolean snapshotRuns() {
+      return persistence.isRunning();
+    }
+
+    @Override
+    public long streamOffset() {
+      return stream.offset();
+    }
+
+    @Override
+    public boolean isPrimary() {
+      return propagation.isPrimary();
+    }
+
+    @Override
+    public void abandon(String reason) {
+      AppendOnlyFile.this.abandon(reason);
+    }
   }
 }

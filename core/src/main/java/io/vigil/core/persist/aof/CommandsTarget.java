@@ -24,11 +24,23 @@ public final class CommandsTarget implements SnapshotTarget {
   private final DataAsCommands translation;
   private final RdbReader reader;
 
+  /** Null if the commands go to another server, which would not skip annotations. */
+  private final ChecksumChain chain;
+
+  private final int headBytes;
+  private boolean begun;
+
   /**
    * @param file where the commands go
    * @param head what stands before them, such as a timestamp; may be empty
    */
   public CommandsTarget(DataTypes types, SnapshotTarget file, byte[] head) {
+    this(types, file, head, null);
+  }
+
+  CommandsTarget(DataTypes types, SnapshotTarget file, byte[] head, ChecksumChain chain) {
+    this.chain = chain;
+    this.headBytes = head.length;
     this.file = file;
     this.translation = new DataAsCommands(types, commands);
     this.reader = new RdbReader(types, translation, Integer.MAX_VALUE, false);
@@ -42,12 +54,24 @@ public final class CommandsTarget implements SnapshotTarget {
     } catch (RdbException e) {
       throw new IOException(e.getMessage(), e);
     }
-    if (translation.isBetweenCommands()) {
+    if (translation.isBetweenCommands() && hasCommands()) {
       passOn();
     }
   }
 
+  private boolean hasCommands() {
+    return !commands.isEmpty() && commands.writtenBytes() > headBytes;
+  }
+
   private void passOn() throws IOException {
+    if (chain != null && hasCommands()) {
+      if (!begun) {
+        begun = true;
+        commands.write(ChecksumChain.line(ChecksumChain.BEGIN));
+      }
+      chain.update(commands, 0);
+      commands.write(chain.seal(0)); // A base is fsynced before it is used.
+    }
     commands.writeTo(file::write);
     commands.clear();
   }
@@ -59,7 +83,13 @@ public final class CommandsTarget implements SnapshotTarget {
     } catch (RdbException e) {
       throw new IOException(e.getMessage(), e);
     }
-    passOn();
+    if (!commands.isEmpty()) {
+      passOn();
+    }
+    if (begun) {
+      commands.write(ChecksumChain.line(ChecksumChain.END));
+      passOn();
+    }
     file.finish();
   }
 

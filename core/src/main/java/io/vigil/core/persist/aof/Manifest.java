@@ -149,7 +149,10 @@ public record Manifest(Segment base, List<Segment> history, List<Segment> increm
     for (int i = 0; i < words.size(); i += 2) {
       String value = words.get(i + 1);
       switch (words.get(i).toLowerCase(Locale.ROOT)) {
-        case "file" -> name = value;
+        case "file" -> {
+          check(name.isEmpty(), INVALID); // Two lines that have lost the line end between them.
+          name = value;
+        }
         case "seq" -> sequence = Numbers.parseLong(value).orElse(0);
         case "type" -> type = value;
         default -> others.put(words.get(i), value);
@@ -209,6 +212,15 @@ public record Manifest(Segment base, List<Segment> history, List<Segment> increm
       all.addFirst(base);
     }
     return all;
+  }
+
+  /**
+   * One flipped bit turns type i into type h, and history is deleted unread. A rewrite retires
+   * increments only together with the base before them.
+   */
+  public boolean retiresIncrementWithoutBase() {
+    return !history.isEmpty()
+        && history.stream().allMatch(segment -> segment.name.endsWith(INCREMENT_SUFFIX));
   }
 
   /** The next number of an increment or base; also what is history still has its name. */

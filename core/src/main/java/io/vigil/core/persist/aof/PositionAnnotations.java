@@ -1,6 +1,8 @@
 package io.vigil.core.persist.aof;
 
+import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.propagation.Position;
+import java.io.IOException;
 
 /**
  * Records the replication position in an incremental AOF, as annotations that Redis skips.
@@ -8,13 +10,16 @@ import io.vigil.core.propagation.Position;
  * <pre>
  *   #POS:group:epoch:id:offset:database:flags   first in a file, and when more than the offset changes
  *   #OFF:offset                                 after every other batch of commands
- * #VIEW:text, then #VIEW+text ...            in strong mode, before a #POS with other voters
+ *   #VIEW:text, then #VIEW+text ...             in strong mode, before a #POS with other voters
+ *   #CUT                                        where vigil-check-aof removed a damaged remainder
  * </pre>
  *
  * An annotation describes everything before it. Commands after the last one (a torn write, or
  * another server appended them) make the position a lower bound.
  */
 public final class PositionAnnotations {
+  public static final String CUT = "#CUT";
+
   private static final String FULL = "#POS:";
   private static final String OFFSET = "#OFF:";
 
@@ -88,6 +93,8 @@ public final class PositionAnnotations {
     } else if (line.startsWith(VIEW) || line.startsWith(VIEW_CONTINUED)) {
       view.setLength(line.startsWith(VIEW) ? 0 : view.length());
       view.append(line, VIEW.length(), line.length());
+    } else if (line.equals(CUT) && last != null) {
+      last = last.with(Position.TRUNCATED, true);
     } else if (line.startsWith(OFFSET) && last != null) {
       long offset = Position.number(line.substring(OFFSET.length()));
       if (offset >= 0) {
@@ -100,5 +107,27 @@ public final class PositionAnnotations {
   /** The position of all that was read, or null if the files name none. */
   public Position position() {
     return last != null && commandsFollow ? last.with(Position.EXACT, false) : last;
+  }
+
+  /** The last full position anywhere in a file whose framing may be broken, or null. */
+  public static Position search(DiskFile file) throws IOException {
+    Position found = null;
+    StringBuilder line = new StringBuilder();
+    byte[] block = new byte[64 * 1024];
+    int length;
+    while ((length = file.read(block, 0, block.length)) > 0) {
+      for (int i = 0; i < length; i++) {
+        if (block[i] == '#' || block[i] == '\r') {
+          Position parsed =
+              line.indexOf(FULL) == 0 ? Position.parse(line.substring(FULL.length())) : null;
+          found = parsed == null ? found : parsed;
+          line.setLength(0);
+        }
+        if (block[i] == '#' || (!line.isEmpty() && line.length() < VIEW_LINE_CHARS)) {
+          line.append((char) block[i]);
+        }
+      }
+    }
+    return found;
   }
 }

@@ -13,7 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -31,8 +30,9 @@ import java.util.function.Supplier;
  * always} after the machine lost power.
  *
  * <p>What cannot be written is taken back from the file, as far as it got there, and kept for the
- * next try; until it is written, commands that write are refused. With {@code always} the promise
- * is broken by then, and the process ends.
+ * next try; until it is written, commands that write are refused. A failed fsync may have dropped
+ * pages that no later fsync writes, so the file is then abandoned for a rewrite. With {@code
+ * always}, a primary exits on either failure instead, since its replies are already waiting.
  */
 final class SegmentWriter implements AofSink {
   /** Jobs of this lane follow each other: a file is not closed before its last sync. */
@@ -43,11 +43,13 @@ final class SegmentWriter implements AofSink {
   private static final long LONGEST_POSTPONED_MS = 2000;
   private static final long REPORT_EVERY_MS = 30_000;
 
+  /** The share of the data limit that may wait for a file that takes no writes. */
+  private static final int BUFFER_LIMIT_DIVISOR = 32;
+
   private final Env env;
+  private final Owner owner;
   private final Settings settings;
   private final Observations observed;
-  private final BooleanSupplier snapshotRuns;
-  private final LongSupplier streamOffset;
   private final OutputBuffer buffer = new OutputBuffer();
   private final ReplyWriter out = new ReplyWriter(buffer);
   private Runnable moreSynced = () -> {};
@@ -55,6 +57,17 @@ final class SegmentWriter implements AofSink {
   private Supplier<Position> position = () -> null;
   private BooleanSupplier recordsEveryOffset = () -> false;
   private DiskFile file;
+  private ChecksumChain chain;
+
+  /** Written with the file's first section; null once that is done. */
+  private byte[] link;
+
+  /** How much of the buffer the chain has seen: a failed write leaves sealed sections there. */
+  private long sealedBytes;
+
+  /** The replication offset in the file's last annotation, or -1. */
+  private long annotatedOffset = -1;
+
   private long fileBytes;
   private int database = NO_DATABASE;
   private long timestampSeconds;
@@ -67,32 +80,46 @@ final class SegmentWriter implements AofSink {
   private long postponedSinceMs = -1;
   private long delayedSyncs;
   private String writeFailure;
-  private String syncFailure;
   private long lastReportMs = Long.MIN_VALUE;
 
   /** Bytes appended since the start of the node, whatever became of them. */
   private long appendedBytes;
 
   /** What is in the file, and what is on the device. */
-  private Place written = new Place(0, 0);
+  private Place written = new Place(0, 0, 0, -1);
 
   private Place synced = written;
+
+  /** What the last successful fsync of the current file covered. */
+  private Place durable = written;
+
+  /** Where the current file begins. */
+  private Place openedAt = written;
+
   private long flushSleepMicros;
 
   /** How far the file is behind: in bytes appended, and in the replication stream. */
-  private record Place(long appendedBytes, long streamOffset) {}
+  private record Place(
+      long appendedBytes, long streamOffset, long fileBytes, long annotatedOffset) {}
 
-  /**
-   * @param snapshotRuns true while a data file or a base is being written
-   * @param streamOffset where the replication stream is now
-   */
-  SegmentWriter(
-      Env env, Observations observed, BooleanSupplier snapshotRuns, LongSupplier streamOffset) {
+  /** What the writer needs from its {@link AppendOnlyFile}. */
+  interface Owner {
+    /** True while an RDB file or a base is being written. */
+    boolean snapshotRuns();
+
+    long streamOffset();
+
+    boolean isPrimary();
+
+    /** The file cannot be continued; only a rewrite makes the data durable again. */
+    void abandon(String reason);
+  }
+
+  SegmentWriter(Env env, Observations observed, Owner owner) {
     this.env = env;
     this.settings = observed.settings;
     this.observed = observed;
-    this.snapshotRuns = snapshotRuns;
-    this.streamOffset = streamOffset;
+    this.owner = owner;
   }
 
   /** Runs {@code action} each time more is known to be on the device. */
@@ -106,23 +133,53 @@ final class SegmentWriter implements AofSink {
     recordsEveryOffset = everyOffset;
   }
 
-  /** From now on effects go to {@code next}, which holds {@code bytes}; the old file is closed. */
-  void open(DiskFile next, long bytes) {
+  /**
+   * From now on effects go to the empty file {@code next}; the old file is closed.
+   *
+   * @param previousBytes the length of the incremental AOF that it continues, or -1
+   */
+  void open(DiskFile next, long previousBytes) {
     close();
     file = next;
+    startAt(0, new ChecksumChain(env.entropy().nextLong()));
+    openedAt = new Place(appendedBytes, owner.streamOffset(), 0, -1);
+    link = previousBytes < 0 ? null : ChecksumChain.line(ChecksumChain.PREVIOUS + previousBytes);
+  }
+
+  /** Appends to a file that has just been loaded. */
+  void resume(String path, ChecksumChain.Tail tail) throws IOException {
+    ChecksumChain resumed;
+    try (DiskFile reader = env.disk().open(path)) {
+      resumed = ChecksumChain.resume(reader, tail, env.entropy().nextLong());
+    }
+    close();
+    file = env.disk().append(path);
+    startAt(file.size(), resumed);
+    // A process that was killed may have left part of the file in the page cache only.
+    if (fileBytes > 0) {
+      syncFile();
+    }
+  }
+
+  private void startAt(long bytes, ChecksumChain next) {
+    chain = next;
+    link = null;
     fileBytes = bytes;
     syncedBytes = bytes;
+    written = new Place(written.appendedBytes, written.streamOffset, bytes, -1);
     lastSyncMs = env.clock().monotonicMs();
   }
 
   /** Stops to write; what is written so far reaches the device. Waiting effects are forgotten. */
   void close() {
     buffer.clear();
+    sealedBytes = 0;
+    annotatedOffset = -1;
+    durable = new Place(0, 0, 0, -1);
     annotations.reset(null);
     database = NO_DATABASE;
     postponedSinceMs = -1;
     writeFailure = null;
-    syncFailure = null;
     if (file != null) {
       DiskFile old = file;
       Place end = written;
@@ -148,6 +205,15 @@ final class SegmentWriter implements AofSink {
         () -> {});
   }
 
+  /** Closes the file without confirming what it holds. */
+  void discard() {
+    if (file != null) {
+      closeLater(file);
+      file = null;
+    }
+    close();
+  }
+
   private void inLane(Callable<Void> job, Runnable then) {
     env.offload()
         .submit(
@@ -160,12 +226,6 @@ final class SegmentWriter implements AofSink {
                 then.run();
               }
             });
-  }
-
-  /** The file is so long now. */
-  void cutTo(long bytes) {
-    fileBytes = bytes;
-    syncedBytes = Math.min(syncedBytes, bytes);
   }
 
   boolean isOpen() {
@@ -251,6 +311,7 @@ final class SegmentWriter implements AofSink {
     String line = annotations.next(current);
     if (line != null) {
       buffer.write(line.getBytes(StandardCharsets.ISO_8859_1));
+      annotatedOffset = current.offset();
     }
     return newView;
   }
@@ -289,18 +350,20 @@ final class SegmentWriter implements AofSink {
     if (flushSleepMicros > 0) {
       env.host().stall(flushSleepMicros);
     }
-    long pending = buffer.pendingBytes();
     long startNanos = env.clock().monotonicNanos();
+    seal();
+    long pending = buffer.pendingBytes();
     try {
       buffer.writeTo(file::write);
       buffer.consume(pending);
+      sealedBytes = 0;
       fileBytes += pending;
     } catch (IOException e) {
       writeFailed(e, pending);
       return false;
     }
     noteLatency(env.clock().monotonicNanos() - startNanos);
-    written = new Place(appendedBytes, streamOffset.getAsLong());
+    written = new Place(appendedBytes, owner.streamOffset(), fileBytes, annotatedOffset);
     if (writeFailure != null) {
       writeFailure = null;
       env.log().warning("AOF write error looks solved, Redis can write again.");
@@ -308,11 +371,25 @@ final class SegmentWriter implements AofSink {
     return true;
   }
 
+  /** Ends the buffer with a checksum of what has been added to it. */
+  private void seal() {
+    if (sealedBytes == buffer.pendingBytes()) {
+      return;
+    }
+    if (link != null) {
+      buffer.write(link);
+      link = null;
+    }
+    chain.update(buffer, sealedBytes);
+    buffer.write(chain.seal(fileBytes + buffer.pendingBytes() - durable.fileBytes));
+    sealedBytes = buffer.pendingBytes();
+  }
+
   private void noteLatency(long nanos) {
     String circumstance =
         pendingSyncs > 0
             ? "aof-write-pending-fsync"
-            : snapshotRuns.getAsBoolean() ? "aof-write-active-child" : "aof-write-alone";
+            : owner.snapshotRuns() ? "aof-write-active-child" : "aof-write-alone";
     observed.spike(circumstance, nanos, env.clock());
     observed.spike("aof-write", nanos, env.clock());
   }
@@ -320,7 +397,7 @@ final class SegmentWriter implements AofSink {
   private void writeFailed(IOException failure, long pending) {
     report("Error writing to the AOF file: " + failure.getMessage());
     takeBack(pending);
-    if (syncsAlways()) {
+    if (syncsAlways() && owner.isPrimary()) {
       env.log()
           .warning(
               "Can't recover from AOF write error when the AOF fsync policy is 'always'."
@@ -329,6 +406,9 @@ final class SegmentWriter implements AofSink {
       return;
     }
     writeFailure = failure.getMessage();
+    if (pending > env.host().dataLimitBytes() / BUFFER_LIMIT_DIVISOR) {
+      owner.abandon(writeFailure);
+    }
   }
 
   /** Part of it may have arrived, and may end within a command: the file is to be whole. */
@@ -352,6 +432,7 @@ final class SegmentWriter implements AofSink {
     try {
       long arrived = Math.clamp(file.size() - fileBytes, 0, pending);
       buffer.consume(arrived);
+      sealedBytes -= arrived;
       fileBytes += arrived;
     } catch (IOException e) {
       report("Could not read the length of the append-only file: " + e.getMessage());
@@ -369,7 +450,7 @@ final class SegmentWriter implements AofSink {
   // ---- to the device
 
   private void syncIfDue() {
-    if (settings.noAppendfsyncOnRewrite.get() && snapshotRuns.getAsBoolean()) {
+    if (settings.noAppendfsyncOnRewrite.get() && owner.snapshotRuns()) {
       return;
     }
     if (syncsAlways()) {
@@ -383,21 +464,48 @@ final class SegmentWriter implements AofSink {
 
   private void syncNow() {
     long startNanos = env.clock().monotonicNanos();
+    if (syncFile()) {
+      observed.spike("aof-fsync-always", env.clock().monotonicNanos() - startNanos, env.clock());
+      lastSyncMs = env.clock().monotonicMs();
+      syncedUpTo(written);
+    }
+  }
+
+  private boolean syncFile() {
     try {
       file.sync();
     } catch (IOException e) {
+      syncFailed(e);
+      return false;
+    }
+    syncedBytes = fileBytes;
+    durable = written;
+    return true;
+  }
+
+  private void syncFailed(Exception failure) {
+    markForRewrite();
+    if (syncsAlways() && owner.isPrimary()) {
       env.log()
           .warning(
               "Can't persist AOF for fsync error when the AOF fsync policy is 'always': "
-                  + e.getMessage()
+                  + failure.getMessage()
                   + ". Exiting...");
       env.host().exit(1);
       return;
     }
-    observed.spike("aof-fsync-always", env.clock().monotonicNanos() - startNanos, env.clock());
-    lastSyncMs = env.clock().monotonicMs();
-    syncedBytes = fileBytes;
-    syncedUpTo(written);
+    env.log().warning("Fail to fsync the AOF file: " + failure.getMessage());
+    owner.abandon(failure.getMessage());
+  }
+
+  /** After a restart the page cache would still show the pages that never reached the disk. */
+  private void markForRewrite() {
+    byte[] line = ChecksumChain.line(ChecksumChain.REWRITE);
+    try {
+      file.write(line, 0, line.length);
+    } catch (IOException e) {
+      env.log().warning("Cannot mark the AOF file for a rewrite: " + e.getMessage());
+    }
   }
 
   private void syncLater() {
@@ -415,21 +523,19 @@ final class SegmentWriter implements AofSink {
             },
             (unused, failure) -> {
               pendingSyncs--;
-              if (behind == file) {
-                syncEnded(end, failure);
+              // The kernel reports a failure only once, so it counts for a closed file too.
+              if (failure != null && file != null) {
+                syncFailed(failure);
+              } else if (behind == file) {
+                durable = end.fileBytes > durable.fileBytes ? end : durable;
+                syncedUpTo(end);
               }
             });
   }
 
-  private void syncEnded(Place end, Exception failure) {
-    if (failure != null) {
-      syncFailure = failure.getMessage();
-      syncedBytes = 0;
-      report("Fail to fsync the AOF file: " + syncFailure);
-      return;
-    }
-    syncFailure = null;
-    syncedUpTo(end);
+  /** A new base holds everything before the current file, also what an abandoned one lacked. */
+  void baseInstalled() {
+    syncedUpTo(openedAt);
   }
 
   private void syncedUpTo(Place end) {
@@ -441,25 +547,18 @@ final class SegmentWriter implements AofSink {
 
   /** Everything to the device, now; false when that failed, which has been logged. */
   boolean finish() {
-    write(true);
-    if (file == null || !buffer.isEmpty()) {
-      return file == null;
-    }
-    try {
-      file.sync();
-      syncedBytes = fileBytes;
+    if (file == null) {
       return true;
-    } catch (IOException e) {
-      env.log().warning("Fail to fsync the AOF file: " + e.getMessage() + ".");
-      return false;
     }
+    write(true);
+    return file != null && buffer.isEmpty() && syncFile();
   }
 
   // ---- what others ask
 
   /** Why changes cannot be made to last, or null. */
   String failure() {
-    return writeFailure != null ? writeFailure : syncFailure;
+    return writeFailure;
   }
 
   /** True if nothing waits to be written or fsynced. */
@@ -498,7 +597,12 @@ final class SegmentWriter implements AofSink {
   /** Offset of the replication stream up to which all effects are on the device. */
   long syncedOffset() {
     // What has no effects moves the stream alone.
-    return isSynced(appendedBytes) ? streamOffset.getAsLong() : synced.streamOffset;
+    return isSynced(appendedBytes) ? owner.streamOffset() : synced.streamOffset;
+  }
+
+  /** The replication offset of the last annotation that has been fsynced, or -1. */
+  long durableOffset() {
+    return durable.annotatedOffset;
   }
 
   /** Waits so long before each write: a lever of tests. */

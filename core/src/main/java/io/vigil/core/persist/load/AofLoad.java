@@ -1,8 +1,10 @@
 package io.vigil.core.persist.load;
 
+import io.vigil.core.base.PlantedBug;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
 import io.vigil.core.persist.aof.AofFiles;
+import io.vigil.core.persist.aof.AofScan;
 import io.vigil.core.persist.aof.Manifest;
 import io.vigil.core.persist.aof.Manifest.Segment;
 import io.vigil.core.persist.rdb.RdbException;
@@ -25,12 +27,12 @@ import java.util.Locale;
  * <pre>
  *   begins with an RDB    RdbReader -> new data, which take the place of the old
  *                         (a file of Redis 4 to 6 goes on with commands)
- *   else                  {@link FileCommands} -> the dispatcher, as {@code Origin.LOADING}
+ *   else                  {@link AofScan}, then {@link FileCommands} -> the dispatcher, as {@code Origin.LOADING}
  * </pre>
  *
  * <p>Only the end of the last file may be torn: a process that was killed leaves it so. With {@code
  * aof-load-truncated} it is cut off. Whatever else is wrong stops the node with the files
- * untouched: it is never started on part of its data.
+ * untouched, unless its {@link DamageHandler} recovers: it is never started on part of its data.
  *
  * <p>Keys that have expired stay until the end, since later commands may rest on them.
  */
@@ -60,6 +62,11 @@ public final class AofLoad {
   /** Reads the data file at its head; null in commands. */
   private Base base;
 
+  private AofScan.Verdict verdict = AofScan.Verdict.unchecked(0);
+
+  /** The length of the incremental AOF that was loaded last, or -1. */
+  private long previousBytes = -1;
+
   private long baseBytes;
   private long doneBytes;
 
@@ -68,18 +75,18 @@ public final class AofLoad {
    *
    * @param baseBytes length of the base
    * @param totalBytes length of all files
-   * @param lastIncrementBytes length of the last increment, to which further commands are appended
+   * @param last the scan of the last file, to which further commands are appended
    * @param position where the data stand in replication; null if the files do not say
    */
   public record Result(
       Manifest manifest,
       long baseBytes,
       long totalBytes,
-      long lastIncrementBytes,
+      AofScan.Verdict last,
       Position position) {}
 
   /** Who asked for it. */
-  public interface Owner {
+  public interface Owner extends DamageHandler {
     /** All is loaded; a result with an empty manifest says that there was nothing. */
     void loaded(Result result);
   }
@@ -125,7 +132,15 @@ public final class AofLoad {
     }
     segments = manifest.toLoad();
     if (segments.isEmpty()) {
-      owner.loaded(new Result(manifest, 0, 0, 0, null));
+      owner.loaded(new Result(manifest, 0, 0, verdict, null));
+      return;
+    }
+    if (manifest.retiresIncrementWithoutBase()) {
+      damaged(
+          "The AOF manifest "
+              + files.manifestPath()
+              + " is damaged: it lists an incremental file as history (type h) that no rewrite has"
+              + " replaced. Change its type to i.");
       return;
     }
     long totalBytes = 0;
@@ -133,7 +148,9 @@ public final class AofLoad {
       try (DiskFile file = env.disk().open(files.path(each.name()))) {
         totalBytes += file.size();
       } catch (IOException e) {
-        fail("Unable to obtain the AOF file " + each.name() + " length. stat: " + reason(each, e));
+        fail(
+            "Unable to obtain the AOF file " + each.name() + " length. stat: " + reason(each, e),
+            !env.disk().exists(files.path(each.name())));
         return;
       }
     }
@@ -154,6 +171,7 @@ public final class AofLoad {
     try {
       segmentBytes = steps.open(files.path(segment.name()));
       base = RdbFormat.hasSignature(steps.head(RdbFormat.SIGNATURE_BYTES)) ? new Base() : null;
+      steps.rewind(segmentBytes);
     } catch (IOException e) {
       fail(
           "Fatal error: can't open the append log file "
@@ -163,7 +181,58 @@ public final class AofLoad {
       return;
     }
     commands.begin(segment.name(), 0);
-    env.timers().schedule(0, this::turn);
+    verdict = AofScan.Verdict.unchecked(segmentBytes);
+    AofScan scan = base == null ? new AofScan(steps.file()) : null;
+    env.timers().schedule(0, scan == null ? this::turn : () -> verify(scan));
+  }
+
+  private void verify(AofScan scan) {
+    try {
+      AofScan.Verdict found = scan.step();
+      if (found == null) {
+        env.timers().schedule(0, () -> verify(scan));
+        return;
+      }
+      verdict =
+          env.hasBug(PlantedBug.AOF_CHECKSUMS_IGNORED) && found.fault() == AofScan.Fault.DAMAGE
+              ? AofScan.Verdict.unchecked(segmentBytes)
+              : found;
+      steps.rewind(verdict.goodBytes());
+    } catch (IOException e) {
+      readFailed(e);
+      return;
+    }
+    String previous = previousBytes < 0 ? null : verdict.problemOfPrevious(previousBytes);
+    if (previous != null) {
+      damaged(describeDamage(segments.get(index - 1), previous));
+    } else if (verdict.fault() == AofScan.Fault.DAMAGE
+        || (verdict.fault() == AofScan.Fault.UNSYNCED_HOLE && !owner.cutsUnsyncedHoles())) {
+      damaged(describeDamage(segment, verdict.problem()));
+    } else {
+      turn();
+    }
+  }
+
+  private String describeDamage(Segment file, String problem) {
+    boolean fixable = file.equals(segments.getLast()) && file.kind() != Manifest.Kind.BASE;
+    return "The append only file "
+        + files.path(file.name())
+        + " is damaged: "
+        + problem
+        + ". Restore a backup"
+        + (fixable
+            ? ", or copy the files and run 'vigil-check-aof --fix "
+                + files.manifestPath()
+                + "', which discards everything from that offset on."
+            : " or a replica's copy.");
+  }
+
+  private void readFailed(IOException e) {
+    damaged(
+        "Unrecoverable error reading the append only file "
+            + segment.name()
+            + ": "
+            + e.getMessage());
   }
 
   private boolean isOldStyle() {
@@ -189,15 +258,11 @@ public final class AofLoad {
       fail(e);
       return;
     } catch (IOException e) {
-      fail(
-          "Unrecoverable error reading the append only file "
-              + segment.name()
-              + ": "
-              + e.getMessage());
+      readFailed(e);
       return;
     }
     if (commands.failure() != null) {
-      fail(commands.failure());
+      fail(commands.failure(), commands.isMalformed());
     } else if (!commands.isWaiting()) {
       env.timers().schedule(steps.delayMs(), this::turn);
     }
@@ -222,9 +287,9 @@ public final class AofLoad {
     if (base != null) {
       base.reader.end();
     }
-    boolean torn = commands.endsTorn();
+    boolean torn = commands.endsTorn() || verdict.fault() != AofScan.Fault.NONE;
     if (commands.failure() != null) {
-      fail(commands.failure());
+      fail(commands.failure(), commands.isMalformed());
       return;
     }
     if (torn && !cut()) {
@@ -237,6 +302,7 @@ public final class AofLoad {
           segmentStartedNanos);
     }
     baseBytes = isBase ? segmentBytes : baseBytes;
+    previousBytes = isBase ? -1 : segmentBytes;
     doneBytes += segmentBytes;
     index++;
     if (index < segments.size()) {
@@ -246,12 +312,7 @@ public final class AofLoad {
     state.end();
     log("DB loaded from append only file", startedNanos);
     owner.loaded(
-        new Result(
-            manifest,
-            baseBytes,
-            doneBytes,
-            isBase ? 0 : segmentBytes,
-            commands.annotations().position()));
+        new Result(manifest, baseBytes, doneBytes, verdict, commands.annotations().position()));
   }
 
   private void log(String what, long sinceNanos) {
@@ -262,16 +323,21 @@ public final class AofLoad {
   /** Cuts off the torn end of the last file; false when the node has to stop instead. */
   private boolean cut() {
     String name = segment.name();
+    long wholeBytes = commands.wholeBytes();
+    if (verdict.problem() != null) {
+      env.log().warning("The last writes to " + name + " are torn: " + verdict.problem() + ".");
+    }
     if (commands.inTransaction()) {
       env.log().warning("Revert incomplete MULTI/EXEC transaction in AOF file " + name);
     }
     if (cutsTornEnd) {
       env.log().warning("!!! Warning: short read while loading the AOF file " + name + "!!!");
       if (index < segments.size() - 1) {
-        fail("Fatal error: the truncated file is not the last file");
+        damaged(
+            "Fatal error: the truncated file is not the last file. "
+                + describeDamage(segment, "it is incomplete from offset " + wholeBytes));
         return false;
       }
-      long wholeBytes = commands.wholeBytes();
       env.log().warning("!!! Truncating the AOF " + name + " at offset " + wholeBytes + " !!!");
       try (DiskFile file = env.disk().append(files.path(name))) {
         file.truncate(wholeBytes);
@@ -299,12 +365,28 @@ public final class AofLoad {
             + (isOldStyle() ? "preamble of the AOF" : "base")
             + " file "
             + segment.name()
-            + ", AOF loading aborted");
+            + ", AOF loading aborted",
+        !isOldStyle() && RdbDamage.explains(e, env, files.path(segment.name())));
   }
 
   private void fail(String reason) {
+    fail(reason, false);
+  }
+
+  private void damaged(String reason) {
+    fail(reason, true);
+  }
+
+  private void fail(String reason, boolean isDamage) {
     env.log().warning(reason);
-    env.host().exit(1);
+    steps.close();
+    if (base != null) {
+      base.loading.discard();
+    }
+    Position known = base == null ? commands.annotations().position() : base.facts().position();
+    if (!isDamage || !owner.recoversFromDamage(known)) {
+      env.host().exit(1);
+    }
   }
 
   /** A data file at the head of the file. */

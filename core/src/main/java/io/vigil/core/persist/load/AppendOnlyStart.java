@@ -41,12 +41,29 @@ final class AppendOnlyStart {
   }
 
   /** At the start of the node: {@code then} runs once changes are appended. */
-  void run(Consumer<Position> then) {
-    Manifest manifest = readManifest(file.files());
-    if (manifest != null) {
-      verifyAndLoad(
-          file.files(), manifest, result -> append(result, () -> then.accept(result.position())));
+  void run(Consumer<Position> then, DamageHandler damage) {
+    Manifest manifest = readManifest(file.files(), damage);
+    if (manifest == null) {
+      return;
     }
+    AofLoad.Owner owner =
+        new AofLoad.Owner() {
+          @Override
+          public void loaded(AofLoad.Result result) {
+            append(result, () -> then.accept(result.position()));
+          }
+
+          @Override
+          public boolean recoversFromDamage(Position known) {
+            return damage.recoversFromDamage(known);
+          }
+
+          @Override
+          public boolean cutsUnsyncedHoles() {
+            return damage.cutsUnsyncedHoles();
+          }
+        };
+    verifyAndLoad(file.files(), manifest, owner);
   }
 
   private void verifyAndLoad(AofFiles files, Manifest manifest, AofLoad.Owner owner) {
@@ -55,7 +72,8 @@ final class AppendOnlyStart {
           if (problem == null) {
             loads.apply(files, owner).start(manifest);
           } else {
-            stop(problem);
+            env.log().warning(problem);
+            recoverOrStop(owner);
           }
         };
     String problem;
@@ -67,7 +85,7 @@ final class AppendOnlyStart {
     if (problem == null) {
       new SealCheck(env, state, files, files == file.files(), verified).start(manifest);
     } else {
-      stop(problem);
+      verified.accept(problem);
     }
   }
 
@@ -77,8 +95,8 @@ final class AppendOnlyStart {
    *
    * @return false when the node must not start
    */
-  boolean findFiles() {
-    Manifest manifest = readManifest(file.files());
+  boolean findFiles(DamageHandler damage) {
+    Manifest manifest = readManifest(file.files(), damage);
     if (manifest != null) {
       file.found(manifest);
     }
@@ -91,7 +109,7 @@ final class AppendOnlyStart {
    */
   void load(String manifestPath, Runnable then) {
     AofFiles files = AofFiles.of(env.disk(), manifestPath);
-    Manifest manifest = readManifest(files);
+    Manifest manifest = readManifest(files, DamageHandler.STOPS);
     if (manifest == null) {
       return;
     }
@@ -110,12 +128,12 @@ final class AppendOnlyStart {
   }
 
   /** Returns null when the node must not start; the reason is in the log. */
-  private Manifest readManifest(AofFiles files) {
+  private Manifest readManifest(AofFiles files, DamageHandler damage) {
     try {
       return files.readManifest();
     } catch (ManifestException e) {
       AofFiles.report(e, env.log());
-      env.host().exit(1);
+      recoverOrStop(damage);
     } catch (IOException e) {
       stop("Fatal error: can't read the AOF manifest: " + e.getMessage());
     }
@@ -127,7 +145,7 @@ final class AppendOnlyStart {
       if (loaded.manifest().toLoad().isEmpty()) {
         keepUnloadedRdb();
       }
-      file.start(unseal(loaded.manifest()), loaded.baseBytes(), loaded.totalBytes());
+      file.start(unseal(loaded.manifest()), loaded.baseBytes(), loaded.totalBytes(), loaded.last());
     } catch (IOException e) {
       stop("Can't open or create the append-only file: " + e.getMessage());
       return;
@@ -167,6 +185,12 @@ final class AppendOnlyStart {
     }
   }
 
+  private void recoverOrStop(DamageHandler damage) {
+    if (!damage.recoversFromDamage(null)) {
+      env.host().exit(1);
+    }
+  }
+
   private void stop(String reason) {
     env.log().warning(reason);
     env.host().exit(1);
@@ -178,7 +202,12 @@ final class AppendOnlyStart {
         .apply(
             file.files(),
             result -> {
-              file.loadedAgain(result.lastIncrementBytes());
+              try {
+                file.loadedAgain(result.last());
+              } catch (IOException e) {
+                stop("Can't open the append-only file: " + e.getMessage());
+                return;
+              }
               then.run();
             })
         .start(file.flush());

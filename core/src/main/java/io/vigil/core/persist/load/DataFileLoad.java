@@ -32,7 +32,7 @@ final class DataFileLoad extends DataFileVisitor {
   private long expired;
 
   /** Who asked for it. */
-  interface Owner {
+  interface Owner extends DamageHandler {
     /**
      * A key of the file has expired since and is left out. Told only where replicas may go on from
      * the file: they still have the key.
@@ -101,19 +101,24 @@ final class DataFileLoad extends DataFileVisitor {
       }
       reader.end();
     } catch (RdbException e) {
-      fail(e.getMessage() + " (offset " + e.offset() + ")");
+      fail(e.getMessage() + " (offset " + e.offset() + ")", RdbDamage.explains(e, env, path));
       return;
     } catch (IOException e) {
-      fail(e.getMessage());
+      fail(e.getMessage(), true);
       return;
     }
     succeed();
   }
 
-  private void fail(String reason) {
+  private void fail(String reason, boolean isDamage) {
     env.log()
         .warning(
             "Error loading the RDB file " + path + ": " + reason + ". The file was left as it is.");
+    steps.close();
+    loading.discard();
+    if (isDamage && owner.recoversFromDamage(facts().position())) {
+      return;
+    }
     env.log().warning("Fatal error loading the DB, check server logs. Exiting.");
     env.host().exit(1);
   }

@@ -25,6 +25,7 @@ public final class DataLoader {
   private final DataSet data;
   private final Sessions sessions;
   private final CommandRunner runner;
+  private final DamagedFiles damaged;
 
   public DataLoader(
       Env env,
@@ -43,6 +44,7 @@ public final class DataLoader {
     this.data = data;
     this.sessions = sessions;
     this.runner = runner;
+    this.damaged = new DamagedFiles(env, settings, aof.files());
   }
 
   /** Where the data of a start come from. */
@@ -64,6 +66,19 @@ public final class DataLoader {
     /** A backup is loaded and about to be saved. Returns its position, or null to stop. */
     Position restoring(RestoreId id);
 
+    /**
+     * True if other nodes should hold this node's data.
+     *
+     * @param managed whether its files say that a failover manager looked after it
+     */
+    boolean hasPeers(boolean managed);
+
+    /** True if it keeps its own record of what it has acknowledged. */
+    boolean isVoter();
+
+    /** It starts without its damaged files, and runs {@code done} once it has data again. */
+    void repair(Runnable done);
+
     /** Returns false if the node cannot start. {@code position} is null if none was stored. */
     boolean loaded(Position position, Origin origin);
   }
@@ -74,6 +89,9 @@ public final class DataLoader {
     BiConsumer<Position, Origin> done =
         (position, origin) -> {
           record.started();
+          if (damaged.awaitRepair()) {
+            owner.repair(damaged::repaired);
+          }
           boolean earlier = origin == Origin.OWN_FILES && record.exists();
           if (owner.loaded(position, earlier ? Origin.EARLIER_RESTORE : origin)) {
             ready.run();
@@ -90,6 +108,20 @@ public final class DataLoader {
     DataFileLoad.Owner rdbOwner =
         new DataFileLoad.Owner() {
           @Override
+          public boolean recoversFromDamage(Position known) {
+            if (!setAside(owner, known)) {
+              return false;
+            }
+            loadOwnFiles(isReplica, owner, done);
+            return true;
+          }
+
+          @Override
+          public boolean cutsUnsyncedHoles() {
+            return owner.isVoter();
+          }
+
+          @Override
           public void expired(int database, byte[] key) {
             owner.expired(database, key);
           }
@@ -100,10 +132,21 @@ public final class DataLoader {
           }
         };
     if (settings.appendOnly.get()) {
-      appendOnly().run(done);
-    } else if (appendOnly().findFiles()) {
+      appendOnly().run(done, rdbOwner);
+    } else if (appendOnly().findFiles(rdbOwner)) {
       loadRdb(persistence.settings().dataFileName, isReplica, rdbOwner);
     }
+  }
+
+  /** Forgets what was loaded and moves the files away, if peers can replace them. */
+  private boolean setAside(Owner owner, Position known) {
+    boolean member = damaged.awaitRepair() || owner.hasPeers(damaged.nameManagedGroup(known));
+    if (!member || !damaged.setAside()) {
+      return false;
+    }
+    data.loadBeside().commit();
+    loading.end();
+    return true;
   }
 
   void loadRdb(String path, boolean keepsExpired, DataFileLoad.Owner owner) {

@@ -33,6 +33,7 @@ final class FileCommands {
   private long readBytes;
   private long wholeBytes;
   private String failure;
+  private boolean malformed;
 
   /**
    * @param goOn called when more may be run after {@link #isWaiting}
@@ -112,9 +113,18 @@ final class FileCommands {
   }
 
   private String badFormat() {
+    malformed = true;
     return "Bad file format reading the append only file "
         + fileName
-        + ": make a backup of your AOF file, then use ./redis-check-aof --fix <filename.manifest>";
+        + ": make a backup of your AOF file, then use ./redis-check-aof --fix <filename.manifest>"
+        + " (offset "
+        + wholeBytes
+        + ")";
+  }
+
+  /** True if the {@link #failure} lies in the file's bytes, not in what this server can do. */
+  boolean isMalformed() {
+    return malformed;
   }
 
   /** The replication position of what has been run. */

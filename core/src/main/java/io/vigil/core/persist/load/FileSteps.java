@@ -20,6 +20,9 @@ final class FileSteps {
   private long doneBytes;
   private long delayMs;
 
+  /** How much more of the open file is to be read. */
+  private long leftBytes;
+
   /** Bytes of {@link #piece} that wait, and where they begin. */
   private int pieceLength;
 
@@ -39,7 +42,32 @@ final class FileSteps {
   /** Opens the next file and returns its length. */
   long open(String path) throws IOException {
     file = env.disk().open(path);
+    leftBytes = Long.MAX_VALUE;
     return file.size();
+  }
+
+  /** The open file, for a check before any step; {@link #rewind} ends that. */
+  DiskFile file() {
+    return file;
+  }
+
+  /** Starts at the beginning again, and reads no more than {@code bytes}. */
+  void rewind(long bytes) throws IOException {
+    file.seek(0);
+    leftBytes = bytes;
+    pieceFrom = 0;
+    pieceLength = 0;
+  }
+
+  /** Gives up in the middle of a file. */
+  void close() {
+    try {
+      if (file != null) {
+        file.close();
+      }
+    } catch (IOException e) {
+      env.log().warning("Cannot close a file that was being loaded: " + e.getMessage());
+    }
   }
 
   /** The first {@code length} bytes of the file, fewer if it is shorter; only before any step. */
@@ -51,7 +79,8 @@ final class FileSteps {
 
   private void fill() throws IOException {
     if (pieceFrom == pieceLength) {
-      pieceLength = Math.max(0, file.read(piece, 0, READ_BYTES));
+      pieceLength = Math.max(0, file.read(piece, 0, (int) Math.min(READ_BYTES, leftBytes)));
+      leftBytes -= pieceLength;
       pieceFrom = 0;
     }
   }

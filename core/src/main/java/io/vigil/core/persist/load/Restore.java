@@ -137,7 +137,7 @@ final class Restore {
   }
 
   private void load(boolean keepsExpired, Consumer<Position> then) {
-    if (!settings.appendOnly.get() && !loader.appendOnly().findFiles()) {
+    if (!settings.appendOnly.get() && !loader.appendOnly().findFiles(DamageHandler.STOPS)) {
       return;
     }
     if (source.startsWith("rdb:")) {

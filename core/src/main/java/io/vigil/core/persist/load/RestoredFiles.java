@@ -3,6 +3,7 @@ package io.vigil.core.persist.load;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.persist.aof.AofFiles;
+import io.vigil.core.persist.aof.AofScan;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.aof.Manifest;
 import io.vigil.core.persist.aof.Manifest.Segment;
@@ -81,7 +82,7 @@ final class RestoredFiles {
                 replaced.move(files.path(each.name()));
               }
               long bytes = files.size(next.base());
-              aof.start(next, bytes, bytes);
+              aof.start(next, bytes, bytes, AofScan.Verdict.unchecked(bytes));
               writeRdb();
             }));
   }

@@ -32,6 +32,7 @@ public final class History {
           "-MASTERDOWN",
           "-READONLY",
           "-LOADING",
+          "-MISCONF",
           "-NOREPLICAS",
           "-UNBLOCKED",
           "-EXECABORT");

@@ -1,0 +1,159 @@
+package io.vigil.core.consensus;
+
+import io.vigil.core.env.Disk.DiskFile;
+import io.vigil.core.env.Env;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.zip.CRC32C;
+
+/**
+ * Records, outside the AOF, how far the AOF reached when this voter last acknowledged it. A shorter
+ * log at the next start has lost acknowledged writes, whoever truncated it.
+ *
+ * <p>The record is overwritten after the AOF's fsync and before the acknowledgement, so it never
+ * claims too much. It is fsynced in the background, which keeps a commit at one fsync. It lies
+ * within one sector, whose write is atomic.
+ *
+ * <pre>
+ *   voter id (40 bytes) | group id (40) | epoch (8) | offset (8) | CRC-32C (4)
+ * </pre>
+ */
+final class AcknowledgedMark {
+  private static final String LANE = "voter";
+  private static final long SYNC_DELAY_MS = 1_000;
+  private static final int OWNER_BYTES = 80;
+  private static final int SUMMED_BYTES = OWNER_BYTES + 2 * Long.BYTES;
+
+  private final Env env;
+  private final String path;
+  private final ByteBuffer record = ByteBuffer.allocate(SUMMED_BYTES + Integer.BYTES);
+  private final CRC32C crc = new CRC32C();
+  private DiskFile file;
+  private LogPosition recorded = LogPosition.START;
+  private boolean syncPending;
+
+  AcknowledgedMark(Env env, String voterFile) {
+    this.env = env;
+    this.path = voterFile + ".ack";
+  }
+
+  /** The recorded position. A record of another identity says that this one was given up. */
+  LogPosition read(String id, String group) throws IOException {
+    try (DiskFile stored = env.disk().open(path)) {
+      if (stored.readFully(record.array(), 0, record.capacity()) < record.capacity()
+          || record.getInt(SUMMED_BYTES) != checksum()) {
+        throw new IOException(path + " is damaged");
+      }
+    }
+    if (!Arrays.equals(record.array(), 0, OWNER_BYTES, owner(id, group), 0, OWNER_BYTES)) {
+      throw new IOException(path + " belongs to another voter");
+    }
+    return new LogPosition(record.getLong(OWNER_BYTES), record.getLong(OWNER_BYTES + Long.BYTES));
+  }
+
+  private static byte[] owner(String id, String group) {
+    return Arrays.copyOf((id + group).getBytes(StandardCharsets.ISO_8859_1), OWNER_BYTES);
+  }
+
+  private int checksum() {
+    crc.reset();
+    crc.update(record.array(), 0, SUMMED_BYTES);
+    return (int) crc.getValue();
+  }
+
+  /** True if {@link #advance} may be called. */
+  boolean isOpen() {
+    return file != null;
+  }
+
+  LogPosition position() {
+    return recorded;
+  }
+
+  /** Replaces the file atomically and durably. */
+  void create(String id, String group, LogPosition position) throws IOException {
+    close();
+    record.put(0, owner(id, group));
+    file = env.disk().create(path + ".tmp");
+    try {
+      write(position);
+      file.sync();
+      env.disk().rename(path + ".tmp", path);
+      env.disk().syncDirectory(".");
+    } catch (IOException e) {
+      close();
+      throw e;
+    }
+  }
+
+  /** On failure the file is closed and has to be created again. */
+  void advance(LogPosition position) throws IOException {
+    if (!position.isAfter(recorded)) {
+      return;
+    }
+    try {
+      write(position);
+    } catch (IOException e) {
+      close();
+      throw e;
+    }
+    if (!syncPending) {
+      syncPending = true;
+      env.timers().schedule(SYNC_DELAY_MS, this::sync);
+    }
+  }
+
+  private void write(LogPosition position) throws IOException {
+    record.putLong(OWNER_BYTES, position.epoch());
+    record.putLong(OWNER_BYTES + Long.BYTES, position.offset());
+    record.putInt(SUMMED_BYTES, checksum());
+    file.seek(0);
+    file.write(record.array(), 0, record.capacity());
+    recorded = position;
+  }
+
+  private void sync() {
+    syncPending = false;
+    DiskFile open = file;
+    if (open != null) {
+      inLane(open, open::sync);
+    }
+  }
+
+  void delete() throws IOException {
+    close();
+    env.disk().delete(path);
+  }
+
+  void close() {
+    DiskFile open = file;
+    file = null;
+    if (open != null) {
+      inLane(open, open::close);
+    }
+  }
+
+  private interface FileJob {
+    void run() throws IOException;
+  }
+
+  private void inLane(DiskFile subject, FileJob job) {
+    env.offload()
+        .submit(
+            LANE,
+            () -> {
+              job.run();
+              return null;
+            },
+            (unused, failure) -> {
+              if (failure != null) {
+                env.log().warning("Cannot save " + path + ": " + failure.getMessage());
+                if (subject == file) {
+                  close();
+                }
+              }
+            });
+  }
+}

@@ -1,0 +1,108 @@
+package io.vigil.core.persist.load;
+
+import io.vigil.core.config.Settings;
+import io.vigil.core.env.Disk;
+import io.vigil.core.env.Env;
+import io.vigil.core.persist.aof.AofFiles;
+import io.vigil.core.persist.aof.PositionAnnotations;
+import io.vigil.core.propagation.Position;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/**
+ * Moves a group member's damaged files out of the way, so that it can synchronize from its peers.
+ * Nothing is deleted. A marker file lasts until the repair is done: without it, another restart
+ * would take the empty directory for a new node's.
+ */
+public final class DamagedFiles {
+  private static final String MARKER_SUFFIX = ".repair";
+
+  private final Env env;
+  private final Settings settings;
+  private final AofFiles aof;
+
+  /** Fixed at the start, since {@code dbfilename} can change. */
+  private String marker;
+
+  DamagedFiles(Env env, Settings settings, AofFiles aof) {
+    this.env = env;
+    this.settings = settings;
+    this.aof = aof;
+  }
+
+  private String marker() {
+    if (marker == null) {
+      marker = settings.dbFilename.get() + MARKER_SUFFIX;
+    }
+    return marker;
+  }
+
+  /** True if files were set aside, in this run or an earlier one, and nothing has replaced them. */
+  public boolean awaitRepair() {
+    return env.disk().exists(marker());
+  }
+
+  /** The node holds its group's data again, or the operator has decided otherwise. */
+  public void repaired() {
+    try {
+      env.disk().delete(marker());
+      env.disk().syncDirectory(".");
+    } catch (IOException e) {
+      env.log().warning("Cannot delete " + marker() + ": " + e.getMessage());
+    }
+  }
+
+  /** True if what is left of the files says that a failover manager looked after this node. */
+  boolean nameManagedGroup(Position loaded) {
+    Position last = loaded;
+    for (String name : aofNames()) {
+      try (Disk.DiskFile file = env.disk().open(aof.path(name))) {
+        Position found = PositionAnnotations.search(file);
+        last = found != null && (last == null || !last.isAfter(found)) ? found : last;
+      } catch (IOException e) {
+        env.log().warning("Cannot read " + aof.path(name) + ": " + e.getMessage());
+      }
+    }
+    return last != null && last.has(Position.MANAGED);
+  }
+
+  private List<String> aofNames() {
+    try {
+      return env.disk().list(aof.directory()).stream()
+          .filter(name -> name.equals(aof.fileName()) || name.startsWith(aof.fileName() + "."))
+          .toList();
+    } catch (IOException e) {
+      env.log().verbose("Cannot list " + aof.directory() + ": " + e.getMessage());
+      return List.of();
+    }
+  }
+
+  /** Moves the AOF and the RDB file, which the empty node would overwrite; false if that failed. */
+  boolean setAside() {
+    ReplacedFiles aside = new ReplacedFiles(env);
+    try {
+      byte[] note = (aside.directory() + "\n").getBytes(StandardCharsets.ISO_8859_1);
+      env.disk().replace(marker(), marker() + ".tmp", note);
+      for (String name : aofNames()) {
+        aside.move(aof.path(name));
+      }
+      aside.move(aof.fileName());
+      aside.move(settings.dbFilename.get());
+      if (env.disk().exists(aof.directory())) {
+        env.disk().syncDirectory(aof.directory());
+      }
+      env.disk().syncDirectory(".");
+    } catch (IOException e) {
+      env.log().warning("Cannot set the damaged files aside: " + e.getMessage());
+      return false;
+    }
+    env.log()
+        .warning(
+            "The damaged files are now in "
+                + aside.directory()
+                + ". This node serves no data until it has synchronized from a"
+                + " peer. If no peer has the data, stop it, repair the files and move them back.");
+    return true;
+  }
+}
