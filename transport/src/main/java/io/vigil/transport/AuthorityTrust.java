@@ -3,53 +3,47 @@ package io.vigil.transport;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.CertPathBuilder;
-import java.security.cert.CertStore;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
-import java.security.cert.CollectionCertStoreParameters;
-import java.security.cert.PKIXBuilderParameters;
-import java.security.cert.PKIXCertPathBuilderResult;
-import java.security.cert.TrustAnchor;
-import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.DSAKey;
+import java.security.interfaces.RSAKey;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.Function;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Trusts whom OpenSSL trusts: who has a path of certificates, all valid today, up to one of the
- * authorities that has signed itself. What else stands among the authorities only helps to find it.
+ * Verifies a peer's chain by OpenSSL's rules: it must lead to a root among the CA files, and the
+ * dates, purpose, path length and name constraints of every certificate apply, the root's too.
  *
- * <p>The JDK's manager by itself ends a path at any certificate that it knows, and does not look at
- * the dates of that one. So it is shown the path found here, and judges usages and algorithms.
+ * <p>The JDK's validator cannot be configured to do that. It ends a chain at any certificate that
+ * it knows, ignores that one's extensions and every CA's purpose, and asks more of a key's usage.
  */
 final class AuthorityTrust extends X509ExtendedTrustManager {
-  private final List<X509Certificate> authorities;
+  private static final int MIN_KEY_BITS = 1024;
 
-  /**
-   * Those that name themselves as their issuer; whether it is true is looked at when it matters.
-   */
-  private final List<X509Certificate> roots;
+  /** The last five are about policies and revocation lists, which Redis does not check either. */
+  private static final Set<String> KNOWN_EXTENSIONS =
+      Set.of(
+          Purpose.KEY_USAGE,
+          Purpose.BASIC_CONSTRAINTS,
+          Purpose.EXTENDED_KEY_USAGE,
+          Purpose.NETSCAPE_TYPE,
+          NameConstraints.OID,
+          NameConstraints.ALTERNATIVE_NAMES,
+          "2.5.29.31",
+          "2.5.29.32",
+          "2.5.29.33",
+          "2.5.29.36",
+          "2.5.29.54");
 
-  private final X509ExtendedTrustManager judge;
+  private final List<Authority> authorities;
 
-  AuthorityTrust(List<X509Certificate> authorities) throws IOException, GeneralSecurityException {
+  AuthorityTrust(List<Authority> authorities) {
     this.authorities = authorities;
-    roots = authorities.stream().filter(AuthorityTrust::isSelfIssued).toList();
-    KeyStore store = TlsFiles.emptyStore();
-    for (int i = 0; i < roots.size(); i++) {
-      store.setCertificateEntry("root " + i, roots.get(i));
-    }
-    TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-    factory.init(store);
-    judge = (X509ExtendedTrustManager) factory.getTrustManagers()[0];
   }
 
   private static boolean isSelfIssued(X509Certificate certificate) {
@@ -57,9 +51,16 @@ final class AuthorityTrust extends X509ExtendedTrustManager {
   }
 
   static boolean isSelfSigned(X509Certificate certificate) {
+    return hasSigned(certificate, certificate);
+  }
+
+  private static boolean hasSigned(X509Certificate issuer, X509Certificate certificate) {
+    if (!issuer.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
+      return false;
+    }
     try {
-      certificate.verify(certificate.getPublicKey());
-      return isSelfIssued(certificate);
+      certificate.verify(issuer.getPublicKey());
+      return true;
     } catch (GeneralSecurityException e) {
       return false; // Another key of the same name has signed it.
     }
@@ -74,78 +75,147 @@ final class AuthorityTrust extends X509ExtendedTrustManager {
     }
   }
 
-  /** From the peer's own certificate up to the root that it is trusted for, both included. */
-  private X509Certificate[] path(X509Certificate[] shown) throws CertificateException {
-    List<X509Certificate> ends = new ArrayList<>(roots);
-    ends.removeIf(root -> !isValidToday(root));
-    if (ends.contains(shown[0]) && isSelfSigned(shown[0])) {
-      return new X509Certificate[] {shown[0]};
-    }
+  private void verify(X509Certificate[] shown, Purpose purpose) throws CertificateException {
     try {
-      PKIXCertPathBuilderResult found = build(shown, ends);
-      while (!isSelfSigned(found.getTrustAnchor().getTrustedCert())) {
-        ends.remove(found.getTrustAnchor().getTrustedCert());
-        found = build(shown, ends);
+      List<X509Certificate> chain = new ArrayList<>(List.of(shown[0]));
+      Authority anchor = complete(chain, List.of(shown), purpose);
+      int last = chain.size() - 1;
+      for (int depth = 0; depth <= last; depth++) {
+        X509Certificate each = chain.get(depth);
+        checkAlone(each, depth == last);
+        boolean suits = depth == 0 ? purpose.suitsPeer(each) : purpose.isAllowedBy(each);
+        require(
+            suits || (depth == last && anchor.isTrustedFor(purpose)),
+            "unsuitable certificate purpose",
+            each);
+        if (depth > 0) {
+          require(Purpose.isCa(each, depth == last), "not a CA", each);
+          checkConstraints(each, chain.subList(0, depth));
+        }
       }
-      List<Certificate> path = new ArrayList<>(found.getCertPath().getCertificates());
-      path.add(found.getTrustAnchor().getTrustedCert());
-      return path.toArray(X509Certificate[]::new);
-    } catch (GeneralSecurityException e) {
+    } catch (IOException e) {
       throw new CertificateException("certificate verify failed: " + e.getMessage(), e);
     }
   }
 
-  private PKIXCertPathBuilderResult build(X509Certificate[] shown, List<X509Certificate> ends)
-      throws GeneralSecurityException {
-    Set<TrustAnchor> anchors =
-        ends.stream().map(root -> new TrustAnchor(root, null)).collect(Collectors.toSet());
-    X509CertSelector peer = new X509CertSelector();
-    peer.setCertificate(shown[0]);
-    List<X509Certificate> steps = new ArrayList<>(Arrays.asList(shown));
-    steps.addAll(authorities);
-    PKIXBuilderParameters parameters = new PKIXBuilderParameters(anchors, peer);
-    parameters.setRevocationEnabled(false);
-    parameters.addCertStore(
-        CertStore.getInstance("Collection", new CollectionCertStoreParameters(steps)));
-    return (PKIXCertPathBuilderResult) CertPathBuilder.getInstance("PKIX").build(parameters);
+  /** Appends the issuers of the peer's certificate to {@code chain}, and returns the last. */
+  private Authority complete(
+      List<X509Certificate> chain, List<X509Certificate> shown, Purpose purpose)
+      throws IOException {
+    X509Certificate peer = chain.getFirst();
+    Authority known = null;
+    if (isSelfSigned(peer)) {
+      known =
+          authorities.stream()
+              .filter(each -> each.certificate().equals(peer))
+              .findFirst()
+              .orElse(null);
+      require(known != null, "self-signed certificate", peer);
+    }
+    while (true) {
+      if (known != null) {
+        require(!known.isRejectedFor(purpose), "rejected for this purpose", known.certificate());
+        if (known.isTrustedFor(purpose) || isSelfSigned(known.certificate())) {
+          return known;
+        }
+      }
+      // The CA files come first, and once the chain has reached them it stays there.
+      List<X509Certificate> fallback = known == null ? shown : List.of();
+      known = issuer(chain, authorities, Authority::certificate);
+      X509Certificate next =
+          known == null ? issuer(chain, fallback, each -> each) : known.certificate();
+      require(next != null, "no trusted issuer", chain.getLast());
+      chain.add(next);
+    }
+  }
+
+  /** The signer of the chain's last certificate, preferably one that is valid today; or null. */
+  private static <T> T issuer(
+      List<X509Certificate> chain, List<T> candidates, Function<T, X509Certificate> certificate) {
+    return candidates.stream()
+        .filter(each -> !chain.contains(certificate.apply(each)))
+        .filter(each -> hasSigned(certificate.apply(each), chain.getLast()))
+        .min(Comparator.comparing(each -> !isValidToday(certificate.apply(each))))
+        .orElse(null);
+  }
+
+  private static void checkAlone(X509Certificate certificate, boolean anchor) throws IOException {
+    require(isValidToday(certificate), "expired or not yet valid", certificate);
+    Set<String> critical = certificate.getCriticalExtensionOIDs();
+    require(
+        critical == null || KNOWN_EXTENSIONS.containsAll(critical),
+        "unhandled critical extension",
+        certificate);
+    require(
+        anchor || !certificate.getSigAlgName().startsWith("MD"), "digest too weak", certificate);
+    boolean strong =
+        switch (certificate.getPublicKey()) {
+          case RSAKey key -> key.getModulus().bitLength() >= MIN_KEY_BITS;
+          case DSAKey key ->
+              key.getParams() != null && key.getParams().getP().bitLength() >= MIN_KEY_BITS;
+          default -> true; // The JDK verifies no weak curve.
+        };
+    require(strong, "key too small", certificate);
+  }
+
+  /** A self-issued CA certificate below {@code ca} only renews a key, and is exempt. */
+  private static void checkConstraints(X509Certificate ca, List<X509Certificate> below)
+      throws IOException {
+    int intermediates = 0;
+    for (int depth = 0; depth < below.size(); depth++) {
+      X509Certificate each = below.get(depth);
+      if (depth == 0 || !isSelfIssued(each)) {
+        intermediates += depth == 0 ? 0 : 1;
+        require(NameConstraints.allow(ca, each, depth == 0), "name constraints violated", each);
+      }
+    }
+    int limit = ca.getBasicConstraints();
+    require(limit < 0 || intermediates <= limit, "path length constraint exceeded", ca);
+  }
+
+  private static void require(boolean condition, String problem, X509Certificate certificate)
+      throws IOException {
+    if (!condition) {
+      throw new IOException(problem + ": " + certificate.getSubjectX500Principal().getName());
+    }
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    judge.checkClientTrusted(path(chain), type);
+    verify(chain, Purpose.CLIENT);
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
       throws CertificateException {
-    judge.checkClientTrusted(path(chain), type, socket);
+    verify(chain, Purpose.CLIENT);
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
-    judge.checkClientTrusted(path(chain), type, engine);
+    verify(chain, Purpose.CLIENT);
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    judge.checkServerTrusted(path(chain), type);
+    verify(chain, Purpose.SERVER);
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
       throws CertificateException {
-    judge.checkServerTrusted(path(chain), type, socket);
+    verify(chain, Purpose.SERVER);
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
-    judge.checkServerTrusted(path(chain), type, engine);
+    verify(chain, Purpose.SERVER);
   }
 
   @Override
   public X509Certificate[] getAcceptedIssuers() {
-    return authorities.toArray(X509Certificate[]::new);
+    return authorities.stream().map(Authority::certificate).toArray(X509Certificate[]::new);
   }
 }

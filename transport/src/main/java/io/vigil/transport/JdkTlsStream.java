@@ -13,6 +13,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 /** TLS by the JDK's {@link SSLEngine}. */
 final class JdkTlsStream extends TlsStream {
   private static final int STATE_BYTES = 11_700;
+  private static final int TYPE_ALERT = 21;
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
   private final SSLEngine engine;
@@ -52,6 +53,7 @@ final class JdkTlsStream extends TlsStream {
 
   @Override
   void unwrap(SocketChannel channel, ByteBuffer net, ByteBuffer plain) throws IOException {
+    int before = plain.position();
     while (!peerClosed) {
       HandshakeStatus status = engine.getHandshakeStatus();
       if (status == HandshakeStatus.NEED_TASK) {
@@ -68,6 +70,12 @@ final class JdkTlsStream extends TlsStream {
         continue;
       }
       if (!net.hasRemaining() && status != HandshakeStatus.NEED_UNWRAP_AGAIN) {
+        return;
+      }
+      // In TLS 1.2 the engine writes nothing after the peer's alert, so the replies go first.
+      alertWaits =
+          plain.position() > before && net.hasRemaining() && net.get(net.position()) == TYPE_ALERT;
+      if (alertWaits) {
         return;
       }
       SSLEngineResult result = call(() -> engine.unwrap(net, plain));

@@ -41,8 +41,6 @@ final class Pem {
   private static final byte[] RSA = HexFormat.of().parseHex("300d06092a864886f70d0101010500");
   private static final byte[] EC = HexFormat.of().parseHex("06072a8648ce3d0201");
   private static final byte[] VERSION_0 = HexFormat.of().parseHex("020100");
-  private static final int SEQUENCE = 0x30;
-  private static final int OCTETS = 0x04;
   private static final int CURVE = 0xa0;
 
   private Pem() {}
@@ -89,13 +87,21 @@ final class Pem {
 
   /** All certificates in the text, in their order; empty when there are none. */
   static List<X509Certificate> certificates(byte[] text) throws IOException {
-    List<X509Certificate> found = new ArrayList<>();
+    return authorities(text).stream().map(Authority::certificate).toList();
+  }
+
+  /** Like {@link #certificates}, with the trust settings that OpenSSL stores behind each. */
+  static List<Authority> authorities(byte[] text) throws IOException {
+    List<Authority> found = new ArrayList<>();
     try {
       CertificateFactory factory = CertificateFactory.getInstance("X.509");
       for (Block block : blocks(new String(text, StandardCharsets.ISO_8859_1))) {
         if (block.label.matches("(TRUSTED |X509 )?CERTIFICATE")) {
+          X509Certificate certificate =
+              (X509Certificate) factory.generateCertificate(new ByteArrayInputStream(block.bytes));
+          List<Der> values = block.label.startsWith("TRUSTED") ? Der.all(block.bytes) : List.of();
           found.add(
-              (X509Certificate) factory.generateCertificate(new ByteArrayInputStream(block.bytes)));
+              Authority.of(certificate, values.size() > 1 ? values.get(1).children() : List.of()));
         }
       }
     } catch (GeneralSecurityException e) {
@@ -132,9 +138,14 @@ final class Pem {
     return switch (block.label) {
       case "PRIVATE KEY" -> bytes;
       case "ENCRYPTED PRIVATE KEY" -> decrypt(bytes, required(password));
-      case "RSA PRIVATE KEY" -> der(SEQUENCE, VERSION_0, RSA, der(OCTETS, bytes));
+      case "RSA PRIVATE KEY" ->
+          Der.encode(Der.SEQUENCE, VERSION_0, RSA, Der.encode(Der.OCTETS, bytes));
       case "EC PRIVATE KEY" ->
-          der(SEQUENCE, VERSION_0, der(SEQUENCE, EC, curve(bytes)), der(OCTETS, bytes));
+          Der.encode(
+              Der.SEQUENCE,
+              VERSION_0,
+              Der.encode(Der.SEQUENCE, EC, curve(bytes)),
+              Der.encode(Der.OCTETS, bytes));
       default -> throw new IOException("unsupported key: " + block.label);
     };
   }
@@ -229,49 +240,12 @@ final class Pem {
 
   /** The bytes of the curve's name in a key of SEC 1: version, key, [0] curve. */
   private static byte[] curve(byte[] sec1) throws IOException {
-    int at = contentAt(sec1, 0);
-    while (at < sec1.length) {
-      int content = contentAt(sec1, at);
-      int end = content + lengthAt(sec1, at);
-      if ((sec1[at] & 0xff) == CURVE) {
-        return Arrays.copyOfRange(sec1, content, end);
+    for (Der field : Der.first(sec1).children()) {
+      if (field.tag == CURVE) {
+        return field.content;
       }
-      at = end;
     }
     throw new IOException("the key names no curve");
-  }
-
-  private static int contentAt(byte[] der, int at) throws IOException {
-    if (at + 2 > der.length) {
-      throw new IOException("the key is truncated");
-    }
-    int first = der[at + 1] & 0xff;
-    return at + 2 + (first < 0x80 ? 0 : first & 0x7f);
-  }
-
-  private static int lengthAt(byte[] der, int at) throws IOException {
-    int length = der[at + 1] & 0xff;
-    int content = contentAt(der, at);
-    if (length >= 0x80) {
-      length = 0;
-      for (int i = at + 2; i < content && i < der.length; i++) {
-        length = length << 8 | der[i] & 0xff;
-      }
-    }
-    if (length < 0 || length > der.length - content) {
-      throw new IOException("the key is truncated");
-    }
-    return length;
-  }
-
-  private static byte[] der(int tag, byte[]... parts) {
-    byte[] content = concat(parts);
-    int length = content.length;
-    byte[] head =
-        length < 0x80
-            ? new byte[] {(byte) tag, (byte) length}
-            : new byte[] {(byte) tag, (byte) 0x82, (byte) (length >> 8), (byte) length};
-    return concat(head, content);
   }
 
   private static byte[] concat(byte[]... parts) {

@@ -88,7 +88,11 @@ final class SocketNetwork implements Network {
   public void secure(TlsOptions options) throws IOException {
     TlsProvider previous = tls;
     boolean nativeAllowed = host.ownsProcess() && sockets instanceof EpollProvider;
-    tls = TlsProvider.choose(new TlsContexts(options, host), nativeAllowed, log);
+    TlsContexts contexts = new TlsContexts(options, host);
+    tls = TlsProvider.choose(contexts, nativeAllowed, log);
+    if (options.authorityDirectory() != null && contexts.trust.getAcceptedIssuers().length == 0) {
+      log.warning("No peer's certificate is trusted: " + TlsFiles.NO_HASHED_FILES + ".");
+    }
     if (previous == null || !previous.name().equals(tls.name())) {
       log.notice("TLS provider: " + tls.name());
     }

@@ -28,6 +28,9 @@ import javax.net.ssl.X509TrustManager;
  * @param locate where a file of that name lies
  */
 record TlsFiles(Function<String, Path> locate) {
+  static final String NO_HASHED_FILES =
+      "the CA directory has no certificate under a hashed name; run 'openssl rehash' on it";
+
   private static final char[] NO_PASSWORD = new char[0];
   private static final int LEAST_RSA_BITS = 2048;
   private static final Pattern WEAK_SIGNATURE = Pattern.compile("(MD\\d|SHA1)with.*");
@@ -117,7 +120,7 @@ record TlsFiles(Function<String, Path> locate) {
     return e instanceof IOException io ? SystemErrors.reason(io) : e.getMessage();
   }
 
-  static KeyStore emptyStore() throws IOException, GeneralSecurityException {
+  private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
     // Unlike PKCS12, JKS takes a chain that is unordered or has extra certificates, as OpenSSL
     // does.
     KeyStore store = KeyStore.getInstance("JKS");
@@ -130,24 +133,24 @@ record TlsFiles(Function<String, Path> locate) {
    * file nor a folder names any.
    *
    * @param file certificates of authorities, or null
-   * @param directory a folder of such files, or null
+   * @param directory a folder of such files under the names that {@code openssl rehash} gives, or
+   *     null
    * @throws IOException saying why they cannot be used, in Redis's words
    */
   X509TrustManager trust(String file, String directory) throws IOException {
     try {
-      List<X509Certificate> authorities = new ArrayList<>();
+      List<Authority> authorities = new ArrayList<>();
       if (file != null) {
-        authorities.addAll(Pem.certificates(read(file)));
+        authorities.addAll(Pem.authorities(read(file)));
       }
       if (directory != null) {
-        try (Stream<Path> files = Files.list(locate.apply(directory))) {
-          for (Path each : files.filter(Files::isRegularFile).sorted().toList()) {
-            authorities.addAll(Pem.certificates(Files.readAllBytes(each)));
-          }
-        }
+        authorities.addAll(hashedAuthorities(locate.apply(directory)));
       }
       if (authorities.isEmpty() && file == null) {
-        return FixedTrust.nobody("there is no tls-ca-cert-file or tls-ca-cert-dir to trust");
+        return FixedTrust.nobody(
+            directory == null
+                ? "there is no tls-ca-cert-file or tls-ca-cert-dir to trust"
+                : NO_HASHED_FILES);
       }
       if (authorities.isEmpty()) {
         throw new IOException("no certificate or crl found");
@@ -157,6 +160,37 @@ record TlsFiles(Function<String, Path> locate) {
       throw new IOException(
           "Failed to configure CA certificate(s) file/directory: " + reason(e), e);
     }
+  }
+
+  /** OpenSSL looks for an issuer only in HASH.0, HASH.1 and so on, up to the first gap. */
+  private static List<Authority> hashedAuthorities(Path directory)
+      throws IOException, GeneralSecurityException {
+    List<String> hashes;
+    try (Stream<Path> files = Files.list(directory)) {
+      hashes =
+          files
+              .map(each -> each.getFileName().toString())
+              .filter(name -> name.matches("[0-9a-f]{8}\\.0"))
+              .map(name -> name.substring(0, name.indexOf('.')))
+              .sorted()
+              .toList();
+    }
+    List<Authority> found = new ArrayList<>();
+    for (String hash : hashes) {
+      for (int i = 0; Files.isRegularFile(directory.resolve(hash + "." + i)); i++) {
+        List<Authority> inFile =
+            Pem.authorities(Files.readAllBytes(directory.resolve(hash + "." + i)));
+        for (Authority each : inFile) {
+          if (new DistinguishedName(each.certificate().getSubjectX500Principal())
+              .hash()
+              .equals(hash)) {
+            found.addAll(inFile);
+            break;
+          }
+        }
+      }
+    }
+    return found;
   }
 
   /**

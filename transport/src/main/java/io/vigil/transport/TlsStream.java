@@ -33,8 +33,12 @@ abstract class TlsStream {
   private boolean working;
   private boolean hasWorked;
   private RuntimeException workFailure;
+  private IOException readFailure;
   boolean established;
   boolean peerClosed;
+
+  /** {@link #unwrap} has left an alert for the next read. */
+  boolean alertWaits;
 
   /** The peer's verified certificate; throws if it presented none. */
   abstract X509Certificate peerCertificate() throws IOException;
@@ -118,6 +122,9 @@ abstract class TlsStream {
     if (workFailure != null) {
       throw new SSLException(workFailure);
     }
+    if (readFailure != null) {
+      throw readFailure;
+    }
     net.clear();
     if (keptIn != null) {
       net.put(keptIn);
@@ -126,14 +133,36 @@ abstract class TlsStream {
     int count = channel.read(net);
     net.flip();
     int before = plain.position();
-    unwrap(channel, net, plain);
+    try {
+      unwrap(channel, net, plain);
+    } catch (IOException e) {
+      if (plain.position() == before) {
+        throw e;
+      }
+      readFailure = e; // The records before the bad one are delivered first.
+    }
     if (net.hasRemaining()) {
       keptIn = new byte[net.remaining()];
       net.get(keptIn);
     }
     int decrypted = plain.position() - before;
+    if (decrypted > 0 && (peerClosed || alertWaits || readFailure != null)) {
+      endInput(channel);
+    }
     boolean over = peerClosed || count < 0 && !working && !needsWork();
     return decrypted == 0 && over ? -1 : decrypted;
+  }
+
+  /**
+   * The stream ends behind the data just read, and the peer may now wait for our closing alert.
+   * This makes the socket readable, so that the end is found once the data have been answered.
+   */
+  private void endInput(SocketChannel channel) {
+    try {
+      channel.shutdownInput();
+    } catch (IOException e) {
+      readFailure = e; // A socket that was reset is readable already.
+    }
   }
 
   /**

@@ -17,6 +17,7 @@ import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
@@ -420,6 +421,42 @@ class TlsProviderTest {
     assertThatIOException().isThrownBy(() -> acceptLink("rsa"));
     assertThat(clientHello("localhost")).contains("localhost");
     assertThat(clientHello("127.0.0.1")).doesNotContain("127.0.0.1");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aClosingAlertIsAnsweredWhereverItArrives(Provider chosen) throws Exception {
+    start(chosen);
+    for (String protocol : List.of("TLSv1.2", "TLSv1.3")) {
+      for (String request : List.of("", "x", "x".repeat(20_000))) {
+        for (int pings : new int[] {0, 1, 40}) {
+          assertThat(sendWithClosingAlert(protocol, pings, request))
+              .as("%s, %d bytes after %d pings", protocol, request.length(), pings)
+              .isEqualTo(request);
+        }
+      }
+    }
+  }
+
+  /** Sends both in one write, and returns what precedes the server's own closing alert. */
+  private String sendWithClosingAlert(String protocol, int pings, String request) throws Exception {
+    SSLEngine engine = context(null).createSSLEngine();
+    engine.setUseClientMode(true);
+    engine.setEnabledProtocols(new String[] {protocol});
+    try (Socket socket = new Socket("127.0.0.1", port)) {
+      socket.setSoTimeout(TIMEOUT_MS);
+      EnginePeer peer = new EnginePeer(engine, socket);
+      peer.handshake();
+      for (int i = 0; i < pings; i++) {
+        peer.queue("p");
+        peer.flush();
+        assertThat(peer.read(1)).isEqualTo("p");
+      }
+      peer.queue(request);
+      peer.queueClosingAlert();
+      peer.flush();
+      return peer.read(Integer.MAX_VALUE);
+    }
   }
 
   /** With io_uring, short records are written in batches. */
