@@ -9,7 +9,8 @@ x-node: &node
   restart: unless-stopped
   stop_grace_period: 1m
   environment:
-    REDISCLI_AUTH: &password ${VIGIL_PASSWORD:-foobared}
+    VIGIL_PASSWORD: ${VIGIL_PASSWORD:-foobared}
+    REDISCLI_AUTH: ${VIGIL_PASSWORD:-foobared}
 
 services:
   network:
@@ -25,18 +26,16 @@ services:
       - 127.0.0.1:6380-6382:6380-6382
   primary:
     <<: *node
-    command: [vigil-server, /etc/vigil.conf, --port, "6380", --requirepass, *password]
-    volumes: ["primary:/data", "./server.conf:/etc/vigil.conf:ro"]
+    command: [sh, /etc/with-password.sh, /etc/vigil.conf, --port, "6380"]
+    volumes: ["primary:/data", "./server.conf:/etc/vigil.conf:ro", "./with-password.sh:/etc/with-password.sh:ro"]
   replica-1:
     <<: *node
-    command: [vigil-server, /etc/vigil.conf, --port, "6381", --requirepass, *password, --masterauth, *password,
-              --replicaof, 127.0.0.1, "6380"]
-    volumes: ["replica-1:/data", "./server.conf:/etc/vigil.conf:ro"]
+    command: [sh, /etc/with-password.sh, /etc/vigil.conf, --port, "6381", --replicaof, 127.0.0.1, "6380"]
+    volumes: ["replica-1:/data", "./server.conf:/etc/vigil.conf:ro", "./with-password.sh:/etc/with-password.sh:ro"]
   replica-2:
     <<: *node
-    command: [vigil-server, /etc/vigil.conf, --port, "6382", --requirepass, *password, --masterauth, *password,
-              --replicaof, 127.0.0.1, "6380"]
-    volumes: ["replica-2:/data", "./server.conf:/etc/vigil.conf:ro"]
+    command: [sh, /etc/with-password.sh, /etc/vigil.conf, --port, "6382", --replicaof, 127.0.0.1, "6380"]
+    volumes: ["replica-2:/data", "./server.conf:/etc/vigil.conf:ro", "./with-password.sh:/etc/with-password.sh:ro"]
 
 volumes:
   primary:

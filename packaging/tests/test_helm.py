@@ -90,6 +90,19 @@ class ManifestTest(InstallTest):
                     strong = "vigil-consistency strong\nappendfsync always\n" in item["data"]["vigil.conf"]
                     self.assertEqual(strong, item["metadata"]["name"].endswith("server"))
 
+    def test_a_guarded_http_port_is_probed_and_scraped(self):
+        values = f"{TLS},http.tls=true,http.existingSecret=scrape,serviceMonitor.enabled=true"
+        items = {
+            item["kind"]: item for item in yaml.safe_load_all(run("helm", "template", CHART, "--set", values)) if item
+        }
+        secret = {"name": "scrape", "key": "password"}
+        (container,) = items["StatefulSet"]["spec"]["template"]["spec"]["containers"]
+        self.assertIn({"name": "VIGIL_HTTP_PASSWORD", "valueFrom": {"secretKeyRef": secret}}, container["env"])
+        self.assertEqual(container["livenessProbe"]["httpGet"], {"path": "/live", "port": "http", "scheme": "HTTPS"})
+        self.assertIn("vigil-http-tls yes\n", items["ConfigMap"]["data"]["vigil.conf"])
+        (endpoint,) = items["ServiceMonitor"]["spec"]["endpoints"]
+        self.assertEqual((endpoint["scheme"], endpoint["authorization"]["credentials"]), ("https", secret))
+
     def test_bad_values_are_refused(self):
         for values, message in (
             ("mode=ring", "mode"),
@@ -98,6 +111,7 @@ class ManifestTest(InstallTest):
             ("consistency=strong,mode=cluster", "replicasPerShard >= 2"),
             ("sentinel.count=2", "count"),
             ("tls.enabled=true", "existingSecret"),
+            ("http.tls=true", "tls.enabled"),
         ):
             self.assertIn(message, run("helm", "template", CHART, "--set", values, status=1))
 

@@ -25,6 +25,13 @@ tls:
   # Whether clients must present a certificate.
   authClients: false
 
+# The port for metrics, the console and probes. Probes need no password.
+http:
+  # A Secret with the key "password", which metrics and the console then require.
+  existingSecret: ""
+  # Serves HTTPS with the certificate of tls.existingSecret. Needs tls.enabled.
+  tls: false
+
 server:
   # Data nodes in sentinel mode, including the primary.
   count: 3
@@ -58,6 +65,8 @@ serviceMonitor:
   enabled: false
   interval: 30s
   labels: {}
+  # With http.tls: added to the endpoint's tlsConfig. Set serverName to a name in the certificate.
+  tlsConfig: {}
 
 # soft prefers, and hard requires, a separate topology domain for each pod of a StatefulSet.
 # In cluster mode only hard keeps a primary and its replica apart; it needs as many domains as pods.

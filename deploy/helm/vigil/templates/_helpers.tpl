@@ -52,6 +52,10 @@ tls-ca-cert-file /etc/vigil-tls/ca.crt
 tls-auth-clients {{ ternary "yes" "optional" .Values.tls.authClients }}
 tls-replication yes
 {{- end }}
+{{- if (.Values.http).tls }}
+{{- if not .Values.tls.enabled }}{{ fail "http.tls needs tls.enabled" }}{{ end }}
+vigil-http-tls yes
+{{- end }}
 {{- end }}
 
 {{- define "vigil.config.server" -}}

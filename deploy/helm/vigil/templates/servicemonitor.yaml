@@ -12,4 +12,13 @@ spec:
     - port: http
       path: /metrics
       interval: {{ .Values.serviceMonitor.interval }}
+      {{- with (.Values.http).existingSecret }}
+      authorization:
+        credentials: {name: {{ . | quote }}, key: password}
+      {{- end }}
+      {{- if (.Values.http).tls }}
+      scheme: https
+      {{- $ca := dict "ca" (dict "secret" (dict "name" .Values.tls.existingSecret "key" "ca.crt")) }}
+      tlsConfig: {{ mergeOverwrite $ca (.Values.serviceMonitor.tlsConfig | default dict) | toJson }}
+      {{- end }}
 {{- end }}

@@ -1,4 +1,6 @@
 {{- $components := include "vigil.components" . | fromYaml }}
+{{- $http := .Values.http | default dict }}
+{{- $scheme := ternary "HTTPS" "HTTP" ($http.tls | default false) }}
 {{- range $component, $set := $components }}
 ---
 apiVersion: apps/v1
@@ -70,6 +72,11 @@ spec:
                   key: password
             {{- end }}
             {{- end }}
+            {{- with $http.existingSecret }}
+            - name: VIGIL_HTTP_PASSWORD
+              valueFrom:
+                secretKeyRef: {name: {{ . | quote }}, key: password}
+            {{- end }}
           ports:
             - {name: redis, containerPort: {{ $set.port }}}
             - {name: http, containerPort: 9121}
@@ -82,12 +89,12 @@ spec:
             failureThreshold: 300
           # Not /health: a replica that is loading or has lost its primary must not be restarted.
           livenessProbe:
-            httpGet: {path: /metrics, port: http}
+            httpGet: {path: {{ if $http.existingSecret }}/live{{ else }}/metrics{{ end }}, port: http, scheme: {{ $scheme }}}
             periodSeconds: 10
             timeoutSeconds: 6
             failureThreshold: 6
           readinessProbe:
-            httpGet: {path: /health, port: http}
+            httpGet: {path: /health, port: http, scheme: {{ $scheme }}}
             periodSeconds: 2
             timeoutSeconds: 6
           resources: {{- toYaml $values.resources | nindent 12 }}

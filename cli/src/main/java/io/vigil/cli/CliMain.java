@@ -1,6 +1,7 @@
 package io.vigil.cli;
 
 import io.vigil.cli.client.RedisConnection;
+import io.vigil.transport.ProcessList;
 import io.vigil.transport.SystemText;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The command line client. It takes redis-cli's options, prints what redis-cli prints and exits as
@@ -77,6 +79,11 @@ public final class CliMain {
   public static void main(String[] args) {
     PrintStream err =
         new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
+    try {
+      ProcessList.hide(args, Set.of("-a", "--pass", "-u", "--cluster-from-pass")::contains, false);
+    } catch (IOException ignored) {
+      // OptionsParser warns of a password on the command line, unless it is told not to.
+    }
     boolean outputIsTerminal = Environment.isOutputTerminal() || System.getenv("FAKETTY") != null;
     CliMain main =
         new CliMain(

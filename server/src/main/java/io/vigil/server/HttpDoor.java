@@ -2,6 +2,7 @@ package io.vigil.server;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsServer;
 import io.vigil.core.base.ByteText;
 import io.vigil.core.base.JsonObject;
 import io.vigil.core.base.Version;
@@ -29,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
 
 /**
  * Answers by HTTP what other machines ask of a process, on {@code vigil-http-port}.
@@ -38,6 +40,7 @@ import java.util.function.Supplier;
  *   GET /ready     as /health, but 503 on a Sentinel without a quorum
  *   GET /metrics   INFO for Prometheus
  *   GET /health    200 while it can do its work, 503 with the reason while it cannot
+ *   GET /live      200 while the event loop responds
  *   GET /primary   200 on a primary that takes writes, else 503: for a load balancer
  *   GET /replica   200 on a replica that follows its primary, else 503
  * </pre>
@@ -49,10 +52,12 @@ final class HttpDoor {
   private static final long PATIENCE_SECONDS = 5;
   private static final String PLAIN = "text/plain; charset=utf-8";
   private static final String PATHS =
-      "the paths are /metrics, /health, /ready, /primary, /replica and /\n";
+      "the paths are /metrics, /health, /ready, /live, /primary, /replica and /\n";
 
   private static final Answer TIMEOUT =
       new Answer(503, PLAIN, "no response within " + PATIENCE_SECONDS + " seconds\n");
+
+  private static final Answer UNAUTHORIZED = new Answer(401, PLAIN, "a password is required\n");
 
   private final Settings settings;
   private final Log log;
@@ -61,6 +66,8 @@ final class HttpDoor {
   private final Consumer<Runnable> core;
   private final HttpWorkers threads = new HttpWorkers();
   private final ScrapeStats scrapes = new ScrapeStats();
+  private final Https https;
+  private volatile HttpPassword password;
   private List<HttpServer> servers = List.of();
 
   static {
@@ -88,17 +95,33 @@ final class HttpDoor {
 
   /**
    * @param core runs a task in the core soon, from any thread
+   * @param tlsEngines supplies an engine for each connection, with {@code vigil-http-tls}
    */
-  HttpDoor(ConfigRegistry registry, Log log, Served served, Consumer<Runnable> core) {
+  HttpDoor(
+      ConfigRegistry registry,
+      Log log,
+      Served served,
+      Consumer<Runnable> core,
+      Supplier<SSLEngine> tlsEngines) {
     this.settings = registry.settings();
     this.log = log;
     this.served = served;
     this.telemetry = Telemetry.of(served);
     this.core = core;
+    this.https = new Https(tlsEngines);
+    readPassword();
+    registry.afterChange("vigil-http-password", this::readPassword);
+    registry.afterChange("vigil-http-tls", this::open);
     registry.onChange(
         "vigil-http-port",
         () -> open() ? null : "Unable to listen on this port. Check server logs.");
     registry.afterChange("bind", this::open);
+  }
+
+  private void readPassword() {
+    password =
+        new HttpPassword(
+            settings.vigilHttpPassword.isSet() ? settings.vigilHttpPassword.get() : null);
   }
 
   /**
@@ -149,7 +172,7 @@ final class HttpDoor {
         address.getAddress().isAnyLocalAddress()
             ? new BoundAddresses(settings.bindAddresses.get())
             : null;
-    HttpServer server = HttpServer.create(address, settings.tcpBacklog.getInt());
+    HttpServer server = create(address, settings.tcpBacklog.getInt());
     server.createContext(
         "/",
         exchange -> {
@@ -161,6 +184,15 @@ final class HttpDoor {
         });
     server.setExecutor(threads);
     server.start();
+    return server;
+  }
+
+  private HttpServer create(InetSocketAddress address, int backlog) throws IOException {
+    if (!settings.vigilHttpTls.get()) {
+      return HttpServer.create(address, backlog);
+    }
+    HttpsServer server = HttpsServer.create(address, backlog);
+    server.setHttpsConfigurator(https);
     return server;
   }
 
@@ -176,7 +208,8 @@ final class HttpDoor {
       boolean head = method.equals("HEAD");
       Answer answer =
           head || method.equals("GET")
-              ? answer(exchange.getRequestURI())
+              ? answer(
+                  exchange.getRequestURI(), exchange.getRequestHeaders().getFirst("Authorization"))
               : new Answer(405, PLAIN, "only GET and HEAD are allowed\n");
       byte[] body = answer.text.getBytes(StandardCharsets.UTF_8);
       exchange.getResponseHeaders().set("Content-Type", answer.type);
@@ -185,6 +218,9 @@ final class HttpDoor {
           .set("Content-Security-Policy", ConsoleFiles.CONTENT_SECURITY_POLICY);
       exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
       exchange.getResponseHeaders().set("Cache-Control", "no-store");
+      if (answer.equals(UNAUTHORIZED)) {
+        exchange.getResponseHeaders().set("WWW-Authenticate", HttpPassword.CHALLENGE);
+      }
       exchange.sendResponseHeaders(answer.status, head ? -1 : body.length);
       if (!head) {
         exchange.getResponseBody().write(body);
@@ -192,13 +228,21 @@ final class HttpDoor {
     }
   }
 
-  private Answer answer(URI request) throws IOException {
+  /** Probes need no password: load balancers and kubelets have no safe place for one. */
+  private Answer answer(URI request, String authorization) throws IOException {
     return switch (request.getPath()) {
-      case "/metrics" -> metrics();
+      case "/live" -> inCore(() -> new Answer(200, PLAIN, "live\n")).orElse(TIMEOUT);
       case "/health" -> check(served::health, null);
       case "/ready" -> check(telemetry::readiness, null);
       case "/primary" -> check(served::health, "primary");
       case "/replica" -> check(served::health, "replica");
+      default -> password.admits(authorization) ? guardedAnswer(request) : UNAUTHORIZED;
+    };
+  }
+
+  private Answer guardedAnswer(URI request) throws IOException {
+    return switch (request.getPath()) {
+      case "/metrics" -> metrics();
       case "/console/status" -> status(Objects.requireNonNullElse(request.getQuery(), ""));
       default -> {
         ConsoleFiles.Content file = ConsoleFiles.find(request.getPath());

@@ -13,6 +13,7 @@ import io.vigil.core.service.Served;
 import io.vigil.core.service.ServedNode;
 import io.vigil.core.service.ServedSentinel;
 import io.vigil.core.service.StartedFrom;
+import io.vigil.transport.ProcessList;
 import io.vigil.transport.SystemHost;
 import io.vigil.transport.SystemText;
 import io.vigil.transport.Transport;
@@ -20,6 +21,7 @@ import io.vigil.transport.epoll.EpollProvider;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 
 /**
  * One process, server or Sentinel, from its arguments to its end.
@@ -36,7 +38,7 @@ final class ServerProcess {
   private final ProcessLog log = new ProcessLog();
   private final SystemHost host = new SystemHost(System::exit);
   private final CommandLine commandLine;
-  private final boolean hasArguments;
+  private final String[] typed;
   private final boolean sentinel;
   private final StartConfiguration configuration;
   private final Settings settings;
@@ -47,9 +49,9 @@ final class ServerProcess {
   private Supervision supervision;
   private volatile boolean interrupted;
 
-  private ServerProcess(String[] arguments, boolean sentinelProgram) {
+  private ServerProcess(String[] typed, String[] arguments, boolean sentinelProgram) {
     commandLine = CommandLine.parse(arguments);
-    hasArguments = arguments.length > 0;
+    this.typed = typed;
     sentinel = sentinelProgram || commandLine.sentinel();
     configuration = new StartConfiguration(host, sentinel);
     settings = configuration.settings;
@@ -61,7 +63,7 @@ final class ServerProcess {
     int status = Usage.answer(arguments);
     if (status < 0) {
       EpollProvider.prepare();
-      status = new ServerProcess(arguments, sentinelProgram).run();
+      status = new ServerProcess(typed, arguments, sentinelProgram).run();
     }
     System.exit(status);
   }
@@ -69,6 +71,8 @@ final class ServerProcess {
   private int run() {
     Failure.watchAllThreads(log);
     try {
+      // Before the configuration is read, which may wait for the standard input.
+      hideSecrets();
       configuration.load(commandLine, log);
       if (sentinel && !sentinelFileIsUsable()) {
         return 1;
@@ -87,6 +91,24 @@ final class ServerProcess {
       log.warning(e.getMessage());
     }
     return 1;
+  }
+
+  private void hideSecrets() {
+    try {
+      ProcessList.hide(typed, this::isSecretOption, true);
+    } catch (IOException e) {
+      System.err.println(e.getMessage());
+    }
+  }
+
+  /** ACL rules and Sentinel's lines may hold passwords, and a command's new name serves as one. */
+  private boolean isSecretOption(String option) {
+    String name = option.startsWith("--") ? option.substring(2).toLowerCase(Locale.ROOT) : "";
+    return configuration.registry.isSensitive(name)
+        || name.equals("user")
+        || name.equals("rename-command")
+        || (name.equals("sentinel")
+            && commandLine.options().toLowerCase(Locale.ROOT).contains("-pass"));
   }
 
   /** A file that cannot be opened is a log line, everything else goes to the standard error. */
@@ -135,7 +157,9 @@ final class ServerProcess {
     doors = new Doors(configuration.registry, env, served);
     shutdown = new ShutdownSequence(env, served.owner(this::stopListening));
     HttpDoor.limitConnections(host.openFilesLimit(), settings.maxClients.get());
-    httpDoor = new HttpDoor(configuration.registry, log, served, transport::execute);
+    httpDoor =
+        new HttpDoor(
+            configuration.registry, log, served, transport::execute, transport::httpsEngine);
     if (!doors.open() || !httpDoor.open()) {
       return 1;
     }
@@ -176,7 +200,7 @@ final class ServerProcess {
             + host.processId()
             + ", just started");
     log.warning(
-        hasArguments
+        typed.length > 0
             ? "Configuration loaded"
             : "Warning: no config file specified, using the default config. In order to specify"
                 + " a config file use vigil-server /path/to/redis.conf");

@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import javax.net.ssl.SSLEngine;
 
 /**
  * TCP and unix sockets.
@@ -56,6 +57,7 @@ final class SocketNetwork implements Network {
 
   private int nextLoop;
   private TlsProvider tls;
+  private volatile TlsContexts tlsContexts;
 
   SocketNetwork(EventLoop[] loops, TimerHeap timers, Dns dns, Host host, Log log) {
     this.loops = loops;
@@ -90,6 +92,7 @@ final class SocketNetwork implements Network {
     boolean nativeAllowed = host.ownsProcess() && sockets instanceof EpollProvider;
     TlsContexts contexts = new TlsContexts(options, host);
     tls = TlsProvider.choose(contexts, nativeAllowed, log);
+    tlsContexts = contexts;
     if (options.authorityDirectory() != null && contexts.trust.getAcceptedIssuers().length == 0) {
       log.warning("No peer's certificate is trusted: " + TlsFiles.NO_HASHED_FILES + ".");
     }
@@ -99,6 +102,10 @@ final class SocketNetwork implements Network {
     if (previous != null) {
       previous.release();
     }
+  }
+
+  SSLEngine httpsEngine() {
+    return tlsContexts.forHttps();
   }
 
   @Override

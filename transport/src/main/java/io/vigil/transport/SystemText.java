@@ -19,6 +19,8 @@ import java.util.List;
  * a new one beside it.
  */
 public final class SystemText {
+  private static byte[] startedWith;
+
   private SystemText() {}
 
   /** For the JDK, what has one character per byte. */
@@ -82,10 +84,13 @@ public final class SystemText {
     }
   }
 
-  /** This process's own command line, word by word. */
-  public static List<byte[]> commandLine() throws IOException {
+  /** This process's command line as it was started, before {@link ProcessList} changed it. */
+  public static synchronized List<byte[]> commandLine() throws IOException {
+    if (startedWith == null) {
+      startedWith = Files.readAllBytes(Path.of("/proc/self/cmdline"));
+    }
     List<byte[]> words = new ArrayList<>();
-    byte[] line = Files.readAllBytes(Path.of("/proc/self/cmdline"));
+    byte[] line = startedWith;
     int start = 0;
     for (int i = 0; i < line.length; i++) {
       if (line[i] == 0) {

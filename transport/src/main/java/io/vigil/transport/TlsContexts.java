@@ -21,6 +21,7 @@ import javax.net.ssl.X509TrustManager;
  */
 final class TlsContexts implements TlsProvider {
   private static final String[] DEFAULT_PROTOCOLS = {"TLSv1.2", "TLSv1.3"};
+  private static final int MAX_HTTPS_SESSIONS = 64;
   private static final List<String> PROTOCOLS = List.of("TLSv1", "TLSv1.1", "TLSv1.2", "TLSv1.3");
 
   /**
@@ -42,6 +43,7 @@ final class TlsContexts implements TlsProvider {
 
   private final SSLContext accepting;
   private final SSLContext acceptingMutual;
+  private final SSLContext acceptingHttps;
   private final SSLContext connecting;
   final String[] protocols;
   final String[] ciphers;
@@ -67,11 +69,14 @@ final class TlsContexts implements TlsProvider {
     client = options.asClient() == null ? server : files.identity(options.asClient());
     accepting = TlsFiles.context(server.keys(), trust);
     acceptingMutual = TlsFiles.context(server.keys(), trust);
+    acceptingHttps = TlsFiles.context(server.keys(), trust);
     connecting = options.asClient() == null ? accepting : TlsFiles.context(client.keys(), trust);
     ciphers = CipherNames.enabled(accepting, options.ciphers(), options.cipherSuites());
     checkParameters(files);
     limitSessions(accepting.getServerSessionContext());
     limitSessions(acceptingMutual.getServerSessionContext());
+    // Whoever reaches the HTTP port can create sessions, so few are kept.
+    acceptingHttps.getServerSessionContext().setSessionCacheSize(MAX_HTTPS_SESSIONS);
   }
 
   private void limitSessions(SSLSessionContext sessions) {
@@ -122,17 +127,29 @@ final class TlsContexts implements TlsProvider {
 
   @Override
   public TlsStream forAccepted(boolean mutual) throws IOException {
-    SSLEngine engine = (mutual ? acceptingMutual : accepting).createSSLEngine();
+    return new JdkTlsStream(
+        mutual
+            ? serverEngine(acceptingMutual, TlsOptions.Clients.MUST_SHOW_ONE)
+            : serverEngine(accepting, options.clients()));
+  }
+
+  /** Probes and browsers have no certificate. */
+  SSLEngine forHttps() {
+    return serverEngine(acceptingHttps, TlsOptions.Clients.NEED_NONE);
+  }
+
+  private SSLEngine serverEngine(SSLContext context, TlsOptions.Clients clients) {
+    SSLEngine engine = context.createSSLEngine();
     engine.setUseClientMode(false);
     SSLParameters parameters = parameters(engine);
     parameters.setUseCipherSuitesOrder(options.prefersOwnOrder());
-    switch (mutual ? TlsOptions.Clients.MUST_SHOW_ONE : options.clients()) {
+    switch (clients) {
       case NEED_NONE -> parameters.setNeedClientAuth(false);
       case MAY_SHOW_ONE -> parameters.setWantClientAuth(true);
       case MUST_SHOW_ONE -> parameters.setNeedClientAuth(true);
     }
     engine.setSSLParameters(parameters);
-    return new JdkTlsStream(engine);
+    return engine;
   }
 
   @Override

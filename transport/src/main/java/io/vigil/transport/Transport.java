@@ -5,7 +5,6 @@ import io.vigil.core.env.Dns;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Host;
 import io.vigil.core.env.Log;
-import io.vigil.core.env.Network;
 import io.vigil.core.env.Offload;
 import io.vigil.transport.epoll.EpollProvider;
 import java.io.IOException;
@@ -13,6 +12,7 @@ import java.nio.channels.spi.SelectorProvider;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLEngine;
 
 /**
  * The event loops of one node and its view of the world.
@@ -31,6 +31,7 @@ public final class Transport {
   private final Consumer<Throwable> onFailure;
   private final SystemDisk disk;
   private final Env env;
+  private final SocketNetwork network;
 
   /**
    * @param loops event loops; loop 0 also runs timers, completions, listeners and links
@@ -62,7 +63,7 @@ public final class Transport {
     Clock clock = new SystemClock();
     disk = new SystemDisk(host);
     Dns dns = new SystemDns(offload);
-    Network network = new SocketNetwork(this.loops, timers, dns, host, log);
+    network = new SocketNetwork(this.loops, timers, dns, host, log);
     Offload work = offload;
     env =
         new Env(
@@ -97,6 +98,14 @@ public final class Transport {
   /** The world, for the node. */
   public Env env() {
     return env;
+  }
+
+  /**
+   * From any thread, once TLS is configured: a server's engine with the current certificate, which
+   * asks for none.
+   */
+  public SSLEngine httpsEngine() {
+    return network.httpsEngine();
   }
 
   /**

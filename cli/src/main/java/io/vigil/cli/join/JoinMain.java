@@ -70,6 +70,10 @@ public final class JoinMain {
     String password = SystemText.encoded(System.getenv().getOrDefault("VIGIL_PASSWORD", ""));
     NodeConfiguration configuration =
         new NodeConfiguration(options, password, new SystemHost(System::exit), LOG);
+    String httpPassword = System.getenv().getOrDefault("VIGIL_HTTP_PASSWORD", "");
+    if (!httpPassword.isEmpty()) {
+      configuration.requireHttpPassword(SystemText.encoded(httpPassword));
+    }
     Peers peers = Peers.over(configuration.settings());
     if (options.mode() == JoinOptions.Mode.CLUSTER) {
       int httpPort = configuration.deferHttpPort();

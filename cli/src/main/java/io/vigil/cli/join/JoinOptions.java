@@ -41,7 +41,8 @@ record JoinOptions(
         --name NAME        the group's master name (default mymaster)
         --replicas N       replicas per shard (default 1); consecutive servers form a shard
         --config FILE      further configuration; it is only read
-        The environment variable VIGIL_PASSWORD sets the password of all nodes.
+        The environment variable VIGIL_PASSWORD sets the password of all nodes, and
+        VIGIL_HTTP_PASSWORD that of the HTTP port.
       """;
 
   private static final Set<String> NAMES =

@@ -107,6 +107,11 @@ final class NodeConfiguration {
         : options.self();
   }
 
+  /** Overrides the file's {@code vigil-http-password}. */
+  void requireHttpPassword(String password) {
+    add("vigil-http-password", password);
+  }
+
   /**
    * Keeps a new cluster node's HTTP port closed, so that probes fail until it has its role.
    *

@@ -1,6 +1,7 @@
 package io.vigil.cli.up;
 
 import io.vigil.cli.Reasons;
+import io.vigil.transport.ProcessList;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -33,6 +34,11 @@ public final class UpMain {
     if (UpOptions.asksForHelp(arguments)) {
       out.print(UpOptions.USAGE);
       return;
+    }
+    try {
+      ProcessList.hide(arguments, "--password"::equals, false);
+    } catch (IOException e) {
+      err.println("vigil up: " + e.getMessage());
     }
     UpOptions options;
     try {

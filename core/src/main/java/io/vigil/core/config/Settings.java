@@ -432,6 +432,12 @@ public final class Settings {
   /** Port for Prometheus metrics and health checks over HTTP. 0 disables it. */
   public final NumberDirective vigilHttpPort = number("vigil-http-port", 0, 65_535, 0);
 
+  /** Password for the HTTP port's metrics and console. Health checks need none. */
+  public final TextDirective vigilHttpPassword = with(text("vigil-http-password", null), SENSITIVE);
+
+  /** Serves HTTPS instead of HTTP, with {@code tls-cert-file} and {@code tls-key-file}. */
+  public final FlagDirective vigilHttpTls = flag("vigil-http-tls", false);
+
   /**
    * Number of files to keep of the unreplicated writes that a demoted primary saves. 0 disables
    * saving them.

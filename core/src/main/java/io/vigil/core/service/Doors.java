@@ -139,7 +139,8 @@ public final class Doors {
   }
 
   private String tlsPortChanged() {
-    if (!tls.isDone() && !tls.apply()) {
+    // HTTPS alone is set up without the CA files that clients are verified with.
+    if ((!tls.isDone() || settings.vigilHttpTls.get()) && !tls.apply()) {
       return TLS_FAILED;
     }
     return tlsMoved() ? null : "Unable to listen on this port. Check server logs.";

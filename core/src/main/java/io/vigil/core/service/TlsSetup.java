@@ -29,7 +29,8 @@ final class TlsSetup {
     "tls-protocols",
     "tls-ciphers",
     "tls-ciphersuites",
-    "tls-auth-clients"
+    "tls-auth-clients",
+    "vigil-http-tls"
   };
 
   private final Settings settings;
@@ -45,6 +46,10 @@ final class TlsSetup {
 
   /** True when the configuration asks for TLS anywhere. */
   boolean isWanted() {
+    return isWantedBeyondHttp() || settings.vigilHttpTls.get();
+  }
+
+  private boolean isWantedBeyondHttp() {
     return settings.tlsPort.getInt() != 0
         || settings.tlsReplication.get()
         || settings.tlsCluster.get();
@@ -79,8 +84,9 @@ final class TlsSetup {
     if (!settings.tlsKeyFile.isSet()) {
       return "No tls-key-file configured!";
     }
+    boolean onlyHttp = settings.vigilHttpTls.get() && !isWantedBeyondHttp();
     boolean verifies =
-        !settings.tlsAuthClients.is("no")
+        (!settings.tlsAuthClients.is("no") && !onlyHttp)
             || settings.tlsCluster.get()
             || settings.tlsReplication.get();
     if (verifies && !settings.tlsCaCertFile.isSet() && !settings.tlsCaCertDir.isSet()) {
