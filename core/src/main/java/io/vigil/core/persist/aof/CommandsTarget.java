@@ -60,7 +60,7 @@ public final class CommandsTarget implements SnapshotTarget {
   }
 
   private boolean hasCommands() {
-    return !commands.isEmpty() && commands.writtenBytes() > headBytes;
+    return commands.pendingBytes() > (begun ? 0 : headBytes);
   }
 
   private void passOn() throws IOException {
