@@ -36,6 +36,16 @@ proc shared_files {root suite} {
     }
 }
 
+# The suite's AOF reader takes every line for a command; a server skips annotations, such as Vigil's checksums.
+proc skip_aof_annotations {tree} {
+    set path [file join $tree tests support util.tcl]
+    set read {if {[gets $fp count] == -1} return ""}
+    set script [cases::read_script $path]
+    if {[string first $read $script] < 0} {error "$path has no read_from_aof"}
+    set skip {while {[string index $count 0] eq "#"} {if {[gets $fp count] == -1} return ""}}
+    cases::write_script $path [string map [list $read "$read; $skip"] $script]
+}
+
 # A tree to run in: the suite's own files, and the programs under test where it looks for them.
 proc make_tree {name} {
     global trees source_folder here options
@@ -44,6 +54,7 @@ proc make_tree {name} {
     file mkdir [file join $tree src]
     exec cp -r [file join $source_folder tests] $tree
     file mkdir [file join $tree tests tmp] [file join $tree tests sentinel tmp] [file join $tree tests cluster tmp]
+    skip_aof_annotations $tree
     if {$options(tls)} {file copy [certificates] [file join $tree tests tls]}
     set programs [list redis-server $options(server) redis-sentinel $options(sentinel) \
         redis-cli $options(cli) redis-benchmark $options(benchmark)]
