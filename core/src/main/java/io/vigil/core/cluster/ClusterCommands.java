@@ -81,7 +81,7 @@ public final class ClusterCommands {
             .since("3.0.0")
             .arity(-2)
             .summary("Inspects and manages the cluster.")
-            .complexity("Depends on subcommand.")
+            .complexity("That of the subcommand")
             .container(parts.toArray(CommandSpec[]::new));
     return List.of(
         container,
@@ -180,7 +180,7 @@ public final class ClusterCommands {
     return sub("nodes", "3.0.0", 2)
         .tips(CHANCE)
         .summary("Lists all nodes and their slots in nodes.conf format.")
-        .complexity("O(N) where N is the number of nodes")
+        .complexity("O(N) for N nodes")
         .handler(
             guarded(
                 in ->
@@ -197,7 +197,7 @@ public final class ClusterCommands {
         .history("4.0.0", "Added node IDs.")
         .history("7.0.0", "Added network metadata.")
         .summary("Returns each slot range with the nodes that serve it.")
-        .complexity("O(N) where N is the number of nodes")
+        .complexity("O(N) for N nodes")
         .handler(guarded(in -> replies(in).slots()));
   }
 
@@ -206,7 +206,7 @@ public final class ClusterCommands {
         .flags(LOADING)
         .tips(CHANCE)
         .summary("Lists the primaries with their replicas and slots.")
-        .complexity("O(N) where N is the number of nodes")
+        .complexity("O(N) for N nodes")
         .handler(guarded(in -> replies(in).shards()));
   }
 
@@ -214,7 +214,7 @@ public final class ClusterCommands {
     return sub("links", "7.0.0", 2)
         .tips(CHANCE)
         .summary("Lists this node's cluster bus links.")
-        .complexity("O(N) where N is the number of nodes")
+        .complexity("O(N) for N nodes")
         .handler(guarded(in -> replies(in).links()));
   }
 
@@ -242,7 +242,7 @@ public final class ClusterCommands {
             .tips(CHANCE)
             .arguments(arg("node-id", STRING))
             .summary("Lists a primary's replicas in nodes.conf format.")
-            .complexity("O(N) where N is the number of replicas");
+            .complexity("O(N) for N replicas");
     if (replacedBy != null) {
       builder.deprecated("5.0.0", replacedBy);
     }
@@ -267,7 +267,7 @@ public final class ClusterCommands {
         .tips(CHANCE)
         .arguments(arg("node-id", STRING))
         .summary("Counts the active failure reports for a node.")
-        .complexity("O(N) where N is the number of reports")
+        .complexity("O(N) for N reports")
         .handler(
             guarded(
                 in -> in.reply().integer(cluster.failures.reports(node(in, 2, "Unknown node")))));
@@ -455,7 +455,7 @@ public final class ClusterCommands {
         .flags(ADMIN, NOSCRIPT)
         .arguments(oneOf("hard_soft", flag("hard", "HARD"), flag("soft", "SOFT")).optional())
         .summary("Clears this node's peers and slot assignments.")
-        .complexity("O(N) where N is the number of nodes; deletes the data of a replica")
+        .complexity("O(N) for N nodes; a replica also deletes its data")
         .handler(guarded(this::reset));
   }
 

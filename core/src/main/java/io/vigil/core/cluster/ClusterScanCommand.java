@@ -72,7 +72,7 @@ final class ClusterScanCommand {
             arg("slot", Type.INTEGER).token("SLOT").optional())
         .tips("nondeterministic_output", "request_policy:special", "response_policy:special")
         .summary("Iterates over the keys of the whole cluster with a cursor.")
-        .complexity("O(N) where N is the number of keys shown")
+        .complexity("O(N) for N keys shown")
         .handler(common.guarded((DataInvocation in) -> scan(in)));
   }
 

@@ -40,7 +40,7 @@ final class FlushSlotCommand {
             arg("slot", INTEGER),
             oneOf("flush-type", flag("async", "ASYNC"), flag("sync", "SYNC")).optional())
         .summary("Deletes all keys of a slot.")
-        .complexity("O(N) where N is the number of keys in the slot")
+        .complexity("O(N) for N keys in the slot")
         .handler(common.guarded((DataInvocation in) -> flush(in)));
   }
 

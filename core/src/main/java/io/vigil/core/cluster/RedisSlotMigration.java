@@ -31,7 +31,7 @@ final class RedisSlotMigration {
             arg("numranges", INTEGER).token("RANGES"),
             block("slots", arg("startslot", INTEGER), arg("endslot", INTEGER)).multiple())
         .summary("Deletes the keys of slots that this node does not serve.")
-        .complexity("O(N) where N is the number of keys in the slots")
+        .complexity("O(N) for N keys in the slots")
         .handler(common.guarded((DataInvocation in) -> trim(cluster, in)));
   }
 

@@ -50,7 +50,7 @@ final class SlotCommands {
     return ClusterCommands.change(name, "3.0.0", -3)
         .arguments(arg("slot", INTEGER).multiple())
         .summary(add ? "Assigns slots to this node." : "Marks slots as unassigned.")
-        .complexity("O(N) where N is the number of slots named")
+        .complexity("O(N) for N slots named")
         .handler(
             common.guarded(
                 in -> {
@@ -71,7 +71,7 @@ final class SlotCommands {
             block("start-slot_end-slot", arg("start-slot", INTEGER), arg("end-slot", INTEGER))
                 .multiple())
         .summary(add ? "Assigns slot ranges to this node." : "Marks slot ranges as unassigned.")
-        .complexity("O(N) where N is the number of slots in the ranges")
+        .complexity("O(N) for N slots in the ranges")
         .handler(common.guarded(in -> changeRanges(in, add)));
   }
 
@@ -311,7 +311,7 @@ final class SlotCommands {
     return ClusterCommands.sub("keyslot", "3.0.0", 3)
         .arguments(arg("key", STRING))
         .summary("Returns a key's hash slot.")
-        .complexity("O(N) where N is the number of bytes of the key")
+        .complexity("O(N) for a key of N bytes")
         .handler(
             common.guarded(
                 in -> {
@@ -341,7 +341,7 @@ final class SlotCommands {
         .tips(ClusterCommands.CHANCE)
         .arguments(arg("slot", INTEGER), arg("count", INTEGER))
         .summary("Lists this node's keys in a slot, up to a count.")
-        .complexity("O(N) where N is the number of keys requested")
+        .complexity("O(N) for N keys requested")
         .handler(
             common.guarded(
                 in -> {

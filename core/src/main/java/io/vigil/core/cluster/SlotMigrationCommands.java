@@ -47,7 +47,7 @@ final class SlotMigrationCommands {
                     arg("node-id", STRING))
                 .multiple())
         .summary("Starts an atomic migration of slots to other nodes.")
-        .complexity("O(N) where N is the number of slots; the migration runs in the background")
+        .complexity("O(N) for N slots; the migration runs in the background")
         .handler(common.guarded(this::migrate));
   }
 
@@ -176,7 +176,7 @@ final class SlotMigrationCommands {
   private CommandSpec cancel() {
     return ClusterCommands.change("cancelslotmigrations", "9.0.0", 2)
         .summary("Cancels all outgoing slot migrations.")
-        .complexity("O(N) where N is the number of migrations")
+        .complexity("O(N) for N migrations")
         .handler(
             common.guarded(
                 in -> {
@@ -190,7 +190,7 @@ final class SlotMigrationCommands {
   private CommandSpec list() {
     return ClusterCommands.change("getslotmigrations", "9.0.0", 2)
         .summary("Lists active and recent slot migrations.")
-        .complexity("O(N) where N is the number of migrations")
+        .complexity("O(N) for N migrations")
         .handler(common.guarded(this::list));
   }
 
@@ -234,7 +234,7 @@ final class SlotMigrationCommands {
   private CommandSpec synchronise() {
     return ClusterCommands.change("syncslots", "9.0.0", -3)
         .summary("Coordinates a slot migration between nodes. Internal.")
-        .complexity("Depends on subcommand.")
+        .complexity("That of the subcommand")
         .handler(common.guarded(this::synchronise));
   }
 

@@ -77,9 +77,7 @@ final class SlotStatsCommand {
                         oneOf("order", flag("asc", "ASC"), flag("desc", "DESC")).optional())
                     .token("ORDERBY")))
         .summary("Returns usage statistics for this node's slots.")
-        .complexity(
-            "O(N) where N is the number of slots, O(N*log(N)) with ORDERBY; with memory-bytes, O(M)"
-                + " where M is the number of their keys")
+        .complexity("O(N) for N slots, O(N log N) with ORDERBY; memory-bytes visits their keys")
         .handler(common.guarded(this::run));
   }
 

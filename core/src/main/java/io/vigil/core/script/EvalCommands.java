@@ -52,7 +52,7 @@ final class EvalCommands {
             arg("numkeys", INTEGER),
             keyArg("key").optional().multiple(),
             arg("arg", STRING).optional().multiple())
-        .complexity("Depends on the script.");
+        .complexity("That of the script");
   }
 
   static KeySpec writtenKeys() {

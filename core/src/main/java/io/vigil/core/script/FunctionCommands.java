@@ -75,7 +75,7 @@ final class FunctionCommands {
             keyArg("key").optional().multiple(),
             arg("arg", STRING).optional().multiple())
         .flagFinder(this::flagsOfFunction)
-        .complexity("Depends on the function.");
+        .complexity("That of the function");
   }
 
   private long flagsOfFunction(Arguments words, long declared) {
@@ -102,7 +102,7 @@ final class FunctionCommands {
         .since("7.0.0")
         .arity(-2)
         .summary("Manages function libraries.")
-        .complexity("Depends on subcommand.")
+        .complexity("That of the subcommand")
         .container(delete(), dump(), flush(), help(), kill(), list(), load(), restore(), stats());
   }
 
@@ -125,7 +125,7 @@ final class FunctionCommands {
         .flags(DENYOOM)
         .arguments(flag("replace", "REPLACE").optional(), arg("function-code", STRING))
         .summary("Loads a library of functions.")
-        .complexity("O(1), not counting the time to compile")
+        .complexity("O(N) for N bytes of source")
         .handler((DataInvocation in) -> load(in));
   }
 
@@ -167,7 +167,7 @@ final class FunctionCommands {
     return changing("flush", -2)
         .arguments(oneOf("async", flag("async", "ASYNC"), flag("sync", "SYNC")).optional())
         .summary("Deletes all functions.")
-        .complexity("O(N) where N is the number of functions")
+        .complexity("O(N) for N functions")
         .handler((DataInvocation in) -> flush(in));
   }
 
@@ -187,7 +187,7 @@ final class FunctionCommands {
     return sub("dump", 2)
         .flags(NOSCRIPT)
         .summary("Serializes all function libraries.")
-        .complexity("O(N) where N is the number of functions")
+        .complexity("O(N) for N functions")
         .handler((DataInvocation in) -> in.reply().bulk(payload.of(functions.current().sources())));
   }
 
@@ -203,7 +203,7 @@ final class FunctionCommands {
                     flag("replace", "REPLACE"))
                 .optional())
         .summary("Restores function libraries from a FUNCTION DUMP payload.")
-        .complexity("O(N) where N is the number of functions in the value")
+        .complexity("O(N) for N functions in the value")
         .handler((DataInvocation in) -> restore(in));
   }
 
@@ -295,7 +295,7 @@ final class FunctionCommands {
             arg("library-name-pattern", STRING).token("LIBRARYNAME").optional(),
             flag("withcode", "WITHCODE").optional())
         .summary("Lists the libraries and their functions.")
-        .complexity("O(N) where N is the number of functions")
+        .complexity("O(N) for N functions")
         .handler((DataInvocation in) -> list(in));
   }
 

@@ -32,7 +32,7 @@ final class ScriptCommand {
         .since("2.6.0")
         .arity(-2)
         .summary("Manages Lua scripts.")
-        .complexity("Depends on subcommand.")
+        .complexity("That of the subcommand")
         .container(debug(), exists(), flush(), help(), kill(), load(), show());
   }
 
@@ -80,7 +80,7 @@ final class ScriptCommand {
         .tips("request_policy:all_nodes", "response_policy:all_succeeded")
         .arguments(arg("script", STRING))
         .summary("Loads a script into the cache without running it.")
-        .complexity("O(N) where N is the length of the script in bytes")
+        .complexity("O(N) for N bytes of source")
         .handler((Invocation in) -> load(in));
   }
 
@@ -100,7 +100,7 @@ final class ScriptCommand {
         .tips("request_policy:all_shards", "response_policy:agg_logical_and")
         .arguments(arg("sha1", STRING).multiple())
         .summary("Checks which scripts are cached.")
-        .complexity("O(N) where N is the number of scripts asked about")
+        .complexity("O(N) for N scripts asked about")
         .handler((Invocation in) -> exists(in));
   }
 
@@ -136,7 +136,7 @@ final class ScriptCommand {
         .arguments(
             oneOf("async", flag("async", "ASYNC"), flag("sync", "SYNC")).since("6.2.0").optional())
         .summary("Clears the script cache.")
-        .complexity("O(N) where N is the number of scripts in the cache")
+        .complexity("O(N) for N scripts in the cache")
         .handler((Invocation in) -> flush(in));
   }
 

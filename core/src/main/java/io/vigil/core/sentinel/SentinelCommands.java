@@ -51,7 +51,7 @@ final class SentinelCommands {
         .arity(-2)
         .flags(CommandFlag.ADMIN, CommandFlag.SENTINEL, CommandFlag.ONLY_SENTINEL)
         .summary("Inspects and manages a Sentinel.")
-        .complexity("Depends on subcommand.")
+        .complexity("That of the subcommand")
         .container(subcommands.toArray(CommandSpec[]::new));
   }
 
@@ -110,8 +110,8 @@ final class SentinelCommands {
           "ckquorum",
           "info-cache",
           "reset" ->
-          "O(N) where N is the number of instances examined";
-      case "pending-scripts" -> "O(N) where N is the number of scripts";
+          "O(N) for N instances examined";
+      case "pending-scripts" -> "O(N) for N scripts";
       default -> "O(1)";
     };
   }

@@ -230,7 +230,7 @@ public final class SentinelService {
             CommandFlag.SENTINEL)
         .categories(AclCategory.ADMIN, AclCategory.DANGEROUS)
         .summary("Returns the sentinel role and the names of the monitored primaries.")
-        .complexity("O(N) where N is the number of groups")
+        .complexity("O(N) for N groups")
         .handler(this::describeRole);
   }
 

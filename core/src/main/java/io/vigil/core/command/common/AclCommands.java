@@ -76,7 +76,7 @@ public final class AclCommands {
           .history("7.0.0", "Accepts selectors and read or write key patterns.")
           .arguments(arg("username", STRING), arg("rule", STRING).optional().multiple())
           .summary("Creates an ACL user or changes its rules.")
-          .complexity("O(N) where N is the number of rules given")
+          .complexity("O(N) for N rules given")
           .handler(AclCommands::setUser);
 
   private static void redactArguments(Invocation in) {
@@ -99,7 +99,7 @@ public final class AclCommands {
           .flags(BARRIER)
           .arguments(arg("username", STRING).multiple())
           .summary("Removes users and closes their connections.")
-          .complexity("O(1) for every user")
+          .complexity("O(1) per user")
           .handler(AclCommands::deleteUsers);
 
   private static void deleteUsers(Invocation in) {
@@ -118,7 +118,7 @@ public final class AclCommands {
               "7.0.0", "Returns selectors, and keys and channels as the rules that allow them.")
           .arguments(arg("username", STRING))
           .summary("Returns the rules of a user.")
-          .complexity("O(N) where N is the number of the user's passwords and rules")
+          .complexity("O(N) for a user with N passwords and rules")
           .handler(AclCommands::getUser);
 
   private static void getUser(Invocation in) {
@@ -167,7 +167,7 @@ public final class AclCommands {
   private static final CommandSpec LIST =
       admin("list", 2)
           .summary("Lists all users and their rules in ACL file format.")
-          .complexity("O(N) where N is the number of users")
+          .complexity("O(N) for N users")
           .handler(AclCommands::list);
 
   private static void list(Invocation in) {
@@ -179,7 +179,7 @@ public final class AclCommands {
   private static final CommandSpec USERS =
       admin("users", 2)
           .summary("Lists all user names.")
-          .complexity("O(N) where N is the number of users")
+          .complexity("O(N) for N users")
           .handler(AclCommands::users);
 
   private static void users(Invocation in) {
@@ -200,7 +200,7 @@ public final class AclCommands {
       sub("cat", -2)
           .arguments(arg("categoryname", STRING).optional())
           .summary("Lists the ACL categories, or the commands in one.")
-          .complexity("O(1), as the number of commands does not change")
+          .complexity("O(1)")
           .handler(AclCommands::categories);
 
   private static void categories(Invocation in) {
@@ -300,7 +300,7 @@ public final class AclCommands {
       admin("log", -2)
           .arguments(oneOf("operation", arg("count", INTEGER), flag("reset", "RESET")).optional())
           .summary("Lists recent ACL denials and authentication failures.")
-          .complexity("O(N) where N is the number of entries shown")
+          .complexity("O(N) for N entries shown")
           .handler(AclCommands::log);
 
   private static void log(Invocation in) {
@@ -359,7 +359,7 @@ public final class AclCommands {
       admin("load", 2)
           .flags(BARRIER)
           .summary("Reloads all users from the ACL file.")
-          .complexity("O(N) where N is the number of users")
+          .complexity("O(N) for N users")
           .handler(AclCommands::load);
 
   private static void load(Invocation in) {
@@ -374,7 +374,7 @@ public final class AclCommands {
   private static final CommandSpec SAVE =
       admin("save", 2)
           .summary("Saves all users to the ACL file.")
-          .complexity("O(N) where N is the number of users")
+          .complexity("O(N) for N users")
           .handler(AclCommands::save);
 
   private static void save(Invocation in) {
@@ -439,7 +439,7 @@ public final class AclCommands {
           .arity(-2)
           .flags(SENTINEL)
           .summary("Manages users and permissions.")
-          .complexity("Depends on the subcommand.")
+          .complexity("That of the subcommand")
           .container(
               CAT, DELUSER, DRYRUN, GENPASS, GETUSER, HELP, LIST, LOAD, LOG, SAVE, SETUSER, USERS,
               WHOAMI);

@@ -239,7 +239,7 @@ public final class ClientCommands {
                   .optional(),
               ClientFilter.NEWER_WORDS)
           .summary("Lists client connections.")
-          .complexity("O(N) where N is the number of connections")
+          .complexity("O(N) for N connections")
           .handler(ClientCommands::list);
 
   private static void list(Invocation in) {
@@ -284,7 +284,7 @@ public final class ClientCommands {
                           ClientFilter.NEWER_WORDS)
                       .multiple()))
           .summary("Closes connections.")
-          .complexity("O(N) where N is the number of connections")
+          .complexity("O(N) for N connections")
           .handler(ClientCommands::kill);
 
   private static void kill(Invocation in) {
@@ -316,7 +316,7 @@ public final class ClientCommands {
               arg("client-id", INTEGER),
               oneOf("timeout_error", flag("timeout", "TIMEOUT"), flag("error", "ERROR")).optional())
           .summary("Unblocks a client that is in a blocking command.")
-          .complexity("O(N) where N is the number of connections")
+          .complexity("O(N) for N connections")
           .handler(ClientCommands::unblock);
 
   private static void unblock(Invocation in) {
@@ -389,7 +389,7 @@ public final class ClientCommands {
   private static final CommandSpec UNPAUSE =
       admin("unpause", "6.2.0", 2)
           .summary("Resumes paused clients.")
-          .complexity("O(N) where N is the number of paused clients")
+          .complexity("O(N) for N paused clients")
           .handler(ClientCommands::unpause);
 
   private static void unpause(Invocation in) {
@@ -516,7 +516,7 @@ public final class ClientCommands {
         .arity(-2)
         .flags(SENTINEL)
         .summary("Inspects and manages client connections.")
-        .complexity("Depends on the subcommand.")
+        .complexity("That of the subcommand")
         .container(subcommands.toArray(CommandSpec[]::new));
   }
 }

@@ -41,7 +41,7 @@ public final class ConfigCommands {
         .since("2.0.0")
         .arity(-2)
         .summary("Reads and changes the configuration.")
-        .complexity("Depends on subcommand.")
+        .complexity("That of the subcommand")
         .container(get(), help(), resetStat(), rewrite(), set());
   }
 
@@ -58,7 +58,7 @@ public final class ConfigCommands {
         .history("7.0.0", "Accepts several patterns in one call.")
         .arguments(block("parameter", arg("parameter", STRING)).multiple())
         .summary("Returns the configuration parameters that match names or patterns.")
-        .complexity("O(N) when N is the number of configuration parameters provided")
+        .complexity("O(N) for N directives")
         .handler((Invocation in) -> get(in));
   }
 
@@ -83,7 +83,7 @@ public final class ConfigCommands {
         .arguments(
             block("parameter_value", arg("parameter", STRING), arg("value", STRING)).multiple())
         .summary("Sets configuration parameters atomically.")
-        .complexity("O(N) when N is the number of configuration parameters provided")
+        .complexity("O(N) for N directives")
         .handler((Invocation in) -> set(in));
   }
 

@@ -54,7 +54,7 @@ public final class ConnectionCommands {
           .history("6.0.0", "Accepts a user name before the password.")
           .arguments(arg("username", STRING).since("6.0.0").optional(), arg("password", STRING))
           .summary("Authenticates with a password and an optional user name.")
-          .complexity("O(N) where N is the number of passwords of the user")
+          .complexity("O(N) for a user with N passwords")
           .handler(ConnectionCommands::auth);
 
   private static void auth(Invocation in) {

@@ -47,7 +47,7 @@ public final class HotkeyCommands {
         .since("8.6.0")
         .arity(-2)
         .summary("Tracks hot keys.")
-        .complexity("Depends on subcommand.")
+        .complexity("That of the subcommand")
         .container(get(), help(), reset(), start(), stop());
   }
 
@@ -240,7 +240,7 @@ public final class HotkeyCommands {
     return sub("get", 2)
         .tips("nondeterministic_output", "request_policy:special", "response_policy:special")
         .summary("Returns the hottest keys since tracking started.")
-        .complexity("O(K) where K is the number of keys returned")
+        .complexity("O(N) for N keys returned")
         .handler(
             (Invocation in) -> {
               if (session == null) {

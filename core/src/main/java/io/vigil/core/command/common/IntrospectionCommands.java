@@ -58,7 +58,7 @@ public final class IntrospectionCommands {
           .history("7.0.0", "Without arguments, returns all commands.")
           .arguments(arg("command-name", STRING).optional().multiple())
           .summary("Describes commands: arity, flags, keys.")
-          .complexity("O(N) where N is the number of commands to look up")
+          .complexity("O(N) for N commands named")
           .handler(IntrospectionCommands::info);
 
   private static void info(Invocation in) {
@@ -85,7 +85,7 @@ public final class IntrospectionCommands {
           .tips("nondeterministic_output_order")
           .arguments(arg("command-name", STRING).optional().multiple())
           .summary("Returns command documentation: summary, history and arguments.")
-          .complexity("O(N) where N is the number of commands to look up")
+          .complexity("O(N) for N commands named")
           .handler(IntrospectionCommands::docs);
 
   private static void docs(Invocation in) {
@@ -120,7 +120,7 @@ public final class IntrospectionCommands {
                   .token("FILTERBY")
                   .optional())
           .summary("Lists command names.")
-          .complexity("O(N) where N is the number of commands")
+          .complexity("O(N) for N commands")
           .handler(IntrospectionCommands::list);
 
   private static void list(Invocation in) {
@@ -167,13 +167,13 @@ public final class IntrospectionCommands {
   private static final CommandSpec GETKEYS =
       sub("getkeys", "2.8.13", -4)
           .summary("Returns the keys of a given command.")
-          .complexity("O(N) where N is the number of arguments")
+          .complexity("O(N) for N arguments")
           .handler((Invocation in) -> keys(in, false));
 
   private static final CommandSpec GETKEYSANDFLAGS =
       sub("getkeysandflags", "7.0.0", -4)
           .summary("Returns the keys of a given command with their access flags.")
-          .complexity("O(N) where N is the number of arguments")
+          .complexity("O(N) for N arguments")
           .handler((Invocation in) -> keys(in, true));
 
   private static void keys(Invocation in, boolean withFlags) {
@@ -250,7 +250,7 @@ public final class IntrospectionCommands {
           .categories(AclCategory.CONNECTION)
           .tips("nondeterministic_output_order")
           .summary("Describes all commands.")
-          .complexity("O(N) where N is the number of commands")
+          .complexity("O(N) for N commands")
           .subcommands(COUNT, DOCS, GETKEYS, GETKEYSANDFLAGS, HELP, INFO, LIST)
           .handler((Invocation in) -> all(in));
 

@@ -39,7 +39,7 @@ public final class LatencyCommands {
         .since("2.8.13")
         .arity(-2)
         .summary("Inspects latency.")
-        .complexity("Depends on subcommand.")
+        .complexity("That of the subcommand")
         .container(doctor(), graph(), help(), histogram(), history(), latest(), reset());
   }
 
@@ -161,8 +161,7 @@ public final class LatencyCommands {
         .tips(CHANCE, NODES, SPECIAL)
         .arguments(arg("command", STRING).optional().multiple())
         .summary("Returns latency histograms per command.")
-        .complexity(
-            "O(N) where N is the number of commands with latency information being retrieved.")
+        .complexity("O(N) for N commands reported")
         .handler((Invocation in) -> histogram(in));
   }
 

@@ -105,7 +105,7 @@ public final class LogCommands {
         .since("2.2.12")
         .arity(-2)
         .summary("Inspects the slow log.")
-        .complexity("Depends on subcommand.")
+        .complexity("That of the subcommand")
         .container(slowGet(), slowHelp(), slowLength(), slowReset());
   }
 
@@ -115,7 +115,7 @@ public final class LogCommands {
         .history("4.0.0", "Returns the client's address and name.")
         .arguments(arg("count", INTEGER).optional())
         .summary("Returns the newest entries of the slow log.")
-        .complexity("O(N) where N is the number of entries returned")
+        .complexity("O(N) for N entries returned")
         .handler(
             (Invocation in) -> {
               if (in.count() > 3) {
@@ -137,7 +137,7 @@ public final class LogCommands {
     return sub("reset", "2.2.12", 2)
         .tips(FOR_RESET)
         .summary("Clears the slow log.")
-        .complexity("O(N) where N is the number of entries in the slowlog")
+        .complexity("O(N) for N logged entries")
         .handler(
             (Invocation in) -> {
               observed.slowLog.reset();
@@ -168,7 +168,7 @@ public final class LogCommands {
         .since("8.1.0")
         .arity(-2)
         .summary("Inspects the logs of slow commands, large requests and large replies.")
-        .complexity("Depends on subcommand.")
+        .complexity("That of the subcommand")
         .container(get(), logHelp(), length(), reset());
   }
 
@@ -198,7 +198,7 @@ public final class LogCommands {
         .tips(FOR_GET)
         .arguments(arg("count", INTEGER), type())
         .summary("Returns the newest entries of a command log.")
-        .complexity("O(N) where N is the number of entries returned")
+        .complexity("O(N) for N entries returned")
         .handler(
             (Invocation in) -> {
               long count = count(in);
@@ -220,7 +220,7 @@ public final class LogCommands {
         .tips(FOR_RESET)
         .arguments(type())
         .summary("Clears a command log.")
-        .complexity("O(N) where N is the number of entries in the commandlog")
+        .complexity("O(N) for N logged entries")
         .handler(
             (Invocation in) -> {
               log(in, 2).reset();

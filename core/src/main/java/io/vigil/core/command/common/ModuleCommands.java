@@ -45,7 +45,7 @@ public final class ModuleCommands {
         .since("4.0.0")
         .arity(-2)
         .summary("Module commands. Vigil has built-in modules and loads no others.")
-        .complexity("Depends on subcommand.")
+        .complexity("That of the subcommand")
         .container(help(), list(), load(), loadEx(), unload());
   }
 

@@ -52,7 +52,7 @@ public final class PubSubCommands {
           .channels(ChannelUse.SUBSCRIBE)
           .arguments(arg("channel", STRING).multiple())
           .summary("Subscribes to channels.")
-          .complexity("O(N) where N is the number of channels named")
+          .complexity("O(N) for N channels named")
           .handler((Invocation in) -> subscribe(in, PubSub.Kind.CHANNEL));
 
   public static final CommandSpec PSUBSCRIBE =
@@ -64,7 +64,7 @@ public final class PubSubCommands {
           .channels(ChannelUse.SUBSCRIBE_PATTERN)
           .arguments(block("pattern", arg("pattern", PATTERN)).multiple())
           .summary("Subscribes to channel patterns.")
-          .complexity("O(N) where N is the number of patterns named")
+          .complexity("O(N) for N patterns named")
           .handler((Invocation in) -> subscribe(in, PubSub.Kind.PATTERN));
 
   public static final CommandSpec SSUBSCRIBE =
@@ -77,7 +77,7 @@ public final class PubSubCommands {
           .channels(ChannelUse.SUBSCRIBE)
           .arguments(arg("shardchannel", STRING).multiple())
           .summary("Subscribes to shard channels.")
-          .complexity("O(N) where N is the number of shard channels named")
+          .complexity("O(N) for N shard channels named")
           .handler((Invocation in) -> subscribe(in, PubSub.Kind.SHARD_CHANNEL));
 
   private static void subscribe(Invocation in, PubSub.Kind kind) {
@@ -94,7 +94,7 @@ public final class PubSubCommands {
           .flags(PUBSUB, NOSCRIPT, LOADING, STALE, SENTINEL, BARRIER, WHILE_SUBSCRIBED)
           .arguments(arg("channel", STRING).optional().multiple())
           .summary("Unsubscribes from the given channels, or from all.")
-          .complexity("O(N) where N is the number of channels unsubscribed")
+          .complexity("O(N) for N channels unsubscribed")
           .handler((Invocation in) -> unsubscribe(in, PubSub.Kind.CHANNEL));
 
   public static final CommandSpec PUNSUBSCRIBE =
@@ -105,7 +105,7 @@ public final class PubSubCommands {
           .flags(PUBSUB, NOSCRIPT, LOADING, STALE, SENTINEL, BARRIER, WHILE_SUBSCRIBED)
           .arguments(arg("pattern", PATTERN).optional().multiple())
           .summary("Unsubscribes from the given patterns, or from all.")
-          .complexity("O(N) where N is the number of patterns unsubscribed")
+          .complexity("O(N) for N patterns unsubscribed")
           .handler((Invocation in) -> unsubscribe(in, PubSub.Kind.PATTERN));
 
   public static final CommandSpec SUNSUBSCRIBE =
@@ -117,7 +117,7 @@ public final class PubSubCommands {
           .keys(key(1).range(-1, 1, 0).notKey())
           .arguments(arg("shardchannel", STRING).optional().multiple())
           .summary("Unsubscribes from the given shard channels, or from all.")
-          .complexity("O(N) where N is the number of shard channels unsubscribed")
+          .complexity("O(N) for N shard channels unsubscribed")
           .handler((Invocation in) -> unsubscribe(in, PubSub.Kind.SHARD_CHANNEL));
 
   private static void unsubscribe(Invocation in, PubSub.Kind kind) {
@@ -140,7 +140,7 @@ public final class PubSubCommands {
           .channels(ChannelUse.PUBLISH)
           .arguments(arg("channel", STRING), arg("message", STRING))
           .summary("Publishes a message to a channel.")
-          .complexity("O(N+M) where N is the number of receivers and M of patterns in use")
+          .complexity("O(N+M) for N receivers and M subscribed patterns")
           .handler(PubSubCommands::publish);
 
   private static void publish(Invocation in) {
@@ -171,7 +171,7 @@ public final class PubSubCommands {
           .channels(ChannelUse.PUBLISH)
           .arguments(arg("shardchannel", STRING), arg("message", STRING))
           .summary("Publishes a message to a shard channel.")
-          .complexity("O(N) where N is the number of receivers")
+          .complexity("O(N) for N receivers")
           .handler(PubSubCommands::publishToShard);
 
   private static void publishToShard(Invocation in) {
@@ -193,7 +193,7 @@ public final class PubSubCommands {
           .flags(PUBSUB, LOADING, STALE)
           .arguments(arg("pattern", PATTERN).optional())
           .summary("Lists the channels that have subscribers.")
-          .complexity("O(N) where N is the number of channels in use")
+          .complexity("O(N) for N channels in use")
           .handler((Invocation in) -> channels(in, PubSub.Kind.CHANNEL));
 
   private static final CommandSpec SHARD_CHANNELS =
@@ -204,7 +204,7 @@ public final class PubSubCommands {
           .flags(PUBSUB, LOADING, STALE)
           .arguments(arg("pattern", PATTERN).optional())
           .summary("Lists the shard channels that have subscribers.")
-          .complexity("O(N) where N is the number of shard channels in use")
+          .complexity("O(N) for N shard channels in use")
           .handler((Invocation in) -> channels(in, PubSub.Kind.SHARD_CHANNEL));
 
   private static void channels(Invocation in, PubSub.Kind kind) {
@@ -227,7 +227,7 @@ public final class PubSubCommands {
           .flags(PUBSUB, LOADING, STALE)
           .arguments(arg("channel", STRING).optional().multiple())
           .summary("Counts each channel's subscribers, excluding pattern subscriptions.")
-          .complexity("O(N) where N is the number of channels named")
+          .complexity("O(N) for N channels named")
           .handler((Invocation in) -> subscribers(in, PubSub.Kind.CHANNEL));
 
   private static final CommandSpec SHARD_NUMSUB =
@@ -238,7 +238,7 @@ public final class PubSubCommands {
           .flags(PUBSUB, LOADING, STALE)
           .arguments(arg("shardchannel", STRING).optional().multiple())
           .summary("Counts each shard channel's subscribers.")
-          .complexity("O(N) where N is the number of shard channels named")
+          .complexity("O(N) for N shard channels named")
           .handler((Invocation in) -> subscribers(in, PubSub.Kind.SHARD_CHANNEL));
 
   private static void subscribers(Invocation in, PubSub.Kind kind) {
@@ -296,6 +296,6 @@ public final class PubSubCommands {
           .since("2.8.0")
           .arity(-2)
           .summary("Inspects Pub/Sub channels and subscribers.")
-          .complexity("Depends on the subcommand.")
+          .complexity("That of the subcommand")
           .container(CHANNELS, NUMPAT, NUMSUB, PUBSUB_HELP, SHARD_CHANNELS, SHARD_NUMSUB);
 }

@@ -33,7 +33,7 @@ public final class ShutdownCommand {
               flag("force", "FORCE").since("7.0.0").optional(),
               flag("abort", "ABORT").since("7.0.0").optional())
           .summary("Shuts the server down, saving first if configured or requested.")
-          .complexity("O(N) when saving, where N is the number of keys, else O(1)")
+          .complexity("O(N) if it saves N keys, otherwise O(1)")
           .handler(ShutdownCommand::shutdown);
 
   private static void shutdown(Invocation in) {

@@ -64,7 +64,7 @@ public final class TransactionCommands {
       transaction("exec", "1.2.0", 1)
           .flags(SKIP_SLOWLOG, NOT_QUEUED, RUNS_QUEUE, NOT_PROPAGATED)
           .summary("Executes the queued transaction atomically.")
-          .complexity("Depends on the commands queued.")
+          .complexity("The sum of the queued commands")
           .handler(TransactionCommands::exec);
 
   private static void exec(DataInvocation in) {
@@ -97,7 +97,7 @@ public final class TransactionCommands {
       transaction("discard", "2.0.0", 1)
           .flags(FAST, ALLOW_BUSY, NOT_QUEUED)
           .summary("Aborts the queued transaction.")
-          .complexity("O(N) where N is the number of commands queued")
+          .complexity("O(N) for N commands queued")
           .handler(TransactionCommands::discard);
 
   private static void discard(DataInvocation in) {
@@ -114,7 +114,7 @@ public final class TransactionCommands {
           .keys(key(1).range(-1, 1, 0).ro())
           .arguments(keyArg("key").multiple())
           .summary("Watches keys, so that EXEC aborts if any of them changes.")
-          .complexity("O(1) for every key")
+          .complexity("O(1) per key")
           .handler(TransactionCommands::watch);
 
   private static void watch(DataInvocation in) {

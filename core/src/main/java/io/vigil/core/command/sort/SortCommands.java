@@ -42,22 +42,14 @@ public final class SortCommands {
   private static final CommandError NOT_NUMBERS =
       new CommandError("ERR One or more scores can't be converted into double");
   private static final String COMPLEXITY =
-      "O(N+M*log(M)) where N is the number of elements in the list or set to sort, and M the"
-          + " number of returned elements. When the elements are not sorted, complexity is O(N).";
+      "O(N log N) for N elements; O(N) if BY turns sorting off";
   private static final KeySpec PATTERNS =
       unknown()
           .ro()
           .access()
-          .notes(
-              "For the optional BY/GET keyword. It is marked 'unknown' because the key names"
-                  + " derive from the content of the key we sort");
+          .notes("The keys of BY and GET, which are known only once the elements are read");
   private static final KeySpec TARGET =
-      unknown()
-          .ow()
-          .update()
-          .notes(
-              "For the optional STORE keyword. It is marked 'unknown' because the keyword can"
-                  + " appear anywhere in the argument array");
+      unknown().ow().update().notes("The destination of STORE, which has no fixed position");
 
   /** What an element takes on the heap beside its bytes, about. */
   private static final int OBJECT_BYTES = 150;

@@ -27,7 +27,7 @@ public final class BackupCommands {
         .since("8.10.0")
         .arity(-2)
         .summary("Manages online backups.")
-        .complexity("Depends on subcommand.")
+        .complexity("That of the subcommand")
         .container(
             order("abort", "Cancels an unsealed backup.", backup::abort),
             order("cleanup", "Removes a sealed or failed backup.", backup::cleanUp),

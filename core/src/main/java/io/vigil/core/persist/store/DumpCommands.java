@@ -84,8 +84,7 @@ public final class DumpCommands {
         .arguments(keyArg("key"))
         .tips("nondeterministic_output")
         .summary("Serializes a key's value for RESTORE.")
-        .complexity(
-            "O(1) to find the key and O(N) to serialize it, where N is the size of the value")
+        .complexity("O(N) in the size of the value")
         .handler(this::dump);
   }
 
@@ -190,9 +189,7 @@ public final class DumpCommands {
                 arg("seconds", INTEGER).token("IDLETIME").since("5.0.0").optional(),
                 arg("frequency", INTEGER).token("FREQ").since("5.0.0").optional())
             .summary("Creates a key from a DUMP payload.")
-            .complexity(
-                "O(1) to make the key and O(N) to read the value, where N is the size of the"
-                    + " value");
+            .complexity("O(N) in the size of the value");
     if (name.equals("restore")) {
       spec.flags(WRITE, DENYOOM)
           .history("3.0.0", "Accepts the option REPLACE.")

@@ -41,7 +41,7 @@ public final class SaveCommands {
         .arity(1)
         .flags(NO_ASYNC_LOADING, ADMIN, NOSCRIPT, NO_MULTI)
         .summary("Saves an RDB snapshot synchronously.")
-        .complexity("O(N) where N is the number of keys")
+        .complexity("O(N) for N keys")
         .handler(this::save);
   }
 

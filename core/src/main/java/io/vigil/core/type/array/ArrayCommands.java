@@ -39,7 +39,7 @@ final class ArrayCommands {
           .arguments(
               keyArg("key"), arg("index", Type.INTEGER), arg("value", Type.STRING).multiple())
           .summary("Sets consecutive array elements, starting at an index.")
-          .complexity("O(N) where N is the number of values.")
+          .complexity("O(N) for N values")
           .handler((DataInvocation call) -> set(call));
 
   static void set(DataInvocation call) {
@@ -70,7 +70,7 @@ final class ArrayCommands {
               keyArg("key"),
               block("data", arg("index", Type.INTEGER), arg("value", Type.STRING)).multiple())
           .summary("Sets array elements at the given indices.")
-          .complexity("O(N) where N is the number of values.")
+          .complexity("O(N) for N values")
           .handler((DataInvocation call) -> setMany(call));
 
   static void setMany(DataInvocation call) {
@@ -109,7 +109,7 @@ final class ArrayCommands {
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("index", Type.INTEGER))
           .summary("Returns the value at an index of an array.")
-          .complexity("O(log(N)) where N is the number of elements.")
+          .complexity("O(log N) for an array of N elements")
           .handler((DataInvocation call) -> get(call));
 
   static void get(DataInvocation call) {
@@ -136,7 +136,7 @@ final class ArrayCommands {
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("index", Type.INTEGER).multiple())
           .summary("Returns the values at the given indices of an array.")
-          .complexity("O(N) where N is the number of indices.")
+          .complexity("O(N) for N indices")
           .handler((DataInvocation call) -> getMany(call));
 
   static void getMany(DataInvocation call) {
@@ -205,7 +205,7 @@ final class ArrayCommands {
           .keys(key(1).rw().delete())
           .arguments(keyArg("key"), arg("index", Type.INTEGER).multiple())
           .summary("Deletes array elements by index, and the key if none remain.")
-          .complexity("O(N) where N is the number of indices.")
+          .complexity("O(N) for N indices")
           .handler((DataInvocation call) -> delete(call));
 
   static void delete(DataInvocation call) {
@@ -228,7 +228,7 @@ final class ArrayCommands {
               keyArg("key"),
               block("range", arg("start", Type.INTEGER), arg("end", Type.INTEGER)).multiple())
           .summary("Deletes ranges of array elements, and the key if none remain.")
-          .complexity("O(N) where N is the number of values in the ranges.")
+          .complexity("O(N) for N values in the ranges")
           .handler((DataInvocation call) -> deleteRanges(call));
 
   static void deleteRanges(DataInvocation call) {

@@ -40,7 +40,7 @@ final class ArrayRangeCommands {
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("start", Type.INTEGER), arg("end", Type.INTEGER))
           .summary("Returns a range of an array, with nil where there is no value.")
-          .complexity("O(N) where N is the length of the range.")
+          .complexity("O(N) for a range of N indices")
           .handler((DataInvocation call) -> getRange(call));
 
   static void getRange(DataInvocation call) {
@@ -72,7 +72,7 @@ final class ArrayRangeCommands {
               arg("end", Type.INTEGER),
               arg("limit", Type.INTEGER).token("LIMIT").optional())
           .summary("Returns the values in a range of an array with their indices.")
-          .complexity("O(N) where N is the number of values in the range.")
+          .complexity("O(N) for N values in the range")
           .handler((DataInvocation call) -> scan(call));
 
   static void scan(DataInvocation call) {
@@ -116,7 +116,7 @@ final class ArrayRangeCommands {
                   block("match", flag("match", "MATCH"), arg("value", Type.STRING)),
                   flag("used", "USED")))
           .summary("Computes an aggregate over a range of an array.")
-          .complexity("O(N) where N is the number of values in the range.")
+          .complexity("O(N) for N values in the range")
           .handler((DataInvocation call) -> operate(call));
 
   static void operate(DataInvocation call) {

@@ -57,7 +57,7 @@ final class ArraySearchCommand {
                   .optional()
                   .multiple())
           .summary("Searches a range of an array for matching values.")
-          .complexity("O(N*M) for N values in the range, where M is the cost of matching one.")
+          .complexity("O(N) matches for N values in the range")
           .handler((DataInvocation call) -> search(call));
 
   private static ArgumentSpec test(String name, String token, String text) {

@@ -38,7 +38,7 @@ final class InsertionCommands {
           .keys(key(1).rw().update())
           .arguments(keyArg("key"), arg("value", Type.STRING).multiple())
           .summary("Inserts values at an array's insertion cursor.")
-          .complexity("O(N) where N is the number of values.")
+          .complexity("O(N) for N values")
           .handler((DataInvocation call) -> insert(call));
 
   static void insert(DataInvocation call) {
@@ -118,7 +118,7 @@ final class InsertionCommands {
           .keys(key(1).rw().update())
           .arguments(keyArg("key"), arg("size", Type.INTEGER), arg("value", Type.STRING).multiple())
           .summary("Inserts values into an array used as a fixed-size ring buffer.")
-          .complexity("O(N) for N values; where the size changes, O(N+M) for M that are kept.")
+          .complexity("O(N) for N values; a change of size also moves the values kept")
           .handler((DataInvocation call) -> ring(call));
 
   static void ring(DataInvocation call) {
@@ -182,7 +182,7 @@ final class InsertionCommands {
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("count", Type.INTEGER), flag("rev", "REV").optional())
           .summary("Returns an array's most recently inserted values.")
-          .complexity("O(N) where N is the number of values returned.")
+          .complexity("O(N) for N values returned")
           .handler((DataInvocation call) -> lastItems(call));
 
   static void lastItems(DataInvocation call) {

@@ -54,7 +54,7 @@ final class FieldExpiryCommands {
         .keys(key(1).rw().update())
         .arguments(keyArg("key"), time, condition(), FieldArguments.declared())
         .summary(summary)
-        .complexity("O(N) where N is the number of fields.")
+        .complexity("O(N) for N fields")
         .handler((DataInvocation call) -> expire(call, unitMs, absolute));
   }
 
@@ -204,7 +204,7 @@ final class FieldExpiryCommands {
           .keys(key(1).rw().update())
           .arguments(keyArg("key"), FieldArguments.declared())
           .summary("Removes the TTLs of hash fields.")
-          .complexity("O(N) where N is the number of fields.")
+          .complexity("O(N) for N fields")
           .handler((DataInvocation call) -> persist(call));
 
   static void persist(DataInvocation call) {
@@ -244,7 +244,7 @@ final class FieldExpiryCommands {
         .keys(key(1).ro().access())
         .arguments(keyArg("key"), FieldArguments.declared())
         .summary(summary)
-        .complexity("O(N) where N is the number of fields.")
+        .complexity("O(N) for N fields")
         .handler((DataInvocation call) -> show(call, unitMs, relative));
   }
 

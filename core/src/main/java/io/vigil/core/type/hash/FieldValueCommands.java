@@ -157,7 +157,7 @@ final class FieldValueCommands {
           .arguments(
               keyArg("key"), expiration(flag("persist", "PERSIST")), FieldArguments.declared())
           .summary("Returns hash field values, optionally changing their TTLs.")
-          .complexity("O(N) where N is the number of fields.")
+          .complexity("O(N) for N fields")
           .handler((DataInvocation call) -> get(call));
 
   static void get(DataInvocation call) {
@@ -223,7 +223,7 @@ final class FieldValueCommands {
                           .multiple())
                   .token("FIELDS"))
           .summary("Sets hash fields, with optional conditions and TTL.")
-          .complexity("O(N) where N is the number of fields being set.")
+          .complexity("O(1) per field")
           .handler((DataInvocation call) -> set(call));
 
   static void set(DataInvocation call) {

@@ -91,7 +91,7 @@ final class HashCommands {
               keyArg("key"),
               block("field_value", arg("field", Type.STRING), arg("value", Type.STRING)).multiple())
           .summary("Sets fields of a hash, creating it if needed.")
-          .complexity("O(1) for each field, so O(N) for N fields of one call.")
+          .complexity("O(1) per field")
           .handler((DataInvocation call) -> set(call));
 
   static void set(DataInvocation call) {
@@ -125,12 +125,12 @@ final class HashCommands {
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.FAST)
           .categories(AclCategory.HASH)
           .keys(key(1).rw().update())
-          .deprecated("4.0.0", "`HSET` with multiple field-value pairs")
+          .deprecated("4.0.0", "`HSET`")
           .arguments(
               keyArg("key"),
               block("field_value", arg("field", Type.STRING), arg("value", Type.STRING)).multiple())
           .summary("Sets multiple hash fields and returns OK.")
-          .complexity("O(N) where N is the number of fields being set.")
+          .complexity("O(1) per field")
           .handler((DataInvocation call) -> setMany(call));
 
   static void setMany(DataInvocation call) {
@@ -177,7 +177,7 @@ final class HashCommands {
           .history("2.4.0", "Accepts any number of fields.")
           .arguments(keyArg("key"), arg("field", Type.STRING).multiple())
           .summary("Removes fields of a hash, and the key if none remain.")
-          .complexity("O(N) where N is the number of fields to be removed.")
+          .complexity("O(1) per field")
           .handler((DataInvocation call) -> remove(call));
 
   static void remove(DataInvocation call) {
@@ -209,7 +209,7 @@ final class HashCommands {
           .keys(key(1).rw().access().delete())
           .arguments(keyArg("key"), FieldArguments.declared())
           .summary("Returns the values of hash fields and removes them.")
-          .complexity("O(N) where N is the number of fields.")
+          .complexity("O(N) for N fields")
           .handler((DataInvocation call) -> take(call));
 
   /** Replicas are told of HDEL, with the fields that were there. */
@@ -283,7 +283,7 @@ final class HashCommands {
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("field", Type.STRING).multiple())
           .summary("Returns the values of several fields of a hash.")
-          .complexity("O(N) where N is the number of fields being requested.")
+          .complexity("O(1) per field")
           .handler((DataInvocation call) -> getMany(call));
 
   static void getMany(DataInvocation call) {
@@ -305,7 +305,7 @@ final class HashCommands {
           .keys(key(1).ro().access())
           .arguments(keyArg("key"))
           .summary("Returns all fields of a hash with their values.")
-          .complexity("O(N) where N is the size of the hash.")
+          .complexity("O(N) for a hash of N fields")
           .handler((DataInvocation call) -> getAll(call));
 
   static void getAll(DataInvocation call) {
@@ -331,7 +331,7 @@ final class HashCommands {
           .keys(key(1).ro().access())
           .arguments(keyArg("key"))
           .summary("Returns all fields of a hash.")
-          .complexity("O(N) where N is the size of the hash.")
+          .complexity("O(N) for a hash of N fields")
           .handler((DataInvocation call) -> replyParts(call, ItemParts.FIRST));
 
   static void replyParts(DataInvocation call, ItemParts parts) {
@@ -351,7 +351,7 @@ final class HashCommands {
           .keys(key(1).ro().access())
           .arguments(keyArg("key"))
           .summary("Returns all values of a hash.")
-          .complexity("O(N) where N is the size of the hash.")
+          .complexity("O(N) for a hash of N fields")
           .handler((DataInvocation call) -> replyParts(call, ItemParts.SECOND));
 
   static final CommandSpec HEXISTS =

@@ -58,7 +58,7 @@ final class HashImportCommands {
           .tips(ALL_SHARDS)
           .arguments(arg("fieldset-name", Type.STRING), arg("field", Type.STRING).multiple())
           .summary("Defines a named fieldset for this connection.")
-          .complexity("O(N*log(N)) where N is the number of fields.")
+          .complexity("O(N log N) for N fields")
           .handler((DataInvocation call) -> prepare(call));
 
   static void prepare(DataInvocation call) {
@@ -88,7 +88,7 @@ final class HashImportCommands {
               arg("fieldset-name", Type.STRING),
               arg("value", Type.STRING).multiple())
           .summary("Creates or replaces a hash from a fieldset and values.")
-          .complexity("O(N) where N is the number of fields.")
+          .complexity("O(N) for N fields")
           .handler((DataInvocation call) -> set(call));
 
   static void set(DataInvocation call) {
@@ -149,7 +149,7 @@ final class HashImportCommands {
           .categories(AclCategory.HASH)
           .tips(ALL_SHARDS)
           .summary("Discards all of this connection's fieldsets.")
-          .complexity("O(N) where N is the number of fieldsets.")
+          .complexity("O(N) for N fieldsets")
           .handler(
               (DataInvocation call) -> call.reply().integer(call.session().fieldSets().clear()));
 
@@ -159,6 +159,6 @@ final class HashImportCommands {
           .since("8.10.0")
           .arity(-2)
           .summary("Bulk-loads hashes that share field names.")
-          .complexity("Depends on subcommand.")
+          .complexity("That of the subcommand")
           .container(PREPARE, SET, DISCARD, DISCARDALL);
 }

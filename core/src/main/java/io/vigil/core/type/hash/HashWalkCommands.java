@@ -51,10 +51,7 @@ final class HashWalkCommands {
               arg("count", Type.INTEGER).token("COUNT").optional(),
               flag("novalues", "NOVALUES").since("7.4.0").optional())
           .summary("Iterates over a hash's fields and values with a cursor.")
-          .complexity(
-              "O(1) for every call. O(N) for a complete iteration, including enough command calls"
-                  + " for the cursor to return back to 0. N is the number of elements inside the"
-                  + " collection.")
+          .complexity("O(COUNT) per call; a full iteration visits each element")
           .handler((DataInvocation call) -> scan(call));
 
   static void scan(DataInvocation call) {
@@ -105,7 +102,7 @@ final class HashWalkCommands {
                       flag("withvalues", "WITHVALUES").optional())
                   .optional())
           .summary("Returns random fields of a hash.")
-          .complexity("O(N) where N is the number of fields returned")
+          .complexity("O(N) for N fields returned")
           .handler((DataInvocation call) -> random(call));
 
   static void random(DataInvocation call) {

@@ -53,7 +53,7 @@ final class ListCommands {
           .history("2.4.0", "Accepts any number of elements.")
           .arguments(keyArg("key"), arg("element", Type.STRING).multiple())
           .summary("Pushes elements onto the head of a list, creating it if needed.")
-          .complexity("O(1) for each element, so O(N) for N elements of one call.")
+          .complexity("O(1) per element")
           .handler((DataInvocation call) -> push(call, true, false));
 
   static void push(DataInvocation call, boolean atHead, boolean onlyExisting) {
@@ -86,7 +86,7 @@ final class ListCommands {
           .history("2.4.0", "Accepts any number of elements.")
           .arguments(keyArg("key"), arg("element", Type.STRING).multiple())
           .summary("Pushes elements onto the tail of a list, creating it if needed.")
-          .complexity("O(1) for each element, so O(N) for N elements of one call.")
+          .complexity("O(1) per element")
           .handler((DataInvocation call) -> push(call, false, false));
 
   static final CommandSpec LPUSHX =
@@ -100,7 +100,7 @@ final class ListCommands {
           .history("4.0.0", "Accepts any number of elements.")
           .arguments(keyArg("key"), arg("element", Type.STRING).multiple())
           .summary("Pushes elements onto the head of an existing list.")
-          .complexity("O(1) for each element, so O(N) for N elements of one call.")
+          .complexity("O(1) per element")
           .handler((DataInvocation call) -> push(call, true, true));
 
   static final CommandSpec RPUSHX =
@@ -114,7 +114,7 @@ final class ListCommands {
           .history("4.0.0", "Accepts any number of elements.")
           .arguments(keyArg("key"), arg("element", Type.STRING).multiple())
           .summary("Pushes elements onto the tail of an existing list.")
-          .complexity("O(1) for each element, so O(N) for N elements of one call.")
+          .complexity("O(1) per element")
           .handler((DataInvocation call) -> push(call, false, true));
 
   static final CommandSpec LINSERT =
@@ -131,7 +131,7 @@ final class ListCommands {
               arg("pivot", Type.STRING),
               arg("element", Type.STRING))
           .summary("Inserts an element before or after a pivot in a list.")
-          .complexity("O(N) where N is the number of elements before the pivot.")
+          .complexity("O(N) for N elements before the pivot")
           .handler((DataInvocation call) -> insert(call));
 
   static void insert(DataInvocation call) {
@@ -178,7 +178,7 @@ final class ListCommands {
           .keys(key(1).rw().update())
           .arguments(keyArg("key"), arg("index", Type.INTEGER), arg("element", Type.STRING))
           .summary("Overwrites the element of a list at an index.")
-          .complexity("O(N) where N is the length of the list; O(1) at either end.")
+          .complexity("O(N) for a list of N elements; O(1) at either end")
           .handler((DataInvocation call) -> set(call));
 
   static void set(DataInvocation call) {
@@ -214,7 +214,7 @@ final class ListCommands {
           .history("6.2.0", "Accepts the argument `count`.")
           .arguments(keyArg("key"), arg("count", Type.INTEGER).since("6.2.0").optional())
           .summary("Removes and returns the first elements of a list.")
-          .complexity("O(N) where N is the number of elements returned")
+          .complexity("O(N) for N elements returned")
           .handler((DataInvocation call) -> pop(call, true));
 
   static void pop(DataInvocation call, boolean atHead) {
@@ -253,7 +253,7 @@ final class ListCommands {
           .history("6.2.0", "Accepts the argument `count`.")
           .arguments(keyArg("key"), arg("count", Type.INTEGER).since("6.2.0").optional())
           .summary("Removes and returns the last elements of a list.")
-          .complexity("O(N) where N is the number of elements returned")
+          .complexity("O(N) for N elements returned")
           .handler((DataInvocation call) -> pop(call, false));
 
   static final CommandSpec LTRIM =
@@ -266,7 +266,7 @@ final class ListCommands {
           .keys(key(1).rw().delete())
           .arguments(keyArg("key"), arg("start", Type.INTEGER), arg("stop", Type.INTEGER))
           .summary("Trims a list to a range.")
-          .complexity("O(N) where N is the number of elements to be removed by the operation.")
+          .complexity("O(N) for N elements removed")
           .handler((DataInvocation call) -> trim(call));
 
   static void trim(DataInvocation call) {
@@ -307,8 +307,7 @@ final class ListCommands {
           .keys(key(1).rw().delete())
           .arguments(keyArg("key"), arg("count", Type.INTEGER), arg("element", Type.STRING))
           .summary("Removes occurrences of a value from a list.")
-          .complexity(
-              "O(N+M) where N is the length of the list and M is the number of elements removed.")
+          .complexity("O(N) for a list of N elements")
           .handler((DataInvocation call) -> remove(call));
 
   static void remove(DataInvocation call) {
@@ -375,8 +374,7 @@ final class ListCommands {
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("index", Type.INTEGER))
           .summary("Returns the element of a list at an index.")
-          .complexity(
-              "O(N) where N is the number of elements between the index and the nearer end.")
+          .complexity("O(N) for N elements between the index and the nearer end")
           .handler((DataInvocation call) -> index(call));
 
   static void index(DataInvocation call) {
@@ -406,8 +404,7 @@ final class ListCommands {
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("start", Type.INTEGER), arg("stop", Type.INTEGER))
           .summary("Returns the elements of a list in a range.")
-          .complexity(
-              "O(S+N) where S is the distance of the range from the nearer end and N its length.")
+          .complexity("O(S+N) for N elements that lie S from the nearer end")
           .handler((DataInvocation call) -> range(call));
 
   static void range(DataInvocation call) {

@@ -115,7 +115,7 @@ final class ListMoveCommands {
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM)
           .categories(AclCategory.LIST)
           .keys(key(1).rw().access().delete(), key(2).rw().insert())
-          .deprecated("6.2.0", "`LMOVE` with the `RIGHT` and `LEFT` arguments")
+          .deprecated("6.2.0", "`LMOVE` with `RIGHT` and `LEFT`")
           .arguments(keyArg("source"), keyArg("destination").keySpec(1))
           .summary("Moves the tail of one list to the head of another and returns it.")
           .complexity("O(1)")
@@ -182,7 +182,7 @@ final class ListMoveCommands {
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.BLOCKING)
           .categories(AclCategory.LIST)
           .keys(key(1).rw().access().delete(), key(2).rw().insert())
-          .deprecated("6.2.0", "`BLMOVE` with the `RIGHT` and `LEFT` arguments")
+          .deprecated("6.2.0", "`BLMOVE` with `RIGHT` and `LEFT`")
           .history("6.0.0", "The timeout may be fractional.")
           .arguments(
               keyArg("source"), keyArg("destination").keySpec(1), arg("timeout", Type.DOUBLE))
@@ -203,7 +203,7 @@ final class ListMoveCommands {
           .history("6.0.0", "The timeout may be fractional.")
           .arguments(keyArg("key").multiple(), arg("timeout", Type.DOUBLE))
           .summary("Pops the head of the first non-empty list, blocking if all are empty.")
-          .complexity("O(N) where N is the number of provided keys.")
+          .complexity("O(1) per key")
           .handler((DataInvocation call) -> popOrWait(call, true));
 
   static void popOrWait(DataInvocation call, boolean atHead) {
@@ -235,7 +235,7 @@ final class ListMoveCommands {
           .history("6.0.0", "The timeout may be fractional.")
           .arguments(keyArg("key").multiple(), arg("timeout", Type.DOUBLE))
           .summary("Pops the tail of the first non-empty list, blocking if all are empty.")
-          .complexity("O(N) where N is the number of provided keys.")
+          .complexity("O(1) per key")
           .handler((DataInvocation call) -> popOrWait(call, false));
 
   static final CommandSpec LMPOP =
@@ -252,9 +252,7 @@ final class ListMoveCommands {
               end("where"),
               arg("count", Type.INTEGER).token("COUNT").optional())
           .summary("Pops elements from the first non-empty list.")
-          .complexity(
-              "O(N+M) where N is the number of provided keys and M is the number of elements"
-                  + " returned.")
+          .complexity("O(K+N) for K keys and N elements popped")
           .handler((DataInvocation call) -> popMany(call));
 
   static void popMany(DataInvocation call) {
@@ -322,9 +320,7 @@ final class ListMoveCommands {
               end("where"),
               arg("count", Type.INTEGER).token("COUNT").optional())
           .summary("Like LMPOP, but blocks while all lists are empty.")
-          .complexity(
-              "O(N+M) where N is the number of provided keys and M is the number of elements"
-                  + " returned.")
+          .complexity("O(K+N) for K keys and N elements popped")
           .handler((DataInvocation call) -> popManyOrWait(call));
 
   static void popManyOrWait(DataInvocation call) {

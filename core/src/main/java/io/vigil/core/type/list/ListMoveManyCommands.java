@@ -112,7 +112,7 @@ final class ListMoveManyCommands {
               ListMoveCommands.end("whereto"),
               howMany())
           .summary("Moves multiple elements between lists and returns them.")
-          .complexity("O(N) where N is the number of elements moved.")
+          .complexity("O(N) for N elements moved")
           .handler((DataInvocation call) -> moveMany(call));
 
   static void moveMany(DataInvocation call) {
@@ -137,7 +137,7 @@ final class ListMoveManyCommands {
               arg("timeout", Type.DOUBLE),
               howMany())
           .summary("Like LMOVEM, but blocks until enough elements are available.")
-          .complexity("O(N) where N is the number of elements moved.")
+          .complexity("O(N) for N elements moved")
           .handler((DataInvocation call) -> moveManyOrWait(call));
 
   static void moveManyOrWait(DataInvocation call) {

@@ -40,7 +40,7 @@ final class ListSearchCommand {
               arg("num-matches", Type.INTEGER).token("COUNT").optional(),
               arg("len", Type.INTEGER).token("MAXLEN").optional())
           .summary("Returns the positions of a value in a list.")
-          .complexity("O(N) where N is the number of elements examined.")
+          .complexity("O(N) for N elements examined")
           .handler((DataInvocation call) -> position(call));
 
   /** The options: -1 stands for no count, 0 for no limit of length. */

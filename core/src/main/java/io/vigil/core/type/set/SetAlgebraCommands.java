@@ -235,9 +235,7 @@ final class SetAlgebraCommands {
           .keys(key(1).range(-1, 1, 0).ro().access())
           .arguments(keyArg("key").multiple())
           .summary("Returns the intersection of sets.")
-          .complexity(
-              "O(N*M) worst case where N is the cardinality of the smallest set and M is the"
-                  + " number of sets.")
+          .complexity("O(N*K) at most, for K sets of which the smallest has N members")
           .handler((DataInvocation call) -> reply(call, Operation.INTERSECTION));
 
   static final CommandSpec SINTERSTORE =
@@ -251,9 +249,7 @@ final class SetAlgebraCommands {
           .arguments(keyArg("destination"), keyArg("key").keySpec(1).multiple())
           .growth(1, CommandGrowth.SMALLEST_SOURCE)
           .summary("Stores the intersection of sets.")
-          .complexity(
-              "O(N*M) worst case where N is the cardinality of the smallest set and M is the"
-                  + " number of sets.")
+          .complexity("O(N*K) at most, for K sets of which the smallest has N members")
           .handler((DataInvocation call) -> store(call, Operation.INTERSECTION, "sinterstore"));
 
   static final CommandSpec SUNION =
@@ -267,7 +263,7 @@ final class SetAlgebraCommands {
           .keys(key(1).range(-1, 1, 0).ro().access())
           .arguments(keyArg("key").multiple())
           .summary("Returns the union of sets.")
-          .complexity("O(N) where N is the total number of elements in all given sets.")
+          .complexity("O(N) for N members across the sets")
           .handler((DataInvocation call) -> reply(call, Operation.UNION));
 
   static final CommandSpec SUNIONSTORE =
@@ -281,7 +277,7 @@ final class SetAlgebraCommands {
           .arguments(keyArg("destination"), keyArg("key").keySpec(1).multiple())
           .growth(1, CommandGrowth.ALL_SOURCES)
           .summary("Stores the union of sets.")
-          .complexity("O(N) where N is the total number of elements in all given sets.")
+          .complexity("O(N) for N members across the sets")
           .handler((DataInvocation call) -> store(call, Operation.UNION, "sunionstore"));
 
   static final CommandSpec SDIFF =
@@ -295,7 +291,7 @@ final class SetAlgebraCommands {
           .keys(key(1).range(-1, 1, 0).ro().access())
           .arguments(keyArg("key").multiple())
           .summary("Returns the difference between the first set and the others.")
-          .complexity("O(N) where N is the total number of elements in all given sets.")
+          .complexity("O(N) for N members across the sets")
           .handler((DataInvocation call) -> reply(call, Operation.DIFFERENCE));
 
   static final CommandSpec SDIFFSTORE =
@@ -309,6 +305,6 @@ final class SetAlgebraCommands {
           .arguments(keyArg("destination"), keyArg("key").keySpec(1).multiple())
           .growth(1, CommandGrowth.FIRST_SOURCE)
           .summary("Stores the difference between the first set and the others.")
-          .complexity("O(N) where N is the total number of elements in all given sets.")
+          .complexity("O(N) for N members across the sets")
           .handler((DataInvocation call) -> store(call, Operation.DIFFERENCE, "sdiffstore"));
 }

@@ -47,7 +47,7 @@ final class SetCommands {
           .history("2.4.0", "Accepts any number of members.")
           .arguments(keyArg("key"), arg("member", Type.STRING).multiple())
           .summary("Adds members to a set, creating it if needed.")
-          .complexity("O(1) for each member, so O(N) for N members of one call.")
+          .complexity("O(1) per member")
           .handler((DataInvocation call) -> add(call));
 
   static void add(DataInvocation call) {
@@ -80,7 +80,7 @@ final class SetCommands {
           .history("2.4.0", "Accepts any number of members.")
           .arguments(keyArg("key"), arg("member", Type.STRING).multiple())
           .summary("Removes members of a set, and the key if none remain.")
-          .complexity("O(N) where N is the number of members to be removed.")
+          .complexity("O(1) per member")
           .handler((DataInvocation call) -> remove(call));
 
   static void remove(DataInvocation call) {
@@ -111,7 +111,7 @@ final class SetCommands {
           .categories(AclCategory.SET)
           .keys(key(1).rw().access().delete(), key(2).rw().insert())
           .arguments(keyArg("source"), keyArg("destination").keySpec(1), arg("member", Type.STRING))
-          .summary("Moves a member from one set to another.")
+          .summary("Removes a member from a set and adds it to another.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> move(call));
 
@@ -181,7 +181,7 @@ final class SetCommands {
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("member", Type.STRING).multiple())
           .summary("Checks each given value for membership in a set.")
-          .complexity("O(N) where N is the number of elements being checked for membership")
+          .complexity("O(1) per member")
           .handler((DataInvocation call) -> areMembers(call));
 
   static void areMembers(DataInvocation call) {
@@ -220,8 +220,8 @@ final class SetCommands {
           .tips("nondeterministic_output_order")
           .keys(key(1).ro().access())
           .arguments(keyArg("key"))
-          .summary("Returns all members of a set.")
-          .complexity("O(N) where N is the set cardinality.")
+          .summary("Lists a set's members.")
+          .complexity("O(N) for a set of N members")
           .handler((DataInvocation call) -> members(call));
 
   static void members(DataInvocation call) {
@@ -252,10 +252,7 @@ final class SetCommands {
               arg("pattern", Type.PATTERN).token("MATCH").optional(),
               arg("count", Type.INTEGER).token("COUNT").optional())
           .summary("Iterates over the members of a set with a cursor.")
-          .complexity(
-              "O(1) for every call. O(N) for a complete iteration, including enough command calls"
-                  + " for the cursor to return back to 0. N is the number of elements inside the"
-                  + " collection.")
+          .complexity("O(COUNT) per call; a full iteration visits each element")
           .handler((DataInvocation call) -> scan(call));
 
   static void scan(DataInvocation call) {

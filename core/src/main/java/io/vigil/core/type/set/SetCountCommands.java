@@ -89,9 +89,7 @@ final class SetCountCommands {
               keyArg("key").multiple(),
               arg("limit", Type.INTEGER).token("LIMIT").optional())
           .summary("Returns the cardinality of a set intersection, with an optional limit.")
-          .complexity(
-              "O(N*M) worst case where N is the cardinality of the smallest set and M is the"
-                  + " number of sets.")
+          .complexity("O(N*K) at most, for K sets of which the smallest has N members")
           .handler((DataInvocation call) -> countIntersection(call));
 
   static void countIntersection(DataInvocation call) {
@@ -112,7 +110,7 @@ final class SetCountCommands {
               keyArg("key").multiple(),
               arg("limit", Type.INTEGER).token("LIMIT").optional())
           .summary("Returns the cardinality of a set difference, with an optional limit.")
-          .complexity("O(N) where N is the total number of elements in all given sets.")
+          .complexity("O(N) for N members across the sets")
           .handler((DataInvocation call) -> countDifference(call));
 
   static void countDifference(DataInvocation call) {
@@ -151,7 +149,7 @@ final class SetCountCommands {
           .summary(
               "Returns the exact or approximate cardinality of a set union, with an optional"
                   + " limit.")
-          .complexity("O(N) where N is the total number of elements in all given sets.")
+          .complexity("O(N) for N members across the sets")
           .handler((DataInvocation call) -> countUnion(call));
 
   static void countUnion(DataInvocation call) {

@@ -54,9 +54,7 @@ final class SetRandomCommands {
           .history("3.2.0", "Accepts the argument `count`.")
           .arguments(keyArg("key"), arg("count", Type.INTEGER).since("3.2.0").optional())
           .summary("Removes and returns random members of a set.")
-          .complexity(
-              "Without the count argument O(1), otherwise O(N) where N is the value of the passed"
-                  + " count.")
+          .complexity("O(1) per member popped")
           .handler((DataInvocation call) -> pop(call));
 
   static void pop(DataInvocation call) {
@@ -161,9 +159,7 @@ final class SetRandomCommands {
           .history("2.6.0", "Accepts the argument `count`.")
           .arguments(keyArg("key"), arg("count", Type.INTEGER).since("2.6.0").optional())
           .summary("Returns random members of a set.")
-          .complexity(
-              "Without the count argument O(1), otherwise O(N) where N is the absolute value of"
-                  + " the passed count.")
+          .complexity("O(1) per member returned")
           .handler((DataInvocation call) -> random(call));
 
   static void random(DataInvocation call) {

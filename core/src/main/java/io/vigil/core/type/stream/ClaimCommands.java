@@ -55,7 +55,7 @@ final class ClaimCommands {
               flag("justid", "JUSTID").optional(),
               arg("id", Type.STRING).token("LASTID").optional())
           .summary("Transfers ownership of pending entries to a consumer.")
-          .complexity("O(log N) for each ID, N being the number of pending entries.")
+          .complexity("O(log N) per ID, for N pending entries")
           .handler((DataInvocation call) -> claim(call));
 
   private static Deliveries deliveries(DataInvocation call) {
@@ -219,7 +219,7 @@ final class ClaimCommands {
               arg("count", Type.INTEGER).token("COUNT").optional(),
               flag("justid", "JUSTID").optional())
           .summary("Scans for idle pending entries and transfers them to a consumer.")
-          .complexity("O(1) if COUNT is small.")
+          .complexity("O(log N) per entry examined, for N pending entries; COUNT bounds how many")
           .handler((DataInvocation call) -> claimIdle(call));
 
   static void claimIdle(DataInvocation call) {

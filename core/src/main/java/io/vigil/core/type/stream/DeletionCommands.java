@@ -58,7 +58,7 @@ final class DeletionCommands {
         .flags(CommandFlag.WRITE, CommandFlag.FAST)
         .categories(AclCategory.STREAM)
         .keys(key(1).rw().delete())
-        .complexity("O(1) for each ID and group, whatever the size of the stream.");
+        .complexity("O(1) per ID and group");
   }
 
   private static ArgumentSpec ids() {

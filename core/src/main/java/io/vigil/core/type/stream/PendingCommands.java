@@ -38,7 +38,7 @@ final class PendingCommands {
           .keys(key(1).rw().update())
           .arguments(keyArg("key"), arg("group", Type.STRING), arg("id", Type.STRING).multiple())
           .summary("Acknowledges pending entries of a consumer group.")
-          .complexity("O(log(N)) for each ID, N being the number of pending entries.")
+          .complexity("O(log N) per ID, for N pending entries")
           .handler((DataInvocation call) -> acknowledge(call));
 
   static void acknowledge(DataInvocation call) {
@@ -73,7 +73,7 @@ final class PendingCommands {
               arg("count", Type.INTEGER).token("RETRYCOUNT").optional(),
               flag("force", "FORCE").optional())
           .summary("Releases pending entries so that other consumers can claim them immediately.")
-          .complexity("O(log(N)) for each ID, N being the number of pending entries.")
+          .complexity("O(log N) per ID, for N pending entries")
           .handler((DataInvocation call) -> release(call));
 
   /** What it says of an entry that it is given back, and so what becomes of its deliveries. */
@@ -209,9 +209,7 @@ final class PendingCommands {
                       arg("consumer", Type.STRING).optional())
                   .optional())
           .summary("Lists or summarizes a consumer group's pending entries.")
-          .complexity(
-              "O(N) with N being the number of entries returned, or examined with `IDLE`;"
-                  + " the summary O(M) for M consumers.")
+          .complexity("O(N) for N entries examined; the summary is O(M) for M consumers")
           .handler((DataInvocation call) -> pending(call));
 
   static void pending(DataInvocation call) {

@@ -50,11 +50,7 @@ final class StreamCommands {
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.FAST)
           .categories(AclCategory.STREAM)
           .tips("nondeterministic_output")
-          .keys(
-              key(1)
-                  .rw()
-                  .update()
-                  .notes("UPDATE instead of INSERT because of the optional trimming feature"))
+          .keys(key(1).rw().update().notes("UPDATE, since trimming removes entries"))
           .history("6.2.0", "Accepts the options `NOMKSTREAM`, `MINID` and `LIMIT`.")
           .history("7.0.0", "Accepts IDs of the form `<ms>-*`.")
           .history("8.2.0", "Accepts the options `KEEPREF`, `DELREF` and `ACKED`.")
@@ -68,7 +64,7 @@ final class StreamCommands {
               oneOf("id_or_auto", flag("auto_id", "*"), arg("id", Type.STRING)),
               block("field_value", arg("field", Type.STRING), arg("value", Type.STRING)).multiple())
           .summary("Appends an entry to a stream, with optional trimming.")
-          .complexity("O(1), and O(N) for N entries that are trimmed.")
+          .complexity("O(1), plus O(1) per entry trimmed")
           .handler((DataInvocation call) -> add(call));
 
   static void add(DataInvocation call) {
@@ -211,7 +207,7 @@ final class StreamCommands {
               arg("end", Type.STRING),
               arg("count", Type.INTEGER).token("COUNT").optional())
           .summary("Returns the stream entries in an ID range.")
-          .complexity("O(N) with N being the number of entries returned.")
+          .complexity("O(N) for N entries returned")
           .handler((DataInvocation call) -> range(call, false));
 
   static final CommandSpec XREVRANGE =
@@ -229,7 +225,7 @@ final class StreamCommands {
               arg("start", Type.STRING),
               arg("count", Type.INTEGER).token("COUNT").optional())
           .summary("Returns the stream entries in an ID range, newest first.")
-          .complexity("O(N) with N being the number of entries returned.")
+          .complexity("O(N) for N entries returned")
           .handler((DataInvocation call) -> range(call, true));
 
   static void range(DataInvocation call, boolean backwards) {
@@ -265,7 +261,7 @@ final class StreamCommands {
           .keys(key(1).rw().delete())
           .arguments(keyArg("key"), arg("id", Type.STRING).multiple())
           .summary("Removes entries of a stream by their IDs.")
-          .complexity("O(1) for each entry, whatever the size of the stream.")
+          .complexity("O(1) per ID")
           .handler((DataInvocation call) -> delete(call));
 
   static void delete(DataInvocation call) {
@@ -299,7 +295,7 @@ final class StreamCommands {
           .history("8.2.0", "Accepts the options `KEEPREF`, `DELREF` and `ACKED`.")
           .arguments(keyArg("key"), TrimOptions.grammar(References.grammar()))
           .summary("Removes the oldest entries of a stream, down to a length or up to an ID.")
-          .complexity("O(N) where N is the number of entries removed.")
+          .complexity("O(N) for N entries removed")
           .handler((DataInvocation call) -> trim(call));
 
   static void trim(DataInvocation call) {

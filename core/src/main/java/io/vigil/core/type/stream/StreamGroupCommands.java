@@ -214,7 +214,7 @@ final class StreamGroupCommands {
           .keys(key(2).rw().delete())
           .arguments(keyArg("key"), arg("groupname", Type.STRING))
           .summary("Deletes a consumer group and its pending entries list.")
-          .complexity("O(N) where N is the number of its pending entries.")
+          .complexity("O(N) for its N pending entries")
           .handler((DataInvocation call) -> destroy(call));
 
   static void destroy(DataInvocation call) {
@@ -266,7 +266,7 @@ final class StreamGroupCommands {
           .keys(key(2).rw().delete())
           .arguments(keyArg("key"), arg("groupname", Type.STRING), arg("consumername", Type.STRING))
           .summary("Removes a consumer and its pending entries from a group.")
-          .complexity("O(N) where N is the number of its pending entries.")
+          .complexity("O(N) for its N pending entries")
           .handler((DataInvocation call) -> removeConsumer(call));
 
   static void removeConsumer(DataInvocation call) {
@@ -299,6 +299,6 @@ final class StreamGroupCommands {
           .since("5.0.0")
           .arity(-2)
           .summary("Manages consumer groups.")
-          .complexity("Depends on subcommand.")
+          .complexity("That of the subcommand")
           .container(CREATE, CREATECONSUMER, DELCONSUMER, DESTROY, HELP, SETID);
 }

@@ -335,6 +335,6 @@ final class StreamInfoCommands {
           .since("5.0.0")
           .arity(-2)
           .summary("Inspects streams, consumer groups and consumers.")
-          .complexity("Depends on subcommand.")
+          .complexity("That of the subcommand")
           .container(CONSUMERS, GROUPS, HELP, STREAM);
 }

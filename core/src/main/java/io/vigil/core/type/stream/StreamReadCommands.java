@@ -85,9 +85,7 @@ final class StreamReadCommands {
           .history("7.4.0", "Accepts `+` for the last entry.")
           .history("8.10.0", "Accepts the options `MAXCOUNT` and `MAXSIZE`.")
           .summary("Reads stream entries after the given IDs, optionally blocking.")
-          .complexity(
-              "O(N) for each stream with N being the number of entries returned; XADD takes O(M)"
-                  + " for M clients that wait.")
+          .complexity("O(N) for N entries returned; each waiting client adds O(1) to XADD")
           .handler((DataInvocation call) -> read(call, Query.of(call, false)));
 
   /** What stands behind STREAMS, which may also be the name of a group or consumer. */
@@ -126,9 +124,7 @@ final class StreamReadCommands {
           .history("8.4.0", "Accepts the option `CLAIM`.")
           .history("8.10.0", "Accepts the options `MAXCOUNT` and `MAXSIZE`.")
           .summary("Reads new or pending entries as a consumer in a group, optionally blocking.")
-          .complexity(
-              "O(N) for each stream with N being the number of entries returned; XADD takes O(M)"
-                  + " for M clients that wait.")
+          .complexity("O(N) for N entries returned; each waiting client adds O(1) to XADD")
           .handler((DataInvocation call) -> read(call, Query.of(call, true)));
 
   /**

@@ -104,7 +104,7 @@ final class GeoCommands {
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM)
           .categories(AclCategory.GEO)
           .keys(key(1).rw().update())
-          .history("6.2.0", "Added the `CH`, `NX` and `XX` options.")
+          .history("6.2.0", "Accepts `CH`, `NX` and `XX`.")
           .arguments(
               keyArg("key"),
               oneOf("condition", flag("nx", "NX"), flag("xx", "XX")).since("6.2.0").optional(),
@@ -116,8 +116,7 @@ final class GeoCommands {
                       arg("member", Type.STRING))
                   .multiple())
           .summary("Adds or updates members of a geospatial index.")
-          .complexity(
-              "O(log(N)) for each item added, where N is the number of elements in the sorted set.")
+          .complexity("O(log N) per member, in a sorted set of N")
           .handler((DataInvocation call) -> add(call));
 
   static void add(DataInvocation call) {
@@ -174,7 +173,7 @@ final class GeoCommands {
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("member", Type.STRING).multiple())
           .summary("Returns the longitude and latitude of geo members.")
-          .complexity("O(N) where N is the number of members requested.")
+          .complexity("O(1) per member")
           .handler((DataInvocation call) -> positions(call));
 
   static void positions(DataInvocation call) {
@@ -238,9 +237,7 @@ final class GeoCommands {
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("member", Type.STRING).multiple())
           .summary("Returns the geohash strings of geo members.")
-          .complexity(
-              "O(log(N)) for each member requested, where N is the number of elements in the sorted"
-                  + " set.")
+          .complexity("O(1) per member")
           .handler((DataInvocation call) -> texts(call));
 
   static void texts(DataInvocation call) {
@@ -264,13 +261,11 @@ final class GeoCommands {
           .flags(CommandFlag.READONLY)
           .categories(AclCategory.GEO)
           .keys(key(1).ro().access())
-          .history("7.0.0", "Added support for uppercase unit names.")
+          .history("7.0.0", "Units are case-insensitive.")
           .arguments(keyArg("key"), FROM, BY, ORDER, COUNT, WITH_COORD, WITH_DIST, WITH_HASH)
           .summary("Returns the geo members within a radius, box or polygon.")
           .complexity(
-              "O(N+log(M)) where N is the number of elements in the grid-aligned bounding box area"
-                  + " around the shape provided as the filter and M is the number of items inside"
-                  + " the shape")
+              "O(log N + M) for N members, of which M lie in the geohash cells that cover the area")
           .handler((DataInvocation call) -> GeoSearch.run(call, GeoSearch.Form.OPTIONS, false));
 
   static final CommandSpec GEOSEARCHSTORE =
@@ -281,7 +276,7 @@ final class GeoCommands {
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM)
           .categories(AclCategory.GEO)
           .keys(key(1).ow().update(), key(2).ro().access())
-          .history("7.0.0", "Added support for uppercase unit names.")
+          .history("7.0.0", "Units are case-insensitive.")
           .arguments(
               keyArg("destination"),
               keyArg("source").keySpec(1),
@@ -292,9 +287,7 @@ final class GeoCommands {
               flag("storedist", "STOREDIST").optional())
           .summary("Stores the geo members within a radius, box or polygon.")
           .complexity(
-              "O(N+log(M)) where N is the number of elements in the grid-aligned bounding box area"
-                  + " around the shape provided as the filter and M is the number of items inside"
-                  + " the shape")
+              "O(log N + M) for N members, of which M lie in the geohash cells that cover the area")
           .handler(
               (DataInvocation call) -> GeoSearch.run(call, GeoSearch.Form.OPTIONS_STORE, true));
 
@@ -309,9 +302,9 @@ final class GeoCommands {
               key(1).ro().access(),
               keyword("STORE", 6).ow().update(),
               keyword("STOREDIST", 6).ow().update())
-          .deprecated("6.2.0", "`GEOSEARCH` and `GEOSEARCHSTORE` with the `BYRADIUS` argument")
-          .history("6.2.0", "Added the `ANY` option for `COUNT`.")
-          .history("7.0.0", "Added support for uppercase unit names.")
+          .deprecated("6.2.0", "`GEOSEARCH` or `GEOSEARCHSTORE` with `BYRADIUS`")
+          .history("6.2.0", "`COUNT` accepts `ANY`.")
+          .history("7.0.0", "Units are case-insensitive.")
           .keyFinder(GeoCommands::findKeysOfRadius)
           .arguments(
               keyArg("key"),
@@ -328,9 +321,7 @@ final class GeoCommands {
               keyArg("key").keySpec(2).token("STOREDIST").optional())
           .summary("Returns or stores the geo members within a radius of a point.")
           .complexity(
-              "O(N+log(M)) where N is the number of elements inside the bounding box of the"
-                  + " circular area delimited by center and radius and M is the number of items"
-                  + " inside the index.")
+              "O(log N + M) for N members, of which M lie in the geohash cells that cover the area")
           .handler((DataInvocation call) -> GeoSearch.run(call, GeoSearch.Form.POINT, true));
 
   static final CommandSpec GEORADIUS_RO =
@@ -341,8 +332,8 @@ final class GeoCommands {
           .flags(CommandFlag.READONLY)
           .categories(AclCategory.GEO)
           .keys(key(1).ro().access())
-          .deprecated("6.2.0", "`GEOSEARCH` with the `BYRADIUS` argument")
-          .history("6.2.0", "Added the `ANY` option for `COUNT`.")
+          .deprecated("6.2.0", "`GEOSEARCH` with `BYRADIUS`")
+          .history("6.2.0", "`COUNT` accepts `ANY`.")
           .arguments(
               keyArg("key"),
               arg("longitude", Type.DOUBLE),
@@ -356,9 +347,7 @@ final class GeoCommands {
               ORDER)
           .summary("Returns the geo members within a radius of a point.")
           .complexity(
-              "O(N+log(M)) where N is the number of elements inside the bounding box of the"
-                  + " circular area delimited by center and radius and M is the number of items"
-                  + " inside the index.")
+              "O(log N + M) for N members, of which M lie in the geohash cells that cover the area")
           .handler((DataInvocation call) -> GeoSearch.run(call, GeoSearch.Form.POINT, false));
 
   static final CommandSpec GEORADIUSBYMEMBER =
@@ -372,10 +361,8 @@ final class GeoCommands {
               key(1).ro().access(),
               keyword("STORE", 5).ow().update(),
               keyword("STOREDIST", 5).ow().update())
-          .deprecated(
-              "6.2.0",
-              "`GEOSEARCH` and `GEOSEARCHSTORE` with the `BYRADIUS` and `FROMMEMBER` arguments")
-          .history("7.0.0", "Added support for uppercase unit names.")
+          .deprecated("6.2.0", "`GEOSEARCH` or `GEOSEARCHSTORE` with `BYRADIUS` and `FROMMEMBER`")
+          .history("7.0.0", "Units are case-insensitive.")
           .keyFinder(GeoCommands::findKeysOfRadius)
           .arguments(
               keyArg("key"),
@@ -391,9 +378,7 @@ final class GeoCommands {
               keyArg("key").keySpec(2).token("STOREDIST").optional())
           .summary("Returns or stores the geo members within a radius of a member.")
           .complexity(
-              "O(N+log(M)) where N is the number of elements inside the bounding box of the"
-                  + " circular area delimited by center and radius and M is the number of items"
-                  + " inside the index.")
+              "O(log N + M) for N members, of which M lie in the geohash cells that cover the area")
           .handler((DataInvocation call) -> GeoSearch.run(call, GeoSearch.Form.MEMBER, true));
 
   static final CommandSpec GEORADIUSBYMEMBER_RO =
@@ -404,7 +389,7 @@ final class GeoCommands {
           .flags(CommandFlag.READONLY)
           .categories(AclCategory.GEO)
           .keys(key(1).ro().access())
-          .deprecated("6.2.0", "`GEOSEARCH` with the `BYRADIUS` and `FROMMEMBER` arguments")
+          .deprecated("6.2.0", "`GEOSEARCH` with `BYRADIUS` and `FROMMEMBER`")
           .arguments(
               keyArg("key"),
               arg("member", Type.STRING),
@@ -417,8 +402,6 @@ final class GeoCommands {
               ORDER)
           .summary("Returns the geo members within a radius of a member.")
           .complexity(
-              "O(N+log(M)) where N is the number of elements inside the bounding box of the"
-                  + " circular area delimited by center and radius and M is the number of items"
-                  + " inside the index.")
+              "O(log N + M) for N members, of which M lie in the geohash cells that cover the area")
           .handler((DataInvocation call) -> GeoSearch.run(call, GeoSearch.Form.MEMBER, false));
 }

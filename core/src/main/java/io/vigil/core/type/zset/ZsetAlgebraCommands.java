@@ -59,9 +59,7 @@ final class ZsetAlgebraCommands {
               AGGREGATE,
               WITH_SCORES)
           .summary("Returns the union of sorted sets.")
-          .complexity(
-              "O(N)+O(M*log(M)) with N being the sum of the sizes of the input sorted sets, and M"
-                  + " being the number of elements in the resulting sorted set.")
+          .complexity("O(N + M log M) for N members across the inputs and M in the result")
           .handler((DataInvocation call) -> show(call, Operation.UNION));
 
   static final CommandSpec ZINTER =
@@ -81,9 +79,7 @@ final class ZsetAlgebraCommands {
               WITH_SCORES)
           .summary("Returns the intersection of sorted sets.")
           .complexity(
-              "O(N*K)+O(M*log(M)) worst case with N being the smallest input sorted set, K being"
-                  + " the number of input sorted sets and M being the number of elements in the"
-                  + " resulting sorted set.")
+              "O(N*K + M log M) for K inputs, N members in the smallest and M in the result")
           .handler((DataInvocation call) -> show(call, Operation.INTERSECTION));
 
   static final CommandSpec ZDIFF =
@@ -96,9 +92,7 @@ final class ZsetAlgebraCommands {
           .keys(key(1).keynum(0, 1, 1).ro().access())
           .arguments(arg("numkeys", Type.INTEGER), keyArg("key").multiple(), WITH_SCORES)
           .summary("Returns the difference between the first sorted set and the others.")
-          .complexity(
-              "O(L + (N-K)log(N)) worst case where L is the total number of elements in all the"
-                  + " sets, N is the size of the first set, and K is the size of the result set.")
+          .complexity("O(N*K + M log M) for K inputs, N members in the first and M in the result")
           .handler((DataInvocation call) -> show(call, Operation.DIFFERENCE));
 
   private static void show(DataInvocation call, Operation operation) {
@@ -134,9 +128,7 @@ final class ZsetAlgebraCommands {
               AGGREGATE)
           .growth(1, CommandGrowth.ALL_SOURCES)
           .summary("Stores the union of sorted sets.")
-          .complexity(
-              "O(N)+O(M log(M)) with N being the sum of the sizes of the input sorted sets, and M"
-                  + " being the number of elements in the resulting sorted set.")
+          .complexity("O(N + M log M) for N members across the inputs and M in the result")
           .handler((DataInvocation call) -> store(call, Operation.UNION));
 
   static final CommandSpec ZINTERSTORE =
@@ -157,9 +149,7 @@ final class ZsetAlgebraCommands {
           .growth(1, CommandGrowth.SMALLEST_SOURCE)
           .summary("Stores the intersection of sorted sets.")
           .complexity(
-              "O(N*K)+O(M*log(M)) worst case with N being the smallest input sorted set, K being"
-                  + " the number of input sorted sets and M being the number of elements in the"
-                  + " resulting sorted set.")
+              "O(N*K + M log M) for K inputs, N members in the smallest and M in the result")
           .handler((DataInvocation call) -> store(call, Operation.INTERSECTION));
 
   static final CommandSpec ZDIFFSTORE =
@@ -176,9 +166,7 @@ final class ZsetAlgebraCommands {
               keyArg("key").keySpec(1).multiple())
           .growth(1, CommandGrowth.FIRST_SOURCE)
           .summary("Stores the difference between the first sorted set and the others.")
-          .complexity(
-              "O(L + (N-K)log(N)) worst case where L is the total number of elements in all the"
-                  + " sets, N is the size of the first set, and K is the size of the result set.")
+          .complexity("O(N*K + M log M) for K inputs, N members in the first and M in the result")
           .handler((DataInvocation call) -> store(call, Operation.DIFFERENCE));
 
   private static void store(DataInvocation call, Operation operation) {
@@ -203,9 +191,7 @@ final class ZsetAlgebraCommands {
               keyArg("key").multiple(),
               arg("limit", Type.INTEGER).token("LIMIT").optional())
           .summary("Returns the cardinality of the intersection of sorted sets.")
-          .complexity(
-              "O(N*K) worst case with N being the smallest input sorted set, K being the number of"
-                  + " input sorted sets.")
+          .complexity("O(N*K) at most, for K inputs of which the smallest has N members")
           .handler((DataInvocation call) -> countIntersection(call));
 
   static void countIntersection(DataInvocation call) {

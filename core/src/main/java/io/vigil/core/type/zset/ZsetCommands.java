@@ -37,8 +37,8 @@ final class ZsetCommands {
           .categories(AclCategory.SORTEDSET)
           .keys(key(1).rw().update())
           .history("2.4.0", "Accepts any number of members.")
-          .history("3.0.2", "Added the options `XX`, `NX`, `CH` and `INCR`.")
-          .history("6.2.0", "Added the options `GT` and `LT`.")
+          .history("3.0.2", "Accepts options `XX`, `NX`, `CH` and `INCR`.")
+          .history("6.2.0", "Accepts options `GT` and `LT`.")
           .arguments(
               keyArg("key"),
               oneOf("condition", flag("nx", "NX"), flag("xx", "XX")).since("3.0.2").optional(),
@@ -48,8 +48,7 @@ final class ZsetCommands {
               block("score_member", arg("score", Type.DOUBLE), arg("member", Type.STRING))
                   .multiple())
           .summary("Adds sorted set members or updates their scores, with optional conditions.")
-          .complexity(
-              "O(log(N)) for each item added, where N is the number of elements in the sorted set.")
+          .complexity("O(log N) per member, in a sorted set of N")
           .handler((DataInvocation call) -> add(call));
 
   static void add(DataInvocation call) {
@@ -67,7 +66,7 @@ final class ZsetCommands {
           .keys(key(1).rw().access().update())
           .arguments(keyArg("key"), arg("increment", Type.INTEGER), arg("member", Type.STRING))
           .summary("Increments a member's score, adding the member if needed.")
-          .complexity("O(log(N)) where N is the number of elements in the sorted set.")
+          .complexity("O(log N) in a sorted set of N members")
           .handler((DataInvocation call) -> increment(call));
 
   static void increment(DataInvocation call) {
@@ -142,9 +141,7 @@ final class ZsetCommands {
           .history("2.4.0", "Accepts any number of members.")
           .arguments(keyArg("key"), arg("member", Type.STRING).multiple())
           .summary("Removes members from a sorted set.")
-          .complexity(
-              "O(M*log(N)) with N being the number of elements in the sorted set and M the number"
-                  + " of elements to be removed.")
+          .complexity("O(log N) per member, in a sorted set of N")
           .handler((DataInvocation call) -> remove(call));
 
   static void remove(DataInvocation call) {
@@ -188,7 +185,7 @@ final class ZsetCommands {
           .categories(AclCategory.SORTEDSET)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("member", Type.STRING))
-          .summary("Returns the score of a member.")
+          .summary("Returns a member's score.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> score(call));
 
@@ -206,7 +203,7 @@ final class ZsetCommands {
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("member", Type.STRING).multiple())
           .summary("Returns the scores of several members.")
-          .complexity("O(N) where N is the number of members being requested.")
+          .complexity("O(1) per member")
           .handler((DataInvocation call) -> scores(call));
 
   static void scores(DataInvocation call) {
@@ -235,7 +232,7 @@ final class ZsetCommands {
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
           .categories(AclCategory.SORTEDSET)
           .keys(key(1).ro().access())
-          .history("7.2.0", "Added the option `WITHSCORE`.")
+          .history("7.2.0", "Accepts option `WITHSCORE`.")
           .arguments(
               keyArg("key"),
               arg("member", Type.STRING),
@@ -252,7 +249,7 @@ final class ZsetCommands {
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
           .categories(AclCategory.SORTEDSET)
           .keys(key(1).ro().access())
-          .history("7.2.0", "Added the option `WITHSCORE`.")
+          .history("7.2.0", "Accepts option `WITHSCORE`.")
           .arguments(
               keyArg("key"),
               arg("member", Type.STRING),

@@ -37,9 +37,7 @@ final class ZsetPopCommands {
           .keys(key(1).rw().access().delete())
           .arguments(keyArg("key"), arg("count", Type.INTEGER).optional())
           .summary("Removes and returns the members with the lowest scores.")
-          .complexity(
-              "O(log(N)*M) with N being the number of elements in the sorted set, and M being the"
-                  + " number of elements popped.")
+          .complexity("O(log N) per member popped, from a sorted set of N")
           .handler((DataInvocation call) -> pop(call, false));
 
   static final CommandSpec ZPOPMAX =
@@ -52,9 +50,7 @@ final class ZsetPopCommands {
           .keys(key(1).rw().access().delete())
           .arguments(keyArg("key"), arg("count", Type.INTEGER).optional())
           .summary("Removes and returns the members with the highest scores.")
-          .complexity(
-              "O(log(N)*M) with N being the number of elements in the sorted set, and M being the"
-                  + " number of elements popped.")
+          .complexity("O(log N) per member popped, from a sorted set of N")
           .handler((DataInvocation call) -> pop(call, true));
 
   private static void pop(DataInvocation call, boolean highest) {
@@ -119,9 +115,7 @@ final class ZsetPopCommands {
               oneOf("where", flag("min", "MIN"), flag("max", "MAX")),
               arg("count", Type.INTEGER).token("COUNT").optional())
           .summary("Pops members from the first non-empty sorted set.")
-          .complexity(
-              "O(K) + O(M*log(N)) where K is the number of provided keys, N being the number of"
-                  + " elements in the sorted set, and M being the number of elements popped.")
+          .complexity("O(1) per key, and O(log N) per member popped from a sorted set of N")
           .handler((DataInvocation call) -> popFromFirst(call));
 
   static void popFromFirst(DataInvocation call) {
@@ -157,9 +151,7 @@ final class ZsetPopCommands {
               oneOf("where", flag("min", "MIN"), flag("max", "MAX")),
               arg("count", Type.INTEGER).token("COUNT").optional())
           .summary("Like ZMPOP, but blocks while all sorted sets are empty.")
-          .complexity(
-              "O(K) + O(M*log(N)) where K is the number of provided keys, N being the number of"
-                  + " elements in the sorted set, and M being the number of elements popped.")
+          .complexity("O(1) per key, and O(log N) per member popped from a sorted set of N")
           .handler((DataInvocation call) -> popFromFirstOrWait(call));
 
   static void popFromFirstOrWait(DataInvocation call) {
@@ -182,7 +174,7 @@ final class ZsetPopCommands {
           .history("6.0.0", "The timeout may be fractional.")
           .arguments(keyArg("key").multiple(), arg("timeout", Type.DOUBLE))
           .summary("Pops the member with the lowest score, blocking until one is available.")
-          .complexity("O(log(N)) with N being the number of elements in the sorted set.")
+          .complexity("O(log N) in a sorted set of N members")
           .handler((DataInvocation call) -> popOrWait(call, false));
 
   static final CommandSpec BZPOPMAX =
@@ -196,7 +188,7 @@ final class ZsetPopCommands {
           .history("6.0.0", "The timeout may be fractional.")
           .arguments(keyArg("key").multiple(), arg("timeout", Type.DOUBLE))
           .summary("Pops the member with the highest score, blocking until one is available.")
-          .complexity("O(log(N)) with N being the number of elements in the sorted set.")
+          .complexity("O(log N) in a sorted set of N members")
           .handler((DataInvocation call) -> popOrWait(call, true));
 
   private static void popOrWait(DataInvocation call, boolean highest) {

@@ -48,7 +48,7 @@ final class ZsetRangeCommands {
           .flags(CommandFlag.READONLY)
           .categories(AclCategory.SORTEDSET)
           .keys(key(1).ro().access())
-          .history("6.2.0", "Added the `REV`, `BYSCORE`, `BYLEX` and `LIMIT` options.")
+          .history("6.2.0", "Accepts `REV`, `BYSCORE`, `BYLEX` and `LIMIT`.")
           .arguments(
               keyArg("key"),
               arg("start", Type.STRING),
@@ -63,9 +63,7 @@ final class ZsetRangeCommands {
                   .optional(),
               flag("withscores", "WITHSCORES").optional())
           .summary("Returns sorted set members by rank, score or lexicographic range.")
-          .complexity(
-              "O(log(N)+M) with N being the number of elements in the sorted set and M the number"
-                  + " of elements returned.")
+          .complexity("O(log N + M) for M members returned out of N")
           .handler((DataInvocation call) -> show(call, null, null));
 
   static final CommandSpec ZREVRANGE =
@@ -76,16 +74,14 @@ final class ZsetRangeCommands {
           .flags(CommandFlag.READONLY)
           .categories(AclCategory.SORTEDSET)
           .keys(key(1).ro().access())
-          .deprecated("6.2.0", "`ZRANGE` with the `REV` argument")
+          .deprecated("6.2.0", "`ZRANGE` with `REV`")
           .arguments(
               keyArg("key"),
               arg("start", Type.INTEGER),
               arg("stop", Type.INTEGER),
               flag("withscores", "WITHSCORES").optional())
           .summary("Returns the members in a range of ranks, highest first.")
-          .complexity(
-              "O(log(N)+M) with N being the number of elements in the sorted set and M the number"
-                  + " of elements returned.")
+          .complexity("O(log N + M) for M members returned out of N")
           .handler((DataInvocation call) -> show(call, By.RANK, true));
 
   static final CommandSpec ZRANGEBYSCORE =
@@ -96,8 +92,8 @@ final class ZsetRangeCommands {
           .flags(CommandFlag.READONLY)
           .categories(AclCategory.SORTEDSET)
           .keys(key(1).ro().access())
-          .deprecated("6.2.0", "`ZRANGE` with the `BYSCORE` argument")
-          .history("2.0.0", "Added the `WITHSCORES` modifier.")
+          .deprecated("6.2.0", "`ZRANGE` with `BYSCORE`")
+          .history("2.0.0", "Accepts `WITHSCORES`.")
           .arguments(
               keyArg("key"),
               arg("min", Type.DOUBLE),
@@ -107,10 +103,7 @@ final class ZsetRangeCommands {
                   .token("LIMIT")
                   .optional())
           .summary("Returns the members in a range of scores.")
-          .complexity(
-              "O(log(N)+M) with N being the number of elements in the sorted set and M the number"
-                  + " of elements being returned. If M is constant (e.g. always asking for the"
-                  + " first 10 elements with LIMIT), you can consider it O(log(N)).")
+          .complexity("O(log N + M) for M members returned out of N")
           .handler((DataInvocation call) -> show(call, By.SCORE, false));
 
   static final CommandSpec ZREVRANGEBYSCORE =
@@ -121,8 +114,8 @@ final class ZsetRangeCommands {
           .flags(CommandFlag.READONLY)
           .categories(AclCategory.SORTEDSET)
           .keys(key(1).ro().access())
-          .deprecated("6.2.0", "`ZRANGE` with the `REV` and `BYSCORE` arguments")
-          .history("2.1.6", "`min` and `max` can be exclusive.")
+          .deprecated("6.2.0", "`ZRANGE` with `REV` and `BYSCORE`")
+          .history("2.1.6", "A bound may be exclusive.")
           .arguments(
               keyArg("key"),
               arg("max", Type.DOUBLE),
@@ -132,10 +125,7 @@ final class ZsetRangeCommands {
                   .token("LIMIT")
                   .optional())
           .summary("Returns the members in a range of scores, highest first.")
-          .complexity(
-              "O(log(N)+M) with N being the number of elements in the sorted set and M the number"
-                  + " of elements being returned. If M is constant (e.g. always asking for the"
-                  + " first 10 elements with LIMIT), you can consider it O(log(N)).")
+          .complexity("O(log N + M) for M members returned out of N")
           .handler((DataInvocation call) -> show(call, By.SCORE, true));
 
   static final CommandSpec ZRANGEBYLEX =
@@ -146,7 +136,7 @@ final class ZsetRangeCommands {
           .flags(CommandFlag.READONLY)
           .categories(AclCategory.SORTEDSET)
           .keys(key(1).ro().access())
-          .deprecated("6.2.0", "`ZRANGE` with the `BYLEX` argument")
+          .deprecated("6.2.0", "`ZRANGE` with `BYLEX`")
           .arguments(
               keyArg("key"),
               arg("min", Type.STRING),
@@ -155,10 +145,7 @@ final class ZsetRangeCommands {
                   .token("LIMIT")
                   .optional())
           .summary("Returns the members in a lexicographic range.")
-          .complexity(
-              "O(log(N)+M) with N being the number of elements in the sorted set and M the number"
-                  + " of elements being returned. If M is constant (e.g. always asking for the"
-                  + " first 10 elements with LIMIT), you can consider it O(log(N)).")
+          .complexity("O(log N + M) for M members returned out of N")
           .handler((DataInvocation call) -> show(call, By.MEMBER, false));
 
   static final CommandSpec ZREVRANGEBYLEX =
@@ -169,7 +156,7 @@ final class ZsetRangeCommands {
           .flags(CommandFlag.READONLY)
           .categories(AclCategory.SORTEDSET)
           .keys(key(1).ro().access())
-          .deprecated("6.2.0", "`ZRANGE` with the `REV` and `BYLEX` arguments")
+          .deprecated("6.2.0", "`ZRANGE` with `REV` and `BYLEX`")
           .arguments(
               keyArg("key"),
               arg("max", Type.STRING),
@@ -178,10 +165,7 @@ final class ZsetRangeCommands {
                   .token("LIMIT")
                   .optional())
           .summary("Returns the members in a lexicographic range, in reverse order.")
-          .complexity(
-              "O(log(N)+M) with N being the number of elements in the sorted set and M the number"
-                  + " of elements being returned. If M is constant (e.g. always asking for the"
-                  + " first 10 elements with LIMIT), you can consider it O(log(N)).")
+          .complexity("O(log N + M) for M members returned out of N")
           .handler((DataInvocation call) -> show(call, By.MEMBER, true));
 
   private static void show(DataInvocation call, By by, Boolean reverse) {
@@ -222,9 +206,7 @@ final class ZsetRangeCommands {
                   .token("LIMIT")
                   .optional())
           .summary("Stores a range of a sorted set in another key.")
-          .complexity(
-              "O(log(N)+M) with N being the number of elements in the sorted set and M the number"
-                  + " of elements stored into the destination key.")
+          .complexity("O(log N + M) for M members stored out of N")
           .handler((DataInvocation call) -> storeRange(call));
 
   static void storeRange(DataInvocation call) {
@@ -248,7 +230,7 @@ final class ZsetRangeCommands {
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("min", Type.DOUBLE), arg("max", Type.DOUBLE))
           .summary("Counts the members in a range of scores.")
-          .complexity("O(log(N)) with N being the number of elements in the sorted set.")
+          .complexity("O(log N) in a sorted set of N members")
           .handler((DataInvocation call) -> count(call, By.SCORE));
 
   static final CommandSpec ZLEXCOUNT =
@@ -261,7 +243,7 @@ final class ZsetRangeCommands {
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("min", Type.STRING), arg("max", Type.STRING))
           .summary("Counts the members in a lexicographic range.")
-          .complexity("O(log(N)) with N being the number of elements in the sorted set.")
+          .complexity("O(log N) in a sorted set of N members")
           .handler((DataInvocation call) -> count(call, By.MEMBER));
 
   private static void count(DataInvocation call, By by) {
@@ -280,9 +262,7 @@ final class ZsetRangeCommands {
           .keys(key(1).rw().delete())
           .arguments(keyArg("key"), arg("start", Type.INTEGER), arg("stop", Type.INTEGER))
           .summary("Removes the members in a range of ranks.")
-          .complexity(
-              "O(log(N)+M) with N being the number of elements in the sorted set and M the number"
-                  + " of elements removed by the operation.")
+          .complexity("O(log N + M) for M members removed out of N")
           .handler((DataInvocation call) -> removeRange(call, By.RANK));
 
   static final CommandSpec ZREMRANGEBYSCORE =
@@ -295,9 +275,7 @@ final class ZsetRangeCommands {
           .keys(key(1).rw().delete())
           .arguments(keyArg("key"), arg("min", Type.DOUBLE), arg("max", Type.DOUBLE))
           .summary("Removes the members in a range of scores.")
-          .complexity(
-              "O(log(N)+M) with N being the number of elements in the sorted set and M the number"
-                  + " of elements removed by the operation.")
+          .complexity("O(log N + M) for M members removed out of N")
           .handler((DataInvocation call) -> removeRange(call, By.SCORE));
 
   static final CommandSpec ZREMRANGEBYLEX =
@@ -310,9 +288,7 @@ final class ZsetRangeCommands {
           .keys(key(1).rw().delete())
           .arguments(keyArg("key"), arg("min", Type.STRING), arg("max", Type.STRING))
           .summary("Removes the members in a lexicographic range.")
-          .complexity(
-              "O(log(N)+M) with N being the number of elements in the sorted set and M the number"
-                  + " of elements removed by the operation.")
+          .complexity("O(log N + M) for M members removed out of N")
           .handler((DataInvocation call) -> removeRange(call, By.MEMBER));
 
   private static void removeRange(DataInvocation call, By by) {

@@ -52,10 +52,7 @@ final class ZsetWalkCommands {
               arg("count", Type.INTEGER).token("COUNT").optional(),
               flag("noscores", "NOSCORES").optional())
           .summary("Iterates over a sorted set's members and scores with a cursor.")
-          .complexity(
-              "O(1) for every call. O(N) for a complete iteration, including enough command calls"
-                  + " for the cursor to return back to 0. N is the number of elements inside the"
-                  + " collection..")
+          .complexity("O(COUNT) per call; a full iteration visits each element")
           .handler((DataInvocation call) -> scan(call));
 
   static void scan(DataInvocation call) {
@@ -117,7 +114,7 @@ final class ZsetWalkCommands {
                       flag("withscores", "WITHSCORES").optional())
                   .optional())
           .summary("Returns random members of a sorted set.")
-          .complexity("O(N) where N is the number of elements returned")
+          .complexity("O(N) for N elements returned")
           .handler((DataInvocation call) -> random(call));
 
   static void random(DataInvocation call) {

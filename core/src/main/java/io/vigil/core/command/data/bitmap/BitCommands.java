@@ -116,7 +116,7 @@ public final class BitCommands {
           .flags(CommandFlag.READONLY)
           .categories(AclCategory.BITMAP)
           .keys(key(1).ro().access())
-          .history("7.0.0", "Added the `BYTE|BIT` option.")
+          .history("7.0.0", "Accepts `BYTE|BIT`.")
           .arguments(
               keyArg("key"),
               block(
@@ -180,7 +180,7 @@ public final class BitCommands {
           .flags(CommandFlag.READONLY)
           .categories(AclCategory.BITMAP)
           .keys(key(1).ro().access())
-          .history("7.0.0", "Added the `BYTE|BIT` option.")
+          .history("7.0.0", "Accepts `BYTE|BIT`.")
           .arguments(
               keyArg("key"),
               arg("bit", Type.INTEGER),

@@ -88,7 +88,7 @@ public final class BitFieldCommands {
                   .update()
                   .access()
                   .variableFlags()
-                  .notes("This command allows both access and modification of the key"))
+                  .notes("Its operations may read or write the key"))
           .keyFinder(BitFieldCommands::findKeyOfBitField)
           .arguments(
               keyArg("key"),
@@ -115,7 +115,7 @@ public final class BitFieldCommands {
                   .multiple())
           .growth(1, CommandGrowth.TO_BIT_FIELDS)
           .summary("Reads, sets or increments integer bit fields in a string.")
-          .complexity("O(1) for each subcommand specified")
+          .complexity("O(1) per operation")
           .handler((DataInvocation call) -> bitField(call));
 
   static final CommandSpec BITFIELD_RO =
@@ -128,7 +128,7 @@ public final class BitFieldCommands {
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), field("encoding_offset", "GET").optional().multipleToken())
           .summary("Reads integer bit fields in a string.")
-          .complexity("O(1) for each subcommand specified")
+          .complexity("O(1) per operation")
           .handler((DataInvocation call) -> readBitField(call));
 
   static void bitField(DataInvocation call) {

@@ -36,11 +36,11 @@ public final class DatabaseCommands {
                       flag("async", "ASYNC").since("4.0.0"),
                       flag("sync", "SYNC").since("6.2.0"))
                   .optional())
-          .history("4.0.0", "Added the `ASYNC` flushing mode modifier.")
-          .history("6.2.0", "Added the `SYNC` flushing mode modifier.")
+          .history("4.0.0", "Accepts `ASYNC`.")
+          .history("6.2.0", "Accepts `SYNC`.")
           .tips("request_policy:all_shards", "response_policy:all_succeeded")
           .summary("Deletes all keys of the database.")
-          .complexity("O(N) where N is the number of keys in the selected database")
+          .complexity("O(N) for N keys in the database")
           .handler((DataInvocation call) -> flushDatabase(call));
 
   static void flushDatabase(DataInvocation call) {
@@ -66,11 +66,11 @@ public final class DatabaseCommands {
                       flag("async", "ASYNC").since("4.0.0"),
                       flag("sync", "SYNC").since("6.2.0"))
                   .optional())
-          .history("4.0.0", "Added the `ASYNC` flushing mode modifier.")
-          .history("6.2.0", "Added the `SYNC` flushing mode modifier.")
+          .history("4.0.0", "Accepts `ASYNC`.")
+          .history("6.2.0", "Accepts `SYNC`.")
           .tips("request_policy:all_shards", "response_policy:all_succeeded")
           .summary("Deletes all keys of all databases.")
-          .complexity("O(N) where N is the total number of keys in all databases")
+          .complexity("O(N) for N keys on the server")
           .handler((DataInvocation call) -> flushAll(call));
 
   static void flushAll(DataInvocation call) {
@@ -116,9 +116,7 @@ public final class DatabaseCommands {
           .categories(AclCategory.KEYSPACE, AclCategory.DANGEROUS)
           .arguments(arg("index1", Type.INTEGER), arg("index2", Type.INTEGER))
           .summary("Swaps the contents of two databases.")
-          .complexity(
-              "O(N) where N is the count of clients watching or blocking on keys from both"
-                  + " databases.")
+          .complexity("O(N) for N clients that watch or wait for keys in either database")
           .handler((DataInvocation call) -> swap(call));
 
   static void swap(DataInvocation call) {

@@ -54,7 +54,7 @@ public final class ExpiryCommands {
                       flag("lt", "LT"))
                   .since("7.0.0")
                   .optional())
-          .history("7.0.0", "Added options: `NX`, `XX`, `GT` and `LT`.")
+          .history("7.0.0", "Accepts `NX`, `XX`, `GT` and `LT`.")
           .summary("Sets the TTL of a key in seconds.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> expire(call));
@@ -82,7 +82,7 @@ public final class ExpiryCommands {
                       flag("lt", "LT"))
                   .since("7.0.0")
                   .optional())
-          .history("7.0.0", "Added options: `NX`, `XX`, `GT` and `LT`.")
+          .history("7.0.0", "Accepts `NX`, `XX`, `GT` and `LT`.")
           .summary("Sets the TTL of a key in milliseconds.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> expireMs(call));
@@ -110,7 +110,7 @@ public final class ExpiryCommands {
                       flag("lt", "LT"))
                   .since("7.0.0")
                   .optional())
-          .history("7.0.0", "Added options: `NX`, `XX`, `GT` and `LT`.")
+          .history("7.0.0", "Accepts `NX`, `XX`, `GT` and `LT`.")
           .summary("Sets the expiry time of a key as a Unix time in seconds.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> expireAt(call));
@@ -138,7 +138,7 @@ public final class ExpiryCommands {
                       flag("lt", "LT"))
                   .since("7.0.0")
                   .optional())
-          .history("7.0.0", "Added options: `NX`, `XX`, `GT` and `LT`.")
+          .history("7.0.0", "Accepts `NX`, `XX`, `GT` and `LT`.")
           .summary("Sets the expiry time of a key as a Unix time in milliseconds.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> expireAtMs(call));
@@ -266,7 +266,7 @@ public final class ExpiryCommands {
           .categories(AclCategory.KEYSPACE)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"))
-          .history("2.8.0", "Added the -2 reply.")
+          .history("2.8.0", "Replies -2 for a missing key.")
           .tips("nondeterministic_output")
           .summary("Returns the TTL of a key in seconds.")
           .complexity("O(1)")
@@ -285,7 +285,7 @@ public final class ExpiryCommands {
           .categories(AclCategory.KEYSPACE)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"))
-          .history("2.8.0", "Added the -2 reply.")
+          .history("2.8.0", "Replies -2 for a missing key.")
           .tips("nondeterministic_output")
           .summary("Returns the TTL of a key in milliseconds.")
           .complexity("O(1)")

@@ -42,11 +42,7 @@ public final class KeyCommands {
           .arguments(keyArg("key").multiple())
           .tips("request_policy:multi_shard", "response_policy:agg_sum")
           .summary("Deletes keys.")
-          .complexity(
-              "O(N) where N is the number of keys that will be removed. When a key to remove holds"
-                  + " a value other than a string, the individual complexity for this key is O(M)"
-                  + " where M is the number of elements in the list, set, sorted set or hash."
-                  + " Removing a single key that holds a string value is O(1).")
+          .complexity("O(1) per key; a large value's memory is freed incrementally")
           .handler((DataInvocation call) -> delete(call));
 
   static final CommandSpec UNLINK =
@@ -60,10 +56,7 @@ public final class KeyCommands {
           .arguments(keyArg("key").multiple())
           .tips("request_policy:multi_shard", "response_policy:agg_sum")
           .summary("Deletes keys, freeing their memory in the background.")
-          .complexity(
-              "O(1) for each key removed regardless of its size. Then the command does O(N) work in"
-                  + " a different thread in order to reclaim memory, where N is the number of"
-                  + " allocations the deleted objects where composed of.")
+          .complexity("O(1) per key; a large value's memory is freed incrementally")
           .handler((DataInvocation call) -> delete(call));
 
   static void delete(DataInvocation call) {
@@ -88,10 +81,10 @@ public final class KeyCommands {
           .categories(AclCategory.KEYSPACE)
           .keys(key(1).range(-1, 1, 0).ro())
           .arguments(keyArg("key").multiple())
-          .history("3.0.3", "Accepts multiple `key` arguments.")
+          .history("3.0.3", "Takes several keys.")
           .tips("request_policy:multi_shard", "response_policy:agg_sum")
           .summary("Counts how many of the given keys exist, including repeats.")
-          .complexity("O(N) where N is the number of keys to check.")
+          .complexity("O(1) per key")
           .handler((DataInvocation call) -> exists(call));
 
   static void exists(DataInvocation call) {
@@ -113,7 +106,7 @@ public final class KeyCommands {
           .arguments(keyArg("key").multiple())
           .tips("request_policy:multi_shard", "response_policy:agg_sum")
           .summary("Updates the access time of keys and returns how many exist.")
-          .complexity("O(N) where N is the number of keys that will be touched.")
+          .complexity("O(1) per key")
           .handler((DataInvocation call) -> touch(call));
 
   static void touch(DataInvocation call) {
@@ -171,10 +164,7 @@ public final class KeyCommands {
           .categories(AclCategory.KEYSPACE)
           .keys(key(1).rw().access().delete(), key(2).ow().insert())
           .arguments(keyArg("key"), arg("newkey", Type.KEY).keySpec(1))
-          .history(
-              "3.2.0",
-              "The command no longer returns an error when source and destination names are the"
-                  + " same.")
+          .history("3.2.0", "Renaming a key to itself is not an error.")
           .summary("Renames a key unless the destination exists.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> renameIfFree(call));
@@ -230,9 +220,7 @@ public final class KeyCommands {
               flag("replace", "REPLACE").optional())
           .growth(2, CommandGrowth.COPY)
           .summary("Copies a key, including its TTL, to another key or database.")
-          .complexity(
-              "O(N) worst case for collections, where N is the number of nested items. O(1) for"
-                  + " string values.")
+          .complexity("O(N) in the size of the value")
           .handler((DataInvocation call) -> copy(call));
 
   static void copy(DataInvocation call) {
@@ -285,7 +273,7 @@ public final class KeyCommands {
           .categories(AclCategory.KEYSPACE)
           .keys(key(1).rw().access().update())
           .arguments(keyArg("key"), arg("db", Type.INTEGER))
-          .summary("Moves a key to another database.")
+          .summary("Transfers a key to another database, unless it exists there.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> move(call));
 

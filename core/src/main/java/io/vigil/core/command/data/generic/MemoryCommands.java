@@ -40,7 +40,7 @@ public final class MemoryCommands {
           .keys(key(2).ro())
           .arguments(keyArg("key"), arg("count", INTEGER).token("SAMPLES").optional())
           .summary("Returns the memory used by a key and its value, in bytes.")
-          .complexity("O(N) where N is the number of samples.")
+          .complexity("O(1); sizes are tracked, not sampled")
           .handler((DataInvocation call) -> usage(call));
 
   static void usage(DataInvocation call) {
@@ -186,7 +186,7 @@ public final class MemoryCommands {
         .since("4.0.0")
         .arity(-2)
         .summary("Inspects and manages memory.")
-        .complexity("Depends on subcommand.")
+        .complexity("That of the subcommand")
         .container(doctor(), HELP, MALLOC_STATS, PURGE, stats(), USAGE);
   }
 }

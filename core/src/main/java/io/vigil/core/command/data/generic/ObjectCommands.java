@@ -167,6 +167,6 @@ public final class ObjectCommands {
           .since("2.2.3")
           .arity(-2)
           .summary("Inspects a key's internal metadata.")
-          .complexity("Depends on subcommand.")
+          .complexity("That of the subcommand")
           .container(OBJECT_ENCODING, OBJECT_FREQ, OBJECT_HELP, OBJECT_IDLETIME, OBJECT_REFCOUNT);
 }

@@ -42,9 +42,7 @@ public final class ScanCommands {
           .arguments(arg("pattern", Type.PATTERN))
           .tips("request_policy:all_shards", "nondeterministic_output_order")
           .summary("Lists all keys that match a pattern.")
-          .complexity(
-              "O(N) with N being the number of keys in the database, under the assumption that the"
-                  + " key names in the database and the given pattern have limited length.")
+          .complexity("O(N) for N keys in the database, each matched against the pattern")
           .handler((DataInvocation call) -> keys(call));
 
   static void keys(DataInvocation call) {
@@ -97,13 +95,10 @@ public final class ScanCommands {
               arg("pattern", Type.PATTERN).token("MATCH").optional(),
               arg("count", Type.INTEGER).token("COUNT").optional(),
               arg("type", Type.STRING).token("TYPE").since("6.0.0").optional())
-          .history("6.0.0", "Added the `TYPE` subcommand.")
+          .history("6.0.0", "Accepts `TYPE`.")
           .tips("nondeterministic_output", "request_policy:special")
           .summary("Iterates over the keys of a database with a cursor.")
-          .complexity(
-              "O(1) for every call. O(N) for a complete iteration, including enough command calls"
-                  + " for the cursor to return back to 0. N is the number of elements inside the"
-                  + " collection.")
+          .complexity("O(COUNT) per call; a full iteration visits each element")
           .handler((DataInvocation call) -> scan(call));
 
   static void scan(DataInvocation call) {

@@ -69,7 +69,7 @@ public final class HyperLogLogCommands {
           .keys(key(1).rw().insert())
           .arguments(keyArg("key"), arg("element", Type.STRING).optional().multiple())
           .summary("Adds elements to a HyperLogLog, creating it if needed.")
-          .complexity("O(1) to add every element.")
+          .complexity("O(1) per element")
           .handler((DataInvocation call) -> add(call));
 
   static void add(DataInvocation call) {
@@ -111,15 +111,12 @@ public final class HyperLogLogCommands {
                   .range(-1, 1, 0)
                   .rw()
                   .access()
-                  .notes(
-                      "RW because it may change the internal representation of the key, and"
-                          + " propagate to replicas"))
+                  .notes("RW, since it may store and replicate the cached count"))
           .arguments(keyArg("key").multiple())
           .summary("Estimates the cardinality of the union of HyperLogLogs.")
           .complexity(
-              "O(1) with a very small average constant time when called with a single key. O(N)"
-                  + " with N being the number of keys, and much bigger constant times, when called"
-                  + " with multiple keys.")
+              "O(1) for one key, whose count is cached; several keys cost a pass over each one's"
+                  + " registers")
           .handler((DataInvocation call) -> count(call));
 
   static void count(DataInvocation call) {
@@ -177,7 +174,7 @@ public final class HyperLogLogCommands {
           .keys(key(1).rw().access().insert(), key(2).range(-1, 1, 0).ro().access())
           .arguments(keyArg("destkey"), keyArg("sourcekey").keySpec(1).multiple())
           .summary("Merges HyperLogLogs into a destination key.")
-          .complexity("O(N) to merge N HyperLogLogs, but with high constant times.")
+          .complexity("O(N) for N keys, with a pass over each one's registers")
           .handler((DataInvocation call) -> merge(call));
 
   static void merge(DataInvocation call) {

@@ -158,7 +158,7 @@ public final class DebugCommands {
             CommandFlag.PROTECTED)
         .systemCommand()
         .summary("Provides debugging and test hooks.")
-        .complexity("Depends on the subcommand.")
+        .complexity("That of the subcommand")
         .handler((DataInvocation call) -> run(call));
   }
 

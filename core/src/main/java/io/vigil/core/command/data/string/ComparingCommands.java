@@ -59,7 +59,7 @@ public final class ComparingCommands {
                       arg("ifdne-digest", Type.STRING).token("IFDNE"))
                   .optional())
           .summary("Deletes a key, with an optional condition on its value or digest.")
-          .complexity("O(1) for IFEQ and IFNE, O(N) for the others, N being the string's length.")
+          .complexity("O(1) with IFEQ and IFNE; IFDEQ and IFDNE hash the whole string")
           .handler((DataInvocation call) -> deleteIf(call));
 
   static void deleteIf(DataInvocation call) {
@@ -131,7 +131,7 @@ public final class ComparingCommands {
           .keys(key(1).ro().access())
           .arguments(keyArg("key"))
           .summary("Returns the XXH3 hash of a string in hexadecimal digits.")
-          .complexity("O(N) where N is the length of the string.")
+          .complexity("O(N) for a string of N bytes")
           .handler((DataInvocation call) -> digest(call));
 
   static void digest(DataInvocation call) {
@@ -158,7 +158,7 @@ public final class ComparingCommands {
               expiration(flag("keepttl", "KEEPTTL")))
           .tips("request_policy:multi_shard", "response_policy:agg_min")
           .summary("Sets multiple keys atomically, with optional conditions and a shared TTL.")
-          .complexity("O(N) where N is the number of keys to set.")
+          .complexity("O(1) per key")
           .handler((DataInvocation call) -> setMany(call));
 
   static void setMany(DataInvocation call) {

@@ -45,7 +45,7 @@ public final class LcsCommand {
               arg("len", Type.INTEGER).token("MINMATCHLEN").optional(),
               flag("withmatchlen", "WITHMATCHLEN").optional())
           .summary("Finds the longest common subsequence of two strings.")
-          .complexity("O(N*M) where N and M are the lengths of s1 and s2, respectively")
+          .complexity("O(N*M) for strings of N and M bytes")
           .handler((DataInvocation call) -> run(call));
 
   static void run(DataInvocation call) {

@@ -54,10 +54,7 @@ public final class RangeCommands {
           .keys(key(1).rw().insert())
           .arguments(keyArg("key"), arg("value", Type.STRING))
           .summary("Appends to a string, creating it if needed.")
-          .complexity(
-              "O(1). The amortized time complexity is O(1) assuming the appended value is small and"
-                  + " the already present value is of any size, since the dynamic string library"
-                  + " used by Redis will double the free space available on every reallocation.")
+          .complexity("O(N) for N bytes appended, amortized")
           .handler((DataInvocation call) -> append(call));
 
   static void append(DataInvocation call) {
@@ -88,10 +85,7 @@ public final class RangeCommands {
           .arguments(keyArg("key"), arg("offset", Type.INTEGER), arg("value", Type.STRING))
           .growth(1, CommandGrowth.TO_BYTE)
           .summary("Overwrites a part of a string, padding it with zero bytes where needed.")
-          .complexity(
-              "O(1), not counting the time taken to copy the new string in place. Usually, this"
-                  + " string is very small so the amortized complexity is O(1). Otherwise,"
-                  + " complexity is O(M) with M being the length of the value argument.")
+          .complexity("O(N) for N bytes written, padding included")
           .handler((DataInvocation call) -> setRange(call));
 
   static void setRange(DataInvocation call) {
@@ -131,10 +125,7 @@ public final class RangeCommands {
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("start", Type.INTEGER), arg("end", Type.INTEGER))
           .summary("Returns a substring by byte range.")
-          .complexity(
-              "O(N) where N is the length of the returned string. The complexity is ultimately"
-                  + " determined by the returned length, but because creating a substring from an"
-                  + " existing string is very cheap, it can be considered O(1) for small strings.")
+          .complexity("O(N) for N bytes returned")
           .handler((DataInvocation call) -> getRange(call));
 
   static final CommandSpec SUBSTR =
@@ -148,10 +139,7 @@ public final class RangeCommands {
           .arguments(keyArg("key"), arg("start", Type.INTEGER), arg("end", Type.INTEGER))
           .deprecated("2.0.0", "`GETRANGE`")
           .summary("Returns a substring by byte range.")
-          .complexity(
-              "O(N) where N is the length of the returned string. The complexity is ultimately"
-                  + " determined by the returned length, but because creating a substring from an"
-                  + " existing string is very cheap, it can be considered O(1) for small strings.")
+          .complexity("O(N) for N bytes returned")
           .handler((DataInvocation call) -> getRange(call));
 
   static void getRange(DataInvocation call) {

@@ -102,7 +102,7 @@ public final class StringCommands {
                   .access()
                   .update()
                   .variableFlags()
-                  .notes("RW and ACCESS due to the optional `GET` argument"))
+                  .notes("GET and the conditions on the value read the key"))
           .keyFinder(StringCommands::findKeyOfSet)
           .arguments(
               keyArg("key"),
@@ -126,11 +126,11 @@ public final class StringCommands {
                       arg("unix-time-milliseconds", Type.UNIX_TIME).token("PXAT").since("6.2.0"),
                       flag("keepttl", "KEEPTTL").since("6.0.0"))
                   .optional())
-          .history("2.6.12", "Added the `EX`, `PX`, `NX` and `XX` options.")
-          .history("6.0.0", "Added the `KEEPTTL` option.")
-          .history("6.2.0", "Added the `GET`, `EXAT` and `PXAT` option.")
-          .history("7.0.0", "Allowed the `NX` and `GET` options to be used together.")
-          .history("8.4.0", "Added the `IFEQ`, `IFNE`, `IFDEQ` and `IFDNE` options.")
+          .history("2.6.12", "Accepts `EX`, `PX`, `NX` and `XX`.")
+          .history("6.0.0", "Accepts `KEEPTTL`.")
+          .history("6.2.0", "Accepts `GET`, `EXAT` and `PXAT`.")
+          .history("7.0.0", "`NX` and `GET` can be combined.")
+          .history("8.4.0", "Accepts `IFEQ`, `IFNE`, `IFDEQ` and `IFDNE`.")
           .summary("Sets a key to a string, with optional conditions and TTL.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> set(call));
@@ -263,7 +263,7 @@ public final class StringCommands {
           .arity(-2)
           .flags(CommandFlag.WRITE, CommandFlag.FAST)
           .categories(AclCategory.STRING)
-          .keys(key(1).rw().access().update().notes("RW and UPDATE because it changes the TTL"))
+          .keys(key(1).rw().access().update().notes("May set or remove the TTL"))
           .arguments(keyArg("key"), expiration(flag("persist", "PERSIST")))
           .summary("Returns a string, optionally setting or removing its TTL.")
           .complexity("O(1)")
@@ -336,7 +336,7 @@ public final class StringCommands {
           .categories(AclCategory.STRING)
           .keys(key(1).rw().access().update())
           .arguments(keyArg("key"), arg("value", Type.STRING))
-          .deprecated("6.2.0", "`SET` with the `!GET` argument")
+          .deprecated("6.2.0", "`SET ... GET`")
           .summary("Replaces the string at a key and returns the old one.")
           .complexity("O(1)")
           .handler((DataInvocation call) -> getAndSet(call));
@@ -360,7 +360,7 @@ public final class StringCommands {
           .arguments(keyArg("key").multiple())
           .tips("request_policy:multi_shard")
           .summary("Returns the strings at several keys.")
-          .complexity("O(N) where N is the number of keys to retrieve.")
+          .complexity("O(1) per key")
           .handler((DataInvocation call) -> getMany(call));
 
   static void getMany(DataInvocation call) {
@@ -387,7 +387,7 @@ public final class StringCommands {
           .arguments(block("key_value", keyArg("key"), arg("value", Type.STRING)).multiple())
           .tips("request_policy:multi_shard", "response_policy:all_succeeded")
           .summary("Sets multiple keys atomically.")
-          .complexity("O(N) where N is the number of keys to set.")
+          .complexity("O(1) per key")
           .handler((DataInvocation call) -> setMany(call));
 
   static void setMany(DataInvocation call) {
@@ -407,7 +407,7 @@ public final class StringCommands {
           .arguments(block("key_value", keyArg("key"), arg("value", Type.STRING)).multiple())
           .tips("request_policy:multi_shard", "response_policy:agg_min")
           .summary("Sets multiple keys atomically if none of them exists.")
-          .complexity("O(N) where N is the number of keys to set.")
+          .complexity("O(1) per key")
           .handler((DataInvocation call) -> setManyIfNoneExists(call));
 
   static void setManyIfNoneExists(DataInvocation call) {
