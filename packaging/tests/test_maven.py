@@ -25,6 +25,7 @@ class MavenTest(InstallTest):
     def test_every_module_has_sources_javadoc_and_java_21_classes(self):
         for module in MODULES:
             classes = zipfile.ZipFile(jar(module))
+            self.assertEqual(classes.read("META-INF/NOTICE"), (CLONE / "NOTICE").read_bytes())
             names = [name for name in classes.namelist() if name.endswith(".class")]
             self.assertLessEqual(max(classes.read(name)[7] for name in names), 65)
             sources = {name.replace(".class", ".java") for name in names if "$" not in name}
