@@ -35,6 +35,10 @@ final class CliSession {
   private int databaseBeforeMulti;
   private boolean inTransaction;
   private List<CommandDocs> commandDocs = List.of();
+
+  /** Whether this connection and login have been asked for hints. */
+  private boolean askedForHints;
+
   private volatile boolean streaming;
   private volatile boolean interrupted;
 
@@ -88,6 +92,7 @@ final class CliSession {
     disconnect();
     try {
       connection = open();
+      askedForHints = false;
     } catch (IOException e) {
       if (!quiet) {
         String where =
@@ -347,6 +352,7 @@ final class CliSession {
   /** Keeps in mind what a command changes for the prompt and for a later connection. */
   private void remember(String name, List<byte[]> command, Reply reply) throws IOException {
     boolean failed = reply instanceof Reply.Failure;
+    askedForHints &= !name.equals("auth") && !name.equals("hello");
     switch (name) {
       case "select" -> {
         if (command.size() == 2 && !failed) {
@@ -421,6 +427,17 @@ final class CliSession {
       }
     }
     return commandDocs;
+  }
+
+  /**
+   * As {@link #commandDocs}, but never connects, and does not repeat a request that was refused.
+   */
+  List<CommandDocs> docsForHints() {
+    if (connection == null || askedForHints) {
+      return commandDocs;
+    }
+    askedForHints = true;
+    return commandDocs();
   }
 
   /** Asks beside a transaction, which would take the question for one of its commands. */

@@ -14,9 +14,9 @@ import java.util.Map;
  * with.
  *
  * @param name in capitals, with its container ({@code CONFIG GET})
- * @param parameters the arguments in the usual notation ({@code key [NX|XX]})
  */
-record CommandDocs(String name, String parameters, String summary, String since, String group) {
+record CommandDocs(
+    String name, List<Argument> arguments, String summary, String since, String group) {
 
   /** Reads the answer of COMMAND DOCS; empty if it is an error. */
   static List<CommandDocs> of(Reply answer) {
@@ -35,7 +35,7 @@ record CommandDocs(String name, String parameters, String summary, String since,
     all.add(
         new CommandDocs(
             shownName,
-            parameters(fields.getOrDefault("arguments", Reply.NIL), " "),
+            arguments(fields),
             textOf(fields, "summary"),
             textOf(fields, "since"),
             textOf(fields, "group")));
@@ -45,35 +45,26 @@ record CommandDocs(String name, String parameters, String summary, String since,
     }
   }
 
-  private static String parameters(Reply arguments, String separator) {
-    StringBuilder out = new StringBuilder();
-    for (Reply argument : arguments.elements()) {
-      if (!out.isEmpty()) {
-        out.append(separator);
-      }
-      out.append(parameter(fields(argument)));
-    }
-    return out.toString();
+  /** The arguments in the usual notation ({@code key [NX|XX]}). */
+  String parameters() {
+    return Argument.notation(arguments, " ");
   }
 
-  private static String parameter(Map<String, Reply> argument) {
-    String type = textOf(argument, "type");
-    String value =
-        switch (type) {
-          case "oneof" -> parameters(argument.getOrDefault("arguments", Reply.NIL), "|");
-          case "block" -> parameters(argument.getOrDefault("arguments", Reply.NIL), " ");
-          case "pure-token" -> "";
-          default -> orQuotes(textOf(argument, "name"));
-        };
-    String token = argument.containsKey("token") ? orQuotes(textOf(argument, "token")) : "";
-    if (!token.isEmpty() && !type.equals("pure-token")) {
-      token += " ";
+  private static List<Argument> arguments(Map<String, Reply> owner) {
+    List<Argument> arguments = new ArrayList<>();
+    for (Reply each : owner.getOrDefault("arguments", Reply.NIL).elements()) {
+      Map<String, Reply> fields = fields(each);
+      arguments.add(
+          new Argument(
+              textOf(fields, "name"),
+              textOf(fields, "type"),
+              fields.containsKey("token") ? textOf(fields, "token") : null,
+              hasFlag(fields, "optional"),
+              hasFlag(fields, "multiple"),
+              hasFlag(fields, "multiple_token"),
+              arguments(fields)));
     }
-    String shown = token + value;
-    if (hasFlag(argument, "multiple")) {
-      shown += " [" + (hasFlag(argument, "multiple_token") ? token : "") + value + " ...]";
-    }
-    return hasFlag(argument, "optional") ? "[" + shown + "]" : shown;
+    return arguments;
   }
 
   private static boolean hasFlag(Map<String, Reply> argument, String flag) {
@@ -83,10 +74,6 @@ record CommandDocs(String name, String parameters, String summary, String since,
       }
     }
     return false;
-  }
-
-  private static String orQuotes(String text) {
-    return text.isEmpty() ? "\"\"" : text;
   }
 
   private static String textOf(Map<String, Reply> fields, String name) {

@@ -9,16 +9,15 @@ import java.util.List;
 final class Help {
   private static final String GENERAL =
       """
-      To get help about Redis commands type:
-            "help @<group>" to get a list of commands in <group>
-            "help <command>" for help on <command>
-            "help <tab>" to get a list of possible help topics
-            "quit" to exit
+      Type a command to send it to the server. Tab completes its name.
 
-      To set redis-cli preferences:
-            ":set hints" enable online hints
-            ":set nohints" disable online hints
-      Set your preferences in ~/.redisclirc
+        help <command>          Show a command's arguments and what it does
+        help @<group>           List a group's commands, such as @string or @hash
+        <count> <command>       Send a command several times
+        connect <host> <port>   Switch to another server
+        clear                   Clear the screen
+        :set hints|nohints      Show or hide argument hints; ~/.redisclirc may hold this line
+        quit                    Leave
       """;
 
   private Help() {}

@@ -6,21 +6,27 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jline.reader.Candidate;
 import org.jline.reader.EndOfFileException;
+import org.jline.reader.Highlighter;
 import org.jline.reader.LineReader;
 import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.ParsedLine;
 import org.jline.reader.UserInterruptException;
+import org.jline.reader.Widget;
 import org.jline.reader.impl.history.DefaultHistory;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
+import org.jline.utils.AttributedString;
+import org.jline.utils.AttributedStringBuilder;
+import org.jline.utils.AttributedStyle;
 import org.jline.utils.InfoCmp;
 
 /**
- * Lines typed at a terminal: edited, completed with the server's own commands, called back from the
- * history that redis-cli keeps too. It is loaded for the shell alone, so that a one-shot command
- * does not pay for it.
+ * Lines typed at a terminal: edited, completed and hinted from the server's own commands, called
+ * back from the history that redis-cli keeps too. It is loaded for the shell alone, so that a
+ * one-shot command does not pay for it.
  */
 final class LineEditor implements Shell.LineSource {
   private static final String HISTORY_FILE = ".rediscli_history";
@@ -28,8 +34,10 @@ final class LineEditor implements Shell.LineSource {
   private final Terminal terminal;
   private final LineReader reader;
   private final boolean keepsHistory;
+  private final Hinter hinter;
 
-  private LineEditor(Terminal terminal, LineReader reader, boolean keepsHistory) {
+  private LineEditor(Terminal terminal, LineReader reader, boolean keepsHistory, Hinter hinter) {
+    this.hinter = hinter;
     this.terminal = terminal;
     this.reader = reader;
     this.keepsHistory = keepsHistory;
@@ -52,9 +60,11 @@ final class LineEditor implements Shell.LineSource {
                 })
             .build();
     Path history = historyFile(environment);
+    Hinter hinter = new Hinter();
     LineReaderBuilder builder =
         LineReaderBuilder.builder()
             .terminal(terminal)
+            .highlighter(hinter)
             .completer((line, word, candidates) -> complete(session, word, candidates))
             .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
             .option(LineReader.Option.CASE_INSENSITIVE, true)
@@ -68,7 +78,16 @@ final class LineEditor implements Shell.LineSource {
     if (history != null) {
       reader.getHistory().load();
     }
-    return new LineEditor(terminal, reader, history != null);
+    Widget accept = reader.getWidgets().get(LineReader.ACCEPT_LINE);
+    reader
+        .getWidgets()
+        .put(
+            LineReader.ACCEPT_LINE,
+            () -> {
+              hinter.commands = List.of(); // The line stays on the screen, without its hint.
+              return accept.apply();
+            });
+    return new LineEditor(terminal, reader, history != null, hinter);
   }
 
   private static Path historyFile(Map<String, String> environment) {
@@ -82,11 +101,17 @@ final class LineEditor implements Shell.LineSource {
 
   @Override
   public byte[] next(String prompt) {
+    hinter.promptLength = prompt.length();
     try {
       return reader.readLine(prompt).getBytes(StandardCharsets.UTF_8);
     } catch (EndOfFileException | UserInterruptException e) {
       return null;
     }
+  }
+
+  @Override
+  public void hint(Supplier<List<CommandDocs>> commands) {
+    hinter.commands = commands.get();
   }
 
   @Override
@@ -134,6 +159,24 @@ final class LineEditor implements Shell.LineSource {
       }
     }
     return true;
+  }
+
+  /** Draws the hint after the line, faintly and only as far as the row has room. */
+  private static final class Hinter implements Highlighter {
+    List<CommandDocs> commands = List.of();
+    int promptLength;
+
+    @Override
+    public AttributedString highlight(LineReader reader, String line) {
+      AttributedStringBuilder shown = new AttributedStringBuilder().append(line);
+      int room = reader.getTerminal().getColumns() - promptLength - shown.columnLength() - 1;
+      if (room > 0) {
+        String hint = ArgumentHints.after(line, commands);
+        shown.append(
+            hint.substring(0, Math.min(room, hint.length())), AttributedStyle.DEFAULT.faint());
+      }
+      return shown.toAttributedString();
+    }
   }
 
   /** A history to which the shell adds, and not the reader, which would keep passwords too. */

@@ -5,8 +5,11 @@ import io.vigil.core.base.Numbers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * The loop of the interactive client: a line in, a command out. Lines come from a {@link
@@ -20,6 +23,7 @@ final class Shell {
   private final InputStream in;
   private final boolean isTerminal;
   private final Map<String, String> environment;
+  private boolean showsHints = true;
 
   Shell(CliSession session, InputStream in, boolean isTerminal, Map<String, String> environment) {
     this.session = session;
@@ -36,6 +40,9 @@ final class Shell {
     /** Keeps a line to be called back. */
     default void remember(byte[] line) {}
 
+    /** Sets the commands whose arguments are hinted on the next line, if hints can be shown. */
+    default void hint(Supplier<List<CommandDocs>> commands) {}
+
     /** Empties the screen. */
     default void clearScreen() {}
   }
@@ -43,15 +50,38 @@ final class Shell {
   void run() throws IOException {
     LineSource lines =
         isTerminal ? LineEditor.open(session, environment) : ignored -> InputLine.read(in);
-    for (byte[] line = lines.next(session.prompt());
-        line != null;
-        line = lines.next(session.prompt())) {
+    if (isTerminal) {
+      readPreferences();
+    }
+    for (byte[] line = next(lines); line != null; line = next(lines)) {
       List<byte[]> words = Quoting.split(line);
       if (words == null) {
         session.print("Invalid argument(s)\n");
         lines.remember(line);
       } else if (!words.isEmpty() && !run(words, line, lines)) {
         return;
+      }
+    }
+  }
+
+  private byte[] next(LineSource lines) throws IOException {
+    lines.hint(showsHints ? session::docsForHints : List::of);
+    return lines.next(session.prompt());
+  }
+
+  private void readPreferences() throws IOException {
+    String home = environment.get("HOME");
+    String name = environment.getOrDefault("REDISCLI_RCFILE", "");
+    if (name.isEmpty() && home != null) {
+      name = home + "/.redisclirc";
+    }
+    if (!Files.isRegularFile(Path.of(name)) || !Files.isReadable(Path.of(name))) {
+      return;
+    }
+    for (String line : Files.readAllLines(Path.of(name), StandardCharsets.ISO_8859_1)) {
+      List<byte[]> words = Quoting.split(line.getBytes(StandardCharsets.ISO_8859_1));
+      if (words != null && !words.isEmpty() && !line.startsWith("#")) {
+        setPreference(words, CliSession.word(words, 0));
       }
     }
   }
@@ -106,6 +136,8 @@ final class Shell {
       session.print("unknown redis-cli internal command '" + first + "'\n");
     } else if (!second.equals("hints") && !second.equals("nohints")) {
       session.print("unknown redis-cli preference '" + second + "'\n");
+    } else {
+      showsHints = second.equals("hints");
     }
   }
 

@@ -55,7 +55,7 @@ final class Usage {
         --csv              Replies as comma-separated values.
         --json             Replies as JSON (asks for RESP3 unless -2 is given).
         --quoted-json      The same in printable ASCII only.
-        --show-pushes <yn> Whether to print RESP3 push messages.
+        --show-pushes <yn> Show (yes) or hide (no) RESP3 push messages.
         --doctor           Find this node's group or cluster and report what would break or lose
                            data in a failover. Changes nothing; accepts --json. Exits with 0,
                            1 (warnings) or 2 (a failover would fail). If Sentinels have their own
@@ -90,7 +90,7 @@ final class Usage {
       Examples:
         vigil-cli -p 6380 set name vigil
         cat picture.png | vigil-cli -x set picture
-        vigil-cli -r 100 -i 1 info replication
+        vigil-cli -r -1 -i 5 info replication
         vigil-cli --eval rename-all.lua old:key new:key , 100
         vigil-cli --scan --pattern 'user:*'
       """;

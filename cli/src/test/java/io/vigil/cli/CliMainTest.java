@@ -324,7 +324,7 @@ class CliMainTest {
   @Test
   void theManagerOfClustersExitsAsThatOfRedisCli() {
     Result help = run(Map.of(), "", false, "--cluster", "help");
-    assertThat(help.out).startsWith("Cluster Manager Commands:\n  create         host1:port1 ...");
+    assertThat(help.out).startsWith("Usage: vigil-cli --cluster <command>");
     assertThat(help.code).isEqualTo(1);
     assertThat(run(Map.of(), "", false, "--cluster", "check"))
         .isEqualTo(

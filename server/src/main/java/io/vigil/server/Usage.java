@@ -7,21 +7,18 @@ final class Usage {
   private static final String TEXT =
       """
       Usage: vigil-server [/path/to/redis.conf] [options] [-]
-             vigil-server - (read config from stdin)
-             vigil-server -v or --version
-             vigil-server -h or --help
+
+      Each option is a directive, and overrides the file. Without a file, the defaults apply.
+        -               Read further directives from standard input
+        --sentinel      Run as a Sentinel; needs a writable configuration file
+        -v, --version   Print the version
+        -h, --help      Print this text
 
       Examples:
-             vigil-server (run the server with default conf)
-             echo 'maxmemory 128mb' | vigil-server -
-             vigil-server /etc/redis/6379.conf
-             vigil-server --port 7777
-             vigil-server --port 7777 --replicaof 127.0.0.1 8888
-             vigil-server /etc/myredis.conf --loglevel verbose -
-             vigil-server /etc/myredis.conf --loglevel verbose
-
-      Sentinel mode:
-             vigil-server /etc/sentinel.conf --sentinel
+        vigil-server /etc/vigil/vigil.conf
+        vigil-server --port 6380 --replicaof 10.0.0.1 6379
+        echo 'appendonly yes' | vigil-server /etc/vigil/vigil.conf -
+        vigil-server /etc/vigil/sentinel.conf --sentinel
       """;
 
   private Usage() {}
