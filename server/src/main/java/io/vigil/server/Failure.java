@@ -18,7 +18,7 @@ final class Failure {
   /** As after a signal that a bug raises in a C program; init systems restart on it. */
   private static final int STATUS = 134;
 
-  private static final String NAME = "Vigil " + Version.VIGIL + " (as Redis " + Version.REDIS + ")";
+  private static final String NAME = "Vigil " + Version.VIGIL;
 
   private static final long REPORT_TIMEOUT_MS = 2000;
 

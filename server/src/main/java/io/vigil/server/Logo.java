@@ -6,13 +6,13 @@ import io.vigil.core.base.Version;
 final class Logo {
   private Logo() {}
 
-  static String text(String mode, int port, long pid) {
+  static String text(String redisVersion, String mode, int port, long pid) {
     return "\n"
         + "   __      __\n"
         + "   \\ \\    / /     Vigil "
         + Version.VIGIL
         + ", as Redis "
-        + Version.REDIS
+        + redisVersion
         + " (00000000/0) 64 bit\n"
         + "    \\ \\  / / _\n"
         + "     \\ \\/ / (_)   Running in "

@@ -195,7 +195,7 @@ final class ServerProcess {
     log.warning("oO0OoO0OoO0Oo Vigil " + Version.VIGIL + " is starting oO0OoO0OoO0Oo");
     log.warning(
         "Redis version="
-            + Version.REDIS
+            + settings.redisVersion().text()
             + ", bits=64, commit=00000000, modified=0, pid="
             + host.processId()
             + ", just started");
@@ -214,7 +214,12 @@ final class ServerProcess {
 
   private void showMode() {
     if (settings.alwaysShowLogo.get()) {
-      log.raw(Logo.text(served.mode(), settings.clientPort(), host.processId()));
+      log.raw(
+          Logo.text(
+              settings.redisVersion().text(),
+              served.mode(),
+              settings.clientPort(),
+              host.processId()));
     } else {
       log.notice("Running mode=" + served.mode() + ", port=" + settings.clientPort() + ".");
     }

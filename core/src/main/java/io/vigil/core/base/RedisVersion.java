@@ -73,6 +73,36 @@ public enum RedisVersion {
     return this == V8;
   }
 
+  /**
+   * Whether SET with a past expiry time deletes the key instead of storing it as expired, and INFO
+   * counts what such a time removes as expired.
+   */
+  public boolean expiresPastTimesAtOnce() {
+    return this == V8;
+  }
+
+  /** Whether TIME stands still within a script or transaction. */
+  public boolean freezesTime() {
+    return this == V8;
+  }
+
+  /** Whether INFO keyspace counts the hashes that have field TTLs. */
+  public boolean showsSubexpiry() {
+    return this == V8;
+  }
+
+  /** Whether an unknown command without arguments, and a script's foreign key, have own errors. */
+  public boolean hasSpecificErrors() {
+    return this == V8;
+  }
+
+  /**
+   * Whether MSETEX sends {@code expire} before {@code set}, and SET checks a digest only if used.
+   */
+  public boolean hasExactStringOptions() {
+    return this == V8;
+  }
+
   public boolean namesUserInAclErrors() {
     return this == V8;
   }

@@ -128,6 +128,15 @@ public final class Routing {
       return "ERR Script attempted to execute a write command while the cluster is down and"
           + " readonly";
     }
+    boolean specific = cluster.settings.redisVersion().hasSpecificErrors();
+    if (specific && refusal == NOT_SERVED) {
+      return "ERR Script attempted to access a slot not served";
+    }
+    if (specific && refusal == CROSS_SLOT) {
+      return "ERR Command '"
+          + command.fullName()
+          + "' in script attempted to access keys that don't hash to the same slot";
+    }
     return refusal == DOWN
         ? "ERR Script attempted to execute a command while the cluster is down"
         : "ERR Script attempted to access a non local key in a cluster node";

@@ -115,7 +115,10 @@ public record InfoSections(Services services, Observations observed, Keyspace ke
                 + ",expires="
                 + database.expiry().deadlineCount()
                 + ",avg_ttl="
-                + database.expiry().meanTtlMs());
+                + database.expiry().meanTtlMs()
+                + (observed.settings.redisVersion().showsSubexpiry()
+                    ? ",subexpiry=" + database.expiry().fieldDeadlineCount()
+                    : ""));
       }
     }
   }

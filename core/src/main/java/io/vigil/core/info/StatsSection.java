@@ -129,6 +129,8 @@ public record StatsSection(
   private void keys(InfoText out, Stats stats, KeyspaceStats keys) {
     out.field("expired_keys", keys.expiredKeys);
     out.field("expired_subkeys", keys.expiredFields);
+    out.field("expired_keys_active", keys.activelyExpiredKeys);
+    out.field("expired_subkeys_active", keys.activelyExpiredFields);
     out.field("expired_fields", keys.expiredFields);
     out.field("expired_stale_perc", "0.00");
     out.field("expired_time_cap_reached_count", 0);

@@ -38,6 +38,11 @@ public final class Expiry {
     return database.contents().deadlines;
   }
 
+  /** Number of hashes with field TTLs. */
+  public long fieldDeadlineCount() {
+    return database.contents().fieldDeadlines;
+  }
+
   /**
    * Sets the deadline of a key; one in the past is kept as such, the key then is due.
    *
@@ -140,8 +145,11 @@ public final class Expiry {
     for (int i = 0; i < due; i++) {
       if (database.isExpired(dueRecords[i])) {
         expire(dueRecords[i]);
+        stats.activelyExpiredKeys++;
       } else {
+        long before = stats.expiredFields;
         work += database.fields(dueRecords[i]).removeDue(dueRecords[i]);
+        stats.activelyExpiredFields += stats.expiredFields - before;
       }
     }
     return work;

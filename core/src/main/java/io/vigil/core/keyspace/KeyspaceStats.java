@@ -14,6 +14,12 @@ public final class KeyspaceStats {
   /** {@code expired_subkeys}: fields of hashes whose time had come. */
   public long expiredFields;
 
+  /** {@code expired_keys_active}: the expired keys that no command had looked up. */
+  public long activelyExpiredKeys;
+
+  /** {@code expired_subkeys_active}. */
+  public long activelyExpiredFields;
+
   /** {@code evicted_keys}. */
   public long evictedKeys;
 
@@ -32,6 +38,8 @@ public final class KeyspaceStats {
     misses = 0;
     expiredKeys = 0;
     expiredFields = 0;
+    activelyExpiredKeys = 0;
+    activelyExpiredFields = 0;
     evictedKeys = 0;
     reclaimed = 0;
     moved = 0;

@@ -502,6 +502,10 @@ public final class ReplicationCommands {
     if (timeoutMs < 0) {
       throw new CommandError("ERR timeout is negative");
     }
+    if (in.redisVersion().validatesStrictly()
+        && timeoutMs > Long.MAX_VALUE - in.services().clock().wallMs()) {
+      throw new CommandError("ERR timeout is out of range");
+    }
     return timeoutMs;
   }
 

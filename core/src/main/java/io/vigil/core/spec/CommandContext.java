@@ -1,6 +1,7 @@
 package io.vigil.core.spec;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.RedisVersion;
 
 /**
  * One command on its way: its words, what they name, and where it comes from. One instance serves
@@ -34,6 +35,9 @@ public abstract class CommandContext {
   public final Origin origin() {
     return origin;
   }
+
+  /** The version whose spelling replies use. */
+  public abstract RedisVersion redisVersion();
 
   /** Starts a command. */
   protected final void begin(Arguments words, Origin source) {

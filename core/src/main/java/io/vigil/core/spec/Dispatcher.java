@@ -57,7 +57,7 @@ public final class Dispatcher {
     clock.advance(boundaryNanos);
     Command command = table.find(context.arguments(), 0);
     context.command(command);
-    Refusal refusal = command == null ? unknown(context.arguments()) : judge(context, command);
+    Refusal refusal = command == null ? unknown(context) : judge(context, command);
     if (refusal != null) {
       refuse(context, command, refusal);
     } else if (context.inTransaction() && !command.spec().has(CommandFlag.NOT_QUEUED)) {
@@ -174,7 +174,8 @@ public final class Dispatcher {
     return boundaryNanos - startNanos;
   }
 
-  private Refusal unknown(Arguments arguments) {
+  private Refusal unknown(CommandContext context) {
+    Arguments arguments = context.arguments();
     if (arguments.is(0, "HOST:") || arguments.is(0, "POST")) {
       return new Refusal(Refusal.Kind.DROP, "cross-protocol request");
     }
@@ -188,7 +189,10 @@ public final class Dispatcher {
               + " HELP.");
     }
     StringBuilder text = new StringBuilder("ERR unknown command '");
-    text.append(preview(arguments, 0, PREVIEW_BYTES)).append("', with args beginning with: ");
+    text.append(preview(arguments, 0, PREVIEW_BYTES)).append('\'');
+    if (arguments.count() > 1 || !context.redisVersion().hasSpecificErrors()) {
+      text.append(", with args beginning with: ");
+    }
     int start = text.length();
     for (int i = 1; i < arguments.count(); i++) {
       int used = text.length() - start;

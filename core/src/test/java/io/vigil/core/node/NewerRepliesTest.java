@@ -12,6 +12,39 @@ class NewerRepliesTest {
   private final CommandTester tester = new CommandTester();
 
   /** The reply to the last of several commands, on one line. */
+  @Test
+  void aPastExpiryTimeInSetDeletesAndCounts() {
+    run("CONFIG SET vigil-redis-version 8 repl-diskless-sync-delay 0; SET k old");
+    tester.notifyEvents("EA");
+    TestClient replica = tester.follower();
+    TestClient events = tester.connect();
+    events.raw("PSUBSCRIBE", "__keyevent@0__:*");
+    assertThat(run("SET k new PXAT 1 GET")).isEqualTo("$3 old");
+    assertThat(run("SET missing v EXAT 1")).isEqualTo("+OK");
+    replica.pump();
+    assertThat(replica.takeText()).endsWith(TestClient.encode("DEL", "k")).doesNotContain("SET");
+    assertThat(events.takeText()).containsOnlyOnce("pmessage").contains(":del");
+    assertThat(run("INFO stats")).contains("expired_keys:2 ", "expired_keys_active:0 ");
+  }
+
+  @Test
+  void infoCountsExpiryAsRedis8Does() {
+    run("CONFIG SET vigil-redis-version 8; SET k v PX 10; HSET h a 1 b 2 c 3");
+    run("HEXPIRE h 0 FIELDS 1 a; HPEXPIRE h 10 FIELDS 1 b");
+    assertThat(run("INFO keyspace")).endsWith(",subexpiry=1");
+    tester.world().advanceMs(1000);
+    assertThat(run("INFO stats"))
+        .contains("expired_keys_active:1 ", "expired_subkeys:2 ", "expired_subkeys_active:1 ");
+  }
+
+  @Test
+  void timeStandsStillInAScript() {
+    tester.world().eachLookTakes(1000);
+    String script = "EVAL \"return redis.call('TIME')[2] == redis.call('TIME')[2]\" 0";
+    assertThat(run(script)).isEqualTo("$-1");
+    assertThat(run("CONFIG SET vigil-redis-version 8; " + script)).isEqualTo(":1");
+  }
+
   private String run(String commands) {
     String reply = "";
     for (String command : commands.split("; ")) {
@@ -34,6 +67,10 @@ class NewerRepliesTest {
           EVAL "return {double=0.1}" 0 | $19 0.10000000000000001 | $3 0.1
           BLPOP l inf | -ERR timeout is negative | -ERR timeout is out of range
           BITCOUNT missing 0 1 bogus | :0 | -ERR syntax error
+          WAIT 0 9223372036854775807 | :0 | -ERR timeout is out of range
+          SCAN 0 NOVALUES | -ERR syntax error | -ERR NOVALUES option can only be used in HSCAN
+          SET k v IFDEQ 12 | -ERR must be exactly 16 hexadecimal characters | $-1
+          nosuch | -ERR unknown command 'nosuch', with args beginning with: | -ERR unknown command 'nosuch'
           """)
   void spellingFollowsTheVersion(String commands, String v7, String v8) {
     assertThat(run(commands)).isEqualTo(v7);

@@ -316,10 +316,11 @@ public final class AclCommands {
     List<AclLog.Entry> entries = access(in).log().newest(count);
     in.reply().array(entries.size());
     long nowMs = in.services().env().clock().wallMs();
-    entries.forEach(entry -> entry(in.reply(), entry, nowMs));
+    entries.forEach(entry -> entry(in, entry, nowMs));
   }
 
-  private static void entry(ReplyWriter reply, AclLog.Entry entry, long nowMs) {
+  private static void entry(Invocation in, AclLog.Entry entry, long nowMs) {
+    ReplyWriter reply = in.reply();
     reply.map(10);
     reply.bulk("count");
     reply.integer(entry.count());
@@ -332,7 +333,7 @@ public final class AclCommands {
     reply.bulk("username");
     reply.bulk(entry.userName());
     reply.bulk("age-seconds");
-    reply.doubleValue((nowMs - entry.atMs()) / 1000.0);
+    in.replyDouble((nowMs - entry.atMs()) / 1000.0);
     reply.bulk("client-info");
     reply.bulk(entry.client());
     reply.bulk("entry-id");

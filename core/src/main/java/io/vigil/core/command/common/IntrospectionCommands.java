@@ -288,7 +288,9 @@ public final class IntrospectionCommands {
           .handler(IntrospectionCommands::time);
 
   private static void time(Invocation in) {
-    long micros = in.services().env().clock().wallMicros();
+    Services services = in.services();
+    long micros =
+        (in.redisVersion().freezesTime() ? services.clock() : services.env().clock()).wallMicros();
     in.reply().array(2);
     in.reply().bulkInteger(micros / 1_000_000);
     in.reply().bulkInteger(micros % 1_000_000);

@@ -56,9 +56,14 @@ public class Invocation extends CommandContext {
     return session;
   }
 
-  /** The version whose spelling replies use. */
+  @Override
   public final RedisVersion redisVersion() {
     return services.sessions().limits().redisVersion;
+  }
+
+  /** Replies with a double as that version spells it. */
+  public final void replyDouble(double value) {
+    reply.doubleText(redisVersion().doubleText(value));
   }
 
   /** Where the reply goes. */

@@ -600,6 +600,14 @@ public final class DataInvocation extends Invocation {
         && keyspace.expiryMode() == ExpiryMode.DELETE;
   }
 
+  /** Counts what a past expiry time in this command has removed. */
+  public void expiredAtOnce(int keys, int fields) {
+    if (redisVersion().expiresPastTimesAtOnce()) {
+      keyspace.stats().expiredKeys += keys;
+      keyspace.stats().expiredFields += fields;
+    }
+  }
+
   /** True when an LFU policy is chosen: access clocks count frequency. */
   public boolean countsFrequency() {
     return keyspace.settings().lfu;

@@ -251,6 +251,7 @@ public final class DumpCommands {
         in.rewrite(DEL, words.copy(1));
         changed(in, "del");
       }
+      in.expiredAtOnce(1, 0);
       value.abandon();
       in.reply().ok();
       return;

@@ -207,7 +207,7 @@ final class ArrayRangeCommands {
       reply.bulk("avg-dense-fill");
       reply.doubleValue(0);
       reply.bulk("avg-sparse-size");
-      reply.doubleValue((double) count / nodes);
+      call.replyDouble((double) count / nodes);
     }
   }
 

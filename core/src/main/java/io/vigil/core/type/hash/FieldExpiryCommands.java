@@ -115,6 +115,7 @@ final class FieldExpiryCommands {
         hashes.remove(record, call.arguments(), i);
         record = hashes.record();
         effects.removed(i);
+        call.expiredAtOnce(0, 1);
         call.reply().integer(REMOVED);
       } else {
         record = hashes.setDeadline(record, call.arguments(), i, deadlineMs);

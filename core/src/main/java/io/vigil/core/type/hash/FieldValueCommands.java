@@ -194,6 +194,7 @@ final class FieldValueCommands {
     if (deadlineMs != Database.NO_DEADLINE && call.isPassed(deadlineMs)) {
       hashes.remove(record, words, field);
       effects.removed(field);
+      call.expiredAtOnce(0, 1);
       return hashes.record();
     }
     if (hashes.deadlineMs(record, words, field) == deadlineMs) {
@@ -258,6 +259,7 @@ final class FieldValueCommands {
         current = hashes.record();
       }
       effects.removed(i);
+      call.expiredAtOnce(0, 1);
     }
     call.event(NotifyClass.HASH, "hset", 1);
     effects.tell(Database.NO_DEADLINE, current != 0);

@@ -37,8 +37,7 @@ final class Redis8Rules {
     return switch (words.getFirst()) {
       case "bitcount" -> DifferentialIT.isValkeyForm(words);
       case "xnack" -> true; // Vigil gives the entries to a consumer with an empty name.
-      // Redis checks a digest's length only if the key exists, and accepts a zero checksum.
-      case "set" -> words.contains("IFDEQ") || words.contains("IFDNE");
+      // Redis accepts a zero checksum.
       case "restore" -> words.stream().anyMatch(word -> word.endsWith("\0".repeat(8)));
       // DEBUG DIGEST of Redis visits every index of a gap.
       case "arset", "armset", "arseek", "arring" ->

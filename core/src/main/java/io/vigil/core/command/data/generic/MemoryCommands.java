@@ -66,10 +66,11 @@ public final class MemoryCommands {
         .tips("nondeterministic_output", "request_policy:all_shards", "response_policy:special")
         .summary("Returns a breakdown of memory usage.")
         .complexity("O(1)")
-        .handler((Invocation in) -> stats(in.reply(), facts.get()));
+        .handler((Invocation in) -> stats(in, facts.get()));
   }
 
-  private static void stats(ReplyWriter reply, MemoryFacts facts) {
+  private static void stats(Invocation call, MemoryFacts facts) {
+    ReplyWriter reply = call.reply();
     reply.map(27 + facts.tables().size());
     field(reply, "peak.allocated", facts.peakBytes());
     field(reply, "total.allocated", facts.usedBytes());
@@ -92,18 +93,18 @@ public final class MemoryCommands {
     field(reply, "keys.count", facts.keys());
     field(reply, "keys.bytes-per-key", facts.keys() == 0 ? 0 : facts.usedBytes() / facts.keys());
     field(reply, "dataset.bytes", facts.datasetBytes());
-    field(reply, "dataset.percentage", facts.datasetPercent());
-    field(reply, "peak.percentage", facts.peakPercent());
+    ratio(call, "dataset.percentage", facts.datasetPercent());
+    ratio(call, "peak.percentage", facts.peakPercent());
     field(reply, "allocator.allocated", facts.dataBytes());
     field(reply, "allocator.active", facts.committedBytes());
     field(reply, "allocator.resident", facts.committedBytes());
-    field(reply, "allocator-fragmentation.ratio", facts.pageRatio());
+    ratio(call, "allocator-fragmentation.ratio", facts.pageRatio());
     field(reply, "allocator-fragmentation.bytes", facts.committedBytes() - facts.dataBytes());
-    field(reply, "allocator-rss.ratio", 1.0);
+    ratio(call, "allocator-rss.ratio", 1.0);
     field(reply, "allocator-rss.bytes", 0);
-    field(reply, "rss-overhead.ratio", facts.processRatio());
+    ratio(call, "rss-overhead.ratio", facts.processRatio());
     field(reply, "rss-overhead.bytes", facts.residentBytes() - facts.committedBytes());
-    field(reply, "fragmentation", facts.residentRatio());
+    ratio(call, "fragmentation", facts.residentRatio());
     field(reply, "fragmentation.bytes", facts.residentBytes() - facts.usedBytes());
   }
 
@@ -112,9 +113,9 @@ public final class MemoryCommands {
     reply.integer(value);
   }
 
-  private static void field(ReplyWriter reply, String name, double value) {
-    reply.bulk(name);
-    reply.doubleValue(value);
+  private static void ratio(Invocation call, String name, double value) {
+    call.reply().bulk(name);
+    call.replyDouble(value);
   }
 
   private CommandSpec doctor() {

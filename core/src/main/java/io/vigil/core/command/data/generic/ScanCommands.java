@@ -5,6 +5,7 @@ import static io.vigil.core.spec.CommandSpec.command;
 import static io.vigil.core.spec.KeySpec.key;
 
 import io.vigil.core.base.Glob;
+import io.vigil.core.base.RedisVersion.Message;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.KeyFilter;
 import io.vigil.core.command.data.ScanArguments;
@@ -134,7 +135,9 @@ public final class ScanCommands {
       long count = DEFAULT_COUNT;
       String type = null;
       for (int i = first; i < call.count(); i += 2) {
-        if (i + 1 >= call.count()) {
+        if (call.is(i, "NOVALUES")) {
+          throw new CommandError(Message.MISPLACED_NOVALUES.in(call.redisVersion()));
+        } else if (i + 1 >= call.count()) {
           throw CommandError.SYNTAX;
         } else if (call.is(i, "COUNT")) {
           count = call.integer(i + 1);

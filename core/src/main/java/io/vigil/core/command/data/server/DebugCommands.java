@@ -390,7 +390,7 @@ public final class DebugCommands {
     switch (call.text(2).toLowerCase(Locale.ROOT)) {
       case "string" -> reply.bulk("Hello World");
       case "integer" -> reply.integer(12345);
-      case "double" -> reply.doubleValue(3.141);
+      case "double" -> call.replyDouble(3.141);
       case "bignum" -> reply.bigNumber("1234567999999999999999999999999999999");
       case "null" -> reply.nil();
       case "array" -> {

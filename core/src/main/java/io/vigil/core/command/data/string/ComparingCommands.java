@@ -192,11 +192,17 @@ public final class ComparingCommands {
     call.strings().set(words, key, key + 1, kept);
     call.dirty(1);
     call.modified(key);
+    boolean expireFirst = options.hasDeadline() && call.redisVersion().hasExactStringOptions();
+    if (expireFirst) {
+      call.event(NotifyClass.GENERIC, "expire", key);
+    }
     call.event(NotifyClass.STRING, "set", key);
+    if (options.hasDeadline() && !expireFirst) {
+      call.event(NotifyClass.GENERIC, "expire", key);
+    }
     byte[] name = words.copy(key);
     byte[] value = words.copy(key + 1);
     if (options.hasDeadline()) {
-      call.event(NotifyClass.GENERIC, "expire", key);
       call.alsoPropagate(SET, name, value, PXAT, Numbers.longBytes(options.deadlineMs()));
     } else if (options.keepDeadline()) {
       call.alsoPropagate(SET, name, value, KEEPTTL);

@@ -31,7 +31,6 @@ public final class IncrexCommand {
   private static final byte[] SET = ascii("SET");
   private static final byte[] PXAT = ascii("PXAT");
   private static final byte[] KEEPTTL = ascii("KEEPTTL");
-  private static final byte[] DEL = ascii("DEL");
 
   private IncrexCommand() {}
 
@@ -146,7 +145,7 @@ public final class IncrexCommand {
     boolean hadDeadline = record != 0 && call.database().deadlineMs(record) != Database.NO_DEADLINE;
     long deadlineMs = options.deadlineMs(hadDeadline);
     if (deadlineMs >= 0 && call.isPassed(deadlineMs)) {
-      delete(call);
+      StringCommands.expireAtOnce(call);
       return;
     }
     set(call, result, options.decimalIncrement() != null, deadlineMs);
@@ -177,14 +176,5 @@ public final class IncrexCommand {
     call.modified(1);
     call.event(NotifyClass.STRING, decimal ? "incrbyfloat" : "incrby", 1);
     call.dirty(1);
-  }
-
-  private static void delete(DataInvocation call) {
-    if (call.database().delete(call.arguments(), 1)) {
-      call.modified(1);
-      call.event(NotifyClass.GENERIC, "del", 1);
-      call.dirty(1);
-      call.rewrite(DEL, call.arguments().copy(1));
-    }
   }
 }

@@ -58,7 +58,7 @@ final class SetOptions {
       }
     }
     options.readDeadline(call);
-    if (options.condition != null) {
+    if (options.condition != null && !call.redisVersion().hasExactStringOptions()) {
       options.condition.check(call, options.conditionIndex);
     }
     return options;
@@ -143,6 +143,10 @@ final class SetOptions {
 
   /** True if the conditions allow to replace what is in {@code record}, 0 for nothing. */
   boolean areMet(DataInvocation call, long record) {
+    if (condition != null && record != 0) {
+      call.requireString(record);
+      condition.check(call, conditionIndex);
+    }
     boolean known = record == 0 ? !onlyIfPresent : !onlyIfMissing;
     return known && (condition == null || condition.isMet(call, record, conditionIndex));
   }

@@ -146,7 +146,13 @@ public final class StringCommands {
     if (options.isConditional() && !meetsCondition(call, options)) {
       return;
     }
-    store(call, 1, 2, options);
+    if (options.hasDeadline()
+        && call.isPassed(options.deadlineMs())
+        && call.redisVersion().expiresPastTimesAtOnce()) {
+      expireAtOnce(call);
+    } else {
+      store(call, 1, 2, options);
+    }
     if (!options.returnOld()) {
       call.reply().ok();
     }
@@ -185,6 +191,17 @@ public final class StringCommands {
       call.event(NotifyClass.GENERIC, "expire", key);
     } else if (options.hasWordsForClientsOnly()) {
       call.rewrite(options.wordsForReplicas(words));
+    }
+  }
+
+  /** Carries out a write to the first key whose expiry time is past. */
+  static void expireAtOnce(DataInvocation call) {
+    call.expiredAtOnce(1, 0);
+    if (call.database().delete(call.arguments(), 1)) {
+      call.modified(1);
+      call.event(NotifyClass.GENERIC, "del", 1);
+      call.dirty(1);
+      call.rewrite(DEL_NAME, call.arguments().copy(1));
     }
   }
 
