@@ -56,6 +56,11 @@ public final class MemoryAccount {
     return limitBytes - headroomBytes;
   }
 
+  /** True if {@link #readBufferBytes} could not hold two copies of some stored element. */
+  public boolean hasLongElements() {
+    return !longElements.isEmpty() && 2 * longElements.lastKey() > readBufferBytes();
+  }
+
   /** Counts a read buffer of {@code bytes}, or takes one back if negative. */
   void noteElement(long bytes) {
     longElements.merge(Math.abs(bytes), Long.signum(bytes), Integer::sum);

@@ -11,6 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -93,22 +95,37 @@ class ReloadTest {
   @ValueSource(strings = {RDB, AOF + "maxmemory-policy allkeys-lru\n"})
   void aFullNodeWithManyDatabasesRestarts(String options) {
     CommandTester tester = start(options, new MemoryDisk(), LIMIT_BYTES);
-    fill(tester, 2500, i -> setInOneOf(16, i));
+    fill(
+        tester,
+        50,
+        batch ->
+            IntStream.range(50 * batch, 50 * batch + 50)
+                .mapToObj(i -> setInOneOf(16, i))
+                .collect(Collectors.joining()));
     assertThat(memory(tester).usedBytes()).isGreaterThan(LIMIT_BYTES * 2 / 3);
     assertRestarts(tester, options);
   }
 
   @Tag("slow")
   @Test
-  void aStringAsLongAsTheLimitIsRewrittenAndLoaded() {
-    CommandTester tester = start(COMMANDS, new MemoryDisk(), 48 * MIB);
+  void aStringAsLongAsTheLimitLoads() {
+    CommandTester tester = start(RDB, new MemoryDisk(), 40 * MIB);
     fill(tester, 1000, i -> TestClient.encode("APPEND", "s", value(100_000)));
-    tester.run("EXPIRE", "s", "100000");
+    assertRestarts(tester, RDB);
+  }
+
+  @Test
+  void aRewriteAsCommandsSplitsLongStringsAndAvoidsLongElements() {
+    CommandTester tester = start(COMMANDS, new MemoryDisk(), LIMIT_BYTES);
+    tester.run("SET", "s", value(MIB), "EX", "100000");
     rewrite(tester);
     assertRestarts(tester, COMMANDS);
-    assertRestarts(tester, RDB);
     byte[] base = tester.disk().bytes("appendonlydir/appendonly.aof.2.base.aof");
-    assertThat(new String(base, 0, MIB, StandardCharsets.ISO_8859_1)).contains("APPEND");
+    assertThat(new String(base, StandardCharsets.ISO_8859_1).contains("APPEND")).isTrue();
+    assertThat(tester.text("RPUSH", "list", value(2 * MIB + 1))).isEqualTo(":1\r\n");
+    rewrite(tester);
+    assertThat(tester.disk().exists("appendonlydir/appendonly.aof.3.base.rdb")).isTrue();
+    assertRestarts(tester, COMMANDS);
   }
 
   @Test

@@ -380,7 +380,7 @@ public final class AppendOnlyFile {
     }
     rewrites++;
     scheduled = false;
-    Rewrite begun = new Rewrite(nowSeconds(), settings.aofUseRdbPreamble.get());
+    Rewrite begun = new Rewrite(nowSeconds(), rewritesAsRdb());
     rewrite = begun;
     String name = manifest.withNextBase(files.fileName(), begun.dataFile).base().name();
     persistence.startBase(
@@ -388,6 +388,19 @@ public final class AppendOnlyFile {
         (failure, cancelled) -> rewriteEnded(begun, name, failure, cancelled));
     log().notice("Background append only file rewriting started by pid " + Log.NO_CHILD_PID);
     return true;
+  }
+
+  /** Commands take two copies of an element to write and to load, and only one is sure to fit. */
+  private boolean rewritesAsRdb() {
+    boolean configured = settings.aofUseRdbPreamble.get();
+    if (!configured && persistence.keyspace().memory().hasLongElements()) {
+      log()
+          .notice(
+              "The AOF base is written as an RDB: an element is too long for this heap as a"
+                  + " command");
+      return true;
+    }
+    return configured;
   }
 
   /** Effects go to a new increment from now on. */
