@@ -9,6 +9,8 @@ public final class NumberDirective extends Directive {
   /** How the number is spelled. */
   enum Form {
     INTEGER,
+    /** An integer with the error messages of the Bloom module. */
+    MODULE_INTEGER,
     /** Bytes, with a unit: {@code 64mb}. */
     MEMORY,
     /** Bytes, or a percentage such as {@code 5%}, which is kept negative. */
@@ -68,7 +70,7 @@ public final class NumberDirective extends Directive {
   @Override
   public String text() {
     return switch (form) {
-      case INTEGER -> Long.toString(value);
+      case INTEGER, MODULE_INTEGER -> Long.toString(value);
       case MEMORY -> Long.toUnsignedString(value);
       case MEMORY_OR_PERCENT -> value < 0 ? -value + "%" : Long.toString(value);
       case OCTAL -> Long.toOctalString(value);
@@ -96,6 +98,7 @@ public final class NumberDirective extends Directive {
     if (parsed.isEmpty()) {
       return switch (form) {
         case INTEGER -> "argument couldn't be parsed into an integer";
+        case MODULE_INTEGER -> "Invalid value for `" + name() + "`";
         case MEMORY -> "argument must be a memory value";
         case MEMORY_OR_PERCENT -> "argument must be a memory or percent value";
         case OCTAL -> "argument couldn't be parsed as an octal number";
@@ -111,7 +114,7 @@ public final class NumberDirective extends Directive {
 
   private OptionalLong parse(String text) {
     return switch (form) {
-      case INTEGER -> Numbers.parseLong(text);
+      case INTEGER, MODULE_INTEGER -> Numbers.parseLong(text);
       case MEMORY -> Numbers.parseBytes(text);
       case MEMORY_OR_PERCENT -> {
         OptionalLong bytes = Numbers.parseBytes(text);
@@ -140,6 +143,9 @@ public final class NumberDirective extends Directive {
             ? Long.compareUnsigned(candidate, low) >= 0
                 && Long.compareUnsigned(candidate, high) <= 0
             : candidate >= low && candidate <= high;
+    if (!inside && form == Form.MODULE_INTEGER) {
+      return "Value for `" + name() + "` must be in the range [" + low + ", " + high + "]";
+    }
     return inside
         ? null
         : "argument must be between " + bound(low) + " and " + bound(high) + " inclusive";

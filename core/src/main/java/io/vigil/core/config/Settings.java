@@ -325,6 +325,17 @@ public final class Settings {
   public final NumberDirective arraySliceSize = number("array-slice-size", 256, 65_536, 4096);
   public final NumberDirective arraySparseMost = number("array-sparse-kmax", 0, 256, 10);
   public final NumberDirective arraySparseLeast = number("array-sparse-kmin", 0, 256, 5);
+  public final TextDirective bfErrorRate =
+      text("bf-error-rate", "0.01").check(TextRules::errorRate);
+  public final NumberDirective bfInitialSize = moduleNumber("bf-initial-size", 1, 1 << 30, 100);
+  public final NumberDirective bfExpansionFactor =
+      moduleNumber("bf-expansion-factor", 0, 32_768, 2);
+  public final NumberDirective cfInitialSize = moduleNumber("cf-initial-size", 2, 1 << 30, 1024);
+  public final NumberDirective cfBucketSize = moduleNumber("cf-bucket-size", 1, 255, 2);
+  public final NumberDirective cfMaxIterations = moduleNumber("cf-max-iterations", 1, 65_535, 20);
+  public final NumberDirective cfExpansionFactor =
+      moduleNumber("cf-expansion-factor", 0, 32_768, 1);
+  public final NumberDirective cfMaxExpansions = moduleNumber("cf-max-expansions", 1, 65_536, 32);
   public final NumberDirective replBacklogBytes =
       bytes("repl-backlog-size", 1, LONG_MAX, 1L << 20).clamped(16 << 10, LONG_MAX);
   public final NumberDirective maxMemoryBytes = unsignedBytes("maxmemory", 0, -1, 0);
@@ -674,6 +685,11 @@ public final class Settings {
     return directive;
   }
 
+  /** The value of {@code bf-error-rate}. */
+  public double bloomErrorRate() {
+    return TextRules.real(bfErrorRate.get());
+  }
+
   private FlagDirective flag(String name, boolean initial) {
     return declare(new FlagDirective(name, initial));
   }
@@ -689,6 +705,11 @@ public final class Settings {
   private NumberDirective number(String name, long low, long high, long initial) {
     return declare(
         new NumberDirective(name, NumberDirective.Form.INTEGER, false, low, high, initial));
+  }
+
+  private NumberDirective moduleNumber(String name, long low, long high, long initial) {
+    return declare(
+        new NumberDirective(name, NumberDirective.Form.MODULE_INTEGER, false, low, high, initial));
   }
 
   private NumberDirective unsignedNumber(String name, long low, long high, long initial) {

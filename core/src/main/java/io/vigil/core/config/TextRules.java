@@ -1,5 +1,7 @@
 package io.vigil.core.config;
 
+import io.vigil.core.base.Ascii;
+import io.vigil.core.base.Numbers;
 import io.vigil.core.base.NumericAddress;
 import java.util.List;
 
@@ -8,6 +10,21 @@ final class TextRules {
   private static final int LONGEST_HOSTNAME = 255;
 
   private TextRules() {}
+
+  static String errorRate(String text) {
+    double rate = real(text);
+    if (Double.isNaN(rate)) {
+      return "Invalid value for `bf-error-rate`";
+    }
+    return rate > 0 && rate < 1
+        ? null
+        : "Value for `bf-error-rate` must be in the range (0.000000, 1.000000)";
+  }
+
+  /** NaN if the text is not a number. */
+  static double real(String text) {
+    return Numbers.parseDouble(Ascii.bytes(text), 0, text.length());
+  }
 
   private static boolean isPath(String name) {
     return name.indexOf('/') >= 0 || name.indexOf('\\') >= 0;

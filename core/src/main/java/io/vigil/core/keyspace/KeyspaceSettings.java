@@ -93,4 +93,7 @@ public final class KeyspaceSettings {
 
   /** What Redis makes the parts of arrays of; it is told, and steers nothing here. */
   public long arraySliceSize = 4096;
+
+  /** {@code bf-*} and {@code cf-*}. */
+  public FilterSettings filters = FilterSettings.DEFAULT;
 }

@@ -135,6 +135,18 @@ public final class BigBytes {
     return current;
   }
 
+  /** Shortens a string to at least one byte. Its root stays. */
+  public void truncate(long root, long length) {
+    Invariant.check(length > 0 && length <= length(root), "string truncated to an invalid length");
+    for (int index = chunkCount(root) - 1; index >= chunks(length); index--) {
+      allocator.free(chunk(root, index));
+      if (level(root) == 2 && index % INDEX_SLOTS == 0) {
+        allocator.free(pages.getLong(root + 8 + index / INDEX_SLOTS * 8L));
+      }
+    }
+    pages.putLong(root, (long) level(root) << 56 | length);
+  }
+
   private void growLastChunk(long root, int index, int oldBytes, int newBytes) {
     long slot = slot(root, index);
     long chunk = pages.getLong(slot);
@@ -252,13 +264,22 @@ public final class BigBytes {
     }
   }
 
+  /** The address of a position, for reading up to the end of its chunk. */
+  public long address(long root, long position) {
+    return chunk(root, (int) (position / CHUNK_BYTES)) + position % CHUNK_BYTES;
+  }
+
+  /** As {@link #address}, for writing. */
+  public long writableAddress(long root, long position) {
+    return writableChunk(root, (int) (position / CHUNK_BYTES)) + position % CHUNK_BYTES;
+  }
+
   public int getByte(long root, long position) {
-    return pages.getByte(chunk(root, (int) (position / CHUNK_BYTES)) + position % CHUNK_BYTES);
+    return pages.getByte(address(root, position));
   }
 
   public void putByte(long root, long position, int value) {
-    pages.putByte(
-        writableChunk(root, (int) (position / CHUNK_BYTES)) + position % CHUNK_BYTES, value);
+    pages.putByte(writableAddress(root, position), value);
   }
 
   /** True when the whole string equals the bytes given. */

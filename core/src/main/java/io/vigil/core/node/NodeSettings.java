@@ -5,6 +5,7 @@ import io.vigil.core.config.NumberDirective;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Host;
 import io.vigil.core.keyspace.EvictionPolicy;
+import io.vigil.core.keyspace.FilterSettings;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.keyspace.ListLimits;
 import io.vigil.core.keyspace.NotifyClass;
@@ -35,6 +36,14 @@ final class NodeSettings {
     "stream-idmp-duration",
     "stream-idmp-maxsize",
     "array-slice-size",
+    "bf-error-rate",
+    "bf-initial-size",
+    "bf-expansion-factor",
+    "cf-initial-size",
+    "cf-bucket-size",
+    "cf-max-iterations",
+    "cf-expansion-factor",
+    "cf-max-expansions",
     "maxmemory-policy",
     "maxmemory-samples",
     "activedefrag",
@@ -233,6 +242,16 @@ final class NodeSettings {
     keyspace.settings().streamIdmpSeconds = settings.streamIdmpSeconds.get();
     keyspace.settings().streamIdmpMost = settings.streamIdmpMost.get();
     keyspace.settings().arraySliceSize = settings.arraySliceSize.get();
+    keyspace.settings().filters =
+        new FilterSettings(
+            settings.bloomErrorRate(),
+            settings.bfInitialSize.get(),
+            settings.bfExpansionFactor.get(),
+            settings.cfInitialSize.get(),
+            settings.cfBucketSize.get(),
+            settings.cfMaxIterations.get(),
+            settings.cfExpansionFactor.get(),
+            settings.cfMaxExpansions.get());
   }
 
   private void applyReplication() {

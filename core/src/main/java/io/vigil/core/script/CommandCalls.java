@@ -179,7 +179,7 @@ final class CommandCalls {
       return null;
     }
     CommandSpec spec = command.spec();
-    long flags = spec.flags();
+    long flags = spec.flagsOf(words);
     if (spec.has(CommandFlag.NOSCRIPT) && !open) {
       return "ERR This Redis command is not allowed from script";
     }
@@ -195,7 +195,7 @@ final class CommandCalls {
       }
     }
     if ((flags & WRITES) != 0) {
-      String refusal = judgeWrite(run, spec);
+      String refusal = judgeWrite(run, flags);
       if (refusal != null) {
         return refusal;
       }
@@ -209,11 +209,11 @@ final class CommandCalls {
     return refusal == null ? run.slots().refusal(session, command, words) : refusal;
   }
 
-  private String judgeWrite(ScriptRun run, CommandSpec spec) {
+  private String judgeWrite(ScriptRun run, long flags) {
     if (run.isReadOnly()) {
       return "ERR Write commands are not allowed from read-only scripts.";
     }
-    if (!spec.has(CommandFlag.WRITE) || run.hasWritten()) {
+    if (!CommandSpec.has(flags, CommandFlag.WRITE) || run.hasWritten()) {
       return null;
     }
     if (conditions.isReadOnlyReplica() && !run.mustObey()) {

@@ -208,7 +208,7 @@ public final class CommandSpec {
 
   /** True when the only key is at {@code keyRange().first()}, whatever the arguments. */
   public boolean hasOneKey() {
-    return keyRange.isOneKey() && actualKeys == null;
+    return keyRange.isOneKey() && actualKeys == null && Math.abs(arity) > keyRange.first();
   }
 
   /** Which words are channels. */

@@ -39,14 +39,21 @@ public abstract class ModuleBuilder extends CollectionBuilder {
   protected abstract void string(byte[] array, int offset, int length, long position, long total)
       throws RdbException;
 
+  /** A {@link ModuleValue.Supplement}, between the last field and {@link #end}. */
+  protected void supplement(byte[] data) throws RdbException {
+    throw RdbException.corrupt("A supplement follows a value that has none");
+  }
+
   /** Validates that the value is complete. */
   @Override
   public abstract void end() throws RdbException;
 
   @Override
-  public final void part(Part part) {
+  public final void part(Part part) throws RdbException {
     if (part instanceof ModuleValue.LongString string) {
       longLength = string.length();
+    } else if (part instanceof ModuleValue.Supplement extra) {
+      supplement(extra.data);
     } else {
       version = ModuleId.version(((ModuleValue.Header) part).id());
     }

@@ -8,6 +8,7 @@ import io.vigil.core.persist.rdb.RdbFormat;
 class ModuleConverter extends ValueConverter {
   private final ModuleWriter fields;
   private long pieceBytes;
+  private byte[] supplement;
 
   ModuleConverter(RdbEncoder out) {
     super(out, RdbFormat.TYPE_MODULE_2);
@@ -19,6 +20,8 @@ class ModuleConverter extends ValueConverter {
     if (part instanceof ModuleValue.LongString string) {
       pieceBytes = string.length();
       fields.beginString(pieceBytes);
+    } else if (part instanceof ModuleValue.Supplement extra) {
+      supplement = extra.data;
     } else {
       out.length(((ModuleValue.Header) part).id());
     }
@@ -47,6 +50,9 @@ class ModuleConverter extends ValueConverter {
   @Override
   public void end() {
     fields.end();
+    if (supplement != null) {
+      fields.supplement(supplement);
+    }
   }
 
   @Override

@@ -55,4 +55,10 @@ public final class ModuleWriter {
   public void end() {
     out.length(ModuleValue.END);
   }
+
+  /** Writes a {@link ModuleValue.Supplement} after the {@link #end}. Only for snapshots. */
+  public void supplement(byte[] data) {
+    out.bytes(ModuleValue.supplementStart());
+    out.string(item.text(data, 0, data.length));
+  }
 }

@@ -51,7 +51,7 @@ class ConfigRegistryTest {
                 name ->
                     name.matches(
                         "(vigil|commandlog|stream-idmp|array|cluster-slot-stats)-.*"
-                            + "|.*slot-migration-.*|backup.*|import-mode"))
+                            + "|.*slot-migration-.*|backup.*|import-mode|[bc]f-.*"))
             .count();
     assertThat(all.size() - others).isEqualTo(expected.size());
     for (String[] row : expected) {

@@ -60,6 +60,16 @@ final class RdbTarget implements FuzzTarget {
                   + "XAUTOCLAIM k g d 0 0;XACK k g 1-1;XADD k * a 1;XDEL k 3-1;XTRIM k MAXLEN 1;"
                   + "XGROUP DELCONSUMER k g d");
 
+  private static final Map<String, String> COMMANDS_BY_SKETCH =
+      Map.of(
+          "MBbloom--", "BF.INFO k;BF.DEBUG k;BF.SCANDUMP k 0;BF.SCANDUMP k 1;BF.MADD k a x y z w v",
+          "MBbloomCF", "CF.INFO k;CF.SCANDUMP k 1;CF.INSERT k ITEMS x x y;CF.DEL k a;CF.COMPACT k",
+          "CMSk-TYPE", "CMS.INFO k;CMS.INCRBY k a 1;CMS.QUERY k b;CMS.MERGE k 2 k k WEIGHTS 2 -1",
+          "TopK-TYPE", "TOPK.COUNT k a;TOPK.INCRBY k a 1 x 9 y 9 z 9;TOPK.LIST k WITHCOUNT",
+          "TDIS-TYPE",
+              "TDIGEST.QUANTILE k 0.1 0.9;TDIGEST.RANK k 3;TDIGEST.TRIMMED_MEAN k 0.2 0.9;"
+                  + "TDIGEST.ADD k 1e308 -1e308 2;TDIGEST.MERGE k 1 k;TDIGEST.INFO k");
+
   /** Reused between payloads for speed, and discarded after a finding. */
   private FuzzNode idle;
 
@@ -129,7 +139,7 @@ final class RdbTarget implements FuzzTarget {
     assertRestorable(server, client);
     String type = ((Reply.Simple) client.call("TYPE", "k")).text();
     if (!type.equals("none")) {
-      run(client, COMMANDS_BY_TYPE.get(type));
+      run(client, COMMANDS_BY_TYPE.getOrDefault(type, COMMANDS_BY_SKETCH.get(type)));
       assertRestorable(server, client);
     }
   }

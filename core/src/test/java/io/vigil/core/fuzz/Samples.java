@@ -22,6 +22,11 @@ final class Samples {
           "HSET k a 1 b two c 3;HEXPIRE k 1000 FIELDS 2 a c",
           "ZADD k 1 a 2.5 b inf c -3 4",
           "ARSET k 0 a 1 2.5;ARSET k 100000 b;ARINSERT k c",
+          "BF.INSERT k CAPACITY 2 ITEMS a b c",
+          "CF.RESERVE k 4 EXPANSION 2;CF.INSERT k ITEMS a b c d e f;CF.DEL k b",
+          "CMS.INITBYDIM k 3 2;CMS.INCRBY k a 1 b 70000",
+          "TOPK.RESERVE k 3 2 2 0.9;TOPK.INCRBY k a 5 b 2",
+          "TDIGEST.CREATE k COMPRESSION 1;TDIGEST.ADD k 1 2 3 4 5 6 7 8 9;TDIGEST.MERGE k 1 k",
           "XADD k 1-1 a 1;XADD k 2-1 a 2;XADD k 3-1 b 3 c 4;XDEL k 2-1",
           "XADD k 1-1 a 1;XADD k 2-1 a 2;XADD k 3-1 a 3;XGROUP CREATE k g 0;XGROUP CREATE k h"
               + " $;XREADGROUP GROUP g c COUNT 1 STREAMS k >;XREADGROUP GROUP g d COUNT 1 STREAMS k"

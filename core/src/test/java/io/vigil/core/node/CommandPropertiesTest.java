@@ -210,8 +210,9 @@ class CommandPropertiesTest {
     if (reply instanceof Reply.Failure) {
       assertThat(same).as("failed with %s, and changed data; %s", reply, lastOnes()).isTrue();
     }
-    // PFCOUNT keeps its result in the value.
-    if (command.flags.contains("readonly") && !command.name.equals("pfcount")) {
+    // PFCOUNT keeps its result in the value, and Redis declares CF.COMPACT read-only by mistake.
+    if (command.flags.contains("readonly")
+        && !List.of("pfcount", "cf.compact").contains(command.name)) {
       assertThat(same).as("readonly, and changed data; %s", lastOnes()).isTrue();
       assertThat(tester.node().stream().offset()).as("readonly; %s", lastOnes()).isEqualTo(offset);
     }
@@ -273,7 +274,8 @@ class CommandPropertiesTest {
     for (int i = 0; i < KEYS.size(); i++) {
       if (!before.get(i).equals(after.get(i))) {
         int flags = judged.getOrDefault(KEYS.get(i), 0);
-        assertThat(flags & WRITES)
+        // Commands of Redis's modules declare a key that they write with RW alone.
+        assertThat(flags & (words[0].contains(".") ? WRITES | KeyFlag.RW.mask() : WRITES))
             .as("flags of a key changed by %s", history.getLast())
             .isNotZero();
       }

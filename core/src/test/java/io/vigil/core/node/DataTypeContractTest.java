@@ -41,6 +41,11 @@ class DataTypeContractTest {
           sample("zset", "ZINCRBY @ #.5 element-number-#"),
           sample("stream", "XADD @ * element number-#"),
           sample("array", "ARSET @ #0 element-number-#"),
+          module("MBbloom--", "BF.RESERVE @ 1e-15 10", "BF.ADD @ element-number-#"),
+          module("MBbloomCF", "CF.RESERVE @ 16 EXPANSION 8", "CF.INSERT @ ITEMS a# b# c# d#"),
+          module("CMSk-TYPE", "CMS.INITBYDIM @ 5000 5", "CMS.INCRBY @ element-number-# #"),
+          module("TopK-TYPE", "TOPK.RESERVE @ 200 8 3 0.9", "TOPK.INCRBY @ element-number-# #"),
+          module("TDIS-TYPE", "TDIGEST.CREATE @ COMPRESSION 105", "TDIGEST.ADD @ #.5"),
           sample("bag", "BAG.ADD @ element-number-# 1"));
 
   private static final String SMALL = "{b}small";

@@ -37,6 +37,7 @@ final class Overload implements Callable<Void> {
     BIG_KEY,
     HUGE_VALUE,
     SCRIPTS,
+    SKETCHES,
     TABLES
   }
 
@@ -86,6 +87,7 @@ final class Overload implements Callable<Void> {
         case BIG_KEY -> bigKey();
         case HUGE_VALUE -> largeValues(2, random.nextInt(4 * MIB, 30 * MIB));
         case SCRIPTS -> scripts();
+        case SKETCHES -> sketches();
         case TABLES -> tables();
       }
     } finally {
@@ -270,6 +272,39 @@ final class Overload implements Callable<Void> {
           }
         });
     primary.call("SCRIPT", "FLUSH");
+  }
+
+  /** Each probabilistic type, created at several megabytes or at a size that can never fit. */
+  private void sketches() throws Exception {
+    List<String> creations =
+        List.of(
+            "BF.RESERVE @ 0.001 #000000",
+            "CF.RESERVE @ #000000 EXPANSION 2",
+            "CMS.INITBYDIM @ #00000 5",
+            "TOPK.RESERVE @ 50 #00000 3 0.9",
+            "TDIGEST.CREATE @ COMPRESSION #0000");
+    List<String> writes =
+        List.of(
+            "BF.INSERT @ NOCREATE ITEMS",
+            "CF.INSERT @ NOCREATE ITEMS",
+            "CMS.INCRBY @",
+            "TOPK.ADD @",
+            "TDIGEST.ADD @");
+    converse(
+        2 * creations.size(),
+        (client, i) -> {
+          String size = i % 2 == 0 ? "4" : "1000";
+          expect(
+              client.call(creations.get(i / 2).replace("#", size).replace("@", key + i).split(" ")),
+              "OK");
+          for (int batch = 0; batch < 10; batch++) {
+            StringBuilder write = new StringBuilder(writes.get(i / 2).replace("@", key + i));
+            random.ints(2000, 0, 100_000).forEach(item -> write.append(' ').append(item));
+            // The key is missing if it was refused or has been evicted.
+            assertThat(client.call(write.toString().split(" ")))
+                .matches("(?s)OK|\\[.*|-OOM .*|-.*(not found|does not exist)");
+          }
+        });
   }
 
   private void tables() throws Exception {

@@ -26,6 +26,18 @@ record Operation(Type type, String tag, long id) {
     ZSET("ZADD @zset # #", "ZSCORE @zset #"),
     STREAM("XADD @stream:# * field #", "XLEN @stream:#"),
     ARRAY("ARSET @array # #", "ARGET @array #"),
+    MBBLOOM("BF.INSERT @bloom ERROR 1e-15 CAPACITY 2 ITEMS #", "BF.EXISTS @bloom #"),
+    /** Estimates cannot prove a write, so these record it in a set. Replicas must still agree. */
+    MBBLOOMCF(sketch("'CF.RESERVE',k,8,'EXPANSION',2", "'CF.ADDNX',k,#", "cf"), "SISMEMBER @set #"),
+    CMSK_TYPE(sketch("'CMS.INITBYDIM',k,9,3", "'CMS.INCRBY',k,#,2", "cms"), "SISMEMBER @set #"),
+    TOPK_TYPE(
+        sketch("'TOPK.RESERVE',k,3,2,2,0.9", "'TOPK.INCRBY',k,#,3", "topk"), "SISMEMBER @set #"),
+    TDIS_TYPE(
+        sketch(
+            "'TDIGEST.CREATE',k,'COMPRESSION',3",
+            "'TDIGEST.ADD',k,#,#%7,#%5)redis.call((#%3<1)and'TDIGEST.CDF'or'TDIGEST.ADD',k,1",
+            "digest"),
+        "SISMEMBER @set #"),
     BITMAP("SETBIT @bits # 1", "GETBIT @bits #"),
     HYPERLOGLOG("PFADD @hll:# #", "EXISTS @hll:#"),
     GEO("GEOADD @geo 13.4 52.5 #", "ZSCORE @geo #"),
@@ -51,6 +63,12 @@ record Operation(Type type, String tag, long id) {
     Type(String commands, String probes) {
       this.commands = commands;
       this.probes = probes;
+    }
+
+    /** A script that creates the key {@code k} if it is missing, and updates it. */
+    private static String sketch(String create, String update, String key) {
+      return ("EVAL return(function(k)redis.pcall(" + create + ")redis.call(" + update + ")")
+          + ("return(redis.call('SADD',KEYS[2],ARGV[1]))end)(KEYS[1]) 2 @" + key + " @set #");
     }
 
     /**

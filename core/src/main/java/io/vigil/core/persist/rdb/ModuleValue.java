@@ -1,15 +1,20 @@
 package io.vigil.core.persist.rdb;
 
+import io.vigil.core.base.Ascii;
+
 /**
  * A value in the framing of Redis modules, which can be read without knowing the type.
  *
  * <pre>
- *   value := id field* 0
+ *   value := id field* 0 [AUX "vigil-supplement" string]
  *   field := 1 length | 2 length | 3 float | 4 double | 5 string
  * </pre>
  *
  * <p>The visitor receives a {@link Header}, then {@code integer}, {@code real} or {@code element}
  * for each field. A long string arrives as a {@link LongString} followed by its pieces.
+ *
+ * <p>A {@link Supplement} holds state for which a module's format has no field. It is an AUX item
+ * right after the value, which other servers skip.
  */
 public final class ModuleValue extends RdbValue.Elements {
   public static final int END = 0;
@@ -19,8 +24,12 @@ public final class ModuleValue extends RdbValue.Elements {
   private static final int SIGNED_INTEGER = 1;
   private static final int FLOAT = 3;
 
+  private static final byte[] SUPPLEMENT_START =
+      Ascii.bytes((char) RdbFormat.AUX + "\020vigil-supplement");
+
   private final long id;
   private boolean begun;
+  private boolean fieldsEnded;
 
   /** Precedes the fields. */
   public record Header(long id) implements ValueVisitor.Part {}
@@ -31,6 +40,25 @@ public final class ModuleValue extends RdbValue.Elements {
     public int bytes() {
       return (int) Math.min(length, Integer.MAX_VALUE);
     }
+  }
+
+  /** Follows the fields, if the value has one. */
+  public static final class Supplement implements ValueVisitor.Part {
+    public final byte[] data;
+
+    Supplement(byte[] data) {
+      this.data = data;
+    }
+
+    @Override
+    public int bytes() {
+      return data.length;
+    }
+  }
+
+  /** What precedes the string of a {@link Supplement}. */
+  public static byte[] supplementStart() {
+    return SUPPLEMENT_START.clone();
   }
 
   /** Reads the id. */
@@ -56,9 +84,15 @@ public final class ModuleValue extends RdbValue.Elements {
       begun = true;
       visitor.part(new Header(id));
     }
-    boolean more = true;
+    boolean more = !fieldsEnded;
     while (more) {
       more = left > 0 ? piece(visitor) : field(visitor);
+    }
+    if (fieldsEnded && input.skipIfNext(SUPPLEMENT_START)) {
+      input.string();
+      if (!input.starved()) {
+        visitor.part(new Supplement(input.copyString()));
+      }
     }
   }
 
@@ -75,7 +109,12 @@ public final class ModuleValue extends RdbValue.Elements {
   private boolean field(ValueVisitor visitor) throws RdbException {
     long at = input.offset();
     long tag = input.length();
-    if (input.starved() || tag == END) {
+    if (input.starved()) {
+      return false;
+    }
+    if (tag == END) {
+      fieldsEnded = true;
+      input.commit();
       return false;
     }
     if (tag == STRING) {

@@ -200,6 +200,19 @@ public final class RdbInput {
     return false;
   }
 
+  /** Reads {@code expected} if it comes next. Starves only while what has arrived matches it. */
+  boolean skipIfNext(byte[] expected) {
+    for (int i = 0; i < expected.length; i++) {
+      if ((complete && limit - position <= i)
+          || !has(i + 1L)
+          || buffer[position + i] != expected[i]) {
+        return false;
+      }
+    }
+    position += expected.length;
+    return true;
+  }
+
   public int octet() {
     return has(1) ? buffer[position++] & 0xFF : 0;
   }

@@ -4,6 +4,11 @@ import io.vigil.core.type.DataTypes;
 import io.vigil.core.type.array.ArrayType;
 import io.vigil.core.type.hash.HashType;
 import io.vigil.core.type.list.ListType;
+import io.vigil.core.type.probabilistic.BloomType;
+import io.vigil.core.type.probabilistic.CountMinType;
+import io.vigil.core.type.probabilistic.CuckooType;
+import io.vigil.core.type.probabilistic.TDigestType;
+import io.vigil.core.type.probabilistic.TopKType;
 import io.vigil.core.type.set.SetType;
 import io.vigil.core.type.stream.StreamType;
 import io.vigil.core.type.zset.ZsetType;
@@ -19,7 +24,12 @@ public final class BuiltinTypes {
               new HashType(),
               new ZsetType(),
               new StreamType(),
-              new ArrayType()));
+              new ArrayType(),
+              new BloomType(),
+              new CuckooType(),
+              new CountMinType(),
+              new TopKType(),
+              new TDigestType()));
 
   private BuiltinTypes() {}
 }

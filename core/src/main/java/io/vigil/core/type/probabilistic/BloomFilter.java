@@ -1,0 +1,231 @@
+package io.vigil.core.type.probabilistic;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.structure.Murmur;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A scalable Bloom filter: a chain of sub-filters, of which the newest takes new items.
+ *
+ * <pre>
+ *   value  [items 8][newest 8][sub-filters 4][options 4][expansion 8] layer...
+ *   layer  [previous 8][capacity 8][items 8][bits 8][hashes 4][power 4][error 8][bits per item 8]
+ *          [bitmap bytes 8][bitmap, padded to 8]
+ * </pre>
+ */
+final class BloomFilter {
+  static final int HEADER_BYTES = 32;
+  static final int LAYER_BYTES = 64;
+
+  private static final long SEED = 0xc6a4a7935bd1e995L;
+
+  private static final int ITEMS = 0;
+  private static final int NEWEST = 8;
+  private static final int LAYERS = 16;
+  private static final int OPTIONS = 20;
+  private static final int EXPANSION = 24;
+
+  private static final int PREVIOUS = 0;
+  private static final int CAPACITY = 8;
+  private static final int LAYER_ITEMS = 16;
+  private static final int BITS = 24;
+  private static final int HASHES = 32;
+  private static final int POWER = 36;
+  private static final int ERROR = 40;
+  private static final int BITS_PER_ITEM = 48;
+  private static final int BITMAP_BYTES = 56;
+
+  enum Outcome {
+    ADDED,
+    PRESENT,
+    FULL
+  }
+
+  private final SketchBytes bytes;
+
+  BloomFilter(SketchBytes bytes) {
+    this.bytes = bytes;
+  }
+
+  static long size(BloomHeader header) {
+    return HEADER_BYTES + header.layers().stream().mapToLong(BloomFilter::size).sum();
+  }
+
+  static long size(BloomLayer layer) {
+    return LAYER_BYTES + (layer.bitmapBytes() + 7 & ~7L);
+  }
+
+  /** Initializes a value of zero bytes with the size of the header's filter. */
+  void initialize(BloomHeader header) {
+    initialize(header.items(), header.options(), header.expansion());
+    long at = HEADER_BYTES;
+    for (BloomLayer layer : header.layers()) {
+      link(at, layer);
+      at += size(layer);
+    }
+  }
+
+  void initialize(long items, long options, long expansion) {
+    bytes.putLong(ITEMS, items);
+    bytes.putInt(OPTIONS, options);
+    bytes.putLong(EXPANSION, expansion);
+  }
+
+  /** Makes the space at {@code at} the newest sub-filter. */
+  void link(long at, BloomLayer layer) {
+    bytes.putLong(at + PREVIOUS, newest());
+    bytes.putLong(at + CAPACITY, layer.capacity());
+    bytes.putLong(at + LAYER_ITEMS, layer.items());
+    bytes.putLong(at + BITS, layer.bits());
+    bytes.putInt(at + HASHES, layer.hashes());
+    bytes.putInt(at + POWER, layer.power());
+    bytes.putDouble(at + ERROR, layer.error());
+    bytes.putDouble(at + BITS_PER_ITEM, layer.bitsPerItem());
+    bytes.putLong(at + BITMAP_BYTES, layer.bitmapBytes());
+    bytes.putLong(NEWEST, at);
+    bytes.putInt(LAYERS, bytes.getInt(LAYERS) + 1L);
+  }
+
+  private BloomLayer layer(long at) {
+    return new BloomLayer(
+        bytes.getLong(at + CAPACITY),
+        bytes.getDouble(at + ERROR),
+        bytes.getInt(at + HASHES),
+        bytes.getDouble(at + BITS_PER_ITEM),
+        bytes.getLong(at + BITS),
+        bytes.getInt(at + POWER),
+        bytes.getLong(at + BITMAP_BYTES),
+        bytes.getLong(at + LAYER_ITEMS));
+  }
+
+  BloomHeader header() {
+    List<BloomLayer> layers = new ArrayList<>();
+    for (long at = HEADER_BYTES; at < bytes.length(); at += size(layers.getLast())) {
+      layers.add(layer(at));
+    }
+    return new BloomHeader(items(), bytes.getInt(OPTIONS), bytes.getLong(EXPANSION), layers);
+  }
+
+  /** Where the bitmaps lie, oldest first. */
+  List<FilterChunks.Span> bitmaps() {
+    List<FilterChunks.Span> spans = new ArrayList<>();
+    long at = HEADER_BYTES;
+    for (BloomLayer layer : header().layers()) {
+      spans.add(new FilterChunks.Span(at + LAYER_BYTES, layer.bitmapBytes()));
+      at += size(layer);
+    }
+    return spans;
+  }
+
+  long items() {
+    return bytes.getLong(ITEMS);
+  }
+
+  boolean scales() {
+    return BloomHeader.scales(bytes.getInt(OPTIONS));
+  }
+
+  private long newest() {
+    return bytes.getLong(NEWEST);
+  }
+
+  /** How many new items the newest sub-filter takes. */
+  long vacancies() {
+    long at = newest();
+    return Math.max(0, bytes.getLong(at + CAPACITY) - bytes.getLong(at + LAYER_ITEMS));
+  }
+
+  /** The number of places that adding an item changes. */
+  long writesPerItem() {
+    return bytes.getInt(newest() + HASHES) + 2L;
+  }
+
+  /** The size of the sub-filters that so many new items would add. */
+  long growthBytes(long newItems) {
+    return scales()
+        ? growthBytes(layer(newest()), bytes.getLong(EXPANSION), newItems - vacancies())
+        : 0;
+  }
+
+  /** The size of the sub-filters after {@code newest} that hold {@code overflow} items. */
+  static long growthBytes(BloomLayer newest, long expansion, long overflow) {
+    long size = 0;
+    BloomLayer layer = newest;
+    for (long left = overflow; left > 0; left -= layer.capacity()) {
+      layer = layer.next(expansion);
+      if (layer == null) {
+        break;
+      }
+      size += size(layer);
+    }
+    return size;
+  }
+
+  boolean contains(Arguments words, int index) {
+    long first = hash(words, index, SEED);
+    return contains(first, hash(words, index, first));
+  }
+
+  /** Adds an argument. {@code owner} holds this filter's bytes and may grow. */
+  Outcome add(Sketch owner, Arguments words, int index) {
+    long first = hash(words, index, SEED);
+    long step = hash(words, index, first);
+    if (contains(first, step)) {
+      return Outcome.PRESENT;
+    }
+    if (vacancies() == 0 && !grow(owner)) {
+      return Outcome.FULL;
+    }
+    long at = newest();
+    long modulus = modulus(at);
+    long probe = first;
+    for (int left = bytes.getInt(at + HASHES); left > 0; left--, probe += step) {
+      long bit = Long.remainderUnsigned(probe, modulus);
+      long position = at + LAYER_BYTES + (bit >>> 3);
+      bytes.putByte(position, bytes.getByte(position) | 1 << (bit & 7));
+    }
+    bytes.putLong(at + LAYER_ITEMS, bytes.getLong(at + LAYER_ITEMS) + 1);
+    bytes.putLong(ITEMS, items() + 1);
+    return Outcome.ADDED;
+  }
+
+  private boolean grow(Sketch owner) {
+    boolean mayGrow = scales() && bytes.getInt(LAYERS) < BloomHeader.MAX_LAYERS;
+    BloomLayer next = mayGrow ? layer(newest()).next(bytes.getLong(EXPANSION)) : null;
+    if (next != null) {
+      link(owner.append(size(next)), next);
+    }
+    return next != null;
+  }
+
+  private boolean contains(long first, long step) {
+    for (long at = newest(); at != 0; at = bytes.getLong(at + PREVIOUS)) {
+      if (layerContains(at, first, step)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean layerContains(long at, long first, long step) {
+    long modulus = modulus(at);
+    long probe = first;
+    for (int left = bytes.getInt(at + HASHES); left > 0; left--, probe += step) {
+      long bit = Long.remainderUnsigned(probe, modulus);
+      if ((bytes.getByte(at + LAYER_BYTES + (bit >>> 3)) & 1 << (bit & 7)) == 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private long modulus(long at) {
+    int power = bytes.getInt(at + POWER);
+    return power == 0 ? bytes.getLong(at + BITS) : 1L << power;
+  }
+
+  private static long hash(Arguments words, int index, long seed) {
+    return Murmur.hash64A(words.array(index), words.offset(index), words.length(index), seed);
+  }
+}
