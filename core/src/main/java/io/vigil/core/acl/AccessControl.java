@@ -8,6 +8,7 @@ import io.vigil.core.config.ConfigError;
 import io.vigil.core.config.ConfigFile;
 import io.vigil.core.config.ConfigLoader;
 import io.vigil.core.config.ConfigLoader.UserLine;
+import io.vigil.core.config.LineHints;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.session.ClientLine;
@@ -42,6 +43,8 @@ import java.util.stream.Collectors;
  * Nothing of it is replicated. Passwords are kept as hashes only.
  */
 public final class AccessControl {
+  private static final String REDACTED = "(redacted)";
+
   private final Env env;
   private final Settings settings;
   private final Rules rules;
@@ -286,6 +289,12 @@ public final class AccessControl {
       try {
         rules.apply(user, rule);
       } catch (RuleException e) {
+        if (e.mayBePassword(rule) && LineHints.of(line.place().line()) == null) {
+          List<String> hidden = new ArrayList<>(words);
+          hidden.subList(1, hidden.size()).replaceAll(word -> word.equals(rule) ? REDACTED : word);
+          String why = e.getMessage() + ". " + RuleException.PASSWORD_HINT;
+          throw wrong(new UserLine(hidden, line.place()), REDACTED, why);
+        }
         throw wrong(line, shown(rule), e.getMessage());
       }
     }
@@ -312,7 +321,7 @@ public final class AccessControl {
   /** A rule as it may be shown: without the password in it. */
   private static String shown(String rule) {
     boolean secret = rule.startsWith(">") || rule.startsWith("<");
-    return secret ? rule.charAt(0) + "(redacted)" : rule;
+    return secret ? rule.charAt(0) + REDACTED : rule;
   }
 
   private static ConfigError wrong(UserLine line, String word, String why) {

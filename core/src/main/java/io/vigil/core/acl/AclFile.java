@@ -125,6 +125,9 @@ final class AclFile {
               .append(". ");
         } else if (!told) {
           errors.append(place).append(": ").append(e.getMessage()).append(". ");
+          if (e.mayBePassword(rule)) {
+            errors.append(RuleException.PASSWORD_HINT).append(' ');
+          }
           told = true;
         }
       }

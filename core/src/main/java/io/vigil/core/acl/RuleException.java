@@ -4,6 +4,9 @@ package io.vigil.core.acl;
 final class RuleException extends Exception {
   private static final long serialVersionUID = 1L;
 
+  static final String PASSWORD_HINT =
+      "A password needs '>' directly before it, as a key pattern needs '~' and a command '+'.";
+
   /** What is wrong with it, in Redis's words. */
   enum Problem {
     UNKNOWN_COMMAND("Unknown command or category name in ACL"),
@@ -34,6 +37,11 @@ final class RuleException extends Exception {
   RuleException(Problem problem) {
     super(problem.text, null, false, false);
     this.problem = problem;
+  }
+
+  /** Whether the refused rule looks like a password that lacks its {@code >}. */
+  boolean mayBePassword(String rule) {
+    return problem == Problem.SYNTAX && !rule.matches("(?is)(\\(|%|db=).*");
   }
 
   Problem problem() {

@@ -23,6 +23,25 @@ public final class BindAddresses extends Directive {
     return addresses;
   }
 
+  /** Why a required address can be neither an IP address nor a host name, or null. */
+  String malformed() {
+    for (String address : addresses) {
+      String problem = "'" + address + "' is not an address.";
+      if (address.startsWith("-")) {
+        continue;
+      } else if (address.contains("#")) {
+        return problem;
+      } else if (address.contains(",") || address.contains(";")) {
+        return problem + " Separate addresses with spaces only.";
+      } else if (address.matches("[\\w.-]+:\\d+")) {
+        return problem + " Set the port with the 'port' directive.";
+      } else if (address.contains("/")) {
+        return problem + " bind takes addresses of this machine, not networks or URLs.";
+      }
+    }
+    return null;
+  }
+
   @Override
   public String text() {
     return String.join(" ", addresses);

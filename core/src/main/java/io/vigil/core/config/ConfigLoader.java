@@ -62,6 +62,7 @@ public final class ConfigLoader {
   private final List<Renaming> renamings = new ArrayList<>();
   private final List<SentinelLine> sentinelLines = new ArrayList<>();
   private final Map<Directive, Place> lastSet = new LinkedHashMap<>();
+  private String fileText = "";
   private int depth;
 
   /** A line is wrong. */
@@ -98,6 +99,7 @@ public final class ConfigLoader {
         appendLines(text, read(match, file));
       }
     }
+    fileText = text.toString();
     long linesOfFile = text.chars().filter(c -> c == '\n').count() + 1;
     if (standardInput != null) {
       log.warning("Reading config from stdin");
@@ -109,6 +111,11 @@ public final class ConfigLoader {
     checkLogFile();
     settings.savePoints.endLoading();
     checkWhole();
+  }
+
+  /** The decoded text of the file that was loaded, without what it includes. */
+  public String fileText() {
+    return fileText;
   }
 
   public List<Renaming> renamings() {
@@ -235,6 +242,10 @@ public final class ConfigLoader {
     if (directive != null) {
       assign(directive, words.subList(1, words.size()));
       lastSet.put(directive, place);
+      String hint = sentinel ? SentinelHints.ofDirective(directive) : null;
+      if (hint != null) {
+        warn(place, hint);
+      }
     } else if (!FORGOTTEN.contains(name) || words.size() != 2) {
       other(name, words, place);
     }
@@ -339,6 +350,10 @@ public final class ConfigLoader {
       if (why != null) {
         throw fatal(lastSet.get(directive), why);
       }
+    }
+    String address = settings.bindAddresses.malformed();
+    if (address != null && (settings.port.get() != 0 || settings.tlsPort.get() != 0)) {
+      throw fatal(lastSet.get(settings.bindAddresses), address);
     }
     if (settings.clusterEnabled.get() && settings.replicaOf.host() != null) {
       throw fatal(null, "replicaof directive not allowed in cluster mode");

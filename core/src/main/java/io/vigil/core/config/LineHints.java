@@ -36,7 +36,10 @@ public final class LineHints {
     if (NonBreakingSpaces.occurIn(bare)) {
       return "A non-breaking space is read as part of the value; use an ordinary space.";
     }
-    return bare.indexOf('\r') < 0 ? null : "The line contains a carriage return; use LF line ends.";
+    if (bare.indexOf('\r') >= 0) {
+      return "The line contains a carriage return; use LF line ends.";
+    }
+    return SentinelHints.ofNumbers(line);
   }
 
   private static boolean contains(String text, String regex) {

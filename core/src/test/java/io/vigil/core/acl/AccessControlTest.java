@@ -128,4 +128,14 @@ class AccessControlTest {
         .isEqualTo(access.line(access.user("o'neil")))
         .contains(" ~a\"b ", "(~\\x\u00e9 ");
   }
+
+  @Test
+  void aPasswordWithoutItsPrefixIsNamedButNotShown() {
+    file("user bob on secret ~*\n");
+    for (String options : List.of("user bob on secret ~*", "user bob > secret", "aclfile users")) {
+      assertThatThrownBy(() -> access(options))
+          .hasMessageContaining("Syntax error. A password needs '>'")
+          .hasMessageNotContaining("secret");
+    }
+  }
 }

@@ -70,7 +70,11 @@ class ConfigTextTest {
     "port 1 # mine, trailing comment",
     "slave-read-only=yes, not '='",
     "port = 1, not '='",
-    "save “”, Typographic"
+    "save “”, Typographic",
+    "bind 127.0.0.1 # local, trailing comment",
+    "'bind 127.0.0.1, 10.0.0.1', with spaces only",
+    "bind 127.0.0.1:6379, Set the port",
+    "bind 10.0.0.0/8, not networks"
   })
   void errorsNameTheCause(String line, String cause) {
     assertThatThrownBy(() -> load(line, UTF_8)).hasMessageContaining(cause);
@@ -85,5 +89,61 @@ class ConfigTextTest {
         .asString()
         .contains("line 2", "Typographic")
         .doesNotContain("secret");
+  }
+
+  @Test
+  void anUnusedOrOptionalAddressIsNotChecked() throws ConfigError {
+    load("bind ::1 fe80::1%eth0 * -10.0.0.0/8", UTF_8);
+    load("port 0\nbind 127.0.0.1 # local", UTF_8);
+    assertThat(settings.bindAddresses.get()).hasSize(3);
+  }
+
+  private List<String> warningsOfSentinel(String text) throws ConfigError {
+    world.files.put("/s.conf", text);
+    new ConfigLoader(registry, world, world, world, true).load("/s.conf", null, "");
+    return world.events.stream().filter(event -> event.startsWith("log ")).toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          sentinel down-after-milliseconds m 5s          | it is read as 5. Write 5000.
+          SENTINEL Failover-Timeout m "1.5min"           | it is read as 1. Write 90000.
+          sentinel failover-timeout m 180,000            | it is read as 180.
+          sentinel down-after-milliseconds m 5 seconds   | Write 5000.
+          sentinel master-reboot-down-after-period m 1e3 | it is read as 1.
+          sentinel parallel-syncs m two                  | it is read as 0.
+          sentinel monitor m 10.0.0.1 6,379 2            | it is read as 6.
+          sentinel announce-port 26379/tcp               | it is read as 26379.
+          min-slaves-to-write 1                          | no effect on a Sentinel
+          vigil-consistency strong                       | no effect on a Sentinel
+          maxmemory 1gb                                  | no effect on a Sentinel
+          masterauth secret                              | sentinel auth-pass
+          slaveof 10.0.0.1 6379                          | sentinel monitor
+          """)
+  void aSentinelWarnsOfLinesThatMislead(String line, String cause) throws ConfigError {
+    assertThat(warningsOfSentinel("port 1\n" + line))
+        .singleElement()
+        .asString()
+        .contains("line 2 of /s.conf", cause)
+        .doesNotContain("secret");
+  }
+
+  @Test
+  void aSentinelAcceptsItsOwnLinesSilently() throws ConfigError {
+    String text =
+        """
+        sentinel monitor m 10.0.0.1 6379 2
+        sentinel down-after-milliseconds m 5000
+        sentinel auth-pass m 5s
+        requirepass 5s
+        tls-replication no
+        maxmemory-clients 10mb
+        latency-tracking-info-percentiles 50 99 99.9
+        vigil-redis-version 8
+        """;
+    assertThat(warningsOfSentinel(text)).isEmpty();
   }
 }

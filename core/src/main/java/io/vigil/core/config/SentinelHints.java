@@ -1,0 +1,111 @@
+package io.vigil.core.config;
+
+import io.vigil.core.base.Numbers;
+import io.vigil.core.base.SplitArguments;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Names lines that a Sentinel accepts, as Redis's does, but that do not do what they say. */
+final class SentinelHints {
+  private static final Pattern DATA_NODE_DIRECTIVE =
+      Pattern.compile(
+          "save|dbfilename|databases|maxmemory(?!-clients).*|master(auth|user)|notify-keyspace-events"
+              + "|stop-writes-on-bgsave-error|no-appendfsync-on-rewrite|preload-file|import-mode"
+              + "|(rdb|aof-|auto-aof-|append|backup|repl|min-replicas-|cluster-|slot-|active|lazyfree-"
+              + "|lfu-|list-|hash-|set-max-|zset-|stream-|hll-|array-).*"
+              + "|vigil-(consistency|min-|hand-over|rdb-|tail-|backlog-|snapshot-|script-|always-sync).*");
+
+  private static final Map<String, String> COUNTERPARTS =
+      Map.of(
+          "masterauth", "auth-pass",
+          "masteruser", "auth-user",
+          "replicaof", "monitor",
+          "replica-announce-ip", "announce-ip",
+          "replica-announce-port", "announce-port");
+
+  private static final Pattern TIME_OPTION =
+      Pattern.compile(".*-(milliseconds|timeout|down-after-period)");
+  private static final Pattern TIME_WITH_UNIT =
+      Pattern.compile("(?i)(\\d{1,9}(?:\\.\\d{1,2})?) ?(ms|s|sec|secs|seconds?|m|min|minutes?)");
+
+  private SentinelHints() {}
+
+  /** A warning if only data nodes use the directive, or null. */
+  static String ofDirective(Directive directive) {
+    if (!DATA_NODE_DIRECTIVE.matcher(directive.name()).matches()) {
+      return null;
+    }
+    String counterpart = COUNTERPARTS.get(directive.name());
+    return "'"
+        + directive.name()
+        + "' is a directive of data nodes and has no effect on a Sentinel; "
+        + (counterpart == null
+            ? "put it in their configuration."
+            : "use 'sentinel " + counterpart + "'.");
+  }
+
+  /** A sentence about a malformed number in a {@code sentinel} line, or null. */
+  static String ofNumbers(String line) {
+    List<String> words = SplitArguments.of(line);
+    if (words == null || words.size() < 3 || !words.getFirst().equalsIgnoreCase("sentinel")) {
+      return null;
+    }
+    String option = words.get(1).toLowerCase(Locale.ROOT);
+    if (TIME_OPTION.matcher(option).matches() && words.size() > 3) {
+      return ofTime(option, String.join(" ", words.subList(3, words.size())));
+    }
+    List<Integer> positions =
+        switch (option) {
+          case "announce-port" -> List.of(2);
+          case "parallel-syncs" -> List.of(3);
+          case "known-replica", "known-slave", "known-sentinel" -> List.of(4);
+          case "monitor" -> List.of(4, 5);
+          default -> List.of();
+        };
+    for (int at : positions) {
+      if (at < words.size() && !isInteger(words.get(at))) {
+        return "'"
+            + words.get(at)
+            + "' in "
+            + option
+            + " is not an integer"
+            + reading(words.get(at));
+      }
+    }
+    return null;
+  }
+
+  private static String ofTime(String option, String value) {
+    Matcher time = TIME_WITH_UNIT.matcher(value);
+    boolean oneArgument = !value.contains(" ");
+    if (!time.matches() && (!oneArgument || isInteger(value))) {
+      return null;
+    }
+    // Redis has no forget-after-milliseconds, so that one is refused instead of cut short.
+    boolean cutShort = oneArgument && !option.startsWith("forget-");
+    return option
+        + " takes whole milliseconds without a unit or separator, not '"
+        + value
+        + "'"
+        + (cutShort ? reading(value) : ".")
+        + (time.matches() ? " Write " + milliseconds(time) + "." : "");
+  }
+
+  private static long milliseconds(Matcher time) {
+    String unit = time.group(2).toLowerCase(Locale.ROOT);
+    long factor = unit.equals("ms") ? 1 : unit.startsWith("s") ? 1_000 : 60_000;
+    return new BigDecimal(time.group(1)).multiply(BigDecimal.valueOf(factor)).longValue();
+  }
+
+  private static boolean isInteger(String text) {
+    return text.matches("[+-]?\\d+");
+  }
+
+  private static String reading(String value) {
+    return "; it is read as " + Numbers.leadingLong(value) + ".";
+  }
+}
