@@ -5,6 +5,7 @@ import io.vigil.core.base.Quote;
 import io.vigil.core.config.ConfigError;
 import io.vigil.core.config.ConfigLoader;
 import io.vigil.core.config.ConfigRegistry;
+import io.vigil.core.config.ConfigText;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.Host;
@@ -54,28 +55,27 @@ final class NodeConfiguration {
               + " is not writable; give this user write access, or start in another");
     }
     String passwordLine = password.isEmpty() ? "" : "requirepass " + Quote.ifNeeded(password);
-    new ConfigLoader(
+    ConfigLoader loader =
+        new ConfigLoader(
             new ConfigRegistry(settings),
             disk,
             host,
             log,
-            options.mode() == JoinOptions.Mode.SENTINEL)
-        .load(options.config(), null, passwordLine);
+            options.mode() == JoinOptions.Mode.SENTINEL);
+    loader.load(options.config(), null, passwordLine);
     if (settings.replicaOf.host() != null
         || settings.daemonize.get()
         || !SystemHost.resolve(host, "").equals(directory)) {
       throw new IOException("remove replicaof, daemonize and dir from " + options.config());
     }
-    previous = disk.exists(fileName()) ? read(directory.resolve(fileName())) : List.of();
+    previous = disk.exists(fileName()) ? split(ConfigText.read(disk, fileName())) : List.of();
     lines.add("# Written by `vigil join` at every start. Edits are lost.");
-    if (options.config() != null) {
-      lines.addAll(read(SystemHost.resolve(host, options.config())));
-    }
+    lines.addAll(split(loader.fileText()));
     lines.add(passwordLine);
   }
 
-  private static List<String> read(Path file) throws IOException {
-    return Files.readAllLines(file, StandardCharsets.ISO_8859_1);
+  private static List<String> split(String text) {
+    return text.isEmpty() ? List.of() : List.of(text.split("\n"));
   }
 
   static boolean usesTls(Settings settings) {

@@ -47,9 +47,18 @@ final class Admin {
 
   /** The fields of all sections of a node's INFO; empty if it does not answer. */
   Map<String, String> info(Member node) {
+    return fields(node, "INFO");
+  }
+
+  /** The fields of CLUSTER INFO; empty if the node does not answer. */
+  Map<String, String> clusterInfo(Member node) {
+    return fields(node, "CLUSTER", "INFO");
+  }
+
+  private Map<String, String> fields(Member node, String... command) {
     Map<String, String> fields = new HashMap<>();
     try (RedisConnection connection = connect(node, TIMEOUT_MS)) {
-      String text = connection.call("INFO").utf8();
+      String text = connection.call(command).utf8();
       for (String line : text == null ? new String[0] : text.split("\r\n")) {
         int colon = line.indexOf(':');
         if (colon > 0) {

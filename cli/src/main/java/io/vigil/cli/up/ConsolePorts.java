@@ -1,22 +1,16 @@
 package io.vigil.cli.up;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Chooses the members' HTTP ports. A port that is taken never keeps a member from starting. */
 final class ConsolePorts {
   /** Not a multiple of 1,000, where users put a second group. */
   private static final int DISTANCE = 3100;
-
-  private static final Pattern DIRECTIVE =
-      Pattern.compile("(?im)^\\s*vigil-http-port\\s+\"?(\\d{1,5})\\b");
 
   private final Map<Member, Integer> ports = new LinkedHashMap<>();
 
@@ -35,11 +29,10 @@ final class ConsolePorts {
 
   private static int preferred(Member member) throws IOException {
     int offset = member.isNode() ? 0 : UpOptions.MAX_MEMBERS - UpOptions.SENTINEL_PORT_DISTANCE;
-    return DIRECTIVE
-        .matcher(Files.readString(member.configuration(), StandardCharsets.ISO_8859_1))
-        .results()
-        .map(match -> Integer.parseInt(match.group(1)))
-        .reduce(member.port() + DISTANCE + offset, (earlier, later) -> later);
+    return (int)
+        MemberConfiguration.read(member)
+            .number(0, "vigil-http-port")
+            .orElse(member.port() + DISTANCE + offset);
   }
 
   /**

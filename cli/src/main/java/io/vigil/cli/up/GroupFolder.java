@@ -19,7 +19,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
@@ -42,6 +41,7 @@ import java.util.TreeMap;
  */
 final class GroupFolder implements Closeable {
   private static final String MASTER_NAME = "mymaster";
+  private static final String REPLICA_OF = "replicaof|slaveof";
   private static final int DOWN_AFTER_MS = 1000;
   private static final int FAILOVER_TIMEOUT_MS = 10_000;
   private static final int CLUSTER_TIMEOUT_MS = 2000;
@@ -304,11 +304,9 @@ final class GroupFolder implements Closeable {
         ids.put(sentinel.port(), random.nextId());
         continue;
       }
-      for (String line : Files.readAllLines(sentinel.configuration())) {
-        String[] words = line.trim().split("\\s+");
-        if (words.length == 3 && words[0].equals("sentinel") && words[1].equals("myid")) {
-          ids.put(sentinel.port(), words[2]);
-        }
+      List<String> id = MemberConfiguration.read(sentinel).arguments("sentinel", "myid");
+      if (!id.isEmpty()) {
+        ids.put(sentinel.port(), id.getFirst());
       }
     }
     return ids;
@@ -320,49 +318,25 @@ final class GroupFolder implements Closeable {
     if (!Files.exists(sentinel.configuration())) {
       return null;
     }
-    int port = 0;
-    long epoch = 0;
-    for (String line : Files.readAllLines(sentinel.configuration())) {
-      String[] words = line.trim().split("\\s+");
-      if (words.length >= 5 && words[0].equals("sentinel") && words[1].equals("monitor")) {
-        port = Integer.parseInt(words[4]);
-      } else if (words.length == 4
-          && words[0].equals("sentinel")
-          && words[1].equals("config-epoch")) {
-        epoch = Long.parseLong(words[3]);
-      }
-    }
+    MemberConfiguration file = MemberConfiguration.read(sentinel);
+    int port = (int) file.number(1, "sentinel", "monitor", MASTER_NAME).orElse(0);
+    long epoch = file.number(0, "sentinel", "config-epoch", MASTER_NAME).orElse(0);
     return port == 0 ? null : new Monitored(port, epoch);
   }
 
   /** The port of the primary that a node's configuration names, 0 if it is a primary itself. */
   int replicaOf(Member node) throws IOException {
-    for (String line : Files.readAllLines(node.configuration())) {
-      String[] words = line.trim().split("\\s+");
-      if (isReplicaOf(words) && words.length == 3 && !words[1].equalsIgnoreCase("no")) {
-        return Integer.parseInt(words[2]);
-      }
-    }
-    return 0;
+    return (int) MemberConfiguration.read(node).number(1, REPLICA_OF).orElse(0);
   }
 
   /** Writes the role into the configuration of a node that does not run. */
   void setReplicaOf(Member node, int primaryPort) throws IOException {
-    List<String> lines = new ArrayList<>();
-    for (String line : Files.readAllLines(node.configuration())) {
-      if (!isReplicaOf(line.trim().split("\\s+"))) {
-        lines.add(line);
-      }
-    }
+    List<String> lines = new ArrayList<>(MemberConfiguration.read(node).linesWithout(REPLICA_OF));
     if (primaryPort != 0) {
       lines.add("replicaof " + Member.HOST + " " + primaryPort);
     }
-    write(node.configuration(), String.join("\n", lines) + "\n");
-  }
-
-  private static boolean isReplicaOf(String[] words) {
-    String name = words[0].toLowerCase(Locale.ROOT);
-    return name.equals("replicaof") || name.equals("slaveof");
+    String text = String.join("\n", lines) + "\n";
+    write(node.configuration(), text.getBytes(StandardCharsets.ISO_8859_1));
   }
 
   private String nodeConfiguration(Member node) {
@@ -416,8 +390,12 @@ final class GroupFolder implements Closeable {
     return out.toString(StandardCharsets.ISO_8859_1);
   }
 
-  /** Writes a file that may hold a password: for its owner only, whole or not at all. */
   private static void write(Path file, String text) throws IOException {
+    write(file, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Writes a file that may hold a password: for its owner only, whole or not at all. */
+  private static void write(Path file, byte[] content) throws IOException {
     Path beside = file.resolveSibling(file.getFileName() + ".new");
     Files.deleteIfExists(beside);
     if (Platform.POSIX) {
@@ -425,7 +403,7 @@ final class GroupFolder implements Closeable {
           beside,
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     }
-    Files.writeString(beside, text);
+    Files.write(beside, content);
     Files.move(
         beside,
         file,

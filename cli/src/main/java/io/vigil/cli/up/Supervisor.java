@@ -3,6 +3,7 @@ package io.vigil.cli.up;
 import io.vigil.cli.Reasons;
 import io.vigil.core.base.Version;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,6 +41,8 @@ final class Supervisor {
   private static final Duration STEADY = Duration.ofSeconds(30);
   private static final Duration PATIENCE_FOR_FAILOVER = Duration.ofSeconds(30);
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
+  private static final Duration QUIET_START = Duration.ofSeconds(10);
+  private static final Duration READINESS_POLL = Duration.ofMillis(100);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
 
   private final UpOptions options;
@@ -94,17 +97,47 @@ final class Supervisor {
   void run() throws IOException, InterruptedException {
     try {
       startAll();
+      awaitServing();
       introduce();
       while (!stopping) {
-        Event event = events.poll(nanosToNextRestart(), TimeUnit.NANOSECONDS);
-        if (event != null && !stopping) {
-          handle(event);
-        }
-        restartDue();
+        supervise(Long.MAX_VALUE);
       }
     } finally {
       stopping = true;
       stopAll();
+    }
+  }
+
+  /** Handles the next event or restart, waiting at most {@code limitNanos} for one. */
+  private void supervise(long limitNanos) throws IOException, InterruptedException {
+    Event event = events.poll(Math.min(limitNanos, nanosToNextRestart()), TimeUnit.NANOSECONDS);
+    if (event != null && !stopping) {
+      handle(event);
+    }
+    restartDue();
+  }
+
+  /**
+   * Waits until clients are served and, for a while, until the replicas are in sync. During that
+   * while, events stay queued, so that they follow the table.
+   */
+  private void awaitServing() throws IOException, InterruptedException {
+    long started = System.nanoTime();
+    String announced = null;
+    while (!stopping) {
+      Readiness readiness = Readiness.check(layout, admin, primaryPorts());
+      boolean late = System.nanoTime() - started > QUIET_START.toNanos();
+      if (readiness.problem() == null || late && readiness.serves()) {
+        return;
+      } else if (late) {
+        if (!readiness.problem().equals(announced)) {
+          announced = readiness.problem();
+          announcer.plain("Not serving yet: " + announced);
+        }
+        supervise(READINESS_POLL.toNanos());
+      } else {
+        Thread.sleep(READINESS_POLL);
+      }
     }
   }
 
@@ -195,7 +228,8 @@ final class Supervisor {
   }
 
   private static String endOfLog(Member member) throws IOException {
-    List<String> lines = Files.readAllLines(member.log());
+    List<String> lines =
+        new String(Files.readAllBytes(member.log()), StandardCharsets.UTF_8).lines().toList();
     return String.join("\n", lines.subList(Math.max(0, lines.size() - 10), lines.size()));
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -11,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class GroupFolderTest {
   @TempDir Path directory;
@@ -222,5 +225,23 @@ class GroupFolderTest {
   void portsMustFit() {
     assertThatThrownBy(() -> open("--port", "45535", "--sentinels", "2"))
         .hasMessageContaining("is too high: the last Sentinel would listen on 65536");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16", "ISO-8859-1"})
+  void editedFilesAreReadAsTheMembersReadThem(String charset) throws IOException {
+    try (GroupFolder folder = open("--sentinels", "1")) {
+      folder.prepare();
+      Charset encoding = Charset.forName(charset);
+      Files.writeString(
+          sentinel(26379),
+          "# café\rSentinel\u00a0MONITOR mymaster 127.0.0.1 \"6380\" 1\r",
+          encoding);
+      Files.writeString(node(6380), "# café\r\nSLAVEOF 127.0.0.1 '6379'\r\nhz 20\r\n", encoding);
+      folder.prepare();
+      assertThat(folder.primaryPort()).isEqualTo(6380);
+      assertThat(Files.readAllBytes(node(6380)))
+          .isEqualTo("# café\nhz 20\n".getBytes(charset.replace("16", "8")));
+    }
   }
 }

@@ -12,10 +12,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** `vigil up`: a group from the outside, as its user sees it. */
 @Tag("slow")
@@ -81,6 +84,23 @@ class UpIT {
       assertThat(address)
           .extracting(Reply::utf8)
           .containsExactly("127.0.0.1", Integer.toString(port));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"--consistency strong, 6", "--cluster 3, 6", "--cluster 3 --consistency strong, 9"})
+  void theTableMeansThatWritesSucceed(String options, int members) throws Exception {
+    String[] all = (options + " --port " + Ports.block(9)).split(" ");
+    for (String start : List.of("first.log", "second.log")) {
+      try (RunningUp up = up(start, all)) {
+        List<String> replies = new ArrayList<>();
+        for (RunningUp.Row row : up.awaitTable(members)) {
+          if (row.role().equals("primary")) {
+            replies.add(Resp.text(row.port(), "SET", "key", start));
+          }
+        }
+        assertThat(replies).containsOnlyOnce("OK").allMatch(reply -> reply.matches("OK|MOVED .*"));
+      }
     }
   }
 

@@ -1,0 +1,82 @@
+package io.vigil.cli.up;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * How far a group or cluster has started.
+ *
+ * @param serves whether clients can read and write
+ * @param problem why not, or else which redundancy is missing; null if there is none
+ */
+record Readiness(boolean serves, String problem) {
+  private static final int VOTERS_FOR_FAILOVER = 3;
+
+  static Readiness check(GroupLayout layout, Admin admin, Set<Integer> primaryPorts) {
+    Map<Member, Map<String, String>> reports = new LinkedHashMap<>();
+    for (Member node : layout.nodes()) {
+      Map<String, String> fields = new LinkedHashMap<>(admin.info(node));
+      if (layout.isCluster()) {
+        fields.putAll(admin.clusterInfo(node));
+      }
+      reports.put(node, fields);
+    }
+    return of(reports, primaryPorts, layout.replicas() + 1);
+  }
+
+  /** {@code reports} has each node's INFO and CLUSTER INFO fields, none if it does not reply. */
+  static Readiness of(
+      Map<Member, Map<String, String>> reports, Set<Integer> primaryPorts, int shardSize) {
+    if (primaryPorts.isEmpty()) {
+      return new Readiness(false, "no primary replies");
+    }
+    Readiness result = new Readiness(true, null);
+    for (var report : reports.entrySet()) {
+      Member node = report.getKey();
+      boolean primary = primaryPorts.contains(node.port());
+      String outage = outage(report.getValue(), primary);
+      if (outage != null) {
+        return new Readiness(false, node + " " + outage);
+      }
+      if (!isRedundant(report.getValue(), primary, shardSize)) {
+        result = new Readiness(true, node + " is not in sync with its group");
+      }
+    }
+    return result;
+  }
+
+  private static String outage(Map<String, String> info, boolean primary) {
+    if ("fail".equals(info.get("cluster_state"))) {
+      return "reports that the cluster is down";
+    }
+    if (!primary) {
+      return null;
+    }
+    if (!"master".equals(info.get("role"))) {
+      return info.isEmpty() ? "does not reply" : "is not a primary yet";
+    }
+    if ("1".equals(info.get("loading"))) {
+      return "is loading its data";
+    }
+    if (count(info, "vigil_lending_sentinels") < count(info, "vigil_min_sentinels_to_write")) {
+      return "has no write lease from enough Sentinels";
+    }
+    String consensus = info.getOrDefault("vigil_consensus_state", "off");
+    return consensus.equals("off") || consensus.equals("serving")
+        ? null
+        : "is in the consensus state " + consensus;
+  }
+
+  private static boolean isRedundant(Map<String, String> info, boolean primary, int shardSize) {
+    if (!primary) {
+      return "up".equals(info.get("master_link_status"));
+    }
+    return !"strong".equals(info.get("vigil_consistency"))
+        || count(info, "vigil_voters_online") >= Math.min(shardSize, VOTERS_FOR_FAILOVER);
+  }
+
+  private static int count(Map<String, String> info, String field) {
+    return Integer.parseInt(info.getOrDefault(field, "0"));
+  }
+}

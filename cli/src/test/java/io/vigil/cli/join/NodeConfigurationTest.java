@@ -1,0 +1,48 @@
+package io.vigil.cli.join;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.cli.client.Address.Tcp;
+import io.vigil.core.env.Log;
+import io.vigil.transport.SystemHost;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class NodeConfigurationTest {
+  private static final Log NO_WARNINGS =
+      new Log() {
+        @Override
+        public boolean isEnabled(Level level) {
+          return true;
+        }
+
+        @Override
+        public void log(Level level, String message) {
+          throw new AssertionError(message);
+        }
+      };
+
+  @TempDir Path folder;
+
+  @ParameterizedTest
+  @CsvSource({"UTF-16LE, my.conf", "UTF-8, my.conf", "UTF-8, m*.conf"})
+  void theFileIsCopiedAsTheServerReadsIt(String charset, String name) throws Exception {
+    Files.writeString(
+        folder.resolve("my.conf"),
+        "\ufeffhz\u00a020\r\nrequirepass é\r\n",
+        Charset.forName(charset));
+    SystemHost host = new SystemHost(status -> {});
+    host.changeDirectory(folder.toString());
+    Tcp self = new Tcp("127.0.0.1", 7000);
+    JoinOptions options =
+        new JoinOptions(JoinOptions.Mode.SERVER, self, List.of(self), List.of(), "m", 1, name);
+    new NodeConfiguration(options, "", host, NO_WARNINGS).write(self);
+    assertThat(Files.readAllLines(folder.resolve("join-server.conf")))
+        .containsSequence("hz 20", "requirepass é");
+  }
+}
