@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,6 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("peer")
 class MigrationIT {
   private static final String SERVER = "repl-diskless-sync-delay 0\n";
+  private static final String STRONG =
+      SERVER + "vigil-consistency strong\nappendonly yes\nappendfsync always\n";
 
   @TempDir Path directory;
   private final List<ReplaceableNode> servers = new ArrayList<>();
@@ -35,13 +38,22 @@ class MigrationIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"REDIS_8", "VALKEY_9", "RELEASE"})
+  @ValueSource(strings = {"REDIS_8", "VALKEY_9", "RELEASE_0_1_0", "RELEASE_0_2_0"})
   void sentinelGroup(String origin) throws IOException {
-    String program = program(origin);
-    int port = start(servers, program, SERVER).port;
-    start(servers, program, SERVER + "replicaof 127.0.0.1 " + port);
-    start(servers, program, SERVER + "appendonly yes\nreplicaof 127.0.0.1 " + port);
+    migrateGroup(program(origin), SERVER);
+  }
+
+  @Test
+  void strongSentinelGroup() throws IOException {
+    migrateGroup(PreviousRelease.RELEASE_0_2_0.server(), STRONG);
+  }
+
+  private void migrateGroup(String program, String directives) throws IOException {
+    int port = start(servers, program, directives).port;
+    start(servers, program, directives + "replicaof 127.0.0.1 " + port);
+    start(servers, program, directives + "appendonly yes\nreplicaof 127.0.0.1 " + port);
     shards.add(new ArrayList<>(servers));
+    awaitReplicas();
     Map<String, String> sample = fill();
     for (int i = 0; i < 3; i++) {
       start(sentinels, program, "sentinel monitor group 127.0.0.1 " + port + " 2");
@@ -57,15 +69,24 @@ class MigrationIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"REDIS_8", "VALKEY_9", "RELEASE"})
+  @ValueSource(strings = {"REDIS_8", "VALKEY_9", "RELEASE_0_1_0", "RELEASE_0_2_0"})
   void cluster(String origin) throws IOException {
-    String program = program(origin);
-    String directives = SERVER + "cluster-enabled yes\n";
+    migrateCluster(program(origin), SERVER, 1);
+  }
+
+  @Test
+  void strongCluster() throws IOException {
+    migrateCluster(PreviousRelease.RELEASE_0_2_0.server(), STRONG, 2);
+  }
+
+  private void migrateCluster(String program, String common, int replicas) throws IOException {
+    String directives = common + "cluster-enabled yes\n";
     for (int i = 0; i < 3; i++) {
       ReplaceableNode primary = start(servers, program, directives);
-      shards.add(
-          new ArrayList<>(
-              List.of(primary, start(servers, program, directives + "appendonly yes"))));
+      shards.add(new ArrayList<>(List.of(primary)));
+      for (int replica = 0; replica < replicas; replica++) {
+        shards.getLast().add(start(servers, program, directives + "appendonly yes"));
+      }
       primary.call("CLUSTER", "SET-CONFIG-EPOCH", "" + (i + 1));
       primary.call(
           "CLUSTER", "ADDSLOTSRANGE", "" + (16384 * i / 3), "" + (16384 * (i + 1) / 3 - 1));
@@ -75,11 +96,12 @@ class MigrationIT {
     }
     for (List<ReplaceableNode> shard : shards) {
       String id = shard.getFirst().call("CLUSTER", "MYID");
-      shard
-          .getLast()
-          .await("REPLICATE", () -> shard.getLast().call("CLUSTER", "REPLICATE", id).equals("OK"));
+      for (ReplaceableNode replica : shard.subList(1, shard.size())) {
+        replica.await("REPLICATE", () -> replica.call("CLUSTER", "REPLICATE", id).equals("OK"));
+      }
     }
     awaitCluster();
+    awaitReplicas();
     Map<String, String> sample = fill();
     try (MigrationWriter writer = new MigrationWriter(servers)) {
       replaceServers(Programs.server(), writer);
@@ -89,7 +111,9 @@ class MigrationIT {
   }
 
   private static String program(String origin) throws IOException {
-    return origin.equals("RELEASE") ? PreviousRelease.server() : Peer.valueOf(origin).server();
+    return origin.startsWith("RELEASE")
+        ? PreviousRelease.valueOf(origin).server()
+        : Peer.valueOf(origin).server();
   }
 
   private ReplaceableNode start(List<ReplaceableNode> group, String program, String directives)
@@ -152,6 +176,10 @@ class MigrationIT {
     for (List<ReplaceableNode> shard : shards) {
       for (ReplaceableNode replica : shard.subList(1, shard.size())) {
         replica.awaitSyncWith(shard.getFirst());
+      }
+      ReplaceableNode primary = shard.getFirst();
+      if (primary.call("INFO").contains("vigil_consistency:strong")) {
+        primary.await("three voters", () -> primary.call("INFO").contains("vigil_voters_online:3"));
       }
     }
   }

@@ -7,21 +7,29 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Release 0.1.0, built from the Git history unless VIGIL_RELEASE names a built checkout. */
-final class PreviousRelease {
-  private static final String COMMIT = "a59095c7";
+/**
+ * The releases, built from the Git history unless a variable such as VIGIL_RELEASE_0_2_0 names a
+ * built checkout.
+ */
+enum PreviousRelease {
+  RELEASE_0_1_0("a59095c7"),
+  RELEASE_0_2_0("55527b6a");
 
-  private PreviousRelease() {}
+  private final String commit;
 
-  static String server() throws IOException {
-    String override = System.getenv("VIGIL_RELEASE");
+  PreviousRelease(String commit) {
+    this.commit = commit;
+  }
+
+  String server() throws IOException {
+    String override = System.getenv("VIGIL_" + name());
     Path home =
-        override != null ? Path.of(override) : Programs.root().resolve(".build/release-" + COMMIT);
+        override != null ? Path.of(override) : Programs.root().resolve(".build/release-" + commit);
     String server = home.resolve("bin/vigil-server").toString();
     if (override == null && !Files.exists(home.resolve(".built"))) {
-      assumeTrue(run("git", "cat-file", "-e", COMMIT) == 0, "needs a clone with its history");
+      assumeTrue(run("git", "cat-file", "-e", commit) == 0, "needs a clone with its history");
       String archive = Files.createDirectories(home).resolve("source.tar").toString();
-      assertThat(run("git", "archive", "-o", archive, COMMIT)).isZero();
+      assertThat(run("git", "archive", "-o", archive, commit)).isZero();
       assertThat(run("tar", "-xf", archive, "-C", home.toString())).isZero();
       assertThat(run(home.resolve("vigil").toString(), "build")).isZero();
       Files.createFile(home.resolve(".built"));

@@ -62,7 +62,7 @@ final class ReplaceableNode implements AutoCloseable {
       Files.write(
           configuration,
           Files.readAllLines(configuration).stream()
-              .filter(line -> !line.matches("(sentinel )?vigil-.*"))
+              .filter(line -> !line.matches("(sentinel )?vigil-(?!consistency strong).*"))
               .toList());
     }
     start(program);

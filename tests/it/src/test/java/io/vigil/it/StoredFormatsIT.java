@@ -1,12 +1,15 @@
 package io.vigil.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,52 +20,104 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StoredFormatsIT {
   private static final Pattern PORT = Pattern.compile("@PORT\\+(\\d+)@");
 
+  /** The first port of the strong group, whose AOFs name its voters by address. */
+  private static final int STRONG_PORT = 7861;
+
   @TempDir Path folder;
-  private final int port = Ports.block(2);
+  private int port = Ports.block(9);
 
   @ParameterizedTest
   @ValueSource(strings = {"rdb-10", "rdb-12", "rdb-14"})
   void rdbFile(String fixture) throws IOException {
-    install(fixture);
+    install("format-1/" + fixture);
     assertOpens();
   }
 
   @Test
   void aofWithAclFileAndRewrittenConfiguration() throws IOException {
-    install("aof");
+    install("format-1/aof");
     assertOpens("vigil.conf");
   }
 
   @Test
   void backup() throws IOException {
-    install("backup");
+    install("format-1/backup");
     assertOpens("--preload-file", "aof:" + folder.resolve("appendonly.aof.manifest"));
   }
 
   @Test
   void clusterNode() throws IOException {
-    install("cluster");
+    install("format-1/cluster");
     assertOpens("vigil.conf");
   }
 
-  /** Started alone, so that it cannot learn from others what it failed to read. */
+  @ParameterizedTest
+  @ValueSource(strings = {"rdb", "aof", "cluster"})
+  void nodeOfFormat2(String fixture) throws IOException {
+    install("format-2/" + fixture);
+    assertOpens("node.conf");
+  }
+
+  @Test
+  void sentinelOfFormat2() throws IOException {
+    install("format-2/sentinel");
+    assertSentinelOpens(port, folder, "node.conf");
+  }
+
+  @Test
+  void strongGroup() throws IOException {
+    port = STRONG_PORT;
+    assumeTrue(IntStream.range(port, port + 6).allMatch(Ports::isFree), "its ports are taken");
+    install("format-2/strong");
+    List<ServerProcess> processes = new ArrayList<>();
+    try {
+      for (int i = 0; i < 3; i++) {
+        processes.add(ServerProcess.start(folder.resolve("node-" + i), "node.conf"));
+        processes.add(
+            ServerProcess.start(folder.resolve("sentinel-" + i), "node.conf", "--sentinel"));
+      }
+      Await.until("a primary with three voters", TestGroup.PATIENCE, () -> servingPort() != 0);
+      assertReplies(servingPort(), folder);
+      assertThat(Resp.text(servingPort(), "SET", "new", "write")).isEqualTo("OK");
+    } finally {
+      for (ServerProcess process : processes) {
+        process.close();
+      }
+    }
+  }
+
+  private int servingPort() throws IOException {
+    for (int node = port; node < port + 3; node++) {
+      String info = Resp.text(node, "INFO", "replication");
+      if (info.contains("vigil_consensus_state:serving")
+          && info.contains("vigil_voters_online:3")) {
+        return node;
+      }
+    }
+    return 0;
+  }
+
   @Test
   void sentinelConfiguration() throws IOException {
-    install("up");
+    install("format-1/up");
     int sentinel = port + Ports.SENTINEL_DISTANCE;
-    Path home = folder.resolve("sentinel-" + sentinel);
-    List<String> stored = Files.readAllLines(home.resolve("sentinel.conf"));
-    try (ServerProcess process = ServerProcess.start(home, "sentinel.conf", "--sentinel")) {
+    assertSentinelOpens(sentinel, folder.resolve("sentinel-" + sentinel), "sentinel.conf");
+  }
+
+  /** Started alone, so that it cannot learn from others what it failed to read. */
+  private static void assertSentinelOpens(int sentinel, Path home, String file) throws IOException {
+    List<String> stored = Files.readAllLines(home.resolve(file));
+    try (ServerProcess process = ServerProcess.start(home, file, "--sentinel")) {
       process.awaitOutput("configuration saved");
       assertReplies(sentinel, home);
-      assertThat(Files.readAllLines(home.resolve("sentinel.conf")))
+      assertThat(Files.readAllLines(home.resolve(file)))
           .containsAll(stored.stream().filter(line -> line.startsWith("sentinel ")).toList());
     }
   }
 
   @Test
   void upDirectory() throws IOException {
-    install("up");
+    install("format-1/up");
     try (RunningUp up = RunningUp.start(folder, "output", "--dir", folder.toString())) {
       assertThat(up.awaitTable(4))
           .filteredOn(row -> row.role().equals("primary"))
@@ -97,7 +152,7 @@ class StoredFormatsIT {
   }
 
   private void install(String fixture) throws IOException {
-    Path source = Programs.root().resolve("tests/it/src/test/fixtures/format-1").resolve(fixture);
+    Path source = Programs.root().resolve("tests/it/src/test/fixtures").resolve(fixture);
     try (Stream<Path> files = Files.walk(source)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         Path target = folder.resolve(fillIn(source.relativize(file).toString()));
