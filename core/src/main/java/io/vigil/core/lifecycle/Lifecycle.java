@@ -87,6 +87,7 @@ public record Lifecycle(
   @Override
   public boolean loaded(Position position, DataLoader.Origin origin) {
     replication.replica.member().loaded(position, origin);
+    replication.backlogFile.load(position);
     housekeeper.start();
     replication.primary.start();
     replication.replica.start();
@@ -132,6 +133,7 @@ public record Lifecycle(
     replication.primary.stop();
     replication.replica.stop();
     appendOnlyFile.turnOff();
+    replication.backlogFile.close();
     backup.stop();
   }
 }

@@ -4,6 +4,7 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.persist.store.Persistence;
+import io.vigil.core.replication.BacklogFile;
 import io.vigil.core.replication.PrimarySide;
 import io.vigil.core.script.Scripting;
 import io.vigil.core.session.ClientPause;
@@ -16,6 +17,7 @@ public record NodeEnd(
     LoadState loading,
     Scripting scripting,
     PrimarySide primary,
+    BacklogFile backlogFile,
     ClientPause pause,
     Succession succession,
     String pidFile,
@@ -98,6 +100,7 @@ public record NodeEnd(
   @Override
   public boolean saveFinally() {
     persistence.cancel();
+    backlogFile.write();
     return persistence.save();
   }
 

@@ -1,6 +1,7 @@
 package io.vigil.core.node;
 
 import io.vigil.core.base.ByteString;
+import io.vigil.core.persist.load.AofTruncation;
 import io.vigil.core.pubsub.PubSub;
 import io.vigil.core.replication.GroupMember;
 import io.vigil.core.replication.ReplicaSide;
@@ -29,6 +30,10 @@ final class GroupWiring {
             () -> node.replication().mayWrite() && node.primary().hasEnoughReplicas(),
             changes,
             node.observed()::rewriter));
+    replica
+        .member()
+        .rewind()
+        .bind(new AofTruncation(node.env, node.settings, node.aof, node.loader));
     // Hello messages move the offset; a primary that forgot them would seem to have lost data.
     node.aof.recordPositions(
         () -> belongsToGroup(node) ? replica.lineage().stored() : null,

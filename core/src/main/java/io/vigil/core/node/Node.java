@@ -403,6 +403,7 @@ public final class Node implements ServerRole {
         loading,
         scripting,
         primary(),
+        replication.backlogFile,
         sessions.pause(),
         new Succession(
             services,

@@ -494,6 +494,20 @@ public final class ReplicationStream {
     tail = first;
   }
 
+  /** Puts the bytes that preceded the backlog in front of it; only while none are in files. */
+  public void prepend(byte[] earlier) {
+    for (int end = earlier.length; end > 0; ) {
+      int length = Math.min(end, blockBytes(0));
+      end -= length;
+      Block block = new Block(length, first.firstOffset - length);
+      System.arraycopy(earlier, end, block.bytes, 0, length);
+      block.used = length;
+      block.next = first;
+      first = block;
+    }
+    trim();
+  }
+
   /** Sets the offset while nothing is recorded. */
   public void resumeAt(long lastOffset) {
     offset = lastOffset;

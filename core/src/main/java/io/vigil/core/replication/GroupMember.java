@@ -22,6 +22,7 @@ public final class GroupMember {
   private final RestartCheck restart;
   private final RestoreTakeover takeover;
   private final Repair repair;
+  private final Rewind rewind;
   final Fence fence;
   final RoleSwitch roleSwitch;
 
@@ -45,6 +46,7 @@ public final class GroupMember {
     this.restart = new RestartCheck(side, context.changes());
     this.takeover = new RestoreTakeover(side);
     this.repair = new Repair(side.lineage());
+    this.rewind = new Rewind(side);
     this.fence = new Fence(side);
     this.roleSwitch = new RoleSwitch(side, context.writable(), context.rewriter());
     side.lineage().managers(context.clustered(), context.watched());
@@ -52,6 +54,10 @@ public final class GroupMember {
 
   public RestartCheck restart() {
     return restart;
+  }
+
+  public Rewind rewind() {
+    return rewind;
   }
 
   public RestoreTakeover takeover() {
@@ -152,6 +158,7 @@ public final class GroupMember {
 
   void stop() {
     restart.stop();
+    rewind.stop();
     fence.stop();
     side.consensus().stop();
     roleSwitch.stop();
@@ -197,6 +204,7 @@ public final class GroupMember {
               + " "
               + side.stream.secondId()
               + (replica.voter == null ? "" : " " + handshakes.offer()));
+      rewind.refuseIfDiverged(replica, id, nextOffset);
     }
   }
 

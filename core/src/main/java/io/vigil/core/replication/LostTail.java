@@ -142,15 +142,18 @@ final class LostTail {
     }
     byte[] bytes = stream.copy(start.offset + 1, lost.end);
     long skipped = Math.max(0, from - start.offset);
-    String path =
-        String.format(
-            Locale.ROOT,
-            "%s%d-%d%s",
-            PREFIX,
-            env.clock().wallMs(),
-            Math.max(from, start.offset) + 1,
-            SUFFIX);
-    write(path, bytes, skipped, start.database);
+    write(pathFor(Math.max(from, start.offset) + 1), bytes, skipped, start.database);
+  }
+
+  /** Keeps {@code commands}, which a {@link Rewind} is about to remove from {@code offset} on. */
+  void removed(byte[] commands, long offset) {
+    if (settings.tailFiles > 0 && commands.length > 0) {
+      write(pathFor(offset), commands, 0, ReplicationStream.NO_DATABASE);
+    }
+  }
+
+  private String pathFor(long offset) {
+    return PREFIX + env.clock().wallMs() + "-" + offset + SUFFIX;
   }
 
   /** The last mark at or before {@code offset}, else the first one behind it. */

@@ -315,6 +315,10 @@ final class PrimaryLink implements ConnectionEvents {
     if (voter != null) {
       command.addAll(List.of("capa", SyncOffer.VOTER_CAPABILITY + voter));
     }
+    String rewind = side.member().rewind().capability();
+    if (rewind != null) {
+      command.addAll(List.of("capa", rewind));
+    }
     if (PayloadReceiver.loadsDiskless(side)) {
       command.addAll(List.of("capa", ReplicaFormats.VIGIL_DISKLESS));
     }
@@ -355,11 +359,16 @@ final class PrimaryLink implements ConnectionEvents {
     if (!side.handshakeObserver().answered(accepted)) {
       return;
     }
-    if ((accepted || text.startsWith("-ERR")) && !mayCopy(!text.startsWith("+CONTINUE"))) {
+    boolean diverged = side.member().rewind().isRequest(text);
+    if ((accepted || diverged || text.startsWith("-ERR"))
+        && !mayCopy(!text.startsWith("+CONTINUE"))) {
       fail(false);
       return;
     }
-    if (text.startsWith("+FULLRESYNC")) {
+    if (diverged) {
+      side.member().rewind().start(text);
+      fail(false);
+    } else if (text.startsWith("+FULLRESYNC")) {
       fullResynchronization(text);
     } else if (text.startsWith("+CONTINUE")) {
       partialResynchronization(text);

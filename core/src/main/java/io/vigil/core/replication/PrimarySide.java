@@ -238,6 +238,8 @@ public final class PrimarySide {
       of(session).takesNewIds = true;
     } else if (capability.startsWith(SyncOffer.CAPABILITY)) {
       of(session).position = Position.parse(capability.substring(SyncOffer.CAPABILITY.length()));
+    } else if (capability.startsWith(Rewind.CAPABILITY)) {
+      of(session).branch = capability.substring(Rewind.CAPABILITY.length());
     } else if (capability.startsWith(SyncOffer.VOTER_CAPABILITY)) {
       of(session).voter = Status.parse(capability.substring(SyncOffer.VOTER_CAPABILITY.length()));
     } else {

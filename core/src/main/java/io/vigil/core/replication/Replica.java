@@ -25,6 +25,9 @@ final class Replica implements Peer {
   /** What a Vigil replica says it holds; null for others. */
   Position position;
 
+  /** The argument of {@link Rewind#CAPABILITY}; null if it cannot rewind. */
+  String branch;
+
   /** Its status if it takes part in strong mode; else null. */
   Status voter;
 

@@ -104,7 +104,7 @@ public final class ReplicaSide implements PrimarySide.Upstream {
   private boolean yields;
 
   /** This node has been a primary since it last synchronized. */
-  private boolean tookWrites;
+  boolean tookWrites;
 
   /** Verifies who answers at the primary's address before any data are requested from it. */
   @FunctionalInterface
@@ -367,7 +367,9 @@ public final class ReplicaSide implements PrimarySide.Upstream {
    */
   public void resumeFrom(String id, long offset, int selectedDatabase) {
     stream.restoreIds(id, ReplicationStream.NO_ID, -1);
-    stream.restartAt(offset);
+    if (!stream.isActive() || stream.offset() != offset) {
+      stream.restartAt(offset);
+    }
     database = selectedDatabase;
     resumable = true;
   }
@@ -607,7 +609,7 @@ public final class ReplicaSide implements PrimarySide.Upstream {
 
   // ---- the link
 
-  private void connectIfIdle() {
+  void connectIfIdle() {
     if (state == LinkState.CONNECT && !suspended && backoff.mayTry(nowMs())) {
       env.log().notice("Connecting to MASTER " + host + ":" + port);
       connect();
@@ -651,6 +653,9 @@ public final class ReplicaSide implements PrimarySide.Upstream {
   }
 
   private void connect() {
+    if (member.rewind().isRunning()) {
+      return;
+    }
     env.log().notice("MASTER <-> REPLICA sync started");
     link = new PrimaryLink(this, database);
     state = LinkState.CONNECTING;

@@ -21,6 +21,7 @@ public final class Replication {
   public final Failover failover;
   public final WriteLease lease;
   public final ReplyGate gate;
+  public final BacklogFile backlogFile;
 
   public Replication(
       Services services,
@@ -40,8 +41,13 @@ public final class Replication {
     primary = new PrimarySide(env, propagation, stream, settings, counters, persistence, replica);
     failover = new Failover(env, primary, replica, sessions.pause());
     lease = new WriteLease(env.clock(), services.runId());
-    gate =
-        new ReplyGate(env, primary, propagation, settings, lease, aof::beforeOutput, commandNanos);
+    backlogFile = new BacklogFile(env, stream, aof, () -> persistence.settings().dataFileName);
+    Runnable writeFiles =
+        () -> {
+          backlogFile.beforeAof();
+          aof.beforeOutput();
+        };
+    gate = new ReplyGate(env, primary, propagation, settings, lease, writeFiles, commandNanos);
     primary.gate(gate);
     primary.brake(sessions.pause());
     replica.primarySide(primary);

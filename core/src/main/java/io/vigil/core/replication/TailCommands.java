@@ -33,13 +33,17 @@ final class TailCommands {
         continue;
       }
       if (commands.size() == 0 && selected >= 0 && !words.is(0, "SELECT")) {
-        String number = Integer.toString(selected);
-        String select = "*2\r\n$6\r\nSELECT\r\n$" + number.length() + "\r\n" + number + "\r\n";
-        commands.writeBytes(select.getBytes(StandardCharsets.ISO_8859_1));
+        commands.writeBytes(select(selected));
       }
       changes |= !words.is(0, "SELECT") && !words.is(0, "MULTI") && !words.is(0, "EXEC");
       commands.write(bytes, at, parser.commandLength());
     }
     return changes ? commands.toByteArray() : new byte[0];
+  }
+
+  static byte[] select(int database) {
+    String number = Integer.toString(database);
+    String select = "*2\r\n$6\r\nSELECT\r\n$" + number.length() + "\r\n" + number + "\r\n";
+    return select.getBytes(StandardCharsets.ISO_8859_1);
   }
 }

@@ -123,6 +123,12 @@ final class AppendOnlyStart {
     } else if (!missing.isEmpty()) {
       stop("Fatal error: the backup lacks " + String.join(" and ", missing));
     } else {
+      if (!manifest.isSealed()) {
+        env.log()
+            .notice(
+                "The backup has no sizes or checksums. It is only read: aof-load-truncated does not"
+                    + " apply to it.");
+      }
       verifyAndLoad(files, manifest, result -> then.run());
     }
   }

@@ -141,7 +141,15 @@ public final class DataLoader {
   /** Forgets what was loaded and moves the files away, if peers can replace them. */
   private boolean setAside(Owner owner, Position known) {
     boolean member = damaged.awaitRepair() || owner.hasPeers(damaged.nameManagedGroup(known));
-    if (!member || !damaged.setAside()) {
+    return member && setAside();
+  }
+
+  DamagedFiles damaged() {
+    return damaged;
+  }
+
+  boolean setAside() {
+    if (!damaged.setAside()) {
       return false;
     }
     data.loadBeside().commit();
