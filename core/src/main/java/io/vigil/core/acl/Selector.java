@@ -264,7 +264,10 @@ final class Selector {
     return null;
   }
 
-  private boolean allowsKey(Arguments words, int index, int keyFlags) {
+  boolean allowsKey(Arguments words, int index, int keyFlags) {
+    if (allKeys) {
+      return true;
+    }
     int wanted = KeyPattern.rightsFor(keyFlags);
     for (KeyPattern pattern : keys) {
       if (pattern.grants(wanted) && pattern.matches(words, index)) {

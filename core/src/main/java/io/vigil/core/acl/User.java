@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * A user: whether it is on, the hashes of its passwords, and its selectors. Sessions refer to it,
@@ -214,13 +215,27 @@ public final class User implements Identity {
 
   @Override
   public boolean mayUseEveryKey(Command command, Arguments words, int database, int keyFlags) {
-    if (unrestricted) {
-      return true;
-    }
+    return unrestricted
+        || mayRunWith(command, words, database, selector -> selector.allowsEveryKey(keyFlags));
+  }
+
+  @Override
+  public boolean mayUseKey(
+      Command command, Arguments words, int database, byte[] key, int keyFlags) {
+    return unrestricted
+        || mayRunWith(
+            command,
+            words,
+            database,
+            selector -> selector.allowsKey(Arguments.of(key), 0, keyFlags));
+  }
+
+  /** True if one selector both allows the command and satisfies a condition. */
+  private boolean mayRunWith(
+      Command command, Arguments words, int database, Predicate<Selector> condition) {
     found.forget();
     for (Selector selector : selectors) {
-      if (selector.allowsEveryKey(keyFlags)
-          && selector.check(command, words, 0, database, found) == null) {
+      if (condition.test(selector) && selector.check(command, words, 0, database, found) == null) {
         return true;
       }
     }

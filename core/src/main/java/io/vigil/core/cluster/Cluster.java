@@ -820,4 +820,14 @@ public final class Cluster {
   NodesText nodesText() {
     return new NodesText(map, nowMs(), env.clock().wallMs(), settings.tlsCluster.get());
   }
+
+  /** True if this node's shard has every slot and all their keys. */
+  public boolean holdsAllKeys() {
+    return map.isOnlyShard();
+  }
+
+  /** True while a slot is marked as migrating or importing. */
+  public boolean isInTransit(int slot) {
+    return map.migratingTo(slot) != null || map.importingFrom(slot) != null;
+  }
 }

@@ -2,10 +2,12 @@ package io.vigil.core.cluster;
 
 import io.vigil.core.base.KeySlot;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.IntConsumer;
 
 /**
@@ -70,6 +72,19 @@ final class ClusterMap {
     List<ClusterNode> primaries = nodes();
     primaries.removeIf(node -> !node.isPrimary() || node.slotCount == 0);
     return primaries;
+  }
+
+  /** True if this node's shard owns every slot, and no key can have migrated to another. */
+  boolean isOnlyShard() {
+    ClusterNode primary = myself.isPrimary() ? myself : myself.primary;
+    if (primary == null || primary.slotCount < KeySlot.COUNT) {
+      return false;
+    }
+    if (nodes.values().stream().noneMatch(node -> node != primary && node.isPrimary())) {
+      return true;
+    }
+    // A replica does not know which slots its primary is migrating.
+    return primary == myself && Arrays.stream(migratingTo).allMatch(Objects::isNull);
   }
 
   int count() {

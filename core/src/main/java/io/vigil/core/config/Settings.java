@@ -336,6 +336,21 @@ public final class Settings {
   public final NumberDirective cfExpansionFactor =
       moduleNumber("cf-expansion-factor", 0, 32_768, 1);
   public final NumberDirective cfMaxExpansions = moduleNumber("cf-max-expansions", 1, 65_536, 32);
+  public final TextDirective tsCompactionPolicy =
+      text("ts-compaction-policy", "").check(TimeSeriesDefaults::checkCompactions);
+  public final NumberDirective tsRetentionMs = number("ts-retention-policy", 0, LONG_MAX, 0);
+  public final TextDirective tsDuplicatePolicy =
+      text("ts-duplicate-policy", "block")
+          .lowerCase()
+          .check(TimeSeriesDefaults::checkDuplicatePolicy);
+  public final TextDirective tsChunkBytes =
+      text("ts-chunk-size-bytes", "4096").check(TimeSeriesDefaults::checkChunkText);
+  public final TextDirective tsEncoding =
+      text("ts-encoding", "compressed").lowerCase().check(TimeSeriesDefaults::checkEncoding);
+  public final NumberDirective tsIgnoreTimeMs = number("ts-ignore-max-time-diff", 0, LONG_MAX, 0);
+  public final TextDirective tsIgnoreValue =
+      text("ts-ignore-max-val-diff", "0.000000").check(TimeSeriesDefaults::checkIgnoreValue);
+  public final NumberDirective tsThreads = with(number("ts-num-threads", 1, 16, 3), IMMUTABLE);
   public final NumberDirective replBacklogBytes =
       bytes("repl-backlog-size", 1, LONG_MAX, 1L << 20).clamped(16 << 10, LONG_MAX);
   public final NumberDirective maxMemoryBytes = unsignedBytes("maxmemory", 0, -1, 0);

@@ -2,6 +2,7 @@ package io.vigil.core.config;
 
 import io.vigil.core.base.Quote;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 
@@ -10,6 +11,7 @@ public final class TextDirective extends Directive {
   private final String initial;
   private String value;
   private UnaryOperator<String> check = unused -> null;
+  private boolean lowerCase;
 
   /**
    * {@code initial} null: the directive is unset at first, and set to nothing it is unset again.
@@ -23,6 +25,12 @@ public final class TextDirective extends Directive {
   /** Declares what a value must satisfy: {@code rule} returns what is wrong, or null. */
   TextDirective check(UnaryOperator<String> rule) {
     check = rule;
+    return this;
+  }
+
+  /** Declares that a value is accepted in any case, and kept in lower case. */
+  TextDirective lowerCase() {
+    lowerCase = true;
     return this;
   }
 
@@ -53,7 +61,7 @@ public final class TextDirective extends Directive {
 
   @Override
   String assign(List<String> words) {
-    String word = words.getFirst();
+    String word = lowerCase ? words.getFirst().toLowerCase(Locale.ROOT) : words.getFirst();
     String error = check.apply(word);
     if (error == null) {
       value = word.isEmpty() && initial == null ? null : word;

@@ -166,6 +166,11 @@ public abstract class CollectionValues {
     walk(address, ItemParts.BOTH, out::string);
   }
 
+  /** As {@link #tell}, for MIGRATE: also with what refers to other keys, which may follow. */
+  public void tellForMigration(long address, ItemSink out) {
+    tell(address, out);
+  }
+
   /** Adds the value to its key's DEBUG DIGEST. The default suits a sequence of strings. */
   protected void digest(long address, Digest digest) {
     walk(address, ItemParts.BOTH, digest::mix);

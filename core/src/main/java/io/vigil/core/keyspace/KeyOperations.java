@@ -31,12 +31,20 @@ public final class KeyOperations {
       records.freeLongKey(source);
       records.allocator.free(source);
     }
+    Structure structure = structureOf(records, record);
     store.add(records.keyHash(to, 0, to.length), record, records.deadlineMs(record));
+    if (structure != null) {
+      structure.renamed(database, to);
+    }
     return true;
   }
 
   /** Copies a key with its TTL over a different key of any database; false if it is missing. */
   public boolean copy(byte[] from, Database target, byte[] to) {
+    return copy(from, target, to, target.keyspace() == database.keyspace());
+  }
+
+  private boolean copy(byte[] from, Database target, byte[] to, boolean isClone) {
     long source = prepare(from, target, to);
     if (source == 0) {
       return false;
@@ -44,8 +52,16 @@ public final class KeyOperations {
     Records records = target.records();
     long record = shallowCopy(source, records, to);
     records.handler(record).copyFrom(records, record, database.records(), source);
+    Structure structure = structureOf(records, record);
     target.store().add(records.keyHash(to, 0, to.length), record, records.deadlineMs(record));
+    if (structure != null) {
+      structure.copied(to, isClone);
+    }
     return true;
+  }
+
+  private static Structure structureOf(Records records, long record) {
+    return records.hasStructure(record) ? CollectionHandler.structure(records, record) : null;
   }
 
   /** Deletes the destination if the source exists, and returns the source or 0. */
@@ -68,7 +84,7 @@ public final class KeyOperations {
 
   /** Moves a key to another database, where it must not be; false if it is not here. */
   public boolean move(byte[] key, Database target) {
-    return copy(key, target, key) && database.delete(key, 0, key.length);
+    return copy(key, target, key, false) && database.delete(key, 0, key.length);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.vigil.core.keyspace;
 
 import io.vigil.core.base.RedisVersion;
+import io.vigil.core.config.TimeSeriesDefaults;
 
 /** The settings that the keyspace reads; whoever owns the configuration keeps them current. */
 public final class KeyspaceSettings {
@@ -96,4 +97,7 @@ public final class KeyspaceSettings {
 
   /** {@code bf-*} and {@code cf-*}. */
   public FilterSettings filters = FilterSettings.DEFAULT;
+
+  /** The {@code ts-*} directives. */
+  public TimeSeriesDefaults timeSeries = TimeSeriesDefaults.BUILT_IN;
 }

@@ -30,6 +30,11 @@ public final class SlotKeys {
     this.database = database;
   }
 
+  /** True if keys are kept by slot, as in a cluster. */
+  public boolean isEnabled() {
+    return database.records().bySlot;
+  }
+
   private KeyTable table() {
     Invariant.check(database.records().bySlot, "keys are not kept by slot");
     return database.contents().table;

@@ -110,6 +110,16 @@ public abstract class Structure {
   /** Checks the whole shape and fails where something is wrong. */
   public abstract void verify();
 
+  /** RENAME has moved it to a key. The array is the receiver's to keep. */
+  protected void renamed(Database database, byte[] key) {}
+
+  /**
+   * It was made by {@link #copyTo} and has been stored at a key.
+   *
+   * @param isClone true if the original stays in the same keyspace, as with COPY
+   */
+  protected void copied(byte[] key, boolean isClone) {}
+
   // ---- Owners ----
 
   final long handle() {

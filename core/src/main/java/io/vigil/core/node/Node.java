@@ -446,6 +446,16 @@ public final class Node implements ServerRole {
   }
 
   @Override
+  public boolean holdsAllKeys() {
+    return cluster == null || cluster.holdsAllKeys();
+  }
+
+  @Override
+  public boolean isInTransit(int slot) {
+    return cluster != null && cluster.isInTransit(slot);
+  }
+
+  @Override
   public int databases() {
     return settings.databases.getInt();
   }

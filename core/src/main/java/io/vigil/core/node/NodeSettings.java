@@ -3,6 +3,7 @@ package io.vigil.core.node;
 import io.vigil.core.config.ConfigRegistry;
 import io.vigil.core.config.NumberDirective;
 import io.vigil.core.config.Settings;
+import io.vigil.core.config.TimeSeriesDefaults;
 import io.vigil.core.env.Host;
 import io.vigil.core.keyspace.EvictionPolicy;
 import io.vigil.core.keyspace.FilterSettings;
@@ -44,6 +45,13 @@ final class NodeSettings {
     "cf-max-iterations",
     "cf-expansion-factor",
     "cf-max-expansions",
+    "ts-compaction-policy",
+    "ts-retention-policy",
+    "ts-duplicate-policy",
+    "ts-chunk-size-bytes",
+    "ts-encoding",
+    "ts-ignore-max-time-diff",
+    "ts-ignore-max-val-diff",
     "maxmemory-policy",
     "maxmemory-samples",
     "activedefrag",
@@ -252,6 +260,7 @@ final class NodeSettings {
             settings.cfMaxIterations.get(),
             settings.cfExpansionFactor.get(),
             settings.cfMaxExpansions.get());
+    keyspace.settings().timeSeries = TimeSeriesDefaults.of(settings);
   }
 
   private void applyReplication() {

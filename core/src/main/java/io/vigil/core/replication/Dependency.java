@@ -34,6 +34,9 @@ enum Dependency {
     CommandSpec spec = call.spec();
     if (spec.has(CommandFlag.WRITE) || (spec.has(CommandFlag.READONLY) && call.dirtyCount() > 0)) {
       uncommitted.add(call.command(), call.arguments());
+      if (call.unnamedKeys() != null) {
+        call.unnamedKeys().forEach(key -> uncommitted.add(key, 0, key.length));
+      }
       return WRITE;
     }
     if (spec.has(CommandFlag.RUNS_SCRIPT)) {
@@ -43,7 +46,9 @@ enum Dependency {
       return READ;
     }
     // An aborted EXEC shows that a watched key was written.
-    if (spec.has(CommandFlag.RUNS_QUEUE) || WIDE_READS.contains(call.command().fullName())) {
+    if (spec.has(CommandFlag.RUNS_QUEUE)
+        || call.unnamedKeys() != null
+        || WIDE_READS.contains(call.command().fullName())) {
       return uncommitted.isEmpty() ? READ : EARLIER_WRITES;
     }
     if (spec.has(CommandFlag.READONLY)) {

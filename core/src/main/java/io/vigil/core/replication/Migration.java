@@ -117,7 +117,8 @@ final class Migration implements RespLink.Events {
       }
       long ttl = deadlineMs == Database.NO_DEADLINE ? 0 : Math.max(1, deadlineMs - nowMs);
       OutputBuffer payload =
-          DumpCommands.payload(database, record, command.settings, ttls, budget.availableBytes());
+          DumpCommands.payload(
+              database, record, command.settings, ttls, budget.availableBytes(), true);
       if (payload.isOverflown()) {
         error = budget.refusal();
         return;

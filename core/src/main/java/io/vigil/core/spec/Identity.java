@@ -34,6 +34,9 @@ public interface Identity {
    */
   boolean mayUseEveryKey(Command command, Arguments words, int database, int keyFlags);
 
+  /** As {@link #mayUseEveryKey}, for one key that the command does not name. */
+  boolean mayUseKey(Command command, Arguments words, int database, byte[] key, int keyFlags);
+
   /** True if the rules allow the command declared as {@code name}, with any first argument. */
   boolean mayRun(String name);
 
@@ -71,6 +74,12 @@ public interface Identity {
 
     @Override
     public boolean mayUseEveryKey(Command command, Arguments words, int database, int keyFlags) {
+      return true;
+    }
+
+    @Override
+    public boolean mayUseKey(
+        Command command, Arguments words, int database, byte[] key, int keyFlags) {
       return true;
     }
 

@@ -256,6 +256,11 @@ public final class Tracking {
     }
   }
 
+  /** {@code session} has read a key that its command does not name. */
+  public void remember(Session session, byte[] key) {
+    keys.add(key, 0, key.length, session.id());
+  }
+
   /** True as long as no change needs to be told of. */
   public boolean isIdle() {
     return clients.isEmpty() && keys.size() == 0;

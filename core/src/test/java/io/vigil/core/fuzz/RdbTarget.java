@@ -55,6 +55,9 @@ final class RdbTarget implements FuzzTarget {
           "hash", "HGETALL k;HRANDFIELD k 2;HTTL k FIELDS 1 a;HINCRBY k a 1;HDEL k b c",
           "zset", "ZRANGE k 0 -1 REV WITHSCORES;ZCOUNT k 1 3;ZADD k 2 a;ZREM k b;ZPOPMAX k",
           "array", "ARSCAN k 0 200000;ARLASTITEMS k 3;ARINSERT k x;ARDELRANGE k 1 100000",
+          "TSDB-TYPE",
+              "TS.INFO k DEBUG;TS.REVRANGE k - + AGGREGATION twa,avg 7;TS.ADD k 3 1 ON_DUPLICATE"
+                  + " SUM;TS.INCRBY k 1;TS.MGET LATEST FILTER a=b;TS.DEL k 2 50",
           "stream",
               "XINFO STREAM k FULL;XREVRANGE k + -;XPENDING k g;XREADGROUP GROUP g c STREAMS k >;"
                   + "XAUTOCLAIM k g d 0 0;XACK k g 1-1;XADD k * a 1;XDEL k 3-1;XTRIM k MAXLEN 1;"

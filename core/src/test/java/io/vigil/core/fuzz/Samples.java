@@ -27,6 +27,11 @@ final class Samples {
           "CMS.INITBYDIM k 3 2;CMS.INCRBY k a 1 b 70000",
           "TOPK.RESERVE k 3 2 2 0.9;TOPK.INCRBY k a 5 b 2",
           "TDIGEST.CREATE k COMPRESSION 1;TDIGEST.ADD k 1 2 3 4 5 6 7 8 9;TDIGEST.MERGE k 1 k",
+          "TS.CREATE k CHUNK_SIZE 48 LABELS a b;TS.CREATE {k}c;TS.CREATERULE k {k}c AGGREGATION twa"
+              + " 10;TS.MADD k 1 0.1 k 5 nan k 12 -7 k 99 1e300 k 70000 3.3 k 70001 4.4 k 9"
+              + " 2;TS.MRANGE - 200 LATEST AGGREGATION last 9 EMPTY FILTER a=(b,c) GROUPBY a REDUCE"
+              + " max",
+          "TS.ADD k 1 1 UNCOMPRESSED CHUNK_SIZE 48 RETENTION 90;TS.INCRBY k 2 TIMESTAMP 50",
           "XADD k 1-1 a 1;XADD k 2-1 a 2;XADD k 3-1 b 3 c 4;XDEL k 2-1",
           "XADD k 1-1 a 1;XADD k 2-1 a 2;XADD k 3-1 a 3;XGROUP CREATE k g 0;XGROUP CREATE k h"
               + " $;XREADGROUP GROUP g c COUNT 1 STREAMS k >;XREADGROUP GROUP g d COUNT 1 STREAMS k"

@@ -46,6 +46,7 @@ class DataTypeContractTest {
           module("CMSk-TYPE", "CMS.INITBYDIM @ 5000 5", "CMS.INCRBY @ element-number-# #"),
           module("TopK-TYPE", "TOPK.RESERVE @ 200 8 3 0.9", "TOPK.INCRBY @ element-number-# #"),
           module("TDIS-TYPE", "TDIGEST.CREATE @ COMPRESSION 105", "TDIGEST.ADD @ #.5"),
+          module("TSDB-TYPE", null, "TS.ADD @ ### #.#7 ON_DUPLICATE SUM CHUNK_SIZE 48 LABELS a b"),
           sample("bag", "BAG.ADD @ element-number-# 1"));
 
   private static final String SMALL = "{b}small";

@@ -36,6 +36,7 @@ final class Overload implements Callable<Void> {
     TRANSACTIONS,
     BIG_KEY,
     HUGE_VALUE,
+    TIME_SERIES,
     SCRIPTS,
     SKETCHES,
     TABLES
@@ -86,6 +87,7 @@ final class Overload implements Callable<Void> {
         case TRANSACTIONS -> transactions();
         case BIG_KEY -> bigKey();
         case HUGE_VALUE -> largeValues(2, random.nextInt(4 * MIB, 30 * MIB));
+        case TIME_SERIES -> timeSeries();
         case SCRIPTS -> scripts();
         case SKETCHES -> sketches();
         case TABLES -> tables();
@@ -248,6 +250,32 @@ final class Overload implements Callable<Void> {
                   .replace("ERR Target instance replied with error: OOM", "OOM"),
               "OK",
               "NOKEY");
+        });
+  }
+
+  /** Many labelled series, large chunks, a compaction, and queries with huge results. */
+  private void timeSeries() throws Exception {
+    String group = "g" + random.nextInt();
+    converse(
+        4,
+        (client, i) -> {
+          String series = key + i;
+          for (int n = 0; n < 2000; n++) {
+            expect(client.call("TS.ADD", series + ":" + n, "1", "1", "LABELS", "g", group), "1");
+          }
+          client.call("TS.CREATE", series, "CHUNK_SIZE", "1048576", "LABELS", "g", group);
+          client.call("TS.CREATERULE", series, series + ":0", "AGGREGATION", "avg", "10");
+          for (long batch = 0; batch < 50; batch++) {
+            List<String> request = new ArrayList<>(List.of("TS.MADD"));
+            for (int n = 0; n < 5000; n++) {
+              request.addAll(List.of(series, "" + (batch * 5000 + n), "" + random.nextDouble()));
+            }
+            assertThat(client.call(request.toArray(String[]::new))).doesNotStartWith("-ERR");
+          }
+          String query = "TS.MRANGE - + FILTER g=" + group;
+          assertThat(client.call(query.split(" "))).doesNotStartWith("-ERR");
+          assertThat(client.call((query + " GROUPBY g REDUCE sum").split(" ")))
+              .doesNotStartWith("-ERR");
         });
   }
 

@@ -38,6 +38,13 @@ record Operation(Type type, String tag, long id) {
             "'TDIGEST.ADD',k,#,#%7,#%5)redis.call((#%3<1)and'TDIGEST.CDF'or'TDIGEST.ADD',k,1",
             "digest"),
         "SISMEMBER @set #"),
+    /** Feeds a compaction, often out of order, and a counter that reads the clock. */
+    TSDB_TYPE(
+        "EVAL redis.call('TS.ADD',KEYS[1],ARGV[1],ARGV[1],'CHUNK_SIZE',48,'ON_DUPLICATE','LAST')"
+            + "redis.pcall('TS.CREATE',KEYS[2])"
+            + "redis.pcall('TS.CREATERULE',KEYS[1],KEYS[2],'AGGREGATION','twa',50)"
+            + "redis.pcall('TS.INCRBY',KEYS[3],1) 3 @series @compaction @counter #",
+        "EVAL_RO return(redis.pcall('TS.RANGE',KEYS[1],ARGV[1],ARGV[1])[1]and(1)) 1 @series #"),
     BITMAP("SETBIT @bits # 1", "GETBIT @bits #"),
     HYPERLOGLOG("PFADD @hll:# #", "EXISTS @hll:#"),
     GEO("GEOADD @geo 13.4 52.5 #", "ZSCORE @geo #"),

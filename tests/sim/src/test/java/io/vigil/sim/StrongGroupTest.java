@@ -70,6 +70,29 @@ final class StrongGroupTest {
     assertThat(SimClient.text(reader.read())).isNotIn(SimClient.TIMEOUT, SimClient.CLOSED);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "TS.ADD source 10 1, TS.RANGE sums - +",
+    "TS.ADD source 2 1, TS.GET sums LATEST",
+    "TS.ADD source 2 1, TS.MGET FILTER a=b",
+    "RENAME source other, TS.INFO sums"
+  })
+  void aReadWaitsForAWriteThatReachesItThroughARuleOrLabel(String write, String read) {
+    SimMachine primary = start(3, STRONG);
+    SimClient reader = primary.connect();
+    reader.call("TS.CREATE", "source", "LABELS", "a", "b");
+    reader.call("TS.CREATE", "sums");
+    reader.call("TS.CREATERULE", "source", "sums", "AGGREGATION", "sum", "10");
+    reader.call("TS.ADD", "source", "1", "1");
+    delayReplicas(300);
+
+    primary.connect().send(write.split(" "));
+    scenario.run(30);
+
+    assertThat(SimClient.text(reader.send(read.split(" ")).read(400))).isEqualTo(SimClient.TIMEOUT);
+    assertThat(SimClient.text(reader.read())).isNotIn(SimClient.TIMEOUT, SimClient.CLOSED);
+  }
+
   @Test
   void aPrimaryThatWaitedForItsSentinelsIsNotReportedStuck() {
     SimMachine primary = scenario.server("10.0.0.1", STRONG);

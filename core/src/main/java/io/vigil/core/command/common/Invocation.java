@@ -104,6 +104,12 @@ public class Invocation extends CommandContext {
         || session.identity().mayUseEveryKey(command(), arguments(), session.database(), keyFlags);
   }
 
+  /** As {@link #mayUseEveryKey}, for one key. */
+  public final boolean mayUseKey(byte[] key, int keyFlags) {
+    return origin().mustObey()
+        || session.identity().mayUseKey(command(), arguments(), session.database(), key, keyFlags);
+  }
+
   /**
    * True when the command that has just run answered with an error; asked once, since commands that
    * ran inside of EXEC must not count for EXEC itself.

@@ -13,6 +13,16 @@ public interface ServerRole {
     return false;
   }
 
+  /** False if other shards hold, or may hold, some of the keys. */
+  default boolean holdsAllKeys() {
+    return true;
+  }
+
+  /** True while a hash slot is moved key by key, to or from this node. */
+  default boolean isInTransit(int slot) {
+    return false;
+  }
+
   /**
    * True while data are imported: what has expired is deleted by who writes, and by nobody else.
    */

@@ -28,6 +28,7 @@ import io.vigil.core.spec.Denial;
 import io.vigil.core.spec.Dispatcher;
 import io.vigil.core.spec.Origin;
 import io.vigil.core.spec.Refusal;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -92,6 +93,9 @@ public final class DataInvocation extends Invocation {
   private Session client;
 
   private LongCommands longCommands;
+
+  /** Null unless the command has used keys that it does not name; then those that it changed. */
+  private List<byte[]> unnamedKeys;
 
   public DataInvocation(
       Services services, Dispatcher dispatcher, Keyspace keyspace, EffectSink sink) {
@@ -329,6 +333,7 @@ public final class DataInvocation extends Invocation {
     rewritten = null;
     prevented = false;
     forced = false;
+    unnamedKeys = null;
     if (recipients != Recipients.ALL) {
       recipients = Recipients.ALL;
     }
@@ -640,6 +645,32 @@ public final class DataInvocation extends Invocation {
   /** A key was changed or removed. */
   public void modified(byte[] key) {
     modified(databaseIndex(), key, 0, key.length);
+  }
+
+  /** A key that the command does not name was changed. The array must not change afterwards. */
+  public void modifiedUnnamed(byte[] key) {
+    readUnnamed();
+    unnamedKeys.add(key);
+    modified(key);
+  }
+
+  /** The reply depends on keys besides those that the command names. */
+  public void readUnnamed() {
+    if (unnamedKeys == null) {
+      unnamedKeys = new ArrayList<>();
+    }
+  }
+
+  /** Null if the command used only the keys that it names; otherwise the others that it changed. */
+  public List<byte[]> unnamedKeys() {
+    return unnamedKeys;
+  }
+
+  /** Tracks a key for client-side caching, for a command that finds its keys itself. */
+  public void track(byte[] key) {
+    if (services().tracking().concerns(client(), spec().flags())) {
+      services().tracking().remember(client(), key);
+    }
   }
 
   /** A key of another database was changed or removed. */

@@ -95,7 +95,12 @@ public final class DumpCommands {
     } else {
       OutputBuffer payload =
           payload(
-              in.database(), record, settings, settings.fieldTtls, in.budget().availableBytes());
+              in.database(),
+              record,
+              settings,
+              settings.fieldTtls,
+              in.budget().availableBytes(),
+              false);
       if (payload.isOverflown()) {
         throw in.noBuffer(payload.droppedBytes());
       }
@@ -105,17 +110,22 @@ public final class DumpCommands {
     }
   }
 
-  /** The payload of a record, in blocks. It overflows if it needs more than {@code mostBytes}. */
+  /**
+   * The payload of a record, in blocks. It overflows if it needs more than {@code mostBytes}.
+   *
+   * @param migrates true for MIGRATE, which keeps what a value says about other keys
+   */
   public static OutputBuffer payload(
       Database database,
       long record,
       PersistenceSettings settings,
       FieldTtlFormat ttls,
-      long mostBytes) {
+      long mostBytes,
+      boolean migrates) {
     OutputBuffer payload = new OutputBuffer();
     payload.bound(() -> mostBytes);
     RdbEncoder out = streaming(settings.packsStrings, mostBytes, payload);
-    DumpPayload.finish(out, encode(out, settings.types, database, record, ttls));
+    DumpPayload.finish(out, encode(out, settings.types, database, record, ttls, migrates));
     return payload;
   }
 
@@ -125,7 +135,7 @@ public final class DumpCommands {
     OutputBuffer counter = new OutputBuffer();
     counter.discard();
     RdbEncoder out = streaming(true, freeBytes, counter);
-    DumpPayload.finish(out, encode(out, types, database, record, FieldTtlFormat.REDIS));
+    DumpPayload.finish(out, encode(out, types, database, record, FieldTtlFormat.REDIS, false));
     return counter.droppedBytes();
   }
 
@@ -137,7 +147,12 @@ public final class DumpCommands {
 
   /** Writes the type and value of a record, and returns the RDB version that they need. */
   private static int encode(
-      RdbEncoder out, DataTypes types, Database database, long record, FieldTtlFormat ttls) {
+      RdbEncoder out,
+      DataTypes types,
+      Database database,
+      long record,
+      FieldTtlFormat ttls,
+      boolean migrates) {
     DataType type = types.ofCode(database.type(record).code());
     if (type == null) {
       out.octet(RdbFormat.TYPE_STRING);
@@ -157,7 +172,11 @@ public final class DumpCommands {
     ImageBuffer image = ImageBuffer.of(database, record);
     int rdbType = type.rdbType(image, version);
     out.octet(rdbType);
-    if (image.hasItems()) {
+    if (image.hasItems() && migrates) {
+      database
+          .collections(type.valueType())
+          .tellForMigration(record, type.beginBig(out, rdbType, image));
+    } else if (image.hasItems()) {
       database.collections(type.valueType()).tell(record, type.beginBig(out, rdbType, image));
     } else {
       type.writeSmall(out, rdbType, image);
@@ -167,7 +186,7 @@ public final class DumpCommands {
 
   private byte[] reencode(Database database, long record, FieldTtlFormat ttls) {
     RdbEncoder encoder = new RdbEncoder(settings.packsStrings);
-    return DumpPayload.of(encoder, encode(encoder, settings.types, database, record, ttls));
+    return DumpPayload.of(encoder, encode(encoder, settings.types, database, record, ttls, false));
   }
 
   // ---- RESTORE

@@ -11,6 +11,7 @@ import io.vigil.core.type.probabilistic.TDigestType;
 import io.vigil.core.type.probabilistic.TopKType;
 import io.vigil.core.type.set.SetType;
 import io.vigil.core.type.stream.StreamType;
+import io.vigil.core.type.timeseries.TimeSeriesType;
 import io.vigil.core.type.zset.ZsetType;
 import java.util.List;
 
@@ -29,7 +30,8 @@ public final class BuiltinTypes {
               new CuckooType(),
               new CountMinType(),
               new TopKType(),
-              new TDigestType()));
+              new TDigestType(),
+              new TimeSeriesType()));
 
   private BuiltinTypes() {}
 }
