@@ -50,6 +50,8 @@
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
     <redisson.version>4.7.0</redisson.version>
     <spring-data-redis.version>4.1.1</spring-data-redis.version>
+    <langchain4j.version>1.13.0</langchain4j.version>
+    <jackson.version>2.21.1</jackson.version>
     <errorprone.version>2.50.0</errorprone.version>
     <google-java-format.version>1.36.0</google-java-format.version>
   </properties>
@@ -135,6 +137,16 @@
         <groupId>org.redisson</groupId>
         <artifactId>redisson</artifactId>
         <version>${redisson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.langchain4j</groupId>
+        <artifactId>langchain4j-core</artifactId>
+        <version>${langchain4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-databind</artifactId>
+        <version>${jackson.version}</version>
       </dependency>
       <dependency>
         <groupId>org.springframework.data</groupId>

@@ -213,6 +213,11 @@ public final class Records implements KeyTable.Keys {
     return keyHash.hash(key, 0, key.length);
   }
 
+  /** The node's seeded hash function. */
+  public KeyHash hasher() {
+    return keyHash;
+  }
+
   long hash(byte[] key, int offset, int length) {
     return keyHash.hash(key, offset, length);
   }

@@ -1,6 +1,7 @@
 package io.vigil.core.type;
 
 import io.vigil.core.persist.rdb.RdbEncoder;
+import io.vigil.core.persist.rdb.RdbException;
 import io.vigil.core.persist.rdb.ValueVisitor;
 
 /** Re-encodes one value. The default writes a count and the elements, which all versions read. */
@@ -15,13 +16,13 @@ public class ValueConverter implements ValueVisitor {
   }
 
   @Override
-  public void element(byte[] array, int offset, int length) {
+  public void element(byte[] array, int offset, int length) throws RdbException {
     out.string(array, offset, length);
     count++;
   }
 
   @Override
-  public void real(double value) {
+  public void real(double value) throws RdbException {
     out.binaryDouble(value);
   }
 

@@ -19,6 +19,7 @@ public final class Fuzz {
       case "aof" -> new AofTarget();
       case "bus" -> new BusTarget();
       case "config" -> new ConfigTarget();
+      case "json" -> new JsonTarget();
       case "lua" -> new LuaTarget();
       default -> throw new IllegalArgumentException("Unknown fuzz target: " + name);
     };

@@ -18,7 +18,7 @@ class FuzzTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"resp", "rdb", "aof", "bus", "config", "lua"})
+  @ValueSource(strings = {"resp", "rdb", "aof", "bus", "config", "json", "lua"})
   void seedsPass(String name) {
     FuzzTarget target = Fuzz.target(name);
     assertThat(target.seeds()).isNotEmpty().allSatisfy(seed -> assertPasses(target, seed));

@@ -54,6 +54,7 @@ final class RdbTarget implements FuzzTarget {
           "set", "SMEMBERS k;SRANDMEMBER k -3;SADD k 5;SREM k 1 a;SADD k x;SPOP k 2",
           "hash", "HGETALL k;HRANDFIELD k 2;HTTL k FIELDS 1 a;HINCRBY k a 1;HDEL k b c",
           "zset", "ZRANGE k 0 -1 REV WITHSCORES;ZCOUNT k 1 3;ZADD k 2 a;ZREM k b;ZPOPMAX k",
+          "ReJSON-RL", "JSON.GET k $..*;JSON.NUMINCRBY k $..* 1;JSON.ARRPOP k $..*;JSON.DEL k $.a",
           "array", "ARSCAN k 0 200000;ARLASTITEMS k 3;ARINSERT k x;ARDELRANGE k 1 100000",
           "TSDB-TYPE",
               "TS.INFO k DEBUG;TS.REVRANGE k - + AGGREGATION twa,avg 7;TS.ADD k 3 1 ON_DUPLICATE"

@@ -20,6 +20,8 @@ final class Samples {
           "SADD k a b 3",
           "HSET k a 1 b two",
           "HSET k a 1 b two c 3;HEXPIRE k 1000 FIELDS 2 a c",
+          "JSON.SET k $ '{\"a\":[1,-300],\"b\":[0.1,2.5,null,{\"c\":\"d\"}]}';JSON.SET k $.e [0.1]"
+              + " FPHA FP16",
           "ZADD k 1 a 2.5 b inf c -3 4",
           "ARSET k 0 a 1 2.5;ARSET k 100000 b;ARINSERT k c",
           "BF.INSERT k CAPACITY 2 ITEMS a b c",

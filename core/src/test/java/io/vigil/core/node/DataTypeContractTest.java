@@ -37,6 +37,8 @@ class DataTypeContractTest {
       Map.ofEntries(
           sample("list", "RPUSH @ element-number-#"),
           sample("set", "SADD @ element-number-#"),
+          Map.entry(
+              "ReJSON-RL", new Sample("JSON.ARRAPPEND @ $ [#,0.#,{}]", "JSON.SET @ $ []", true)),
           sample("hash", "HINCRBY @ element-number-# 1"),
           sample("zset", "ZINCRBY @ #.5 element-number-#"),
           sample("stream", "XADD @ * element number-#"),

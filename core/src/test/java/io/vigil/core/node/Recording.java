@@ -7,9 +7,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
 /**
@@ -59,6 +62,25 @@ public final class Recording {
     for (String name : names) {
       assertThat(cases.removeIf(one -> one.get("name").equals(name))).as(name).isTrue();
     }
+    return this;
+  }
+
+  /** Leaves out some steps, numbered from 1, of the cases with this name. */
+  public Recording exceptSteps(String name, Integer... numbers) {
+    assertThat(cases).as(name).anyMatch(one -> one.get("name").equals(name));
+    cases.replaceAll(
+        one -> {
+          if (!one.get("name").equals(name)) {
+            return one;
+          }
+          List<Object> steps = new ArrayList<>((List<?>) one.get("steps"));
+          Stream.of(numbers)
+              .sorted(Comparator.reverseOrder())
+              .forEach(number -> steps.remove(number - 1));
+          Map<Object, Object> shorter = new LinkedHashMap<>(one);
+          shorter.put("steps", steps);
+          return shorter;
+        });
     return this;
   }
 

@@ -41,6 +41,7 @@ final class Rules {
           "structure",
           "keyspace",
           "spec",
+          "regex",
           "session",
           "acl",
           "pubsub",

@@ -34,6 +34,7 @@ final class Overload implements Callable<Void> {
     SLOW_READERS,
     HALF_REQUESTS,
     TRANSACTIONS,
+    JSON,
     BIG_KEY,
     HUGE_VALUE,
     TIME_SERIES,
@@ -85,6 +86,7 @@ final class Overload implements Callable<Void> {
         case SLOW_READERS -> slowReaders();
         case HALF_REQUESTS -> halfRequests();
         case TRANSACTIONS -> transactions();
+        case JSON -> documents();
         case BIG_KEY -> bigKey();
         case HUGE_VALUE -> largeValues(2, random.nextInt(4 * MIB, 30 * MIB));
         case TIME_SERIES -> timeSeries();
@@ -228,6 +230,27 @@ final class Overload implements Callable<Void> {
     for (int i = 0; i < 10; i++) {
       assertThat(primary.call("LLEN", key + i)).isIn("0", "200");
     }
+  }
+
+  /** Large documents, writes that a wildcard multiplies, and replies larger than the document. */
+  private void documents() throws Exception {
+    int count = random.nextInt(10_000, 40_000);
+    String element = "{\"id\":1,\"note\":\"\",\"values\":[0.1,2,null]}";
+    String document = "[" + (element + ",").repeat(count - 1) + element + "]";
+    String note = "\"" + "n".repeat(random.nextInt(100, 400)) + "\"";
+    converse(
+        6,
+        (client, i) -> {
+          expect(client.call("JSON.SET", key + i, "$", document), "OK");
+          expect(client.call("JSON.GET", key + i), document, "(nil)");
+          assertThat(client.call("JSON.GET", key + i, "$..*")).matches("\\[.*]|\\(nil\\)|-OOM .*");
+          expect(client.call("JSON.SET", key + i, "$[*].note", note, "XX"), "OK", "(nil)");
+          String first = client.call("JSON.GET", key + i, "[0].note");
+          expect(first, note, "\"\"", "(nil)");
+          if (!first.startsWith("-")) {
+            expect(client.call("JSON.GET", key + i, "[-1].note"), first, "(nil)");
+          }
+        });
   }
 
   private void bigKey() throws Exception {

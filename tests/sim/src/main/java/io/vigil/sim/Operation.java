@@ -24,6 +24,8 @@ record Operation(Type type, String tag, long id) {
     LIST("RPUSH @list #", "EVAL_RO return(redis.call('LPOS',KEYS[1],ARGV[1])and(1)) 1 @list #"),
     SET("SADD @set #", "SISMEMBER @set #"),
     ZSET("ZADD @zset # #", "ZSCORE @zset #"),
+    REJSON_RL(
+        "MULTI;JSON.SET @json $ {} NX;JSON.SET @json $.n# [#,0.#];EXEC", "JSON.TYPE @json .n#"),
     STREAM("XADD @stream:# * field #", "XLEN @stream:#"),
     ARRAY("ARSET @array # #", "ARGET @array #"),
     MBBLOOM("BF.INSERT @bloom ERROR 1e-15 CAPACITY 2 ITEMS #", "BF.EXISTS @bloom #"),

@@ -51,12 +51,8 @@ public record RdbTarget(String name, int version, int redisRelease) {
 
   /** True if the modules bundled with the target read a module value in this encoding. */
   boolean readsModule(long id) {
-    int newestBefore88 =
-        switch (ModuleId.name(id)) {
-          case "ReJSON-RL" -> 3;
-          case "TSDB-TYPE" -> 8;
-          default -> Integer.MAX_VALUE;
-        };
+    // JSON is converted to the encoding that the target reads.
+    int newestBefore88 = ModuleId.name(id).equals("TSDB-TYPE") ? 8 : Integer.MAX_VALUE;
     return redisRelease >= (ModuleId.version(id) > newestBefore88 ? 808 : 800);
   }
 

@@ -9,6 +9,8 @@ import static io.vigil.core.spec.CommandSpec.command;
 import static io.vigil.core.spec.KeySpec.key;
 
 import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.regex.Expression;
+import io.vigil.core.regex.ExpressionParser;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.ArgumentSpec;
 import io.vigil.core.spec.ArgumentSpec.Type;

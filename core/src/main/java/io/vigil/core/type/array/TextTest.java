@@ -1,6 +1,7 @@
 package io.vigil.core.type.array;
 
 import io.vigil.core.base.Glob;
+import io.vigil.core.regex.Expression;
 
 /** What ARGREP asks of an element. */
 sealed interface TextTest {

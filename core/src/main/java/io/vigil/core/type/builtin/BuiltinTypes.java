@@ -3,6 +3,7 @@ package io.vigil.core.type.builtin;
 import io.vigil.core.type.DataTypes;
 import io.vigil.core.type.array.ArrayType;
 import io.vigil.core.type.hash.HashType;
+import io.vigil.core.type.json.JsonType;
 import io.vigil.core.type.list.ListType;
 import io.vigil.core.type.probabilistic.BloomType;
 import io.vigil.core.type.probabilistic.CountMinType;
@@ -26,6 +27,7 @@ public final class BuiltinTypes {
               new ZsetType(),
               new StreamType(),
               new ArrayType(),
+              new JsonType(),
               new BloomType(),
               new CuckooType(),
               new CountMinType(),

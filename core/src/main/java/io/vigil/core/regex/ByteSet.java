@@ -1,7 +1,9 @@
-package io.vigil.core.type.array;
+package io.vigil.core.regex;
+
+import java.util.function.IntPredicate;
 
 /** Some of the 256 bytes. Bytes above 127 belong to no class of characters. */
-final class ByteSet {
+final class ByteSet implements IntPredicate {
   static final ByteSet ALL = new ByteSet().not();
   static final ByteSet WORD = named("alnum").with('_');
 
@@ -13,6 +15,11 @@ final class ByteSet {
 
   private boolean contains(int value) {
     return (bits[value >>> 6] & 1L << value) != 0;
+  }
+
+  @Override
+  public boolean test(int value) {
+    return contains(value);
   }
 
   /** Adds a byte; returns this set, as all that change it do. */

@@ -1,7 +1,9 @@
-package io.vigil.core.type.array;
+package io.vigil.core.regex;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.function.LongConsumer;
 
 /**
  * A regular expression, ready to say whether a text contains a match of it.
@@ -19,7 +21,7 @@ import java.util.List;
  *   FOUND            the end
  * </pre>
  */
-final class Expression {
+public final class Expression {
   /** The longest program: counted repetitions are written out. */
   static final int MOST_STEPS = 10_000;
 
@@ -30,12 +32,14 @@ final class Expression {
     WORD_START,
     WORD_END,
     WORD_BORDER,
-    NO_WORD_BORDER
+    NO_WORD_BORDER,
+    LINE_START,
+    LINE_END
   }
 
   private sealed interface Step {}
 
-  private record Bytes(ByteSet set) implements Step {}
+  private record Bytes(IntPredicate set) implements Step {}
 
   private record Either(int one, int other) implements Step {}
 
@@ -54,7 +58,7 @@ final class Expression {
       steps.add(step);
     }
 
-    void bytes(ByteSet set) {
+    void bytes(IntPredicate set) {
       add(new Bytes(set));
     }
 
@@ -77,13 +81,15 @@ final class Expression {
       steps.set(fork, new Either(one, other));
     }
 
-    Expression build() {
+    /** With {@code utf8}, the sets are of code points. */
+    Expression build(boolean utf8) {
       steps.add(new Found());
-      return new Expression(steps);
+      return new Expression(steps, utf8);
     }
   }
 
   private final Step[] steps;
+  private final boolean utf8;
 
   /** For each step the place in the text, counted up over all texts, at which it was met last. */
   private final long[] metAt;
@@ -97,8 +103,10 @@ final class Expression {
   private final int[] reached;
   private int waitingCount;
   private long place;
+  private int followed;
 
-  private Expression(List<Step> program) {
+  private Expression(List<Step> program, boolean utf8) {
+    this.utf8 = utf8;
     int count = program.size();
     this.steps = program.toArray(Step[]::new);
     this.metAt = new long[count];
@@ -107,10 +115,20 @@ final class Expression {
     this.reached = new int[count];
   }
 
+  /** The length of the program. */
+  public int size() {
+    return steps.length;
+  }
+
   /** True when part of the text matches. */
-  boolean isIn(byte[] text) {
+  public boolean isIn(byte[] text) {
+    return isIn(text, work -> {});
+  }
+
+  /** The same; {@code work} is given the steps taken at each character, and may throw. */
+  public boolean isIn(byte[] text, LongConsumer work) {
     int reachedCount = 0;
-    for (int at = 0; ; at++) {
+    for (int at = 0; ; at += width(text[at])) {
       place++;
       waitingCount = 0;
       for (int i = 0; i < reachedCount; i++) {
@@ -124,13 +142,41 @@ final class Expression {
       if (at == text.length) {
         return false;
       }
+      work.accept(followed);
+      followed = 0;
       reachedCount = 0;
+      int character = characterAt(text, at);
       for (int i = 0; i < waitingCount; i++) {
-        if (((Bytes) steps[waiting[i]]).set.contains(text[at])) {
+        if (((Bytes) steps[waiting[i]]).set.test(character)) {
           reached[reachedCount++] = waiting[i] + 1;
         }
       }
     }
+  }
+
+  private int width(byte first) {
+    return utf8 && first < 0 ? Integer.numberOfLeadingZeros(~first << 24) : 1;
+  }
+
+  private int characterAt(byte[] text, int at) {
+    int width = width(text[at]);
+    int character = text[at] & (width == 1 ? 0xFF : 0x7F >> width);
+    for (int i = 1; i < width; i++) {
+      character = character << 6 | text[at + i] & 0x3F;
+    }
+    return character;
+  }
+
+  /** True if the character that the byte at {@code at} belongs to may be part of a word. */
+  private boolean isWord(byte[] text, int at) {
+    if (!utf8 || text[at] >= 0) {
+      return ByteSet.WORD.contains(text[at]);
+    }
+    int first = at;
+    while ((text[first] & 0xC0) == 0x80) {
+      first--;
+    }
+    return Character.isLetterOrDigit(characterAt(text, first));
   }
 
   /** Goes from a step on as far as that takes no byte; true when this leads to the end. */
@@ -143,6 +189,7 @@ final class Expression {
         continue;
       }
       metAt[step] = place;
+      followed++;
       switch (steps[step]) {
         case Found unused -> {
           return true;
@@ -162,11 +209,11 @@ final class Expression {
     return false;
   }
 
-  private static boolean holds(Place place, byte[] text, int at) {
-    boolean before = at > 0 && ByteSet.WORD.contains(text[at - 1]);
-    boolean after = at < text.length && ByteSet.WORD.contains(text[at]);
+  private boolean holds(Place place, byte[] text, int at) {
+    boolean before = at > 0 && isWord(text, at - 1);
+    boolean after = at < text.length && isWord(text, at);
     // As in Redis, both ends of a text are borders of words, whatever stands there.
-    boolean border = at == 0 || at == text.length || before != after;
+    boolean border = !utf8 && (at == 0 || at == text.length) || before != after;
     return switch (place) {
       case START -> at == 0;
       case END -> at == text.length;
@@ -174,6 +221,8 @@ final class Expression {
       case WORD_END -> before && !after;
       case WORD_BORDER -> border;
       case NO_WORD_BORDER -> !border;
+      case LINE_START -> at == 0 || text[at - 1] == '\n';
+      case LINE_END -> at == text.length || text[at] == '\n';
     };
   }
 }

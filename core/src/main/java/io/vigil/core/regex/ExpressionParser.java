@@ -1,9 +1,10 @@
-package io.vigil.core.type.array;
+package io.vigil.core.regex;
 
+import io.vigil.core.regex.Expression.Place;
 import io.vigil.core.spec.CommandError;
-import io.vigil.core.type.array.Expression.Place;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /**
  * Reads regular expressions in the language of Redis, that of the library TRE: the extended ones of
@@ -19,12 +20,12 @@ import java.util.List;
  * <p>Nothing may stand where a part is due: it matches the empty text. Approximate matching, which
  * TRE has too, is not among this.
  */
-final class ExpressionParser {
+public final class ExpressionParser {
   /** Parentheses within one another: as many calls are. */
   private static final int DEEPEST = 200;
 
   private static final int MOST_REPETITIONS = 255;
-  private static final int NO_LIMIT = -1;
+  static final int NO_LIMIT = -1;
   private static final int END = -1;
 
   private final byte[] text;
@@ -48,7 +49,7 @@ final class ExpressionParser {
   }
 
   /** The expression that a text spells, or an error that says why it is none. */
-  static Expression parse(byte[] text, boolean ignoresCase) {
+  public static Expression parse(byte[] text, boolean ignoresCase) {
     ExpressionParser parser = new ExpressionParser(text, ignoresCase);
     Part whole = parser.choice();
     if (parser.highestReference > parser.groups) {
@@ -59,24 +60,24 @@ final class ExpressionParser {
     }
     Expression.Builder program = new Expression.Builder();
     whole.write(program);
-    return program.build();
+    return program.build(false);
   }
 
   // ---- Parts ----
 
   /** A part of an expression, which can write itself into a program. */
-  private sealed interface Part {
+  sealed interface Part {
     void write(Expression.Builder program);
   }
 
-  private record Bytes(ByteSet set) implements Part {
+  record Bytes(IntPredicate set) implements Part {
     @Override
     public void write(Expression.Builder program) {
       program.bytes(set);
     }
   }
 
-  private record Here(Place place) implements Part {
+  record Here(Place place) implements Part {
     @Override
     public void write(Expression.Builder program) {
       program.here(place);
@@ -84,14 +85,14 @@ final class ExpressionParser {
   }
 
   /** Parts one after the other; none at all is the empty text. */
-  private record Sequence(List<Part> parts) implements Part {
+  record Sequence(List<Part> parts) implements Part {
     @Override
     public void write(Expression.Builder program) {
       parts.forEach(part -> part.write(program));
     }
   }
 
-  private record Choice(List<Part> parts) implements Part {
+  record Choice(List<Part> parts) implements Part {
     @Override
     public void write(Expression.Builder program) {
       List<Integer> ends = new ArrayList<>();
@@ -106,7 +107,7 @@ final class ExpressionParser {
     }
   }
 
-  private record Repeated(Part part, int least, int most) implements Part {
+  record Repeated(Part part, int least, int most) implements Part {
     @Override
     public void write(Expression.Builder program) {
       int from = program.position();

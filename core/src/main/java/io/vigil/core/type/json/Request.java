@@ -1,0 +1,204 @@
+package io.vigil.core.type.json;
+
+import static io.vigil.core.spec.ArgumentSpec.arg;
+import static io.vigil.core.spec.ArgumentSpec.keyArg;
+import static io.vigil.core.spec.CommandSpec.command;
+import static io.vigil.core.spec.KeySpec.key;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.keyspace.Database;
+import io.vigil.core.keyspace.NotifyClass;
+import io.vigil.core.resp.ReplyWriter;
+import io.vigil.core.spec.AclCategory;
+import io.vigil.core.spec.ArgumentSpec;
+import io.vigil.core.spec.ArgumentSpec.Type;
+import io.vigil.core.spec.BundledModule;
+import io.vigil.core.spec.Command;
+import io.vigil.core.spec.CommandError;
+import io.vigil.core.spec.CommandFlag;
+import io.vigil.core.spec.CommandSpec;
+import java.util.List;
+
+/** What the JSON commands share while they run: keys, paths, values, limits and effects. */
+final class Request {
+  static final CommandError WRONG_KEY_TYPE = new CommandError("Existing key has wrong Redis type");
+  static final CommandError NO_KEY =
+      new CommandError("ERR could not perform this operation on a key that doesn't exist");
+  static final CommandError NO_PATH = new CommandError("ERR Path does not exist");
+  static final CommandError NO_ARRAY = noPathOr("not an array");
+  static final CommandError NOT_A_STRING = wrongType(Kind.STRING);
+  private static final CommandError NOT_AN_INTEGER = new CommandError("Couldn't parse as integer");
+
+  static final ArgumentSpec KEY = keyArg("key");
+  static final ArgumentSpec PATH = arg("path", Type.STRING);
+  static final ArgumentSpec VALUE = arg("value", Type.STRING);
+
+  final DataInvocation call;
+  final Budget budget;
+  private final JsonValues values;
+
+  Request(DataInvocation call) {
+    this.call = call;
+    this.budget = new Budget(call);
+    this.values = JsonValues.of(call.database());
+  }
+
+  static CommandError noPathOr(String problem) {
+    return new CommandError("ERR Path does not exist or " + problem);
+  }
+
+  static CommandError wrongType(Kind expected) {
+    return new CommandError("WRONGTYPE wrong type of path value - expected " + expected.wireName);
+  }
+
+  // ---- Declarations
+
+  static CommandSpec.Builder declare(String name, int arity, String since, CommandFlag... flags) {
+    return command(name)
+        .module(BundledModule.JSON)
+        .since(since)
+        .arity(arity)
+        .flags(flags)
+        .categories(AclCategory.JSON)
+        .complexity("O(N) where N is the size of the values that the path visits.");
+  }
+
+  static CommandSpec.Builder reading(String name, int arity, String since) {
+    return declare(name, arity, since, CommandFlag.READONLY).keys(key(1).ro());
+  }
+
+  static CommandSpec.Builder writing(String name, int arity, String since) {
+    return declare(name, arity, since, CommandFlag.WRITE).keys(key(1).rw());
+  }
+
+  /** A write that may store its arguments, once for each match of its path. */
+  static CommandSpec.Builder growing(String name, int arity, String since) {
+    return writing(name, arity, since).flags(CommandFlag.DENYOOM).growth(1, Request::growth);
+  }
+
+  /** What a command of the form {@code key path value...} stores beyond its arguments. */
+  private static long growth(
+      Command command, Arguments arguments, Database database, long longestString) {
+    long bytes = arguments.totalBytes();
+    long stored =
+        arguments.count() < 4
+            ? bytes
+            : (bytes - arguments.length(0) - arguments.length(1) - arguments.length(2))
+                * countMatches(arguments, database);
+    return Math.max(0, Budget.withOverhead(Math.min(stored, Budget.MAX_DOCUMENT_BYTES)) - bytes);
+  }
+
+  /** An estimate of at least 1. A command that would fail here reports that when it runs. */
+  private static long countMatches(Arguments arguments, Database database) {
+    long record = database.peek(arguments, 1);
+    if (record == 0 || database.type(record) != JsonValues.TYPE) {
+      return 1;
+    }
+    Document document = new Document(JsonValues.of(database), arguments, 1, record);
+    Budget budget = Budget.forEstimate();
+    budget.allowFor(document.bytes());
+    try {
+      JsonPath path = PathParser.parse(arguments, 2);
+      return path.isStatic() ? 1 : Math.max(1, path.find(document.root(), budget).size());
+    } catch (CommandError e) {
+      return 1 + budget.reservedBytes() / Matches.MATCH_BYTES;
+    }
+  }
+
+  // ---- Arguments
+
+  Document read(int index) {
+    return open(index, call.database().lookupRead(call.arguments(), index));
+  }
+
+  Document write(int index) {
+    return open(index, call.database().lookupWrite(call.arguments(), index));
+  }
+
+  /** The document of the first key, which must exist. */
+  Document writeExisting() {
+    Document document = write(1);
+    if (!document.exists()) {
+      throw NO_KEY;
+    }
+    return document;
+  }
+
+  Document open(int index, long record) {
+    if (record != 0 && call.database().type(record) != JsonValues.TYPE) {
+      throw WRONG_KEY_TYPE;
+    }
+    Document document = new Document(values, call.arguments(), index, record);
+    budget.allowFor(document.exists() ? document.bytes() : 0);
+    return document;
+  }
+
+  /** The path at an argument; the legacy root if there is no such argument. */
+  JsonPath path(int index) {
+    return index < call.count() ? PathParser.parse(call.arguments(), index) : JsonPath.LEGACY_ROOT;
+  }
+
+  boolean isLegacy(int index) {
+    return index >= call.count() || PathParser.isLegacy(call.arguments(), index);
+  }
+
+  JsonParser parser(int index) {
+    Arguments arguments = call.arguments();
+    return new JsonParser(
+        arguments.array(index),
+        arguments.offset(index),
+        arguments.length(index),
+        values.hasher(),
+        budget);
+  }
+
+  long integer(int index) {
+    return call.integer(index, NOT_AN_INTEGER);
+  }
+
+  // ---- Limits
+
+  /** Charges for reading whole values, if there are several: they may overlap or repeat. */
+  void chargeFor(List<Value> matches) {
+    for (int i = 0; i < matches.size() && matches.size() > 1; i++) {
+      budget.spend(matches.get(i).totalBytes() / Budget.BYTES_PER_STEP);
+    }
+  }
+
+  /** Checks that a value that nests {@code depth} containers may be inside {@code parent}. */
+  void requireDepth(Value parent, int depth) {
+    if (depth > 0 && parent != null && parent.depth() + 1 + depth > budget.maxDepth()) {
+      throw Budget.TOO_DEEP;
+    }
+  }
+
+  // ---- Replies
+
+  ReplyWriter reply() {
+    return call.reply();
+  }
+
+  TextBuffer print(Value value, JsonPrinter.Style style) {
+    TextBuffer text = new TextBuffer(budget);
+    new JsonPrinter(text, style).value(value);
+    return text;
+  }
+
+  // ---- Effects
+
+  void changed(String event, int index) {
+    call.modified(index);
+    call.event(NotifyClass.MODULE, event, index);
+    call.dirty(1);
+  }
+
+  /** Ends a write to the first key. As in Redis, WATCH also reacts to one that changed nothing. */
+  void finish(String event, boolean changed) {
+    if (changed) {
+      changed(event, 1);
+    } else {
+      call.modified(1);
+    }
+  }
+}
