@@ -249,7 +249,7 @@ public final class VigilCluster implements AutoCloseable {
     VigilServer next = left.getFirst();
     next.tell(
         node -> {
-          if (node.replica().isReplica()) {
+          if (node.role().isReplica()) {
             Calls.run(node, "CLUSTER", "FAILOVER", "TAKEOVER");
           }
         });

@@ -1,6 +1,7 @@
 package io.vigil.embed;
 
 import io.vigil.core.node.Node;
+import io.vigil.core.replication.Cause;
 import io.vigil.core.replication.ReplicaSide.LinkState;
 import io.vigil.core.service.ServedNode;
 import io.vigil.embed.Waiting.Deadline;
@@ -91,7 +92,7 @@ public final class VigilServer extends VigilNode {
   /** In strong mode, these complete once this primary serves and all its replicas vote. */
   List<CompletableFuture<Void>> whenAllVote(List<VigilServer> replicas) {
     List<CompletableFuture<Void>> voting = new ArrayList<>();
-    voting.add(when(node -> node.replica().consensus().servesWithAllOf(1 + replicas.size())));
+    voting.add(when(node -> node.replication().consensus().servesWithAllOf(1 + replicas.size())));
     replicas.forEach(replica -> voting.add(replica.when(this::isFollowedBy)));
     return voting;
   }
@@ -99,23 +100,23 @@ public final class VigilServer extends VigilNode {
   /** Completes once this node is a primary, and in strong mode an elected one. */
   CompletableFuture<Void> whenPrimary() {
     return when(
-        node -> !node.replica().isReplica() && !node.replica().consensus().refusesClients());
+        node -> !node.role().isReplica() && !node.replication().consensus().refusesClients());
   }
 
   private boolean isFollowedBy(Node node) {
-    return node.replica().isConnected() && node.replica().port() == port();
+    return node.replica().isConnected() && node.role().port() == port();
   }
 
   private void encourage(Node node) {
     if (node.replica().state() == LinkState.CONNECT) {
-      node.replica().follow(host(), port());
+      node.role().follow(Cause.MANAGER_REPLICAOF, host(), port());
     }
   }
 
   /** In the core of {@code node}: it follows this primary from now on, if it did not before. */
   void takeIn(Node node) {
-    if (!node.replica().isReplica() || node.replica().port() != port()) {
-      node.replica().follow(host(), port());
+    if (!node.role().isReplica() || node.role().port() != port()) {
+      node.role().follow(Cause.MANAGER_REPLICAOF, host(), port());
     }
   }
 

@@ -13,7 +13,7 @@ import io.vigil.core.observe.Observations;
 import io.vigil.core.observe.SpanTime;
 import io.vigil.core.observe.StepTimes;
 import io.vigil.core.persist.store.LoadState;
-import io.vigil.core.replication.ReplicaSide;
+import io.vigil.core.replication.Replication;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.CommandClock;
 
@@ -50,7 +50,7 @@ public final class Eviction {
   private final MemoryUse memory;
   private final Sessions sessions;
   private final LoadState loading;
-  private final ReplicaSide replica;
+  private final Replication replication;
   private final SnapshotThrottle throttle;
   private final NodeEffects effects;
   private final CommandClock clock;
@@ -80,7 +80,7 @@ public final class Eviction {
       Keyspace keyspace,
       MemoryUse memory,
       LoadState loading,
-      ReplicaSide replica,
+      Replication replication,
       SnapshotThrottle throttle,
       NodeEffects effects) {
     this.observed = observed;
@@ -89,7 +89,7 @@ public final class Eviction {
     this.memory = memory;
     this.sessions = services.sessions();
     this.loading = loading;
-    this.replica = replica;
+    this.replication = replication;
     this.throttle = throttle;
     this.effects = effects;
     this.clock = services.clock();
@@ -124,8 +124,8 @@ public final class Eviction {
 
   /** False on a node that leaves eviction to its primary, or to the source of an import. */
   private boolean decidesEviction() {
-    return !(replica.isReplica()
-        ? settings.replicaIgnoreMaxmemory.get() || replica.consensus().isMember()
+    return !(replication.role.isReplica()
+        ? settings.replicaIgnoreMaxmemory.get() || replication.service.mirrorsExactly()
         : settings.importMode.get());
   }
 

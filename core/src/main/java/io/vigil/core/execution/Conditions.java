@@ -104,8 +104,8 @@ public interface Conditions extends ScriptConditions {
     return false;
   }
 
-  /** True if this node takes part in strong mode, even if it has lost its group's data. */
-  default boolean isInStrongMode() {
+  /** True if reads too must wait while the role changes hands. */
+  default boolean pausesReadsInHandOver() {
     return false;
   }
 

@@ -191,7 +191,7 @@ public final class Guards implements Guard {
     boolean usesKeys = usesKeys(in, flags);
 
     if (usesKeys
-        && conditions.isInStrongMode()
+        && conditions.pausesReadsInHandOver()
         && (pause.isActive(ClientPause.Purpose.ROLE_SWITCH)
             || pause.isActive(ClientPause.Purpose.FAILOVER))) {
       return Refusal.POSTPONE;

@@ -42,7 +42,7 @@ public record Lifecycle(
     access.ensureLoaded();
     eviction.logLimit(env.log());
     if (settings.replicaOf.host() != null) {
-      replication.replica.configure(settings.replicaOf.host(), settings.replicaOf.port());
+      replication.role.startAsReplica(settings.replicaOf.host(), settings.replicaOf.port());
     }
     if (cluster != null) {
       try {
@@ -53,7 +53,7 @@ public record Lifecycle(
       cluster.restoreRole();
     }
     role.start();
-    loader.loadAtStart(replication.replica.isReplica(), this, ready);
+    loader.loadAtStart(replication.role.isReplica(), this, ready);
   }
 
   @Override
@@ -65,32 +65,30 @@ public record Lifecycle(
 
   @Override
   public Position restoring(RestoreId id) {
-    return cluster == null || fitsCluster() ? replication.replica.lineage().restoring(id) : null;
+    return cluster == null || fitsCluster() ? replication.lineage.restoring(id) : null;
   }
 
   @Override
   public boolean hasPeers(boolean managed) {
-    return replication.replica.isReplica()
+    return replication.role.isReplica()
         || (cluster == null ? managed || isVoter() : cluster.hasReplicas());
   }
 
   @Override
   public boolean isVoter() {
-    return replication.replica.consensus().hasVoterFile();
+    return replication.member.wasVoter();
   }
 
   @Override
   public void repair(Runnable done) {
-    replication.replica.member().repair().begin(done);
+    replication.member.beginRepair(done);
   }
 
   @Override
   public boolean loaded(Position position, DataLoader.Origin origin) {
-    replication.replica.member().loaded(position, origin);
-    replication.backlogFile.load(position);
+    replication.member.loaded(position, origin);
     housekeeper.start();
-    replication.primary.start();
-    replication.replica.start();
+    replication.member.start();
     return cluster == null || joinCluster();
   }
 
@@ -130,8 +128,7 @@ public record Lifecycle(
     if (cluster != null) {
       cluster.stop();
     }
-    replication.primary.stop();
-    replication.replica.stop();
+    replication.member.stop();
     appendOnlyFile.turnOff();
     replication.backlogFile.close();
     backup.stop();

@@ -4,8 +4,7 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.persist.store.Persistence;
-import io.vigil.core.replication.BacklogFile;
-import io.vigil.core.replication.PrimarySide;
+import io.vigil.core.replication.Replication;
 import io.vigil.core.script.Scripting;
 import io.vigil.core.session.ClientPause;
 
@@ -16,8 +15,7 @@ public record NodeEnd(
     AppendOnlyFile appendOnlyFile,
     LoadState loading,
     Scripting scripting,
-    PrimarySide primary,
-    BacklogFile backlogFile,
+    Replication replication,
     ClientPause pause,
     Succession succession,
     String pidFile,
@@ -71,13 +69,13 @@ public record NodeEnd(
 
   @Override
   public boolean replicasInSync() {
-    return primary.replicasInSync();
+    return replication.primary.replicasInSync();
   }
 
   @Override
   public void startWaiting() {
     if (!pause.isActive()) {
-      primary.askReplicas();
+      replication.primary.wantAcknowledgements();
     }
     pause.pause(ClientPause.Purpose.SHUTDOWN, ClientPause.Mode.WRITE, Long.MAX_VALUE);
   }
@@ -89,7 +87,7 @@ public record NodeEnd(
 
   @Override
   public void reportReplicas() {
-    primary.reportReplicasAtEnd();
+    replication.primary.reportReplicasAtEnd();
   }
 
   @Override
@@ -100,7 +98,7 @@ public record NodeEnd(
   @Override
   public boolean saveFinally() {
     persistence.cancel();
-    backlogFile.write();
+    replication.backlogFile.write();
     return persistence.save();
   }
 
@@ -108,7 +106,7 @@ public record NodeEnd(
   public void removeUnfinishedFiles() {
     persistence.end();
     succession.remember();
-    primary.consensus().shutDown();
+    replication.member.shutDown();
   }
 
   @Override

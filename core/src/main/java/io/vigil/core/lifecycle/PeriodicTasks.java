@@ -44,7 +44,7 @@ public record PeriodicTasks(
   @Override
   public boolean mayExpire() {
     return keyspace.settings().activeExpiry
-        && !replication.replica.isReplica()
+        && !replication.role.isReplica()
         && !observed.settings.importMode.get()
         && !services.sessions().pause().isActive()
         && !loading.isLoading()

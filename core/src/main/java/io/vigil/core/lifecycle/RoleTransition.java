@@ -5,10 +5,8 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.execution.CommandCore;
 import io.vigil.core.execution.NodeEffects;
 import io.vigil.core.keyspace.ExpiryMode;
-import io.vigil.core.propagation.Propagation;
 import io.vigil.core.replication.MigrateCommand;
-import io.vigil.core.replication.ReplicaSide;
-import io.vigil.core.replication.Replication;
+import io.vigil.core.replication.Role;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
@@ -17,32 +15,27 @@ import io.vigil.core.session.Sessions;
 public final class RoleTransition {
   private final Settings settings;
   private final Sessions sessions;
-  private final Replication replication;
-  private final Propagation propagation;
   private final CommandCore core;
   private final NodeEffects effects;
   private final MigrateCommand migrate;
   private final OutOfMemoryScore outOfMemoryScore;
-  private final ReplicaSide replica;
+  private final Role role;
 
   public RoleTransition(
       Settings settings,
       Sessions sessions,
-      Replication replication,
-      Propagation propagation,
+      Role role,
       CommandCore core,
       NodeEffects effects,
       MigrateCommand migrate,
       OutOfMemoryScore outOfMemoryScore) {
     this.settings = settings;
     this.sessions = sessions;
-    this.replication = replication;
-    this.propagation = propagation;
     this.core = core;
     this.effects = effects;
     this.migrate = migrate;
     this.outOfMemoryScore = outOfMemoryScore;
-    this.replica = replication.replica;
+    this.role = role;
   }
 
   void start() {
@@ -52,13 +45,11 @@ public final class RoleTransition {
 
   public void changed() {
     apply();
-    replication.lease.roleChanged();
-    replication.gate.abandon("the role changed before its writes were acknowledged");
     migrate.roleChanged();
     outOfMemoryScore.apply();
     effects.localDeadlines().clear();
-    settings.replicaOf.adjust(replica.host(), replica.host() == null ? 0 : replica.port());
-    if (replica.isReplica()) {
+    settings.replicaOf.adjust(role.host(), role.port());
+    if (role.isReplica()) {
       sessions.forEach(this::endWaitAtReplica);
     }
   }
@@ -70,7 +61,7 @@ public final class RoleTransition {
       return;
     }
     if (session.canBeRedirected()) {
-      session.unblockWithError(Invocation.REDIRECTION + replica.host() + ":" + replica.port());
+      session.unblockWithError(Invocation.REDIRECTION + role.host() + ":" + role.port());
     } else {
       session.unblockWithError(
           "UNBLOCKED force unblock from blocking operation, instance state changed (master ->"
@@ -81,8 +72,7 @@ public final class RoleTransition {
 
   /** What follows from being a primary or a replica. */
   public void apply() {
-    boolean isReplica = replica.isReplica();
-    propagation.primary(!isReplica);
+    boolean isReplica = role.isReplica();
     effects.localDeadlines().active(isReplica);
     core.importing(!isReplica && settings.importMode.get());
     if (!isReplica) {

@@ -8,6 +8,8 @@ import io.vigil.core.config.FlagDirective;
 import io.vigil.core.persist.load.RestoreRecord;
 import io.vigil.core.replication.PrimarySide;
 import io.vigil.core.replication.ReplicaSide;
+import io.vigil.core.replication.Replication;
+import io.vigil.core.replication.Role;
 import io.vigil.core.sentinel.LeavingMessage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -30,6 +32,7 @@ public final class Succession {
   private final FlagDirective wanted;
   private final PrimarySide primary;
   private final ReplicaSide replica;
+  private final Role role;
   private final Cluster cluster;
   private final Supplier<ConfigRewriter> rewriter;
   private final RestoreRecord restores;
@@ -42,15 +45,15 @@ public final class Succession {
   public Succession(
       Services services,
       FlagDirective wanted,
-      PrimarySide primary,
-      ReplicaSide replica,
+      Replication replication,
       Cluster cluster,
       Supplier<ConfigRewriter> rewriter,
       RestoreRecord restores) {
     this.services = services;
     this.wanted = wanted;
-    this.primary = primary;
-    this.replica = replica;
+    this.primary = replication.primary;
+    this.replica = replication.replica;
+    this.role = replication.role;
     this.cluster = cluster;
     this.rewriter = rewriter;
     this.restores = restores;
@@ -58,7 +61,7 @@ public final class Succession {
 
   /** Asks for a successor; false when there is none, or nobody who would see to it. */
   boolean ask(boolean requested) {
-    if (!(requested || wanted.get()) || replica.isReplica() || primary.replicaCount() == 0) {
+    if (!(requested || wanted.get()) || role.isReplica() || primary.replicaCount() == 0) {
       return false;
     }
     if (cluster != null) {
@@ -76,7 +79,7 @@ public final class Succession {
 
   /** True until it serves in this node's place, or cannot come any more. */
   boolean isAwaited() {
-    if (replica.isReplica()) {
+    if (role.isReplica()) {
       return !replica.isConnected();
     }
     return cluster == null ? primary.replicaCount() > 0 : cluster.awaitsSuccessor();
@@ -84,7 +87,7 @@ public final class Succession {
 
   /** The node starts as a replica next time: clients must not find two primaries. */
   void remember() {
-    if (!asked || !replica.isReplica()) {
+    if (!asked || !role.isReplica()) {
       return;
     }
     restores.handedOver();

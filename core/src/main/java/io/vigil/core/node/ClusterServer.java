@@ -16,7 +16,10 @@ import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.pubsub.PubSub;
+import io.vigil.core.replication.Cause;
+import io.vigil.core.replication.NodeRole;
 import io.vigil.core.replication.ReplicaSide;
+import io.vigil.core.replication.Replication;
 import io.vigil.core.session.ClientPause;
 import io.vigil.core.session.Session;
 import java.util.BitSet;
@@ -25,6 +28,8 @@ import java.util.function.LongConsumer;
 
 /** Binds a cluster to the parts of the server that is its node. */
 final class ClusterServer implements LocalServer {
+  private final Replication replication;
+  private final NodeRole role;
   private final ReplicaSide replica;
   private final ReplicationStream stream;
   private final LoadState loading;
@@ -38,6 +43,8 @@ final class ClusterServer implements LocalServer {
   private final Routing routing;
 
   ClusterServer(Node node) {
+    this.replication = node.replication;
+    this.role = node.role();
     this.replica = node.replica();
     this.stream = node.stream;
     this.loading = node.loading;
@@ -76,7 +83,7 @@ final class ClusterServer implements LocalServer {
 
   @Override
   public long offset() {
-    if (!replica.isReplica()) {
+    if (!role.isReplica()) {
       return stream.offset();
     }
     // Nobody is sent to a replica that answers LOADING.
@@ -85,17 +92,17 @@ final class ClusterServer implements LocalServer {
 
   @Override
   public String followed() {
-    return replica.host() == null ? null : replica.host() + ":" + replica.port();
+    return role.host() == null ? null : role.host() + ":" + role.port();
   }
 
   @Override
   public void resume(String host, int port) {
-    replica.configure(host, port);
+    role.startAsReplica(host, port);
   }
 
   @Override
   public void follow(String host, int port) {
-    replica.follow(host, port);
+    role.follow(Cause.MANAGER_REPLICAOF, host, port);
   }
 
   @Override
@@ -110,13 +117,12 @@ final class ClusterServer implements LocalServer {
 
   @Override
   public void lead(long epoch) {
-    replica.lead(epoch);
-    replica.member().pauseUntilWritable();
+    role.lead(Cause.CLUSTER_PROMOTION, epoch);
   }
 
   @Override
   public void resumeAsPrimary() {
-    replica.member().resumeAsPrimary();
+    replication.member.resumeAsPrimary();
   }
 
   @Override
@@ -141,7 +147,7 @@ final class ClusterServer implements LocalServer {
 
   @Override
   public void suspend(boolean value) {
-    replica.suspend(value);
+    replica.hold(ReplicaSide.Hold.CLUSTER_FENCE, value);
   }
 
   @Override
@@ -156,33 +162,32 @@ final class ClusterServer implements LocalServer {
 
   @Override
   public boolean isBehindReplica() {
-    return replica.member().restart().isBehind();
+    return replication.service.isBehindReplica();
   }
 
   @Override
   public boolean holdsNewRestore() {
-    return replica.member().takeover().isWanted();
+    return replication.member.holdsNewRestore();
   }
 
   @Override
   public void expectReplicas(int count) {
-    replica.member().restart().expect(count);
+    replication.restart.expect(count);
   }
 
   @Override
   public void acceptLoss() {
-    replica.member().restart().acceptLoss();
+    replication.restart.acceptLoss();
   }
 
   @Override
   public void concludeRestart(int replicas) {
-    replica.member().restart().conclude(replicas);
+    replication.restart.conclude(replicas);
   }
 
   @Override
   public void leadAgain(long epoch) {
-    replica.member().leadAgain(epoch);
-    replica.member().pauseUntilWritable();
+    replication.member.leadAgain(epoch);
   }
 
   // ---- data
@@ -311,6 +316,6 @@ final class ClusterServer implements LocalServer {
 
   @Override
   public void closeBlockedClients() {
-    replica.member().closeBlocked();
+    replication.member.closeBlocked();
   }
 }

@@ -16,12 +16,7 @@ final class ConsensusWiring {
   static void bind(Node node) {
     Settings settings = node.observed().settings;
     Cluster cluster = node.cluster();
-    ConsensusLog log =
-        new ConsensusLog(
-            node.replica(),
-            node.propagation(),
-            node.replication.failover,
-            settings.requirePass::orNull);
+    ConsensusLog log = new ConsensusLog(node.replication, settings.requirePass::orNull);
     Consensus consensus =
         new Consensus(
             node.services().env(),
@@ -29,7 +24,7 @@ final class ConsensusWiring {
             new Files(settings, node.aof),
             cluster == null ? log.sentinels() : cluster.strongShard(),
             node.sessions());
-    node.replica().consensus(consensus);
+    node.replication.consensus(consensus);
     if (cluster != null) {
       cluster.strongShard().bind(consensus, log);
     }

@@ -3,11 +3,9 @@ package io.vigil.core.node;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.persist.load.AofTruncation;
 import io.vigil.core.pubsub.PubSub;
-import io.vigil.core.replication.GroupMember;
 import io.vigil.core.replication.ReplicaSide;
-import java.util.function.LongSupplier;
 
-/** Connects a node's group membership to its clients, its configuration file and its AOF. */
+/** Connects a node's group membership to its Sentinels and its AOF. */
 final class GroupWiring {
   private static final ByteString HELLO_CHANNEL = ByteString.of("__sentinel__:hello");
 
@@ -19,24 +17,18 @@ final class GroupWiring {
         || (!node.isClustered() && node.replica().lineage().isManaged());
   }
 
-  static void bind(Node node, LongSupplier changes) {
+  static void bind(Node node) {
     ConsensusWiring.bind(node);
     ReplicaSide replica = node.replica();
     PubSub pubSub = node.services().pubSub();
-    replica.joinGroup(
-        new GroupMember.Context(
-            node.isClustered(),
-            () -> pubSub.hasSubscriber(HELLO_CHANNEL, each -> each.identity().mayActAsSentinel()),
-            () -> node.replication().mayWrite() && node.primary().hasEnoughReplicas(),
-            changes,
-            node.observed()::rewriter));
     replica
-        .member()
-        .rewind()
-        .bind(new AofTruncation(node.env, node.settings, node.aof, node.loader));
+        .lineage()
+        .managers(
+            node.isClustered(), () -> pubSub.subscribers(PubSub.Kind.CHANNEL, HELLO_CHANNEL) > 0);
+    replica.rewind().bind(new AofTruncation(node.env, node.settings, node.aof, node.loader));
     // Hello messages move the offset; a primary that forgot them would seem to have lost data.
     node.aof.recordPositions(
         () -> belongsToGroup(node) ? replica.lineage().stored() : null,
-        () -> !replica.isReplica() && replica.lineage().isManaged());
+        () -> !node.role().isReplica() && replica.lineage().isManaged());
   }
 }

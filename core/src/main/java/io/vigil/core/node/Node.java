@@ -60,9 +60,11 @@ import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.pubsub.PubSub;
 import io.vigil.core.replication.DataFileHead;
 import io.vigil.core.replication.MigrateCommand;
+import io.vigil.core.replication.NodeRole;
 import io.vigil.core.replication.PrimarySide;
 import io.vigil.core.replication.ReplicaSide;
 import io.vigil.core.replication.Replication;
+import io.vigil.core.replication.ReplicationInfo;
 import io.vigil.core.script.Scripting;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.CommandClock;
@@ -72,7 +74,6 @@ import io.vigil.core.tracking.Tracking;
 import io.vigil.core.type.DataTypes;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import java.util.List;
-import java.util.function.LongSupplier;
 
 /**
  * One server: the place where its parts are made and bound to each other. It has no thread of its
@@ -119,7 +120,7 @@ public final class Node implements ServerRole {
   final SnapshotThrottle throttle;
   final Eviction eviction;
   final OutOfMemoryScore outOfMemoryScore;
-  final RoleTransition role;
+  final RoleTransition roleEffects;
   final Housekeeper housekeeper;
   private final Lifecycle lifecycle;
   private ShutdownSequence shutdown;
@@ -145,7 +146,7 @@ public final class Node implements ServerRole {
     propagation = new Propagation(stream);
     keyspace = new Keyspace(types.valueTypes(), keyspaceOptions());
     keyspace.memory().setSource(env.host()::newArray);
-    conditions = new NodeConditions(settings, sessions.exclusive(), loading);
+    conditions = new NodeConditions(sessions.exclusive(), loading);
     services = newServices(clock, tracking);
 
     persistence = newPersistence(types);
@@ -170,21 +171,21 @@ public final class Node implements ServerRole {
 
     DataSet data = new DataSet(keyspace, types, functions, env.log());
     loader = new DataLoader(env, settings, persistence, aof, loading, data, sessions, core);
-    LongSupplier nanos = dispatcher::boundaryNanos;
+    Replication.Execution execution =
+        new Replication.Execution(
+            core, dispatcher::boundaryNanos, aftermath::changes, observed::rewriter);
     replication =
-        new Replication(
-            services, propagation, stream, persistence, aof, data, loading, core, nanos);
+        new Replication(services, propagation, stream, persistence, aof, data, loading, execution);
     cluster = settings.clusterEnabled.get() ? new ClusterServer(this).cluster() : null;
     migrate = newMigrate();
 
     memory = newMemoryUse();
     throttle = new SnapshotThrottle(settings, sessions, keyspace, persistence, memory);
     eviction =
-        new Eviction(services, observed, keyspace, memory, loading, replica(), throttle, effects);
-    outOfMemoryScore = new OutOfMemoryScore(env.host(), env.log(), settings, replica()::isReplica);
-    role =
-        new RoleTransition(
-            settings, sessions, replication, propagation, core, effects, migrate, outOfMemoryScore);
+        new Eviction(services, observed, keyspace, memory, loading, replication, throttle, effects);
+    outOfMemoryScore = new OutOfMemoryScore(env.host(), env.log(), settings, role()::isReplica);
+    roleEffects =
+        new RoleTransition(settings, sessions, role(), core, effects, migrate, outOfMemoryScore);
     housekeeper = newHousekeeper(new NodeSettings(this), registerInfo());
     lifecycle = newLifecycle();
 
@@ -193,7 +194,7 @@ public final class Node implements ServerRole {
     bindPersistence();
     bindReplication(aftermath);
     services.table().addAll(NodeCommands.of(this));
-    role.apply();
+    roleEffects.apply();
   }
 
   private Keyspace.Options keyspaceOptions() {
@@ -276,7 +277,7 @@ public final class Node implements ServerRole {
                 env.host(), settings, sessions, keyspace, memory, eviction, scripting),
             new PersistenceSection(env.clock(), sessions, keyspace, loading, persistence, aof),
             stats,
-            replication.info());
+            new ReplicationInfo(replication));
     observed.onReset(keyspace.stats()::reset);
     observed.onReset(io::reset);
     observed.onReset(defragTime::reset);
@@ -320,7 +321,7 @@ public final class Node implements ServerRole {
         stream,
         replication,
         cluster,
-        role,
+        roleEffects,
         eviction,
         housekeeper);
   }
@@ -372,8 +373,8 @@ public final class Node implements ServerRole {
     core.gate(replication.gate);
     aftermath.gate(replication.gate);
     effects.gate(replication.gate);
-    GroupWiring.bind(this, aftermath::changes);
-    replication.replica.onRoleChange(role::changed);
+    GroupWiring.bind(this);
+    role().onChange(roleEffects::changed);
     replication.replica.onReplacement(
         () -> {
           effects.dataReplaced();
@@ -402,14 +403,12 @@ public final class Node implements ServerRole {
         aof,
         loading,
         scripting,
-        primary(),
-        replication.backlogFile,
+        replication,
         sessions.pause(),
         new Succession(
             services,
             settings.vigilHandOverAtShutdown,
-            primary(),
-            replica(),
+            replication,
             cluster,
             observed::rewriter,
             new RestoreRecord(env, settings)),
@@ -427,7 +426,7 @@ public final class Node implements ServerRole {
 
   @Override
   public String roleName() {
-    return replica().isReplica() ? "replica" : "master";
+    return role().isReplica() ? "replica" : "master";
   }
 
   @Override
@@ -502,6 +501,10 @@ public final class Node implements ServerRole {
 
   public PrimarySide primary() {
     return replication.primary;
+  }
+
+  public NodeRole role() {
+    return replication.role;
   }
 
   public ReplicaSide replica() {

@@ -57,15 +57,7 @@ final class NodeCommands {
     specs.add(new RewriteCommand(node.aof).spec());
     specs.add(new BackupCommands(node.backup).backup());
     specs.addAll(new DumpCommands(node.persistence.settings()).all());
-    specs.addAll(
-        new ReplicationCommands(
-                node.env,
-                node.aof,
-                node.primary(),
-                node.replica(),
-                node.replication.failover,
-                node.replication.lease)
-            .all());
+    specs.addAll(new ReplicationCommands(node.replication).all());
     specs.add(node.migrate.spec());
     specs.addAll(new ClusterCommands(node.cluster).all());
     specs.addAll(node.scripting.commands(node.functions));

@@ -2,17 +2,13 @@ package io.vigil.core.node;
 
 import io.vigil.core.cluster.Routing;
 import io.vigil.core.command.common.Invocation;
-import io.vigil.core.config.Settings;
 import io.vigil.core.eviction.Eviction;
 import io.vigil.core.eviction.MemoryAdmission;
 import io.vigil.core.eviction.SnapshotThrottle;
 import io.vigil.core.execution.Conditions;
-import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.store.LoadState;
-import io.vigil.core.persist.store.Persistence;
-import io.vigil.core.replication.PrimarySide;
-import io.vigil.core.replication.ReplicaSide;
-import io.vigil.core.replication.WriteLease;
+import io.vigil.core.replication.Role;
+import io.vigil.core.replication.ServiceState;
 import io.vigil.core.script.ScriptSlots;
 import io.vigil.core.session.Exclusive;
 import io.vigil.core.session.Session;
@@ -20,12 +16,6 @@ import io.vigil.core.spec.Refusal;
 
 /** What the guards ask, answered by the parts of a server. */
 final class NodeConditions implements Conditions {
-  private static final String DISK_ERROR =
-      "MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to"
-          + " disk. Commands that may modify the data set are disabled, because this instance is"
-          + " configured to report errors during writes if RDB snapshotting fails"
-          + " (stop-writes-on-bgsave-error option). Please check the Redis logs for details about"
-          + " the RDB error.";
 
   private static final String TOO_FEW_REPLICAS = "NOREPLICAS Not enough good replicas to write.";
 
@@ -34,14 +24,10 @@ final class NodeConditions implements Conditions {
       "READONLY You can't write against this master: it holds leases from fewer"
           + " Sentinels than 'vigil-min-sentinels-to-write'.";
 
-  private final Settings settings;
   private final Exclusive exclusive;
   private final LoadState loading;
-  private Persistence persistence;
-  private AppendOnlyFile appendOnlyFile;
-  private PrimarySide primary;
-  private ReplicaSide replica;
-  private WriteLease lease;
+  private Role role;
+  private ServiceState service;
   private Eviction eviction;
   private SnapshotThrottle throttle;
   private MemoryAdmission admission;
@@ -50,19 +36,15 @@ final class NodeConditions implements Conditions {
   /** Null where this node is in no cluster. */
   private Routing routing;
 
-  NodeConditions(Settings settings, Exclusive exclusive, LoadState loading) {
-    this.settings = settings;
+  NodeConditions(Exclusive exclusive, LoadState loading) {
     this.exclusive = exclusive;
     this.loading = loading;
   }
 
   /** Binds the parts that are made later, since they need the command table. */
   void bind(Node node, MemoryAdmission memoryAdmission) {
-    persistence = node.persistence;
-    appendOnlyFile = node.aof;
-    primary = node.primary();
-    replica = node.replica();
-    lease = node.replication.lease;
+    role = node.role();
+    service = node.replication.service;
     eviction = node.eviction;
     throttle = node.throttle;
     admission = memoryAdmission;
@@ -86,7 +68,7 @@ final class NodeConditions implements Conditions {
 
   @Override
   public boolean isLoading() {
-    return loading.isLoading();
+    return service.isLoading();
   }
 
   @Override
@@ -142,59 +124,49 @@ final class NodeConditions implements Conditions {
 
   @Override
   public String diskError() {
-    if (persistence.refusesWrites()) {
-      return DISK_ERROR;
-    }
-    String reason = appendOnlyFile.failure();
-    return reason == null ? null : "MISCONF Errors writing to the AOF file: " + reason;
+    return service.diskError();
   }
 
   @Override
   public String peerError() {
-    if (!primary.hasEnoughReplicas()) {
+    if (service.lacksReplicas()) {
       return TOO_FEW_REPLICAS;
     }
-    return replica.isReplica() || lease.isHeld() ? null : NOT_LENT;
+    return service.lacksLease() ? NOT_LENT : null;
   }
 
   @Override
   public boolean isReadOnlyReplica() {
-    // A local write would become part of the data if this voter were elected.
-    return replica.isReplica() && (settings.replicaReadOnly.get() || isStrongMember());
+    return service.isReadOnly();
   }
 
   @Override
-  public boolean isInStrongMode() {
-    return replica.consensus().takesPart();
-  }
-
-  private boolean isStrongMember() {
-    return replica.consensus().isMember();
+  public boolean pausesReadsInHandOver() {
+    return service.pausesReadsInHandOver();
   }
 
   @Override
   public boolean awaitsQuorum() {
-    return replica.consensus().refusesClients();
+    return service.lacksQuorum();
   }
 
   @Override
   public Refusal quorumRefusal(Session session) {
-    return replica.consensus().refusal(session);
+    return service.quorumRefusal(session);
   }
 
   @Override
   public boolean isBehindReplica() {
-    return replica.member().restart().isBehind();
+    return service.isBehindReplica();
   }
 
   @Override
   public String primaryAddress() {
-    return replica.isReplica() ? replica.host() + ":" + replica.port() : null;
+    return role.isReplica() ? role.host() + ":" + role.port() : null;
   }
 
   @Override
   public boolean isStale() {
-    return replica.isStale()
-        && (!settings.replicaServeStaleData.get() || replica.member().repair().isPending());
+    return service.isStale();
   }
 }

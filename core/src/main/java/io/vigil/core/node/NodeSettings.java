@@ -85,6 +85,7 @@ final class NodeSettings {
     "bind-source-addr",
     "replica-priority",
     "replica-read-only",
+    "replica-serve-stale-data",
     "replica-announced",
     "rdb-del-sync-files",
     "vigil-tail-files",
@@ -123,7 +124,7 @@ final class NodeSettings {
 
   private void followSingleDirectives(ConfigRegistry registry) {
     registry.afterChange("requirepass", node.access()::applyRequiredPassword);
-    registry.afterChange("import-mode", node.role::apply);
+    registry.afterChange("import-mode", node.roleEffects::apply);
     registry.afterChange("aof-disable-auto-gc", node.aof::deleteHistory);
     registry.onChange("appendonly", this::applyAppendOnly);
     registry.onChange("oom-score-adj", node.outOfMemoryScore::apply);
@@ -163,7 +164,7 @@ final class NodeSettings {
     ConfigRegistry.ChangeHook hook =
         () -> {
           apply.run();
-          node.role.apply();
+          node.roleEffects.apply();
           return null;
         };
     for (String name : names) {
@@ -175,7 +176,7 @@ final class NodeSettings {
     String problem = ClientSettings.tooManyClients(settings, host);
     if (problem == null) {
       applyClients();
-      node.role.apply();
+      node.roleEffects.apply();
     }
     return problem;
   }
@@ -286,6 +287,7 @@ final class NodeSettings {
     replication.announcedAddress = settings.replicaAnnounceIp.get();
     replication.bindSourceAddress = settings.bindSourceAddr.orNull();
     replication.replicaPriority = settings.replicaPriority.getInt();
+    replication.servesStaleData = settings.replicaServeStaleData.get();
     replication.replicaReadOnly = settings.replicaReadOnly.get();
     replication.replicaAnnounced = settings.replicaAnnounced.get();
     replication.deletesSyncFiles = settings.rdbDelSyncFiles.get();

@@ -7,7 +7,6 @@ import io.vigil.core.consensus.ReplicatedLog;
 import io.vigil.core.consensus.SentinelHints;
 import io.vigil.core.env.Network.ConnectTarget;
 import io.vigil.core.link.RespLink;
-import io.vigil.core.propagation.Propagation;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.session.ClientPause;
 import java.nio.charset.StandardCharsets;
@@ -21,199 +20,179 @@ public final class ConsensusLog implements ReplicatedLog {
   private static final long CONNECT_TIMEOUT_MS = 1_000;
   private static final long RESPONSIVE_MS = 1_000;
 
-  private final ReplicaSide side;
-  private final Propagation propagation;
-  private final Failover failover;
+  private final Replication node;
   private final Supplier<String> ownPassword;
 
   /** {@code ownPassword} supplies {@code requirepass}, for a first primary without masterauth. */
-  public ConsensusLog(
-      ReplicaSide side, Propagation propagation, Failover failover, Supplier<String> ownPassword) {
-    this.side = side;
-    this.propagation = propagation;
-    this.failover = failover;
+  public ConsensusLog(Replication node, Supplier<String> ownPassword) {
+    this.node = node;
     this.ownPassword = ownPassword;
   }
 
   /** The manager of a node that is in no cluster. */
   public Manager sentinels() {
-    return new SentinelHints(side.env.clock(), side.lineage()::establishedGroup, this::ownAddress);
+    return new SentinelHints(node.env.clock(), node.lineage::establishedGroup, this::ownAddress);
   }
 
   /** The announced address, else the one that a replica has dialled; null without either. */
   private Endpoint ownAddress() {
-    String announced = side.settings.announcedAddress;
+    String announced = node.settings.announcedAddress;
     Optional<String> host =
         announced != null && !announced.isEmpty()
             ? Optional.of(announced)
-            : side.primarySide().replicas().stream()
+            : node.primary.replicas().stream()
                 .map(each -> Endpoint.parse(each.session().connection().localAddress()))
                 .filter(Objects::nonNull)
                 .map(Endpoint::host)
                 .findFirst();
-    return host.map(each -> new Endpoint(each, side.settings.announcedPort)).orElse(null);
+    return host.map(each -> new Endpoint(each, node.settings.announcedPort)).orElse(null);
   }
 
   @Override
   public long offset() {
-    return side.stream.offset();
+    return node.stream.offset();
   }
 
   @Override
   public boolean isIntact() {
-    return side.lineage().isSynced();
+    return node.lineage.isSynced();
   }
 
   @Override
   public Endpoint source() {
-    return side.isReplica() ? new Endpoint(side.host(), side.port()) : null;
+    return node.role.isReplica() ? new Endpoint(node.role.host(), node.role.port()) : null;
   }
 
   @Override
   public boolean isLinked() {
-    return side.isConnected();
+    return node.replica.isConnected();
   }
 
   @Override
   public boolean isSourceResponsive() {
-    return side.silentMs() < RESPONSIVE_MS;
+    return node.replica.silentMs() < RESPONSIVE_MS;
   }
 
   @Override
   public boolean isTransferring() {
-    return side.state() == ReplicaSide.LinkState.TRANSFER;
+    return node.replica.state() == ReplicaSide.LinkState.TRANSFER;
   }
 
   @Override
   public void replicateFrom(Endpoint source) {
-    failover.overrule();
     if (source == null) {
-      side.lead();
-    } else if (!side.follows(source.host(), source.port())) {
-      side.member().roleSwitch.closeBlocked();
-      side.follow(source.host(), source.port());
-    } else {
-      side.suspend(false);
+      node.role.lead(Cause.ELECTION_PROMOTION, 0);
+    } else if (!node.role.follow(Cause.ELECTION_REPLICAOF, source.host(), source.port())) {
+      node.handOver.overrule();
+      node.replica.connectIfIdle();
     }
   }
 
   @Override
   public void reconnect() {
-    if (side.isReplica()) {
+    if (node.role.isReplica()) {
       // The successor asks for votes before its answer to PSYNC FAILOVER may have arrived.
-      failover.successorStands();
-      side.suspend(true);
-      side.suspend(false);
+      node.handOver.answered(true);
+      node.replica.reconnect();
     }
   }
 
   @Override
   public void followWinner(Endpoint winner, boolean hasServed) {
-    RoleSwitch roleSwitch = side.member().roleSwitch;
-    side.member().fence.lift();
-    if (side.follows(winner.host(), winner.port())) {
-      if (side.isConnected()) {
-        reconnect();
-      } else {
-        side.suspend(false);
-      }
-    } else if (side.isReplica()) {
-      replicateFrom(winner);
-      roleSwitch.switched();
-    } else if (!hasServed) {
-      replicateFrom(winner);
-      roleSwitch.switched();
-      roleSwitch.closeSentinels();
+    node.fence.lift();
+    if (!node.role.follows(winner.host(), winner.port())) {
+      Cause asPrimary = hasServed ? Cause.DEPOSED : Cause.NEVER_ELECTED;
+      Cause cause = node.role.isReplica() ? Cause.NEW_WINNER : asPrimary;
+      node.role.follow(cause, winner.host(), winner.port());
+    } else if (node.replica.isConnected()) {
+      reconnect();
     } else {
-      failover.overrule();
-      roleSwitch.handOverBegins();
-      side.follow(winner.host(), winner.port());
-      roleSwitch.handedOver(false);
+      node.replica.connectIfIdle();
     }
   }
 
   @Override
   public void beginEpoch(long epoch, boolean newHistory) {
-    ReplicationStream stream = side.stream;
+    ReplicationStream stream = node.stream;
     if (!stream.isActive() || !isIntact()) {
-      stream.newHistory(side.env.entropy().nextId());
+      stream.newHistory(node.env.entropy().nextId());
       stream.activate();
     } else if (newHistory) {
-      stream.takeOver(side.env.entropy().nextId());
+      stream.takeOver(node.env.entropy().nextId());
     }
     stream.database(ReplicationStream.NO_DATABASE);
-    side.tail().promoted();
-    side.member().leadAgain(epoch);
-    if (!side.lineage().isClustered()) {
-      side.lineage().establish();
+    node.primary.tail().promoted();
+    node.restart.roleChanged();
+    node.role.renewEpoch(epoch);
+    if (!node.lineage.isClustered()) {
+      node.lineage.establish();
     }
   }
 
   @Override
   public void finishPromotion() {
-    if (!side.lineage().isClustered()) {
-      side.member().roleSwitch.switched();
+    if (!node.lineage.isClustered()) {
+      node.roleSwitch.switched();
     }
   }
 
   @Override
   public void finishDemotion() {
-    if (!side.lineage().isClustered()) {
-      side.member().roleSwitch.demoted();
+    if (!node.lineage.isClustered()) {
+      node.roleSwitch.demoted();
     }
   }
 
   @Override
   public void seal(boolean sealed) {
-    propagation.seal(sealed);
+    node.propagation.seal(sealed);
   }
 
   /** Every replica, stock or not, takes GETACK and ignores the arguments after it. */
   @Override
   public void append(String view) {
     if (view == null) {
-      propagation.control("REPLCONF", "GETACK", "*");
+      node.propagation.control("REPLCONF", "GETACK", "*");
     } else {
-      propagation.control("REPLCONF", "GETACK", "*", "VIEW", view);
+      node.propagation.control("REPLCONF", "GETACK", "*", "VIEW", view);
     }
   }
 
   @Override
   public void acknowledge() {
-    side.link().sendAcknowledgement();
+    node.replica.acknowledge();
   }
 
   @Override
   public boolean isBusy() {
-    return propagation.isInUnit()
-        || side.sessions.exclusive().isActive()
-        || side.sessions.pause().isActive(ClientPause.Purpose.MIGRATION);
+    return node.propagation.isInUnit()
+        || node.sessions.exclusive().isActive()
+        || node.sessions.pause().isActive(ClientPause.Purpose.MIGRATION);
   }
 
   @Override
   public boolean isInDoubt() {
-    return side.member().restart().isBehind()
-        || side.sessions.pause().isActive(ClientPause.Purpose.RESTART);
+    return node.restart.isBehind() || node.sessions.pause().isActive(ClientPause.Purpose.RESTART);
   }
 
   @Override
   public void endRestartCheck() {
-    side.member().restart().roleChanged();
+    node.restart.roleChanged();
   }
 
   @Override
   public void abandonOutput(String reason) {
-    side.primarySide().gate().abandon(reason);
+    node.gate.abandon(reason);
   }
 
   @Override
   public void holdReplyUntilCommit() {
-    side.primarySide().gate().confirm();
+    node.gate.confirm();
   }
 
   @Override
   public List<Endpoint> replicas() {
-    return side.primarySide().replicas().stream()
+    return node.primary.replicas().stream()
         .filter(each -> each.listeningPort != 0)
         .map(each -> new Link(each).address())
         .toList();
@@ -221,17 +200,17 @@ public final class ConsensusLog implements ReplicatedLog {
 
   @Override
   public RespLink connect(Endpoint peer, RespLink.Events events) {
-    ReplicationSettings settings = side.settings;
+    ReplicationSettings settings = node.settings;
     ConnectTarget target =
         new ConnectTarget(
             peer.host(), peer.port(), settings.bindSourceAddress, CONNECT_TIMEOUT_MS, settings.tls);
-    return RespLink.connect(side.env.network(), target, events);
+    return RespLink.connect(node.env.network(), target, events);
   }
 
   @Override
   public List<String> authentication() {
-    byte[] password = side.settings.primaryPassword;
-    byte[] user = side.settings.primaryUser;
+    byte[] password = node.settings.primaryPassword;
+    byte[] user = node.settings.primaryUser;
     if (password == null) {
       return ownPassword.get() == null ? List.of() : List.of("AUTH", ownPassword.get());
     }

@@ -36,7 +36,7 @@ public record DataFileHead(
 
   /** Where the stream has selected none yet, any will do: every stream begins with a SELECT. */
   private int database() {
-    int database = replica.isReplica() ? replica.streamDatabase() : stream.database();
+    int database = replica.role.isReplica() ? replica.streamDatabase() : stream.database();
     return database == ReplicationStream.NO_DATABASE ? 0 : database;
   }
 }

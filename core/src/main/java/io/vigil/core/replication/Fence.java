@@ -18,14 +18,14 @@ final class Fence {
   private static final long TIMEOUT_MS = 30_000;
   private static final int MAX_FILE_BYTES = 256;
 
-  private final ReplicaSide side;
+  private final Replication node;
   private long epoch;
   private String leader = "";
   private boolean active;
   private Timer timer;
 
-  Fence(ReplicaSide side) {
-    this.side = side;
+  Fence(Replication node) {
+    this.node = node;
   }
 
   /** The highest epoch granted. */
@@ -39,15 +39,15 @@ final class Fence {
 
   /** Several nodes may share a directory. */
   private String path() {
-    return "vigil-epoch-" + side.settings.announcedPort;
+    return "vigil-epoch-" + node.settings.announcedPort;
   }
 
   void load() {
-    if (!side.env.disk().exists(path())) {
+    if (!node.env.disk().exists(path())) {
       return;
     }
     byte[] bytes = new byte[MAX_FILE_BYTES];
-    try (DiskFile file = side.env.disk().open(path())) {
+    try (DiskFile file = node.env.disk().open(path())) {
       int length = file.readFully(bytes, 0, bytes.length);
       String[] fields =
           new String(bytes, 0, length, StandardCharsets.ISO_8859_1).strip().split(" ", -1);
@@ -56,13 +56,13 @@ final class Fence {
       }
       epoch = Position.number(fields[0]);
       leader = fields[1];
-      long leftMs = Position.number(fields[2]) - side.env.clock().wallMs();
-      if (leftMs > 0 && side.isReplica()) {
+      long leftMs = Position.number(fields[2]) - node.env.clock().wallMs();
+      if (leftMs > 0 && node.role.isReplica()) {
         activate(Math.min(leftMs, TIMEOUT_MS));
-        side.suspend(true);
+        node.replica.hold(ReplicaSide.Hold.SENTINEL_FENCE, true);
       }
     } catch (IOException e) {
-      side.log().warning("Ignoring " + path() + ": " + e.getMessage());
+      node.log().warning("Ignoring " + path() + ": " + e.getMessage());
     }
   }
 
@@ -75,11 +75,11 @@ final class Fence {
     epoch = wanted;
     leader = candidate;
     activate(TIMEOUT_MS);
-    side.log().notice("Fenced for the failover in epoch " + epoch + " by Sentinel " + leader);
+    node.log().notice("Fenced for the failover in epoch " + epoch + " by Sentinel " + leader);
     save(
         () -> {
           if (active) {
-            side.suspend(true);
+            node.replica.hold(ReplicaSide.Hold.SENTINEL_FENCE, true);
           }
           fenced.run();
         });
@@ -88,11 +88,11 @@ final class Fence {
   private void activate(long forMs) {
     stop();
     active = true;
-    timer = side.env.timers().schedule(forMs, this::timedOut);
+    timer = node.env.timers().schedule(forMs, this::timedOut);
   }
 
   private void timedOut() {
-    side.log().warning("The failover in epoch " + epoch + " did not finish: lifting its fence.");
+    node.log().warning("The failover in epoch " + epoch + " did not finish: lifting its fence.");
     lift();
   }
 
@@ -100,7 +100,7 @@ final class Fence {
     if (active) {
       stop();
       active = false;
-      side.suspend(false);
+      node.replica.hold(ReplicaSide.Hold.SENTINEL_FENCE, false);
       save(() -> {});
     }
   }
@@ -114,20 +114,20 @@ final class Fence {
   /** A full or read-only disk must not prevent a failover. */
   private void save(Runnable then) {
     String path = path();
-    long expiryMs = active ? side.env.clock().wallMs() + TIMEOUT_MS : 0;
+    long expiryMs = active ? node.env.clock().wallMs() + TIMEOUT_MS : 0;
     byte[] line =
         (epoch + " " + leader + " " + expiryMs + "\n").getBytes(StandardCharsets.ISO_8859_1);
-    side.env
+    node.env
         .offload()
         .submit(
             "fence",
             () -> {
-              side.env.disk().replace(path, path + ".tmp", line);
+              node.env.disk().replace(path, path + ".tmp", line);
               return null;
             },
             (result, failure) -> {
               if (failure != null) {
-                side.log().warning("Cannot save " + path + ": " + failure.getMessage());
+                node.log().warning("Cannot save " + path + ": " + failure.getMessage());
               }
               then.run();
             });

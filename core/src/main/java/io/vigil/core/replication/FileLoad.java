@@ -28,7 +28,8 @@ import io.vigil.core.persist.store.SizeEstimate;
  * from what lies there.
  */
 final class FileLoad {
-  private final ReplicaSide side;
+  private final SyncTarget side;
+  private final SyncTarget.Store store;
   private final String lane;
   private final String temporaryPath;
   private final String id;
@@ -71,8 +72,9 @@ final class FileLoad {
    * @param lane where the file was written: jobs on it run one after the other
    * @param id the history that the data belong to
    */
-  FileLoad(ReplicaSide side, String lane, String temporaryPath, String id, Outcome outcome) {
+  FileLoad(SyncTarget side, String lane, String temporaryPath, String id, Outcome outcome) {
     this.side = side;
+    this.store = side.store();
     this.lane = lane;
     this.temporaryPath = temporaryPath;
     this.id = id;
@@ -96,7 +98,7 @@ final class FileLoad {
   /** The file is whole. */
   void whole(long bytes) {
     fileBytes = bytes;
-    side.log().notice("MASTER <-> REPLICA sync: Loading DB in memory");
+    store.env().log().notice("MASTER <-> REPLICA sync: Loading DB in memory");
     if (noRoom) {
       check();
     } else if (pass != null) {
@@ -110,42 +112,43 @@ final class FileLoad {
   }
 
   private void prepare() {
-    loading = side.dataSet.loadBeside();
+    loading = store.data().loadBeside();
     readKeys = 0;
-    visitor = new PayloadVisitor(loading, side.log(), side.env.clock().wallMs());
+    visitor = new PayloadVisitor(loading, store.env().log(), store.env().clock().wallMs());
   }
 
   private void announce() {
     announced = true;
-    side.loadState.begin(fileBytes, false);
-    side.loadState.progress(readBytes);
+    store.loading().begin(fileBytes, false);
+    store.loading().progress(readBytes);
   }
 
   private void read(String path, RdbVisitor target, Next next) {
     readBytes = 0;
     RdbReader reader =
         new RdbReader(
-            side.persistence.settings().types,
+            store.persistence().settings().types,
             target,
-            side.persistence.settings().databases,
-            side.persistence.settings().checksums && !side.persistence.settings().skipsChecksums);
+            store.persistence().settings().databases,
+            store.persistence().settings().checksums
+                && !store.persistence().settings().skipsChecksums);
     pass =
         new FilePass(
-            side.env,
+            store.env(),
             lane,
             path,
             reader,
-            side.loadState,
+            store.loading(),
             new FilePass.Events() {
               @Override
               public long progress(long bytes) {
                 readBytes = bytes;
                 if (announced) {
-                  side.loadState.progress(bytes);
+                  store.loading().progress(bytes);
                 }
                 long before = readKeys;
                 readKeys = visitor.facts().keysLoaded();
-                return side.loadState.pauseMs(readKeys - before);
+                return store.loading().pauseMs(readKeys - before);
               }
 
               @Override
@@ -169,7 +172,7 @@ final class FileLoad {
     }
     discard();
     boolean isFull = failure instanceof RdbException rdb && rdb.kind() == RdbException.Kind.NO_ROOM;
-    if (!isFull || side.dataSet.isEmpty()) {
+    if (!isFull || store.data().isEmpty()) {
       fail(failure);
     } else if (fileBytes < 0) {
       noRoom = true;
@@ -180,11 +183,13 @@ final class FileLoad {
 
   /** The old data leave no room for the new ones; the file is whole. */
   private void check() {
-    side.log()
+    store
+        .env()
+        .log()
         .warning(
             "MASTER <-> REPLICA sync: no memory for the new data beside the old. The file is"
                 + " checked first; if it fits by itself, the old data are dropped");
-    SizeEstimate size = side.dataSet.estimate();
+    SizeEstimate size = store.data().estimate();
     read(temporaryPath, size, failure -> checked(size, failure));
     pass.start();
   }
@@ -193,7 +198,7 @@ final class FileLoad {
     long neededBytes = size.bytes(visitor.facts().usedBytes());
     if (failure != null) {
       fail(failure);
-    } else if (!side.dataSet.fitsAlone(neededBytes)) {
+    } else if (!store.data().fitsAlone(neededBytes)) {
       fail(
           new RdbException(
               RdbException.Kind.NO_ROOM,
@@ -201,7 +206,7 @@ final class FileLoad {
               "the new data would need about "
                   + neededBytes
                   + " bytes of memory by themselves; the limit is "
-                  + side.dataSet.limitBytes()
+                  + store.data().limitBytes()
                   + ". The old data are kept"));
     } else {
       // From here on nobody may begin to save the old data.
@@ -225,7 +230,7 @@ final class FileLoad {
           }
           discard();
           // No save point may replace the old file with the empty dataset.
-          side.persistence.state().changes = 0;
+          store.persistence().state().changes = 0;
           fail(failure);
         });
     pass.start();
@@ -236,15 +241,16 @@ final class FileLoad {
     if (over) {
       return;
     }
-    side.persistence.cancel();
-    String dataFile = side.persistence.settings().dataFileName;
-    side.env
+    store.persistence().cancel();
+    String dataFile = store.persistence().settings().dataFileName;
+    store
+        .env()
         .offload()
         .submit(
             Persistence.LANE,
             () -> {
-              side.env.disk().rename(temporaryPath, dataFile);
-              side.env.disk().syncDirectory(".");
+              store.env().disk().rename(temporaryPath, dataFile);
+              store.env().disk().syncDirectory(".");
               return null;
             },
             (result, failure) -> {
@@ -256,7 +262,9 @@ final class FileLoad {
                 side.whenNoScriptRuns(() -> goOn(this::commit));
                 return;
               }
-              side.log()
+              store
+                  .env()
+                  .log()
                   .warning(
                       "Failed trying to rename the temp DB into "
                           + dataFile
@@ -281,7 +289,7 @@ final class FileLoad {
     over = true;
     side.commit(loading);
     loading = null;
-    visitor.report(side.persistence.state());
+    visitor.report(store.persistence().state());
     endAnnounced();
     outcome.loaded(visitor.facts());
   }
@@ -302,7 +310,7 @@ final class FileLoad {
   private void endAnnounced() {
     if (announced) {
       announced = false;
-      side.loadState.end();
+      store.loading().end();
     }
   }
 

@@ -33,16 +33,16 @@ final class FilePayload extends PayloadReceiver implements FileLoad.Outcome {
   private boolean over;
   private FileLoad load;
 
-  FilePayload(ReplicaSide side, PrimaryLink link, long length, String endMark, String id) {
+  FilePayload(SyncTarget side, SyncSource link, long length, String endMark, String id) {
     super(side, link, length, endMark, id);
-    long nowMs = side.env.clock().wallMs();
-    this.path = "temp-" + nowMs / 1000 + "." + side.env.host().processId() + ".rdb";
+    long nowMs = store.env().clock().wallMs();
+    this.path = "temp-" + nowMs / 1000 + "." + store.env().host().processId() + ".rdb";
     this.lane = "payload";
   }
 
   @Override
   void start() {
-    submit(() -> file = side.env.disk().create(path), null, 0);
+    submit(() -> file = store.env().disk().create(path), null, 0);
     load = new FileLoad(side, lane, path, id, this);
     load.follow();
     if (length == 0) {
@@ -60,7 +60,8 @@ final class FilePayload extends PayloadReceiver implements FileLoad.Outcome {
     if (unwrittenBytes > unwrittenLimit()) {
       link.connection().pauseReading();
     }
-    side.env
+    store
+        .env()
         .offload()
         .submit(
             lane,
@@ -130,8 +131,9 @@ final class FilePayload extends PayloadReceiver implements FileLoad.Outcome {
     link.connection().pauseReading();
     writePiece(pieceLength);
     piece = new byte[0];
-    side.persistence.cancel();
-    side.env
+    store.persistence().cancel();
+    store
+        .env()
         .offload()
         .submit(
             lane,
@@ -164,7 +166,7 @@ final class FilePayload extends PayloadReceiver implements FileLoad.Outcome {
   @Override
   public void loaded(FileFacts facts) {
     over = true;
-    String unwanted = side.deletesSyncFiles() ? side.persistence.settings().dataFileName : null;
+    String unwanted = side.deletesSyncFiles() ? store.persistence().settings().dataFileName : null;
     cleanUp(load.isRenamed() ? unwanted : path);
     link.payloadLoaded(facts);
   }
@@ -195,7 +197,8 @@ final class FilePayload extends PayloadReceiver implements FileLoad.Outcome {
   }
 
   private void cleanUp(String pathToDelete) {
-    side.env
+    store
+        .env()
         .offload()
         .submit(
             lane,
@@ -205,19 +208,22 @@ final class FilePayload extends PayloadReceiver implements FileLoad.Outcome {
                 file = null;
               }
               if (pathToDelete != null) {
-                side.env.disk().delete(pathToDelete);
+                store.env().disk().delete(pathToDelete);
               }
               return null;
             },
             (result, failure) -> {
               if (failure != null) {
-                side.log().warning("Cannot remove " + pathToDelete + ": " + failure.getMessage());
+                store
+                    .env()
+                    .log()
+                    .warning("Cannot remove " + pathToDelete + ": " + failure.getMessage());
               }
             });
   }
 
   /** Old and new data may fill their limit, so these pieces must fit in the reserve. */
   private long unwrittenLimit() {
-    return Math.min(UNWRITTEN_LIMIT, side.sessions.budget().floorBytes());
+    return Math.min(UNWRITTEN_LIMIT, store.budget().floorBytes());
   }
 }

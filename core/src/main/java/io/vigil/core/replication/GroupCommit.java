@@ -1,10 +1,10 @@
 package io.vigil.core.replication;
 
-import io.vigil.core.consensus.Leadership;
 import io.vigil.core.env.Timers;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Batches the stream while many clients wait in strong mode. Only the voters that a majority needs
@@ -28,9 +28,9 @@ final class GroupCommit {
     this.feedAll = feedAll;
   }
 
-  /** {@code leadership} is null outside strong mode; {@code waiting} counts held replies. */
-  void send(Leadership leadership, int waiting, Collection<Replica> replicas) {
-    if (leadership == null || waiting < MIN_WAITING && !scheduled) {
+  /** {@code quorum} is null outside strong mode; {@code waiting} counts held replies. */
+  void send(Predicate<Replica> quorum, int waiting, Collection<Replica> replicas) {
+    if (quorum == null || waiting < MIN_WAITING && !scheduled) {
       feedAll.run();
       return;
     }
@@ -45,7 +45,7 @@ final class GroupCommit {
     }
 
     for (Replica replica : List.copyOf(replicas)) {
-      if (leadership.isInQuorum(new ConsensusLog.Link(replica))) {
+      if (quorum.test(replica)) {
         feed.accept(replica);
       }
     }

@@ -1,71 +1,44 @@
 package io.vigil.core.replication;
 
 import io.vigil.core.base.PlantedBug;
-import io.vigil.core.config.ConfigRewriter;
 import io.vigil.core.consensus.ConsensusInfo;
 import io.vigil.core.consensus.Handshakes;
+import io.vigil.core.consensus.Status;
 import io.vigil.core.persist.load.DataLoader.Origin;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.replication.ReplicaSide.RefusedSync;
 import io.vigil.core.spec.CommandError;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /**
  * A data node's part in the safety of its group: it restores the stored position at start and
  * decides which replicas may synchronize from it.
  */
 public final class GroupMember {
-  private final ReplicaSide side;
-  private final RestartCheck restart;
-  private final RestoreTakeover takeover;
-  private final Repair repair;
-  private final Rewind rewind;
-  final Fence fence;
-  final RoleSwitch roleSwitch;
+  private final Replication node;
 
-  /**
-   * What the rest of the node knows.
-   *
-   * @param watched whether a Sentinel is connected
-   * @param writable whether the lease and the number of replicas allow writes
-   * @param changes how many changes commands have made so far
-   * @param rewriter supplies null where there is no configuration file
-   */
-  public record Context(
-      boolean clustered,
-      BooleanSupplier watched,
-      BooleanSupplier writable,
-      LongSupplier changes,
-      Supplier<ConfigRewriter> rewriter) {}
-
-  GroupMember(ReplicaSide side, Context context) {
-    this.side = side;
-    this.restart = new RestartCheck(side, context.changes());
-    this.takeover = new RestoreTakeover(side);
-    this.repair = new Repair(side.lineage());
-    this.rewind = new Rewind(side);
-    this.fence = new Fence(side);
-    this.roleSwitch = new RoleSwitch(side, context.writable(), context.rewriter());
-    side.lineage().managers(context.clustered(), context.watched());
+  GroupMember(Replication node) {
+    this.node = node;
   }
 
-  public RestartCheck restart() {
-    return restart;
+  /** True if this node took part in strong mode in its last run. */
+  public boolean wasVoter() {
+    return node.consensus().hasVoterFile();
   }
 
-  public Rewind rewind() {
-    return rewind;
+  /** The node starts without its damaged files, and runs {@code repaired} once it has data. */
+  public void beginRepair(Runnable repaired) {
+    node.repair.begin(repaired);
   }
 
-  public RestoreTakeover takeover() {
-    return takeover;
+  /** True from a refused synchronization until a replica has attached to this node. */
+  public boolean holdsNewRestore() {
+    return node.takeover.isWanted();
   }
 
-  public Repair repair() {
-    return repair;
+  /** Null unless the replica takes part in strong mode. */
+  static Status voterStatus(Replica replica) {
+    return replica.voter == null ? null : Status.parse(replica.voter);
   }
 
   /**
@@ -76,48 +49,50 @@ public final class GroupMember {
   public void loaded(Position stored, Origin origin) {
     boolean restored = origin == Origin.BACKUP;
     if (origin != Origin.OWN_FILES) {
-      takeover.restoredHere();
+      node.takeover.restoredHere();
     }
     String view = stored == null || restored ? "" : stored.view();
     boolean truncated = stored != null && stored.has(Position.TRUNCATED);
     boolean strong =
-        side.consensus().open(view, stored == null ? 0 : stored.offset(), restored || truncated);
+        node.consensus().open(view, stored == null ? 0 : stored.offset(), restored || truncated);
     if (strong) {
       resumeUnchanged(stored);
     } else if (stored != null) {
       resume(stored);
     }
-    side.lineage().loaded(stored);
+    node.lineage.loaded(stored);
     if (restored) {
-      side.lineage().makeProvisional();
-      repair.finish();
+      node.lineage.makeProvisional();
+      node.repair.finish();
     }
-    repair.finishIfSynced();
+    node.repair.finishIfSynced();
     if (!strong) {
-      fence.load();
+      node.fence.load();
     }
-    restart.start(stored, restored);
+    node.restart.start(stored, restored);
     if (strong) {
-      restart.roleChanged();
+      node.restart.roleChanged();
     }
-    side.consensus().start();
+    node.consensus().start();
+    node.backlogFile.load(stored);
   }
 
   /** In strong mode even a primary keeps its replication id until it has been elected. */
   private void resumeUnchanged(Position stored) {
     boolean exact =
-        stored.has(Position.EXACT) && stored.database() < side.persistence.settings().databases;
+        stored.has(Position.EXACT) && stored.database() < node.persistence.settings().databases;
     int database = exact ? stored.database() : 0;
-    side.resumeFrom(exact ? stored.replicationId() : side.stream.id(), stored.offset(), database);
-    side.stream.database(database);
+    node.replica.resumeFrom(
+        exact ? stored.replicationId() : node.stream.id(), stored.offset(), database);
+    node.stream.database(database);
   }
 
   private void resume(Position stored) {
-    ReplicationStream stream = side.stream;
+    ReplicationStream stream = node.stream;
     boolean exact =
-        stored.has(Position.EXACT) && stored.database() < side.persistence.settings().databases;
-    if (exact && side.isReplica()) {
-      side.resumeFrom(stored.replicationId(), stored.offset(), stored.database());
+        stored.has(Position.EXACT) && stored.database() < node.persistence.settings().databases;
+    if (exact && node.role.isReplica()) {
+      node.replica.resumeFrom(stored.replicationId(), stored.offset(), stored.database());
     } else if (exact) {
       stream.activate();
       stream.continueHistory(stored.replicationId(), stored.offset());
@@ -127,14 +102,9 @@ public final class GroupMember {
     }
   }
 
-  /** Holds the writers of this new primary briefly, until enough replicas have attached. */
-  public void pauseUntilWritable() {
-    roleSwitch.promoted();
-  }
-
   /** Closes the clients that a demotion would answer with UNBLOCKED. */
   public void closeBlocked() {
-    roleSwitch.closeBlocked();
+    node.roleSwitch.closeBlocked();
   }
 
   /**
@@ -142,74 +112,85 @@ public final class GroupMember {
    * restart and not a promotion: its replicas may have newer data.
    */
   public void resumeAsPrimary() {
-    Position held = side.lineage().stored();
-    side.lead();
-    if (!side.consensus().isMember()) {
-      side.lineage().loaded(held);
-      restart.start(held, false);
+    Position held = node.lineage.stored();
+    node.role.lead(Cause.RESTART, 0);
+    if (!node.consensus().isMember()) {
+      node.lineage.loaded(held);
+      node.restart.start(held, false);
     }
   }
 
   /** This primary's history outranks that of any replica promoted before {@code epoch}. */
   public void leadAgain(long epoch) {
-    restart.roleChanged();
-    side.leadAgain(epoch);
+    node.restart.roleChanged();
+    node.role.renewEpoch(epoch);
+    node.roleSwitch.promoted();
   }
 
-  void stop() {
-    restart.stop();
-    rewind.stop();
-    fence.stop();
-    side.consensus().stop();
-    roleSwitch.stop();
+  /** Starts the timers and links. */
+  public void start() {
+    node.primary.start();
+    node.replica.start();
   }
 
-  /** True if a hand-over has to be finished for Sentinel clients. */
-  boolean finishesHandOver() {
-    return side.lineage().isWatched() && !side.env.hasBug(PlantedBug.HANDOVER_NOT_FINISHED);
+  /** The final save is done and the process is about to exit. */
+  public void shutDown() {
+    node.consensus().shutDown();
+  }
+
+  public void stop() {
+    node.primary.stop();
+    node.restart.stop();
+    node.fence.stop();
+    node.consensus().stop();
+    node.roleSwitch.stop();
+    node.replica.stop();
   }
 
   /** Refuses a PSYNC that would destroy data; otherwise sends a Vigil replica the epoch. */
   void admit(Replica replica, String id, long nextOffset) {
-    Lineage lineage = side.lineage();
+    Lineage lineage = node.lineage;
     Position theirs = replica.position == null ? ofStockReplica(id, nextOffset) : replica.position;
     if (isStranger(theirs)) {
       throw refusal(RefusedSync.OTHER_GROUP, "this node holds the data of another group");
     }
-    Handshakes handshakes = side.consensus().handshakes();
+    Handshakes handshakes = node.consensus().handshakes();
+    Status voter = voterStatus(replica);
     String objection =
-        replica.voter == null
-            ? null
-            : handshakes.admit(replica.voter, new ConsensusLog.Link(replica));
+        voter == null ? null : handshakes.admit(voter, new ConsensusLog.Link(replica));
     if (objection != null) {
       throw new CommandError("NOMASTERLINK Strong consistency: " + objection);
     }
-    if (replica.voter == null && side.consensus().holdsNoGroupData()) {
+    if (voter == null && node.consensus().holdsNoGroupData()) {
       throw new CommandError("NOMASTERLINK Can't SYNC before this node has been elected");
     }
-    if (restart.protects(theirs, replica)) {
+    if (node.restart.protects(theirs, replica)) {
       throw refusal(RefusedSync.STALE_PRIMARY, "this node restarted with less data than you hold");
     }
     refuseWhileBehind();
-    if (!side.isReplica() && !side.consensus().isMember()) {
+    if (!node.role.isReplica() && !node.consensus().isMember()) {
       lineage.synced(true);
     }
     if (replica.position != null) {
-      long epochStart = Math.max(0, side.stream.secondIdLimit() - 1);
+      long epochStart = Math.max(0, node.stream.secondIdLimit() - 1);
       String position = lineage.announced().at(epochStart).encode();
       PrimarySide.say(
           replica,
           SyncOffer.PREFIX
               + position
               + " "
-              + side.stream.secondId()
-              + (replica.voter == null ? "" : " " + handshakes.offer()));
-      rewind.refuseIfDiverged(replica, id, nextOffset);
+              + node.stream.secondId()
+              + (voter == null ? "" : " " + handshakes.offer()));
+      // In strong mode only a primary whose epoch has committed may name the common point.
+      boolean authoritative = !node.consensus().takesPart() || node.consensus().isServing();
+      if (replica.branch != null && !node.role.isReplica() && authoritative) {
+        node.replica.rewind().refuseIfDiverged(replica.branch, id, nextOffset);
+      }
     }
   }
 
   void refuseWhileBehind() {
-    if (restart.isBehind()) {
+    if (node.restart.isBehind()) {
       throw new CommandError("NOMASTERLINK Can't SYNC while a replica has newer data");
     }
   }
@@ -218,17 +199,17 @@ public final class GroupMember {
     String id = theirs.replicationId();
     return theirs.has(Position.PROTECTED)
         && !theirs.has(Position.VERIFIED)
-        && side.lineage().isStrangerTo(theirs.group())
-        && !id.equals(side.stream.id())
-        && !id.equals(side.stream.secondId())
-        && !side.env.hasBug(PlantedBug.GROUP_NOT_CHECKED);
+        && node.lineage.isStrangerTo(theirs.group())
+        && !id.equals(node.stream.id())
+        && !id.equals(node.stream.secondId())
+        && !node.env.hasBug(PlantedBug.GROUP_NOT_CHECKED);
   }
 
   /** A stock replica proves that it is ahead only within the history that this node loaded. */
   private Position ofStockReplica(String id, long nextOffset) {
-    boolean provable = side.lineage().isManaged() && id.equals(side.stream.secondId());
+    boolean provable = node.lineage.isManaged() && id.equals(node.stream.secondId());
     return new Position("", 0, id, nextOffset - 1, 0, "")
-        .with(Position.PROTECTED, provable && side.stream.secondIdLimit() >= 0)
+        .with(Position.PROTECTED, provable && node.stream.secondIdLimit() >= 0)
         .with(Position.CANDIDATE, true);
   }
 
@@ -237,17 +218,17 @@ public final class GroupMember {
     return new CommandError(why.errorPrefix() + explanation);
   }
 
-  void writeInfo(ReplicationInfo.Fields out) {
-    Lineage lineage = side.lineage();
+  void writeInfo(InfoFields out) {
+    Lineage lineage = node.lineage;
     out.field("vigil_group_id", lineage.establishedGroup());
     out.field("vigil_epoch", lineage.epoch());
     out.field("vigil_synced", lineage.isSynced() ? 1 : 0);
-    out.field("vigil_fence_epoch", fence.isActive() ? fence.epoch() : 0);
-    out.field("vigil_restart_check", restart.wireName());
-    if (takeover.isWanted()) {
+    out.field("vigil_fence_epoch", node.fence.isActive() ? node.fence.epoch() : 0);
+    out.field("vigil_restart_check", node.restart.wireName());
+    if (node.takeover.isWanted()) {
       out.field("vigil_restore_takeover", 1);
     }
-    out.field("vigil_repairing", repair.isPending() ? 1 : 0);
-    ConsensusInfo.write(side.consensus(), (name, value) -> out.field(name, value.toString()));
+    out.field("vigil_repairing", node.repair.isPending() ? 1 : 0);
+    ConsensusInfo.write(node.consensus(), (name, value) -> out.field(name, value.toString()));
   }
 }

@@ -37,7 +37,7 @@ public final class Lineage {
     this.side = side;
   }
 
-  void managers(boolean inCluster, BooleanSupplier sentinelConnected) {
+  public void managers(boolean inCluster, BooleanSupplier sentinelConnected) {
     clustered = inCluster;
     watched = sentinelConnected;
   }
@@ -53,10 +53,7 @@ public final class Lineage {
 
   /** True if Sentinels or a cluster can replace the primary. */
   public boolean isManaged() {
-    return clustered
-        || side.nowMs() < managedUntilMs
-        || isWatched()
-        || side.consensus().takesPart();
+    return clustered || side.nowMs() < managedUntilMs || isWatched() || side.group.isSelfManaged();
   }
 
   /** Once a second. A partitioned replica must not conclude that its Sentinels are gone. */
@@ -87,7 +84,7 @@ public final class Lineage {
         managedUntilMs = side.nowMs() + MANAGED_MS;
       }
     }
-    if (!side.isReplica()) {
+    if (!side.role.isReplica()) {
       drawGroup();
       // A standalone server's AOF keeps the position of its empty base, which names no group.
       established |= stored != null && !stored.has(Position.SYNCED) && !side.dataSet.isEmpty();
@@ -144,8 +141,8 @@ public final class Lineage {
   }
 
   public long epoch() {
-    if (side.consensus().view().isActive()) {
-      return side.consensus().view().epoch();
+    if (side.group.viewEpoch() >= 0) {
+      return side.group.viewEpoch();
     }
     return side.stream.offset() >= epochStart ? epoch : previousEpoch;
   }
@@ -180,8 +177,7 @@ public final class Lineage {
       return;
     }
     if (!group.equals(primary.group())) {
-      // The stream is about to carry hello messages that Sentinels of another group must not see.
-      side.member().roleSwitch.closeSentinels();
+      side.group.groupChanged();
     }
     established =
         primary.has(Position.ESTABLISHED) || (established && group.equals(primary.group()));
@@ -206,7 +202,7 @@ public final class Lineage {
     // A restored backup may be about to join the group whose data it replaces.
     boolean named = established || (holdsData && !restore.isRecent(side.env.clock().wallMs()));
     Position position = position(named ? group : "");
-    String view = side.consensus().storedView();
+    String view = side.group.view();
     return view.isEmpty() ? position : position.withView(view).with(Position.HAS_VIEW, true);
   }
 
@@ -216,7 +212,7 @@ public final class Lineage {
   }
 
   private Position position(String groupId) {
-    boolean isReplica = side.isReplica();
+    boolean isReplica = side.role.isReplica();
     int database = isReplica ? side.streamDatabase() : side.stream.database();
     boolean exact = isReplica ? side.isResumable() && synced : side.stream.isActive();
     return new Position(

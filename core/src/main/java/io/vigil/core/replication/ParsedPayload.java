@@ -16,8 +16,8 @@ final class ParsedPayload extends PayloadReceiver {
   private RdbReader reader;
 
   ParsedPayload(
-      ReplicaSide side,
-      PrimaryLink link,
+      SyncTarget side,
+      SyncSource link,
       long length,
       String endMark,
       String id,
@@ -28,17 +28,18 @@ final class ParsedPayload extends PayloadReceiver {
 
   @Override
   void start() {
-    side.persistence.cancel();
-    side.log().notice("MASTER <-> REPLICA sync: Loading DB in memory");
-    side.loadState.begin(totalBytes(), sameHistory);
-    loading = side.dataSet.loadBeside();
-    visitor = new PayloadVisitor(loading, side.log(), side.env.clock().wallMs());
+    store.persistence().cancel();
+    store.env().log().notice("MASTER <-> REPLICA sync: Loading DB in memory");
+    store.loading().begin(totalBytes(), sameHistory);
+    loading = store.data().loadBeside();
+    visitor = new PayloadVisitor(loading, store.env().log(), store.env().clock().wallMs());
     reader =
         new RdbReader(
-            side.persistence.settings().types,
+            store.persistence().settings().types,
             visitor,
-            side.persistence.settings().databases,
-            side.persistence.settings().checksums && !side.persistence.settings().skipsChecksums);
+            store.persistence().settings().databases,
+            store.persistence().settings().checksums
+                && !store.persistence().settings().skipsChecksums);
     if (length == 0) {
       failed(
           "Failed trying to load the MASTER synchronization DB from socket",
@@ -52,22 +53,22 @@ final class ParsedPayload extends PayloadReceiver {
     int used = wanted;
     try {
       if (!reader.isDone()) {
-        long startNanos = side.env.clock().monotonicNanos();
+        long startNanos = store.env().clock().monotonicNanos();
         reader.feed(buffer, offset, wanted);
-        side.loadState.stepped(startNanos);
+        store.loading().stepped(startNanos);
         used = wanted - reader.surplusBytes();
       } else {
         used = 0;
       }
       receivedBytes += used;
-      side.loadState.progress(receivedBytes);
+      store.loading().progress(receivedBytes);
       if (reader.isDone()) {
         used += atEnd(buffer, offset + used, wanted - used);
       } else if (length >= 0 && receivedBytes == length) {
         reader.end();
       }
     } catch (RdbException e) {
-      if (e.kind() == RdbException.Kind.NO_ROOM && !side.dataSet.isEmpty()) {
+      if (e.kind() == RdbException.Kind.NO_ROOM && !store.data().isEmpty()) {
         side.noRoomForBoth();
       }
       failed("Failed trying to load the MASTER synchronization DB from socket", e);
@@ -111,18 +112,20 @@ final class ParsedPayload extends PayloadReceiver {
     if (loading == null) {
       return;
     }
-    side.log().notice("MASTER <-> REPLICA sync: Swapping active DB with loaded DB");
+    store.env().log().notice("MASTER <-> REPLICA sync: Swapping active DB with loaded DB");
     side.commit(loading);
     loading = null;
-    side.log().notice("MASTER <-> REPLICA sync: Discarding old DB in background");
-    visitor.report(side.persistence.state());
-    side.loadState.end();
+    store.env().log().notice("MASTER <-> REPLICA sync: Discarding old DB in background");
+    visitor.report(store.persistence().state());
+    store.loading().end();
     link.payloadLoaded(visitor.facts());
   }
 
   @Override
   void reportLoss(String reason) {
-    side.log()
+    store
+        .env()
+        .log()
         .warning(
             "Internal error in RDB reading offset "
                 + reader.offset()
@@ -135,8 +138,8 @@ final class ParsedPayload extends PayloadReceiver {
     if (loading != null) {
       loading.discard();
       loading = null;
-      side.loadState.end();
-      side.log().notice("MASTER <-> REPLICA sync: Discarding temporary DB in background");
+      store.loading().end();
+      store.env().log().notice("MASTER <-> REPLICA sync: Discarding temporary DB in background");
     }
   }
 }

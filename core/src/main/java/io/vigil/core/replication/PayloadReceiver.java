@@ -14,8 +14,9 @@ import java.nio.charset.StandardCharsets;
  * last.
  */
 abstract class PayloadReceiver {
-  final ReplicaSide side;
-  final PrimaryLink link;
+  final SyncTarget side;
+  final SyncTarget.Store store;
+  final SyncSource link;
 
   /** Bytes announced; -1 when the end is marked. */
   final long length;
@@ -29,44 +30,45 @@ abstract class PayloadReceiver {
   private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
   long receivedBytes;
 
-  PayloadReceiver(ReplicaSide side, PrimaryLink link, long length, String endMark, String id) {
+  PayloadReceiver(SyncTarget side, SyncSource link, long length, String endMark, String id) {
     this.id = id;
     this.side = side;
+    this.store = side.store();
     this.link = link;
     this.length = length;
     this.endMark = endMark == null ? null : endMark.getBytes(StandardCharsets.ISO_8859_1);
   }
 
   /**
-   * Chooses the way by the configuration. {@code id} is the history that the payload belongs to.
+   * @param id the history that the payload belongs to
+   * @param toParser whether it is loaded as it arrives
+   * @param sameHistory whether clients may then read the old data meanwhile
    */
   static PayloadReceiver create(
-      ReplicaSide side, PrimaryLink link, long length, String endMark, String id) {
-    boolean toParser = loadsDiskless(side);
+      SyncTarget side,
+      SyncSource link,
+      long length,
+      String endMark,
+      String id,
+      boolean toParser,
+      boolean sameHistory) {
+    SyncTarget.Store store = side.store();
     String where = toParser ? "to parser" : "to disk";
     if (endMark != null) {
-      side.log()
+      store
+          .env()
+          .log()
           .notice("MASTER <-> REPLICA sync: receiving streamed RDB from master with EOF " + where);
     } else {
-      side.log()
+      store
+          .env()
+          .log()
           .notice("MASTER <-> REPLICA sync: receiving " + length + " bytes from master " + where);
     }
     if (!toParser) {
       return new FilePayload(side, link, length, endMark, id);
     }
-    boolean sameHistory =
-        side.settings.disklessLoad == ReplicationSettings.DisklessLoad.SWAPDB
-            && side.holdsDataOf(id);
     return new ParsedPayload(side, link, length, endMark, id, sameHistory);
-  }
-
-  /** True if a payload that began now would be loaded without becoming the RDB file. */
-  static boolean loadsDiskless(ReplicaSide side) {
-    return switch (side.settings.disklessLoad) {
-      case DISABLED -> false;
-      case WHEN_EMPTY -> side.dataSet.isEmpty();
-      case SWAPDB -> !side.needsDisk();
-    };
   }
 
   abstract void start();
@@ -92,7 +94,7 @@ abstract class PayloadReceiver {
 
   /** Says that the link has ended before the payload was loaded; {@link #abandon} follows. */
   void reportLoss(String reason) {
-    side.log().warning("I/O error trying to sync with MASTER: " + reason);
+    store.env().log().warning("I/O error trying to sync with MASTER: " + reason);
   }
 
   /** The link is gone: forgets everything, the file included. */
@@ -107,7 +109,7 @@ abstract class PayloadReceiver {
   }
 
   final void failed(String what, Exception failure) {
-    side.log().warning(what + ": " + failure.getMessage());
+    store.env().log().warning(what + ": " + failure.getMessage());
     link.payloadFailed(
         failure instanceof RdbException || failure instanceof IOException
             ? failure

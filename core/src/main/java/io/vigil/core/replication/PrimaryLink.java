@@ -30,7 +30,7 @@ import java.util.Locale;
  * <p>Replies of the handshake are single lines; empty ones are signs of life. A link ends once, by
  * {@link #fail}, {@link #abandon} or the peer; afterwards nothing it still hears has an effect.
  */
-final class PrimaryLink implements ConnectionEvents {
+final class PrimaryLink implements ConnectionEvents, SyncSource {
   private static final int LONGEST_LINE = 1024;
 
   /** A restarted primary waits only briefly for replicas that still dial its old address. */
@@ -102,7 +102,8 @@ final class PrimaryLink implements ConnectionEvents {
                 this);
   }
 
-  Connection connection() {
+  @Override
+  public Connection connection() {
     return connection;
   }
 
@@ -311,15 +312,15 @@ final class PrimaryLink implements ConnectionEvents {
                 ReplicaFormats.moduleCapability(side.persistence.settings().types),
                 "capa",
                 SyncOffer.CAPABILITY + side.claim().encode()));
-    String voter = side.consensus().handshakes().claim();
+    String voter = side.group.voterStatus();
     if (voter != null) {
       command.addAll(List.of("capa", SyncOffer.VOTER_CAPABILITY + voter));
     }
-    String rewind = side.member().rewind().capability();
+    String rewind = side.rewind().capability();
     if (rewind != null) {
       command.addAll(List.of("capa", rewind));
     }
-    if (PayloadReceiver.loadsDiskless(side)) {
+    if (side.loadsDiskless()) {
       command.addAll(List.of("capa", ReplicaFormats.VIGIL_DISKLESS));
     }
     // Valkey picks the RDB format by this. It goes last: Redis applies the rest, then rejects it.
@@ -345,7 +346,7 @@ final class PrimaryLink implements ConnectionEvents {
     } else {
       log().notice("Partial resynchronization not possible (no cached master)");
     }
-    if (side.handshakeObserver().takesOver()) {
+    if (side.group.asksToTakeOver()) {
       send("PSYNC", knownId, from, "FAILOVER");
     } else {
       send("PSYNC", knownId, from);
@@ -356,17 +357,17 @@ final class PrimaryLink implements ConnectionEvents {
 
   private void psyncAnswered(String text) {
     boolean accepted = text.startsWith("+FULLRESYNC") || text.startsWith("+CONTINUE");
-    if (!side.handshakeObserver().answered(accepted)) {
+    if (!side.group.psyncAnswered(accepted)) {
       return;
     }
-    boolean diverged = side.member().rewind().isRequest(text);
+    boolean diverged = side.rewind().isRequest(text);
     if ((accepted || diverged || text.startsWith("-ERR"))
-        && !mayCopy(!text.startsWith("+CONTINUE"))) {
+        && !side.group.mayCopy(offer, !text.startsWith("+CONTINUE"))) {
       fail(false);
       return;
     }
     if (diverged) {
-      side.member().rewind().start(text);
+      side.rewind().start(text);
       fail(false);
     } else if (text.startsWith("+FULLRESYNC")) {
       fullResynchronization(text);
@@ -387,18 +388,6 @@ final class PrimaryLink implements ConnectionEvents {
       log().warning("Unexpected reply to PSYNC from master: " + text);
       fail(false);
     }
-  }
-
-  private boolean mayCopy(boolean fullSync) {
-    if (side.member().takeover().refuses(offer)) {
-      return false;
-    }
-    String objection =
-        side.consensus().handshakes().accept(offer == null ? null : offer.voter(), fullSync);
-    if (objection != null) {
-      log().warning("Synchronization refused under strong consistency: " + objection + ".");
-    }
-    return objection == null;
   }
 
   private void fullResynchronization(String text) {
@@ -470,19 +459,23 @@ final class PrimaryLink implements ConnectionEvents {
       }
     }
     phase = Phase.PAYLOAD;
-    payload = PayloadReceiver.create(side, this, length, mark, id);
+    boolean sameHistory =
+        side.settings.disklessLoad == ReplicationSettings.DisklessLoad.SWAPDB
+            && side.holdsDataOf(id);
+    payload =
+        PayloadReceiver.create(side, this, length, mark, id, side.loadsDiskless(), sameHistory);
     payload.start();
   }
 
-  /** All bytes of the payload have arrived; what follows is kept until it has been loaded. */
-  void payloadReceived() {
+  @Override
+  public void payloadReceived() {
     if (phase == Phase.PAYLOAD) {
       phase = Phase.LOADING;
     }
   }
 
-  /** The payload is loaded and has taken the place of the old data. */
-  void payloadLoaded(FileFacts facts) {
+  @Override
+  public void payloadLoaded(FileFacts facts) {
     if (phase == Phase.ENDED) {
       return;
     }
@@ -490,7 +483,7 @@ final class PrimaryLink implements ConnectionEvents {
         isOldPrimary ? side.env.entropy().nextId() : id, Math.max(0, initialOffset));
     database = Math.max(0, facts.streamDatabase());
     side.lineage().follows(offer == null ? null : offer.start(), true);
-    side.consensus().received(facts.view());
+    side.group.viewReceived(facts.view());
     if (phase == Phase.LOADING_UNCONNECTED) {
       goOnElsewhere();
       return;
@@ -524,15 +517,15 @@ final class PrimaryLink implements ConnectionEvents {
     side.lost(this, true);
   }
 
-  /** The payload is whole, but must not take the place of the old data. */
-  void payloadRefused() {
+  @Override
+  public void payloadRefused() {
     if (phase != Phase.ENDED) {
       fail(false);
     }
   }
 
-  /** The payload could not be received or loaded. */
-  void payloadFailed(Exception failure) {
+  @Override
+  public void payloadFailed(Exception failure) {
     if (phase == Phase.ENDED) {
       return;
     }
@@ -563,7 +556,7 @@ final class PrimaryLink implements ConnectionEvents {
     if (isOldPrimary) {
       return;
     }
-    String offset = Long.toString(side.consensus().handshakes().acknowledgement());
+    String offset = Long.toString(side.group.acknowledgement());
     long saved = side.savedOffset();
     if (saved < 0) {
       send("REPLCONF", "ACK", offset);

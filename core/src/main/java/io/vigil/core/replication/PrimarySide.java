@@ -3,8 +3,6 @@ package io.vigil.core.replication;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.base.PlantedBug;
-import io.vigil.core.consensus.Consensus;
-import io.vigil.core.consensus.Status;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.persist.store.Persistence;
@@ -47,7 +45,9 @@ public final class PrimarySide {
   private final ReplicationStream stream;
   private final ReplicationSettings settings;
   private final ReplicationCounters counters;
-  private final Upstream upstream;
+  private final Role role;
+  private final Group group;
+  private final ClientPause pause;
   private final FullSync fullSync;
   private final ModuleTypeGate moduleTypes;
   private final Backoff refusalLog = new Backoff();
@@ -56,31 +56,25 @@ public final class PrimarySide {
   private final Map<Session, Replica> replicas = new LinkedHashMap<>();
   private long noReplicasSinceMs;
   private long loops;
-  private ReplyGate gate;
   private boolean flushScheduled;
   private final GroupCommit groupCommit;
   private boolean acknowledgementsWanted;
-  private Runnable acknowledgementHook = () -> {};
   private Timer timer;
-  private PingGate pingGate = () -> true;
-  private LostTail tail;
-  private WriterBrake brake;
+  private final LostTail tail;
+  private final WriterBrake brake;
 
-  /** What the primary side must know of the node's own primary. */
-  public interface Upstream {
-    /** True while the node is itself a replica. */
-    boolean isReplica();
+  /** What the owner of the node's role makes of the replicas. */
+  public interface Group {
+    /** A replica has sent an acknowledgement; {@code first} if it is the link's first. */
+    void acknowledged(boolean first);
 
-    /** True while the link to its primary is up; false on a primary. */
-    boolean isConnected();
+    /** The replicas that a commit waits for; null if all count alike. */
+    Predicate<Replica> quorum();
 
-    Consensus consensus();
-  }
+    int heldReplies();
 
-  /** Says whether the stream may move on its own; not while writes are paused for a failover. */
-  @FunctionalInterface
-  public interface PingGate {
-    boolean mayPing();
+    /** True if the backlog must stay even without replicas. */
+    boolean needsBacklog();
   }
 
   public PrimarySide(
@@ -90,16 +84,23 @@ public final class PrimarySide {
       ReplicationSettings settings,
       ReplicationCounters counters,
       Persistence persistence,
-      Upstream upstream) {
+      ClientPause pause,
+      Role role,
+      Group group) {
     this.env = env;
     this.groupCommit = new GroupCommit(env.timers(), this::feed, this::feedAll);
     this.propagation = propagation;
     this.stream = stream;
     this.settings = settings;
     this.counters = counters;
-    this.upstream = upstream;
+    this.pause = pause;
+    this.role = role;
+    this.group = group;
+    this.tail = new LostTail(env, stream, settings);
+    this.brake = new WriterBrake(env, settings, counters, pause);
+    brake.subject(() -> growth() > 0.5 ? furthestBehind() : null);
     this.fullSync = new FullSync(env, this, settings, persistence);
-    this.moduleTypes = new ModuleTypeGate(persistence, stream, settings, upstream::isReplica);
+    this.moduleTypes = new ModuleTypeGate(persistence, stream, settings, role::isReplica);
     this.waiting = new WaitingClients(this);
     this.spill = new BacklogSpill(env, stream, settings);
     this.noReplicasSinceMs = nowMs();
@@ -119,23 +120,13 @@ public final class PrimarySide {
     }
   }
 
-  /** Binds what holds writers back. */
-  public void brake(ClientPause pause) {
-    brake = new WriterBrake(env, settings, counters, pause);
-    brake.subject(() -> growth() > 0.5 ? furthestBehind() : null);
+  LostTail tail() {
+    return tail;
   }
 
-  /** Binds what keeps account of what no replica has. */
-  void tail(LostTail value) {
-    tail = value;
-  }
-
-  public void pingGate(PingGate gate) {
-    pingGate = gate;
-  }
-
-  public Consensus consensus() {
-    return upstream.consensus();
+  /** Not in a hand-over, also a cluster's: the successor waits for an offset that must not move. */
+  private boolean mayPing() {
+    return !pause.isActive(ClientPause.Purpose.FAILOVER);
   }
 
   /** True while this node may not append to the stream. */
@@ -238,10 +229,10 @@ public final class PrimarySide {
       of(session).takesNewIds = true;
     } else if (capability.startsWith(SyncOffer.CAPABILITY)) {
       of(session).position = Position.parse(capability.substring(SyncOffer.CAPABILITY.length()));
-    } else if (capability.startsWith(Rewind.CAPABILITY)) {
-      of(session).branch = capability.substring(Rewind.CAPABILITY.length());
+    } else if (capability.startsWith(SyncOffer.REWIND_CAPABILITY)) {
+      of(session).branch = capability.substring(SyncOffer.REWIND_CAPABILITY.length());
     } else if (capability.startsWith(SyncOffer.VOTER_CAPABILITY)) {
-      of(session).voter = Status.parse(capability.substring(SyncOffer.VOTER_CAPABILITY.length()));
+      of(session).voter = capability.substring(SyncOffer.VOTER_CAPABILITY.length());
     } else {
       of(session).formats.capability(capability);
     }
@@ -277,17 +268,15 @@ public final class PrimarySide {
     replica.acknowledgedOffset = Math.max(replica.acknowledgedOffset, offset);
     replica.savedOffset = Math.max(replica.savedOffset, savedOffset);
     replica.acknowledgedMs = nowMs();
-    if (!upstream.isReplica()) {
+    if (!role.isReplica()) {
       tail.acknowledged(offset);
     }
     if (replica.streamsOnAcknowledgement && replica.isOnline()) {
       replica.streamsOnAcknowledgement = false;
       scheduleFlush();
     }
-    consensus().acknowledged(first);
     waiting.acknowledged();
-    gate.release();
-    acknowledgementHook.run();
+    group.acknowledged(first);
   }
 
   // ---- PSYNC and SYNC
@@ -376,7 +365,7 @@ public final class PrimarySide {
     replica.catchesUp = true;
     cursorsChanged();
     say(replica, replica.takesNewIds ? "+CONTINUE " + stream.id() : "+CONTINUE");
-    if (!upstream.isReplica()) {
+    if (!role.isReplica()) {
       tail.acknowledged(offset - 1);
     }
     long bytes = stream.offset() + 1 - offset;
@@ -423,7 +412,7 @@ public final class PrimarySide {
     replica.state = Replica.State.WAITING_FOR_SNAPSHOT;
     replica.askedMs = nowMs();
     replica.lastProgressMs = nowMs();
-    if (!stream.isActive() && !upstream.isReplica()) {
+    if (!stream.isActive() && !role.isReplica()) {
       // What the old id stood for was not recorded: no one may go on from there.
       stream.newHistory(env.entropy().nextId());
       stream.activate();
@@ -470,7 +459,7 @@ public final class PrimarySide {
   public void beforeOutput() {
     if (flushScheduled) {
       flushScheduled = false;
-      groupCommit.send(consensus().leadership(), gate.heldCount(), replicas.values());
+      groupCommit.send(group.quorum(), group.heldReplies(), replicas.values());
     }
   }
 
@@ -632,7 +621,7 @@ public final class PrimarySide {
   }
 
   /** Has all replicas asked how far they are, once at the end of this turn of the loop. */
-  void wantAcknowledgements() {
+  public void wantAcknowledgements() {
     if (!acknowledgementsWanted) {
       acknowledgementsWanted = true;
       env.timers()
@@ -641,7 +630,7 @@ public final class PrimarySide {
               () -> {
                 acknowledgementsWanted = false;
                 // Where nothing may enter the stream, replicas tell it once a second anyway.
-                if (pingGate.mayPing()) {
+                if (mayPing()) {
                   propagation.control("REPLCONF", "GETACK", "*");
                 }
               });
@@ -739,13 +728,13 @@ public final class PrimarySide {
 
   private void tick() {
     timer = env.timers().schedule(1000, this::tick);
-    if (!upstream.isReplica()) {
+    if (!role.isReplica()) {
       tail.mark();
     }
     if (++loops % Math.max(1, settings.pingPeriodSeconds) == 0
-        && !upstream.isReplica()
+        && !role.isReplica()
         && anyOnline()
-        && pingGate.mayPing()) {
+        && mayPing()) {
       propagation.control("PING");
     }
     moduleTypes.update(replicas.values());
@@ -795,10 +784,10 @@ public final class PrimarySide {
 
   private void giveUpBacklog() {
     if (replicaCount() > 0
-        || consensus().takesPart()
+        || group.needsBacklog()
         || settings.backlogTtlSeconds == 0
         || !stream.isActive()
-        || upstream.isReplica()
+        || role.isReplica()
         || (nowMs() - noReplicasSinceMs) / 1000 <= settings.backlogTtlSeconds) {
       return;
     }
@@ -832,27 +821,13 @@ public final class PrimarySide {
     boolean byLag = settings.minReplicasMaxLagSeconds > 0;
     int least = Math.max(byLag ? settings.minReplicasToWrite : 0, settings.minReplicasToAnswer);
     return least == 0
-        || upstream.isReplica()
+        || role.isReplica()
         || (byLag ? goodReplicas() : countOnline(any -> true)) >= least;
-  }
-
-  /** Binds the reply gate; once, before anything runs. */
-  public void gate(ReplyGate value) {
-    gate = value;
-  }
-
-  public ReplyGate gate() {
-    return gate;
   }
 
   /** True when every replica has acknowledged all of the stream, or there is none. */
   public boolean replicasInSync() {
     return replicas().stream().allMatch(replica -> replica.acknowledgedOffset == stream.offset());
-  }
-
-  /** Asks every replica how far it is, before the node ends. */
-  public void askReplicas() {
-    wantAcknowledgements();
   }
 
   /**
@@ -863,11 +838,6 @@ public final class PrimarySide {
     if (!propagation.isInUnit()) {
       propagation.control("REPLCONF", "GETACK", "*");
     }
-  }
-
-  /** Calls {@code action} after each acknowledgement. */
-  void onAcknowledgement(Runnable action) {
-    acknowledgementHook = action;
   }
 
   /** Writes a log line for each replica that lags as the node ends, and one with the sum. */

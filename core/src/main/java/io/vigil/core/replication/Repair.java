@@ -4,7 +4,7 @@ package io.vigil.core.replication;
  * The state of a member that found its files damaged and started without them. Until it holds its
  * group's data again it serves none, and no manager should promote it.
  */
-public final class Repair {
+final class Repair {
   private final Lineage lineage;
 
   /** Null unless a repair has begun. */
@@ -15,11 +15,11 @@ public final class Repair {
   }
 
   /** Call before the node is told that its data are loaded. */
-  public void begin(Runnable finished) {
+  void begin(Runnable finished) {
     onFinished = finished;
   }
 
-  public boolean isPending() {
+  boolean isPending() {
     return onFinished != null && !lineage.isSynced();
   }
 

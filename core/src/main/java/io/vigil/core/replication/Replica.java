@@ -1,6 +1,5 @@
 package io.vigil.core.replication;
 
-import io.vigil.core.consensus.Status;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.session.ClientType;
@@ -25,11 +24,11 @@ final class Replica implements Peer {
   /** What a Vigil replica says it holds; null for others. */
   Position position;
 
-  /** The argument of {@link Rewind#CAPABILITY}; null if it cannot rewind. */
+  /** The argument of {@link SyncOffer#REWIND_CAPABILITY}; null if it cannot rewind. */
   String branch;
 
   /** Its status if it takes part in strong mode; else null. */
-  Status voter;
+  String voter;
 
   boolean takesEndMark;
   boolean takesNewIds;

@@ -1,9 +1,10 @@
 package io.vigil.core.replication;
 
-import io.vigil.core.consensus.Consensus;
+import io.vigil.core.base.Invariant;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Timers.Timer;
+import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.rdb.RdbException;
 import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.persist.store.LoadState;
@@ -14,19 +15,19 @@ import io.vigil.core.session.CommandRunner;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
+import java.util.Set;
 
 /**
  * What a node does as a replica: keeps a link to its primary, whatever happens to it.
  *
  * <pre>
- *   NONE ---REPLICAOF---> CONNECT --> CONNECTING --> HANDSHAKE --+--CONTINUE---> CONNECTED
+ *   NONE -----attach----> CONNECT --> CONNECTING --> HANDSHAKE --+--CONTINUE---> CONNECTED
  *     ^                    ^  |             |            |       |                  |
  *     |                    |  '--1 s--------'------------'       '-FULLRESYNC-> TRANSFER
- *     '--REPLICAOF NO ONE  '------------------ link lost ---------------------------'
+ *     '--detach            '------------------ link lost ---------------------------'
  * </pre>
  *
  * <p>The history: while the node is a replica, {@link ReplicationStream#id} is its primary's id and
@@ -35,7 +36,7 @@ import java.util.function.LongSupplier;
  * data replace the old in one step at the end of a load; a load that fails leaves data and history
  * as they were.
  */
-public final class ReplicaSide implements PrimarySide.Upstream {
+public final class ReplicaSide implements SyncTarget {
   private static final int RECONNECT_CHECK_MS = 1000;
 
   /** A restarted primary holds its clients until its replicas are back, so they retry quickly. */
@@ -52,11 +53,11 @@ public final class ReplicaSide implements PrimarySide.Upstream {
   final LoadState loadState;
   final Sessions sessions;
   final CommandRunner runner;
-  private PrimarySide primarySide;
-  private RoleChange roleChange = () -> {};
-  private HandshakeObserver handshakeObserver = HandshakeObserver.NONE;
-  private String host;
-  private int port;
+  final Role role;
+  final ReplicaGroup group;
+  private final Store store;
+  private final AppendOnlyFile aof;
+  private final PrimarySide primarySide;
   private LinkState state = LinkState.NONE;
   private PrimaryLink link;
   private boolean resumable;
@@ -87,18 +88,15 @@ public final class ReplicaSide implements PrimarySide.Upstream {
   private final LostTail tail;
   private final List<Runnable> afterScript = new ArrayList<>();
   private Runnable replacing = () -> {};
-  private LongSupplier savedOffset = () -> -1;
-  private BooleanSupplier appendOnly = () -> false;
   private final Backoff backoff = new Backoff();
   private Timer timer;
   private Timer retryTimer;
 
   private final Lineage lineage = new Lineage(this);
   private final DivergedData diverged = new DivergedData(this);
-  private GroupMember member;
-  private Consensus consensus;
   private SyncPermit syncPermit;
-  private boolean suspended;
+  private final Rewind rewind = new Rewind(this);
+  private final Set<Hold> holds = EnumSet.noneOf(Hold.class);
 
   /** The operator wants the primary's data, whatever they are. */
   private boolean yields;
@@ -111,6 +109,12 @@ public final class ReplicaSide implements PrimarySide.Upstream {
   public interface SyncPermit {
     /** Runs {@code granted} now, later or never. */
     void request(String peerAddress, Runnable granted);
+  }
+
+  /** Who keeps this replica from following its primary. Each lifts only its own hold. */
+  public enum Hold {
+    SENTINEL_FENCE,
+    CLUSTER_FENCE
   }
 
   /** States of the link to the primary; ROLE shows Redis's words. */
@@ -167,54 +171,31 @@ public final class ReplicaSide implements PrimarySide.Upstream {
     }
   }
 
-  /** Hears when the node becomes a primary, or the replica of another node than before. */
-  @FunctionalInterface
-  public interface RoleChange {
-    void changed();
-  }
-
-  /** A coordinated failover follows the handshake with the node that takes over. */
-  interface HandshakeObserver {
-    HandshakeObserver NONE =
-        new HandshakeObserver() {
-          @Override
-          public boolean takesOver() {
-            return false;
-          }
-
-          @Override
-          public boolean answered(boolean accepted) {
-            return true;
-          }
-        };
-
-    /** True when the PSYNC about to be sent asks its receiver to take over. */
-    boolean takesOver();
-
-    /** The answer to it; false when the handshake must not go on. */
-    boolean answered(boolean accepted);
-  }
-
   public ReplicaSide(
-      Env env,
-      ReplicationStream stream,
+      Store store,
+      PrimarySide primarySide,
       ReplicationSettings settings,
       ReplicationCounters counters,
-      Persistence persistence,
-      DataSet dataSet,
-      LoadState loadState,
+      AppendOnlyFile aof,
       Sessions sessions,
-      CommandRunner runner) {
-    this.env = env;
-    this.stream = stream;
+      CommandRunner runner,
+      Role role,
+      ReplicaGroup group) {
+    this.store = store;
+    this.env = store.env();
+    this.persistence = store.persistence();
+    this.dataSet = store.data();
+    this.loadState = store.loading();
+    this.primarySide = primarySide;
+    this.stream = primarySide.stream();
+    this.tail = primarySide.tail();
     this.settings = settings;
     this.counters = counters;
-    this.persistence = persistence;
-    this.dataSet = dataSet;
-    this.loadState = loadState;
+    this.aof = aof;
     this.sessions = sessions;
     this.runner = runner;
-    this.tail = new LostTail(env, stream, settings);
+    this.role = role;
+    this.group = group;
     sessions.exclusive().onChange(() -> env.timers().schedule(0, this::goOn));
   }
 
@@ -231,40 +212,13 @@ public final class ReplicaSide implements PrimarySide.Upstream {
     }
   }
 
-  /**
-   * Replaces data at once, or after the script that runs: it must not see others in their place.
-   */
-  void whenNoScriptRuns(Runnable action) {
+  @Override
+  public void whenNoScriptRuns(Runnable action) {
     if (sessions.exclusive().isActive()) {
       afterScript.add(action);
     } else {
       action.run();
     }
-  }
-
-  /** Binds the other side of this node; once, before {@link #start}. */
-  public void primarySide(PrimarySide side) {
-    primarySide = side;
-    side.tail(tail);
-  }
-
-  /** Binds the rest of the node; once, before the data are loaded. */
-  public void joinGroup(GroupMember.Context context) {
-    member = new GroupMember(this, context);
-  }
-
-  /** Binds strong mode; once, before the data are loaded. */
-  public void consensus(Consensus value) {
-    consensus = value;
-  }
-
-  @Override
-  public Consensus consensus() {
-    return consensus;
-  }
-
-  public GroupMember member() {
-    return member;
   }
 
   public Lineage lineage() {
@@ -277,8 +231,7 @@ public final class ReplicaSide implements PrimarySide.Upstream {
   }
 
   void requestSync(String peerAddress, Runnable granted) {
-    // A member of a strong group checks the source by its view.
-    if (syncPermit == null || consensus.isCatchingUp() || consensus.isMember()) {
+    if (syncPermit == null || group.verifiesSource()) {
       granted.run();
     } else {
       syncPermit.request(peerAddress, granted);
@@ -293,42 +246,21 @@ public final class ReplicaSide implements PrimarySide.Upstream {
     return primarySide;
   }
 
-  public void onRoleChange(RoleChange action) {
-    roleChange = action;
-  }
-
-  /** Says up to which offset the stream is in a file that lasts; -1 where there is none. */
-  public void savedOffset(LongSupplier offset) {
-    savedOffset = offset;
-  }
-
+  /** Up to which offset the stream is in a file that lasts; -1 where there is none. */
   long savedOffset() {
-    return savedOffset.getAsLong();
+    return aof.syncedOffset();
   }
 
-  /** Says whether an append-only file is kept. */
-  public void appendOnly(BooleanSupplier enabled) {
-    appendOnly = enabled;
-  }
-
-  /** True when the file of a full synchronisation goes once loaded: this node is to keep none. */
-  boolean deletesSyncFiles() {
+  @Override
+  public boolean deletesSyncFiles() {
     return settings.deletesSyncFiles
         && persistence.settings().savePoints.isEmpty()
-        && !appendOnly.getAsBoolean();
+        && !aof.isEnabled();
   }
 
   /** Calls {@code action} right before and right after other data take the place of all data. */
   public void onReplacement(Runnable action) {
     replacing = action;
-  }
-
-  void handshakeObserver(HandshakeObserver observer) {
-    handshakeObserver = observer;
-  }
-
-  HandshakeObserver handshakeObserver() {
-    return handshakeObserver;
   }
 
   /** Starts the clockwork, and connects when a primary is configured. */
@@ -345,16 +277,14 @@ public final class ReplicaSide implements PrimarySide.Upstream {
     if (retryTimer != null) {
       retryTimer.cancel();
     }
-    member.stop();
-    dropLink("shutdown");
+    rewind.stop();
+    dropLink("shutdown", LinkState.CONNECT);
   }
 
-  // ---- the role
+  // ---- steps of a role change
 
-  /** Configures a primary before the start: {@code replicaof} in the configuration. */
-  public void configure(String primaryHost, int primaryPort) {
-    host = primaryHost;
-    port = primaryPort;
+  /** The node starts as a replica. */
+  public void configured() {
     state = LinkState.CONNECT;
     downSinceMs = -1;
   }
@@ -374,58 +304,94 @@ public final class ReplicaSide implements PrimarySide.Upstream {
     resumable = true;
   }
 
-  /** Becomes a replica of another node. The data stay until that node's have arrived whole. */
-  public void follow(String primaryHost, int primaryPort) {
-    boolean wasPrimary = host == null;
-    // The host is set last: losing the old link must not start a connection to the old host.
-    host = null;
-    dropLink("REPLICAOF");
+  /** Ends the link and forgets all attempts at it; nothing is dialled until {@link #attach}. */
+  public void detach(String reason) {
+    dropLink(reason, LinkState.NONE);
     forgetAttempts();
-    host = primaryHost;
-    port = primaryPort;
-    if (wasPrimary) {
-      env.log()
-          .notice(
-              "Before turning into a replica, using my own master parameters to synthesize a cached"
-                  + " master: I may be able to synchronize with the new master with just a partial"
-                  + " transfer.");
-      tail.demoted();
-      heardMs = -1;
-      resumable = true;
-      tookWrites = true;
-      database = Math.max(0, stream.database());
-      stream.database(ReplicationStream.NO_DATABASE);
-      member.restart().restoreLoadedId();
-    }
-    member.restart().roleChanged();
-    roleChange.changed();
-    consensus.roleChanged();
+    state = LinkState.NONE;
+  }
+
+  /** Connects to the primary that the role names. */
+  public void attach() {
     downSinceMs = downSinceMs < 0 ? nowMs() : downSinceMs;
     state = LinkState.CONNECT;
-    env.log().notice("Connecting to MASTER " + host + ":" + port);
-    connect();
+    dial();
   }
 
-  /** True if this node is a replica of that address. */
-  boolean follows(String primaryHost, int primaryPort) {
-    return host != null && host.equalsIgnoreCase(primaryHost) && port == primaryPort;
+  /** A primary has become a replica, and may go on from its own history. */
+  public void demoted() {
+    env.log()
+        .notice(
+            "Before turning into a replica, using my own master parameters to synthesize a cached"
+                + " master: I may be able to synchronize with the new master with just a partial"
+                + " transfer.");
+    tail.demoted();
+    heardMs = -1;
+    resumable = true;
+    tookWrites = true;
+    database = Math.max(0, stream.database());
+    stream.database(ReplicationStream.NO_DATABASE);
   }
 
-  /** Stops or resumes following the primary. A role change resumes it too. */
-  public void suspend(boolean value) {
-    suspended = value && isReplica();
-    if (!suspended) {
+  /**
+   * A replica has become a primary.
+   *
+   * @param takesOver whether the history goes on under a new id at once
+   */
+  public void promoted(boolean takesOver, long leastEpoch) {
+    if (takesOver) {
+      lineage.promoted(leastEpoch);
+      tail.promoted();
+      stream.takeOver(env.entropy().nextId());
+      env.log()
+          .warning(
+              String.format(
+                  Locale.ROOT,
+                  "Setting secondary replication ID to %s, valid up to offset: %d. New replication"
+                      + " ID is %s",
+                  stream.secondId(),
+                  stream.secondIdLimit(),
+                  stream.id()));
+      primarySide.disconnectAll("the replication id has changed");
+    } else {
+      lineage.synced(lineage.isSynced());
+    }
+    stream.database(takesOver ? ReplicationStream.NO_DATABASE : database);
+    resumable = false;
+    holdsOtherData = false;
+    syncError = "";
+    primarySide.restartBacklogTtl();
+    downSinceMs = -1;
+  }
+
+  /** Stops or resumes following the primary. A role change lifts all holds. */
+  public void hold(Hold owner, boolean held) {
+    if (held && role.isReplica()) {
+      holds.add(owner);
+      disconnect();
+    } else {
+      holds.remove(owner);
       connectIfIdle();
-    } else if (link != null && link.loadsOnlyCopy()) {
+    }
+  }
+
+  /** Replaces the link with a new one, unless a hold forbids that. */
+  public void reconnect() {
+    disconnect();
+    connectIfIdle();
+  }
+
+  private void disconnect() {
+    if (link != null && link.loadsOnlyCopy()) {
       link.disconnect("fenced");
     } else {
-      dropLink("fenced");
+      dropLink("fenced", LinkState.CONNECT);
     }
   }
 
   /** True while the offset cannot move. */
   public boolean isSuspended() {
-    return suspended && link == null;
+    return !holds.isEmpty() && link == null;
   }
 
   /** True if the primary restarted with less data than this replica holds. */
@@ -434,7 +400,7 @@ public final class ReplicaSide implements PrimarySide.Upstream {
   }
 
   private void forgetAttempts() {
-    suspended = false;
+    holds.clear();
     yields = false;
     backoff.clear();
     heldId = null;
@@ -446,7 +412,7 @@ public final class ReplicaSide implements PrimarySide.Upstream {
    * An order to follow the node that is followed already. It says that this node's data are wanted,
    * whatever they are.
    */
-  public void orderedAgain() {
+  public void acceptAnyData() {
     if (isConnected()) {
       return;
     }
@@ -454,94 +420,35 @@ public final class ReplicaSide implements PrimarySide.Upstream {
     forgetAttempts();
     yields = true;
     if (refused && link == null) {
-      env.log().notice("Connecting to MASTER " + host + ":" + port);
-      connect();
+      dial();
     }
   }
 
-  /**
-   * Becomes a primary: the history goes on under a new id, and the replicas come back to hear of
-   * it.
-   */
-  public void lead() {
-    lead(0);
-  }
-
-  /** As {@link #lead()}, in an epoch of at least {@code leastEpoch}. */
-  public void lead(long leastEpoch) {
-    if (host == null) {
-      return;
-    }
-    host = null;
-    dropLink("REPLICAOF NO ONE");
-    forgetAttempts();
-    state = LinkState.NONE;
-    if (consensus.isMember()) {
-      // Its history changes hands only when it has been elected.
-      lineage.synced(lineage.isSynced());
-      stream.database(database);
-    } else {
-      takeOverHistory(leastEpoch);
-    }
-    resumable = false;
-    holdsOtherData = false;
-    syncError = "";
-    primarySide.restartBacklogTtl();
-    downSinceMs = -1;
-    member.fence.lift();
-    roleChange.changed();
-    consensus.roleChanged();
-  }
-
-  private void takeOverHistory(long leastEpoch) {
-    lineage.promoted(leastEpoch);
-    tail.promoted();
-    stream.takeOver(env.entropy().nextId());
-    env.log()
-        .warning(
-            String.format(
-                Locale.ROOT,
-                "Setting secondary replication ID to %s, valid up to offset: %d. New replication ID"
-                    + " is %s",
-                stream.secondId(),
-                stream.secondIdLimit(),
-                stream.id()));
-    primarySide.disconnectAll("the replication id has changed");
-    stream.database(ReplicationStream.NO_DATABASE);
-  }
-
-  /** An election has named this primary again: its replicas reconnect to learn the epoch. */
-  void leadAgain(long leastEpoch) {
-    lineage.promoted(leastEpoch);
-    primarySide.disconnectAll("the epoch has changed");
-  }
-
-  @Override
-  public boolean isReplica() {
-    return host != null;
-  }
-
-  @Override
   public boolean isConnected() {
     return state == LinkState.CONNECTED;
   }
 
   /** True while what clients read may be old: {@code replica-serve-stale-data} decides. */
   public boolean isStale() {
-    return host != null && state != LinkState.CONNECTED;
-  }
-
-  /** The primary's host as it was given, or null on a primary. */
-  public String host() {
-    return host;
-  }
-
-  public int port() {
-    return port;
+    return role.isReplica() && state != LinkState.CONNECTED;
   }
 
   public LinkState state() {
     return state;
+  }
+
+  public Rewind rewind() {
+    return rewind;
+  }
+
+  @Override
+  public Store store() {
+    return store;
+  }
+
+  /** Tells the primary how far this replica is; only while it is connected. */
+  public void acknowledge() {
+    link.sendAcknowledgement();
   }
 
   PrimaryLink link() {
@@ -592,7 +499,7 @@ public final class ReplicaSide implements PrimarySide.Upstream {
    * history.
    */
   public long appliedOffset() {
-    return host != null && (resumable || isConnected()) ? stream.offset() : 0;
+    return role.isReplica() && (resumable || isConnected()) ? stream.offset() : 0;
   }
 
   /** The database selected in the primary's stream; -1 when that is not known. */
@@ -610,10 +517,14 @@ public final class ReplicaSide implements PrimarySide.Upstream {
   // ---- the link
 
   void connectIfIdle() {
-    if (state == LinkState.CONNECT && !suspended && backoff.mayTry(nowMs())) {
-      env.log().notice("Connecting to MASTER " + host + ":" + port);
-      connect();
+    if (state == LinkState.CONNECT && holds.isEmpty() && backoff.mayTry(nowMs())) {
+      dial();
     }
+  }
+
+  private void dial() {
+    env.log().notice("Connecting to MASTER " + role.host() + ":" + role.port());
+    connect();
   }
 
   /** What this replica tells its primary in the handshake. */
@@ -644,22 +555,23 @@ public final class ReplicaSide implements PrimarySide.Upstream {
                     + "): this replica keeps its "
                     + dataSet.size()
                     + " keys. REPLICAOF "
-                    + host
+                    + role.host()
                     + " "
-                    + port
+                    + role.port()
                     + " gives them up.");
       }
     }
   }
 
   private void connect() {
-    if (member.rewind().isRunning()) {
+    if (rewind.isRunning()) {
       return;
     }
+    Invariant.check(role.isReplica() && holds.isEmpty(), "a primary or a fenced node replicates");
     env.log().notice("MASTER <-> REPLICA sync started");
     link = new PrimaryLink(this, database);
     state = LinkState.CONNECTING;
-    link.connect(host, port);
+    link.connect(role.host(), role.port());
   }
 
   void enter(PrimaryLink from, LinkState next) {
@@ -706,23 +618,23 @@ public final class ReplicaSide implements PrimarySide.Upstream {
     PrimaryLink old = link;
     database = old.database();
     link = null;
-    state = host == null ? LinkState.NONE : LinkState.CONNECT;
+    state = LinkState.CONNECT;
     if (wasConnected) {
       env.log().notice("Connection with master lost.");
       env.log().notice("Caching the disconnected master state.");
       heardMs = old.lastHeardMs();
       downSinceMs = nowMs();
     }
-    if (host == null || suspended) {
+    if (!holds.isEmpty()) {
       return;
     }
     if ((wasConnected || retry) && backoff.mayTry(nowMs())) {
       env.log()
           .notice(
               "Reconnecting to MASTER "
-                  + host
+                  + role.host()
                   + ":"
-                  + port
+                  + role.port()
                   + (wasConnected ? "" : " after failure"));
       connect();
     } else if (lineage.isManaged()
@@ -757,13 +669,13 @@ public final class ReplicaSide implements PrimarySide.Upstream {
     stream.newHistory(env.entropy().nextId());
     link.fail(false);
     resumable = false;
-    if (consensus.isMember()) {
+    if (group.comparesLogs()) {
       lineage.synced(false);
     }
   }
 
   /** Ends the current link, if any, without connecting again. */
-  private void dropLink(String reason) {
+  private void dropLink(String reason, LinkState next) {
     if (link == null) {
       return;
     }
@@ -776,7 +688,7 @@ public final class ReplicaSide implements PrimarySide.Upstream {
       downSinceMs = nowMs();
     }
     link = null;
-    state = host == null ? LinkState.NONE : LinkState.CONNECT;
+    state = next;
     old.abandon(reason);
   }
 
@@ -793,13 +705,14 @@ public final class ReplicaSide implements PrimarySide.Upstream {
    * Judges data that have arrived whole: a primary that lost everything, and is still at its
    * address, must not take the last copy with it. Only an order to follow it says otherwise.
    */
-  boolean refuses(String offeredId, long keys) {
+  @Override
+  public boolean refuses(String offeredId, long keys) {
     boolean unrelated =
         heldId != null
             && !offeredId.equals(ReplicationStream.NO_ID)
             && !offeredId.equals(heldId)
             && !offeredId.equals(heldSecondId);
-    if (keys > 0 || consensus.isMember() || !unrelated || dataSet.isEmpty()) {
+    if (keys > 0 || group.comparesLogs() || !unrelated || dataSet.isEmpty()) {
       return false;
     }
     refusedSync = RefusedSync.EMPTY_PRIMARY;
@@ -811,13 +724,13 @@ public final class ReplicaSide implements PrimarySide.Upstream {
                 "Full synchronization refused: the master %s:%d came back empty, with a history"
                     + " (%s) unrelated to ours (%s), and this replica holds %d keys. They are kept"
                     + " and served as stale; REPLICAOF %s %d gives them up. Next attempt in %d ms.",
-                host,
-                port,
+                role.host(),
+                role.port(),
                 offeredId,
                 heldId,
                 dataSet.size(),
-                host,
-                port,
+                role.host(),
+                role.port(),
                 delayMs));
     return true;
   }
@@ -832,24 +745,22 @@ public final class ReplicaSide implements PrimarySide.Upstream {
     tail.discarded();
   }
 
-  /** Runs {@code action} once what a full sync would destroy has been saved. */
-  void whenKept(Runnable action) {
+  @Override
+  public void whenKept(Runnable action) {
     tail.whenKept(() -> diverged.whenSaved(action));
   }
 
-  /** The new data take the place of the old; only once {@link #whenKept} says so. */
-  void commit(DataSet.Loading loading) {
+  @Override
+  public void commit(DataSet.Loading loading) {
     persistence.cancel();
     replacing.run();
     loading.commit();
     replacing.run();
   }
 
-  /**
-   * Forgets all data and their history, to make room for data that have been checked. A snapshot
-   * would keep the memory of the old ones.
-   */
-  void dropData() {
+  @Override
+  public void dropData() {
+    // A snapshot would keep the memory of the old data.
     persistence.cancel();
     replacing.run();
     dataSet.drop();
@@ -867,8 +778,8 @@ public final class ReplicaSide implements PrimarySide.Upstream {
     replacing.run();
   }
 
-  /** Two data sets do not fit, and what has been parsed cannot be read again. */
-  void noRoomForBoth() {
+  @Override
+  public void noRoomForBoth() {
     needsDisk = true;
     env.log()
         .warning(
@@ -876,9 +787,13 @@ public final class ReplicaSide implements PrimarySide.Upstream {
                 + " receives them to disk");
   }
 
-  /** True when a payload must go to disk, whatever the configuration prefers. */
-  boolean needsDisk() {
-    return needsDisk || diverged.isSaving();
+  /** True if a payload that began now would be loaded without becoming the RDB file. */
+  boolean loadsDiskless() {
+    return switch (settings.disklessLoad) {
+      case DISABLED -> false;
+      case WHEN_EMPTY -> dataSet.isEmpty();
+      case SWAPDB -> !needsDisk && !diverged.isSaving();
+    };
   }
 
   /** Whether the data come from this history, even if its stream could not be applied further. */
@@ -937,8 +852,7 @@ public final class ReplicaSide implements PrimarySide.Upstream {
 
   /** A command of the primary has become part of the stream. */
   void passedOn() {
-    // A voter acknowledges once per batch, after its AOF.
-    if (owesAcknowledgement && isConnected() && !consensus.handshakes().isVoting()) {
+    if (owesAcknowledgement && isConnected() && !group.acknowledgesBatches()) {
       link.sendAcknowledgement();
     }
     owesAcknowledgement = false;
@@ -950,7 +864,7 @@ public final class ReplicaSide implements PrimarySide.Upstream {
       timedOut();
     }
     lineage.tick();
-    member.repair().finishIfSynced();
+    group.tick();
     if (link == null) {
       connectIfIdle();
     } else {

@@ -46,30 +46,28 @@ public final class ReplicationCommands {
       new CommandError(
           "ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled.");
 
+  private final Replication node;
   private final Env env;
   private final AppendOnlyFile appendOnlyFile;
   private final PrimarySide primary;
   private final ReplicaSide replica;
+  private final NodeRole role;
   private final Failover failover;
   private final WriteLease lease;
   private final SentinelOrders orders;
   private final ConsensusRequests requests;
 
-  public ReplicationCommands(
-      Env env,
-      AppendOnlyFile appendOnlyFile,
-      PrimarySide primary,
-      ReplicaSide replica,
-      Failover failover,
-      WriteLease lease) {
-    this.env = env;
-    this.appendOnlyFile = appendOnlyFile;
-    this.primary = primary;
-    this.replica = replica;
-    this.failover = failover;
-    this.lease = lease;
-    this.orders = new SentinelOrders(replica, failover);
-    this.requests = new ConsensusRequests(replica.consensus());
+  public ReplicationCommands(Replication node) {
+    this.node = node;
+    this.env = node.env;
+    this.appendOnlyFile = node.aof;
+    this.primary = node.primary;
+    this.replica = node.replica;
+    this.role = node.role;
+    this.failover = node.handOver;
+    this.lease = node.lease;
+    this.orders = new SentinelOrders(node);
+    this.requests = new ConsensusRequests(node.consensus());
   }
 
   /** All commands of this file. */
@@ -84,7 +82,7 @@ public final class ReplicationCommands {
         waitSpec(),
         waitAofSpec(),
         failoverSpec(),
-        new ConsistencyCommand(replica.consensus()).spec());
+        new ConsistencyCommand(node.consensus()).spec());
   }
 
   // ---- PSYNC and SYNC
@@ -116,9 +114,9 @@ public final class ReplicationCommands {
                   + " asks for synchronization but with a wrong offset");
     }
     primary.requireTypes(in.session(), in.text(1), in.integer(2));
-    replica.member().admit(primary.of(in.session()), in.text(1), in.integer(2));
+    node.member.admit(primary.of(in.session()), in.text(1), in.integer(2));
     primary.psync(in.session(), in.text(1), in.integer(2));
-    replica.member().restart().replicaAttached();
+    node.restart.replicaAttached();
   }
 
   /**
@@ -128,19 +126,16 @@ public final class ReplicationCommands {
   private void takeOver(Invocation in) {
     String id = in.text(1);
     env.log().warning("Failover request received for replid " + id + ".");
-    if (!replica.isReplica()) {
+    if (!role.isReplica()) {
       throw new CommandError("ERR PSYNC FAILOVER can't be sent to a master.");
     }
     if (!id.equalsIgnoreCase(primary.stream().id())) {
       throw new CommandError("ERR PSYNC FAILOVER replid must match my replid.");
     }
-    if (replica.member().fence.isActive()) {
+    if (node.fence.isActive()) {
       throw new CommandError("ERR PSYNC FAILOVER refused: a Sentinel is choosing a primary.");
     }
-    replica.lead();
-    if (replica.member().finishesHandOver()) {
-      replica.member().roleSwitch.switched();
-    }
+    role.lead(Cause.TAKE_OVER, 0);
     env.log().notice("MASTER MODE enabled (failover request from '" + lineOf(in.session()) + "')");
   }
 
@@ -153,10 +148,9 @@ public final class ReplicationCommands {
       throw new CommandError("NOMASTERLINK Can't SYNC while failing over");
     }
     // A fenced replica lets the one that is about to be promoted catch up.
-    boolean betweenVoters =
-        replica.consensus().isMember() && primary.of(in.session()).voter != null;
+    boolean betweenVoters = node.consensus().isMember() && primary.of(in.session()).voter != null;
     boolean fenced = (replica.isSuspended() || betweenVoters) && replica.isResumable();
-    if (replica.isReplica() && !replica.isConnected() && !fenced) {
+    if (role.isReplica() && !replica.isConnected() && !fenced) {
       throw new CommandError("NOMASTERLINK Can't SYNC while not connected with my master");
     }
     if (in.session().connection().output().pendingBytes() > 0) {
@@ -179,7 +173,7 @@ public final class ReplicationCommands {
       return;
     }
     refuseUnlessServing(in);
-    replica.member().refuseWhileBehind();
+    node.member.refuseWhileBehind();
     primary.requireTypes(in.session(), "?", -1);
     primary.sync(in.session());
   }
@@ -223,7 +217,7 @@ public final class ReplicationCommands {
         if (in.origin() == Origin.PRIMARY_LINK) {
           replica.acknowledgementWanted();
           if (i + 3 < in.count() && in.is(i + 2, "VIEW")) {
-            replica.consensus().received(in.text(i + 3));
+            node.consensus().received(in.text(i + 3));
           }
         }
         return;
@@ -327,15 +321,14 @@ public final class ReplicationCommands {
       throw new CommandError("ERR REPLICAOF not allowed while failing over.");
     }
     if (in.is(1, "NO") && in.is(2, "ONE")) {
-      if (!bySentinel && replica.consensus().isMember() && !replica.consensus().isServing()) {
+      if (!bySentinel && node.consensus().isMember() && !node.consensus().isServing()) {
         leaveOrRefuse();
       }
-      boolean wasReplica = replica.isReplica();
+      boolean wasReplica = role.isReplica();
       if (bySentinel) {
         orders.promote(0);
       } else {
-        replica.member().restart().acceptLoss();
-        replica.lead();
+        role.lead(Cause.OPERATOR_PROMOTION, 0);
       }
       if (wasReplica) {
         env.log().notice("MASTER MODE enabled (user request from '" + lineOf(in.session()) + "')");
@@ -352,7 +345,8 @@ public final class ReplicationCommands {
       throw WRONG_PORT;
     }
     refuseIfNeededByGroup(host, (int) port, bySentinel);
-    if (!(bySentinel ? orders.follow(host, (int) port) : follow(host, (int) port))) {
+    Cause cause = bySentinel ? Cause.SENTINEL_REPLICAOF : Cause.OPERATOR_REPLICAOF;
+    if (!role.follow(cause, host, (int) port)) {
       env.log()
           .notice(
               "REPLICAOF would result into synchronization with the master we are already connected"
@@ -372,36 +366,22 @@ public final class ReplicationCommands {
     in.reply().ok();
   }
 
-  /**
-   * The operator's REPLICAOF, which gives up this node's data; false if it follows that already.
-   */
-  private boolean follow(String host, int port) {
-    replica.member().takeover().cancel();
-    boolean changes = !replica.follows(host, port);
-    if (changes) {
-      replica.follow(host, port);
-    }
-    replica.member().fence.lift();
-    replica.orderedAgain();
-    return changes;
-  }
-
   /** A node that was set to {@code async} but cannot be removed by its primary may simply leave. */
   private void leaveOrRefuse() {
-    if (replica.consensus().isStrong() || replica.consensus().handshakes().isVoting()) {
+    if (node.consensus().isStrong() || node.consensus().handshakes().isVoting()) {
       throw new CommandError(
           "ERR REPLICAOF could lose acknowledged writes under vigil-consistency strong. Use"
               + " FAILOVER or Vigil's Sentinels, set this node to async to take it out of its"
               + " group, or run CONSISTENCY ACCEPT-LOSS");
     }
-    replica.consensus().leave();
+    node.consensus().leave();
   }
 
   /**
    * Pointing a disconnected member elsewhere is safe: it copies only a later log of its own group.
    */
   private void refuseIfNeededByGroup(String host, int port, boolean bySentinel) {
-    Consensus consensus = replica.consensus();
+    Consensus consensus = node.consensus();
     if (consensus.isServing()) {
       throw new CommandError(
           "ERR REPLICAOF not allowed on the elected primary under vigil-consistency strong. Use"
@@ -410,7 +390,7 @@ public final class ReplicationCommands {
     boolean votes = consensus.isVoter() && consensus.handshakes().isVoting();
     if (!bySentinel
         && consensus.isMember()
-        && !replica.follows(host, port)
+        && !role.follows(host, port)
         && (votes || !consensus.isStrong())) {
       leaveOrRefuse();
     }
@@ -432,11 +412,11 @@ public final class ReplicationCommands {
 
   private void role(Invocation in) {
     ReplyWriter reply = in.reply();
-    if (replica.isReplica()) {
+    if (role.isReplica()) {
       reply.array(5);
       reply.bulk("slave");
-      reply.bulk(replica.host());
-      reply.integer(replica.port());
+      reply.bulk(role.host());
+      reply.integer(role.port());
       reply.bulk(replica.state().wireName());
       reply.integer(replica.isConnected() ? primary.stream().offset() : -1);
       return;
@@ -471,7 +451,7 @@ public final class ReplicationCommands {
   }
 
   private void waitForReplicas(Invocation in) {
-    if (replica.isReplica()) {
+    if (role.isReplica()) {
       throw new CommandError(
           "ERR WAIT cannot be used with replica instances. Please also note that since Redis 4.0 if"
               + " a replica is configured to be writable (which is not the default) writes to"
@@ -541,7 +521,7 @@ public final class ReplicationCommands {
       throw new CommandError("ERR value is out of range, must be positive");
     }
     long timeoutMs = waitingMs(in, 3);
-    if (replica.isReplica()) {
+    if (role.isReplica()) {
       throw new CommandError(
           "ERR WAITAOF cannot be used with replica instances. Please also note that writes to"
               + " replicas are just local and are not propagated.");

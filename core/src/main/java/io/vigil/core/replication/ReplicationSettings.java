@@ -60,6 +60,9 @@ public final class ReplicationSettings {
   /** {@code bind-source-addr}, or null. */
   public String bindSourceAddress;
 
+  /** {@code replica-serve-stale-data}. */
+  public boolean servesStaleData = true;
+
   /** {@code replica-priority}. */
   public int replicaPriority = 100;
 

@@ -1,15 +1,12 @@
 package io.vigil.core.replication;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.command.data.DataInvocation;
-import io.vigil.core.consensus.Leadership;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers;
 import io.vigil.core.propagation.Propagation;
+import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.Session;
-import io.vigil.core.spec.CommandFlag;
-import io.vigil.core.spec.CommandSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -28,20 +25,14 @@ import java.util.function.LongSupplier;
  * because the write may survive: the connection is closed, as by a crash.
  */
 public final class ReplyGate {
-  /** The offset of output that waits for no replica. */
-  private static final long NO_OFFSET = -1;
-
-  private static final long MAY_WRITE = CommandFlag.WRITE.mask() | CommandFlag.MAY_REPLICATE.mask();
 
   /** A subscriber, and where in its output a message of the current scope starts. */
   private record Delivery(Session receiver, long position) {}
 
   private final Env env;
-  private final PrimarySide primary;
   private final Propagation propagation;
-  private final ReplicationSettings settings;
-  private final WriteLease lease;
-  private final Runnable writeAof;
+  private final ReplicationStream stream;
+  private final Policy policy;
   private final LongSupplier commandNanos;
   private final HeldOutput held = new HeldOutput();
 
@@ -53,8 +44,8 @@ public final class ReplyGate {
   private long startOffset;
   private boolean removedKey;
 
-  /** The epoch in which the scope began; null outside strong mode. */
-  private Leadership leadership;
+  /** The rule under which the scope began. */
+  private CommitRule rule;
 
   private Dependency dependency = Dependency.NONE;
 
@@ -66,30 +57,42 @@ public final class ReplyGate {
   /** Accumulated over a script or transaction that spans event-loop iterations. */
   private Dependency unitDependency = Dependency.NONE;
 
-  private long uncommittedWriteOffset = NO_OFFSET;
   private Timers.Timer timer;
   private long timeouts;
   private long expiredLeases;
 
-  /**
-   * @param writeAof writes pending effects to the AOF, and fsyncs them if the policy says so
-   * @param commandNanos a monotonic time after the running command was received
-   */
+  /** What the gate asks of the owner of the node's role. */
+  public interface Policy {
+    /** False if no rule applies, so that commands need not be classified. */
+    boolean holdsOutput();
+
+    CommitRule rule();
+
+    /** Writes pending effects to the AOF and hands them to the replicas. */
+    void flush();
+
+    boolean isCommitted(long offset);
+
+    /** Commits may have advanced, or all that waited has been abandoned. */
+    void advance(boolean abandoned);
+
+    boolean holdsLease();
+
+    long timeoutMs();
+  }
+
+  /** {@code commandNanos} supplies a monotonic time after the running command was received. */
   public ReplyGate(
       Env env,
-      PrimarySide primary,
       Propagation propagation,
-      ReplicationSettings settings,
-      WriteLease lease,
-      Runnable writeAof,
+      ReplicationStream stream,
+      Policy policy,
       LongSupplier commandNanos) {
-    this.commandNanos = commandNanos;
     this.env = env;
-    this.primary = primary;
     this.propagation = propagation;
-    this.settings = settings;
-    this.lease = lease;
-    this.writeAof = writeAof;
+    this.stream = stream;
+    this.policy = policy;
+    this.commandNanos = commandNanos;
   }
 
   // ---- what output depends on
@@ -98,7 +101,9 @@ public final class ReplyGate {
   public void begin(Session session) {
     if (depth > 0) {
       depth++;
-    } else if (isEnabled() && session.type().isClient() && !session.origin().mustObey()) {
+    } else if ((policy.holdsOutput() || held.hasOpen())
+        && session.type().isClient()
+        && !session.origin().mustObey()) {
       open(session);
       replyPosition = session.connection().written().writtenBytes();
     }
@@ -109,72 +114,43 @@ public final class ReplyGate {
     if (client != session) { // A reference costs more to store than to compare.
       client = session;
     }
-    Leadership current = primary.consensus().leadership();
-    if (leadership != current) {
-      leadership = current;
+    CommitRule current = policy.rule();
+    if (rule != current) {
+      rule = current;
     }
-    startOffset = primary.stream().offset();
+    startOffset = stream.offset();
     removedKey = false;
   }
 
   /** Opens a scope in which a key expires or is evicted, with or without a command. */
   public void beginRemoval(byte[] key, int offset, int length) {
-    Leadership current = primary.consensus().leadership();
+    CommitRule current = policy.rule();
     if (depth > 0) {
       depth++;
-    } else if (current != null) {
+    } else if (current.coversRemovals()) {
       open(null);
     }
-    if (current != null) {
-      current.uncommitted().add(key, offset, length);
+    if (current.coversRemovals()) {
+      current.keyRemoved(key, offset, length);
       removedKey = true;
     }
   }
 
-  private boolean isEnabled() {
-    boolean configured = settings.minReplicasToAnswer > 0 || lease.needed() > 0;
-    return (configured && propagation.isPrimary())
-        || held.hasOpen()
-        || primary.consensus().leadership() != null;
-  }
-
   /** Classifies a command that ran in the scope, directly or inside EXEC or a script. */
   public void executed(DataInvocation call) {
-    if (depth > 0 && leadership != null) {
-      Dependency strong = Dependency.of(call, leadership.uncommitted());
-      boolean ignored =
-          strong == Dependency.EARLIER_WRITES && env.hasBug(PlantedBug.STRONG_DIRTY_READ);
-      if (ignored || strong == Dependency.READ) {
+    if (depth > 0) {
+      Dependency found = rule.classify(call, client);
+      if (found == Dependency.READ) {
         hasRead = true;
-      } else {
-        dependency = dependency.max(strong);
+      } else if (found.compareTo(dependency) > 0) {
+        dependency = found;
       }
-    } else if (depth > 0 && dependency != Dependency.WRITE) {
-      dependency = dependency.max(dependencyOf(call));
     }
-  }
-
-  private Dependency dependencyOf(DataInvocation call) {
-    if (env.hasBug(PlantedBug.NO_OP_WRITE_NOT_HELD) && call.dirtyCount() == 0) {
-      return Dependency.NONE;
-    }
-    CommandSpec spec = call.spec();
-    if (spec.has(CommandFlag.WRITE)) {
-      return Dependency.WRITE;
-    }
-    // A retried script may find its work done and call no write command.
-    boolean mayWrite =
-        spec.has(CommandFlag.RUNS_SCRIPT) && (spec.flagsOf(call.arguments()) & MAY_WRITE) != 0;
-    boolean wokenByWrite = client.blockedReason() == BlockedReason.KEYS;
-    return mayWrite || wokenByWrite ? Dependency.EARLIER_WRITES : Dependency.NONE;
   }
 
   /** Marks the scope as a write that completes outside a command handler. */
   void wrote() {
-    Leadership current = primary.consensus().leadership();
-    if (current != null) {
-      current.uncommitted().addAll();
-    }
+    policy.rule().wroteUnknownKeys();
     confirm();
   }
 
@@ -200,8 +176,6 @@ public final class ReplyGate {
     if (depth > 0 && --depth == 0) {
       if (propagation.isInUnit()) {
         suspendScope();
-      } else if (leadership != null) {
-        completeStrongScope();
       } else {
         completeScope();
       }
@@ -232,48 +206,10 @@ public final class ReplyGate {
   }
 
   private void completeScope() {
-    Dependency total = dependency.max(unitDependency);
-    boolean write = total == Dependency.WRITE;
-    if (write && settings.minReplicasToAnswer > 0 && abandonedBecause == null) {
-      uncommittedWriteOffset = primary.stream().offset();
-    }
-    long offset = total == Dependency.NONE ? NO_OFFSET : uncommittedWriteOffset;
-    if (write || offset != NO_OFFSET) {
-      if (!client.isBlocked() || client.connection().written().writtenBytes() > replyPosition) {
-        held.open(client, replyPosition);
-      }
-      holdDeliveries();
-    }
-    if (held.hasOpen()) {
-      held.seal(offset, write, env.clock().monotonicMs());
-      if (!isCommitted(offset)) {
-        primary.wantAcknowledgements();
-      }
-    }
-    if (write && abandonedBecause != null) {
-      held.closeAll(abandonedBecause);
-    }
-    unitDependency = Dependency.NONE;
-    abandonedBecause = null;
-  }
-
-  /** Even a blocked client is held, since its timeout will show that its keys were empty. */
-  private void completeStrongScope() {
     Dependency total = scopeDependency().max(unitDependency);
     if (total != Dependency.NONE || held.hasOpen()) {
-      long nowMs =
-          (client == null ? env.clock().monotonicNanos() : commandNanos.getAsLong()) / 1_000_000;
-      long offset = strongOffset(total, nowMs);
-      if (offset > leadership.committedOffset()) {
-        if (client != null && !held.extend(client, offset, total == Dependency.WRITE)) {
-          held.open(client, replyPosition);
-        }
-        holdDeliveries();
-      }
-      if (held.hasOpen()) {
-        held.seal(offset, total == Dependency.WRITE, nowMs);
-      }
-      if (abandonedBecause != null && total != Dependency.NONE) {
+      hold(total);
+      if (abandonedBecause != null && rule.isLostWithRole(total)) {
         held.closeAll(abandonedBecause);
       }
     }
@@ -283,15 +219,32 @@ public final class ReplyGate {
     abandonedBecause = null;
   }
 
-  /** A write never relies on the lease, even if it changed nothing, so it depends on no clock. */
-  private long strongOffset(Dependency total, long nowMs) {
-    if (total == Dependency.NONE) {
-      return NO_OFFSET;
+  private void hold(Dependency total) {
+    boolean write = total == Dependency.WRITE;
+    long nowMs =
+        (client == null ? env.clock().monotonicNanos() : commandNanos.getAsLong()) / 1_000_000;
+    long offset = rule.requiredOffset(total, startOffset, nowMs, abandonedBecause != null);
+    boolean extended = false;
+    if (rule.mustHold(total, offset)) {
+      if (hasReplyToHold()) {
+        extended = held.extend(client, offset, write);
+        if (!extended) {
+          held.open(client, replyPosition);
+        }
+      }
+      holdDeliveries();
     }
-    if (total == Dependency.WRITE || !leadership.holdsLease(nowMs)) {
-      return leadership.confirmation(startOffset);
+    if (extended || held.hasOpen()) {
+      held.seal(offset, write, nowMs);
+      rule.awaits(offset);
     }
-    return total == Dependency.READ ? NO_OFFSET : primary.stream().offset();
+  }
+
+  private boolean hasReplyToHold() {
+    return client != null
+        && (rule.holdsBlockedClients()
+            || !client.isBlocked()
+            || client.connection().written().writtenBytes() > replyPosition);
   }
 
   private void holdDeliveries() {
@@ -307,39 +260,24 @@ public final class ReplyGate {
     if (depth == 0) {
       client = null;
     }
-    writeAof.run();
-    primary.consensus().beforeOutput();
-    primary.beforeOutput();
+    policy.flush();
     release();
-  }
-
-  /** The commit rule. */
-  private boolean isCommitted(long offset) {
-    if (offset == NO_OFFSET) {
-      return true;
-    }
-    Leadership current = primary.consensus().leadership();
-    int replicas = settings.minReplicasToAnswer;
-    return (current == null || offset <= current.committedOffset())
-        && (replicas == 0 || primary.acknowledgedBy(offset) >= replicas);
   }
 
   /** Releases committed output, and closes the connections whose output never will be released. */
   void release() {
-    if (isCommitted(uncommittedWriteOffset)) {
-      uncommittedWriteOffset = NO_OFFSET;
-    }
+    policy.advance(false);
     if (held.oldest() == null) {
       return;
     }
     held.endBatch();
-    if (!lease.isHeld() && held.closeWriters("the write lease has expired")) {
+    if (!policy.holdsLease() && held.closeWriters("the write lease has expired")) {
       expiredLeases++;
       env.log().warning("The write lease expired: closing the clients with unacknowledged writes.");
     }
     for (HeldOutput.Hold hold = held.oldest(); hold != null; hold = held.oldest()) {
-      if (!hold.session.isClosing() && !isCommitted(hold.offset)) {
-        long leftMs = hold.sinceMs + timeoutMs() - env.clock().monotonicMs();
+      if (!hold.session.isClosing() && !policy.isCommitted(hold.offset)) {
+        long leftMs = hold.sinceMs + policy.timeoutMs() - env.clock().monotonicMs();
         if (leftMs > 0) {
           checkAgainIn(leftMs);
           return;
@@ -349,10 +287,6 @@ public final class ReplyGate {
       }
       held.removeOldest();
     }
-  }
-
-  private long timeoutMs() {
-    return 1000L * Math.max(1, settings.minReplicasMaxLagSeconds);
   }
 
   private void checkAgainIn(long delayMs) {
@@ -375,7 +309,7 @@ public final class ReplyGate {
       abandonedBecause = reason;
     }
     held.closeAll(reason);
-    uncommittedWriteOffset = NO_OFFSET;
+    policy.advance(true);
   }
 
   // ---- INFO

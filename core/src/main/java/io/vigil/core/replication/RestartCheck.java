@@ -47,7 +47,7 @@ public final class RestartCheck {
     DONE
   }
 
-  private final ReplicaSide side;
+  private final Replication node;
   private final LongSupplier changes;
 
   /** Replicas that were found not to be ahead: what they hold later comes from this run. */
@@ -68,25 +68,25 @@ public final class RestartCheck {
 
   private Timer timer;
 
-  RestartCheck(ReplicaSide side, LongSupplier changes) {
-    this.side = side;
+  RestartCheck(Replication node, LongSupplier changes) {
+    this.node = node;
     this.changes = changes;
   }
 
   void start(Position stored, boolean restored) {
     loaded = stored;
     drawnGroup =
-        stored == null || stored.group().isEmpty() ? side.lineage().announced().group() : null;
-    startedEmpty = side.dataSet.isEmpty() && (stored == null || !stored.has(Position.SYNCED));
-    startedMs = side.nowMs();
+        stored == null || stored.group().isEmpty() ? node.lineage.announced().group() : null;
+    startedEmpty = node.data.isEmpty() && (stored == null || !stored.has(Position.SYNCED));
+    startedMs = node.nowMs();
     changesAtStart = changes.getAsLong();
-    if (side.isReplica() || side.env.plantedBug().skipsRestartCheck()) {
+    if (node.role.isReplica() || node.env.plantedBug().skipsRestartCheck()) {
       state = State.DONE;
     } else if (restored) {
       state = State.RESTORED;
-    } else if (side.member().repair().isPending()) {
+    } else if (node.repair.isPending()) {
       state = State.BEHIND;
-      side.log()
+      node.log()
           .warning(
               "This primary has no data and waits for a failover. REPLICAOF NO ONE makes it serve"
                   + " an empty dataset instead.");
@@ -102,7 +102,7 @@ public final class RestartCheck {
   }
 
   long uptimeMs() {
-    return side.nowMs() - startedMs;
+    return node.nowMs() - startedMs;
   }
 
   /** True while this primary knows that a replica has more data, and waits to be replaced. */
@@ -133,7 +133,7 @@ public final class RestartCheck {
     }
     boolean first = expected < 0;
     expected = replicas;
-    if (side.primarySide().replicaCount() >= replicas || (first && isInService())) {
+    if (node.primary.replicaCount() >= replicas || (first && isInService())) {
       finish(State.SERVING);
     } else if (first) {
       await(WAIT_MANAGED_MS);
@@ -145,19 +145,19 @@ public final class RestartCheck {
    * shows up with another history has diverged since, and holds nothing that the restart lost.
    */
   public void conclude(int replicas) {
-    if (state == State.SERVING && side.primarySide().replicaCount() >= replicas) {
+    if (state == State.SERVING && node.primary.replicaCount() >= replicas) {
       finish(State.DONE);
     }
   }
 
   /** A manager that reconnects long after the start must not stall a primary that is in use. */
   private boolean isInService() {
-    boolean founder = side.lineage().establishedGroup().equals(drawnGroup) && startedEmpty;
+    boolean founder = node.lineage.establishedGroup().equals(drawnGroup) && startedEmpty;
     return founder || (uptimeMs() >= WAIT_MANAGED_MS && changes.getAsLong() != changesAtStart);
   }
 
   void replicaAttached() {
-    side.member().takeover().replicaAttached();
+    node.takeover.replicaAttached();
     if (expected >= 0) {
       expect(expected);
     }
@@ -165,7 +165,7 @@ public final class RestartCheck {
 
   private void await(long timeoutMs) {
     if (state != State.WAITING) {
-      side.log().notice("Restarted as primary: clients wait until no replica has newer data.");
+      node.log().notice("Restarted as primary: clients wait until no replica has newer data.");
     }
     state = State.WAITING;
     pauseClients(timeoutMs);
@@ -173,18 +173,18 @@ public final class RestartCheck {
   }
 
   private void pauseClients(long forMs) {
-    side.sessions.pause().pause(ClientPause.Purpose.RESTART, ClientPause.Mode.WRITE, forMs);
+    node.sessions.pause().pause(ClientPause.Purpose.RESTART, ClientPause.Mode.WRITE, forMs);
   }
 
   private void serveAfter(long delayMs, String reason) {
     stop();
     timer =
-        side.env
+        node.env
             .timers()
             .schedule(
                 delayMs,
                 () -> {
-                  side.log().warning(reason + ": serving the data that this node loaded.");
+                  node.log().warning(reason + ": serving the data that this node loaded.");
                   // A manager that arrives late may still know of replicas to wait for.
                   finish(expected < 0 && !isBehind() ? State.UNCHECKED : State.SERVING);
                 });
@@ -201,8 +201,8 @@ public final class RestartCheck {
     stop();
     state = next;
     ahead.clear();
-    side.sessions.pause().resume(ClientPause.Purpose.STALE);
-    side.sessions.pause().resume(ClientPause.Purpose.RESTART);
+    node.sessions.pause().resume(ClientPause.Purpose.STALE);
+    node.sessions.pause().resume(ClientPause.Purpose.RESTART);
   }
 
   /** A role change settles the question: the manager or the operator has decided. */
@@ -215,8 +215,8 @@ public final class RestartCheck {
   /** Declares this primary's data to be the group's, whatever its replicas hold. */
   public void acceptLoss() {
     if (state == State.WAITING || state == State.BEHIND) {
-      side.log().warning("By operator request, this node's data replace those of its replicas.");
-      side.member().repair().finish();
+      node.log().warning("By operator request, this node's data replace those of its replicas.");
+      node.repair.finish();
       finish(State.RESTORED);
     }
   }
@@ -255,7 +255,7 @@ public final class RestartCheck {
     if (ahead.size() < MAX_REPLICAS) {
       ahead.put(name, replica);
     }
-    if (!side.member().repair().isPending()) {
+    if (!node.repair.isPending()) {
       serveAfter(BEHIND_MS, "The replicas with newer data are gone");
     }
     return true;
@@ -263,18 +263,18 @@ public final class RestartCheck {
 
   /** A restore outranks what a replica held before it, also after a further restart. */
   private boolean overridesByRestore(Position theirs) {
-    if (!theirs.has(Position.PROTECTED) || side.isReplica() || side.consensus().isMember()) {
+    if (!theirs.has(Position.PROTECTED) || node.role.isReplica() || node.consensus().isMember()) {
       return false;
     }
-    RestoreId own = side.lineage().restore();
+    RestoreId own = node.lineage.restore();
     if (state == State.RESTORED && own.repeats(theirs.restore())) {
-      side.log().warning("The group has restored this backup before, and keeps its newer data.");
-      side.lineage().forgetRestore();
+      node.log().warning("The group has restored this backup before, and keeps its newer data.");
+      node.lineage.forgetRestore();
       startedEmpty = true;
       state = State.UNCHECKED;
       return false;
     }
-    boolean overrides = !isBehind() && own.supersedes(theirs.restore(), side.env.clock().wallMs());
+    boolean overrides = !isBehind() && own.supersedes(theirs.restore(), node.env.clock().wallMs());
     if (overrides) {
       outrank(theirs);
     }
@@ -287,11 +287,11 @@ public final class RestartCheck {
   }
 
   private boolean isAhead(Position theirs) {
-    boolean bothEmpty = theirs.has(Position.EMPTY) && (startedEmpty || side.dataSet.isEmpty());
-    if (bothEmpty || theirs.replicationId().equals(side.stream.id())) {
+    boolean bothEmpty = theirs.has(Position.EMPTY) && (startedEmpty || node.data.isEmpty());
+    if (bothEmpty || theirs.replicationId().equals(node.stream.id())) {
       return false;
     }
-    if (side.lineage().isStrangerTo(theirs.group())) {
+    if (node.lineage.isStrangerTo(theirs.group())) {
       // The same cluster node as before, but with a file of another shard or server.
       return theirs.has(Position.VERIFIED) && theirs.has(Position.RETURNING);
     }
@@ -322,20 +322,20 @@ public final class RestartCheck {
 
   /** Replicas that still hold the replaced data must lose the next election. */
   private void outrank(Position theirs) {
-    side.lineage().join(theirs.group());
-    if (theirs.epoch() >= side.lineage().epoch()) {
-      side.lineage().promoted(theirs.epoch() + 1);
-      side.primarySide().disconnectAll("the epoch has changed");
+    node.lineage.join(theirs.group());
+    if (theirs.epoch() >= node.lineage.epoch()) {
+      node.lineage.promoted(theirs.epoch() + 1);
+      node.primary.disconnectAll("the epoch has changed");
     }
   }
 
   private void fallBehind(Position theirs, String name) {
     state = State.BEHIND;
-    side.lineage().join(theirs.group());
-    if (startedEmpty || side.lineage().isStrangerTo(theirs.group())) {
-      side.lineage().synced(false);
+    node.lineage.join(theirs.group());
+    if (startedEmpty || node.lineage.isStrangerTo(theirs.group())) {
+      node.lineage.synced(false);
     }
-    side.log()
+    node.log()
         .warning(
             "This primary restarted with less data than its replica "
                 + name
@@ -346,8 +346,8 @@ public final class RestartCheck {
                 + "). It serves no data until a replica is promoted.");
     pauseClients(WAIT_ALONE_MS);
     // If the offset moved on, the next restart could take these data for the newer ones.
-    side.sessions.pause().pause(ClientPause.Purpose.STALE, ClientPause.Mode.WRITE, Long.MAX_VALUE);
-    side.primarySide().disconnectAll("another replica has newer data");
+    node.sessions.pause().pause(ClientPause.Purpose.STALE, ClientPause.Mode.WRITE, Long.MAX_VALUE);
+    node.primary.disconnectAll("another replica has newer data");
   }
 
   /** A restart draws a new replication id. With nothing appended, the stored one still holds. */
@@ -356,11 +356,11 @@ public final class RestartCheck {
         state != State.DONE
             && loaded != null
             && loaded.has(Position.EXACT)
-            && loaded.offset() == side.stream.offset()
-            && loaded.replicationId().equals(side.stream.secondId());
+            && loaded.offset() == node.stream.offset()
+            && loaded.replicationId().equals(node.stream.secondId());
     if (untouched) {
-      side.primarySide().disconnectAll("the replication id has changed");
-      side.resumeFrom(loaded.replicationId(), loaded.offset(), loaded.database());
+      node.primary.disconnectAll("the replication id has changed");
+      node.replica.resumeFrom(loaded.replicationId(), loaded.offset(), loaded.database());
     }
   }
 }

@@ -8,16 +8,16 @@ import io.vigil.core.propagation.Position;
  * takes the role back: in a cluster as by CLUSTER FAILOVER TAKEOVER, and under Sentinel by becoming
  * a primary that the Sentinels then point the other one at.
  */
-public final class RestoreTakeover {
-  private final ReplicaSide side;
+final class RestoreTakeover {
+  private final Replication node;
 
   /** The restore was made on this node, and no primary has shown yet that it has those data. */
   private boolean pending;
 
   private boolean wanted;
 
-  RestoreTakeover(ReplicaSide side) {
-    this.side = side;
+  RestoreTakeover(Replication node) {
+    this.node = node;
   }
 
   /** The loaded data may be those of a restore that this node made. */
@@ -32,26 +32,26 @@ public final class RestoreTakeover {
   }
 
   /** True from a refused synchronization until a replica has attached to this node. */
-  public boolean isWanted() {
-    return wanted && side.lineage().restore().isRecent(side.env.clock().wallMs());
+  boolean isWanted() {
+    return wanted && node.lineage.restore().isRecent(node.env.clock().wallMs());
   }
 
   void replicaAttached() {
-    wanted &= side.isReplica();
+    wanted &= node.role.isReplica();
   }
 
   /** True if the data that a primary offers must not replace the restored ones. */
   boolean refuses(SyncOffer offer) {
-    Lineage lineage = side.lineage();
+    Lineage lineage = node.lineage;
     Position primary = offer == null ? null : offer.start();
     boolean superseded =
         pending
             && primary != null
             && primary.has(Position.MANAGED)
-            && !side.holdsOtherData()
-            && lineage.restore().supersedes(primary.restore(), side.env.clock().wallMs());
-    if (superseded && (offer.voter() != null || side.consensus().takesPart())) {
-      side.log()
+            && !node.replica.holdsOtherData()
+            && lineage.restore().supersedes(primary.restore(), node.env.clock().wallMs());
+    if (superseded && (offer.voter() != null || node.consensus().takesPart())) {
+      node.log()
           .warning(
               "The primary's data replace the restored backup. To restore a strongly consistent"
                   + " group, stop its other nodes and run CONSISTENCY ACCEPT-LOSS.");
@@ -61,20 +61,18 @@ public final class RestoreTakeover {
       cancel();
       return false;
     }
-    side.log().warning("The primary lacks the backup that was restored here: taking over.");
+    node.log().warning("The primary lacks the backup that was restored here: taking over.");
     wanted = true;
     lineage.join(primary.group());
     if (!lineage.isClustered()) {
-      side.env.timers().schedule(0, () -> lead(primary.epoch() + 1));
+      node.env.timers().schedule(0, () -> lead(primary.epoch() + 1));
     }
     return true;
   }
 
   private void lead(long epoch) {
-    if (wanted && side.isReplica()) {
-      side.lead(epoch);
-      side.member().roleSwitch.switched();
-      side.member().roleSwitch.closeSentinels();
+    if (wanted && node.role.isReplica()) {
+      node.role.lead(Cause.RESTORE, epoch);
     }
   }
 }

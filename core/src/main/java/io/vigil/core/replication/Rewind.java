@@ -1,6 +1,5 @@
 package io.vigil.core.replication;
 
-import io.vigil.core.consensus.Consensus;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.persist.load.AofTruncation;
 import io.vigil.core.propagation.Position;
@@ -23,7 +22,6 @@ import java.io.IOException;
  * impossible, the next PSYNC omits the capability and gets a full sync.
  */
 public final class Rewind {
-  static final String CAPABILITY = "vigil-rewind=";
   private static final String DIVERGED = "NOMASTERLINK diverged: ";
 
   private final ReplicaSide side;
@@ -56,17 +54,11 @@ public final class Rewind {
   // ---- at the primary
 
   /** Refuses the PSYNC of a replica that can rewind to a point in the backlog. */
-  void refuseIfDiverged(Replica replica, String id, long nextOffset) {
-    Consensus consensus = side.consensus();
-    if (replica.branch == null
-        || side.isReplica()
-        || (consensus.takesPart() && !consensus.isServing())) {
-      return;
-    }
+  void refuseIfDiverged(String branch, String id, long nextOffset) {
     Point theirs = new Point(id, nextOffset - 1);
     Point common = shared(theirs);
     if (common == null) {
-      common = shared(Point.parse(replica.branch, ":"));
+      common = shared(Point.parse(branch, ":"));
     }
     if (common != null && !common.equals(theirs) && side.stream.covers(common.offset + 1)) {
       throw new CommandError(DIVERGED + common.id + " " + common.offset);
@@ -102,14 +94,14 @@ public final class Rewind {
             && files.isPossible()
             && side.isResumable()
             && side.lineage().isSynced()
-            && !side.handshakeObserver().takesOver()
+            && !side.group.asksToTakeOver()
             && !here().equals(tried);
     // Otherwise the second id may end where this node heard of a failover, not where that happened.
     boolean branched =
-        side.tookWrites && !side.consensus().takesPart() && side.stream.secondIdLimit() > 0;
+        side.tookWrites && !side.group.isSelfManaged() && side.stream.secondIdLimit() > 0;
     String branch =
         branched ? side.stream.secondId() + ":" + (side.stream.secondIdLimit() - 1) : "";
-    return offered ? CAPABILITY + branch : null;
+    return offered ? SyncOffer.REWIND_CAPABILITY + branch : null;
   }
 
   /** True if {@code reply} to PSYNC names a common point, as this node has asked for. */
@@ -165,7 +157,7 @@ public final class Rewind {
     } else if (anchor >= 0 && holds(anchor, common)) {
       cut = tail.cut(side.stream.copy(anchor + 1, common.offset));
     }
-    if (cut == null || cut.position().view().isEmpty() != side.consensus().storedView().isEmpty()) {
+    if (cut == null || cut.position().view().isEmpty() != side.group.view().isEmpty()) {
       giveUp("that point is not in the last incremental AOF, or too much follows it");
       return;
     }
@@ -185,7 +177,7 @@ public final class Rewind {
   /** A fence promises that the offset stays, and a rewrite replaces the file. */
   private boolean isUnchanged(String path) {
     return running
-        && side.isReplica()
+        && side.role.isReplica()
         && !side.isSuspended()
         && !side.loadState.isActive()
         && side.lineage().isSynced()
@@ -217,12 +209,12 @@ public final class Rewind {
         path,
         cut.fileBytes(),
         side::dropData,
-        side.member().repair()::begin,
+        side.group::dataLost,
         truncated -> {
-          if (truncated && side.isReplica()) {
+          if (truncated && side.role.isReplica()) {
             resume(common);
           } else {
-            side.lineage().synced(!side.isReplica());
+            side.lineage().synced(!side.role.isReplica());
             giveUp("the AOF could not be truncated and loaded, or the role has changed");
           }
         });
@@ -231,7 +223,7 @@ public final class Rewind {
   private void resume(Position common) {
     side.resumeFrom(common.replicationId(), common.offset(), common.database());
     side.lineage().synced(true);
-    side.consensus().received(common.view());
+    side.group.viewReceived(common.view());
     running = false;
     tried = here();
     side.connectIfIdle();

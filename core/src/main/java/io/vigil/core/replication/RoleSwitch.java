@@ -6,7 +6,6 @@ import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.ClientPause;
 import io.vigil.core.session.Session;
 import java.io.IOException;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -24,16 +23,14 @@ final class RoleSwitch {
 
   private static final long POLL_MS = 5;
 
-  private final ReplicaSide side;
-  private final BooleanSupplier writable;
+  private final Replication node;
   private final Supplier<ConfigRewriter> rewriter;
   private boolean handingOver;
   private Timer timer;
 
   /** {@code rewriter} supplies null where there is no configuration file. */
-  RoleSwitch(ReplicaSide side, BooleanSupplier writable, Supplier<ConfigRewriter> rewriter) {
-    this.side = side;
-    this.writable = writable;
+  RoleSwitch(Replication node, Supplier<ConfigRewriter> rewriter) {
+    this.node = node;
     this.rewriter = rewriter;
   }
 
@@ -60,7 +57,7 @@ final class RoleSwitch {
 
   /** A Sentinel's REPLICAOF has been carried out, whether or not it changed anything. */
   void ordered(boolean changed) {
-    if (handingOver && side.isReplica()) {
+    if (handingOver && node.role.isReplica()) {
       releaseClientsAfter(SPREAD_MS);
     }
     if (changed) {
@@ -72,7 +69,7 @@ final class RoleSwitch {
   void switched() {
     saveRole();
     close(session -> !session.isSentinel());
-    if (!side.isReplica()) {
+    if (!node.role.isReplica()) {
       promoted();
     }
   }
@@ -86,23 +83,23 @@ final class RoleSwitch {
 
   void promoted() {
     cancel();
-    pauseUntilWritable(side.nowMs() + MAX_PAUSE_MS);
+    pauseUntilWritable(node.nowMs() + MAX_PAUSE_MS);
   }
 
   /** A new primary gets its lease and its first replica a moment after its first clients. */
   private void pauseUntilWritable(long deadlineMs) {
-    if (writable.getAsBoolean() || side.isReplica() || side.nowMs() >= deadlineMs) {
+    if (node.role.isReplica() || !node.service.awaitsPeers() || node.nowMs() >= deadlineMs) {
       cancel();
     } else {
       pauseWriters();
-      timer = side.env.timers().schedule(POLL_MS, () -> pauseUntilWritable(deadlineMs));
+      timer = node.env.timers().schedule(POLL_MS, () -> pauseUntilWritable(deadlineMs));
     }
   }
 
   private void releaseClientsAfter(long delayMs) {
     stop();
     timer =
-        side.env
+        node.env
             .timers()
             .schedule(
                 delayMs,
@@ -114,7 +111,7 @@ final class RoleSwitch {
 
   private void pauseWriters() {
     stop();
-    side.sessions
+    node.sessions
         .pause()
         .pause(ClientPause.Purpose.ROLE_SWITCH, ClientPause.Mode.WRITE, Long.MAX_VALUE);
   }
@@ -123,7 +120,7 @@ final class RoleSwitch {
   void cancel() {
     stop();
     handingOver = false;
-    side.sessions.pause().resume(ClientPause.Purpose.ROLE_SWITCH);
+    node.sessions.pause().resume(ClientPause.Purpose.ROLE_SWITCH);
   }
 
   void stop() {
@@ -148,7 +145,7 @@ final class RoleSwitch {
 
   /** Replies to executed commands are still sent: a client would repeat those commands. */
   private void close(Predicate<Session> which) {
-    side.sessions.forEach(
+    node.sessions.forEach(
         session -> {
           boolean exempt =
               !session.type().isClient()
@@ -163,7 +160,7 @@ final class RoleSwitch {
 
   private void saveRole() {
     // A pause that prepared the failover would now stall replication or the new primary.
-    side.sessions.pause().resume(ClientPause.Purpose.CLIENT_COMMAND);
+    node.sessions.pause().resume(ClientPause.Purpose.CLIENT_COMMAND);
     ConfigRewriter file = rewriter.get();
     if (file == null) {
       return;
@@ -171,7 +168,7 @@ final class RoleSwitch {
     try {
       file.rewrite();
     } catch (IOException e) {
-      side.log().warning("The configuration file still names the old role: " + e.getMessage());
+      node.log().warning("The configuration file still names the old role: " + e.getMessage());
     }
   }
 }

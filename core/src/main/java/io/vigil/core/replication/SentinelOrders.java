@@ -30,15 +30,10 @@ final class SentinelOrders {
   /** By then Sentinels and replicas that know an older group id have had time to name it. */
   private static final long NEW_GROUP_AFTER_MS = 2_000;
 
-  private final ReplicaSide side;
-  private final Failover failover;
+  private final Replication node;
 
-  /** CATCHUP has changed the primary without finishing the role change. */
-  private boolean unfinished;
-
-  SentinelOrders(ReplicaSide side, Failover failover) {
-    this.side = side;
-    this.failover = failover;
+  SentinelOrders(Replication node) {
+    this.node = node;
   }
 
   /** Runs a REPLCONF if it is one of these; false otherwise. */
@@ -51,10 +46,10 @@ final class SentinelOrders {
     if (!in.mayBlock()) {
       throw new CommandError("ERR Command not allowed inside a transaction");
     }
-    if (side.member().restart().isLoading()) {
+    if (node.restart.isLoading()) {
       throw new CommandError("LOADING Redis is loading the dataset in memory");
     }
-    if (side.consensus().isMember() && !in.is(1, "GROUP")) {
+    if (node.consensus().isMember() && !in.is(1, "GROUP")) {
       throw new CommandError("ERR Under strong consistency the data nodes elect their primary");
     }
     if (!in.is(1, "GROUP") && !couldSendReplicaOf(in)) {
@@ -87,19 +82,19 @@ final class SentinelOrders {
     if (!unknown && !Position.isId(group)) {
       throw CommandError.SYNTAX;
     }
-    if (!unknown && side.lineage().isStrangerTo(group)) {
+    if (!unknown && node.lineage.isStrangerTo(group)) {
       throw new CommandError("ERR This node holds the data of another group");
     }
     in.session().markSentinel();
-    side.lineage().sentinelIntroduced();
-    RestartCheck restart = side.member().restart();
+    node.lineage.sentinelIntroduced();
+    RestartCheck restart = node.restart;
     if (!unknown) {
-      side.lineage().join(group);
-    } else if (!side.isReplica()
-        && !side.consensus().takesPart()
+      node.lineage.join(group);
+    } else if (!node.role.isReplica()
+        && !node.consensus().takesPart()
         && restart.uptimeMs() >= NEW_GROUP_AFTER_MS) {
       // In strong mode the first election does this, which a primary that lost its disk never wins.
-      side.lineage().establish();
+      node.lineage.establish();
     }
     if (replicas >= 0) {
       restart.expect((int) Math.min(replicas, Integer.MAX_VALUE));
@@ -113,13 +108,13 @@ final class SentinelOrders {
     if (!Position.isId(leader)) {
       throw CommandError.SYNTAX;
     }
-    Fence fence = side.member().fence;
+    Fence fence = node.fence;
     if (!fence.canGrant(epoch, leader)) {
       throw superseded();
     }
-    if (side.isReplica()) {
+    if (node.role.isReplica()) {
       // A paused replica has received writes that it has not applied yet.
-      side.sessions.pause().resume(ClientPause.Purpose.CLIENT_COMMAND);
+      node.sessions.pause().resume(ClientPause.Purpose.CLIENT_COMMAND);
     }
     Deferred later = in.defer();
     fence.grant(epoch, leader, () -> later.complete(reply -> reply.ok()));
@@ -127,69 +122,45 @@ final class SentinelOrders {
 
   private void resolve(Invocation in) {
     long epoch = number(in.text(2));
-    Fence fence = side.member().fence;
+    Fence fence = node.fence;
     if (in.is(1, "UNFENCE") && epoch >= fence.epoch()) {
       fence.lift();
     } else if (epoch != fence.epoch() || !fence.isActive()) {
       throw superseded();
-    } else if (side.sessions.exclusive().isActive()) {
+    } else if (node.sessions.exclusive().isActive()) {
       throw new CommandError("BUSY A script is running");
     } else if (in.is(1, "PROMOTE")) {
       promote(epoch);
-      side.log().notice("MASTER MODE enabled (failover in epoch " + epoch + ")");
+      node.log().notice("MASTER MODE enabled (failover in epoch " + epoch + ")");
     } else {
       String host = option(in, 3, "HOST");
       long port = number(option(in, 5, "PORT"));
       if (port > 65_535) {
         throw CommandError.SYNTAX;
       }
-      failover.overrule();
-      side.member().roleSwitch.closeBlocked();
-      side.follow(host, (int) port);
-      unfinished = true;
+      node.role.follow(Cause.SENTINEL_CATCH_UP, host, (int) port);
     }
     in.reply().ok();
   }
 
   /** Makes this node the primary; {@code epoch} is 0 if the Sentinel did not fence it. */
   void promote(long epoch) {
-    if (side.consensus().isMember()) {
-      side.consensus().nominate();
+    if (node.consensus().isMember()) {
+      node.consensus().nominate();
       return;
     }
-    boolean wasReplica = side.isReplica();
-    if (wasReplica
-        && !side.lineage().isSynced()
-        && !side.env.hasBug(PlantedBug.UNSYNCED_PROMOTED)) {
-      side.log().warning("Promotion refused: this replica has never completed a sync.");
+    boolean wasReplica = node.role.isReplica();
+    if (wasReplica && !node.lineage.isSynced() && !node.env.hasBug(PlantedBug.UNSYNCED_PROMOTED)) {
+      node.log().warning("Promotion refused: this replica has never completed a sync.");
       throw new CommandError("ERR This replica has never completed a sync");
     }
-    if (wasReplica) {
-      failover.overrule();
-      side.lead(epoch);
-    } else if (epoch != 0) {
-      side.leadAgain(epoch);
+    if (!wasReplica && epoch != 0) {
+      node.role.renewEpoch(epoch);
     }
-    side.member().fence.lift();
-    side.member().roleSwitch.ordered(wasReplica);
-    unfinished = false;
-  }
-
-  /** Points this node at a primary; false if it follows that one already. */
-  boolean follow(String host, int port) {
-    boolean changes = !side.follows(host, port);
-    if (changes) {
-      failover.overrule();
-      side.member().roleSwitch.closeBlocked();
-      side.follow(host, port);
-    }
-    side.member().fence.lift();
-    side.member().roleSwitch.ordered(changes || unfinished);
-    unfinished = false;
-    return changes;
+    node.role.lead(Cause.SENTINEL_PROMOTION, epoch);
   }
 
   private CommandError superseded() {
-    return new CommandError("FENCED " + side.member().fence.epoch());
+    return new CommandError("FENCED " + node.fence.epoch());
   }
 }

@@ -1,6 +1,5 @@
 package io.vigil.core.replication;
 
-import io.vigil.core.consensus.Status;
 import io.vigil.core.propagation.Position;
 
 /**
@@ -11,9 +10,10 @@ import io.vigil.core.propagation.Position;
  * @param previousId the replication id up to there
  * @param voter its status in strong mode, if the replica sent its own; else null
  */
-record SyncOffer(Position start, String previousId, Status voter) {
+record SyncOffer(Position start, String previousId, String voter) {
   static final String VOTER_CAPABILITY = "vigil-voter=";
   static final String CAPABILITY = "vigil-position=";
+  static final String REWIND_CAPABILITY = "vigil-rewind=";
   static final String PREFIX = "+POSITION ";
 
   /** Returns null for a malformed line. */
@@ -22,7 +22,7 @@ record SyncOffer(Position start, String previousId, Status voter) {
     Position start = fields.length < 2 ? null : Position.parse(fields[0]);
     return start == null
         ? null
-        : new SyncOffer(start, fields[1], fields.length > 2 ? Status.parse(fields[2]) : null);
+        : new SyncOffer(start, fields[1], fields.length > 2 ? fields[2] : null);
   }
 
   /**

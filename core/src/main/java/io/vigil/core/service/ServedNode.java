@@ -81,29 +81,8 @@ public final class ServedNode implements Served {
 
   @Override
   public Health health() {
-    boolean isReplica = node.replica().isReplica();
-    return new Health(isReplica ? "replica" : "primary", problem(isReplica));
-  }
-
-  private String problem(boolean isReplica) {
-    if (node.loading().isLoading()) {
-      return "loading the dataset";
-    }
-    if (node.replica().member().restart().isBehind()) {
-      return "it restarted with less data than a replica holds";
-    }
-    if (!isReplica && node.replica().consensus().refusesClients()) {
-      return node.replica().consensus().problem();
-    }
-    if (isReplica && !node.replica().syncError().isEmpty()) {
-      return "out of sync with its primary: " + node.replica().syncError();
-    }
-    if (isReplica && !node.replica().isConnected()) {
-      return "no link to its primary, " + node.replica().host() + ":" + node.replica().port();
-    }
-    return isReplica || node.replication().mayWrite()
-        ? null
-        : "no write lease from enough Sentinels";
+    return new Health(
+        node.role().isReplica() ? "replica" : "primary", node.replication().service.problem());
   }
 
   @Override

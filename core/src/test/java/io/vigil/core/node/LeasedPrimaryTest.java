@@ -88,7 +88,7 @@ class LeasedPrimaryTest {
         TestClient.encode("EVAL", "redis.call('SET','a',1) for i=1,3e6 do end return 1", "0"));
     tester.world().eachLookTakes(0);
     assertThat(tester.node().sessions().exclusive().isActive()).isTrue();
-    tester.node().primary().gate().beforeOutput();
+    tester.node().replication().gate.beforeOutput();
     tester.world().passMs(1000);
     tester.world().runTurns();
     assertThat(writer.isClosed()).isTrue();

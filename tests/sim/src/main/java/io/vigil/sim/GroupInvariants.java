@@ -55,7 +55,7 @@ final class GroupInvariants {
   private void checkSingleWriter() {
     SimMachine writer = null;
     for (SimMachine server : group.servers()) {
-      if (server.isAlive() && server.node().replication().mayWrite()) {
+      if (server.isAlive() && server.node().replication().service.isAuthorized()) {
         if (writer != null) {
           throw new Violation("Two nodes may write: " + List.of(writer, server));
         }

@@ -180,7 +180,7 @@ final class SentinelGroup {
         return server + " is at " + position(server) + ", the primary at " + position(primary);
       }
     }
-    return primary.node().replication().mayWrite()
+    return primary.node().replication().service.isAuthorized()
         ? null
         : "the primary " + primary + " refuses writes";
   }

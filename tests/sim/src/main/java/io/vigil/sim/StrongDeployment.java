@@ -88,7 +88,7 @@ abstract class StrongDeployment {
   }
 
   static Consensus consensus(SimMachine server) {
-    return server.node().replica().consensus();
+    return server.node().replication().consensus();
   }
 
   SimMachine startServer(String config) {

@@ -128,7 +128,7 @@ final class DamagedDiskTest {
     start(3, StrongGroupTest.DURABLE);
     SimMachine voter = group.server(1);
     for (String path : List.of("", "dump.rdb.voter", "dump.rdb.voter.ack", "log", "cut")) {
-      scenario.await("3 voters", 30_000, () -> voter.node().replica().consensus().isVoter());
+      scenario.await("3 voters", 30_000, () -> voter.node().replication().consensus().isVoter());
       scenario.run(1_000);
       String before = voterId(voter);
       byte[] earlier = voter.disk().contentOf(log(voter));

@@ -63,13 +63,15 @@ final class SimulatorFindingsTest {
     scenario.run(100);
 
     group.sentinel(0).require("SENTINEL", "FAILOVER", SentinelGroup.NAME);
-    scenario.await("the end of its lease", 2_000, () -> !old.node().replication().mayWrite());
+    scenario.await(
+        "the end of its lease", 2_000, () -> !old.node().replication().service.isAuthorized());
 
     assertThat(old.isPrimary()).isFalse();
   }
 
   private void assertStaysWritable(SimMachine primary) {
-    assertThat(scenario.runUntil(3_000, () -> !primary.node().replication().mayWrite())).isFalse();
+    assertThat(scenario.runUntil(3_000, () -> !primary.node().replication().service.isAuthorized()))
+        .isFalse();
   }
 
   @Test

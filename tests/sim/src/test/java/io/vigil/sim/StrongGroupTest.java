@@ -34,7 +34,7 @@ final class StrongGroupTest {
   }
 
   static boolean hasVoters(SimMachine node, int count) {
-    Consensus consensus = node.node().replica().consensus();
+    Consensus consensus = node.node().replication().consensus();
     return consensus.isViewFinal() && consensus.view().voters().size() == count;
   }
 
@@ -278,7 +278,7 @@ final class StrongGroupTest {
     group.servers().forEach(each -> (disksLost ? each.wipe() : each).start());
     scenario.run(20_000);
 
-    assertThat(group.servers()).noneMatch(each -> each.node().replication().mayWrite());
+    assertThat(group.servers()).noneMatch(each -> each.node().replication().service.isAuthorized());
     primary.require("CONSISTENCY", "ACCEPT-LOSS");
     scenario.run(3_000); // A Sentinel may have nominated a replica just before.
     awaitVoters(3).require("SET", "key", "new");

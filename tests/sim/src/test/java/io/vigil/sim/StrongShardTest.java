@@ -43,7 +43,7 @@ final class StrongShardTest {
   }
 
   private static String ledger(SimMachine node) {
-    return node.node().replica().consensus().view().slots();
+    return node.node().replication().consensus().view().slots();
   }
 
   @Test
