@@ -1,8 +1,8 @@
 package io.vigil.embed;
 
 import io.vigil.core.node.Node;
-import io.vigil.core.replication.Cause;
-import io.vigil.core.replication.ReplicaSide.LinkState;
+import io.vigil.core.replication.replica.ReplicaSide.LinkState;
+import io.vigil.core.role.Cause;
 import io.vigil.core.service.ServedNode;
 import io.vigil.embed.Waiting.Deadline;
 import io.vigil.transport.GuestHost;

@@ -13,7 +13,7 @@ import io.vigil.core.observe.Observations;
 import io.vigil.core.observe.SpanTime;
 import io.vigil.core.observe.StepTimes;
 import io.vigil.core.persist.store.LoadState;
-import io.vigil.core.replication.Replication;
+import io.vigil.core.role.Replication;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.CommandClock;
 

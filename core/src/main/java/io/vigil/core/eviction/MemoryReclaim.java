@@ -5,7 +5,7 @@ import io.vigil.core.command.common.Services;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.memory.Pages;
 import io.vigil.core.persist.aof.AppendOnlyFile;
-import io.vigil.core.replication.PrimarySide;
+import io.vigil.core.replication.primary.PrimarySide;
 import io.vigil.core.session.MemoryDemand;
 import io.vigil.core.session.MemorySupply;
 import io.vigil.core.session.Sessions;

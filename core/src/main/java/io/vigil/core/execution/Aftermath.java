@@ -7,7 +7,7 @@ import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.observe.StepTimes;
 import io.vigil.core.persist.store.SaveState;
 import io.vigil.core.propagation.Propagation;
-import io.vigil.core.replication.ReplyGate;
+import io.vigil.core.reply.ReplyGate;
 import io.vigil.core.spec.AfterCommand;
 import io.vigil.core.spec.CommandClock;
 import io.vigil.core.spec.CommandContext;

@@ -7,7 +7,7 @@ import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.LongCommands;
 import io.vigil.core.keyspace.ExpiryMode;
 import io.vigil.core.keyspace.Keyspace;
-import io.vigil.core.replication.ReplyGate;
+import io.vigil.core.reply.ReplyGate;
 import io.vigil.core.resp.RequestIndex;
 import io.vigil.core.resp.UpcomingKeys;
 import io.vigil.core.session.BlockedReason;

@@ -11,7 +11,7 @@ import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.keyspace.NotifyClass;
 import io.vigil.core.propagation.KeyspaceEvents;
 import io.vigil.core.propagation.Propagation;
-import io.vigil.core.replication.ReplyGate;
+import io.vigil.core.reply.ReplyGate;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Watches;
 import io.vigil.core.tracking.Tracking;

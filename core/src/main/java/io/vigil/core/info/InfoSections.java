@@ -10,7 +10,7 @@ import io.vigil.core.observe.InfoRegistry;
 import io.vigil.core.observe.InfoText;
 import io.vigil.core.observe.LatencyHistogram;
 import io.vigil.core.observe.Observations;
-import io.vigil.core.replication.ReplicationInfo;
+import io.vigil.core.role.ReplicationInfo;
 import io.vigil.core.spec.BundledModule;
 import io.vigil.core.spec.Command;
 

@@ -14,7 +14,7 @@ import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.Propagation;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.propagation.RestoreId;
-import io.vigil.core.replication.Replication;
+import io.vigil.core.role.Replication;
 
 /**
  * Starts and stops a server's subsystems in order: users, role, data, then timers and links.
@@ -33,7 +33,7 @@ public record Lifecycle(
     ReplicationStream stream,
     Replication replication,
     Cluster cluster,
-    RoleTransition role,
+    RoleEffects role,
     Eviction eviction,
     Housekeeper housekeeper)
     implements DataLoader.Owner {

@@ -4,7 +4,7 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.persist.store.Persistence;
-import io.vigil.core.replication.Replication;
+import io.vigil.core.role.Replication;
 import io.vigil.core.script.Scripting;
 import io.vigil.core.session.ClientPause;
 

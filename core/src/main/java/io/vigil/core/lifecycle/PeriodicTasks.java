@@ -12,7 +12,7 @@ import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.backup.Backup;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.persist.store.Persistence;
-import io.vigil.core.replication.Replication;
+import io.vigil.core.role.Replication;
 
 /** The work that {@link Housekeeper} schedules: active expiry, saves, rewrites and sampling. */
 public record PeriodicTasks(

@@ -6,7 +6,7 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.Storage;
 import io.vigil.core.persist.aof.AppendOnlyFile;
-import io.vigil.core.replication.ConsensusLog;
+import io.vigil.core.role.ConsensusLog;
 import java.util.function.BooleanSupplier;
 
 /** Connects strong mode to a node's configuration, replication and AOF. */

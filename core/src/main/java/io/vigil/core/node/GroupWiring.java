@@ -3,7 +3,7 @@ package io.vigil.core.node;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.persist.load.AofTruncation;
 import io.vigil.core.pubsub.PubSub;
-import io.vigil.core.replication.ReplicaSide;
+import io.vigil.core.replication.replica.ReplicaSide;
 
 /** Connects a node's group membership to its Sentinels and its AOF. */
 final class GroupWiring {

@@ -20,7 +20,7 @@ import io.vigil.core.persist.backup.BackupCommands;
 import io.vigil.core.persist.load.DataReload;
 import io.vigil.core.persist.store.DumpCommands;
 import io.vigil.core.persist.store.SaveCommands;
-import io.vigil.core.replication.ReplicationCommands;
+import io.vigil.core.role.ReplicationCommands;
 import io.vigil.core.spec.CommandSpec;
 import java.util.ArrayList;
 import java.util.List;

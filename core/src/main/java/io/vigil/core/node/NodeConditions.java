@@ -8,7 +8,7 @@ import io.vigil.core.eviction.SnapshotThrottle;
 import io.vigil.core.execution.Conditions;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.replication.Role;
-import io.vigil.core.replication.ServiceState;
+import io.vigil.core.role.ServiceState;
 import io.vigil.core.script.ScriptSlots;
 import io.vigil.core.session.Exclusive;
 import io.vigil.core.session.Session;

@@ -5,7 +5,7 @@ package io.vigil.core.replication;
  * each time, a minute at most. What failed long ago no longer counts, so nobody has to say that all
  * is well.
  */
-final class Backoff {
+public final class Backoff {
   private static final long FIRST_MS = 1000;
   private static final long LONGEST_MS = 60_000;
   private static final long FORGOTTEN_AFTER_MS = 5 * LONGEST_MS;
@@ -14,7 +14,7 @@ final class Backoff {
   private long failedMs;
 
   /** A failure at {@code nowMs}, of a monotonic clock; returns how long to wait. */
-  long failed(long nowMs) {
+  public long failed(long nowMs) {
     boolean again = delayMs > 0 && nowMs - failedMs < FORGOTTEN_AFTER_MS;
     delayMs = again ? Math.min(2 * delayMs, LONGEST_MS) : FIRST_MS;
     failedMs = nowMs;
@@ -22,12 +22,12 @@ final class Backoff {
   }
 
   /** True when what failed may be tried again. */
-  boolean mayTry(long nowMs) {
+  public boolean mayTry(long nowMs) {
     return delayMs == 0 || nowMs - failedMs >= delayMs;
   }
 
   /** Forgets all failures: somebody has ordered another try. */
-  void clear() {
+  public void clear() {
     delayMs = 0;
   }
 }

@@ -11,15 +11,15 @@ import java.util.stream.Collectors;
  * The RDB versions that a replica reads, as far as its handshake shows. Releases with the same
  * handshake count as the oldest of them.
  */
-final class ReplicaFormats {
+public final class ReplicaFormats {
   /**
    * The capability of every Vigil. It keeps the payload as its RDB file, which must stay loadable
    * by Redis 7.0, so it gets version 12 only for hash field TTLs.
    */
-  static final String VIGIL = "rdb12";
+  public static final String VIGIL = "rdb12";
 
   /** Added by a Vigil that loads the payload without keeping it. */
-  static final String VIGIL_DISKLESS = "rdb14";
+  public static final String VIGIL_DISKLESS = "rdb14";
 
   /** Redis announces this since 8.0, which reads version 12. */
   private static final String REDIS_8 = "rdb-channel-repl";
@@ -34,25 +34,25 @@ final class ReplicaFormats {
   /** From REPLCONF version, which Valkey and Vigil send and Redis does not; else 0. */
   private long valkeyMajor;
 
-  static String moduleCapability(DataTypes types) {
+  public static String moduleCapability(DataTypes types) {
     return types.moduleTypes().stream()
         .map(type -> type.valueType().redisName())
         .collect(Collectors.joining(",", MODULE_TYPES, ""));
   }
 
-  boolean isVigil() {
+  public boolean isVigil() {
     return vigil;
   }
 
-  void addModuleType(String moduleType) {
+  public void addModuleType(String moduleType) {
     moduleTypes += "," + moduleType;
   }
 
-  boolean hasModuleType(String moduleType) {
+  public boolean hasModuleType(String moduleType) {
     return List.of(moduleTypes.split(",", -1)).contains(moduleType);
   }
 
-  void capability(String name) {
+  public void capability(String name) {
     if (name.startsWith(MODULE_TYPES)) {
       moduleTypes = name.substring(MODULE_TYPES.length());
     } else if (name.equalsIgnoreCase(VIGIL)) {
@@ -64,11 +64,11 @@ final class ReplicaFormats {
     }
   }
 
-  void release(String version) {
+  public void release(String version) {
     valkeyMajor = Numbers.parseLong(version.split("\\.", -1)[0]).orElse(0);
   }
 
-  boolean readsRedisTtls() {
+  public boolean readsRedisTtls() {
     return vigil || redisVersion >= RdbFormat.FIELD_DEADLINES_VERSION;
   }
 
@@ -77,7 +77,7 @@ final class ReplicaFormats {
    *
    * @param assumesRedis74 a replica that announces nothing is Redis 7.4 rather than 7.0 or 7.2
    */
-  FieldTtlFormat fieldTtls(FieldTtlFormat ofFile, boolean assumesRedis74) {
+  public FieldTtlFormat fieldTtls(FieldTtlFormat ofFile, boolean assumesRedis74) {
     if (valkeyMajor >= 9) {
       return readsRedisTtls() ? ofFile : FieldTtlFormat.VALKEY;
     }
@@ -87,7 +87,7 @@ final class ReplicaFormats {
   }
 
   /** The version to send unless the data need another. */
-  int preferredVersion() {
+  public int preferredVersion() {
     if (readsRedisTtls() || valkeyMajor < 7) {
       return redisVersion;
     }

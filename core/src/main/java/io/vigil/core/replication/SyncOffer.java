@@ -10,14 +10,14 @@ import io.vigil.core.propagation.Position;
  * @param previousId the replication id up to there
  * @param voter its status in strong mode, if the replica sent its own; else null
  */
-record SyncOffer(Position start, String previousId, String voter) {
-  static final String VOTER_CAPABILITY = "vigil-voter=";
-  static final String CAPABILITY = "vigil-position=";
-  static final String REWIND_CAPABILITY = "vigil-rewind=";
-  static final String PREFIX = "+POSITION ";
+public record SyncOffer(Position start, String previousId, String voter) {
+  public static final String VOTER_CAPABILITY = "vigil-voter=";
+  public static final String CAPABILITY = "vigil-position=";
+  public static final String REWIND_CAPABILITY = "vigil-rewind=";
+  public static final String PREFIX = "+POSITION ";
 
   /** Returns null for a malformed line. */
-  static SyncOffer parse(String line) {
+  public static SyncOffer parse(String line) {
     String[] fields = line.substring(PREFIX.length()).split(" ", -1);
     Position start = fields.length < 2 ? null : Position.parse(fields[0]);
     return start == null
@@ -30,7 +30,7 @@ record SyncOffer(Position start, String previousId, String voter) {
    *
    * @param tookWrites whether that node has been a primary since it last synchronized
    */
-  boolean mayLack(Position own, boolean tookWrites) {
+  public boolean mayLack(Position own, boolean tookWrites) {
     if (own.replicationId().equals(start.replicationId())) {
       return false;
     }

@@ -1,5 +1,5 @@
 /**
- * Replication as Redis speaks it: what a node does for its replicas, and what it does as the
- * replica of another node.
+ * Settings and formats that both ends of a replication link share. The subpackages move the bytes;
+ * {@code role} decides who sends them to whom.
  */
 package io.vigil.core.replication;

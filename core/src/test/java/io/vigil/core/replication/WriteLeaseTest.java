@@ -3,6 +3,7 @@ package io.vigil.core.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.node.ManualEnv;
+import io.vigil.core.role.WriteLease;
 import org.junit.jupiter.api.Test;
 
 /** A lease that two Sentinels must lend, each for 900 ms. */

@@ -60,6 +60,9 @@ class ArchitectureTest {
         new Wall("mutable statics", Rules::coreHasNoMutableStatics, "core.node.Variable.counter"),
         new Wall("synchronized", Rules::coreHasNoSynchronizedMethods, "core.node.Variable.locked"),
         new Wall("stream", Rules::onlyPropagationAppends, "core.replication.Appender"),
+        new Wall("role", Rules::onlyNodeRoleChangesTheRole, "core.replication.Usurper"),
+        new Wall("service", Rules::onlyServiceStateDecidesOnService, "Consensus.refusesClients()"),
+        new Wall("strong mode", Rules::fewSeeConsensus, "core.replication.Usurper"),
         new Wall("tables", Rules::onlyTheKeyspaceMutatesTables, "core.session.Reckless"),
         new Wall(
             "embedding API",

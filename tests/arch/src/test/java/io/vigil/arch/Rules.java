@@ -1,8 +1,10 @@
 package io.vigil.arch;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.members;
@@ -55,8 +57,11 @@ final class Rules {
           "command.sort",
           "persist",
           "link",
-          "consensus",
+          "reply",
+          "migrate",
           "replication",
+          "consensus",
+          "role",
           "sentinel",
           "cluster",
           "execution",
@@ -384,7 +389,7 @@ final class Rules {
    */
   static ArchRule onlyPropagationAppends(String root) {
     String stream = root + ".core.propagation.ReplicationStream";
-    String applier = root + ".core.replication.StreamApplier";
+    String applier = root + ".core.replication.replica.StreamApplier";
     return classes()
         .that(
             describe(
@@ -394,6 +399,45 @@ final class Rules {
                         && !item.getName().equals(applier)))
         .should(notCall(stream, Set.of("append")))
         .allowEmptyShould(true);
+  }
+
+  /** The steps of a role change are public only because they lie in other packages. */
+  static ArchRule onlyNodeRoleChangesTheRole(String root) {
+    Set<String> steps = Set.of("configured", "detach", "attach", "demoted", "promoted");
+    return classes()
+        .that()
+        .doNotHaveFullyQualifiedName(root + ".core.role.NodeRole")
+        .should(notCall(root + ".core.replication.replica.ReplicaSide", steps))
+        .andShould(notCall(root + ".core.propagation.Propagation", Set.of("primary")));
+  }
+
+  static ArchRule onlyServiceStateDecidesOnService(String root) {
+    String core = root + ".core.";
+    return classes()
+        .that()
+        .resideInAPackage(core + ".")
+        .and()
+        .doNotHaveFullyQualifiedName(core + "role.ServiceState")
+        .should(notCall(core + "role.WriteLease", Set.of("isHeld")))
+        .andShould(notCall(core + "replication.primary.PrimarySide", Set.of("hasEnoughReplicas")))
+        .andShould(notCall(core + "consensus.Consensus", Set.of("refusesClients", "refusal")));
+  }
+
+  /**
+   * Everyone else asks the role, the service state or a policy, not whether strong mode is on. A
+   * Sentinel reads the names of its states in INFO.
+   */
+  static ArchRule fewSeeConsensus(String root) {
+    String core = root + ".core.";
+    return noClasses()
+        .that()
+        .resideInAPackage(core + ".")
+        .and()
+        .resideOutsideOfPackages(
+            core + "consensus", core + "role", core + "cluster..", core + "node")
+        .should()
+        .dependOnClassesThat(
+            resideInAPackage(core + "consensus").and(not(simpleName("ConsensusState"))));
   }
 
   static ArchRule onlyTheKeyspaceMutatesTables(String root) {

@@ -414,7 +414,7 @@ final class StrongGroupTest {
 
     primary.kill();
 
-    scenario.await("a failover", 1_300, group.server(1).node().replication()::mayWrite);
+    scenario.await("a failover", 1_300, group.server(1).node().replication().service::isAuthorized);
     assertThat(group.server(1).call("GET", "key")).isEqualTo("new");
   }
 }

@@ -1,0 +1,87 @@
+package io.vigil.core.lifecycle;
+
+import io.vigil.core.command.common.Invocation;
+import io.vigil.core.config.Settings;
+import io.vigil.core.execution.CommandCore;
+import io.vigil.core.execution.NodeEffects;
+import io.vigil.core.keyspace.ExpiryMode;
+import io.vigil.core.migrate.MigrateCommand;
+import io.vigil.core.replication.Role;
+import io.vigil.core.session.BlockedReason;
+import io.vigil.core.session.Session;
+import io.vigil.core.session.Sessions;
+
+/** Applies what follows from becoming a primary or a replica. */
+public final class RoleEffects {
+  private final Settings settings;
+  private final Sessions sessions;
+  private final CommandCore core;
+  private final NodeEffects effects;
+  private final MigrateCommand migrate;
+  private final OutOfMemoryScore outOfMemoryScore;
+  private final Role role;
+
+  public RoleEffects(
+      Settings settings,
+      Sessions sessions,
+      Role role,
+      CommandCore core,
+      NodeEffects effects,
+      MigrateCommand migrate,
+      OutOfMemoryScore outOfMemoryScore) {
+    this.settings = settings;
+    this.sessions = sessions;
+    this.core = core;
+    this.effects = effects;
+    this.migrate = migrate;
+    this.outOfMemoryScore = outOfMemoryScore;
+    this.role = role;
+  }
+
+  void start() {
+    apply();
+    outOfMemoryScore.apply();
+  }
+
+  public void changed() {
+    apply();
+    migrate.roleChanged();
+    outOfMemoryScore.apply();
+    effects.localDeadlines().clear();
+    settings.replicaOf.adjust(role.host(), role.port());
+    if (role.isReplica()) {
+      sessions.forEach(this::endWaitAtReplica);
+    }
+  }
+
+  /** Who waited for the writes of others, or for replicas, is better off at the new primary. */
+  private void endWaitAtReplica(Session session) {
+    BlockedReason reason = session.blockedReason();
+    if (reason != BlockedReason.KEYS && reason != BlockedReason.WAIT) {
+      return;
+    }
+    if (session.canBeRedirected()) {
+      session.unblockWithError(Invocation.REDIRECTION + role.host() + ":" + role.port());
+    } else {
+      session.unblockWithError(
+          "UNBLOCKED force unblock from blocking operation, instance state changed (master ->"
+              + " replica?)");
+      session.closeAfterReply("became a replica");
+    }
+  }
+
+  /** What follows from being a primary or a replica. */
+  public void apply() {
+    boolean isReplica = role.isReplica();
+    effects.localDeadlines().active(isReplica);
+    core.importing(!isReplica && settings.importMode.get());
+    if (!isReplica) {
+      core.clientExpiry(
+          settings.importMode.get() ? ExpiryMode.HIDE_UNLESS_WRITTEN : ExpiryMode.DELETE);
+    } else if (settings.replicaReadOnly.get()) {
+      core.clientExpiry(ExpiryMode.HIDE);
+    } else {
+      core.clientExpiry(ExpiryMode.HIDE_UNLESS_WRITTEN);
+    }
+  }
+}

@@ -1,0 +1,136 @@
+package io.vigil.core.replication.primary;
+
+import io.vigil.core.persist.store.Persistence;
+import io.vigil.core.propagation.ReplicationStream;
+import io.vigil.core.replication.ReplicationSettings;
+import io.vigil.core.type.ModuleType;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Keeps the values of module types from replicas that cannot hold them. Such a Redis would discard
+ * its data and exit on a full sync, and silently skip their commands in the stream.
+ *
+ * <p>A Vigil announces its types. The handshake of Redis and Valkey says nothing about modules, so
+ * they count as having a type only if a setting says so, or if they resume the stream from a point
+ * at which the dataset already had it.
+ */
+final class ModuleTypeGate {
+  private final Persistence persistence;
+  private final ReplicationStream stream;
+  private final ReplicationSettings settings;
+  private final BooleanSupplier isReplica;
+  private final List<Use> uses = new ArrayList<>();
+
+  /** The codes of the module types that have no values, as bits. */
+  private int unused;
+
+  /** The latest period in which the dataset had values of a type. */
+  private static final class Use {
+    final String name;
+    final int code;
+
+    /** A replica beyond this offset has received values. */
+    long firstOffset;
+
+    /** The stream has no values after this offset; the largest number while there are some. */
+    long endOffset = Long.MIN_VALUE;
+
+    Use(ModuleType type) {
+      name = type.valueType().redisName();
+      code = type.valueType().code();
+    }
+
+    boolean isCurrent() {
+      return endOffset == Long.MAX_VALUE;
+    }
+  }
+
+  ModuleTypeGate(
+      Persistence persistence,
+      ReplicationStream stream,
+      ReplicationSettings settings,
+      BooleanSupplier isReplica) {
+    this.persistence = persistence;
+    this.stream = stream;
+    this.settings = settings;
+    this.isReplica = isReplica;
+    for (ModuleType type : persistence.settings().types.moduleTypes()) {
+      uses.add(new Use(type));
+      unused |= 1 << type.valueType().code();
+    }
+  }
+
+  /** True if a type got its first value since the last {@link #update}. Cheap. */
+  boolean hasNewType() {
+    return (persistence.keyspace().storedTypes & unused) != 0;
+  }
+
+  /** Notes which types are in use, and marks the {@code replicas} that must get nothing more. */
+  void update(Iterable<Replica> replicas) {
+    int stored = persistence.keyspace().storedTypes;
+    if (Integer.bitCount(unused) == uses.size() && !hasNewType()) {
+      return;
+    }
+    persistence.keyspace().storedTypes = 0;
+    BitSet present = persistence.keyspace().typesInUse();
+    for (Use use : uses) {
+      if (!use.isCurrent() && (present.get(use.code) || (stored >> use.code & 1) != 0)) {
+        // On a primary, the command that stored it may not be in the stream yet.
+        use.firstOffset = stream.offset() - (isReplica.getAsBoolean() ? 1 : 0);
+        use.endOffset = Long.MAX_VALUE;
+        unused &= ~(1 << use.code);
+        for (Replica replica : replicas) {
+          if (replica.counts() && lacks(replica, use)) {
+            replica.refusal = explanation(replica, use);
+          }
+        }
+      } else if (use.isCurrent() && !present.get(use.code)) {
+        use.endOffset = stream.offset();
+        unused |= 1 << use.code;
+      }
+    }
+  }
+
+  /**
+   * Why the replica cannot be served, or null if it can.
+   *
+   * @param offset up to which it has this history, or -1 if it needs a full sync
+   */
+  String refusal(Replica replica, long offset) {
+    for (Use use : uses) {
+      if (use.isCurrent() && lacks(replica, use)) {
+        if (offset < 0 || offset <= use.firstOffset) {
+          return explanation(replica, use);
+        }
+        replica.formats.addModuleType(use.name);
+      }
+    }
+    return null;
+  }
+
+  /** True if the stream after {@code offset} has values, since deleted, that the replica lacks. */
+  boolean needsFullSync(Replica replica, long offset) {
+    return uses.stream()
+        .anyMatch(use -> !use.isCurrent() && offset <= use.endOffset && lacks(replica, use));
+  }
+
+  private boolean lacks(Replica replica, Use use) {
+    if (replica.listeningPort == 0 || replica.onlyDataFile || replica.wantsNoKeys) {
+      return false; // A tool, not a server.
+    }
+    return !replica.formats.hasModuleType(use.name)
+        && (replica.formats.isVigil() || !settings.alwaysSyncsModuleTypes);
+  }
+
+  private static String explanation(Replica replica, Use use) {
+    return "the dataset has keys of type "
+        + use.name
+        + (replica.formats.isVigil()
+            ? ", which the replica's release of Vigil cannot hold. Upgrade the replica"
+            : ", which the replica can hold only with a module. If it has the module, set"
+                + " vigil-always-sync-module-types yes on the primary");
+  }
+}

@@ -1,0 +1,42 @@
+package io.vigil.core.replication.replica;
+
+import io.vigil.core.base.Version;
+import io.vigil.core.env.Env;
+import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.persist.store.Persistence.Purpose;
+import io.vigil.core.propagation.Position;
+import io.vigil.core.propagation.ReplicationStream;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** The facts at the head of a data file: who wrote it, and where in the replication stream. */
+public record DataFileHead(
+    Env env, Keyspace keyspace, ReplicationStream stream, ReplicaSide replica) {
+  /** The facts of a file that is written now. */
+  public Map<String, String> facts(Purpose purpose) {
+    Map<String, String> facts = new LinkedHashMap<>();
+    facts.put("redis-ver", Version.REDIS);
+    facts.put("redis-bits", "64");
+    facts.put("ctime", Long.toString(env.clock().wallMs() / 1000));
+    facts.put("used-mem", Long.toString(keyspace.memory().usedBytes()));
+    boolean isBase = purpose == Purpose.BASE;
+    if (!isBase && stream.isActive()) {
+      facts.put("repl-stream-db", Integer.toString(database()));
+      facts.put("repl-id", stream.id());
+      facts.put("repl-offset", Long.toString(stream.offset()));
+    }
+    Position position = replica.lineage().stored();
+    facts.put(Position.RDB_FIELD, position.encode());
+    if (position.has(Position.HAS_VIEW)) {
+      facts.put(Position.RDB_VIEW_FIELD, position.view());
+    }
+    facts.put("aof-base", isBase ? "1" : "0");
+    return facts;
+  }
+
+  /** Where the stream has selected none yet, any will do: every stream begins with a SELECT. */
+  private int database() {
+    int database = replica.role.isReplica() ? replica.streamDatabase() : stream.database();
+    return database == ReplicationStream.NO_DATABASE ? 0 : database;
+  }
+}

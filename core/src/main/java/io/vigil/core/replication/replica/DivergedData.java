@@ -1,0 +1,99 @@
+package io.vigil.core.replication.replica;
+
+import io.vigil.core.persist.store.FileTarget;
+import io.vigil.core.replication.backlog.LostTail;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Saves the whole data set to {@code vigil-tail-<time>.rdb} before a full sync replaces writes that
+ * the primary lacks and that {@link LostTail} cannot find in the backlog.
+ */
+final class DivergedData {
+  private static final String SUFFIX = ".rdb";
+  private static final int RETRY_MS = 50;
+
+  /** Each file is as large as the data set. */
+  private static final int MAX_FILES = 2;
+
+  private final ReplicaSide side;
+  private final List<Runnable> waiting = new ArrayList<>();
+  private boolean saving;
+  private boolean saved;
+
+  DivergedData(ReplicaSide side) {
+    this.side = side;
+  }
+
+  /** Starts to save, unless an earlier attempt at the same sync has done so. */
+  void save() {
+    if (!saving && !saved && side.settings.tailFiles > 0 && !side.dataSet.isEmpty()) {
+      saving = true;
+      saved = true;
+      start();
+    }
+  }
+
+  /** The data have moved on: a later divergence needs a file of its own. */
+  void reset() {
+    saved = false;
+  }
+
+  boolean isSaving() {
+    return saving;
+  }
+
+  void whenSaved(Runnable action) {
+    if (saving) {
+      waiting.add(action);
+    } else {
+      action.run();
+    }
+  }
+
+  private void start() {
+    if (!side.persistence.mayStart()) {
+      side.env.timers().schedule(RETRY_MS, this::start);
+      return;
+    }
+    String path = LostTail.PREFIX + side.env.clock().wallMs() + SUFFIX;
+    String temporary = "temp-" + side.env.host().processId() + ".0.rdb";
+    side.persistence.startStream(
+        new FileTarget(side.env.disk(), temporary, path),
+        side.persistence.fileVersion(),
+        (failure, cancelled) -> ended(path, failure, cancelled));
+  }
+
+  private void ended(String path, IOException failure, boolean cancelled) {
+    saving = false;
+    String subject = "This node holds writes that its primary may lack. Its data ";
+    if (cancelled || failure != null) {
+      String reason = cancelled ? "the snapshot was cancelled" : failure.getMessage();
+      side.log().warning(subject + "could not be saved to " + path + ": " + reason);
+    } else {
+      side.log().warning(subject + "are saved in " + path + " before the full sync.");
+      deleteOldFiles();
+    }
+    List<Runnable> actions = List.copyOf(waiting);
+    waiting.clear();
+    actions.forEach(Runnable::run);
+  }
+
+  private void deleteOldFiles() {
+    int files = Math.min(MAX_FILES, side.settings.tailFiles);
+    side.env
+        .offload()
+        .submit(
+            LostTail.LANE,
+            () -> {
+              LostTail.keepNewest(side.env.disk(), SUFFIX, files);
+              return null;
+            },
+            (result, failure) -> {
+              if (failure != null) {
+                side.log().warning("Cannot delete old tail files: " + failure.getMessage());
+              }
+            });
+  }
+}

@@ -1,0 +1,225 @@
+package io.vigil.core.replication.replica;
+
+import io.vigil.core.propagation.Position;
+import io.vigil.core.propagation.RestoreId;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Where this node's data come from: their group and epoch, and whether a failover manager looks
+ * after them.
+ *
+ * <p>An empty node cannot tell a new group from a lost disk, so the group id that it draws is
+ * provisional: a Sentinel or a replica may replace it. The id is established once it was loaded
+ * from disk or a Sentinel confirmed it. Only nodes with different established ids are strangers.
+ */
+public final class Lineage {
+  /** A node stays managed for this long after its last Sentinel left. */
+  private static final long MANAGED_MS = 30_000;
+
+  private final ReplicaSide side;
+  private BooleanSupplier watched = () -> false;
+  private boolean clustered;
+  private boolean everWatched;
+  private long managedUntilMs = Long.MIN_VALUE;
+
+  private String group = "";
+  private boolean established;
+  private boolean synced;
+  private long epoch;
+  private RestoreId restore = RestoreId.NONE;
+
+  /** A replica stays in {@link #previousEpoch} until it has applied this offset. */
+  private long epochStart;
+
+  private long previousEpoch;
+
+  Lineage(ReplicaSide side) {
+    this.side = side;
+  }
+
+  public void managers(boolean inCluster, BooleanSupplier sentinelConnected) {
+    clustered = inCluster;
+    watched = sentinelConnected;
+  }
+
+  public boolean isClustered() {
+    return clustered;
+  }
+
+  /** True while a Sentinel is connected. */
+  public boolean isWatched() {
+    return !clustered && watched.getAsBoolean();
+  }
+
+  /** True if Sentinels or a cluster can replace the primary. */
+  public boolean isManaged() {
+    return clustered || side.nowMs() < managedUntilMs || isWatched() || side.group.isSelfManaged();
+  }
+
+  /** Once a second. A partitioned replica must not conclude that its Sentinels are gone. */
+  void tick() {
+    everWatched |= isWatched();
+    if (isWatched() || (everWatched && side.isStale() && isManaged())) {
+      managedUntilMs = side.nowMs() + MANAGED_MS;
+    }
+  }
+
+  /** Sentinels reconnect at every failover, which may come before the first {@link #tick}. */
+  public void sentinelIntroduced() {
+    everWatched = true;
+    managedUntilMs = side.nowMs() + MANAGED_MS;
+  }
+
+  /** Takes over what the loaded files say; {@code stored} is null if they name no position. */
+  public void loaded(Position stored) {
+    if (stored == null) {
+      synced = !side.dataSet.isEmpty();
+    } else {
+      group = stored.group();
+      established = !group.isEmpty();
+      synced = stored.has(Position.SYNCED);
+      restore = stored.restore();
+      enter(stored.epoch());
+      if (stored.has(Position.MANAGED)) {
+        managedUntilMs = side.nowMs() + MANAGED_MS;
+      }
+    }
+    if (!side.role.isReplica()) {
+      drawGroup();
+      // A standalone server's AOF keeps the position of its empty base, which names no group.
+      established |= stored != null && !stored.has(Position.SYNCED) && !side.dataSet.isEmpty();
+    }
+  }
+
+  private void drawGroup() {
+    if (group.isEmpty()) {
+      group = side.env.entropy().nextId();
+    }
+  }
+
+  /** The established group id, or the empty string. */
+  public String establishedGroup() {
+    return established ? group : "";
+  }
+
+  public boolean isStrangerTo(String otherGroup) {
+    return established && !otherGroup.isEmpty() && !group.equals(otherGroup);
+  }
+
+  /** Joins {@code otherGroup}, unless this node already belongs to a group. */
+  public void join(String otherGroup) {
+    if (!established && !otherGroup.isEmpty()) {
+      group = otherGroup;
+      established = true;
+    }
+  }
+
+  /** Makes the provisional id final. */
+  public void establish() {
+    join(group);
+  }
+
+  /** Lets a restored backup, wherever it was taken, become the data of this node's group. */
+  public void makeProvisional() {
+    established = false;
+  }
+
+  /** A backup has been loaded at the start; returns the position under which it is saved. */
+  public Position restoring(RestoreId id) {
+    restore = id;
+    synced = true;
+    return stored();
+  }
+
+  public RestoreId restore() {
+    return restore;
+  }
+
+  /** The restore turned out to be one that the group has applied long ago. */
+  public void forgetRestore() {
+    restore = RestoreId.NONE;
+  }
+
+  public long epoch() {
+    if (side.group.viewEpoch() >= 0) {
+      return side.group.viewEpoch();
+    }
+    return side.stream.offset() >= epochStart ? epoch : previousEpoch;
+  }
+
+  /** This node is the primary of a new epoch, which is at least {@code leastEpoch}. */
+  public void promoted(long leastEpoch) {
+    enter(Math.max(epoch + 1, leastEpoch));
+    synced = true;
+    drawGroup();
+  }
+
+  private void enter(long next) {
+    epoch = next;
+    epochStart = 0;
+  }
+
+  /**
+   * The data are now a prefix of the primary's.
+   *
+   * @param primary its epoch and the offset at which that began; null for a stock primary
+   * @param replaced true after a full sync
+   */
+  void follows(Position primary, boolean replaced) {
+    synced = true;
+    restore = primary == null ? RestoreId.NONE : primary.restore();
+    if (primary == null) {
+      enter(0);
+      if (replaced) {
+        group = "";
+        established = false;
+      }
+      return;
+    }
+    if (!group.equals(primary.group())) {
+      side.group.groupChanged();
+    }
+    established =
+        primary.has(Position.ESTABLISHED) || (established && group.equals(primary.group()));
+    group = primary.group();
+    previousEpoch = Math.min(epoch(), primary.epoch());
+    epoch = primary.epoch();
+    epochStart = replaced ? 0 : primary.offset();
+  }
+
+  /** True if this node holds a complete copy of its group's data, however old. */
+  public boolean isSynced() {
+    return synced && !side.holdsOtherData();
+  }
+
+  public void synced(boolean value) {
+    synced = value;
+  }
+
+  /** The position to store. An empty node's provisional id would make it a stranger next time. */
+  public Position stored() {
+    boolean holdsData = synced || !side.dataSet.isEmpty();
+    // A restored backup may be about to join the group whose data it replaces.
+    boolean named = established || (holdsData && !restore.isRecent(side.env.clock().wallMs()));
+    Position position = position(named ? group : "");
+    String view = side.group.view();
+    return view.isEmpty() ? position : position.withView(view).with(Position.HAS_VIEW, true);
+  }
+
+  /** The position to send in a handshake. */
+  public Position announced() {
+    return position(group).with(Position.ESTABLISHED, established);
+  }
+
+  private Position position(String groupId) {
+    boolean isReplica = side.role.isReplica();
+    int database = isReplica ? side.streamDatabase() : side.stream.database();
+    boolean exact = isReplica ? side.isResumable() && synced : side.stream.isActive();
+    return new Position(
+            groupId, epoch(), side.stream.id(), side.stream.offset(), Math.max(0, database), "")
+        .with(Position.EXACT, exact)
+        .with(Position.SYNCED, isSynced())
+        .with(Position.MANAGED, isManaged())
+        .withRestore(restore);
+  }
+}

@@ -1,0 +1,50 @@
+package io.vigil.core.replication.replica;
+
+import io.vigil.core.replication.SyncOffer;
+
+/** The decisions that a replica's link leaves to the owner of the node's role. */
+public interface ReplicaGroup {
+  /** True if the data nodes elect their primary themselves. */
+  boolean isSelfManaged();
+
+  /** True if logs are compared before a sync, so that the primary's data are always the later. */
+  boolean comparesLogs();
+
+  /** True if no {@link ReplicaSide.SyncPermit} is needed. */
+  boolean verifiesSource();
+
+  /** The voters that are stored with the data; empty if there are none. */
+  String view();
+
+  /** The epoch of that view, or -1. */
+  long viewEpoch();
+
+  void viewReceived(String view);
+
+  /** What a voter says about itself in a new link's handshake; else null. */
+  String voterStatus();
+
+  /** True if the next PSYNC asks its receiver to take over. */
+  boolean asksToTakeOver();
+
+  /** False if the handshake must not go on. */
+  boolean psyncAnswered(boolean accepted);
+
+  /** {@code offer} is null for a primary that sent none. */
+  boolean mayCopy(SyncOffer offer, boolean fullSync);
+
+  /** The offset for an acknowledgement that is sent now. */
+  long acknowledgement();
+
+  /** True if each batch is acknowledged after its AOF write, whether or not the primary asks. */
+  boolean acknowledgesBatches();
+
+  /** The stream is about to carry another group's hello messages. */
+  void groupChanged();
+
+  /** The node's files turned out to be damaged and were set aside. */
+  void dataLost(Runnable repaired);
+
+  /** Once a second. */
+  void tick();
+}

@@ -1,0 +1,331 @@
+package io.vigil.core.reply;
+
+import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.env.Env;
+import io.vigil.core.env.Timers;
+import io.vigil.core.propagation.Propagation;
+import io.vigil.core.propagation.ReplicationStream;
+import io.vigil.core.session.BlockedReason;
+import io.vigil.core.session.Session;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/**
+ * Decides when output may leave the node. The transport calls {@link #beforeOutput} before it takes
+ * any bytes, and takes only those that are not held here.
+ *
+ * <pre>
+ *   begin(client) -> commands run, messages are published -> end(): held at the stream's offset
+ *   beforeOutput: AOF written -> replicas fed -> offset committed and lease valid? -> released
+ * </pre>
+ *
+ * <p>A hold covers a connection's output from one byte position on, so earlier replies leave and
+ * later commands keep executing. Output that cannot be released is never replaced by an error,
+ * because the write may survive: the connection is closed, as by a crash.
+ */
+public final class ReplyGate {
+
+  /** A subscriber, and where in its output a message of the current scope starts. */
+  private record Delivery(Session receiver, long position) {}
+
+  private final Env env;
+  private final Propagation propagation;
+  private final ReplicationStream stream;
+  private final Policy policy;
+  private final LongSupplier commandNanos;
+  private final HeldOutput held = new HeldOutput();
+
+  // The scope between begin and end.
+  private final List<Delivery> deliveries = new ArrayList<>();
+  private int depth;
+  private Session client;
+  private long replyPosition;
+  private long startOffset;
+  private boolean removedKey;
+
+  /** The rule under which the scope began. */
+  private CommitRule rule;
+
+  private Dependency dependency = Dependency.NONE;
+
+  /** Stands for {@link Dependency#READ}, so that a read pays for no GC write barrier. */
+  private boolean hasRead;
+
+  private String abandonedBecause;
+
+  /** Accumulated over a script or transaction that spans event-loop iterations. */
+  private Dependency unitDependency = Dependency.NONE;
+
+  private Timers.Timer timer;
+  private long timeouts;
+  private long expiredLeases;
+
+  /** What the gate asks of the owner of the node's role. */
+  public interface Policy {
+    /** False if no rule applies, so that commands need not be classified. */
+    boolean holdsOutput();
+
+    CommitRule rule();
+
+    /** Writes pending effects to the AOF and hands them to the replicas. */
+    void flush();
+
+    boolean isCommitted(long offset);
+
+    /** Commits may have advanced, or all that waited has been abandoned. */
+    void advance(boolean abandoned);
+
+    boolean holdsLease();
+
+    long timeoutMs();
+  }
+
+  /** {@code commandNanos} supplies a monotonic time after the running command was received. */
+  public ReplyGate(
+      Env env,
+      Propagation propagation,
+      ReplicationStream stream,
+      Policy policy,
+      LongSupplier commandNanos) {
+    this.env = env;
+    this.propagation = propagation;
+    this.stream = stream;
+    this.policy = policy;
+    this.commandNanos = commandNanos;
+  }
+
+  // ---- what output depends on
+
+  /** Opens a scope in which a command of {@code session}, or a part of one, produces output. */
+  public void begin(Session session) {
+    if (depth > 0) {
+      depth++;
+    } else if ((policy.holdsOutput() || held.hasOpen())
+        && session.type().isClient()
+        && !session.origin().mustObey()) {
+      open(session);
+      replyPosition = session.connection().written().writtenBytes();
+    }
+  }
+
+  private void open(Session session) {
+    depth = 1;
+    if (client != session) { // A reference costs more to store than to compare.
+      client = session;
+    }
+    CommitRule current = policy.rule();
+    if (rule != current) {
+      rule = current;
+    }
+    startOffset = stream.offset();
+    removedKey = false;
+  }
+
+  /** Opens a scope in which a key expires or is evicted, with or without a command. */
+  public void beginRemoval(byte[] key, int offset, int length) {
+    CommitRule current = policy.rule();
+    if (depth > 0) {
+      depth++;
+    } else if (current.coversRemovals()) {
+      open(null);
+    }
+    if (current.coversRemovals()) {
+      current.keyRemoved(key, offset, length);
+      removedKey = true;
+    }
+  }
+
+  /** Classifies a command that ran in the scope, directly or inside EXEC or a script. */
+  public void executed(DataInvocation call) {
+    if (depth > 0) {
+      Dependency found = rule.classify(call, client);
+      if (found == Dependency.READ) {
+        hasRead = true;
+      } else if (found.compareTo(dependency) > 0) {
+        dependency = found;
+      }
+    }
+  }
+
+  /** Marks the scope as a write that completes outside a command handler. */
+  public void wrote() {
+    policy.rule().wroteUnknownKeys();
+    confirm();
+  }
+
+  /** Makes the scope's output wait like that of a write. */
+  public void confirm() {
+    if (depth > 0) {
+      dependency = Dependency.WRITE;
+    }
+  }
+
+  /** Call before a Pub/Sub message is written: it waits with the reply of its publisher. */
+  public void beforeMessage(Session receiver) {
+    if (depth > 0 && receiver != client) {
+      deliveries.add(new Delivery(receiver, receiver.connection().written().writtenBytes()));
+      if (removedKey || client.connection().written().isHeld()) {
+        dependency = dependency.max(Dependency.EARLIER_WRITES);
+      }
+    }
+  }
+
+  /** Closes the scope and holds its output if it depends on anything. */
+  public void end() {
+    if (depth > 0 && --depth == 0) {
+      if (propagation.isInUnit()) {
+        suspendScope();
+      } else {
+        completeScope();
+      }
+      if (dependency != Dependency.NONE) {
+        dependency = Dependency.NONE;
+      }
+      hasRead = false;
+      deliveries.clear();
+    }
+  }
+
+  private Dependency scopeDependency() {
+    return hasRead ? dependency.max(Dependency.READ) : dependency;
+  }
+
+  /** The effects are not in the stream yet, so their offset is unknown. */
+  private void suspendScope() {
+    unitDependency = unitDependency.max(scopeDependency());
+    boolean partOfUnit =
+        client != null
+            && (scopeDependency() != Dependency.NONE
+                || client.blockedReason() == BlockedReason.RUNNING);
+    // The Lua debugger must be able to prompt in the middle of a script.
+    if (partOfUnit && !client.input().hasDialog()) {
+      held.open(client, replyPosition);
+    }
+    holdDeliveries();
+  }
+
+  private void completeScope() {
+    Dependency total = scopeDependency().max(unitDependency);
+    if (total != Dependency.NONE || held.hasOpen()) {
+      hold(total);
+      if (abandonedBecause != null && rule.isLostWithRole(total)) {
+        held.closeAll(abandonedBecause);
+      }
+    }
+    if (unitDependency != Dependency.NONE) {
+      unitDependency = Dependency.NONE;
+    }
+    abandonedBecause = null;
+  }
+
+  private void hold(Dependency total) {
+    boolean write = total == Dependency.WRITE;
+    long nowMs =
+        (client == null ? env.clock().monotonicNanos() : commandNanos.getAsLong()) / 1_000_000;
+    long offset = rule.requiredOffset(total, startOffset, nowMs, abandonedBecause != null);
+    boolean extended = false;
+    if (rule.mustHold(total, offset)) {
+      if (hasReplyToHold()) {
+        extended = held.extend(client, offset, write);
+        if (!extended) {
+          held.open(client, replyPosition);
+        }
+      }
+      holdDeliveries();
+    }
+    if (extended || held.hasOpen()) {
+      held.seal(offset, write, nowMs);
+      rule.awaits(offset);
+    }
+  }
+
+  private boolean hasReplyToHold() {
+    return client != null
+        && (rule.holdsBlockedClients()
+            || !client.isBlocked()
+            || client.connection().written().writtenBytes() > replyPosition);
+  }
+
+  private void holdDeliveries() {
+    for (int i = 0; i < deliveries.size(); i++) {
+      held.open(deliveries.get(i).receiver(), deliveries.get(i).position());
+    }
+  }
+
+  // ---- when it leaves
+
+  /** Runs each time before the transport takes output. */
+  public void beforeOutput() {
+    if (depth == 0) {
+      client = null;
+    }
+    policy.flush();
+    release();
+  }
+
+  /** Releases committed output, and closes the connections whose output never will be released. */
+  public void release() {
+    policy.advance(false);
+    if (held.oldest() == null) {
+      return;
+    }
+    held.endBatch();
+    if (!policy.holdsLease() && held.closeWriters("the write lease has expired")) {
+      expiredLeases++;
+      env.log().warning("The write lease expired: closing the clients with unacknowledged writes.");
+    }
+    for (HeldOutput.Hold hold = held.oldest(); hold != null; hold = held.oldest()) {
+      if (!hold.session.isClosing() && !policy.isCommitted(hold.offset)) {
+        long leftMs = hold.sinceMs + policy.timeoutMs() - env.clock().monotonicMs();
+        if (leftMs > 0) {
+          checkAgainIn(leftMs);
+          return;
+        }
+        timeouts++;
+        hold.session.close("too few replicas acknowledged its writes");
+      }
+      held.removeOldest();
+    }
+  }
+
+  private void checkAgainIn(long delayMs) {
+    if (timer == null) {
+      timer = env.timers().schedule(delayMs, this::timerFired);
+    }
+  }
+
+  private void timerFired() {
+    timer = null;
+    release();
+  }
+
+  /**
+   * Closes every connection with held output, including that of a write still running. Call when
+   * another primary decides from now on which writes survive.
+   */
+  public void abandon(String reason) {
+    if (depth > 0 || held.hasOpen()) {
+      abandonedBecause = reason;
+    }
+    held.closeAll(reason);
+    policy.advance(true);
+  }
+
+  // ---- INFO
+
+  /** Batches of replies that wait now. */
+  public int heldCount() {
+    return held.size();
+  }
+
+  /** Clients closed because replicas did not acknowledge in time. */
+  public long timeouts() {
+    return timeouts;
+  }
+
+  /** How often the lease expired while replies to writes were held. */
+  public long expiredLeases() {
+    return expiredLeases;
+  }
+}

@@ -1,0 +1,255 @@
+package io.vigil.core.role;
+
+import io.vigil.core.consensus.Endpoint;
+import io.vigil.core.consensus.Manager;
+import io.vigil.core.consensus.ReplicaLink;
+import io.vigil.core.consensus.ReplicatedLog;
+import io.vigil.core.consensus.SentinelHints;
+import io.vigil.core.env.Network.ConnectTarget;
+import io.vigil.core.link.RespLink;
+import io.vigil.core.propagation.ReplicationStream;
+import io.vigil.core.replication.ReplicationSettings;
+import io.vigil.core.replication.primary.Replica;
+import io.vigil.core.replication.replica.ReplicaSide;
+import io.vigil.core.session.ClientPause;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Gives the consensus protocol this node's replication stream, role and links. */
+public final class ConsensusLog implements ReplicatedLog {
+  private static final long CONNECT_TIMEOUT_MS = 1_000;
+  private static final long RESPONSIVE_MS = 1_000;
+
+  private final Replication node;
+  private final Supplier<String> ownPassword;
+
+  /** {@code ownPassword} supplies {@code requirepass}, for a first primary without masterauth. */
+  public ConsensusLog(Replication node, Supplier<String> ownPassword) {
+    this.node = node;
+    this.ownPassword = ownPassword;
+  }
+
+  /** The manager of a node that is in no cluster. */
+  public Manager sentinels() {
+    return new SentinelHints(node.env.clock(), node.lineage::establishedGroup, this::ownAddress);
+  }
+
+  /** The announced address, else the one that a replica has dialled; null without either. */
+  private Endpoint ownAddress() {
+    String announced = node.settings.announcedAddress;
+    Optional<String> host =
+        announced != null && !announced.isEmpty()
+            ? Optional.of(announced)
+            : node.primary.replicas().stream()
+                .map(each -> Endpoint.parse(each.session().connection().localAddress()))
+                .filter(Objects::nonNull)
+                .map(Endpoint::host)
+                .findFirst();
+    return host.map(each -> new Endpoint(each, node.settings.announcedPort)).orElse(null);
+  }
+
+  @Override
+  public long offset() {
+    return node.stream.offset();
+  }
+
+  @Override
+  public boolean isIntact() {
+    return node.lineage.isSynced();
+  }
+
+  @Override
+  public Endpoint source() {
+    return node.role.isReplica() ? new Endpoint(node.role.host(), node.role.port()) : null;
+  }
+
+  @Override
+  public boolean isLinked() {
+    return node.replica.isConnected();
+  }
+
+  @Override
+  public boolean isSourceResponsive() {
+    return node.replica.silentMs() < RESPONSIVE_MS;
+  }
+
+  @Override
+  public boolean isTransferring() {
+    return node.replica.state() == ReplicaSide.LinkState.TRANSFER;
+  }
+
+  @Override
+  public void replicateFrom(Endpoint source) {
+    if (source == null) {
+      node.role.lead(Cause.ELECTION_PROMOTION, 0);
+    } else if (!node.role.follow(Cause.ELECTION_REPLICAOF, source.host(), source.port())) {
+      node.handOver.overrule();
+      node.replica.connectIfIdle();
+    }
+  }
+
+  @Override
+  public void reconnect() {
+    if (node.role.isReplica()) {
+      // The successor asks for votes before its answer to PSYNC FAILOVER may have arrived.
+      node.handOver.answered(true);
+      node.replica.reconnect();
+    }
+  }
+
+  @Override
+  public void followWinner(Endpoint winner, boolean hasServed) {
+    node.fence.lift();
+    if (!node.role.follows(winner.host(), winner.port())) {
+      Cause asPrimary = hasServed ? Cause.DEPOSED : Cause.NEVER_ELECTED;
+      Cause cause = node.role.isReplica() ? Cause.NEW_WINNER : asPrimary;
+      node.role.follow(cause, winner.host(), winner.port());
+    } else if (node.replica.isConnected()) {
+      reconnect();
+    } else {
+      node.replica.connectIfIdle();
+    }
+  }
+
+  @Override
+  public void beginEpoch(long epoch, boolean newHistory) {
+    ReplicationStream stream = node.stream;
+    if (!stream.isActive() || !isIntact()) {
+      stream.newHistory(node.env.entropy().nextId());
+      stream.activate();
+    } else if (newHistory) {
+      stream.takeOver(node.env.entropy().nextId());
+    }
+    stream.database(ReplicationStream.NO_DATABASE);
+    node.primary.tail().promoted();
+    node.restart.roleChanged();
+    node.role.renewEpoch(epoch);
+    if (!node.lineage.isClustered()) {
+      node.lineage.establish();
+    }
+  }
+
+  @Override
+  public void finishPromotion() {
+    if (!node.lineage.isClustered()) {
+      node.roleSwitch.switched();
+    }
+  }
+
+  @Override
+  public void finishDemotion() {
+    if (!node.lineage.isClustered()) {
+      node.roleSwitch.demoted();
+    }
+  }
+
+  @Override
+  public void seal(boolean sealed) {
+    node.propagation.seal(sealed);
+  }
+
+  /** Every replica, stock or not, takes GETACK and ignores the arguments after it. */
+  @Override
+  public void append(String view) {
+    if (view == null) {
+      node.propagation.control("REPLCONF", "GETACK", "*");
+    } else {
+      node.propagation.control("REPLCONF", "GETACK", "*", "VIEW", view);
+    }
+  }
+
+  @Override
+  public void acknowledge() {
+    node.replica.acknowledge();
+  }
+
+  @Override
+  public boolean isBusy() {
+    return node.propagation.isInUnit()
+        || node.sessions.exclusive().isActive()
+        || node.sessions.pause().isActive(ClientPause.Purpose.MIGRATION);
+  }
+
+  @Override
+  public boolean isInDoubt() {
+    return node.restart.isBehind() || node.sessions.pause().isActive(ClientPause.Purpose.RESTART);
+  }
+
+  @Override
+  public void endRestartCheck() {
+    node.restart.roleChanged();
+  }
+
+  @Override
+  public void abandonOutput(String reason) {
+    node.gate.abandon(reason);
+  }
+
+  @Override
+  public void holdReplyUntilCommit() {
+    node.gate.confirm();
+  }
+
+  @Override
+  public List<Endpoint> replicas() {
+    return node.primary.replicas().stream()
+        .filter(each -> each.listeningPort() != 0)
+        .map(each -> new Link(each).address())
+        .toList();
+  }
+
+  @Override
+  public RespLink connect(Endpoint peer, RespLink.Events events) {
+    ReplicationSettings settings = node.settings;
+    ConnectTarget target =
+        new ConnectTarget(
+            peer.host(), peer.port(), settings.bindSourceAddress, CONNECT_TIMEOUT_MS, settings.tls);
+    return RespLink.connect(node.env.network(), target, events);
+  }
+
+  @Override
+  public List<String> authentication() {
+    byte[] password = node.settings.primaryPassword;
+    byte[] user = node.settings.primaryUser;
+    if (password == null) {
+      return ownPassword.get() == null ? List.of() : List.of("AUTH", ownPassword.get());
+    }
+    return user == null
+        ? List.of("AUTH", text(password))
+        : List.of("AUTH", text(user), text(password));
+  }
+
+  private static String text(byte[] bytes) {
+    return new String(bytes, StandardCharsets.ISO_8859_1);
+  }
+
+  record Link(Replica replica) implements ReplicaLink {
+    @Override
+    public boolean isOpen() {
+      return !replica.session().isClosing();
+    }
+
+    @Override
+    public long acknowledgedOffset() {
+      return replica.acknowledgedOffset();
+    }
+
+    @Override
+    public long lastHeardMs() {
+      return replica.lastHeardMs();
+    }
+
+    @Override
+    public Endpoint address() {
+      return new Endpoint(replica.address(), replica.listeningPort());
+    }
+
+    @Override
+    public void close(String reason) {
+      replica.session().close(reason);
+    }
+  }
+}

@@ -1,0 +1,136 @@
+package io.vigil.core.role;
+
+import io.vigil.core.env.Disk.DiskFile;
+import io.vigil.core.env.Timers.Timer;
+import io.vigil.core.propagation.Position;
+import io.vigil.core.replication.replica.ReplicaSide;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * This node's promise to the leader of a failover: it stops following its primary, so that its
+ * offset is final and the old primary gets no more acknowledgements.
+ *
+ * <p>An epoch is granted to one leader only, and the grant is fsynced before the leader is
+ * answered. The next role change lifts the fence. So does a timeout, since a group whose Sentinels
+ * are all gone must go on replicating; the leader can then no longer use its epoch.
+ */
+final class Fence {
+  private static final long TIMEOUT_MS = 30_000;
+  private static final int MAX_FILE_BYTES = 256;
+
+  private final Replication node;
+  private long epoch;
+  private String leader = "";
+  private boolean active;
+  private Timer timer;
+
+  Fence(Replication node) {
+    this.node = node;
+  }
+
+  /** The highest epoch granted. */
+  long epoch() {
+    return epoch;
+  }
+
+  boolean isActive() {
+    return active;
+  }
+
+  /** Several nodes may share a directory. */
+  private String path() {
+    return "vigil-epoch-" + node.settings.announcedPort;
+  }
+
+  void load() {
+    if (!node.env.disk().exists(path())) {
+      return;
+    }
+    byte[] bytes = new byte[MAX_FILE_BYTES];
+    try (DiskFile file = node.env.disk().open(path())) {
+      int length = file.readFully(bytes, 0, bytes.length);
+      String[] fields =
+          new String(bytes, 0, length, StandardCharsets.ISO_8859_1).strip().split(" ", -1);
+      if (fields.length < 3 || Position.number(fields[0]) < 0) {
+        throw new IOException("expected an epoch, a leader and an expiry time");
+      }
+      epoch = Position.number(fields[0]);
+      leader = fields[1];
+      long leftMs = Position.number(fields[2]) - node.env.clock().wallMs();
+      if (leftMs > 0 && node.role.isReplica()) {
+        activate(Math.min(leftMs, TIMEOUT_MS));
+        node.replica.hold(ReplicaSide.Hold.SENTINEL_FENCE, true);
+      }
+    } catch (IOException e) {
+      node.log().warning("Ignoring " + path() + ": " + e.getMessage());
+    }
+  }
+
+  boolean canGrant(long wanted, String candidate) {
+    return wanted > epoch || (wanted == epoch && active && leader.equals(candidate));
+  }
+
+  /** Grants {@code wanted}; {@code fenced} runs once the offset is final. */
+  void grant(long wanted, String candidate, Runnable fenced) {
+    epoch = wanted;
+    leader = candidate;
+    activate(TIMEOUT_MS);
+    node.log().notice("Fenced for the failover in epoch " + epoch + " by Sentinel " + leader);
+    save(
+        () -> {
+          if (active) {
+            node.replica.hold(ReplicaSide.Hold.SENTINEL_FENCE, true);
+          }
+          fenced.run();
+        });
+  }
+
+  private void activate(long forMs) {
+    stop();
+    active = true;
+    timer = node.env.timers().schedule(forMs, this::timedOut);
+  }
+
+  private void timedOut() {
+    node.log().warning("The failover in epoch " + epoch + " did not finish: lifting its fence.");
+    lift();
+  }
+
+  void lift() {
+    if (active) {
+      stop();
+      active = false;
+      node.replica.hold(ReplicaSide.Hold.SENTINEL_FENCE, false);
+      save(() -> {});
+    }
+  }
+
+  void stop() {
+    if (timer != null) {
+      timer.cancel();
+    }
+  }
+
+  /** A full or read-only disk must not prevent a failover. */
+  private void save(Runnable then) {
+    String path = path();
+    long expiryMs = active ? node.env.clock().wallMs() + TIMEOUT_MS : 0;
+    byte[] line =
+        (epoch + " " + leader + " " + expiryMs + "\n").getBytes(StandardCharsets.ISO_8859_1);
+    node.env
+        .offload()
+        .submit(
+            "fence",
+            () -> {
+              node.env.disk().replace(path, path + ".tmp", line);
+              return null;
+            },
+            (result, failure) -> {
+              if (failure != null) {
+                node.log().warning("Cannot save " + path + ": " + failure.getMessage());
+              }
+              then.run();
+            });
+  }
+}

@@ -1,0 +1,240 @@
+package io.vigil.core.role;
+
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.consensus.ConsensusInfo;
+import io.vigil.core.consensus.Handshakes;
+import io.vigil.core.consensus.Status;
+import io.vigil.core.persist.load.DataLoader.Origin;
+import io.vigil.core.propagation.Position;
+import io.vigil.core.propagation.ReplicationStream;
+import io.vigil.core.replication.InfoLines;
+import io.vigil.core.replication.SyncOffer;
+import io.vigil.core.replication.primary.PrimarySide;
+import io.vigil.core.replication.primary.Replica;
+import io.vigil.core.replication.replica.Lineage;
+import io.vigil.core.replication.replica.ReplicaSide.RefusedSync;
+import io.vigil.core.spec.CommandError;
+
+/**
+ * A data node's part in the safety of its group: it restores the stored position at start and
+ * decides which replicas may synchronize from it.
+ */
+public final class GroupMember {
+  private final Replication node;
+
+  GroupMember(Replication node) {
+    this.node = node;
+  }
+
+  /** True if this node took part in strong mode in its last run. */
+  public boolean wasVoter() {
+    return node.consensus().hasVoterFile();
+  }
+
+  /** The node starts without its damaged files, and runs {@code repaired} once it has data. */
+  public void beginRepair(Runnable repaired) {
+    node.repair.begin(repaired);
+  }
+
+  /** True from a refused synchronization until a replica has attached to this node. */
+  public boolean holdsNewRestore() {
+    return node.takeover.isWanted();
+  }
+
+  /** Null unless the replica takes part in strong mode. */
+  static Status voterStatus(Replica replica) {
+    return replica.voter() == null ? null : Status.parse(replica.voter());
+  }
+
+  /**
+   * The data are loaded.
+   *
+   * @param stored their position, or null if the files name none
+   */
+  public void loaded(Position stored, Origin origin) {
+    boolean restored = origin == Origin.BACKUP;
+    if (origin != Origin.OWN_FILES) {
+      node.takeover.restoredHere();
+    }
+    String view = stored == null || restored ? "" : stored.view();
+    boolean truncated = stored != null && stored.has(Position.TRUNCATED);
+    boolean strong =
+        node.consensus().open(view, stored == null ? 0 : stored.offset(), restored || truncated);
+    if (strong) {
+      resumeUnchanged(stored);
+    } else if (stored != null) {
+      resume(stored);
+    }
+    node.lineage.loaded(stored);
+    if (restored) {
+      node.lineage.makeProvisional();
+      node.repair.finish();
+    }
+    node.repair.finishIfSynced();
+    if (!strong) {
+      node.fence.load();
+    }
+    node.restart.start(stored, restored);
+    if (strong) {
+      node.restart.roleChanged();
+    }
+    node.consensus().start();
+    node.backlogFile.load(stored);
+  }
+
+  /** In strong mode even a primary keeps its replication id until it has been elected. */
+  private void resumeUnchanged(Position stored) {
+    boolean exact =
+        stored.has(Position.EXACT) && stored.database() < node.persistence.settings().databases;
+    int database = exact ? stored.database() : 0;
+    node.replica.resumeFrom(
+        exact ? stored.replicationId() : node.stream.id(), stored.offset(), database);
+    node.stream.database(database);
+  }
+
+  private void resume(Position stored) {
+    ReplicationStream stream = node.stream;
+    boolean exact =
+        stored.has(Position.EXACT) && stored.database() < node.persistence.settings().databases;
+    if (exact && node.role.isReplica()) {
+      node.replica.resumeFrom(stored.replicationId(), stored.offset(), stored.database());
+    } else if (exact) {
+      stream.activate();
+      stream.continueHistory(stored.replicationId(), stored.offset());
+    } else if (stored.has(Position.MANAGED) && !stream.isActive()) {
+      // No partial resync can start here, but elections compare the offset.
+      stream.resumeAt(stored.offset());
+    }
+  }
+
+  /** Closes the clients that a demotion would answer with UNBLOCKED. */
+  public void closeBlocked() {
+    node.roleSwitch.closeBlocked();
+  }
+
+  /**
+   * This node started as a replica from an outdated configuration, but is the primary. That is a
+   * restart and not a promotion: its replicas may have newer data.
+   */
+  public void resumeAsPrimary() {
+    Position held = node.lineage.stored();
+    node.role.lead(Cause.RESTART, 0);
+    if (!node.consensus().isMember()) {
+      node.lineage.loaded(held);
+      node.restart.start(held, false);
+    }
+  }
+
+  /** This primary's history outranks that of any replica promoted before {@code epoch}. */
+  public void leadAgain(long epoch) {
+    node.restart.roleChanged();
+    node.role.renewEpoch(epoch);
+    node.roleSwitch.promoted();
+  }
+
+  /** Starts the timers and links. */
+  public void start() {
+    node.primary.start();
+    node.replica.start();
+  }
+
+  /** The final save is done and the process is about to exit. */
+  public void shutDown() {
+    node.consensus().shutDown();
+  }
+
+  public void stop() {
+    node.primary.stop();
+    node.restart.stop();
+    node.fence.stop();
+    node.consensus().stop();
+    node.roleSwitch.stop();
+    node.replica.stop();
+  }
+
+  /** Refuses a PSYNC that would destroy data; otherwise sends a Vigil replica the epoch. */
+  void admit(Replica replica, String id, long nextOffset) {
+    Lineage lineage = node.lineage;
+    Position theirs =
+        replica.position() == null ? ofStockReplica(id, nextOffset) : replica.position();
+    if (isStranger(theirs)) {
+      throw refusal(RefusedSync.OTHER_GROUP, "this node holds the data of another group");
+    }
+    Handshakes handshakes = node.consensus().handshakes();
+    Status voter = voterStatus(replica);
+    String objection =
+        voter == null ? null : handshakes.admit(voter, new ConsensusLog.Link(replica));
+    if (objection != null) {
+      throw new CommandError("NOMASTERLINK Strong consistency: " + objection);
+    }
+    if (voter == null && node.consensus().holdsNoGroupData()) {
+      throw new CommandError("NOMASTERLINK Can't SYNC before this node has been elected");
+    }
+    if (node.restart.protects(theirs, replica)) {
+      throw refusal(RefusedSync.STALE_PRIMARY, "this node restarted with less data than you hold");
+    }
+    refuseWhileBehind();
+    if (!node.role.isReplica() && !node.consensus().isMember()) {
+      lineage.synced(true);
+    }
+    if (replica.position() != null) {
+      long epochStart = Math.max(0, node.stream.secondIdLimit() - 1);
+      String position = lineage.announced().at(epochStart).encode();
+      PrimarySide.say(
+          replica,
+          SyncOffer.PREFIX
+              + position
+              + " "
+              + node.stream.secondId()
+              + (voter == null ? "" : " " + handshakes.offer()));
+      // In strong mode only a primary whose epoch has committed may name the common point.
+      boolean authoritative = !node.consensus().takesPart() || node.consensus().isServing();
+      if (replica.branch() != null && !node.role.isReplica() && authoritative) {
+        node.replica.rewind().refuseIfDiverged(replica.branch(), id, nextOffset);
+      }
+    }
+  }
+
+  void refuseWhileBehind() {
+    if (node.restart.isBehind()) {
+      throw new CommandError("NOMASTERLINK Can't SYNC while a replica has newer data");
+    }
+  }
+
+  private boolean isStranger(Position theirs) {
+    String id = theirs.replicationId();
+    return theirs.has(Position.PROTECTED)
+        && !theirs.has(Position.VERIFIED)
+        && node.lineage.isStrangerTo(theirs.group())
+        && !id.equals(node.stream.id())
+        && !id.equals(node.stream.secondId())
+        && !node.env.hasBug(PlantedBug.GROUP_NOT_CHECKED);
+  }
+
+  /** A stock replica proves that it is ahead only within the history that this node loaded. */
+  private Position ofStockReplica(String id, long nextOffset) {
+    boolean provable = node.lineage.isManaged() && id.equals(node.stream.secondId());
+    return new Position("", 0, id, nextOffset - 1, 0, "")
+        .with(Position.PROTECTED, provable && node.stream.secondIdLimit() >= 0)
+        .with(Position.CANDIDATE, true);
+  }
+
+  /** With any other error code a stock replica would fall back to SYNC. */
+  private static CommandError refusal(RefusedSync why, String explanation) {
+    return new CommandError(why.errorPrefix() + explanation);
+  }
+
+  void writeInfo(InfoLines out) {
+    Lineage lineage = node.lineage;
+    out.field("vigil_group_id", lineage.establishedGroup());
+    out.field("vigil_epoch", lineage.epoch());
+    out.field("vigil_synced", lineage.isSynced() ? 1 : 0);
+    out.field("vigil_fence_epoch", node.fence.isActive() ? node.fence.epoch() : 0);
+    out.field("vigil_restart_check", node.restart.wireName());
+    if (node.takeover.isWanted()) {
+      out.field("vigil_restore_takeover", 1);
+    }
+    out.field("vigil_repairing", node.repair.isPending() ? 1 : 0);
+    ConsensusInfo.write(node.consensus(), (name, value) -> out.field(name, value.toString()));
+  }
+}

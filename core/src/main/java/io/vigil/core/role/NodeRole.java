@@ -1,0 +1,211 @@
+package io.vigil.core.role;
+
+import io.vigil.core.base.Invariant;
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.replication.Role;
+import io.vigil.core.replication.replica.ReplicaSide;
+import io.vigil.core.role.Cause.Step;
+
+/**
+ * Holds the node's role and has its only transition. The {@link Cause} says which state follows and
+ * what else happens. Whether a primary may serve is a separate question, for {@link ServiceState}.
+ */
+public final class NodeRole implements Role {
+  enum State {
+    PRIMARY,
+    /** A former primary has asked its successor to take over, and leads again if that refuses. */
+    HANDING_OVER,
+    REPLICA,
+    /** It follows a peer only until a Sentinel's next order, which finishes the change. */
+    CATCHING_UP
+  }
+
+  private final Replication node;
+  private State state = State.PRIMARY;
+  private String host;
+  private int port;
+  private Runnable listener = () -> {};
+
+  NodeRole(Replication node) {
+    this.node = node;
+  }
+
+  /** Binds the layers above; {@code action} runs within each change. */
+  public void onChange(Runnable action) {
+    listener = action;
+  }
+
+  State state() {
+    return state;
+  }
+
+  @Override
+  public boolean isReplica() {
+    return state != State.PRIMARY;
+  }
+
+  @Override
+  public String host() {
+    return host;
+  }
+
+  @Override
+  public int port() {
+    return port;
+  }
+
+  boolean follows(String primaryHost, int primaryPort) {
+    return isReplica() && host.equalsIgnoreCase(primaryHost) && port == primaryPort;
+  }
+
+  /** Sets the role that the node starts in, before its data are loaded. */
+  public void startAsReplica(String primaryHost, int primaryPort) {
+    Invariant.check(node.restart.isLoading(), "the initial role is set after the start");
+    enter(State.REPLICA, primaryHost, primaryPort);
+    node.replica.configured();
+  }
+
+  /** Becomes a replica; false if it already follows that primary. Its data stay until a sync. */
+  public boolean follow(Cause cause, String primaryHost, int primaryPort) {
+    Invariant.check(cause.target() != State.PRIMARY, "a promotion names a primary");
+    return transition(cause, primaryHost, primaryPort, 0);
+  }
+
+  /** Becomes the primary in an epoch of at least {@code leastEpoch}; false if it is one. */
+  public boolean lead(Cause cause, long leastEpoch) {
+    Invariant.check(cause.target() == State.PRIMARY, "a demotion names no primary");
+    return transition(cause, null, 0, leastEpoch);
+  }
+
+  /** An election has named this primary again: its replicas reconnect to learn the epoch. */
+  void renewEpoch(long leastEpoch) {
+    node.lineage.promoted(leastEpoch);
+    node.primary.disconnectAll("the epoch has changed");
+  }
+
+  /** The hand-over is no longer this node's to take back. */
+  void settle() {
+    state = state == State.HANDING_OVER ? State.REPLICA : state;
+  }
+
+  private boolean transition(Cause cause, String nextHost, int nextPort, long leastEpoch) {
+    boolean leads = cause.target() == State.PRIMARY;
+    boolean changes = leads ? isReplica() : cause.has(Step.REDIAL) || !follows(nextHost, nextPort);
+    boolean unfinished = state == State.CATCHING_UP && !leads;
+    if (cause.has(Step.CANCEL_RESTORE)) {
+      node.takeover.cancel();
+    }
+    if (cause.has(Step.ACCEPT_LOSS)) {
+      node.restart.acceptLoss();
+    }
+    if (changes) {
+      prepare(cause);
+      long offset = node.stream.offset();
+      long epoch = node.lineage.epoch();
+      if (leads) {
+        becomePrimary(leastEpoch);
+      } else {
+        becomeReplica(cause.target(), nextHost, nextPort);
+      }
+      Invariant.check(node.stream.offset() >= offset, "a role change has set the offset back");
+      Invariant.check(node.lineage.epoch() >= epoch, "a role change has set the epoch back");
+    } else if (unfinished && cause.has(Step.FINISH_ORDER)) {
+      state = State.REPLICA;
+    }
+    finish(cause, changes || unfinished);
+    checkInvariants();
+    return changes;
+  }
+
+  private void prepare(Cause cause) {
+    if (cause.has(Step.END_HAND_OVER)) {
+      node.handOver.overrule();
+    }
+    if (cause.has(Step.PAUSE_WRITERS) && movesClients(cause)) {
+      node.roleSwitch.handOverBegins();
+    }
+    if (cause.has(Step.CLOSE_BLOCKED)) {
+      node.roleSwitch.closeBlocked();
+    }
+  }
+
+  private void becomeReplica(State next, String nextHost, int nextPort) {
+    boolean wasPrimary = !isReplica();
+    node.replica.detach("REPLICAOF");
+    enter(next, nextHost, nextPort);
+    if (wasPrimary) {
+      node.replica.demoted();
+      node.restart.restoreLoadedId();
+    }
+    node.restart.roleChanged();
+    announce();
+    node.replica.attach();
+  }
+
+  private void becomePrimary(long leastEpoch) {
+    node.replica.detach("REPLICAOF NO ONE");
+    enter(State.PRIMARY, null, 0);
+    // In strong mode the history changes hands only when the node has been elected.
+    node.replica.promoted(!node.consensus().isMember(), leastEpoch);
+    node.fence.lift();
+    announce();
+  }
+
+  private void enter(State next, String nextHost, int nextPort) {
+    state = next;
+    host = nextHost;
+    port = nextPort;
+    node.propagation.primary(next == State.PRIMARY);
+  }
+
+  private void announce() {
+    node.lease.roleChanged();
+    node.gate.abandon("the role changed before its writes were acknowledged");
+    listener.run();
+    node.consensus().roleChanged();
+  }
+
+  private void finish(Cause cause, boolean changed) {
+    RoleSwitch clients = node.roleSwitch;
+    if (cause.has(Step.LIFT_FENCE)) {
+      node.fence.lift();
+    }
+    if (cause.has(Step.ACCEPT_DATA)) {
+      node.replica.acceptAnyData();
+    }
+    if (cause.has(Step.FINISH_ORDER)) {
+      clients.ordered(changed);
+    }
+    if (cause.has(Step.FINISH_HAND_OVER)) {
+      clients.handedOver(false);
+    }
+    if (cause.has(Step.RELEASE_CLIENTS) && movesClients(cause)) {
+      clients.switched();
+    }
+    if (cause.has(Step.RESUME_WRITERS)) {
+      clients.cancel();
+    }
+    if (cause.has(Step.AWAIT_WRITABLE)) {
+      clients.promoted();
+    }
+    if (cause.has(Step.CLOSE_SENTINELS)) {
+      clients.closeSentinels();
+    }
+  }
+
+  private boolean movesClients(Cause cause) {
+    return !cause.has(Step.ONLY_IF_WATCHED)
+        || (node.lineage.isWatched() && !node.env.hasBug(PlantedBug.HANDOVER_NOT_FINISHED));
+  }
+
+  private void checkInvariants() {
+    Invariant.check(isReplica() == (host != null), "the role and the primary's address disagree");
+    Invariant.check(
+        isReplica() == (node.replica.state() != ReplicaSide.LinkState.NONE),
+        "the role and the replication link disagree");
+    Invariant.check(isReplica() != node.propagation.isPrimary(), "two sources feed the stream");
+    Invariant.check(
+        !isReplica() || node.consensus().leadership() == null, "a replica leads an epoch");
+    Invariant.check(isReplica() || !node.replica.isSuspended(), "a primary is fenced");
+  }
+}

@@ -1,0 +1,139 @@
+package io.vigil.core.role;
+
+import io.vigil.core.command.common.Services;
+import io.vigil.core.config.ConfigRewriter;
+import io.vigil.core.consensus.Consensus;
+import io.vigil.core.env.Env;
+import io.vigil.core.env.Log;
+import io.vigil.core.persist.aof.AppendOnlyFile;
+import io.vigil.core.persist.store.DataSet;
+import io.vigil.core.persist.store.LoadState;
+import io.vigil.core.persist.store.Persistence;
+import io.vigil.core.propagation.Propagation;
+import io.vigil.core.propagation.ReplicationStream;
+import io.vigil.core.replication.ReplicationCounters;
+import io.vigil.core.replication.ReplicationSettings;
+import io.vigil.core.replication.backlog.BacklogFile;
+import io.vigil.core.replication.primary.PrimarySide;
+import io.vigil.core.replication.replica.Lineage;
+import io.vigil.core.replication.replica.ReplicaSide;
+import io.vigil.core.replication.sync.SyncTarget;
+import io.vigil.core.reply.ReplyGate;
+import io.vigil.core.session.CommandRunner;
+import io.vigil.core.session.Sessions;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/** Creates and connects the parts that keep a node's data replicated and decide on its role. */
+public final class Replication {
+  public final ReplicationSettings settings = new ReplicationSettings();
+  public final ReplicationCounters counters = new ReplicationCounters();
+  public final NodeRole role = new NodeRole(this);
+  public final ServiceState service = new ServiceState(this);
+  public final GroupMember member = new GroupMember(this);
+  public final ReplicaSide replica;
+  public final PrimarySide primary;
+  public final Lineage lineage;
+  public final RestartCheck restart;
+  public final WriteLease lease;
+  public final ReplyGate gate;
+  public final BacklogFile backlogFile;
+
+  final HandOver handOver = new HandOver(this);
+  final Fence fence = new Fence(this);
+  final RestoreTakeover takeover = new RestoreTakeover(this);
+  final RoleSwitch roleSwitch;
+  final Repair repair;
+
+  final Env env;
+  final Sessions sessions;
+  final Propagation propagation;
+  final ReplicationStream stream;
+  final Persistence persistence;
+  final AppendOnlyFile aof;
+  final DataSet data;
+  final LoadState loading;
+  private Consensus consensus;
+
+  /**
+   * What the layers above supply.
+   *
+   * @param commandNanos a monotonic time after the running command was received
+   * @param changes how many changes commands have made so far
+   * @param rewriter supplies null where there is no configuration file
+   */
+  public record Execution(
+      CommandRunner runner,
+      LongSupplier commandNanos,
+      LongSupplier changes,
+      Supplier<ConfigRewriter> rewriter) {}
+
+  public Replication(
+      Services services,
+      Propagation propagation,
+      ReplicationStream stream,
+      Persistence persistence,
+      AppendOnlyFile aof,
+      DataSet data,
+      LoadState loading,
+      Execution execution) {
+    this.env = services.env();
+    this.sessions = services.sessions();
+    this.propagation = propagation;
+    this.stream = stream;
+    this.persistence = persistence;
+    this.aof = aof;
+    this.data = data;
+    this.loading = loading;
+    CommitPolicy commits = new CommitPolicy(this);
+    primary =
+        new PrimarySide(
+            env,
+            propagation,
+            stream,
+            settings,
+            counters,
+            persistence,
+            sessions.pause(),
+            role,
+            commits);
+    replica =
+        new ReplicaSide(
+            new SyncTarget.Store(env, persistence, data, loading, sessions.budget()),
+            primary,
+            settings,
+            counters,
+            aof,
+            sessions,
+            execution.runner(),
+            role,
+            new SyncPolicy(this));
+    lineage = replica.lineage();
+    restart = new RestartCheck(this, execution.changes());
+    roleSwitch = new RoleSwitch(this, execution.rewriter());
+    repair = new Repair(lineage);
+    lease = new WriteLease(env.clock(), services.runId());
+    backlogFile = new BacklogFile(env, stream, aof, () -> persistence.settings().dataFileName);
+    gate = new ReplyGate(env, propagation, stream, commits, execution.commandNanos());
+    aof.onSynced(primary::moreSaved);
+    services.pubSub().beforeMessage(gate::beforeMessage);
+    env.network().beforeOutput(gate::beforeOutput);
+  }
+
+  /** Binds strong mode; once, before the data are loaded. */
+  public void consensus(Consensus value) {
+    consensus = value;
+  }
+
+  public Consensus consensus() {
+    return consensus;
+  }
+
+  long nowMs() {
+    return env.clock().monotonicMs();
+  }
+
+  Log log() {
+    return env.log();
+  }
+}

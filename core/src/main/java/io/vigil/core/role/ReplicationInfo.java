@@ -1,0 +1,92 @@
+package io.vigil.core.role;
+
+import io.vigil.core.propagation.ReplicationStream;
+import io.vigil.core.replication.InfoLines;
+import io.vigil.core.replication.ReplicationCounters;
+import io.vigil.core.replication.ReplicationSettings;
+import io.vigil.core.replication.primary.PrimarySide;
+import io.vigil.core.replication.primary.Replica;
+import io.vigil.core.replication.replica.LinkInfo;
+import java.util.List;
+import java.util.Locale;
+
+/** The replication section of INFO, with the fields of Redis 7.0.15 in its order. */
+public final class ReplicationInfo {
+  private final Replication node;
+  private final PrimarySide primary;
+  private final ReplicationSettings settings;
+  private final ReplicationCounters counters;
+  private final WriteLease lease;
+
+  public ReplicationInfo(Replication node) {
+    this.node = node;
+    this.primary = node.primary;
+    this.settings = node.settings;
+    this.counters = node.counters;
+    this.lease = node.lease;
+  }
+
+  public void write(InfoLines out) {
+    out.field("role", node.role.isReplica() ? "slave" : "master");
+    if (node.role.isReplica()) {
+      // Stock Sentinels do not know that a replica without its damaged files has nothing to offer.
+      int priority = node.repair.isPending() ? 0 : settings.replicaPriority;
+      new LinkInfo(node.replica).write(out, priority);
+    }
+    List<Replica> replicas = primary.replicas();
+    replicas.addAll(node.restart.replicasAhead());
+    out.field("connected_slaves", replicas.size());
+    if (settings.minReplicasToWrite > 0 && settings.minReplicasMaxLagSeconds > 0) {
+      out.field("min_slaves_good_slaves", primary.goodReplicas());
+    }
+    int number = 0;
+    for (Replica each : replicas) {
+      out.field(
+          "slave" + number++,
+          String.format(
+              Locale.ROOT,
+              "ip=%s,port=%d,state=%s,offset=%d,lag=%d",
+              each.address(),
+              each.listeningPort(),
+              each.stateName(),
+              each.acknowledgedOffset(),
+              primary.lagSeconds(each)));
+    }
+    ReplicationStream stream = primary.stream();
+    out.field("master_failover_state", node.handOver.stateName());
+    out.field("master_replid", stream.id());
+    out.field("master_replid2", stream.secondId());
+    out.field("master_repl_offset", stream.offset());
+    out.field("second_repl_offset", stream.secondIdLimit());
+    out.field("repl_backlog_active", stream.isActive() ? 1 : 0);
+    out.field("repl_backlog_size", stream.backlogBytes());
+    out.field("repl_backlog_first_byte_offset", stream.firstOffset());
+    out.field("repl_backlog_histlen", stream.historyLength());
+    writeOurs(out);
+  }
+
+  /** What Redis does not have; after all that it has. */
+  private void writeOurs(InfoLines out) {
+    if (lease.needed() > 0) {
+      out.field("vigil_min_sentinels_to_write", lease.needed());
+      out.field("vigil_lending_sentinels", lease.lenders());
+      out.field("vigil_outlived_leases", node.gate.expiredLeases());
+    }
+    if (settings.minReplicasToAnswer > 0) {
+      out.field("vigil_held_answers", node.gate.heldCount());
+      out.field("vigil_unanswered_writes", node.gate.timeouts());
+    }
+    out.field("vigil_stream_failures", counters.streamFailures);
+    out.field("vigil_backlog_spilled_bytes", primary.stream().spilledBytes());
+    out.field("vigil_writers_slowed_ms", counters.writersSlowedMs);
+    out.field("vigil_dropped_replicas", counters.droppedReplicas);
+    out.field("vigil_last_dropped_replica", counters.lastDroppedReplica);
+    out.field("vigil_kept_tail", primary.tail().lastFile());
+    out.field("vigil_kept_tail_bytes", primary.tail().lastBytes());
+    if (node.role.isReplica()) {
+      out.field("vigil_full_sync_refused", node.replica.refusedSync().wireName());
+      out.field("vigil_sync_error", node.replica.syncError());
+    }
+    node.member.writeInfo(out);
+  }
+}

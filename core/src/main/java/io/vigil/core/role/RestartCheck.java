@@ -1,0 +1,367 @@
+package io.vigil.core.role;
+
+import io.vigil.core.env.Timers.Timer;
+import io.vigil.core.propagation.Position;
+import io.vigil.core.propagation.RestoreId;
+import io.vigil.core.replication.primary.Replica;
+import io.vigil.core.session.ClientPause;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/**
+ * Keeps a restarted primary of a managed group from overwriting replicas that have more data.
+ *
+ * <pre>
+ *   start, files say "managed" ----------> WAITING --all replicas attached, or timeout--> SERVING
+ *   start, no such files --> UNCHECKED --manager expects replicas--^
+ *   any of them --PSYNC of a replica that is ahead--> BEHIND --demoted, or loss accepted--> DONE
+ * </pre>
+ *
+ * Commands on keys are paused while WAITING, and refused if BEHIND outlasts that pause.
+ */
+public final class RestartCheck {
+  /** Replicas retry at least once a second, so those that are up have attached by then. */
+  private static final long WAIT_ALONE_MS = 2_000;
+
+  private static final long WAIT_MANAGED_MS = 10_000;
+
+  /** When the replicas that are ahead stay away for this long, availability wins. */
+  private static final long BEHIND_MS = 30_000;
+
+  /** For this long after an empty start, a replica's whole data set outweighs the new writes. */
+  private static final long EMPTY_START_MS = 300_000;
+
+  private static final int MAX_REPLICAS = 1024;
+
+  private enum State {
+    LOADING,
+    UNCHECKED,
+    WAITING,
+    BEHIND,
+    SERVING,
+    /** The operator has declared this node's data to be the group's. */
+    RESTORED,
+    DONE
+  }
+
+  private final Replication node;
+  private final LongSupplier changes;
+
+  /** Replicas that were found not to be ahead: what they hold later comes from this run. */
+  private final Set<String> cleared = new HashSet<>();
+
+  /** The group id that this run drew, if it loaded none. */
+  private String drawnGroup;
+
+  private State state = State.LOADING;
+  private Position loaded;
+  private boolean startedEmpty;
+  private long startedMs;
+  private long changesAtStart;
+  private int expected = -1;
+
+  /** Replicas that were refused because they are ahead, by name. */
+  private final Map<String, Replica> ahead = new LinkedHashMap<>();
+
+  private Timer timer;
+
+  RestartCheck(Replication node, LongSupplier changes) {
+    this.node = node;
+    this.changes = changes;
+  }
+
+  void start(Position stored, boolean restored) {
+    loaded = stored;
+    drawnGroup =
+        stored == null || stored.group().isEmpty() ? node.lineage.announced().group() : null;
+    startedEmpty = node.data.isEmpty() && (stored == null || !stored.has(Position.SYNCED));
+    startedMs = node.nowMs();
+    changesAtStart = changes.getAsLong();
+    if (node.role.isReplica() || node.env.plantedBug().skipsRestartCheck()) {
+      state = State.DONE;
+    } else if (restored) {
+      state = State.RESTORED;
+    } else if (node.repair.isPending()) {
+      state = State.BEHIND;
+      node.log()
+          .warning(
+              "This primary has no data and waits for a failover. REPLICAOF NO ONE makes it serve"
+                  + " an empty dataset instead.");
+    } else if (stored != null && stored.has(Position.MANAGED) && stored.has(Position.SYNCED)) {
+      await(WAIT_ALONE_MS);
+    } else {
+      state = State.UNCHECKED;
+    }
+  }
+
+  boolean isLoading() {
+    return state == State.LOADING;
+  }
+
+  long uptimeMs() {
+    return node.nowMs() - startedMs;
+  }
+
+  /** True while this primary knows that a replica has more data, and waits to be replaced. */
+  public boolean isBehind() {
+    return state == State.BEHIND;
+  }
+
+  /** True while {@link #expect} has an effect. */
+  public boolean isPending() {
+    return state == State.UNCHECKED || state == State.WAITING;
+  }
+
+  /** The value of {@code vigil_restart_check} in INFO. */
+  public String wireName() {
+    return switch (state) {
+      case LOADING -> "loading";
+      case UNCHECKED -> "unchecked";
+      case WAITING -> "waiting";
+      case BEHIND -> "behind";
+      case SERVING, RESTORED, DONE -> "done";
+    };
+  }
+
+  /** The manager knows of {@code replicas} live replicas: clients wait until they have attached. */
+  public void expect(int replicas) {
+    if (!isPending()) {
+      return;
+    }
+    boolean first = expected < 0;
+    expected = replicas;
+    if (node.primary.replicaCount() >= replicas || (first && isInService())) {
+      finish(State.SERVING);
+    } else if (first) {
+      await(WAIT_MANAGED_MS);
+    }
+  }
+
+  /**
+   * Ends the check for good once all {@code replicas} that exist have attached. A node that later
+   * shows up with another history has diverged since, and holds nothing that the restart lost.
+   */
+  public void conclude(int replicas) {
+    if (state == State.SERVING && node.primary.replicaCount() >= replicas) {
+      finish(State.DONE);
+    }
+  }
+
+  /** A manager that reconnects long after the start must not stall a primary that is in use. */
+  private boolean isInService() {
+    boolean founder = node.lineage.establishedGroup().equals(drawnGroup) && startedEmpty;
+    return founder || (uptimeMs() >= WAIT_MANAGED_MS && changes.getAsLong() != changesAtStart);
+  }
+
+  void replicaAttached() {
+    node.takeover.replicaAttached();
+    if (expected >= 0) {
+      expect(expected);
+    }
+  }
+
+  private void await(long timeoutMs) {
+    if (state != State.WAITING) {
+      node.log().notice("Restarted as primary: clients wait until no replica has newer data.");
+    }
+    state = State.WAITING;
+    pauseClients(timeoutMs);
+    serveAfter(timeoutMs, "Not all replicas were checked for newer data in time");
+  }
+
+  private void pauseClients(long forMs) {
+    node.sessions.pause().pause(ClientPause.Purpose.RESTART, ClientPause.Mode.WRITE, forMs);
+  }
+
+  private void serveAfter(long delayMs, String reason) {
+    stop();
+    timer =
+        node.env
+            .timers()
+            .schedule(
+                delayMs,
+                () -> {
+                  node.log().warning(reason + ": serving the data that this node loaded.");
+                  // A manager that arrives late may still know of replicas to wait for.
+                  finish(expected < 0 && !isBehind() ? State.UNCHECKED : State.SERVING);
+                });
+  }
+
+  void stop() {
+    if (timer != null) {
+      timer.cancel();
+      timer = null;
+    }
+  }
+
+  private void finish(State next) {
+    stop();
+    state = next;
+    ahead.clear();
+    node.sessions.pause().resume(ClientPause.Purpose.STALE);
+    node.sessions.pause().resume(ClientPause.Purpose.RESTART);
+  }
+
+  /** A role change settles the question: the manager or the operator has decided. */
+  void roleChanged() {
+    if (state != State.LOADING) {
+      finish(State.DONE);
+    }
+  }
+
+  /** Declares this primary's data to be the group's, whatever its replicas hold. */
+  public void acceptLoss() {
+    if (state == State.WAITING || state == State.BEHIND) {
+      node.log().warning("By operator request, this node's data replace those of its replicas.");
+      node.repair.finish();
+      finish(State.RESTORED);
+    }
+  }
+
+  /** True if the replica at {@code theirs} holds data that this primary lost and must keep them. */
+  boolean protects(Position theirs, Replica replica) {
+    if (overridesByRestore(theirs)) {
+      return false;
+    }
+    String name = replica.name();
+    // Replicas behind one proxy share a name, so names count only once clients are served.
+    boolean isCleared = state != State.WAITING && !isBehind() && cleared.contains(name);
+    if (state == State.DONE || isCleared || theirs.group().equals(drawnGroup)) {
+      return false;
+    }
+    if (!theirs.has(Position.PROTECTED) || !isAhead(theirs)) {
+      if (cleared.size() < MAX_REPLICAS && (!theirs.has(Position.SYNCED) || !isAhead(theirs))) {
+        cleared.add(name);
+      }
+      return false;
+    }
+    if (state == State.RESTORED) {
+      outrank(theirs);
+      return false;
+    }
+    if (hasMoreToLose()) {
+      return false;
+    }
+    if (!theirs.has(Position.CANDIDATE)) {
+      // It cannot take over, but one that can may be about to connect.
+      return isBehind() || uptimeMs() < WAIT_MANAGED_MS;
+    }
+    if (!isBehind() || ahead.isEmpty()) {
+      fallBehind(theirs, name);
+    }
+    if (ahead.size() < MAX_REPLICAS) {
+      ahead.put(name, replica);
+    }
+    if (!node.repair.isPending()) {
+      serveAfter(BEHIND_MS, "The replicas with newer data are gone");
+    }
+    return true;
+  }
+
+  /** A restore outranks what a replica held before it, also after a further restart. */
+  private boolean overridesByRestore(Position theirs) {
+    if (!theirs.has(Position.PROTECTED) || node.role.isReplica() || node.consensus().isMember()) {
+      return false;
+    }
+    RestoreId own = node.lineage.restore();
+    if (state == State.RESTORED && own.repeats(theirs.restore())) {
+      node.log().warning("The group has restored this backup before, and keeps its newer data.");
+      node.lineage.forgetRestore();
+      startedEmpty = true;
+      state = State.UNCHECKED;
+      return false;
+    }
+    boolean overrides = !isBehind() && own.supersedes(theirs.restore(), node.env.clock().wallMs());
+    if (overrides) {
+      outrank(theirs);
+    }
+    return overrides;
+  }
+
+  /** For INFO, where Sentinels that do not know them yet can discover them. */
+  Collection<Replica> replicasAhead() {
+    return ahead.values();
+  }
+
+  private boolean isAhead(Position theirs) {
+    boolean bothEmpty = theirs.has(Position.EMPTY) && (startedEmpty || node.data.isEmpty());
+    if (bothEmpty || theirs.replicationId().equals(node.stream.id())) {
+      return false;
+    }
+    if (node.lineage.isStrangerTo(theirs.group())) {
+      // The same cluster node as before, but with a file of another shard or server.
+      return theirs.has(Position.VERIFIED) && theirs.has(Position.RETURNING);
+    }
+    if (startedEmpty) {
+      return true;
+    }
+    if (loaded == null || loaded.group().isEmpty()) {
+      // Offsets of a stock file compare only within one replication id, but it predates any group
+      // id.
+      boolean sameId = loaded != null && theirs.replicationId().equals(loaded.replicationId());
+      return sameId ? theirs.isAfter(loaded) : !theirs.group().isEmpty();
+    }
+    return !loaded.has(Position.SYNCED) || theirs.isAfter(loaded);
+  }
+
+  /** Once clients have written here, either choice loses something. */
+  private boolean hasMoreToLose() {
+    if (state == State.WAITING || isBehind() || changes.getAsLong() == changesAtStart) {
+      return false;
+    }
+    if (state == State.UNCHECKED && uptimeMs() < WAIT_MANAGED_MS) {
+      // Files from before the group was managed do not make clients wait for the replicas.
+      return false;
+    }
+    boolean wholeDataSet = startedEmpty || loaded == null || !loaded.has(Position.SYNCED);
+    return !wholeDataSet || uptimeMs() > EMPTY_START_MS;
+  }
+
+  /** Replicas that still hold the replaced data must lose the next election. */
+  private void outrank(Position theirs) {
+    node.lineage.join(theirs.group());
+    if (theirs.epoch() >= node.lineage.epoch()) {
+      node.lineage.promoted(theirs.epoch() + 1);
+      node.primary.disconnectAll("the epoch has changed");
+    }
+  }
+
+  private void fallBehind(Position theirs, String name) {
+    state = State.BEHIND;
+    node.lineage.join(theirs.group());
+    if (startedEmpty || node.lineage.isStrangerTo(theirs.group())) {
+      node.lineage.synced(false);
+    }
+    node.log()
+        .warning(
+            "This primary restarted with less data than its replica "
+                + name
+                + " (offset "
+                + (loaded == null ? 0 : loaded.offset())
+                + " against "
+                + theirs.offset()
+                + "). It serves no data until a replica is promoted.");
+    pauseClients(WAIT_ALONE_MS);
+    // If the offset moved on, the next restart could take these data for the newer ones.
+    node.sessions.pause().pause(ClientPause.Purpose.STALE, ClientPause.Mode.WRITE, Long.MAX_VALUE);
+    node.primary.disconnectAll("another replica has newer data");
+  }
+
+  /** A restart draws a new replication id. With nothing appended, the stored one still holds. */
+  void restoreLoadedId() {
+    boolean untouched =
+        state != State.DONE
+            && loaded != null
+            && loaded.has(Position.EXACT)
+            && loaded.offset() == node.stream.offset()
+            && loaded.replicationId().equals(node.stream.secondId());
+    if (untouched) {
+      node.primary.disconnectAll("the replication id has changed");
+      node.replica.resumeFrom(loaded.replicationId(), loaded.offset(), loaded.database());
+    }
+  }
+}

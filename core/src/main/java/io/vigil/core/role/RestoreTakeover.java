@@ -1,0 +1,80 @@
+package io.vigil.core.role;
+
+import io.vigil.core.propagation.Position;
+import io.vigil.core.replication.SyncOffer;
+import io.vigil.core.replication.replica.Lineage;
+
+/**
+ * Keeps a restore from being undone because another node became the primary while this one was
+ * down, by a hand-over at shutdown or by a failover. Instead of copying that node's data, this one
+ * takes the role back: in a cluster as by CLUSTER FAILOVER TAKEOVER, and under Sentinel by becoming
+ * a primary that the Sentinels then point the other one at.
+ */
+final class RestoreTakeover {
+  private final Replication node;
+
+  /** The restore was made on this node, and no primary has shown yet that it has those data. */
+  private boolean pending;
+
+  private boolean wanted;
+
+  RestoreTakeover(Replication node) {
+    this.node = node;
+  }
+
+  /** The loaded data may be those of a restore that this node made. */
+  void restoredHere() {
+    pending = true;
+  }
+
+  /** The operator or a primary with later data has overruled the restore. */
+  void cancel() {
+    pending = false;
+    wanted = false;
+  }
+
+  /** True from a refused synchronization until a replica has attached to this node. */
+  boolean isWanted() {
+    return wanted && node.lineage.restore().isRecent(node.env.clock().wallMs());
+  }
+
+  void replicaAttached() {
+    wanted &= node.role.isReplica();
+  }
+
+  /** True if the data that a primary offers must not replace the restored ones. */
+  boolean refuses(SyncOffer offer) {
+    Lineage lineage = node.lineage;
+    Position primary = offer == null ? null : offer.start();
+    boolean superseded =
+        pending
+            && primary != null
+            && primary.has(Position.MANAGED)
+            && !node.replica.holdsOtherData()
+            && lineage.restore().supersedes(primary.restore(), node.env.clock().wallMs());
+    if (superseded && (offer.voter() != null || node.consensus().takesPart())) {
+      node.log()
+          .warning(
+              "The primary's data replace the restored backup. To restore a strongly consistent"
+                  + " group, stop its other nodes and run CONSISTENCY ACCEPT-LOSS.");
+      superseded = false;
+    }
+    if (!superseded) {
+      cancel();
+      return false;
+    }
+    node.log().warning("The primary lacks the backup that was restored here: taking over.");
+    wanted = true;
+    lineage.join(primary.group());
+    if (!lineage.isClustered()) {
+      node.env.timers().schedule(0, () -> lead(primary.epoch() + 1));
+    }
+    return true;
+  }
+
+  private void lead(long epoch) {
+    if (wanted && node.role.isReplica()) {
+      node.role.lead(Cause.RESTORE, epoch);
+    }
+  }
+}

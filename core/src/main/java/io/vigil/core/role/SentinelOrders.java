@@ -1,0 +1,166 @@
+package io.vigil.core.role;
+
+import static io.vigil.core.consensus.ReplconfArguments.number;
+import static io.vigil.core.consensus.ReplconfArguments.option;
+
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.command.common.Deferred;
+import io.vigil.core.command.common.Invocation;
+import io.vigil.core.propagation.Position;
+import io.vigil.core.session.ClientPause;
+import io.vigil.core.spec.CommandError;
+import io.vigil.core.spec.CommandTable;
+import java.util.stream.Stream;
+
+/**
+ * What Sentinels send to a data node besides its lease.
+ *
+ * <pre>
+ *   REPLCONF GROUP id|? [REPLICAS n]        the group, and how many replicas to expect after a restart
+ *   REPLCONF FENCE epoch LEADER id          stop following; -FENCED epoch if another leader came first
+ *   REPLCONF CATCHUP epoch HOST h PORT p    fetch what another fenced replica has
+ *   REPLCONF PROMOTE epoch                  become the primary, if that fence still stands
+ *   REPLCONF UNFENCE epoch                  follow the primary again, unless a later fence stands
+ *   REPLICAOF ...                           as from any client, but the node keeps protecting its data
+ * </pre>
+ *
+ * <p>All need the ACL right to run REPLICAOF.
+ */
+final class SentinelOrders {
+  /** By then Sentinels and replicas that know an older group id have had time to name it. */
+  private static final long NEW_GROUP_AFTER_MS = 2_000;
+
+  private final Replication node;
+
+  SentinelOrders(Replication node) {
+    this.node = node;
+  }
+
+  /** Runs a REPLCONF if it is one of these; false otherwise. */
+  boolean replconf(Invocation in) {
+    boolean resolves = in.is(1, "CATCHUP") || in.is(1, "PROMOTE") || in.is(1, "UNFENCE");
+    if (!resolves && !in.is(1, "GROUP") && !in.is(1, "FENCE")) {
+      return false;
+    }
+    in.refuseInCluster("ERR REPLCONF " + in.text(1) + " not allowed in cluster mode.");
+    if (!in.mayBlock()) {
+      throw new CommandError("ERR Command not allowed inside a transaction");
+    }
+    if (node.restart.isLoading()) {
+      throw new CommandError("LOADING Redis is loading the dataset in memory");
+    }
+    if (node.consensus().isMember() && !in.is(1, "GROUP")) {
+      throw new CommandError("ERR Under strong consistency the data nodes elect their primary");
+    }
+    if (!in.is(1, "GROUP") && !couldSendReplicaOf(in)) {
+      throw new CommandError(
+          "NOPERM REPLICAOF is renamed or disabled, and this connection has not used its new name");
+    }
+    if (resolves) {
+      resolve(in);
+    } else if (in.is(1, "GROUP")) {
+      group(in);
+    } else {
+      fence(in);
+    }
+    return true;
+  }
+
+  /** Operators also guard REPLICAOF with {@code rename-command}, which a fence must not bypass. */
+  private static boolean couldSendReplicaOf(Invocation in) {
+    CommandTable table = in.services().table();
+    return in.session().hasSentReplicaOf()
+        || Stream.of("replicaof", "slaveof")
+            .filter(name -> table.declared(name).equals(table.named(name)))
+            .anyMatch(in.session().identity()::mayRun);
+  }
+
+  private void group(Invocation in) {
+    String group = in.text(2);
+    boolean unknown = group.equals("?");
+    long replicas = in.count() == 3 ? -1 : number(option(in, 3, "REPLICAS"));
+    if (!unknown && !Position.isId(group)) {
+      throw CommandError.SYNTAX;
+    }
+    if (!unknown && node.lineage.isStrangerTo(group)) {
+      throw new CommandError("ERR This node holds the data of another group");
+    }
+    in.session().markSentinel();
+    node.lineage.sentinelIntroduced();
+    RestartCheck restart = node.restart;
+    if (!unknown) {
+      node.lineage.join(group);
+    } else if (!node.role.isReplica()
+        && !node.consensus().takesPart()
+        && restart.uptimeMs() >= NEW_GROUP_AFTER_MS) {
+      // In strong mode the first election does this, which a primary that lost its disk never wins.
+      node.lineage.establish();
+    }
+    if (replicas >= 0) {
+      restart.expect((int) Math.min(replicas, Integer.MAX_VALUE));
+    }
+    in.reply().ok();
+  }
+
+  private void fence(Invocation in) {
+    long epoch = number(in.text(2));
+    String leader = option(in, 3, "LEADER");
+    if (!Position.isId(leader)) {
+      throw CommandError.SYNTAX;
+    }
+    Fence fence = node.fence;
+    if (!fence.canGrant(epoch, leader)) {
+      throw superseded();
+    }
+    if (node.role.isReplica()) {
+      // A paused replica has received writes that it has not applied yet.
+      node.sessions.pause().resume(ClientPause.Purpose.CLIENT_COMMAND);
+    }
+    Deferred later = in.defer();
+    fence.grant(epoch, leader, () -> later.complete(reply -> reply.ok()));
+  }
+
+  private void resolve(Invocation in) {
+    long epoch = number(in.text(2));
+    Fence fence = node.fence;
+    if (in.is(1, "UNFENCE") && epoch >= fence.epoch()) {
+      fence.lift();
+    } else if (epoch != fence.epoch() || !fence.isActive()) {
+      throw superseded();
+    } else if (node.sessions.exclusive().isActive()) {
+      throw new CommandError("BUSY A script is running");
+    } else if (in.is(1, "PROMOTE")) {
+      promote(epoch);
+      node.log().notice("MASTER MODE enabled (failover in epoch " + epoch + ")");
+    } else {
+      String host = option(in, 3, "HOST");
+      long port = number(option(in, 5, "PORT"));
+      if (port > 65_535) {
+        throw CommandError.SYNTAX;
+      }
+      node.role.follow(Cause.SENTINEL_CATCH_UP, host, (int) port);
+    }
+    in.reply().ok();
+  }
+
+  /** Makes this node the primary; {@code epoch} is 0 if the Sentinel did not fence it. */
+  void promote(long epoch) {
+    if (node.consensus().isMember()) {
+      node.consensus().nominate();
+      return;
+    }
+    boolean wasReplica = node.role.isReplica();
+    if (wasReplica && !node.lineage.isSynced() && !node.env.hasBug(PlantedBug.UNSYNCED_PROMOTED)) {
+      node.log().warning("Promotion refused: this replica has never completed a sync.");
+      throw new CommandError("ERR This replica has never completed a sync");
+    }
+    if (!wasReplica && epoch != 0) {
+      node.role.renewEpoch(epoch);
+    }
+    node.role.lead(Cause.SENTINEL_PROMOTION, epoch);
+  }
+
+  private CommandError superseded() {
+    return new CommandError("FENCED " + node.fence.epoch());
+  }
+}

@@ -1,0 +1,98 @@
+package io.vigil.core.role;
+
+import io.vigil.core.consensus.Consensus;
+import io.vigil.core.consensus.Status;
+import io.vigil.core.consensus.View;
+import io.vigil.core.replication.SyncOffer;
+import io.vigil.core.replication.replica.ReplicaGroup;
+
+/** What the role's owner decides for the replication link. */
+record SyncPolicy(Replication node) implements ReplicaGroup {
+  private Consensus consensus() {
+    return node.consensus();
+  }
+
+  @Override
+  public boolean isSelfManaged() {
+    return consensus().takesPart();
+  }
+
+  @Override
+  public boolean comparesLogs() {
+    return consensus().isMember();
+  }
+
+  @Override
+  public boolean verifiesSource() {
+    return consensus().isCatchingUp() || consensus().isMember();
+  }
+
+  @Override
+  public String view() {
+    return consensus().storedView();
+  }
+
+  @Override
+  public long viewEpoch() {
+    View view = consensus().view();
+    return view.isActive() ? view.epoch() : -1;
+  }
+
+  @Override
+  public void viewReceived(String view) {
+    consensus().received(view);
+  }
+
+  @Override
+  public String voterStatus() {
+    return consensus().handshakes().claim();
+  }
+
+  @Override
+  public boolean asksToTakeOver() {
+    return node.role.state() == NodeRole.State.HANDING_OVER;
+  }
+
+  @Override
+  public boolean psyncAnswered(boolean accepted) {
+    return node.handOver.answered(accepted);
+  }
+
+  @Override
+  public boolean mayCopy(SyncOffer offer, boolean fullSync) {
+    if (node.takeover.refuses(offer)) {
+      return false;
+    }
+    Status source = offer == null || offer.voter() == null ? null : Status.parse(offer.voter());
+    String objection = consensus().handshakes().accept(source, fullSync);
+    if (objection != null) {
+      node.log().warning("Synchronization refused under strong consistency: " + objection + ".");
+    }
+    return objection == null;
+  }
+
+  @Override
+  public long acknowledgement() {
+    return consensus().handshakes().acknowledgement();
+  }
+
+  @Override
+  public boolean acknowledgesBatches() {
+    return consensus().handshakes().isVoting();
+  }
+
+  @Override
+  public void groupChanged() {
+    node.roleSwitch.closeSentinels();
+  }
+
+  @Override
+  public void dataLost(Runnable repaired) {
+    node.repair.begin(repaired);
+  }
+
+  @Override
+  public void tick() {
+    node.repair.finishIfSynced();
+  }
+}
