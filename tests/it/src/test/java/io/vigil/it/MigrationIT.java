@@ -53,11 +53,11 @@ class MigrationIT {
     start(servers, program, directives + "replicaof 127.0.0.1 " + port);
     start(servers, program, directives + "appendonly yes\nreplicaof 127.0.0.1 " + port);
     shards.add(new ArrayList<>(servers));
-    awaitReplicas();
-    Map<String, String> sample = fill();
     for (int i = 0; i < 3; i++) {
       start(sentinels, program, "sentinel monitor group 127.0.0.1 " + port + " 2");
     }
+    awaitReplicas();
+    Map<String, String> sample = fill();
     awaitSentinels();
     try (MigrationWriter writer = new MigrationWriter(servers)) {
       replaceSentinels(Programs.server());
