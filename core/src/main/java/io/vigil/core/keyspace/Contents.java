@@ -38,6 +38,7 @@ public final class Contents {
   public final Structures structures = new Structures();
 
   private final Object[] scratch = new Object[ValueType.CODES];
+  private final Object[] indexes = new Object[ValueType.CODES];
 
   /** True once the slabs have been given back: what belonged to these contents is gone. */
   private boolean discarded;
@@ -58,6 +59,14 @@ public final class Contents {
       scratch[type.code()] = factory.get();
     }
     return scratch[type.code()];
+  }
+
+  /** A type's index over its values here. Unlike {@link #scratch}, it lasts as long as they do. */
+  public Object index(ValueType type, Supplier<?> factory) {
+    if (indexes[type.code()] == null) {
+      indexes[type.code()] = factory.get();
+    }
+    return indexes[type.code()];
   }
 
   /** The snapshot takes over so many bytes more, or has given them back where less than 0. */
@@ -87,6 +96,7 @@ public final class Contents {
     chargeObjects(-objectBytes);
     discarded = true;
     structures.clear();
+    Arrays.fill(indexes, null);
     dropScratch();
     records.allocator.discard();
   }

@@ -250,6 +250,13 @@ class TimeSeriesTest {
   }
 
   @Test
+  void theIndexOutlastsTheReleaseOfPages() {
+    run("TS.CREATE a LABELS k v;SELECT 1;SETRANGE big 20000000 x;FLUSHDB;SELECT 0");
+    node.world().advanceMs(5000);
+    assertThat(run("TS.CREATE b LABELS k v;TS.QUERYINDEX k=v")).isEqualTo("a b");
+  }
+
+  @Test
   void keyPermissionsCoverTheKeysThatFiltersFind() {
     run("TS.ADD mine 1 1 LABELS k v own y;TS.ADD shown 1 2 LABELS k v;TS.ADD drop 1 3 LABELS k v");
     run("ACL SETUSER u on nopass +@all ~mine %R~shown %W~drop;AUTH u x");

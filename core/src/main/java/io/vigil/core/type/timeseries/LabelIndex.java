@@ -19,7 +19,7 @@ final class LabelIndex {
   private final Map<Label, Set<Series>> byLabel = new TreeMap<>();
 
   static LabelIndex of(Contents contents) {
-    return (LabelIndex) contents.scratch(SeriesValues.TYPE, LabelIndex::new);
+    return (LabelIndex) contents.index(SeriesValues.TYPE, LabelIndex::new);
   }
 
   void add(Series series, List<Label> labels) {
