@@ -1,5 +1,6 @@
 package io.vigil.core.cluster;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
@@ -96,11 +97,11 @@ final class BusLink implements ConnectionEvents {
   }
 
   String localHost() {
-    return NodeAddress.hostOf(connection.localAddress());
+    return Address.hostOf(connection.localAddress());
   }
 
   String remoteHost() {
-    return NodeAddress.hostOf(connection.remoteAddress());
+    return Address.hostOf(connection.remoteAddress());
   }
 
   /** Bytes that wait to be sent. */

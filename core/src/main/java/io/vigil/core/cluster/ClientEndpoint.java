@@ -1,5 +1,6 @@
 package io.vigil.core.cluster;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.config.Settings;
 
 /**
@@ -30,7 +31,7 @@ record ClientEndpoint(String ipv4, String ipv6, int port, int tlsPort, String zo
 
   private static int parsePort(String[] fields, String prefix) throws NodesText.Damaged {
     String digits = value(fields, prefix);
-    return digits.isEmpty() ? 0 : NodesText.number(digits, NodeAddress.MOST_PORT, prefix + digits);
+    return digits.isEmpty() ? 0 : NodesText.number(digits, Address.MAX_PORT, prefix + digits);
   }
 
   private static String value(String[] fields, String prefix) {

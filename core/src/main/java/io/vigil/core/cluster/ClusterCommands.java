@@ -14,6 +14,7 @@ import static io.vigil.core.spec.CommandFlag.NO_ASYNC_LOADING;
 import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.NumericAddress;
 import io.vigil.core.command.common.Deferred;
 import io.vigil.core.command.common.Help;
@@ -306,7 +307,7 @@ public final class ClusterCommands {
   }
 
   private static boolean isPort(long number) {
-    return number > 0 && number <= NodeAddress.MOST_PORT;
+    return number > 0 && number <= Address.MAX_PORT;
   }
 
   private CommandSpec forget() {

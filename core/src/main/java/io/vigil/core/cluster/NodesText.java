@@ -1,5 +1,6 @@
 package io.vigil.core.cluster;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.SlotRanges;
@@ -285,12 +286,12 @@ final class NodesText {
     }
     String ports = parts[0].substring(colon + 1);
     int at = ports.indexOf('@');
-    int port = number(at < 0 ? ports : ports.substring(0, at), NodeAddress.MOST_PORT, word);
+    int port = number(at < 0 ? ports : ports.substring(0, at), Address.MAX_PORT, word);
     // Versions before 4.0 have no port of the bus there.
     int busPort =
         at < 0
             ? port + NodeAddress.BUS_OFFSET
-            : number(ports.substring(at + 1), NodeAddress.MOST_PORT, word);
+            : number(ports.substring(at + 1), Address.MAX_PORT, word);
     node.address = new NodeAddress(parts[0].substring(0, colon), port, 0, busPort);
     node.clientEndpoint = ClientEndpoint.parse(parts);
     node.hostname = parts.length > 1 ? parts[1] : "";
@@ -301,7 +302,7 @@ final class NodesText {
         node.humanName = parts[i].substring(HUMAN_NAME.length());
       } else if (parts[i].startsWith(TCP_PORT) || parts[i].startsWith(TLS_PORT)) {
         // Redis saves the plain port first even in a TLS cluster.
-        int named = number(parts[i].substring(TLS_PORT.length()), NodeAddress.MOST_PORT, word);
+        int named = number(parts[i].substring(TLS_PORT.length()), Address.MAX_PORT, word);
         String host = node.address.host();
         node.address =
             named != 0 && parts[i].startsWith(TLS_PORT) == tlsCluster

@@ -1,10 +1,10 @@
 package io.vigil.core.cluster;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.ConsensusState;
-import io.vigil.core.consensus.Endpoint;
 import io.vigil.core.consensus.Manager;
 import io.vigil.core.consensus.ReplicatedLog;
 import io.vigil.core.spec.CommandError;
@@ -170,14 +170,14 @@ public final class StrongShard implements Manager {
     }
   }
 
-  static Endpoint endpoint(ClusterNode node) {
-    return new Endpoint(node.lastKnownAddress().host(), node.lastKnownAddress().port());
+  static Address endpoint(ClusterNode node) {
+    return node.lastKnownAddress().client();
   }
 
   // ---- what the consensus protocol asks
 
   @Override
-  public List<Endpoint> peers() {
+  public List<Address> peers() {
     return map.nodes().stream()
         .filter(
             node ->
@@ -214,7 +214,7 @@ public final class StrongShard implements Manager {
   }
 
   @Override
-  public Endpoint ownAddress() {
+  public Address ownAddress() {
     return endpoint(map.myself());
   }
 

@@ -1,5 +1,6 @@
 package io.vigil.core.cluster;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.cluster.BusMessage.Header;
 import io.vigil.core.cluster.BusMessage.Type;
@@ -67,7 +68,7 @@ final class Upstream {
       sync.run();
       return;
     }
-    peerHost = NodeAddress.hostOf(peerAddress);
+    peerHost = Address.hostOf(peerAddress);
     pendingSync = sync;
     ClusterNode source = source();
     if (source != null) {

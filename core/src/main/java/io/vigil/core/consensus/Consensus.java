@@ -1,5 +1,6 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.core.env.Env;
@@ -375,7 +376,7 @@ public final class Consensus {
   }
 
   View.Voter asVoter() {
-    Endpoint address = manager.ownAddress();
+    Address address = manager.ownAddress();
     return View.Voter.of(
         voter.id(), isClustered() ? manager.nodeId() : address == null ? "" : address.toString());
   }
@@ -385,14 +386,14 @@ public final class Consensus {
   }
 
   /** A view from a foreign backup names other people's nodes, so only a voter dials its names. */
-  Set<Endpoint> peerAddresses() {
-    Set<Endpoint> addresses = new LinkedHashSet<>(manager.peers());
+  Set<Address> peerAddresses() {
+    Set<Address> addresses = new LinkedHashSet<>(manager.peers());
     if (!isClustered()) {
       addresses.addAll(log.replicas());
       addresses.addAll(handshakes.refused());
       for (View.Voter each : view.voters()) {
-        if (isVoter && !each.id().equals(voter.id()) && Endpoint.parse(each.name()) != null) {
-          addresses.add(Endpoint.parse(each.name()));
+        if (isVoter && !each.id().equals(voter.id()) && Address.parse(each.name()) != null) {
+          addresses.add(Address.parse(each.name()));
         }
       }
     }
@@ -544,7 +545,7 @@ public final class Consensus {
   }
 
   /** The elected primary at {@code address} asks this node to follow it. */
-  void winnerAnnounced(Status winner, Endpoint address) {
+  void winnerAnnounced(Status winner, Address address) {
     boolean attached =
         handshakes.leaderEpoch() == winner.position().epoch()
             && (log.isLinked() || log.isTransferring());
@@ -579,7 +580,7 @@ public final class Consensus {
   }
 
   /** Changes the role for the election's own purposes. */
-  void changeSource(Endpoint source) {
+  void changeSource(Address source) {
     changingSource = true;
     log.replicateFrom(source);
     changingSource = false;
@@ -759,7 +760,7 @@ public final class Consensus {
                 && peer.origin().equals(manager.origin())))) {
       return List.of();
     }
-    Endpoint address = manager.ownAddress();
+    Address address = manager.ownAddress();
     return address == null ? List.of() : List.of("FOLLOW", peer.id(), "AT", address.toString());
   }
 

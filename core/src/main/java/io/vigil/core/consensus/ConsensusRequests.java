@@ -3,6 +3,7 @@ package io.vigil.core.consensus;
 import static io.vigil.core.consensus.ReplconfArguments.number;
 import static io.vigil.core.consensus.ReplconfArguments.option;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.command.common.Deferred;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.resp.ReplyWriter;
@@ -84,7 +85,7 @@ public final class ConsensusRequests {
       if (in.is(3, "ELECT")) {
         node.voteRequested(sender, number(option(in, 5, "EPOCH")));
       } else if (in.is(3, "FOLLOW") && !node.isClustered()) {
-        Endpoint address = endpoint(option(in, 5, "AT"));
+        Address address = endpoint(option(in, 5, "AT"));
         // A role change closes this connection, so the reply goes first.
         node.env.timers().schedule(0, () -> node.winnerAnnounced(sender, address));
       } else {
@@ -95,7 +96,7 @@ public final class ConsensusRequests {
   }
 
   private void peers(Invocation in, SentinelHints hints) {
-    List<Endpoint> peers =
+    List<Address> peers =
         Arrays.stream(in.text(2).split(",", -1))
             .filter(each -> !each.isEmpty())
             .limit(MAX_PEERS)
@@ -148,8 +149,8 @@ public final class ConsensusRequests {
     }
   }
 
-  private static Endpoint endpoint(String text) {
-    Endpoint address = Endpoint.parse(text);
+  private static Address endpoint(String text) {
+    Address address = Address.parse(text);
     if (address == null) {
       throw new CommandError("ERR Invalid address, expected host:port");
     }

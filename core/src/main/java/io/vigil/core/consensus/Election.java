@@ -1,5 +1,6 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.PlantedBug;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,7 +35,7 @@ final class Election {
   private final long startedMs;
 
   /** Whom this node followed before; null if it was a primary. */
-  private final Endpoint formerSource;
+  private final Address formerSource;
 
   private final Map<String, Vote> votes = new LinkedHashMap<>();
   private boolean nominated;
@@ -49,7 +50,7 @@ final class Election {
   /** The view of a group that this election forms, or null. */
   private View proposal;
 
-  private Endpoint catchUpSource;
+  private Address catchUpSource;
   private String obstacle = "an election is under way";
 
   Election(Consensus node) {

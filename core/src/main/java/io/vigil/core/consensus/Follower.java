@@ -1,12 +1,14 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Address;
+
 /** A replica that takes part in strong mode, with the status from its handshake. */
 record Follower(Status status, ReplicaLink link, long attachedMs, View.Voter voter) {
   Follower(Status status, ReplicaLink link, long attachedMs) {
     this(status, link, attachedMs, voter(status, link.address()));
   }
 
-  static View.Voter voter(Status status, Endpoint address) {
+  static View.Voter voter(Status status, Address address) {
     return View.Voter.of(
         status.id(), status.nodeId().isEmpty() ? address.toString() : status.nodeId());
   }

@@ -1,5 +1,6 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Address;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +43,7 @@ final class Formation {
     if (node.log.isInDoubt()) {
       return "a replica may have newer data";
     }
-    List<Endpoint> silent = node.peers.silent();
+    List<Address> silent = node.peers.silent();
     if (!silent.isEmpty()
         && (waitedMs < SILENT_PEER_MS || !(node.switchedOnLive || hasIntactMajority(node, own)))) {
       return "no reply from " + silent + ", which may hold the data of an earlier group";

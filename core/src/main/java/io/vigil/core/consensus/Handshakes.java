@@ -1,5 +1,6 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Address;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 
@@ -13,7 +14,7 @@ public final class Handshakes {
   private final Consensus node;
 
   /** Replicas that were refused, which may be the only hint where the data are. */
-  private final LinkedHashSet<Endpoint> refused = new LinkedHashSet<>();
+  private final LinkedHashSet<Address> refused = new LinkedHashSet<>();
 
   /** The id in the current link's handshake, or null if it carried none. */
   private String claimedId;
@@ -58,7 +59,7 @@ public final class Handshakes {
     return objection;
   }
 
-  Collection<Endpoint> refused() {
+  Collection<Address> refused() {
     return refused;
   }
 

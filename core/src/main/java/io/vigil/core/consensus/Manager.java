@@ -1,11 +1,12 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Address;
 import java.util.List;
 
 /** The Sentinels or the cluster, which know where the data nodes are and nominate a primary. */
 public interface Manager {
   /** The other data nodes that may belong to this group. */
-  List<Endpoint> peers();
+  List<Address> peers();
 
   /** This node's cluster node id, or empty under Sentinel. */
   String nodeId();
@@ -14,7 +15,7 @@ public interface Manager {
   String origin();
 
   /** The address under which others reach this node, or null if that is unknown. */
-  Endpoint ownAddress();
+  Address ownAddress();
 
   /** False for an empty cluster primary, which may be about to become a replica. */
   boolean needsGroup();

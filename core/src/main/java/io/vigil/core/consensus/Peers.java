@@ -1,5 +1,6 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.link.RespLink;
 import io.vigil.core.resp.Reply;
 import java.util.ArrayList;
@@ -20,12 +21,12 @@ final class Peers {
   private static final long IDLE_MS = 3_000;
 
   private final Consensus node;
-  private final Map<Endpoint, Peer> peers = new LinkedHashMap<>();
+  private final Map<Address, Peer> peers = new LinkedHashMap<>();
   private long polledMs;
 
   /** One address, and the last reply from there. */
   final class Peer implements RespLink.Events {
-    final Endpoint address;
+    final Address address;
     Status status;
     long repliedMs;
 
@@ -37,7 +38,7 @@ final class Peers {
     private List<String> lastRequest;
     private String lastError;
 
-    private Peer(Endpoint address) {
+    private Peer(Address address) {
       this.address = address;
     }
 
@@ -118,11 +119,11 @@ final class Peers {
    */
   void poll(long periodMs, Function<Status, List<String>> request) {
     polledMs = node.nowMs();
-    Set<Endpoint> addresses = node.peerAddresses();
+    Set<Address> addresses = node.peerAddresses();
     peers.values().stream().filter(peer -> !addresses.contains(peer.address)).forEach(Peer::close);
     peers.keySet().retainAll(addresses);
     Status own = node.status();
-    for (Endpoint address : addresses) {
+    for (Address address : addresses) {
       Peer peer = peers.computeIfAbsent(address, Peer::new);
       peer.poll(isMember(peer, own) ? request.apply(peer.status) : List.of(), periodMs);
     }
@@ -147,7 +148,7 @@ final class Peers {
   }
 
   /** The addresses from which no node that could belong to this group has replied lately. */
-  List<Endpoint> silent() {
+  List<Address> silent() {
     Status own = node.status();
     return peers.values().stream()
         .filter(

@@ -1,5 +1,7 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Address;
+
 /** A primary's connection to one replica, made in the current epoch. */
 public interface ReplicaLink {
   boolean isOpen();
@@ -9,7 +11,7 @@ public interface ReplicaLink {
   long lastHeardMs();
 
   /** The address that the replica announces. */
-  Endpoint address();
+  Address address();
 
   void close(String reason);
 }

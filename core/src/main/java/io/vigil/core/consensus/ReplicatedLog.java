@@ -1,5 +1,6 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.link.RespLink;
 import java.util.List;
 
@@ -11,7 +12,7 @@ public interface ReplicatedLog {
   boolean isIntact();
 
   /** The node that this one replicates from, or null on a primary. */
-  Endpoint source();
+  Address source();
 
   /** True while the stream from {@link #source} is being applied. */
   boolean isLinked();
@@ -23,7 +24,7 @@ public interface ReplicatedLog {
   boolean isTransferring();
 
   /** Replicates from {@code source}, or takes the primary's role if that is null. */
-  void replicateFrom(Endpoint source);
+  void replicateFrom(Address source);
 
   /** Starts a new handshake with the source; the old link carries nothing more. */
   void reconnect();
@@ -34,7 +35,7 @@ public interface ReplicatedLog {
    * @param hasServed whether this node was an elected primary, whose clients wait until their
    *     Sentinels know the winner
    */
-  void followWinner(Endpoint winner, boolean hasServed);
+  void followWinner(Address winner, boolean hasServed);
 
   /**
    * Prepares this primary's stream for a new epoch. All replicas reconnect.
@@ -74,10 +75,10 @@ public interface ReplicatedLog {
   void holdReplyUntilCommit();
 
   /** The addresses that the attached replicas announce. */
-  List<Endpoint> replicas();
+  List<Address> replicas();
 
   /** Connects to another data node with this node's replication settings. */
-  RespLink connect(Endpoint peer, RespLink.Events events);
+  RespLink connect(Address peer, RespLink.Events events);
 
   /** The AUTH command for such a link; empty if there is no password. */
   List<String> authentication();

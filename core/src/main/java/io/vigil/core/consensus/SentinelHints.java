@@ -1,5 +1,6 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.env.Clock;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,8 +23,8 @@ public final class SentinelHints implements Manager {
    * @param majority how many Sentinels it takes to authorize a failover
    */
   record Hint(
-      Endpoint self,
-      List<Endpoint> peers,
+      Address self,
+      List<Address> peers,
       boolean primary,
       boolean formed,
       long majority,
@@ -31,11 +32,11 @@ public final class SentinelHints implements Manager {
 
   private final Clock clock;
   private final Supplier<String> origin;
-  private final Supplier<Endpoint> announced;
+  private final Supplier<Address> announced;
   private final LinkedHashMap<String, Hint> hints = new LinkedHashMap<>();
 
   /** {@code announced} supplies this node's own idea of its address, or null. */
-  public SentinelHints(Clock clock, Supplier<String> origin, Supplier<Endpoint> announced) {
+  public SentinelHints(Clock clock, Supplier<String> origin, Supplier<Address> announced) {
     this.clock = clock;
     this.origin = origin;
     this.announced = announced;
@@ -56,7 +57,7 @@ public final class SentinelHints implements Manager {
   }
 
   @Override
-  public List<Endpoint> peers() {
+  public List<Address> peers() {
     return hints.values().stream().flatMap(hint -> hint.peers().stream()).distinct().toList();
   }
 
@@ -71,7 +72,7 @@ public final class SentinelHints implements Manager {
   }
 
   @Override
-  public Endpoint ownAddress() {
+  public Address ownAddress() {
     return hints.isEmpty() ? announced.get() : hints.firstEntry().getValue().self();
   }
 

@@ -1,6 +1,6 @@
 package io.vigil.core.role;
 
-import io.vigil.core.consensus.Endpoint;
+import io.vigil.core.base.Address;
 import io.vigil.core.consensus.Manager;
 import io.vigil.core.consensus.ReplicaLink;
 import io.vigil.core.consensus.ReplicatedLog;
@@ -38,17 +38,17 @@ public final class ConsensusLog implements ReplicatedLog {
   }
 
   /** The announced address, else the one that a replica has dialled; null without either. */
-  private Endpoint ownAddress() {
+  private Address ownAddress() {
     String announced = node.settings.announcedAddress;
     Optional<String> host =
         announced != null && !announced.isEmpty()
             ? Optional.of(announced)
             : node.primary.replicas().stream()
-                .map(each -> Endpoint.parse(each.session().connection().localAddress()))
+                .map(each -> Address.parse(each.session().connection().localAddress()))
                 .filter(Objects::nonNull)
-                .map(Endpoint::host)
+                .map(Address::host)
                 .findFirst();
-    return host.map(each -> new Endpoint(each, node.settings.announcedPort)).orElse(null);
+    return host.map(each -> new Address(each, node.settings.announcedPort)).orElse(null);
   }
 
   @Override
@@ -62,8 +62,8 @@ public final class ConsensusLog implements ReplicatedLog {
   }
 
   @Override
-  public Endpoint source() {
-    return node.role.isReplica() ? new Endpoint(node.role.host(), node.role.port()) : null;
+  public Address source() {
+    return node.role.isReplica() ? new Address(node.role.host(), node.role.port()) : null;
   }
 
   @Override
@@ -82,7 +82,7 @@ public final class ConsensusLog implements ReplicatedLog {
   }
 
   @Override
-  public void replicateFrom(Endpoint source) {
+  public void replicateFrom(Address source) {
     if (source == null) {
       node.role.lead(Cause.ELECTION_PROMOTION, 0);
     } else if (!node.role.follow(Cause.ELECTION_REPLICAOF, source.host(), source.port())) {
@@ -101,7 +101,7 @@ public final class ConsensusLog implements ReplicatedLog {
   }
 
   @Override
-  public void followWinner(Endpoint winner, boolean hasServed) {
+  public void followWinner(Address winner, boolean hasServed) {
     node.fence.lift();
     if (!node.role.follows(winner.host(), winner.port())) {
       Cause asPrimary = hasServed ? Cause.DEPOSED : Cause.NEVER_ELECTED;
@@ -194,7 +194,7 @@ public final class ConsensusLog implements ReplicatedLog {
   }
 
   @Override
-  public List<Endpoint> replicas() {
+  public List<Address> replicas() {
     return node.primary.replicas().stream()
         .filter(each -> each.listeningPort() != 0)
         .map(each -> new Link(each).address())
@@ -202,7 +202,7 @@ public final class ConsensusLog implements ReplicatedLog {
   }
 
   @Override
-  public RespLink connect(Endpoint peer, RespLink.Events events) {
+  public RespLink connect(Address peer, RespLink.Events events) {
     ReplicationSettings settings = node.settings;
     ConnectTarget target =
         new ConnectTarget(
@@ -243,8 +243,8 @@ public final class ConsensusLog implements ReplicatedLog {
     }
 
     @Override
-    public Endpoint address() {
-      return new Endpoint(replica.address(), replica.listeningPort());
+    public Address address() {
+      return new Address(replica.address(), replica.listeningPort());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.vigil.core.sentinel;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.SplitArguments;
 import io.vigil.core.config.NonBreakingSpaces;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.vigil.core.sentinel;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.resp.Reply;
 
 /** A watched process that holds data: what a primary and a replica have in common. */

@@ -1,5 +1,6 @@
 package io.vigil.core.sentinel;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.observe.FailoverHistory;
 import io.vigil.core.observe.FailoverTimeline;
 

@@ -1,5 +1,6 @@
 package io.vigil.core.sentinel;
 
+import io.vigil.core.base.Address;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -74,7 +75,7 @@ final class FormerPrimaries {
         "former-primaries",
         addresses.stream()
             .filter(address -> !address.equals(group.currentAddress()))
-            .map(Address::toString)
+            .map(Address::spaced)
             .toList());
   }
 

@@ -17,7 +17,7 @@ final class GroupState {
     out.put("group", group.name);
     out.put("group-id", group.groupId);
     out.put("strong", group.strong.formed ? "1" : null);
-    out.put("primary", group.currentAddress());
+    out.put("primary", group.currentAddress().spaced());
     group.members.write(out);
     group.formerPrimaries.write(out);
     return out.encode();
@@ -50,8 +50,8 @@ final class GroupState {
     group.members.read(in);
     group.formerPrimaries.read(in);
     // An edited monitor line may name another data set.
-    group.strong.formed = in.has("strong") && in.all("primary").contains(group.address.toString());
-    if (in.has("group-id") && in.all("primary").contains(group.address.toString())) {
+    group.strong.formed = in.has("strong") && in.all("primary").contains(group.address.spaced());
+    if (in.has("group-id") && in.all("primary").contains(group.address.spaced())) {
       if (!in.text("group-id").matches("[0-9a-fA-F]{40}")) {
         throw new IllegalArgumentException("'group-id' must be 40 hex digits");
       }

@@ -1,5 +1,6 @@
 package io.vigil.core.sentinel;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.JsonObject;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.observe.NodeStatus;

@@ -1,5 +1,7 @@
 package io.vigil.core.sentinel;
 
+import io.vigil.core.base.Address;
+
 /**
  * What Sentinels tell each other through the channel {@value #CHANNEL} of the data nodes they
  * watch: who speaks, its epoch, and which address it takes for the primary of which group since

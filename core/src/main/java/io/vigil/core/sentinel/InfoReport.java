@@ -1,5 +1,6 @@
 package io.vigil.core.sentinel;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.consensus.ConsensusState;
 import io.vigil.core.propagation.Position;
 import java.util.ArrayList;

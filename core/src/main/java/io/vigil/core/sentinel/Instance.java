@@ -1,5 +1,6 @@
 package io.vigil.core.sentinel;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.resp.Reply;
 
@@ -255,11 +256,11 @@ abstract sealed class Instance permits DataNode, OtherSentinel {
    * How events name an instance: {@code <type> <name> <ip> <port> [@ <primary name> <ip> <port>]}.
    */
   final String describe() {
-    String self = typeWord() + " " + announcedName() + " " + sentinel.announced(address);
+    String self = typeWord() + " " + announcedName() + " " + sentinel.announced(address).spaced();
     MonitoredPrimary primary = primary();
     return primary == this
         ? self
-        : self + " @ " + primary.name + " " + sentinel.announced(primary.address);
+        : self + " @ " + primary.name + " " + sentinel.announced(primary.address).spaced();
   }
 
   /** Its name as others are told of it. */

@@ -1,5 +1,6 @@
 package io.vigil.core.sentinel;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.NumericAddress;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
@@ -506,7 +507,7 @@ public final class Sentinel {
   }
 
   private void announceSwitch(MonitoredPrimary primary, Address from, Address target) {
-    String text = primary.name + " " + announced(from) + " " + announced(target);
+    String text = primary.name + " " + announced(from).spaced() + " " + announced(target).spaced();
     primary.recorder.switched(target);
     events.plain(Level.WARNING, "+switch-master", primary, text);
   }

@@ -2,6 +2,7 @@ package io.vigil.core.sentinel;
 
 import static io.vigil.core.spec.CommandSpec.command;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Glob;
 import io.vigil.core.base.Numbers;

@@ -3,6 +3,7 @@ package io.vigil.core.sentinel;
 import static io.vigil.core.spec.ArgumentSpec.arg;
 import static io.vigil.core.spec.CommandSpec.command;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.ByteText;
 import io.vigil.core.base.JsonObject;
 import io.vigil.core.command.common.Invocation;

@@ -1,5 +1,6 @@
 package io.vigil.core.sentinel;
 
+import io.vigil.core.base.Address;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

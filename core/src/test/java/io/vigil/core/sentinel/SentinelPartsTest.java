@@ -2,6 +2,7 @@ package io.vigil.core.sentinel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.NumericAddress;
 import java.util.List;
 import org.junit.jupiter.api.Test;

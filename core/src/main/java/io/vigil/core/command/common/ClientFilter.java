@@ -5,6 +5,7 @@ import static io.vigil.core.spec.ArgumentSpec.Type.STRING;
 import static io.vigil.core.spec.ArgumentSpec.arg;
 import static io.vigil.core.spec.ArgumentSpec.oneOf;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.session.ClientLine;
 import io.vigil.core.session.ClientType;
@@ -46,7 +47,7 @@ final class ClientFilter {
       case "USER" -> ClientFilter::user;
       case "ADDR" -> text(each -> each.connection().remoteAddress());
       case "LADDR" -> text(each -> each.connection().localAddress());
-      case "IP" -> text(each -> hostOf(each.connection().remoteAddress()));
+      case "IP" -> text(each -> Address.hostOf(each.connection().remoteAddress()));
       case "NAME" -> label(Session::name);
       case "LIB-NAME" -> label(Session::libraryName);
       case "LIB-VER" -> label(Session::libraryVersion);
@@ -259,9 +260,5 @@ final class ClientFilter {
 
   private static Word label(Function<Session, ByteString> property) {
     return text(each -> Objects.toString(property.apply(each), null));
-  }
-
-  private static String hostOf(String address) {
-    return address.substring(0, address.lastIndexOf(':')).replace("[", "").replace("]", "");
   }
 }
