@@ -5,7 +5,6 @@ import io.vigil.core.base.SplitArguments;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -19,14 +18,6 @@ final class SentinelHints {
               + "|lfu-|list-|hash-|set-max-|zset-|stream-|hll-|array-).*"
               + "|vigil-(consistency|min-|hand-over|rdb-|tail-|backlog-|snapshot-|script-|always-sync).*");
 
-  private static final Map<String, String> COUNTERPARTS =
-      Map.of(
-          "masterauth", "auth-pass",
-          "masteruser", "auth-user",
-          "replicaof", "monitor",
-          "replica-announce-ip", "announce-ip",
-          "replica-announce-port", "announce-port");
-
   private static final Pattern TIME_OPTION =
       Pattern.compile(".*-(milliseconds|timeout|down-after-period)");
   private static final Pattern TIME_WITH_UNIT =
@@ -39,7 +30,15 @@ final class SentinelHints {
     if (!DATA_NODE_DIRECTIVE.matcher(directive.name()).matches()) {
       return null;
     }
-    String counterpart = COUNTERPARTS.get(directive.name());
+    String counterpart =
+        switch (directive.name()) {
+          case "masterauth" -> "auth-pass";
+          case "masteruser" -> "auth-user";
+          case "replicaof" -> "monitor";
+          case "replica-announce-ip" -> "announce-ip";
+          case "replica-announce-port" -> "announce-port";
+          default -> null;
+        };
     return "'"
         + directive.name()
         + "' is a directive of data nodes and has no effect on a Sentinel; "

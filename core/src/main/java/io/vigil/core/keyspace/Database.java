@@ -1,6 +1,7 @@
 package io.vigil.core.keyspace;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.memory.Allocator;
 import io.vigil.core.resp.UpcomingKeys;
 import io.vigil.core.structure.KeyTable;
 
@@ -340,5 +341,10 @@ public final class Database {
   /** Checks the whole database and fails where something is wrong. For tests and the simulator. */
   public void verify() {
     new DatabaseCheck(this).run();
+  }
+
+  /** For measuring what its records take. */
+  public Allocator allocator() {
+    return records().allocator;
   }
 }

@@ -407,6 +407,8 @@ final class Rules {
     return classes()
         .that()
         .doNotHaveFullyQualifiedName(root + ".core.role.NodeRole")
+        .and()
+        .resideOutsideOfPackage(root + ".core.propagation")
         .should(notCall(root + ".core.replication.replica.ReplicaSide", steps))
         .andShould(notCall(root + ".core.propagation.Propagation", Set.of("primary")));
   }

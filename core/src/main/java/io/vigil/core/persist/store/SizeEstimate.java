@@ -52,7 +52,7 @@ public final class SizeEstimate implements RdbVisitor, ValueVisitor {
     this.live = keyspace.memory();
     this.scratch = keyspace.scratch();
     this.database = scratch.database(0);
-    this.allocator = database.records().allocator;
+    this.allocator = database.allocator();
     this.value = new ValueLoader(types, bytes -> true);
     // A key that stays keeps the table's blocks out of the differences that are measured.
     byte[] resident = {0, 'v', 'i', 'g', 'i', 'l', 0};
