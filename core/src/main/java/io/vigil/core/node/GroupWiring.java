@@ -25,6 +25,7 @@ final class GroupWiring {
         .lineage()
         .managers(
             node.isClustered(), () -> pubSub.subscribers(PubSub.Kind.CHANNEL, HELLO_CHANNEL) > 0);
+    replica.lineage().recordWatched(node.loader.damagedFiles()::recordManaged);
     replica.rewind().bind(new AofTruncation(node.env, node.settings, node.aof, node.loader));
     // Hello messages move the offset; a primary that forgot them would seem to have lost data.
     node.aof.recordPositions(

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.persist.aof.AofFiles;
 import io.vigil.core.persist.load.AofLoad;
-import io.vigil.core.propagation.Position;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +56,7 @@ class AofDamageTest {
           }
 
           @Override
-          public boolean recoversFromDamage(Position known) {
+          public boolean recoversFromDamage() {
             reader.node().loading().end();
             return outcome.add(REFUSED);
           }

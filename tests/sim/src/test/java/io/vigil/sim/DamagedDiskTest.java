@@ -54,6 +54,9 @@ final class DamagedDiskTest {
     }
     String path = hasAof ? log(primary) : "dump.rdb";
     damage(primary, path);
+    if (!hasAof) {
+      primary.disk().install(path, new byte[100]); // Not even its head says who wrote it.
+    }
     byte[] damaged = primary.disk().contentOf(path);
 
     for (int start = 0; start < 2; start++) {

@@ -1,8 +1,6 @@
 package io.vigil.core.persist.aof;
 
-import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.propagation.Position;
-import java.io.IOException;
 
 /**
  * Records the replication position in an incremental AOF, as annotations that Redis skips.
@@ -107,27 +105,5 @@ public final class PositionAnnotations {
   /** The position of all that was read, or null if the files name none. */
   public Position position() {
     return last != null && commandsFollow ? last.with(Position.EXACT, false) : last;
-  }
-
-  /** The last full position anywhere in a file whose framing may be broken, or null. */
-  public static Position search(DiskFile file) throws IOException {
-    Position found = null;
-    StringBuilder line = new StringBuilder();
-    byte[] block = new byte[64 * 1024];
-    int length;
-    while ((length = file.read(block, 0, block.length)) > 0) {
-      for (int i = 0; i < length; i++) {
-        if (block[i] == '#' || block[i] == '\r') {
-          Position parsed =
-              line.indexOf(FULL) == 0 ? Position.parse(line.substring(FULL.length())) : null;
-          found = parsed == null ? found : parsed;
-          line.setLength(0);
-        }
-        if (block[i] == '#' || (!line.isEmpty() && line.length() < VIEW_LINE_CHARS)) {
-          line.append((char) block[i]);
-        }
-      }
-    }
-    return found;
   }
 }

@@ -383,8 +383,7 @@ public final class AofLoad {
     if (base != null) {
       base.loading.discard();
     }
-    Position known = base == null ? commands.annotations().position() : base.facts().position();
-    if (!isDamage || !owner.recoversFromDamage(known)) {
+    if (!isDamage || !owner.recoversFromDamage()) {
       env.host().exit(1);
     }
   }

@@ -37,7 +37,7 @@ public record AofTruncation(Env env, Settings settings, AppendOnlyFile aof, Data
     DamageHandler damage =
         new DamageHandler() {
           @Override
-          public boolean recoversFromDamage(Position known) {
+          public boolean recoversFromDamage() {
             if (!loader.setAside()) {
               return false;
             }

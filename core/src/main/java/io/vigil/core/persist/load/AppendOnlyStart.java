@@ -54,8 +54,8 @@ final class AppendOnlyStart {
           }
 
           @Override
-          public boolean recoversFromDamage(Position known) {
-            return damage.recoversFromDamage(known);
+          public boolean recoversFromDamage() {
+            return damage.recoversFromDamage();
           }
 
           @Override
@@ -192,7 +192,7 @@ final class AppendOnlyStart {
   }
 
   private void recoverOrStop(DamageHandler damage) {
-    if (!damage.recoversFromDamage(null)) {
+    if (!damage.recoversFromDamage()) {
       env.host().exit(1);
     }
   }

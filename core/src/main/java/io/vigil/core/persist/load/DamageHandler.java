@@ -1,17 +1,12 @@
 package io.vigil.core.persist.load;
 
-import io.vigil.core.propagation.Position;
 
 /** Decides what a load does about damaged files. By default the node stops. */
 public interface DamageHandler {
   DamageHandler STOPS = new DamageHandler() {};
 
-  /**
-   * Called after the damage has been logged; true if the node goes on without these files.
-   *
-   * @param known the last replication position that could be read, or null
-   */
-  default boolean recoversFromDamage(Position known) {
+  /** Called after the damage has been logged; true if the node goes on without these files. */
+  default boolean recoversFromDamage() {
     return false;
   }
 

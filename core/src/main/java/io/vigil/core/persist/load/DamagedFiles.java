@@ -4,8 +4,6 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.Env;
 import io.vigil.core.persist.aof.AofFiles;
-import io.vigil.core.persist.aof.PositionAnnotations;
-import io.vigil.core.propagation.Position;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -18,12 +16,17 @@ import java.util.List;
 public final class DamagedFiles {
   private static final String MARKER_SUFFIX = ".repair";
 
+  private static final String MEMBER_SUFFIX = ".member";
+
   private final Env env;
   private final Settings settings;
   private final AofFiles aof;
 
   /** Fixed at the start, since {@code dbfilename} can change. */
   private String marker;
+
+  /** The last argument of {@link #recordManaged}, or null. */
+  private Boolean recordedManaged;
 
   DamagedFiles(Env env, Settings settings, AofFiles aof) {
     this.env = env;
@@ -53,18 +56,36 @@ public final class DamagedFiles {
     }
   }
 
-  /** True if what is left of the files says that a failover manager looked after this node. */
-  boolean nameManagedGroup(Position loaded) {
-    Position last = loaded;
-    for (String name : aofNames()) {
-      try (Disk.DiskFile file = env.disk().open(aof.path(name))) {
-        Position found = PositionAnnotations.search(file);
-        last = found != null && (last == null || !last.isAfter(found)) ? found : last;
-      } catch (IOException e) {
-        env.log().warning("Cannot read " + aof.path(name) + ": " + e.getMessage());
-      }
+  /** True if Sentinels watched this node in its last run. */
+  boolean wasManaged() {
+    return env.disk().exists(settings.dbFilename.get() + MEMBER_SUFFIX);
+  }
+
+  /** Notes that in an empty file, since damage can destroy the same fact in the data files. */
+  public void recordManaged(boolean managed) {
+    if (recordedManaged != null && recordedManaged == managed) {
+      return;
     }
-    return last != null && last.has(Position.MANAGED);
+    recordedManaged = managed;
+    Disk disk = env.disk();
+    String path = settings.dbFilename.get() + MEMBER_SUFFIX;
+    env.offload()
+        .submit(
+            "member",
+            () -> {
+              if (managed && !disk.exists(path)) {
+                disk.create(path).close();
+                disk.syncDirectory(".");
+              } else if (!managed) {
+                disk.delete(path);
+              }
+              return null;
+            },
+            (unused, failure) -> {
+              if (failure != null) {
+                env.log().notice("Cannot update " + path + ": " + failure.getMessage());
+              }
+            });
   }
 
   private List<String> aofNames() {

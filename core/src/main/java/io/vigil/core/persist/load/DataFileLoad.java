@@ -116,7 +116,7 @@ final class DataFileLoad extends DataFileVisitor {
             "Error loading the RDB file " + path + ": " + reason + ". The file was left as it is.");
     steps.close();
     loading.discard();
-    if (isDamage && owner.recoversFromDamage(facts().position())) {
+    if (isDamage && owner.recoversFromDamage()) {
       return;
     }
     env.log().warning("Fatal error loading the DB, check server logs. Exiting.");

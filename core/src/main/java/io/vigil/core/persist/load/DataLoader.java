@@ -69,7 +69,7 @@ public final class DataLoader {
     /**
      * True if other nodes should hold this node's data.
      *
-     * @param managed whether its files say that a failover manager looked after it
+     * @param managed whether Sentinels watched it in its last run
      */
     boolean hasPeers(boolean managed);
 
@@ -108,8 +108,8 @@ public final class DataLoader {
     DataFileLoad.Owner rdbOwner =
         new DataFileLoad.Owner() {
           @Override
-          public boolean recoversFromDamage(Position known) {
-            if (!setAside(owner, known)) {
+          public boolean recoversFromDamage() {
+            if (!setAside(owner)) {
               return false;
             }
             loadOwnFiles(isReplica, owner, done);
@@ -139,8 +139,8 @@ public final class DataLoader {
   }
 
   /** Forgets what was loaded and moves the files away, if peers can replace them. */
-  private boolean setAside(Owner owner, Position known) {
-    boolean member = damaged.awaitRepair() || owner.hasPeers(damaged.nameManagedGroup(known));
+  private boolean setAside(Owner owner) {
+    boolean member = damaged.awaitRepair() || owner.hasPeers(damaged.wasManaged());
     return member && setAside();
   }
 
@@ -155,6 +155,10 @@ public final class DataLoader {
     data.loadBeside().commit();
     loading.end();
     return true;
+  }
+
+  public DamagedFiles damagedFiles() {
+    return damaged;
   }
 
   void loadRdb(String path, boolean keepsExpired, DataFileLoad.Owner owner) {

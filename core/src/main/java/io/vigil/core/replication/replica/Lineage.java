@@ -3,6 +3,7 @@ package io.vigil.core.replication.replica;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.RestoreId;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Where this node's data come from: their group and epoch, and whether a failover manager looks
@@ -18,6 +19,8 @@ public final class Lineage {
 
   private final ReplicaSide side;
   private BooleanSupplier watched = () -> false;
+  private Consumer<Boolean> watchedRecorder = watched -> {};
+  private final long startedMs;
   private boolean clustered;
   private boolean everWatched;
   private long managedUntilMs = Long.MIN_VALUE;
@@ -33,8 +36,9 @@ public final class Lineage {
 
   private long previousEpoch;
 
-  Lineage(ReplicaSide side) {
+  Lineage(ReplicaSide side, long nowMs) {
     this.side = side;
+    this.startedMs = nowMs;
   }
 
   public void managers(boolean inCluster, BooleanSupplier sentinelConnected) {
@@ -56,17 +60,24 @@ public final class Lineage {
     return clustered || side.nowMs() < managedUntilMs || isWatched() || side.group.isSelfManaged();
   }
 
+  /** Tells {@code recorder} whether Sentinels watch this node, whenever that is certain. */
+  public void recordWatched(Consumer<Boolean> recorder) {
+    watchedRecorder = recorder;
+  }
+
   /** Once a second. A partitioned replica must not conclude that its Sentinels are gone. */
   void tick() {
-    everWatched |= isWatched();
     if (isWatched() || (everWatched && side.isStale() && isManaged())) {
-      managedUntilMs = side.nowMs() + MANAGED_MS;
+      sentinelIntroduced();
+    } else if (!isManaged() && side.nowMs() - startedMs > MANAGED_MS) {
+      watchedRecorder.accept(false);
     }
   }
 
   /** Sentinels reconnect at every failover, which may come before the first {@link #tick}. */
   public void sentinelIntroduced() {
     everWatched = true;
+    watchedRecorder.accept(true);
     managedUntilMs = side.nowMs() + MANAGED_MS;
   }
 

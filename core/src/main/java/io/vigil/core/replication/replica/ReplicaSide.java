@@ -100,7 +100,7 @@ public final class ReplicaSide implements SyncTarget {
   private Timer timer;
   private Timer retryTimer;
 
-  private final Lineage lineage = new Lineage(this);
+  private final Lineage lineage;
   private final DivergedData diverged = new DivergedData(this);
   private SyncPermit syncPermit;
   private final Rewind rewind = new Rewind(this);
@@ -204,6 +204,7 @@ public final class ReplicaSide implements SyncTarget {
     this.runner = runner;
     this.role = role;
     this.group = group;
+    this.lineage = new Lineage(this, nowMs());
     sessions.exclusive().onChange(() -> env.timers().schedule(0, this::goOn));
   }
 
