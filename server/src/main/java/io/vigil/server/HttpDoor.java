@@ -310,8 +310,9 @@ final class HttpDoor {
     if (role != null && !role.equals(health.role())) {
       return new Answer(503, PLAIN, "this is a " + health.role() + "\n");
     }
-    return health.isWell()
+    String problem = "primary".equals(role) ? health.writeProblem() : health.problem();
+    return problem == null
         ? new Answer(200, PLAIN, health.role() + "\n")
-        : new Answer(503, PLAIN, health.role() + ": " + ByteText.decode(health.problem()) + "\n");
+        : new Answer(503, PLAIN, health.role() + ": " + ByteText.decode(problem) + "\n");
   }
 }

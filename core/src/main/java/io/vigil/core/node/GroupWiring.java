@@ -4,6 +4,7 @@ import io.vigil.core.base.ByteString;
 import io.vigil.core.persist.load.AofTruncation;
 import io.vigil.core.pubsub.PubSub;
 import io.vigil.core.replication.replica.ReplicaSide;
+import java.util.function.BooleanSupplier;
 
 /** Connects a node's group membership to its Sentinels and its AOF. */
 final class GroupWiring {
@@ -19,6 +20,11 @@ final class GroupWiring {
 
   static void bind(Node node) {
     ConsensusWiring.bind(node);
+    if (node.isClustered()) {
+      BooleanSupplier isUp = node.cluster::isOk;
+      node.replication.service.bindCluster(
+          isUp, () -> isUp.getAsBoolean() || node.settings.clusterAllowReadsWhenDown.get());
+    }
     ReplicaSide replica = node.replica();
     PubSub pubSub = node.services().pubSub();
     replica

@@ -13,6 +13,7 @@ import io.vigil.core.replication.primary.PrimarySide;
 import io.vigil.core.replication.primary.Replica;
 import io.vigil.core.replication.replica.Lineage;
 import io.vigil.core.replication.replica.ReplicaSide.RefusedSync;
+import io.vigil.core.role.ServiceState.Obstacle;
 import io.vigil.core.spec.CommandError;
 
 /**
@@ -234,6 +235,8 @@ public final class GroupMember {
     if (node.takeover.isWanted()) {
       out.field("vigil_restore_takeover", 1);
     }
+    out.field("vigil_reads", Obstacle.wireName(node.service.forReads()));
+    out.field("vigil_writes", Obstacle.wireName(node.service.forWrites()));
     out.field("vigil_repairing", node.repair.isPending() ? 1 : 0);
     ConsensusInfo.write(node.consensus(), (name, value) -> out.field(name, value.toString()));
   }

@@ -2,6 +2,8 @@ package io.vigil.core.role;
 
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.Refusal;
+import java.util.Locale;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -28,6 +30,7 @@ public final class ServiceState {
     READ_ONLY(ServiceState::isReadOnly),
     NO_LEASE(ServiceState::lacksLease),
     TOO_FEW_REPLICAS(ServiceState::lacksReplicas),
+    CLUSTER_DOWN(service -> !service.clusterIsUp.getAsBoolean()),
     DISK_ERROR(service -> service.diskError() != null);
 
     private final Predicate<ServiceState> applies;
@@ -35,12 +38,24 @@ public final class ServiceState {
     Obstacle(Predicate<ServiceState> applies) {
       this.applies = applies;
     }
+
+    /** For INFO. */
+    static String wireName(Obstacle obstacle) {
+      return obstacle == null ? "ok" : obstacle.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
   }
 
   private final Replication node;
+  private BooleanSupplier clusterIsUp = () -> true;
+  private BooleanSupplier clusterServesReads = () -> true;
 
   ServiceState(Replication node) {
     this.node = node;
+  }
+
+  public void bindCluster(BooleanSupplier isUp, BooleanSupplier servesReads) {
+    clusterServesReads = servesReads;
+    clusterIsUp = isUp;
   }
 
   // ---- the verdict
@@ -48,7 +63,10 @@ public final class ServiceState {
   /** Why a read would be refused now, or null. */
   public Obstacle forReads() {
     Obstacle first = forWrites();
-    return first == null || first.compareTo(Obstacle.STALE) > 0 ? null : first;
+    if (first != null && first.compareTo(Obstacle.STALE) <= 0) {
+      return first;
+    }
+    return clusterServesReads.getAsBoolean() ? null : Obstacle.CLUSTER_DOWN;
   }
 
   /** Why a write would be refused now, or null. */
@@ -61,19 +79,36 @@ public final class ServiceState {
     return null;
   }
 
-  /** Why a primary takes no writes or a replica has no current data; null if all is well. */
+  /** Why a write would be refused now, in words; null if it would not. */
+  public String writeProblem() {
+    Obstacle obstacle = forWrites();
+    return obstacle == null ? null : explain(obstacle);
+  }
+
+  /**
+   * Why this node is not ready; null if it is. A primary that lacks replicas or a working cluster
+   * counts as ready, because an orchestrator might otherwise never start the nodes it waits for.
+   */
   public String problem() {
     Obstacle obstacle = forWrites();
     boolean ownData = obstacle == Obstacle.LOADING || obstacle == Obstacle.BEHIND_REPLICA;
     if (node.role.isReplica() && !ownData) {
       return linkProblem();
     }
+    return obstacle == null || obstacle.compareTo(Obstacle.NO_LEASE) > 0 ? null : explain(obstacle);
+  }
+
+  private String explain(Obstacle obstacle) {
     return switch (obstacle) {
       case LOADING -> "loading the dataset";
       case BEHIND_REPLICA -> "it restarted with less data than a replica holds";
       case NO_QUORUM -> node.consensus().problem();
+      case STALE -> linkProblem();
+      case READ_ONLY -> "it is a read-only replica";
       case NO_LEASE -> "no write lease from enough Sentinels";
-      case null, default -> null;
+      case TOO_FEW_REPLICAS -> "too few replicas are connected";
+      case CLUSTER_DOWN -> "the cluster is down";
+      case DISK_ERROR -> "it cannot persist writes";
     };
   }
 

@@ -10,6 +10,7 @@ import io.vigil.core.env.Network.Acceptor;
 import io.vigil.core.lifecycle.ShutdownSequence;
 import io.vigil.core.node.Node;
 import io.vigil.core.persist.load.StaleFiles;
+import io.vigil.core.role.ServiceState;
 import java.util.List;
 
 /** A server with data. */
@@ -81,8 +82,9 @@ public final class ServedNode implements Served {
 
   @Override
   public Health health() {
+    ServiceState service = node.replication().service;
     return new Health(
-        node.role().isReplica() ? "replica" : "primary", node.replication().service.problem());
+        node.role().isReplica() ? "replica" : "primary", service.problem(), service.writeProblem());
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.vigil.core.persist.load;
 
-
 /** Decides what a load does about damaged files. By default the node stops. */
 public interface DamageHandler {
   DamageHandler STOPS = new DamageHandler() {};
