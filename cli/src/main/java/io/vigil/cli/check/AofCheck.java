@@ -9,7 +9,7 @@ import io.vigil.core.persist.aof.Manifest.Segment;
 import io.vigil.core.persist.aof.ManifestException;
 import io.vigil.core.persist.aof.PositionAnnotations;
 import io.vigil.core.persist.aof.Seal;
-import io.vigil.core.persist.rdb.RdbFormat;
+import io.vigil.core.rdb.RdbFormat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;

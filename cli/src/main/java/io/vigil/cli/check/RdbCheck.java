@@ -1,12 +1,12 @@
 package io.vigil.cli.check;
 
 import io.vigil.cli.Reasons;
-import io.vigil.core.persist.rdb.RdbEntry;
-import io.vigil.core.persist.rdb.RdbException;
-import io.vigil.core.persist.rdb.RdbReader;
-import io.vigil.core.persist.rdb.RdbValue;
-import io.vigil.core.persist.rdb.RdbVisitor;
-import io.vigil.core.persist.rdb.ValueVisitor;
+import io.vigil.core.rdb.RdbEntry;
+import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.RdbReader;
+import io.vigil.core.rdb.RdbValue;
+import io.vigil.core.rdb.RdbVisitor;
+import io.vigil.core.rdb.ValueVisitor;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import java.io.IOException;
 import java.io.InputStream;

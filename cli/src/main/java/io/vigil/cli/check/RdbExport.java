@@ -1,11 +1,11 @@
 package io.vigil.cli.check;
 
 import io.vigil.cli.Reasons;
-import io.vigil.core.persist.rdb.RdbException;
-import io.vigil.core.persist.rdb.RdbReader;
-import io.vigil.core.persist.rdb.RdbWriter;
 import io.vigil.core.persist.store.RdbConverter;
 import io.vigil.core.persist.store.RdbTarget;
+import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.RdbReader;
+import io.vigil.core.rdb.RdbWriter;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import java.io.FileOutputStream;
 import java.io.IOException;

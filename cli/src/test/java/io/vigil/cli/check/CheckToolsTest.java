@@ -2,9 +2,9 @@ package io.vigil.cli.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.persist.rdb.RdbEncoder;
-import io.vigil.core.persist.rdb.RdbFormat;
-import io.vigil.core.persist.rdb.RdbWriter;
+import io.vigil.core.rdb.RdbEncoder;
+import io.vigil.core.rdb.RdbFormat;
+import io.vigil.core.rdb.RdbWriter;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

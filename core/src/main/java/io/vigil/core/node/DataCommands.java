@@ -16,7 +16,7 @@ import io.vigil.core.command.data.string.IncrexCommand;
 import io.vigil.core.command.data.string.LcsCommand;
 import io.vigil.core.command.data.string.RangeCommands;
 import io.vigil.core.command.data.string.StringCommands;
-import io.vigil.core.command.sort.SortCommands;
+import io.vigil.core.sort.SortCommands;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.type.DataTypes;
 import java.util.List;

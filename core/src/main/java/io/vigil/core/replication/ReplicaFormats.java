@@ -1,8 +1,8 @@
 package io.vigil.core.replication;
 
 import io.vigil.core.base.Numbers;
-import io.vigil.core.persist.rdb.FieldTtlFormat;
-import io.vigil.core.persist.rdb.RdbFormat;
+import io.vigil.core.rdb.FieldTtlFormat;
+import io.vigil.core.rdb.RdbFormat;
 import io.vigil.core.type.DataTypes;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -6,8 +6,8 @@ import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.keyspace.Records;
 import io.vigil.core.keyspace.Structure;
 import io.vigil.core.keyspace.ValueType;
-import io.vigil.core.persist.rdb.RdbException;
-import io.vigil.core.persist.rdb.ValueVisitor;
+import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.ValueVisitor;
 
 /**
  * A collection put together outside the database, to become the value of a key in one step: how

@@ -1,6 +1,6 @@
 package io.vigil.core.type;
 
-import io.vigil.core.persist.rdb.ValueVisitor;
+import io.vigil.core.rdb.ValueVisitor;
 import io.vigil.core.resp.ReplyWriter;
 
 /** Writes the commands that recreate a key, batching elements as Redis does. */

@@ -1,12 +1,12 @@
 package io.vigil.core.type;
 
 import io.vigil.core.keyspace.ValueType;
-import io.vigil.core.persist.rdb.ModuleId;
-import io.vigil.core.persist.rdb.ModuleValue;
-import io.vigil.core.persist.rdb.RdbException;
-import io.vigil.core.persist.rdb.RdbInput;
-import io.vigil.core.persist.rdb.RdbValue;
-import io.vigil.core.persist.rdb.ValueDecoder;
+import io.vigil.core.rdb.ModuleId;
+import io.vigil.core.rdb.ModuleValue;
+import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.RdbInput;
+import io.vigil.core.rdb.RdbValue;
+import io.vigil.core.rdb.ValueDecoder;
 import io.vigil.core.spec.CommandSpec;
 import java.util.LinkedHashMap;
 import java.util.List;

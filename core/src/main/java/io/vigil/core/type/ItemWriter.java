@@ -4,7 +4,7 @@ import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.ItemSink;
-import io.vigil.core.persist.rdb.RdbEncoder;
+import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.structure.Listpack;
 
 /** Writes the items of a collection to an RDB. A type with its own framing overrides it. */

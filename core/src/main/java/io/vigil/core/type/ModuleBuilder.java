@@ -3,9 +3,9 @@ package io.vigil.core.type;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.ValueType;
-import io.vigil.core.persist.rdb.ModuleId;
-import io.vigil.core.persist.rdb.ModuleValue;
-import io.vigil.core.persist.rdb.RdbException;
+import io.vigil.core.rdb.ModuleId;
+import io.vigil.core.rdb.ModuleValue;
+import io.vigil.core.rdb.RdbException;
 
 /**
  * Loads the value of a {@link ModuleType} from its fields, which arrive in order through {@link

@@ -1,8 +1,8 @@
 package io.vigil.core.type;
 
-import io.vigil.core.persist.rdb.ModuleValue;
-import io.vigil.core.persist.rdb.RdbEncoder;
-import io.vigil.core.persist.rdb.RdbFormat;
+import io.vigil.core.rdb.ModuleValue;
+import io.vigil.core.rdb.RdbEncoder;
+import io.vigil.core.rdb.RdbFormat;
 
 /** Copies a module value field by field, in its own encoding version. */
 class ModuleConverter extends ValueConverter {

@@ -2,7 +2,7 @@ package io.vigil.core.type;
 
 import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.ItemSink;
-import io.vigil.core.persist.rdb.ModuleValue;
+import io.vigil.core.rdb.ModuleValue;
 
 /**
  * Writes the fields of a {@link ModuleType}'s value, and then {@link #end}. It holds no state, so a

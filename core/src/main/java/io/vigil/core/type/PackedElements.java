@@ -1,7 +1,7 @@
 package io.vigil.core.type;
 
-import io.vigil.core.persist.rdb.RdbException;
-import io.vigil.core.persist.rdb.ValueVisitor;
+import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.ValueVisitor;
 import io.vigil.core.structure.ElementSink;
 import io.vigil.core.structure.Listpack;
 import io.vigil.core.structure.OldEncodings;

@@ -1,8 +1,8 @@
 package io.vigil.core.type;
 
-import io.vigil.core.persist.rdb.RdbEncoder;
-import io.vigil.core.persist.rdb.RdbException;
-import io.vigil.core.persist.rdb.ValueVisitor;
+import io.vigil.core.rdb.RdbEncoder;
+import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.ValueVisitor;
 
 /** Re-encodes one value. The default writes a count and the elements, which all versions read. */
 public class ValueConverter implements ValueVisitor {

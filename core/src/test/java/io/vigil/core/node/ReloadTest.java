@@ -3,9 +3,9 @@ package io.vigil.core.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.memory.MemoryAccount;
-import io.vigil.core.persist.rdb.RdbException;
-import io.vigil.core.persist.rdb.RdbReader;
 import io.vigil.core.persist.store.SizeEstimate;
+import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.RdbReader;
 import io.vigil.core.type.DataTypes;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;

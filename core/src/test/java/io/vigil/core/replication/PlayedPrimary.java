@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.node.CommandTester;
 import io.vigil.core.node.TestClient;
-import io.vigil.core.persist.rdb.RdbEncoder;
-import io.vigil.core.persist.rdb.RdbFormat;
-import io.vigil.core.persist.rdb.RdbWriter;
+import io.vigil.core.rdb.RdbEncoder;
+import io.vigil.core.rdb.RdbFormat;
+import io.vigil.core.rdb.RdbWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.node.CommandTester;
 import io.vigil.core.node.TestClient;
-import io.vigil.core.persist.rdb.DumpPayload;
+import io.vigil.core.rdb.DumpPayload;
 import io.vigil.core.resp.Reply;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -41,7 +41,7 @@ class ArchitectureTest {
         new Wall("data", Rules::sentinelAndCliSeeNoData, "core.sentinel.Curious", "cli.Curious"),
         new Wall("types", Rules::dataTypesAreSelfContained, "core.persist.store.HashSaver"),
         new Wall("records", Rules::onlyStorageSeesRecords, "core.persist.store.HashSaver"),
-        new Wall("codec", Rules::codecReachesNoMemory, "core.persist.rdb.Curious"),
+        new Wall("codec", Rules::codecReachesNoMemory, "core.rdb.Curious"),
         new Wall("outside world", Rules::coreHasNoThreadsFilesOrSockets, "core.node.Outside"),
         new Wall("JDK only", Rules::coreUsesNothingButTheJdk, "core.node.Foreign"),
         new Wall("Lua alone", Rules::luaUsesNothingButTheJdk, "lua.Leaning"),

@@ -52,9 +52,9 @@ final class Rules {
           "command.data",
           "script",
           "propagation",
-          "persist.rdb",
+          "rdb",
           "type",
-          "command.sort",
+          "sort",
           "persist",
           "link",
           "reply",
@@ -140,7 +140,7 @@ final class Rules {
         };
     return classes()
         .that()
-        .resideOutsideOfPackages(registry, core + "command.sort")
+        .resideOutsideOfPackages(registry, core + "sort")
         .should(nameNoOtherType)
         .because("a type is added by one registration");
   }
@@ -206,7 +206,7 @@ final class Rules {
   /** The file codec runs on Offload too, on buffers of its own. */
   static ArchRule codecReachesNoMemory(String root) {
     return noClasses()
-        .that(resideInAPackage(root + ".core.persist.rdb.."))
+        .that(resideInAPackage(root + ".core.rdb.."))
         .should()
         .dependOnClassesThat(
             resideInAnyPackage(

@@ -1,9 +1,9 @@
 package io.vigil.core.persist.aof;
 
 import io.vigil.core.base.OutputBuffer;
-import io.vigil.core.persist.rdb.RdbException;
-import io.vigil.core.persist.rdb.RdbReader;
 import io.vigil.core.persist.store.SnapshotTarget;
+import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.RdbReader;
 import io.vigil.core.type.DataTypes;
 import java.io.IOException;
 

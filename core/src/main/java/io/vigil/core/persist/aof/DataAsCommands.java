@@ -1,10 +1,10 @@
 package io.vigil.core.persist.aof;
 
 import io.vigil.core.base.OutputBuffer;
-import io.vigil.core.persist.rdb.RdbEntry;
-import io.vigil.core.persist.rdb.RdbValue;
-import io.vigil.core.persist.rdb.RdbVisitor;
-import io.vigil.core.persist.rdb.ValueVisitor;
+import io.vigil.core.rdb.RdbEntry;
+import io.vigil.core.rdb.RdbValue;
+import io.vigil.core.rdb.RdbVisitor;
+import io.vigil.core.rdb.ValueVisitor;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.type.CommandWriter;
 import io.vigil.core.type.DataTypes;

@@ -1,14 +1,14 @@
 package io.vigil.core.persist.load;
 
 import io.vigil.core.env.Env;
-import io.vigil.core.persist.rdb.RdbEntry;
-import io.vigil.core.persist.rdb.RdbException;
-import io.vigil.core.persist.rdb.RdbReader;
 import io.vigil.core.persist.store.DataFileVisitor;
 import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.persist.store.FileFacts;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.persist.store.Persistence;
+import io.vigil.core.rdb.RdbEntry;
+import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.RdbReader;
 import java.io.IOException;
 import java.util.Locale;
 

@@ -2,8 +2,8 @@ package io.vigil.core.persist.load;
 
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
-import io.vigil.core.persist.rdb.RdbException;
 import io.vigil.core.persist.store.LoadState;
+import io.vigil.core.rdb.RdbException;
 import java.io.IOException;
 
 /**

@@ -1,8 +1,8 @@
 package io.vigil.core.persist.load;
 
-import io.vigil.core.persist.rdb.DumpPayload;
-import io.vigil.core.persist.rdb.RdbException;
 import io.vigil.core.persist.store.LibraryStore;
+import io.vigil.core.rdb.DumpPayload;
+import io.vigil.core.rdb.RdbException;
 import io.vigil.core.script.Functions;
 import io.vigil.core.script.LibraryPayload;
 import io.vigil.core.script.LibrarySet;

@@ -3,7 +3,7 @@ package io.vigil.core.persist.load;
 import io.vigil.core.base.Crc64;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
-import io.vigil.core.persist.rdb.RdbException;
+import io.vigil.core.rdb.RdbException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

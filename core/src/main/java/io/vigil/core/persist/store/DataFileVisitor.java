@@ -1,11 +1,11 @@
 package io.vigil.core.persist.store;
 
 import io.vigil.core.env.Log;
-import io.vigil.core.persist.rdb.RdbEntry;
-import io.vigil.core.persist.rdb.RdbException;
-import io.vigil.core.persist.rdb.RdbReader;
-import io.vigil.core.persist.rdb.RdbVisitor;
-import io.vigil.core.persist.rdb.ValueVisitor;
+import io.vigil.core.rdb.RdbEntry;
+import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.RdbReader;
+import io.vigil.core.rdb.RdbVisitor;
+import io.vigil.core.rdb.ValueVisitor;
 
 /** Passes the entries of a data file or payload on, and keeps what it says of itself. */
 public abstract class DataFileVisitor implements RdbVisitor {

@@ -6,11 +6,11 @@ import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.keyspace.StringValues;
 import io.vigil.core.memory.MemoryAccount;
 import io.vigil.core.memory.Pages;
-import io.vigil.core.persist.rdb.RdbEntry;
-import io.vigil.core.persist.rdb.RdbException;
-import io.vigil.core.persist.rdb.RdbValue;
-import io.vigil.core.persist.rdb.RdbVisitor;
-import io.vigil.core.persist.rdb.ValueVisitor;
+import io.vigil.core.rdb.RdbEntry;
+import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.RdbValue;
+import io.vigil.core.rdb.RdbVisitor;
+import io.vigil.core.rdb.ValueVisitor;
 import io.vigil.core.type.DataTypes;
 import java.nio.charset.StandardCharsets;
 

@@ -1,6 +1,6 @@
 package io.vigil.core.persist.store;
 
-import io.vigil.core.persist.rdb.RdbWriter;
+import io.vigil.core.rdb.RdbWriter;
 import java.io.IOException;
 
 /** How many keys each database has as a snapshot begins, and which one its writer has selected. */

@@ -5,10 +5,10 @@ import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.keyspace.ValueType;
-import io.vigil.core.persist.rdb.RdbEncoder;
-import io.vigil.core.persist.rdb.RdbEntry;
-import io.vigil.core.persist.rdb.RdbFormat;
-import io.vigil.core.persist.rdb.RdbWriter;
+import io.vigil.core.rdb.RdbEncoder;
+import io.vigil.core.rdb.RdbEntry;
+import io.vigil.core.rdb.RdbFormat;
+import io.vigil.core.rdb.RdbWriter;
 import io.vigil.core.type.DataType;
 import java.io.IOException;
 

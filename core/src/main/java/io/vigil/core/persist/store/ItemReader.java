@@ -1,7 +1,7 @@
 package io.vigil.core.persist.store;
 
 import io.vigil.core.keyspace.ItemStream;
-import io.vigil.core.persist.rdb.RdbEncoder;
+import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.type.ItemWriter;
 import java.util.Arrays;
 

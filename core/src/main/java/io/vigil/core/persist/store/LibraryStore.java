@@ -1,6 +1,6 @@
 package io.vigil.core.persist.store;
 
-import io.vigil.core.persist.rdb.RdbException;
+import io.vigil.core.rdb.RdbException;
 
 /** The libraries of functions as loading needs them. */
 public interface LibraryStore {

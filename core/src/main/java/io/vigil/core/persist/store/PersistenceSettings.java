@@ -1,6 +1,6 @@
 package io.vigil.core.persist.store;
 
-import io.vigil.core.persist.rdb.FieldTtlFormat;
+import io.vigil.core.rdb.FieldTtlFormat;
 import io.vigil.core.type.DataTypes;
 import java.util.List;
 

@@ -1,13 +1,13 @@
 package io.vigil.core.persist.store;
 
-import io.vigil.core.persist.rdb.ModuleValue;
-import io.vigil.core.persist.rdb.RdbEncoder;
-import io.vigil.core.persist.rdb.RdbEntry;
-import io.vigil.core.persist.rdb.RdbFormat;
-import io.vigil.core.persist.rdb.RdbValue;
-import io.vigil.core.persist.rdb.RdbVisitor;
-import io.vigil.core.persist.rdb.RdbWriter;
-import io.vigil.core.persist.rdb.ValueVisitor;
+import io.vigil.core.rdb.ModuleValue;
+import io.vigil.core.rdb.RdbEncoder;
+import io.vigil.core.rdb.RdbEntry;
+import io.vigil.core.rdb.RdbFormat;
+import io.vigil.core.rdb.RdbValue;
+import io.vigil.core.rdb.RdbVisitor;
+import io.vigil.core.rdb.RdbWriter;
+import io.vigil.core.rdb.ValueVisitor;
 import io.vigil.core.type.DataType;
 import io.vigil.core.type.DataTypes;
 import io.vigil.core.type.ValueConverter;

@@ -1,7 +1,7 @@
 package io.vigil.core.persist.store;
 
-import io.vigil.core.persist.rdb.ModuleId;
-import io.vigil.core.persist.rdb.RdbFormat;
+import io.vigil.core.rdb.ModuleId;
+import io.vigil.core.rdb.RdbFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

@@ -1,10 +1,10 @@
 package io.vigil.core.persist.store;
 
 import io.vigil.core.keyspace.Database;
-import io.vigil.core.persist.rdb.RdbException;
-import io.vigil.core.persist.rdb.RdbException.Kind;
-import io.vigil.core.persist.rdb.RdbValue;
-import io.vigil.core.persist.rdb.ValueVisitor;
+import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.RdbException.Kind;
+import io.vigil.core.rdb.RdbValue;
+import io.vigil.core.rdb.ValueVisitor;
 import io.vigil.core.type.CollectionBuilder;
 import io.vigil.core.type.DataTypes;
 import java.util.function.LongPredicate;

@@ -2,11 +2,11 @@ package io.vigil.core.replication.primary;
 
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
-import io.vigil.core.persist.rdb.FieldTtlFormat;
-import io.vigil.core.persist.rdb.RdbFormat;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.persist.store.RdbTarget;
 import io.vigil.core.propagation.ReplicationStream;
+import io.vigil.core.rdb.FieldTtlFormat;
+import io.vigil.core.rdb.RdbFormat;
 import io.vigil.core.replication.ReplicationSettings;
 import io.vigil.core.type.DataType;
 import java.io.IOException;

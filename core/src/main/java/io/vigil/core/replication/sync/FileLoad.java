@@ -1,12 +1,12 @@
 package io.vigil.core.replication.sync;
 
-import io.vigil.core.persist.rdb.RdbException;
-import io.vigil.core.persist.rdb.RdbReader;
-import io.vigil.core.persist.rdb.RdbVisitor;
 import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.persist.store.FileFacts;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.persist.store.SizeEstimate;
+import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.RdbReader;
+import io.vigil.core.rdb.RdbVisitor;
 
 /**
  * Brings a payload that is being written to a file into the data set, whatever room there is.

@@ -2,9 +2,9 @@ package io.vigil.core.replication.sync;
 
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
-import io.vigil.core.persist.rdb.RdbException;
-import io.vigil.core.persist.rdb.RdbReader;
 import io.vigil.core.persist.store.LoadState;
+import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.RdbReader;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 

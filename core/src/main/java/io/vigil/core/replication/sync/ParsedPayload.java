@@ -1,9 +1,9 @@
 package io.vigil.core.replication.sync;
 
 import io.vigil.core.env.Entropy;
-import io.vigil.core.persist.rdb.RdbException;
-import io.vigil.core.persist.rdb.RdbReader;
 import io.vigil.core.persist.store.DataSet;
+import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.RdbReader;
 import java.util.Arrays;
 
 /** Loads a payload as it arrives. */

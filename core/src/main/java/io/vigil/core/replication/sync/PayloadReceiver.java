@@ -1,6 +1,6 @@
 package io.vigil.core.replication.sync;
 
-import io.vigil.core.persist.rdb.RdbException;
+import io.vigil.core.rdb.RdbException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.vigil.core.type.array;
 
 import io.vigil.core.base.Numbers;
-import io.vigil.core.persist.rdb.RdbEncoder;
+import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.type.ItemWriter;
 
 /**

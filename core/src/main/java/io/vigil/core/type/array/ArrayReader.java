@@ -1,10 +1,10 @@
 package io.vigil.core.type.array;
 
 import io.vigil.core.base.Numbers;
-import io.vigil.core.persist.rdb.RdbException;
-import io.vigil.core.persist.rdb.RdbInput;
-import io.vigil.core.persist.rdb.RdbValue;
-import io.vigil.core.persist.rdb.ValueVisitor;
+import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.RdbInput;
+import io.vigil.core.rdb.RdbValue;
+import io.vigil.core.rdb.ValueVisitor;
 
 /**
  * Reads an array as it stands in an RDB, behind the number of its elements:

@@ -2,8 +2,8 @@ package io.vigil.core.type.hash;
 
 import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.keyspace.Item;
-import io.vigil.core.persist.rdb.FieldTtlFormat;
-import io.vigil.core.persist.rdb.RdbEncoder;
+import io.vigil.core.rdb.FieldTtlFormat;
+import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.structure.Listpack;
 import io.vigil.core.type.ItemWriter;
 

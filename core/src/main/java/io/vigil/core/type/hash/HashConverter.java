@@ -1,6 +1,6 @@
 package io.vigil.core.type.hash;
 
-import io.vigil.core.persist.rdb.RdbEncoder;
+import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.type.ValueConverter;
 
 /** Re-encodes a hash, with the field TTLs that the target can hold. */

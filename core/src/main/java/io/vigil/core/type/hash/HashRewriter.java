@@ -1,6 +1,6 @@
 package io.vigil.core.type.hash;
 
-import io.vigil.core.persist.rdb.ValueVisitor;
+import io.vigil.core.rdb.ValueVisitor;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.type.CommandWriter;
 import java.util.ArrayList;

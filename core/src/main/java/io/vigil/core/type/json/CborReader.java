@@ -2,7 +2,7 @@ package io.vigil.core.type.json;
 
 import io.vigil.core.base.KeyHash;
 import io.vigil.core.keyspace.Contents;
-import io.vigil.core.persist.rdb.RdbException;
+import io.vigil.core.rdb.RdbException;
 
 /**
  * Decodes and validates the CBOR that RedisJSON stores: definite lengths, distinct text keys and

@@ -1,7 +1,7 @@
 package io.vigil.core.type.json;
 
 import io.vigil.core.keyspace.Database;
-import io.vigil.core.persist.rdb.RdbException;
+import io.vigil.core.rdb.RdbException;
 import io.vigil.core.type.ModuleBuilder;
 
 /** Loads a document from an RDB file or a RESTORE payload. */

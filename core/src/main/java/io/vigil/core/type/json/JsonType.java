@@ -2,7 +2,7 @@ package io.vigil.core.type.json;
 
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.ImageBuffer;
-import io.vigil.core.persist.rdb.RdbEncoder;
+import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.spec.BundledModule;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.type.ModuleBuilder;

@@ -2,7 +2,7 @@ package io.vigil.core.type.json;
 
 import io.vigil.core.base.KeyHash;
 import io.vigil.core.keyspace.Contents;
-import io.vigil.core.persist.rdb.RdbException;
+import io.vigil.core.rdb.RdbException;
 import io.vigil.core.spec.CommandError;
 
 /** Collects the one field of a stored document and decodes it. */

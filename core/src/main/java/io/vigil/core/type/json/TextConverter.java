@@ -1,11 +1,11 @@
 package io.vigil.core.type.json;
 
 import io.vigil.core.base.KeyHash;
-import io.vigil.core.persist.rdb.ModuleId;
-import io.vigil.core.persist.rdb.ModuleValue;
-import io.vigil.core.persist.rdb.RdbEncoder;
-import io.vigil.core.persist.rdb.RdbException;
-import io.vigil.core.persist.rdb.RdbFormat;
+import io.vigil.core.rdb.ModuleId;
+import io.vigil.core.rdb.ModuleValue;
+import io.vigil.core.rdb.RdbEncoder;
+import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.RdbFormat;
 import io.vigil.core.type.ItemWriter;
 import io.vigil.core.type.ModuleWriter;
 import io.vigil.core.type.ValueConverter;

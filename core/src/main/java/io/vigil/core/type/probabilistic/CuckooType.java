@@ -2,8 +2,8 @@ package io.vigil.core.type.probabilistic;
 
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.ValueType;
-import io.vigil.core.persist.rdb.RdbException;
-import io.vigil.core.persist.rdb.ValueVisitor;
+import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.ValueVisitor;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.type.CommandWriter;
 import io.vigil.core.type.ModuleBuilder;

@@ -1,7 +1,7 @@
 package io.vigil.core.type.probabilistic;
 
-import io.vigil.core.persist.rdb.ModuleValue;
-import io.vigil.core.persist.rdb.ValueVisitor;
+import io.vigil.core.rdb.ModuleValue;
+import io.vigil.core.rdb.ValueVisitor;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.type.CommandWriter;
 import java.util.ArrayList;

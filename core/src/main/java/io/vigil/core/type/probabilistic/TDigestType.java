@@ -2,7 +2,7 @@ package io.vigil.core.type.probabilistic;
 
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.ValueType;
-import io.vigil.core.persist.rdb.RdbException;
+import io.vigil.core.rdb.RdbException;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.type.ModuleBuilder;
 import io.vigil.core.type.ModuleWriter;

@@ -2,7 +2,7 @@ package io.vigil.core.type.stream;
 
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Encoding;
-import io.vigil.core.persist.rdb.RdbException;
+import io.vigil.core.rdb.RdbException;
 import io.vigil.core.type.CollectionBuilder;
 
 /**

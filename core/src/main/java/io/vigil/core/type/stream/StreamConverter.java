@@ -1,6 +1,6 @@
 package io.vigil.core.type.stream;
 
-import io.vigil.core.persist.rdb.RdbEncoder;
+import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.type.ValueConverter;
 import java.util.ArrayList;
 import java.util.List;

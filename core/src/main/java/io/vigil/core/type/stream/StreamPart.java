@@ -1,6 +1,6 @@
 package io.vigil.core.type.stream;
 
-import io.vigil.core.persist.rdb.ValueVisitor;
+import io.vigil.core.rdb.ValueVisitor;
 
 /** A part of a stream, in the order in which an RDB has them. Arrays belong to the part. */
 public sealed interface StreamPart extends ValueVisitor.Part {

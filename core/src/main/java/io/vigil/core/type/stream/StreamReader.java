@@ -1,9 +1,9 @@
 package io.vigil.core.type.stream;
 
-import io.vigil.core.persist.rdb.RdbException;
-import io.vigil.core.persist.rdb.RdbInput;
-import io.vigil.core.persist.rdb.RdbValue;
-import io.vigil.core.persist.rdb.ValueVisitor;
+import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.RdbInput;
+import io.vigil.core.rdb.RdbValue;
+import io.vigil.core.rdb.ValueVisitor;
 
 /**
  * Reads a stream part by part.

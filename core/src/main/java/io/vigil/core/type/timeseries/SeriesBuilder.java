@@ -3,7 +3,7 @@ package io.vigil.core.type.timeseries;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Encoding;
-import io.vigil.core.persist.rdb.RdbException;
+import io.vigil.core.rdb.RdbException;
 import io.vigil.core.type.ModuleBuilder;
 import java.util.ArrayList;
 import java.util.Arrays;

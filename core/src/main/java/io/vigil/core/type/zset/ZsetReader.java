@@ -1,10 +1,10 @@
 package io.vigil.core.type.zset;
 
 import io.vigil.core.base.Numbers;
-import io.vigil.core.persist.rdb.RdbException;
-import io.vigil.core.persist.rdb.RdbInput;
-import io.vigil.core.persist.rdb.RdbValue;
-import io.vigil.core.persist.rdb.ValueVisitor;
+import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.RdbInput;
+import io.vigil.core.rdb.RdbValue;
+import io.vigil.core.rdb.ValueVisitor;
 import io.vigil.core.type.PackedElements;
 
 /** Decodes the RDB encodings of a sorted set. */

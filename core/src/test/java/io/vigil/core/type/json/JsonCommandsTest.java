@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.node.CommandTester;
 import io.vigil.core.node.TestClient;
-import io.vigil.core.persist.rdb.RdbReader;
-import io.vigil.core.persist.rdb.RdbWriter;
 import io.vigil.core.persist.store.RdbConverter;
 import io.vigil.core.persist.store.RdbTarget;
+import io.vigil.core.rdb.RdbReader;
+import io.vigil.core.rdb.RdbWriter;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import java.io.ByteArrayOutputStream;

@@ -6,7 +6,7 @@ import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.keyspace.ValueType;
-import io.vigil.core.persist.rdb.RdbException;
+import io.vigil.core.rdb.RdbException;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.BundledModule;
 import io.vigil.core.spec.CommandFlag;

@@ -1,4 +1,4 @@
-package io.vigil.core.persist.rdb;
+package io.vigil.core.rdb;
 
 /** Receives a decoded collection. Each data type defines the sequence of calls. */
 public interface ValueVisitor {

@@ -1,4 +1,4 @@
-package io.vigil.core.persist.rdb;
+package io.vigil.core.rdb;
 
 /** Receives what {@link RdbReader} finds, in the order of the file. */
 public interface RdbVisitor {

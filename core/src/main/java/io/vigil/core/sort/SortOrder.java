@@ -1,4 +1,4 @@
-package io.vigil.core.command.sort;
+package io.vigil.core.sort;
 
 import io.vigil.core.base.Numbers;
 import java.util.Arrays;

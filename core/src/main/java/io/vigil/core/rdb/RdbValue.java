@@ -1,4 +1,4 @@
-package io.vigil.core.persist.rdb;
+package io.vigil.core.rdb;
 
 /** A value as it stands in an RDB. Arrays are valid during the call that hands them over. */
 public sealed interface RdbValue {

@@ -1,4 +1,4 @@
-package io.vigil.core.persist.rdb;
+package io.vigil.core.rdb;
 
 /** The id of a module's data type: nine characters of 6 bits, then an encoding version of 10. */
 public final class ModuleId {

@@ -1,4 +1,4 @@
-package io.vigil.core.persist.rdb;
+package io.vigil.core.rdb;
 
 /**
  * Numbers of the RDB format, as Redis defines them. They are stored in files and sent to peers:

@@ -1,4 +1,4 @@
-package io.vigil.core.persist.rdb;
+package io.vigil.core.rdb;
 
 import io.vigil.core.base.Crc64;
 import java.io.IOException;

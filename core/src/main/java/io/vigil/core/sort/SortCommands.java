@@ -1,4 +1,4 @@
-package io.vigil.core.command.sort;
+package io.vigil.core.sort;
 
 import static io.vigil.core.spec.ArgumentSpec.arg;
 import static io.vigil.core.spec.ArgumentSpec.block;
@@ -13,11 +13,11 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.RedisVersion.Message;
 import io.vigil.core.command.data.DataInvocation;
-import io.vigil.core.command.sort.SortOrder.Element;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.ItemParts;
 import io.vigil.core.keyspace.NotifyClass;
 import io.vigil.core.keyspace.ValueType;
+import io.vigil.core.sort.SortOrder.Element;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.ArgumentSpec;
 import io.vigil.core.spec.ArgumentSpec.Type;

@@ -1,4 +1,4 @@
-package io.vigil.core.persist.rdb;
+package io.vigil.core.rdb;
 
 /** Decodes the RDB types other than strings. */
 public interface ValueDecoder {

@@ -1,6 +1,6 @@
-package io.vigil.core.persist.rdb;
+package io.vigil.core.rdb;
 
-import io.vigil.core.persist.rdb.RdbException.Kind;
+import io.vigil.core.rdb.RdbException.Kind;
 import java.util.Arrays;
 
 /**

@@ -1,4 +1,4 @@
-package io.vigil.core.command.sort;
+package io.vigil.core.sort;
 
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.command.data.DataInvocation;

@@ -1,4 +1,4 @@
-package io.vigil.core.persist.rdb;
+package io.vigil.core.rdb;
 
 /**
  * Bytes that are no valid RDB. {@link #offset} is where, counted from the first byte of the file.

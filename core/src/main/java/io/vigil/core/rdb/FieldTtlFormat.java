@@ -1,4 +1,4 @@
-package io.vigil.core.persist.rdb;
+package io.vigil.core.rdb;
 
 /** How hash field TTLs are written. Redis and Valkey cannot read each other's encoding. */
 public enum FieldTtlFormat {
