@@ -128,6 +128,20 @@ class ReloadTest {
     assertRestarts(tester, COMMANDS);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {RDB, COMMANDS})
+  void aJsonDocumentThatGrewToTheLimitLoads(String options) {
+    CommandTester tester = start(options, new MemoryDisk(), LIMIT_BYTES);
+    String element = "[" + "0.1,\"some text\",".repeat(4000) + "null]";
+    tester.run("JSON.SET", "k", "$", "[]");
+    fill(tester, 1000, i -> TestClient.encode("JSON.ARRAPPEND", "k", "$", element));
+    assertThat(memory(tester).usedBytes()).isGreaterThan(LIMIT_BYTES / 4);
+    if (options.equals(COMMANDS)) {
+      rewrite(tester);
+    }
+    assertRestarts(tester, options);
+  }
+
   @Test
   void debugReloadNeedsRoomForOneCopy() {
     CommandTester tester = start(RDB, new MemoryDisk(), LIMIT_BYTES);
@@ -199,6 +213,7 @@ class ReloadTest {
     "ZADD k/2000 # m#",
     "LPUSH k/1000 element#",
     "XADD k/3 * field value#",
+    "JSON.SET k# $ {\"name\":[\"value#\"]}",
     "ARSET k # value#"
   })
   void loadedDataTakeNoMoreThanTheOriginal(String template) throws RdbException {

@@ -24,6 +24,7 @@ final class JsonTree extends Structure implements Value.Branches {
   /** A larger value gets a branch of its own. */
   static final int INLINE_BYTES = 2048;
 
+  private static final long NOTED_BYTES = 1 << 20;
   private static final int LEAVES_PER_STEP = 64;
   private static final long UNITS_PER_BLOCK = 8;
 
@@ -74,13 +75,24 @@ final class JsonTree extends Structure implements Value.Branches {
   // ---- Memory
 
   long allocate(int bytes) {
-    blockBytes += Allocator.blockBytes(bytes);
+    addBlockBytes(Allocator.blockBytes(bytes));
     return records().allocator.allocate(bytes);
   }
 
   void free(long block) {
-    blockBytes -= records().allocator.capacity(block);
+    addBlockBytes(-records().allocator.capacity(block));
     records().allocator.free(block);
+  }
+
+  /** As a RESTORE command, in an AOF base or a slot migration, a document is one long element. */
+  private void addBlockBytes(long bytes) {
+    long before = blockBytes & -NOTED_BYTES;
+    blockBytes += bytes;
+    long after = blockBytes & -NOTED_BYTES;
+    if (after != before) {
+      records().allocator.noteElement(-before);
+      records().allocator.noteElement(after);
+    }
   }
 
   /** The block's address after moving it, if the allocator asks for that. */
