@@ -128,6 +128,7 @@ class ReloadTest {
     assertRestarts(tester, COMMANDS);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {RDB, COMMANDS})
   void aJsonDocumentThatGrewToTheLimitLoads(String options) {
