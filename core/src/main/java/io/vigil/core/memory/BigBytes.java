@@ -42,6 +42,11 @@ public final class BigBytes {
     return create(length, 0, true);
   }
 
+  /** The same for a value that is transferred whole, as an element is. */
+  public long createWhole(long length) {
+    return create(length, 1, true);
+  }
+
   private long create(long length, int copies, boolean zeroed) {
     long root = allocator.allocate(16);
     pages.putLong(root, (long) copies << COPIES_SHIFT | 1L << 56);
@@ -144,7 +149,9 @@ public final class BigBytes {
         allocator.free(pages.getLong(root + 8 + index / INDEX_SLOTS * 8L));
       }
     }
-    pages.putLong(root, (long) level(root) << 56 | length);
+    allocator.noteElement(-length(root) * copies(root));
+    allocator.noteElement(length * copies(root));
+    pages.putLong(root, pages.getLong(root) & ~LENGTH_MASK | length);
   }
 
   private void growLastChunk(long root, int index, int oldBytes, int newBytes) {

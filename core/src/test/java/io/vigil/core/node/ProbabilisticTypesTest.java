@@ -3,6 +3,7 @@ package io.vigil.core.node;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.memory.MemoryAccount;
 import io.vigil.core.resp.Reply;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -213,6 +214,19 @@ class ProbabilisticTypesTest {
   }
 
   @Test
+  void aLargeSketchKeepsRoomForItsTransferUntilItIsFreed() {
+    FuzzNode small = FuzzNode.start("", new MemoryDisk());
+    TestClient client = small.connect();
+    MemoryAccount memory = small.node().keyspace().memory();
+    long limit = memory.writeLimitBytes();
+    assertThat(client.raw("CMS.INITBYDIM", "k", "2000000", "1")).isEqualTo(OK);
+    assertThat(memory.writeLimitBytes()).isLessThan(limit - 5_000_000);
+    client.raw("DEL", "k");
+    small.node().keyspace().verify();
+    assertThat(memory.writeLimitBytes()).isEqualTo(limit);
+  }
+
+  @Test
   void topKFindsHeavyHittersAndFreesExpelledNames() {
     run(node, "TOPK.RESERVE t 3 50 4 0.9");
     Random random = new Random(1);
@@ -238,6 +252,7 @@ class ProbabilisticTypesTest {
         "CF.RESERVE k 1073741824",
         "CMS.INITBYDIM k 9223372036854775807 9223372036854775807",
         "CMS.INITBYDIM k 4294967296 4294967296",
+        "CMS.INITBYDIM k 5000000 1", // It fits, but not a second time for a slot migration.
         "CMS.INITBYPROB k 1e-300 1e-300",
         "TOPK.RESERVE k 4294967295",
         "TOPK.RESERVE k 1 4294967295 4294967295 0.9"

@@ -22,11 +22,11 @@ final class SketchStructure extends Structure {
   private long frozenRoot;
   private SketchEncoder frozenEncoder;
 
-  SketchStructure(Contents contents, SketchValues.Format format, long length) {
+  SketchStructure(Contents contents, SketchValues.Format format, long root) {
     super(contents);
     this.format = format;
     this.big = contents.records.big;
-    this.root = big.create(length);
+    this.root = root;
   }
 
   void view(SketchBytes target) {
@@ -59,10 +59,7 @@ final class SketchStructure extends Structure {
 
   @Override
   public Structure copyTo(Contents other) {
-    SketchStructure copy = new SketchStructure(other, format, 0);
-    copy.big.free(copy.root);
-    copy.root = copy.big.copyFrom(big, root);
-    return copy;
+    return new SketchStructure(other, format, other.records.big.copyFrom(big, root));
   }
 
   @Override

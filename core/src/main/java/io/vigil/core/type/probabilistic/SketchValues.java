@@ -8,6 +8,7 @@ import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.ItemSink;
 import io.vigil.core.keyspace.RecordStore;
 import io.vigil.core.keyspace.ValueType;
+import io.vigil.core.memory.BigBytes;
 import io.vigil.core.memory.Pages;
 import io.vigil.core.structure.Listpack;
 import io.vigil.core.type.ModuleWriter;
@@ -69,8 +70,20 @@ final class SketchValues extends CollectionValues {
     return length <= SMALL_BYTES - PREFIX_BYTES && !type.equals(TDigestType.TYPE);
   }
 
+  /** True if slot migration sends a value as one RESTORE, for which the heap must keep room. */
+  private boolean movesWhole() {
+    return !type.equals(BloomType.TYPE) && !type.equals(CuckooType.TYPE);
+  }
+
+  /** The memory that must be free to create a value. */
+  long roomFor(long length) {
+    return length + (movesWhole() ? database.keyspace().memory().headroomFor(length) : 0);
+  }
+
   SketchStructure newStructure(long length) {
-    return new SketchStructure(database.contents(), format, length);
+    BigBytes big = records().big;
+    long root = movesWhole() ? big.createWhole(length) : big.create(length);
+    return new SketchStructure(database.contents(), format, root);
   }
 
   /** Sets a key to {@code length} zero bytes. */

@@ -126,11 +126,11 @@ final class Sketches {
   /** Sets the first key to {@code length} zero bytes, if they fit. It keeps its TTL. */
   static Sketch create(DataInvocation call, ValueType type, long length) {
     Arguments words = call.arguments();
-    call.requireRoom(length + words.length(1));
+    SketchValues values = SketchValues.of(call.database(), type);
+    call.requireRoom(values.roomFor(length) + words.length(1));
     Sketch sketch =
-        SketchValues.of(call.database(), type)
-            .create(
-                words.array(1), words.offset(1), words.length(1), length, Database.KEEP_DEADLINE);
+        values.create(
+            words.array(1), words.offset(1), words.length(1), length, Database.KEEP_DEADLINE);
     call.dirty(1);
     return sketch;
   }
