@@ -215,6 +215,8 @@ class ReloadTest {
     "LPUSH k/1000 element#",
     "XADD k/3 * field value#",
     "JSON.SET k# $ {\"name\":[\"value#\"]}",
+    "BF.ADD k/50 #",
+    "CF.ADD k/500 #",
     "ARSET k # value#"
   })
   void loadedDataTakeNoMoreThanTheOriginal(String template) throws RdbException {
@@ -240,6 +242,22 @@ class ReloadTest {
     assertThat(memory(assertRestarts(tester, COMMANDS)).usedBytes())
         .as("from commands")
         .isLessThan(mostBytes);
+  }
+
+  @Test
+  void aFilterThatArrivesInPiecesIsCountedOnce() throws RdbException {
+    CommandTester tester = start(RDB, new MemoryDisk(), LIMIT_BYTES);
+    tester.run("CF.RESERVE", "f", "" + 8 * MIB);
+    tester.run("SAVE");
+    SizeEstimate size = new SizeEstimate(tester.node().keyspace(), TestTypes.ALL);
+    RdbReader reader = new RdbReader(TestTypes.ALL, size, 64, true);
+    byte[] file = tester.disk().bytes("dump.rdb");
+    for (int at = 0; at < file.length; at += MIB / 4) {
+      reader.feed(file, at, Math.min(MIB / 4, file.length - at));
+    }
+    reader.end();
+    assertThat(size.bytes(0)).isBetween(8L * MIB, 9L * MIB);
+    assertRestarts(tester, RDB);
   }
 
   private static long estimate(CommandTester tester) throws RdbException {

@@ -6,6 +6,7 @@ import io.vigil.core.memory.Allocator;
 import io.vigil.core.memory.MemoryAccount;
 import io.vigil.core.memory.SlabCensus;
 import io.vigil.core.propagation.Position;
+import io.vigil.core.rdb.ModuleValue;
 import io.vigil.core.rdb.RdbEntry;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbValue;
@@ -131,7 +132,9 @@ public final class SizeEstimate implements RdbVisitor, ValueVisitor {
 
   @Override
   public void part(Part part) throws RdbException {
-    if (builds(part.bytes())) {
+    if (part instanceof ModuleValue.LongString) {
+      skippedItems++; // Its pieces follow, and are counted and loaded one by one.
+    } else if (builds(part.bytes())) {
       value.part(part);
     }
   }
