@@ -219,6 +219,7 @@ class ProbabilisticTypesTest {
     TestClient client = small.connect();
     MemoryAccount memory = small.node().keyspace().memory();
     long limit = memory.writeLimitBytes();
+    assertThat(client.raw("CMS.INITBYDIM", "k", "5000000", "1")).startsWith("-OOM");
     assertThat(client.raw("CMS.INITBYDIM", "k", "2000000", "1")).isEqualTo(OK);
     assertThat(memory.writeLimitBytes()).isLessThan(limit - 5_000_000);
     client.raw("DEL", "k");
@@ -252,7 +253,6 @@ class ProbabilisticTypesTest {
         "CF.RESERVE k 1073741824",
         "CMS.INITBYDIM k 9223372036854775807 9223372036854775807",
         "CMS.INITBYDIM k 4294967296 4294967296",
-        "CMS.INITBYDIM k 5000000 1", // It fits, but not a second time for a slot migration.
         "CMS.INITBYPROB k 1e-300 1e-300",
         "TOPK.RESERVE k 4294967295",
         "TOPK.RESERVE k 1 4294967295 4294967295 0.9"

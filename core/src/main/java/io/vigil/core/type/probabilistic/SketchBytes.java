@@ -2,6 +2,7 @@ package io.vigil.core.type.probabilistic;
 
 import io.vigil.core.keyspace.Records;
 import io.vigil.core.memory.BigBytes;
+import io.vigil.core.memory.Pages;
 import io.vigil.core.resp.ReplyWriter;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -21,9 +22,16 @@ final class SketchBytes {
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
+  /** The window: positions from {@code start} to {@code end} lie in the array from {@code base}. */
   private byte[] array;
+
   private int base;
+  private long start;
+  private long end;
+
+  /** Null unless the bytes are in chunks; the window is then the chunk that was used last. */
   private Records records;
+
   private long root;
   private long length;
 
@@ -35,12 +43,15 @@ final class SketchBytes {
   SketchBytes inArray(byte[] bytes, int offset, int size) {
     array = bytes;
     base = offset;
+    start = 0;
+    end = size;
+    records = null;
     length = size;
     return this;
   }
 
   SketchBytes inChunks(Records owner, long chunksRoot) {
-    array = null;
+    end = 0;
     records = owner;
     root = chunksRoot;
     length = owner.big.length(chunksRoot);
@@ -51,22 +62,42 @@ final class SketchBytes {
     return length;
   }
 
+  /** Moves the window to a position, and returns its index in the array. */
+  private int forReading(long at) {
+    if (at < start || at >= end) {
+      slide(at, records.big.address(root, at));
+    }
+    return base + (int) (at - start);
+  }
+
+  private int forWriting(long at) {
+    if (records != null) {
+      slide(at, records.big.writableAddress(root, at));
+    }
+    return base + (int) (at - start);
+  }
+
+  private void slide(long at, long address) {
+    int inChunk = (int) (at % BigBytes.CHUNK_BYTES);
+    array = records.pages.array(address);
+    base = Pages.index(address) - inChunk;
+    start = at - inChunk;
+    end = start + BigBytes.CHUNK_BYTES;
+  }
+
   int getByte(long at) {
-    return array != null ? array[base + (int) at] & 0xff : records.big.getByte(root, at);
+    int index = forReading(at);
+    return array[index] & 0xff;
   }
 
   void putByte(long at, int value) {
-    if (array != null) {
-      array[base + (int) at] = (byte) value;
-    } else {
-      records.big.putByte(root, at, value);
-    }
+    int index = forWriting(at);
+    array[index] = (byte) value;
   }
 
   int getInt(long at) {
-    return array != null
-        ? (int) INT.get(array, base + (int) at)
-        : records.pages.getInt(records.big.address(root, at));
+    int index = forReading(at);
+    return (int) INT.get(array, index);
   }
 
   long getUnsigned(long at) {
@@ -75,25 +106,18 @@ final class SketchBytes {
 
   /** Stores the low 32 bits. */
   void putInt(long at, long value) {
-    if (array != null) {
-      INT.set(array, base + (int) at, (int) value);
-    } else {
-      records.pages.putInt(records.big.writableAddress(root, at), (int) value);
-    }
+    int index = forWriting(at);
+    INT.set(array, index, (int) value);
   }
 
   long getLong(long at) {
-    return array != null
-        ? (long) LONG.get(array, base + (int) at)
-        : records.pages.getLong(records.big.address(root, at));
+    int index = forReading(at);
+    return (long) LONG.get(array, index);
   }
 
   void putLong(long at, long value) {
-    if (array != null) {
-      LONG.set(array, base + (int) at, value);
-    } else {
-      records.pages.putLong(records.big.writableAddress(root, at), value);
-    }
+    int index = forWriting(at);
+    LONG.set(array, index, value);
   }
 
   double getDouble(long at) {
@@ -106,7 +130,7 @@ final class SketchBytes {
 
   byte[] read(long at, int size) {
     byte[] copy = new byte[size];
-    if (array != null) {
+    if (records == null) {
       System.arraycopy(array, base + (int) at, copy, 0, size);
     } else {
       records.big.read(root, at, copy, 0, size);
@@ -115,10 +139,11 @@ final class SketchBytes {
   }
 
   void write(long at, byte[] source, int offset, int size) {
-    if (array != null) {
+    if (records == null) {
       System.arraycopy(source, offset, array, base + (int) at, size);
     } else {
       records.big.write(root, at, source, offset, size);
+      end = 0; // The chunk in the window may have been replaced by a copy.
     }
   }
 
@@ -141,7 +166,7 @@ final class SketchBytes {
 
   /** Replies with a range as a bulk string. */
   void reply(ReplyWriter reply, long at, long size) {
-    if (array != null) {
+    if (records == null) {
       reply.bulk(array, base + (int) at, (int) size);
     } else {
       reply.bulkHeader(size);
