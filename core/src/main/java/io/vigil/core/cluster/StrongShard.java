@@ -3,13 +3,16 @@ package io.vigil.core.cluster;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.PlantedBug;
+import io.vigil.core.command.common.Invocation;
 import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.ConsensusState;
 import io.vigil.core.consensus.Manager;
 import io.vigil.core.consensus.ReplicatedLog;
 import io.vigil.core.spec.CommandError;
+import io.vigil.core.spec.Refusal;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -201,6 +204,38 @@ public final class StrongShard implements Manager {
     ClusterNode self = map.myself();
     return hasOwnShardId(node)
         || (self.shardPrimary() != null && node.shardPrimary() == self.shardPrimary());
+  }
+
+  @Override
+  public boolean knowsAllPeers() {
+    return true;
+  }
+
+  @Override
+  public String ownName() {
+    return nodeId();
+  }
+
+  @Override
+  public Address addressOf(String name) {
+    return null;
+  }
+
+  @Override
+  public boolean needsAnnouncements() {
+    return false; // Gossip tells the replicas whom to follow.
+  }
+
+  @Override
+  public Refusal refusal(String reason) {
+    return Refusal.elsewhere("CLUSTERDOWN " + reason);
+  }
+
+  @Override
+  public Consumer<Invocation> requestHandler(Consensus node) {
+    return in -> {
+      throw new CommandError("ERR REPLCONF " + in.text(1) + " not allowed in cluster mode.");
+    };
   }
 
   @Override

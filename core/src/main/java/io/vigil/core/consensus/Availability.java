@@ -116,11 +116,10 @@ final class Availability {
     if (!expired) {
       return Refusal.POSTPONE;
     }
-    String text = " Strong consistency: " + node.problem();
-    if (node.isClustered()) {
-      return Refusal.elsewhere("CLUSTERDOWN" + text);
+    Refusal refusal = node.manager.refusal("Strong consistency: " + node.problem());
+    if (refusal.kind() == Refusal.Kind.ERROR) {
+      refused.add(session);
     }
-    refused.add(session);
-    return Refusal.error("MASTERDOWN" + text);
+    return refusal;
   }
 }

@@ -376,25 +376,20 @@ public final class Consensus {
   }
 
   View.Voter asVoter() {
-    Address address = manager.ownAddress();
-    return View.Voter.of(
-        voter.id(), isClustered() ? manager.nodeId() : address == null ? "" : address.toString());
-  }
-
-  boolean isClustered() {
-    return !(manager instanceof SentinelHints);
+    return View.Voter.of(voter.id(), manager.ownName());
   }
 
   /** A view from a foreign backup names other people's nodes, so only a voter dials its names. */
   Set<Address> peerAddresses() {
     Set<Address> addresses = new LinkedHashSet<>(manager.peers());
-    if (!isClustered()) {
+    if (!manager.knowsAllPeers()) {
       addresses.addAll(log.replicas());
       addresses.addAll(handshakes.refused());
-      for (View.Voter each : view.voters()) {
-        if (isVoter && !each.id().equals(voter.id()) && Address.parse(each.name()) != null) {
-          addresses.add(Address.parse(each.name()));
-        }
+    }
+    for (View.Voter each : view.voters()) {
+      Address address = manager.addressOf(each.name());
+      if (isVoter && address != null && !each.id().equals(voter.id())) {
+        addresses.add(address);
       }
     }
     return addresses;
@@ -750,9 +745,8 @@ public final class Consensus {
     return view.contains(peer.id()) || view.group().equals(peer.group());
   }
 
-  /** In a cluster, gossip tells the replicas whom to follow. */
   private List<String> announcement(Status peer) {
-    boolean due = !isClustered() && !leadership.isOnline(peer.id());
+    boolean due = manager.needsAnnouncements() && !leadership.isOnline(peer.id());
     if (!due
         || !(belongsHere(peer)
             || (peer.has(Status.STRONG)

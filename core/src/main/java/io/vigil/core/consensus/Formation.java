@@ -36,7 +36,9 @@ final class Formation {
     if (objection != null) {
       return objection;
     }
-    if (!node.switchedOnLive && !node.isClustered() && node.nowMs() - node.soughtMs < SOUGHT_MS) {
+    if (!node.switchedOnLive
+        && !node.manager.knowsAllPeers()
+        && node.nowMs() - node.soughtMs < SOUGHT_MS) {
       return "an existing group expects a member at this address; point the Sentinels at its"
           + " primary";
     }
@@ -48,7 +50,8 @@ final class Formation {
         && (waitedMs < SILENT_PEER_MS || !(node.switchedOnLive || hasIntactMajority(node, own)))) {
       return "no reply from " + silent + ", which may hold the data of an earlier group";
     }
-    boolean discovered = node.switchedOnLive || node.isClustered() || node.peers.size() > 1;
+    boolean discovered =
+        node.switchedOnLive || node.manager.knowsAllPeers() || node.peers.size() > 1;
     return discovered || waitedMs >= DISCOVERY_MS ? null : "waiting for replicas to connect";
   }
 

@@ -1,5 +1,6 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.spec.CommandError;
@@ -14,6 +15,14 @@ public final class ReplconfArguments {
       throw CommandError.SYNTAX;
     }
     return in.text(index + 1);
+  }
+
+  static Address endpoint(String text) {
+    Address address = Address.parse(text);
+    if (address == null) {
+      throw new CommandError("ERR Invalid address, expected host:port");
+    }
+    return address;
   }
 
   /** An epoch, count or port. */

@@ -1,9 +1,12 @@
 package io.vigil.core.consensus;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.command.common.Invocation;
 import io.vigil.core.env.Clock;
+import io.vigil.core.spec.Refusal;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** What the Sentinels have lately told this data node about its group. */
@@ -59,6 +62,37 @@ public final class SentinelHints implements Manager {
   @Override
   public List<Address> peers() {
     return hints.values().stream().flatMap(hint -> hint.peers().stream()).distinct().toList();
+  }
+
+  @Override
+  public boolean knowsAllPeers() {
+    return false;
+  }
+
+  @Override
+  public String ownName() {
+    Address address = ownAddress();
+    return address == null ? "" : address.toString();
+  }
+
+  @Override
+  public Address addressOf(String name) {
+    return Address.parse(name);
+  }
+
+  @Override
+  public boolean needsAnnouncements() {
+    return true;
+  }
+
+  @Override
+  public Refusal refusal(String reason) {
+    return Refusal.error("MASTERDOWN " + reason);
+  }
+
+  @Override
+  public Consumer<Invocation> requestHandler(Consensus node) {
+    return new SentinelRequests(node, this);
   }
 
   @Override
