@@ -18,7 +18,7 @@ import java.util.function.Predicate;
  * A data node's part in strong mode.
  *
  * <p>The primary's role alone gives no right to serve. A node that gets the role, by a restart, a
- * failover or a hand-over, first wins an {@link Election} among the voters of its {@link View}. It
+ * failover or a hand-over, first wins an {@link Candidate} among the voters of its {@link View}. It
  * then has a {@link Leadership} until it hears of a later epoch.
  */
 public final class Consensus {
@@ -55,7 +55,7 @@ public final class Consensus {
   private View view = View.NONE;
   private String storedView = "";
   private boolean isVoter;
-  private Election election;
+  private Candidate election;
   private Leadership leadership;
   private Membership membership;
   private boolean serving;
@@ -564,7 +564,7 @@ public final class Consensus {
   /** The manager wants this node to be the primary. */
   public void nominate() {
     if (leadership == null) {
-      election = election == null ? new Election(this) : election;
+      election = election == null ? new Candidate(this) : election;
       election.nominate();
       stepSoon();
     }
@@ -775,7 +775,7 @@ public final class Consensus {
     if (!needsElection && !isCatchingUp()) {
       election = null;
     } else if (primary && leadership == null && election == null) {
-      election = new Election(this);
+      election = new Candidate(this);
     }
     mayHaveDiverged &= isMember();
     serving =

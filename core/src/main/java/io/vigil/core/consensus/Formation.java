@@ -68,7 +68,7 @@ final class Formation {
     voters.put(node.voter.id(), node.asVoter());
     for (Peers.Peer peer : node.peers.members()) {
       if (peer.status.has(Status.STRONG)) {
-        voters.putIfAbsent(peer.status.id(), Follower.voter(peer.status, peer.address));
+        voters.putIfAbsent(peer.status.id(), AttachedReplica.voter(peer.status, peer.address));
       }
     }
     View before = node.view();

@@ -47,7 +47,7 @@ public final class Handshakes {
       Leadership leadership = node.leadership();
       return leadership == null
           ? null
-          : leadership.attach(new Follower(replica, link, node.nowMs()));
+          : leadership.attach(new AttachedReplica(replica, link, node.nowMs()));
     }
     if (replica.isRelatedTo(own)) {
       refused.add(link.address());

@@ -21,7 +21,7 @@ public final class Leadership {
   private final ReplicatedLog log;
   private final ReadLease lease = new ReadLease();
   private final UncommittedKeys uncommitted;
-  private final Map<String, Follower> followers = new LinkedHashMap<>();
+  private final Map<String, AttachedReplica> followers = new LinkedHashMap<>();
   private final long electedMs;
 
   /** Until then an earlier primary may still serve reads. */
@@ -97,7 +97,7 @@ public final class Leadership {
     offsets = new long[voters.size()];
     ownIndex = -1;
     for (int i = 0; i < links.length; i++) {
-      Follower follower = followers.get(voters.get(i).id());
+      AttachedReplica follower = followers.get(voters.get(i).id());
       links[i] = follower == null ? null : follower.link();
       ownIndex = voters.get(i).id().equals(node.voter.id()) ? i : ownIndex;
     }
@@ -171,9 +171,9 @@ public final class Leadership {
   // ---- followers
 
   /** Returns why the replica cannot be a follower, or null. */
-  String attach(Follower follower) {
+  String attach(AttachedReplica follower) {
     String id = follower.status().id();
-    Follower before = followers.get(id);
+    AttachedReplica before = followers.get(id);
     boolean taken =
         before != null
             && before.link().isOpen()
@@ -194,12 +194,12 @@ public final class Leadership {
     return null;
   }
 
-  Collection<Follower> followers() {
+  Collection<AttachedReplica> followers() {
     return followers.values();
   }
 
   /** Null if that voter has not connected in this epoch. */
-  Follower follower(String id) {
+  AttachedReplica follower(String id) {
     return followers.get(id);
   }
 
@@ -228,12 +228,12 @@ public final class Leadership {
   }
 
   long attachedForMs(String id) {
-    Follower follower = followers.get(id);
+    AttachedReplica follower = followers.get(id);
     return node.nowMs() - (follower == null ? electedMs : follower.attachedMs());
   }
 
   long silentMs(String id) {
-    Follower follower = followers.get(id);
+    AttachedReplica follower = followers.get(id);
     return node.nowMs() - (follower == null ? electedMs : follower.link().lastHeardMs());
   }
 }

@@ -73,7 +73,7 @@ final class Membership {
   /** The nodes that should vote. */
   private List<View.Voter> members() {
     List<View.Voter> members = new ArrayList<>(List.of(node.asVoter()));
-    for (Follower follower : leadership.followers()) {
+    for (AttachedReplica follower : leadership.followers()) {
       if (follower.wantsToVote()
           && leadership.isOnline(follower.voter().id())
           && follower.link().acknowledgedOffset() >= caughtUpOffset) {

@@ -3,8 +3,8 @@ package io.vigil.core.consensus;
 import io.vigil.core.base.Address;
 
 /** A replica that takes part in strong mode, with the status from its handshake. */
-record Follower(Status status, ReplicaLink link, long attachedMs, View.Voter voter) {
-  Follower(Status status, ReplicaLink link, long attachedMs) {
+record AttachedReplica(Status status, ReplicaLink link, long attachedMs, View.Voter voter) {
+  AttachedReplica(Status status, ReplicaLink link, long attachedMs) {
     this(status, link, attachedMs, voter(status, link.address()));
   }
 

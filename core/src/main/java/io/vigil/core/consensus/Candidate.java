@@ -19,7 +19,7 @@ import java.util.function.Predicate;
  * The poll changes nothing, so a node that cannot win disturbs nobody. Only a nominated node
  * catches up or competes with another candidate. Any other primary reports that it is behind.
  */
-final class Election {
+final class Candidate {
   private static final long POLL_MS = 100;
 
   /** An attempt ends after this long without progress. */
@@ -53,7 +53,7 @@ final class Election {
   private Address catchUpSource;
   private String obstacle = "an election is under way";
 
-  Election(Consensus node) {
+  Candidate(Consensus node) {
     this.node = node;
     this.startedMs = node.nowMs();
     this.notBeforeMs = startedMs;
