@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * One node's attempt to become the elected primary.
+ * The state of a node that tries to become the elected primary.
  *
  * <pre>
  * poll the peers --a majority replies--> request votes --a majority is not ahead--> elected
@@ -19,7 +19,7 @@ import java.util.function.Predicate;
  * The poll changes nothing, so a node that cannot win disturbs nobody. Only a nominated node
  * catches up or competes with another candidate. Any other primary reports that it is behind.
  */
-final class Candidate {
+final class Candidate implements State {
   private static final long POLL_MS = 100;
 
   /** An attempt ends after this long without progress. */
@@ -70,25 +70,35 @@ final class Candidate {
     return nominated || epoch != 0;
   }
 
-  boolean isBehind() {
-    return behindSinceMs != Long.MAX_VALUE;
-  }
-
   boolean isCatchingUp() {
     return catchUpSource != null;
   }
 
-  boolean startedAsPrimary() {
+  @Override
+  public boolean actsAsPrimary() {
     return formerSource == null;
   }
 
-  /** What the election is waiting for. */
-  String obstacle() {
+  @Override
+  public String problem() {
     return obstacle;
   }
 
-  /** Does what is possible now; false once a replica has given up. */
-  boolean step() {
+  @Override
+  public ConsensusState reported() {
+    if (behindSinceMs != Long.MAX_VALUE) {
+      return ConsensusState.BEHIND;
+    }
+    if (isCatchingUp()) {
+      return ConsensusState.SYNCING;
+    }
+    return node.view().isActive() || obstacle.equals(Formation.LOST)
+        ? ConsensusState.NO_QUORUM
+        : ConsensusState.FORMING;
+  }
+
+  @Override
+  public void step() {
     node.peers.poll(POLL_MS, this::request);
     noteProgress();
     boolean groupDissolved = isCatchingUp() && node.log.isLinked() && !node.view().isActive();
@@ -99,7 +109,10 @@ final class Candidate {
         catchUpSource = null;
         node.changeSource(formerSource);
       }
-      return startedAsPrimary();
+      if (!actsAsPrimary()) {
+        node.notElected(obstacle);
+      }
+      return;
     }
     if (epoch == 0 && mayStand()) {
       stand();
@@ -107,7 +120,6 @@ final class Candidate {
     if (epoch != 0) {
       countVotes();
     }
-    return true;
   }
 
   private void noteProgress() {
@@ -149,12 +161,12 @@ final class Candidate {
     }
     behindSinceMs = Long.MAX_VALUE;
     if (!node.view().isActive() && best == null) {
-      String objection = Formation.obstacle(node, node.nowMs() - startedMs);
+      String objection = node.formation.obstacle(node.nowMs() - startedMs);
       obstacle = objection == null ? obstacle : objection;
       return objection == null && hasTurn();
     }
     if (!node.view().hasMajority(node::replies)) {
-      obstacle = node.describeMissing(node::replies);
+      obstacle = node.view().describeMissing(node::replies);
       catchUp(best); // Its view may have voters that this node does not know.
       return false;
     }
@@ -166,7 +178,7 @@ final class Candidate {
   }
 
   private boolean hasTurn() {
-    boolean contested = node.hasJustVoted() || node.peers.any(peer -> peer.has(Status.BUSY));
+    boolean contested = node.ballot.isPending() || node.peers.any(peer -> peer.has(Status.BUSY));
     return node.nowMs() >= notBeforeMs && (nominated || !contested);
   }
 
@@ -217,14 +229,14 @@ final class Candidate {
 
   private void stand() {
     long next = node.highestKnownEpoch() + 1;
-    if (!node.promise(next, node.voter.id())) {
+    if (!node.ballot.promise(next, node.voter.id())) {
       obstacle = "this node cannot save its vote";
       withdraw();
       return;
     }
     progressMs = nominated ? progressMs : node.nowMs();
     epoch = next;
-    proposal = node.view().isActive() ? null : Formation.firstView(node);
+    proposal = node.view().isActive() ? null : node.formation.firstView();
     obstacle = "waiting for votes in epoch " + epoch;
     node.env.log().notice("Requesting the votes of the data nodes for epoch " + epoch + ".");
     node.peers.poll(POLL_MS, this::request);

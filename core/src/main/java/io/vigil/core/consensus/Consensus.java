@@ -12,64 +12,60 @@ import io.vigil.core.spec.Refusal;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /**
  * A data node's part in strong mode.
  *
  * <p>The primary's role alone gives no right to serve. A node that gets the role, by a restart, a
- * failover or a hand-over, first wins an {@link Candidate} among the voters of its {@link View}. It
- * then has a {@link Leadership} until it hears of a later epoch.
+ * failover or a hand-over, is a {@link Candidate} until the voters of its {@link View} elect it. It
+ * is then the {@link Leader} until it learns of a later epoch. {@link State} has the diagram.
  */
 public final class Consensus {
   private static final long TICK_MS = 100;
-  private static final long ANNOUNCE_MS = 250;
-
-  /** A candidate repeats its request more often than this while it is at work. */
-  private static final long VOTE_PENDING_MS = 1_000;
 
   /** A forced epoch must outrank those that the unreachable nodes may have used. */
   private static final int FORCED_EPOCH_STEP = 1_000_000;
 
+  /** Where the end of this node's log came from. */
+  private enum Tail {
+    /** Another node, or an earlier run of this one. */
+    INHERITED,
+    /** This run, as the leader. */
+    OWN,
+    /** This former primary, whose last writes may never have committed. */
+    DIVERGED
+  }
+
   final Env env;
   final ReplicatedLog log;
+  final Manager manager;
   final Peers peers = new Peers(this);
+  final Ballot ballot = new Ballot(this);
+  final Formation formation = new Formation(this);
   final Availability availability;
   private final Storage storage;
   private final ClientPause pause;
   private final Handshakes handshakes;
-  final Manager manager;
+  private final Follower follower = new Follower(this);
   VoterState voter;
 
-  /** The operator has switched this running primary to strong mode. */
-  boolean switchedOnLive;
-
-  /** This primary was a replica earlier in this run. */
-  boolean wasPromoted;
-
-  /** When a member of a formed group last asked for this node's status. */
-  long soughtMs = Long.MIN_VALUE / 2;
-
-  private boolean strong;
-  private boolean running;
+  private State state = follower;
+  private Tail tail = Tail.INHERITED;
   private View view = View.NONE;
+
+  // Derived from the view, and read on the command path.
   private String storedView = "";
   private boolean isVoter;
-  private Candidate election;
-  private Leadership leadership;
-  private Membership membership;
-  private boolean serving;
 
-  /** This run of this node wrote the end of the log. */
-  private boolean ownsLog;
+  /** The setting of {@code vigil-consistency}. */
+  private boolean strong;
 
-  /** This former primary's data may end in writes that never committed. */
-  private boolean mayHaveDiverged;
+  /** True between {@link #start} and {@link #stop}; a stopped leader still holds back output. */
+  private boolean running;
 
+  /** True inside {@link #changeSource}, whose role change must not end the election. */
   private boolean changingSource;
-  private String votedFor = "";
-  private long votedMs = Long.MIN_VALUE / 2;
-  private String lastObstacle = "";
+
   private Rng random;
   private Timer timer;
   private boolean stepScheduled;
@@ -135,7 +131,7 @@ public final class Consensus {
     boolean changed = strong != wanted;
     strong = wanted;
     if (running && changed) {
-      switchedOnLive = wanted && log.source() == null;
+      formation.switchedOnLive(wanted && log.source() == null);
       warnIfVolatile();
       log.reconnect();
       refresh();
@@ -177,7 +173,7 @@ public final class Consensus {
   public void leave() {
     if (!voter.group().isEmpty() || voter.promised() != 0) {
       stepDown("it has left its group");
-      election = null;
+      endCandidacy();
       voter.renew(voter.id().isEmpty() ? "" : env.entropy().nextId());
       voter.enter("");
       voter.delete();
@@ -198,7 +194,7 @@ public final class Consensus {
 
   /** A voter that was switched to {@code async} keeps its duties until it has been removed. */
   public boolean takesPart() {
-    return strong || isVoter || leadership != null;
+    return strong || isVoter || state instanceof Leader;
   }
 
   /** True if this node holds the log of a strong group and obeys its rules. */
@@ -210,7 +206,7 @@ public final class Consensus {
    * True if this primary's data may be older than its group's, so that no replica should copy them.
    */
   public boolean holdsNoGroupData() {
-    return election != null && election.startedAsPrimary() && state() != ConsensusState.FORMING;
+    return state instanceof Candidate && state.actsAsPrimary() && state() != ConsensusState.FORMING;
   }
 
   public boolean isVoter() {
@@ -228,7 +224,7 @@ public final class Consensus {
 
   /** Null unless this node is the elected primary, as far as it knows. */
   public Leadership leadership() {
-    return leadership;
+    return state instanceof Leader leader ? leader.leadership : null;
   }
 
   public Handshakes handshakes() {
@@ -237,77 +233,46 @@ public final class Consensus {
 
   /** True if this is the elected primary and a majority of the voters is connected. */
   public boolean isServing() {
-    return serving;
+    return state instanceof Leader leader && leader.isServing();
   }
 
   /** True if this node serves and its view can no longer be undone. */
   public boolean isViewFinal() {
-    return serving && leadership.isViewCommitted();
+    return isServing() && leadership().isViewCommitted();
   }
 
   /** True if the final view has {@code count} voters, and all are online. */
   public boolean servesWithAllOf(int count) {
     return isViewFinal()
         && view.voters().size() == count
-        && view.count(leadership::isOnline) == count;
+        && view.count(leadership()::isOnline) == count;
   }
 
   /** True while a candidate replicates from a peer that its manager did not choose. */
   public boolean isCatchingUp() {
-    return election != null && election.isCatchingUp();
+    return state instanceof Candidate candidate && candidate.isCatchingUp();
   }
 
   public ConsensusState state() {
-    if (leadership != null) {
-      return serving
-          ? ConsensusState.SERVING
-          : leadership.isTakingOffice() || view.hasMajority(leadership::isOnItsWay)
-              ? ConsensusState.SYNCING
-              : ConsensusState.NO_QUORUM;
-    }
-    if (election == null) {
-      return takesPart() && log.source() != null ? ConsensusState.FOLLOWING : ConsensusState.OFF;
-    }
-    if (election.isBehind()) {
-      return ConsensusState.BEHIND;
-    }
-    if (election.isCatchingUp()) {
-      return ConsensusState.SYNCING;
-    }
-    return view.isActive() || election.obstacle().equals(Formation.LOST)
-        ? ConsensusState.NO_QUORUM
-        : ConsensusState.FORMING;
+    return state.reported();
   }
 
   /** Why this node may not serve as the primary; empty if it does. */
   public String problem() {
-    if (leadership == null) {
-      return election == null ? lastObstacle : election.obstacle();
-    }
-    if (serving) {
-      return "";
-    }
-    return view.hasMajority(leadership::isOnline)
-        ? "the new epoch has not begun yet"
-        : describeMissing(leadership::isOnline);
+    return state.problem();
   }
 
-  String describeMissing(Predicate<String> present) {
-    if (!view.isActive()) {
-      return Formation.LOST;
-    }
-    List<String> missing =
-        view.voters().stream()
-            .filter(each -> !present.test(each.id()))
-            .map(each -> each.name().isEmpty() ? each.id() : each.name())
-            .toList();
-    return view.count(present)
-        + " of "
-        + view.voters().size()
-        + " voters are available and "
-        + view.majority()
-        + " are needed; unreachable or restarted without their state: "
-        + String.join(" ", missing);
+  boolean isIn(State wanted) {
+    return state == wanted;
+  }
+
+  /** True if this node is nominated or requests votes. */
+  boolean isElecting() {
+    return state instanceof Candidate candidate && candidate.isRunning();
+  }
+
+  boolean isHandingOver() {
+    return pause.isActive(ClientPause.Purpose.FAILOVER);
   }
 
   /** For how long clients have not been served. */
@@ -317,7 +282,7 @@ public final class Consensus {
 
   /** True if {@link #refusal} applies to commands that use data. */
   public boolean refusesClients() {
-    return availability.isInterrupted() || mayHaveDiverged;
+    return availability.isInterrupted() || tail == Tail.DIVERGED;
   }
 
   public Refusal refusal(Session session) {
@@ -340,17 +305,15 @@ public final class Consensus {
   Status statusFor(String asker) {
     identify();
     LogPosition held = position();
-    boolean granted = !asker.isEmpty() && asker.equals(votedFor);
+    boolean granted = ballot.isFor(asker);
     boolean lostView = view.group().isEmpty() && !voter.group().isEmpty();
     String flags =
         flag(Status.STRONG, strong)
             + flag(Status.ACTIVE, view.isActive())
             + flag(Status.FORMED, view.isFormed() || lostView)
             + flag(Status.COMPLETE, log.isIntact() && !voter.floor().isAfter(held))
-            + flag(Status.LEADING, leadership != null)
-            + flag(
-                Status.BUSY,
-                !granted && (hasJustVoted() || (election != null && election.isRunning())))
+            + flag(Status.LEADING, state instanceof Leader)
+            + flag(Status.BUSY, !granted && (ballot.isPending() || isElecting()))
             + flag(Status.GRANTED, granted);
     long promised = Math.max(voter.promised(), view.isActive() ? view.epoch() : 0);
     return new Status(
@@ -398,7 +361,7 @@ public final class Consensus {
   boolean replies(String id) {
     return id.equals(voter.id())
         || peers.any(peer -> peer.id().equals(id))
-        || (leadership == null && hasBug(PlantedBug.STRONG_MINORITY_ELECTS));
+        || (!(state instanceof Leader) && hasBug(PlantedBug.STRONG_MINORITY_ELECTS));
   }
 
   /** Polls the peers; true if this replica could win an election, perhaps after catching up. */
@@ -442,40 +405,41 @@ public final class Consensus {
 
   /** The node has become a primary, or follows another node than before. */
   public void roleChanged() {
-    ownsLog = false;
+    tail = tail == Tail.OWN ? Tail.INHERITED : tail;
     if (!running || changingSource) {
       return;
     }
     boolean primary = log.source() == null;
-    mayHaveDiverged = !primary && isMember() && (mayHaveDiverged || actsAsPrimary());
-    if (!primary && actsAsPrimary() && !voter.group().isEmpty()) {
+    boolean demoted = !primary && state.actsAsPrimary();
+    if (primary || !isMember()) {
+      tail = Tail.INHERITED;
+    } else if (demoted) {
+      tail = Tail.DIVERGED;
+    }
+    if (demoted && !voter.group().isEmpty()) {
       env.timers().schedule(0, log::finishDemotion); // After the reply to a REPLICAOF.
     }
     stepDown("it has become a replica");
-    lastObstacle = "the node's role was changed";
-    election = null;
-    switchedOnLive = false;
-    wasPromoted = primary && log.isIntact();
+    follower.problem("the node's role was changed");
+    endCandidacy();
+    formation.roleChanged(primary && log.isIntact());
     refresh();
-    if (election != null) {
-      election.nominate();
-      stepSoon();
+    if (state instanceof Candidate) {
+      nominate();
     }
-  }
-
-  private boolean actsAsPrimary() {
-    return leadership != null || (election != null && election.startedAsPrimary());
   }
 
   /** Ends a batch: runs after the AOF is written and before any output leaves. */
   public void beforeOutput() {
-    if (leadership != null) {
+    if (state instanceof Leader leader) {
       if (running) {
-        leadership.flush();
+        leader.leadership.flush();
       }
     } else if (timer != null) {
       handshakes.flush();
-      mayHaveDiverged &= !handshakes.isVoting();
+      if (tail == Tail.DIVERGED && handshakes.isVoting()) {
+        tail = Tail.INHERITED;
+      }
       if (isCatchingUp() && log.offset() != steppedOffset) {
         stepSoon();
       }
@@ -484,48 +448,20 @@ public final class Consensus {
 
   /** A replica has sent an acknowledgement; {@code first} if it is the link's first. */
   public void acknowledged(boolean first) {
-    if (leadership != null) {
-      leadership.advance();
-      if (first || !serving) {
+    if (state instanceof Leader leader) {
+      leader.leadership.advance();
+      if (first || !leader.isServing()) {
         stepSoon();
       }
     }
   }
 
-  // ---- votes
-
-  /**
-   * Promises {@code epoch} to a candidate: nothing of an earlier epoch is acknowledged from now on.
-   */
-  boolean promise(long epoch, String candidate) {
-    stepDown("it has voted in epoch " + epoch);
-    if (!hasBug(PlantedBug.STRONG_VOTER_NOT_FENCED)
-        && !(isCatchingUp() && log.isTransferring() && handshakes.leaderEpoch() == 0)) {
-      log.reconnect();
-    }
-    boolean saved = voter.promise(epoch);
-    votedFor = saved ? candidate : "";
-    return saved;
-  }
-
-  void voteRequested(Status candidate, long epoch) {
-    if (epoch > status().promised() && promise(epoch, candidate.id())) {
-      env.log().notice("Voted for the data node " + candidate.id() + " in epoch " + epoch + ".");
-    }
-    if (epoch == voter.promised() && candidate.id().equals(votedFor)) {
-      votedMs = nowMs();
-    }
-    refresh();
-  }
-
-  boolean hasJustVoted() {
-    return nowMs() - votedMs < VOTE_PENDING_MS && voter.promised() > view.epoch();
-  }
+  // ---- messages from peers
 
   /** A node of this group has sent its status. */
   void heardFrom(Status peer) {
     learnOfGroup(peer);
-    if (leadership != null && peer.promised() > view.epoch()) {
+    if (state instanceof Leader && peer.promised() > view.epoch()) {
       stepDown("another node is in epoch " + peer.promised());
       refresh();
     }
@@ -545,8 +481,11 @@ public final class Consensus {
         handshakes.leaderEpoch() == winner.position().epoch()
             && (log.isLinked() || log.isTransferring());
     boolean chained = !isVoter && log.isLinked() && view.epoch() == winner.position().epoch();
-    boolean candidate = election != null && election.isRunning();
-    if (attached || chained || candidate || log.isBusy() || status().objectionTo(winner) != null) {
+    if (attached
+        || chained
+        || isElecting()
+        || log.isBusy()
+        || status().objectionTo(winner) != null) {
       return;
     }
     if (!address.equals(log.source())) {
@@ -558,20 +497,37 @@ public final class Consensus {
                   + winner.position().epoch()
                   + ".");
     }
-    log.followWinner(address, ownsLog);
+    log.followWinner(address, tail == Tail.OWN);
+  }
+
+  // ---- transitions
+
+  private void become(State next) {
+    state = next;
   }
 
   /** The manager wants this node to be the primary. */
   public void nominate() {
-    if (leadership == null) {
-      election = election == null ? new Candidate(this) : election;
-      election.nominate();
+    if (state instanceof Follower) {
+      become(new Candidate(this));
+    }
+    if (state instanceof Candidate candidate) {
+      candidate.nominate();
       stepSoon();
     }
   }
 
-  boolean isElecting() {
-    return election != null && election.isRunning();
+  /** A nominated replica has given up. */
+  void notElected(String obstacle) {
+    follower.problem(obstacle);
+    env.log().warning("This replica was not elected: " + obstacle + ".");
+    endCandidacy();
+  }
+
+  private void endCandidacy() {
+    if (state instanceof Candidate) {
+      become(follower);
+    }
   }
 
   /** Changes the role for the election's own purposes. */
@@ -583,19 +539,16 @@ public final class Consensus {
   }
 
   void elected(View marker, long leaseEndsMs) {
-    boolean promoted = !actsAsPrimary();
+    boolean promoted = !state.actsAsPrimary();
     if (log.source() != null) {
       changeSource(null);
     }
-    log.beginEpoch(marker.epoch(), view.isActive() && !ownsLog);
+    log.beginEpoch(marker.epoch(), view.isActive() && tail != Tail.OWN);
     log.seal(false);
-    election = null;
-    ownsLog = true;
-    mayHaveDiverged = false;
-    switchedOnLive = false;
+    tail = Tail.OWN;
+    formation.switchedOnLive(false);
     handshakes.refused().clear();
-    leadership = new Leadership(this, marker, leaseEndsMs);
-    membership = new Membership(this, leadership);
+    become(new Leader(this, marker, leaseEndsMs));
     env.log()
         .notice(
             "Elected primary in epoch "
@@ -626,19 +579,25 @@ public final class Consensus {
         nowMs());
   }
 
-  private void stepDown(String reason) {
-    if (leadership != null) {
+  void stepDown(String reason) {
+    if (state instanceof Leader) {
       env.log().notice("This node no longer leads epoch " + view.epoch() + ": " + reason + ".");
       log.abandonOutput("the epoch ended before its replies were committed");
-      leadership = null;
-      serving = false;
+      become(follower);
       manager.review();
     }
   }
 
+  /** The leader ends strong mode for its whole group. */
+  void dissolve() {
+    env.log().warning("The group returns to asynchronous replication.");
+    leadership().append(view.withVoters(List.of()));
+    become(follower);
+  }
+
   /** Appends a view with other slots; only on the elected primary. */
   public void changeSlots(String slots) {
-    leadership.append(view.withSlots(slots));
+    leadership().append(view.withSlots(slots));
     stepSoon();
   }
 
@@ -669,8 +628,8 @@ public final class Consensus {
       peers.closeIfIdle();
     }
     step();
-    if (leadership != null) {
-      membership.tick();
+    if (state instanceof Leader leader) {
+      leader.tick();
     }
   }
 
@@ -681,13 +640,7 @@ public final class Consensus {
     steppedOffset = log.offset();
     if (!log.isBusy()) {
       refresh();
-      if (leadership != null) {
-        lead();
-      } else if (election != null && !election.step()) {
-        lastObstacle = election.obstacle();
-        env.log().warning("This replica was not elected: " + lastObstacle + ".");
-        election = null;
-      }
+      state.step();
       refresh();
       manager.review();
       afterStep.run();
@@ -701,61 +654,6 @@ public final class Consensus {
       voter.update(position());
       timer = env.timers().schedule(TICK_MS, this::tick);
     }
-  }
-
-  private void lead() {
-    leadership.flush();
-    long online =
-        leadership.followers().stream()
-            .filter(each -> leadership.isOnline(each.voter().id()))
-            .count();
-    if (view.count(leadership::isOnline) < view.voters().size()
-        || manager.peers().size() > Math.max(online, log.replicas().size())) {
-      peers.poll(ANNOUNCE_MS, this::announcement);
-      peers.members().stream()
-          .filter(peer -> belongsHere(peer.status))
-          .forEach(peer -> heardFrom(peer.status));
-    }
-    if (leadership == null
-        || !leadership.isViewCommitted()
-        || pause.isActive(ClientPause.Purpose.FAILOVER)) {
-      return;
-    }
-    if (!view.isFormed()) {
-      change(view.withVoters(view.voters()));
-    } else if (serving && !strong && manager.mayDissolve()) {
-      env.log().warning("The group returns to asynchronous replication.");
-      leadership.append(view.withVoters(List.of()));
-      leadership = null;
-    } else if (leadership.isEstablished()) {
-      change(membership.next());
-    }
-  }
-
-  /** Appends {@code next}, unless it is null. The current view must have committed. */
-  void change(View next) {
-    if (next != null) {
-      env.log().notice("Voters: " + next.voters().stream().map(View.Voter::name).toList());
-      leadership.append(next);
-      stepSoon();
-    }
-  }
-
-  private boolean belongsHere(Status peer) {
-    return view.contains(peer.id()) || view.group().equals(peer.group());
-  }
-
-  private List<String> announcement(Status peer) {
-    boolean due = manager.needsAnnouncements() && !leadership.isOnline(peer.id());
-    if (!due
-        || !(belongsHere(peer)
-            || (peer.has(Status.STRONG)
-                && !peer.origin().isEmpty()
-                && peer.origin().equals(manager.origin())))) {
-      return List.of();
-    }
-    Address address = manager.ownAddress();
-    return address == null ? List.of() : List.of("FOLLOW", peer.id(), "AT", address.toString());
   }
 
   /** Derives from role, view and configuration whether clients are served and the log may grow. */
@@ -773,16 +671,20 @@ public final class Consensus {
     }
     boolean needsElection = takesPart() && (view.isActive() || manager.needsGroup());
     if (!needsElection && !isCatchingUp()) {
-      election = null;
-    } else if (primary && leadership == null && election == null) {
-      election = new Candidate(this);
+      endCandidacy();
+    } else if (primary && state instanceof Follower) {
+      become(new Candidate(this));
     }
-    mayHaveDiverged &= isMember();
-    serving =
-        leadership != null && leadership.isEstablished() && view.hasMajority(leadership::isOnline);
+    if (tail == Tail.DIVERGED && !isMember()) {
+      tail = Tail.INHERITED;
+    }
+    if (state instanceof Leader leader) {
+      leader.refresh();
+    }
     // A script that began under this node's leadership still appends its effects.
-    log.seal(isMember() && leadership == null && !(ownsLog && log.isBusy()));
-    availability.update(!serving && (actsAsPrimary() || (primary && election != null)));
+    log.seal(isMember() && !(state instanceof Leader) && !(tail == Tail.OWN && log.isBusy()));
+    availability.update(
+        !isServing() && (state.actsAsPrimary() || (primary && state instanceof Candidate)));
   }
 
   long nowMs() {

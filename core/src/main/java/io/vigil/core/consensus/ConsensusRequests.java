@@ -63,13 +63,13 @@ public final class ConsensusRequests {
         && sender.has(Status.FORMED)
         && sender.isRelatedTo(own)
         && !sender.sharesGroupWith(own)) {
-      node.soughtMs = node.nowMs();
+      node.formation.sought();
     }
     // Outside a strong group, a replica's user must have no say in this node's role.
     boolean obeys = node.takesPart() || node.view().isActive();
     if (obeys && in.count() == 7 && in.text(4).equals(own.id()) && sender.isRelatedTo(own)) {
       if (in.is(3, "ELECT")) {
-        node.voteRequested(sender, number(option(in, 5, "EPOCH")));
+        node.ballot.requested(sender, number(option(in, 5, "EPOCH")));
       } else if (in.is(3, "FOLLOW") && node.manager.needsAnnouncements()) {
         Address address = endpoint(option(in, 5, "AT"));
         // A role change closes this connection, so the reply goes first.

@@ -103,7 +103,7 @@ public final class ConsistencyCommand {
     if (!leadership.isViewCommitted()) {
       throw new CommandError("TRYAGAIN The previous change of voters has not committed yet");
     }
-    node.change(next);
+    leadership.changeVoters(next);
     node.log.holdReplyUntilCommit();
     in.reply().ok();
   }

@@ -21,10 +21,36 @@ final class Formation {
   /** A primary asks for a missing voter several times a second. */
   private static final long SOUGHT_MS = 5_000;
 
-  private Formation() {}
+  private final Consensus node;
+
+  /** The operator has switched this running primary to strong mode. */
+  private boolean switchedOnLive;
+
+  /** This primary was a replica with intact data earlier in this run. */
+  private boolean wasPromoted;
+
+  private long soughtMs = Long.MIN_VALUE / 2;
+
+  Formation(Consensus node) {
+    this.node = node;
+  }
+
+  void switchedOnLive(boolean value) {
+    switchedOnLive = value;
+  }
+
+  void roleChanged(boolean promoted) {
+    switchedOnLive = false;
+    wasPromoted = promoted;
+  }
+
+  /** A member of a formed group has asked for this node's status. */
+  void sought() {
+    soughtMs = node.nowMs();
+  }
 
   /** Why no group may form after {@code waitedMs}, or null if one may. */
-  static String obstacle(Consensus node, long waitedMs) {
+  String obstacle(long waitedMs) {
     Status own = node.status();
     boolean earlier =
         own.has(Status.FORMED)
@@ -32,13 +58,11 @@ final class Formation {
     if (earlier) {
       return LOST;
     }
-    String objection = node.manager.objectionToForming(node.switchedOnLive);
+    String objection = node.manager.objectionToForming(switchedOnLive);
     if (objection != null) {
       return objection;
     }
-    if (!node.switchedOnLive
-        && !node.manager.knowsAllPeers()
-        && node.nowMs() - node.soughtMs < SOUGHT_MS) {
+    if (!switchedOnLive && !node.manager.knowsAllPeers() && node.nowMs() - soughtMs < SOUGHT_MS) {
       return "an existing group expects a member at this address; point the Sentinels at its"
           + " primary";
     }
@@ -47,23 +71,22 @@ final class Formation {
     }
     List<Address> silent = node.peers.silent();
     if (!silent.isEmpty()
-        && (waitedMs < SILENT_PEER_MS || !(node.switchedOnLive || hasIntactMajority(node, own)))) {
+        && (waitedMs < SILENT_PEER_MS || !(switchedOnLive || hasIntactMajority(own)))) {
       return "no reply from " + silent + ", which may hold the data of an earlier group";
     }
-    boolean discovered =
-        node.switchedOnLive || node.manager.knowsAllPeers() || node.peers.size() > 1;
+    boolean discovered = switchedOnLive || node.manager.knowsAllPeers() || node.peers.size() > 1;
     return discovered || waitedMs >= DISCOVERY_MS ? null : "waiting for replicas to connect";
   }
 
   /** Nodes that still hold asynchronous data have not lost their disks. */
-  private static boolean hasIntactMajority(Consensus node, Status own) {
+  private boolean hasIntactMajority(Status own) {
     long intact =
         node.peers.members().stream().filter(peer -> peer.status.has(Status.COMPLETE)).count();
-    return node.wasPromoted && own.has(Status.COMPLETE) && 2 * (intact + 1) > node.peers.size() + 1;
+    return wasPromoted && own.has(Status.COMPLETE) && 2 * (intact + 1) > node.peers.size() + 1;
   }
 
   /** All nodes in strong mode vote from the start, so that no write rests on this node alone. */
-  static View firstView(Consensus node) {
+  View firstView() {
     Map<String, View.Voter> voters = new LinkedHashMap<>();
     voters.put(node.voter.id(), node.asVoter());
     for (Peers.Peer peer : node.peers.members()) {

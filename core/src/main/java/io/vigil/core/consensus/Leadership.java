@@ -91,6 +91,13 @@ public final class Leadership {
     indexVoters();
   }
 
+  /** The current view must have committed. */
+  void changeVoters(View next) {
+    node.env.log().notice("Voters: " + next.voters().stream().map(View.Voter::name).toList());
+    append(next);
+    node.stepSoon();
+  }
+
   private void indexVoters() {
     List<View.Voter> voters = node.view().voters();
     links = new ReplicaLink[voters.size()];

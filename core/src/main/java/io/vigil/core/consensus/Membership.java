@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -37,8 +38,8 @@ final class Membership {
     caughtUpOffset = leadership.committedOffset();
   }
 
-  /** The next view, or null if there is nothing to change. */
-  View next() {
+  /** The next view, if there is anything to change. */
+  Optional<View> next() {
     View view = node.view();
     rejoining.removeIf(view::contains);
     List<View> changes = new ArrayList<>();
@@ -66,8 +67,7 @@ final class Membership {
     }
     return changes.stream()
         .filter(next -> next != null && next.hasMajority(leadership::isOnline))
-        .findFirst()
-        .orElse(null);
+        .findFirst();
   }
 
   /** The nodes that should vote. */

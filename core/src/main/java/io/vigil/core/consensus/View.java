@@ -93,6 +93,25 @@ public record View(String group, long epoch, long version, List<Voter> voters, S
     return count(byId) >= majority();
   }
 
+  /** Names the voters that are not {@code present}, for an error message. */
+  String describeMissing(Predicate<String> present) {
+    if (!isActive()) {
+      return Formation.LOST;
+    }
+    List<String> missing =
+        voters.stream()
+            .filter(each -> !present.test(each.id()))
+            .map(each -> each.name().isEmpty() ? each.id() : each.name())
+            .toList();
+    return count(present)
+        + " of "
+        + voters.size()
+        + " voters are available and "
+        + majority()
+        + " are needed; unreachable or restarted without their state: "
+        + String.join(" ", missing);
+  }
+
   public boolean contains(String id) {
     return count(id::equals) > 0;
   }
