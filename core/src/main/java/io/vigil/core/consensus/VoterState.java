@@ -129,8 +129,8 @@ final class VoterState {
       throw new IOException("expected a mode, an id, an epoch, a group and a position");
     }
     savedMode = Mode.valueOf(fields[0].toUpperCase(Locale.ROOT));
-    savedFloor = new LogPosition(Long.parseLong(fields[4]), Long.parseLong(fields[5]));
-    long epoch = Long.parseLong(fields[2]);
+    savedFloor = new LogPosition(number(fields[4]), number(fields[5]));
+    long epoch = number(fields[2]);
     savedId = fields[1];
     savedGroup = fields[3].equals(NO_GROUP) ? "" : fields[3];
     if (summed
@@ -140,6 +140,14 @@ final class VoterState {
       savedFloor = savedFloor.max(mark.read(savedId, savedGroup));
     }
     return epoch;
+  }
+
+  private static long number(String field) throws IOException {
+    long value = Position.number(field);
+    if (value < 0) {
+      throw new IOException("'" + field + "' is not a valid epoch or offset");
+    }
+    return value;
   }
 
   private static String checksum(List<String> fields) {
