@@ -1,5 +1,6 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Invariant;
 import io.vigil.core.base.PlantedBug;
 
 /** This node's vote: it grants each epoch to one candidate, which may be itself. */
@@ -24,6 +25,7 @@ final class Ballot {
         node.isCatchingUp() && node.log.isTransferring() && node.handshakes().leaderEpoch() == 0;
     if (!copiesPeer && !node.hasBug(PlantedBug.STRONG_VOTER_NOT_FENCED)) {
       node.log.reconnect();
+      Invariant.check(!node.log.isLinked(), "a voter still replicates from before its vote");
     }
     boolean saved = node.voter.promise(epoch);
     votedFor = saved ? candidate : "";

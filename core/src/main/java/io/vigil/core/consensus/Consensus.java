@@ -1,6 +1,7 @@
 package io.vigil.core.consensus;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.Invariant;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.core.env.Env;
@@ -503,7 +504,21 @@ public final class Consensus {
   // ---- transitions
 
   private void become(State next) {
+    Invariant.check(
+        state instanceof Leader ? next == follower : next.getClass() != state.getClass(),
+        "an illegal change of the consensus state");
     state = next;
+    checkLeader();
+  }
+
+  private void checkLeader() {
+    if (state instanceof Leader leader) {
+      long epoch = leader.leadership.epoch();
+      Invariant.check(log.source() == null, "a replica leads an epoch");
+      Invariant.check(tail == Tail.OWN, "a leader has not written the end of its log");
+      Invariant.check(view.isActive() && view.epoch() == epoch, "a leader has another's view");
+      Invariant.check(voter.promised() <= epoch, "a leader has voted in a later epoch");
+    }
   }
 
   /** The manager wants this node to be the primary. */
@@ -539,6 +554,7 @@ public final class Consensus {
   }
 
   void elected(View marker, long leaseEndsMs) {
+    Invariant.check(marker.epoch() > position().epoch(), "an election has set the epoch back");
     boolean promoted = !state.actsAsPrimary();
     if (log.source() != null) {
       changeSource(null);
@@ -637,6 +653,7 @@ public final class Consensus {
     if (!running) {
       return;
     }
+    checkLeader();
     steppedOffset = log.offset();
     if (!log.isBusy()) {
       refresh();

@@ -1,5 +1,6 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Invariant;
 import io.vigil.core.base.PlantedBug;
 import java.util.Arrays;
 import java.util.Collection;
@@ -22,6 +23,7 @@ public final class Leadership {
   private final ReadLease lease = new ReadLease();
   private final UncommittedKeys uncommitted;
   private final Map<String, AttachedReplica> followers = new LinkedHashMap<>();
+  private final long epoch;
   private final long electedMs;
 
   /** Until then an earlier primary may still serve reads. */
@@ -44,10 +46,15 @@ public final class Leadership {
     this.node = node;
     this.log = node.log;
     this.uncommitted = new UncommittedKeys(log);
+    this.epoch = marker.epoch();
     this.electedMs = node.nowMs();
     this.leaseEndsMs = node.hasBug(PlantedBug.STRONG_LEASE_NOT_AWAITED) ? electedMs : leaseEndsMs;
     append(marker);
     markerOffset = viewOffset;
+  }
+
+  long epoch() {
+    return epoch;
   }
 
   // ---- what output waits for
@@ -85,14 +92,18 @@ public final class Leadership {
     if (!next.slots().equals(node.view().slots())) {
       uncommitted.addAll();
     }
+    long before = log.offset();
     node.install(next);
     log.append(node.storedView());
     viewOffset = log.offset();
+    Invariant.check(viewOffset > before, "a view is in effect but not in the log");
     indexVoters();
   }
 
-  /** The current view must have committed. */
+  /** One voter changes at a time, so that any two majorities in use overlap. */
   void changeVoters(View next) {
+    Invariant.check(isViewCommitted(), "the voters change before the last change has committed");
+    Invariant.check(next.votersChangedFrom(node.view()) <= 1, "several voters change at once");
     node.env.log().notice("Voters: " + next.voters().stream().map(View.Voter::name).toList());
     append(next);
     node.stepSoon();
@@ -112,6 +123,7 @@ public final class Leadership {
 
   /** Ends a batch of commands. */
   void flush() {
+    Invariant.check(log.offset() >= ownOffset, "a leader's log has become shorter");
     if (wantedOffset > log.offset()) {
       log.append(null);
     }
@@ -123,6 +135,7 @@ public final class Leadership {
 
   /** Commits what a majority has, but entries of earlier epochs only along with the marker. */
   void advance() {
+    Invariant.check(log.offset() >= committed, "a leader has lost committed entries");
     for (int i = 0; i < links.length; i++) {
       offsets[i] = i == ownIndex ? ownOffset : links[i] == null ? 0 : links[i].acknowledgedOffset();
     }

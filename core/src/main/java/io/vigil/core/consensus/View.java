@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The replicated configuration of a group. Each change is an entry of the replication stream, takes
@@ -114,6 +115,15 @@ public record View(String group, long epoch, long version, List<Voter> voters, S
 
   public boolean contains(String id) {
     return count(id::equals) > 0;
+  }
+
+  /** How many ids are voters in only one of the two views. */
+  long votersChangedFrom(View other) {
+    return Stream.concat(voters.stream(), other.voters.stream())
+        .map(Voter::id)
+        .distinct()
+        .filter(id -> contains(id) != other.contains(id))
+        .count();
   }
 
   View inEpoch(long next) {

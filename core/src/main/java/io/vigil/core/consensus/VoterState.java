@@ -1,5 +1,6 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Invariant;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.env.Env;
 import io.vigil.core.propagation.Position;
@@ -173,6 +174,7 @@ final class VoterState {
 
   /** Promises {@code epoch}; false if a restart could forget that and still keep the id. */
   boolean promise(long epoch) {
+    Invariant.check(epoch > promised, "a voter grants an epoch that is not new");
     promised = epoch;
     if (isDurable()) {
       return save(Mode.DURABLE, isSaved() ? savedFloor.max(mark.position()) : LogPosition.START);
