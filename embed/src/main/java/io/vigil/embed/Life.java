@@ -288,7 +288,7 @@ final class Life {
         });
   }
 
-  private void awaitEnd() {
+  void awaitEnd() {
     over.join();
     try {
       thread.join();

@@ -2,10 +2,12 @@ package io.vigil.embed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -118,7 +120,7 @@ class VigilServerTest {
         Jedis toOne = client(one);
         Jedis toOther = client(other)) {
       toOne.shutdown();
-      one.kill();
+      assertTimeoutPreemptively(Duration.ofSeconds(30), one.life()::awaitEnd);
       assertThat(one.isRunning()).isFalse();
       assertThat(one.failure()).isEmpty();
       assertThat(toOther.ping()).isEqualTo("PONG");

@@ -1,12 +1,12 @@
 package io.vigil.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.vigil.core.resp.Reply;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,20 +53,17 @@ final class SafeAnswersIT {
       ServerProcess.stop(replica.pid());
       writer.send("SET", "b", "1");
       writer.send("GET", "b");
-      CompletableFuture<Reply> answer = CompletableFuture.supplyAsync(() -> next(writer));
+      Await.until(
+          "the primary has run the write and holds its reply",
+          Duration.ofSeconds(30),
+          () -> primary.info("vigil_held_answers").equals("1"));
       assertThat(primary.call("GET", "a")).isEqualTo("300"); // others are served
-      assertThat(answer).isNotDone();
+      writer.timeoutMs(1); // A reply that was not held would be in the socket by now.
+      assertThatThrownBy(writer::receive).isInstanceOf(SocketTimeoutException.class);
+      writer.timeoutMs(30_000);
       ServerProcess.signal(replica.pid(), "CONT");
-      assertThat(Client.text(answer.get(30, TimeUnit.SECONDS))).isEqualTo("OK");
+      assertThat(Client.text(writer.receive())).isEqualTo("OK");
       assertThat(Client.text(writer.receive())).isEqualTo("1");
-    }
-  }
-
-  private static Reply next(Client client) {
-    try {
-      return client.receive();
-    } catch (IOException e) {
-      throw new java.io.UncheckedIOException(e);
     }
   }
 }
