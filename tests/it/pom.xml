@@ -10,6 +10,11 @@
   <artifactId>it</artifactId>
   <description>Integration tests: real processes, stock clients, stock peers</description>
 
+  <properties>
+    <!-- These tests start bin/, which Maven does not assemble. ./vigil test runs them, each in its own network namespace. -->
+    <skipTests>true</skipTests>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.vigil</groupId>
