@@ -8,9 +8,9 @@ import java.util.stream.Stream;
 
 /** The replicas of a group that hold its data at one moment, and which of them to promote. */
 final class Candidates {
-  private static final Comparator<MonitoredReplica> MOST_DATA =
+  static final Comparator<MonitoredReplica> MOST_DATA =
       Comparator.comparingLong(replica -> -replica.report.dataOffset());
-  private static final Comparator<MonitoredReplica> BY_PRIORITY =
+  static final Comparator<MonitoredReplica> BY_PRIORITY =
       Comparator.comparingInt(replica -> replica.priority);
   private static final Comparator<MonitoredReplica> BY_RUN_ID =
       Comparator.comparing(
@@ -24,18 +24,23 @@ final class Candidates {
     this.group = group;
     this.nowMs = nowMs;
     List<MonitoredReplica> usable =
-        group.replicas.values().stream()
-            .filter(each -> isCurrent(each) && holdsData(each))
-            .toList();
+        group.replicas().stream().filter(each -> isCurrent(each) && holdsData(each)).toList();
     this.holders =
         usable.stream()
             .filter(each -> usable.stream().noneMatch(other -> supersedes(other, each)))
             .toList();
   }
 
-  /** Lowest priority number, then most data, then smallest run id; null if none is promotable. */
+  /** The promotable replicas by lowest priority number, then most data, then smallest run id. */
+  List<MonitoredReplica> ranked() {
+    return promotable()
+        .sorted(BY_PRIORITY.thenComparing(MOST_DATA).thenComparing(BY_RUN_ID))
+        .toList();
+  }
+
+  /** The first of {@link #ranked}; null if none is promotable. */
   MonitoredReplica preferred() {
-    return first(promotable(), BY_PRIORITY.thenComparing(MOST_DATA));
+    return ranked().stream().findFirst().orElse(null);
   }
 
   /** The replica with the most data, promotable or not; null if there is none. */
@@ -45,14 +50,6 @@ final class Candidates {
 
   MonitoredReplica newestPromotable() {
     return first(promotable(), MOST_DATA.thenComparing(BY_PRIORITY));
-  }
-
-  boolean isPromotable(MonitoredReplica replica) {
-    return promotable().anyMatch(each -> each == replica);
-  }
-
-  int count() {
-    return (int) promotable().count();
   }
 
   private Stream<MonitoredReplica> promotable() {
@@ -78,7 +75,7 @@ final class Candidates {
     InfoReport report = group.report;
     boolean orphan =
         report.knowsPositions() && !report.isPrimary && !report.linkUp && report.priority != 0;
-    if (!orphan || !report.isSynced() || !group.takesOrders() || group.replicas.isEmpty()) {
+    if (!orphan || !report.isSynced() || !group.takesOrders() || group.replicas().isEmpty()) {
       return false;
     }
     MonitoredReplica rival = newestPromotable();
@@ -113,7 +110,7 @@ final class Candidates {
     return replica.answers(nowMs)
         && replica.infoRefreshMs != 0
         && nowMs - replica.infoRefreshMs <= infoValidMs
-        && (lostItsData || replica.linkDownMs <= primaryDownMs + group.downAfterMs * 10);
+        && (lostItsData || replica.linkDownMs <= primaryDownMs + group.downAfterMs() * 10);
   }
 
   /**
@@ -123,10 +120,10 @@ final class Candidates {
   private long lostByAllForMs() {
     boolean otherwiseKnown =
         group.link.hasAnswered
-            || group.replicas.size() < 2
-            || !group.replicas.values().stream().allMatch(each -> each.answers(nowMs));
+            || group.replicas().size() < 2
+            || !group.replicas().stream().allMatch(each -> each.answers(nowMs));
     return otherwiseKnown
         ? 0
-        : group.replicas.values().stream().mapToLong(each -> each.linkDownMs).min().orElse(0);
+        : group.replicas().stream().mapToLong(each -> each.linkDownMs).min().orElse(0);
   }
 }

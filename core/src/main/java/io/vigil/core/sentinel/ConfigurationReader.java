@@ -29,9 +29,11 @@ public final class ConfigurationReader {
   /** All statements, and what follows the first word of each. */
   private static final Map<String, String> USAGE = usage();
 
-  private final Sentinel sentinel;
+  private final LocalSentinel sentinel;
+  private final Groups groups;
 
-  ConfigurationReader(Sentinel sentinel) {
+  ConfigurationReader(LocalSentinel sentinel, Groups groups) {
+    this.groups = groups;
     this.sentinel = sentinel;
   }
 
@@ -147,20 +149,20 @@ public final class ConfigurationReader {
                 : "'" + first + "' is not one of: " + String.join(", ", USAGE.keySet())));
   }
 
-  private MonitoredPrimary group(List<String> words) throws SentinelException {
+  private Group group(List<String> words) throws SentinelException {
     if (!GroupOptions.NAMES.contains(lower(words.getFirst()))) {
       throw unknown(words);
     }
-    MonitoredPrimary primary = sentinel.primaries.get(words.get(1));
-    if (primary == null) {
+    Group group = groups.find(words.get(1));
+    if (group == null) {
       throw new SentinelException(
           "No such master with specified name. No line monitors '" + words.get(1) + "'.");
     }
-    return primary;
+    return group;
   }
 
   private void takeGlobal(String option, List<String> words) throws SentinelException {
-    SentinelSettings settings = sentinel.settings();
+
     String value = words.get(1);
     switch (option) {
       case "myid" -> {
@@ -170,46 +172,26 @@ public final class ConfigurationReader {
         sentinel.takeId(value);
       }
       case "current-epoch" -> sentinel.raiseEpoch(epoch(value));
-      case "announce-ip" -> settings.announceIp = value.isEmpty() ? null : value;
-      case "announce-port" -> settings.announcePort = (int) number(value);
-      case "sentinel-user" -> settings.sentinelUser = value.isEmpty() ? null : value;
-      case "sentinel-pass" -> settings.sentinelPassword = value.isEmpty() ? null : value;
-      case "deny-scripts-reconfig" ->
-          settings.denyScriptsReconfig =
-              yes(value, "Please specify yes or no for the deny-scripts-reconfig options.");
-      case "resolve-hostnames" ->
-          settings.resolveHostnames =
-              yes(value, "Please specify yes or no for the resolve-hostnames option.");
-      case "announce-hostnames" ->
-          settings.announceHostnames =
-              yes(value, "Please specify yes or no for the announce-hostnames option.");
-      default -> throw unknown(words);
+      default -> {
+        if (!sentinel.settings().configure(option, value)) {
+          throw unknown(words);
+        }
+      }
     }
   }
 
-  private static boolean yes(String value, String error) throws SentinelException {
-    return switch (lower(value)) {
-      case "yes" -> true;
-      case "no" -> false;
-      default -> throw new SentinelException(error);
-    };
-  }
-
   private void takeOption(List<String> words) throws SentinelException {
-    MonitoredPrimary primary = group(words);
+    MonitoredPrimary primary = group(words).primary();
     String option = lower(words.getFirst());
     String value = words.get(2);
     switch (option) {
       case "config-epoch" -> {
-        primary.configEpoch = epoch(value);
+        primary.configEpoch(epoch(value));
         sentinel.raiseEpoch(primary.configEpoch);
       }
-      case "leader-epoch" -> {
-        primary.leaderEpoch = epoch(value);
-        primary.savedVoteEpoch = primary.leaderEpoch;
-      }
+      case "leader-epoch" -> group(words).failover().voter().restore(epoch(value));
       default -> {
-        if (!GroupOptions.configure(sentinel, primary, option, value)) {
+        if (!primary.options.configure(option, value, sentinel.env().processes())) {
           throw unknown(words);
         }
       }
@@ -228,24 +210,24 @@ public final class ConfigurationReader {
 
   private void takeMonitor(List<String> words) throws SentinelException {
     requireSize(words, 5);
-    int quorum = (int) number(words.get(4));
+    int quorum = (int) ConfigValues.number(words.get(4));
     if (quorum <= 0) {
       throw new SentinelException("Quorum must be 1 or greater.");
     }
-    long port = number(words.get(3));
+    long port = ConfigValues.number(words.get(3));
     if (port < 1 || port > 65_535) {
       throw new SentinelException(
           "Invalid port number. '" + words.get(3) + "' is not between 1 and 65535.");
     }
     Address address = new Address(words.get(2), (int) port);
     sentinel.checkHost(address.host());
-    sentinel.monitor(words.get(1), address, quorum);
+    groups.add(words.get(1), address, quorum);
   }
 
   private void takeReplica(List<String> words) throws SentinelException {
     requireSize(words, 4);
-    MonitoredPrimary primary = group(words);
-    Address address = new Address(words.get(2), (int) number(words.get(3)));
+    MonitoredPrimary primary = group(words).primary();
+    Address address = new Address(words.get(2), (int) ConfigValues.number(words.get(3)));
     if (primary.findReplica(address) == null) {
       primary.addReplica(address);
     }
@@ -257,39 +239,26 @@ public final class ConfigurationReader {
       return;
     }
     requireSize(words, 5);
-    MonitoredPrimary primary = group(words);
-    if (primary.sentinels.containsKey(words.get(4))) {
+    MonitoredPrimary primary = group(words).primary();
+    if (primary.findSentinel(words.get(4)) != null) {
       throw new SentinelException("Duplicate runid for sentinel.");
     }
-    Address address = new Address(words.get(2), (int) number(words.get(3)));
-    sentinel.addSentinel(primary, words.get(4), address);
+    Address address = new Address(words.get(2), (int) ConfigValues.number(words.get(3)));
+    groups.addSentinel(primary, words.get(4), address);
   }
 
   private void takeRename(List<String> words) throws SentinelException {
     requireSize(words, 4);
-    MonitoredPrimary primary = group(words);
-    if (primary.renamedCommands.putIfAbsent(lower(words.get(2)), words.get(3)) != null) {
+    MonitoredPrimary primary = group(words).primary();
+    if (primary.options.renamedCommands().containsKey(lower(words.get(2)))) {
       throw new SentinelException("Same command renamed multiple times with rename-command.");
     }
+    primary.options.rename(words.get(2), words.get(3));
   }
 
   private static void requireSize(List<String> words, int size) throws SentinelException {
     if (words.size() != size) {
       throw unknown(words);
-    }
-  }
-
-  /** A whole number as C's atoi reads it: digits as far as they go, else zero. */
-  static long number(String text) {
-    int end = 0;
-    while (end < text.length()
-        && (Character.isDigit(text.charAt(end)) || end == 0 && "+-".indexOf(text.charAt(0)) >= 0)) {
-      end++;
-    }
-    try {
-      return Long.parseLong(text.substring(0, end));
-    } catch (NumberFormatException none) {
-      return 0;
     }
   }
 

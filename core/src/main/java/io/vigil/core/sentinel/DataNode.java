@@ -5,6 +5,11 @@ import io.vigil.core.resp.Reply;
 
 /** A watched process that holds data: what a primary and a replica have in common. */
 abstract sealed class DataNode extends Instance permits MonitoredPrimary, MonitoredReplica {
+  /** Grants, renews and revokes a node's write lease. */
+  interface LeaseRenewal {
+    void act(long nowMs, Deadline deadline);
+  }
+
   /** How often INFO is asked of a node that has just started, and for how long. */
   private static final long STARTING_INFO_PERIOD_MS = 200;
 
@@ -23,12 +28,12 @@ abstract sealed class DataNode extends Instance permits MonitoredPrimary, Monito
   NodeIdentity identity;
   private long connectedMs;
 
-  private final Lending lending = new Lending(this);
+  private LeaseRenewal lease;
   private long lastInfoSentMs = Long.MIN_VALUE / 2;
   boolean reportedPrimary;
   long roleReportedSinceMs;
 
-  DataNode(Sentinel sentinel, String name, Address address) {
+  DataNode(LocalSentinel sentinel, String name, Address address) {
     super(sentinel, name, address);
     reportedPrimary = expectedPrimary();
     roleReportedSinceMs = sentinel.nowMs();
@@ -75,13 +80,13 @@ abstract sealed class DataNode extends Instance permits MonitoredPrimary, Monito
   @Override
   final String[] authentication() {
     MonitoredPrimary primary = primary();
-    if (primary.authPassword == null) {
+    if (primary.options.authPassword == null) {
       return new String[0];
     }
     String auth = command("AUTH");
-    return primary.authUser == null
-        ? new String[] {auth, primary.authPassword}
-        : new String[] {auth, primary.authUser, primary.authPassword};
+    return primary.options.authUser == null
+        ? new String[] {auth, primary.options.authPassword}
+        : new String[] {auth, primary.options.authUser, primary.options.authPassword};
   }
 
   @Override
@@ -97,7 +102,10 @@ abstract sealed class DataNode extends Instance permits MonitoredPrimary, Monito
       publishWhenDue(nowMs, deadline);
     }
     if (identity.isMember()) {
-      lending.act(nowMs, deadline);
+      if (lease == null) {
+        lease = primary().leaseRenewals.apply(this);
+      }
+      lease.act(nowMs, deadline);
     }
   }
 
@@ -172,7 +180,7 @@ abstract sealed class DataNode extends Instance permits MonitoredPrimary, Monito
     primary().lendsWrites |= report.needsLease;
     takeReport(report, roleChanged, nowMs);
     if (!isReleased()) {
-      primary().strong.reported(this);
+      primary().failover.reported(this);
       step();
     }
   }

@@ -2,38 +2,32 @@ package io.vigil.core.sentinel;
 
 /** Applies {@code forget-after-milliseconds} to a group. */
 final class DeadMembers {
-  static final long DEFAULT_FORGET_AFTER_MS = 3_600_000;
 
   private DeadMembers() {}
 
   /** Forgets at most one replaced Sentinel or dead replica. */
-  static void forgetOne(MonitoredPrimary group, long nowMs) {
-    if (group.forgetAfterMs == 0 || group.failover.inProgress()) {
+  static void forgetOne(MonitoredPrimary group, Membership members, long nowMs) {
+    if (group.options.forgetAfterMs == 0 || group.failover.inProgress()) {
       return;
     }
-    Instance dead = replacedSentinel(group);
+    Instance dead = replacedSentinel(group, members);
     if (dead == null) {
       dead = deadReplica(group, nowMs);
     }
-    if (dead == null || !group.members.allowsForgetting()) {
+    if (dead == null || !members.allowsForgetting()) {
       return;
     }
     group.sentinel.events().notice("-" + dead.typeWord(), dead, " #forgotten");
-    dead.release();
-    if (dead instanceof MonitoredReplica replica) {
-      group.replicas.values().remove(replica);
-    } else {
-      group.sentinels.remove(dead.runId);
-    }
+    group.forget(dead);
     group.sentinel.saveConfiguration();
   }
 
-  private static OtherSentinel replacedSentinel(MonitoredPrimary group) {
-    MemberContacts contacts = group.members.contacts;
-    for (OtherSentinel other : group.sentinels.values()) {
-      if (contacts.silentMs(other.runId) > group.forgetAfterMs
+  private static OtherSentinel replacedSentinel(MonitoredPrimary group, Membership members) {
+    MemberContacts contacts = members.contacts;
+    for (OtherSentinel other : group.sentinels()) {
+      if (contacts.silentMs(other.runId) > group.options.forgetAfterMs
           && !contacts.isLive(other.runId)
-          && group.members.isReplaced(other.runId)) {
+          && members.isReplaced(other.runId)) {
         return other;
       }
     }
@@ -45,9 +39,9 @@ final class DeadMembers {
     if (group.info == null || !group.looksSane(nowMs)) {
       return null;
     }
-    for (MonitoredReplica replica : group.replicas.values()) {
+    for (MonitoredReplica replica : group.replicas()) {
       if (replica.subjectivelyDown
-          && nowMs - replica.link.lastAvailableMs > group.forgetAfterMs
+          && nowMs - replica.link.lastAvailableMs > group.options.forgetAfterMs
           && InfoReport.parse(group.info).replicas.stream()
               .noneMatch(attached -> group.sentinel.names().areSame(attached, replica.address))) {
         return replica;

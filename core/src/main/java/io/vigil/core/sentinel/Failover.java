@@ -1,7 +1,6 @@
 package io.vigil.core.sentinel;
 
 import io.vigil.core.base.Address;
-import io.vigil.core.env.Log.Level;
 import io.vigil.core.resp.Reply;
 
 /**
@@ -31,7 +30,7 @@ import io.vigil.core.resp.Reply;
  * is lost. One that does not know how, may not be asked, or comes to no end is passed over, as a
  * dead one is.
  */
-final class Failover {
+final class Failover implements FailoverControl, FailoverPolicy.Leader {
   private static final int RANK_DELAY_MS = 40;
   private static final int CHANCE_DELAY_MS = 20;
 
@@ -52,13 +51,15 @@ final class Failover {
   /** A fence this old has lost its leader. */
   private static final int ABANDONED_FENCE_MS = 5_000;
 
-  /**
-   * In strong mode a second leader can do no harm, so no step waits longer than this for another.
-   */
-  private static final int STRONG_WAIT_MS = 2_000;
+  /** A nominee that is silent for this long is replaced by the next. */
+  private static final int NOMINEE_TIMEOUT_MS = 2_000;
 
-  private final Sentinel sentinel;
+  private final LocalSentinel sentinel;
   private final MonitoredPrimary primary;
+  private final Membership members;
+  private final FailoverMode mode;
+  private final Voter voter;
+  private final PrimarySwitch primarySwitch;
 
   private FailoverState state = FailoverState.NONE;
   private long stateSinceMs;
@@ -111,22 +112,65 @@ final class Failover {
   private long standMs;
   private long delayLoggedForMs = Long.MIN_VALUE;
 
-  Failover(Sentinel sentinel, MonitoredPrimary primary) {
-    this.sentinel = sentinel;
+  Failover(MonitoredPrimary primary, Membership members, FailoverMode mode) {
+    this.sentinel = primary.sentinel;
     this.primary = primary;
+    this.members = members;
+    this.mode = mode;
+    this.voter = new Voter(primary, () -> votedForAnother(sentinel.nowMs()));
+    this.primarySwitch = new PrimarySwitch(primary, this);
   }
 
-  FailoverState state() {
+  Voter voter() {
+    return voter;
+  }
+
+  /** Adopts or disputes the configuration that another Sentinel announces. */
+  void reconcile(HelloMessage hello, OtherSentinel from) {
+    primarySwitch.reconcile(hello, from);
+  }
+
+  @Override
+  public void follow(MonitoredReplica successor) {
+    primarySwitch.follow(successor);
+  }
+
+  @Override
+  public void reported(DataNode node) {
+    mode.reported(node);
+  }
+
+  @Override
+  public void act(long nowMs, Deadline deadline) {
+    startWhenDue(nowMs, deadline);
+    advance(nowMs, deadline);
+  }
+
+  @Override
+  public boolean confirmPromotion(MonitoredReplica replica) {
+    // A nominee is promoted by its election, not by what its INFO says.
+    boolean confirmed =
+        replica == promoted && state == FailoverState.WAIT_PROMOTION && nomineeHeardMs == 0;
+    if (confirmed) {
+      promotionSeen();
+    }
+    return confirmed;
+  }
+
+  @Override
+  public FailoverState state() {
     return state;
   }
 
-  /** The epoch this Sentinel stands, or last stood, in. */
-  long epoch() {
+  @Override
+  public long epoch() {
     return epoch;
   }
 
-  /** Forgets everything: the group starts anew under another primary. */
-  void reset(long nowMs) {
+  @Override
+  public void reset(long nowMs) {
+    voter.forgetLeader();
+    primarySwitch.reset();
     fencing = null;
     promoted = null;
     forced = false;
@@ -141,41 +185,32 @@ final class Failover {
     enter(FailoverState.NONE, nowMs);
   }
 
-  boolean inProgress() {
-    return state != FailoverState.NONE;
-  }
-
-  boolean isForced() {
+  @Override
+  public boolean isForced() {
     return forced;
   }
 
-  /** True while votes are sought. The own one must be durable: who has none may not lead. */
-  boolean isStanding() {
+  @Override
+  public boolean isStanding() {
     return state == FailoverState.WAIT_START && voteDurable;
   }
 
-  /** True while the primary itself hands over. */
-  boolean isHandingOver() {
+  @Override
+  public boolean isHandingOver() {
     return handoverEndsMs != 0 && state == FailoverState.WAIT_PROMOTION;
   }
 
-  /** True if the chosen replica is promoted once its INFO says so. A nominee has to be elected. */
-  boolean awaitsRole() {
-    return state == FailoverState.WAIT_PROMOTION && nomineeHeardMs == 0;
-  }
-
-  MonitoredReplica promoted() {
+  @Override
+  public MonitoredReplica promoted() {
     return promoted;
   }
 
-  /** True when {@code replica}'s next INFO decides the next step. */
-  boolean isAwaiting(MonitoredReplica replica) {
+  @Override
+  public boolean isAwaiting(MonitoredReplica replica) {
     return switch (state) {
       case SELECT_REPLICA -> fencing != null && fencing.isCatchingUp(replica);
       case WAIT_PROMOTION -> replica == promoted;
-      case RECONFIGURE_REPLICAS ->
-          replica.reconfiguration == MonitoredReplica.Reconfiguration.SENT
-              || replica.reconfiguration == MonitoredReplica.Reconfiguration.IN_PROGRESS;
+      case RECONFIGURE_REPLICAS -> replica.isReconfiguring();
       default -> false;
     };
   }
@@ -185,14 +220,14 @@ final class Failover {
    * vote within that time tells that it came to nothing, perhaps for want of a replica which that
    * Sentinel can reach and this one can: then it is soon this one's turn.
    */
-  void votedForAnother(long nowMs) {
-    boolean inVain = nowMs - lastVoteMs < primary.failoverTimeoutMs * 2;
+  private void votedForAnother(long nowMs) {
+    boolean inVain = nowMs - lastVoteMs < primary.options.failoverTimeoutMs * 2;
     lastVoteMs = nowMs;
     if (!inVain) {
       lastAttemptMs = nowMs;
       retryMs = 0;
     } else if (retryMs < nowMs) {
-      retryMs = nowMs + Math.min(TURN_MS, primary.failoverTimeoutMs * 2);
+      retryMs = nowMs + Math.min(TURN_MS, primary.options.failoverTimeoutMs * 2);
     }
     splitVotes = 0;
     if (state == FailoverState.WAIT_START && !forced) {
@@ -200,8 +235,8 @@ final class Failover {
     }
   }
 
-  /** The primary just became objectively down: the wait by rank starts now. */
-  void resetStandDelay() {
+  @Override
+  public void resetStandDelay() {
     standMs = 0;
     vainElections = 0;
   }
@@ -210,7 +245,7 @@ final class Failover {
    * Starts a failover when the primary is down, none is under way or too recent, and the wait by
    * rank is over.
    */
-  void startWhenDue(long nowMs, Deadline deadline) {
+  private void startWhenDue(long nowMs, Deadline deadline) {
     boolean abandoned =
         primary.hasUnresolvedFence(ABANDONED_FENCE_MS, nowMs)
             && nowMs - Math.max(lastAttemptMs, lastVoteMs) >= ABANDONED_FENCE_MS;
@@ -229,10 +264,8 @@ final class Failover {
   }
 
   private boolean waitsForOthers(long nowMs, Deadline deadline) {
-    long dueMs = retryMs != 0 ? retryMs : lastAttemptMs + primary.failoverTimeoutMs * 2;
-    if (primary.strong.isActive()) {
-      dueMs = Math.min(dueMs, Math.max(lastAttemptMs, lastVoteMs) + STRONG_WAIT_MS);
-    }
+    long dueMs = retryMs != 0 ? retryMs : lastAttemptMs + primary.options.failoverTimeoutMs * 2;
+    dueMs = mode.policy().nextAttemptMs(dueMs, Math.max(lastAttemptMs, lastVoteMs));
     if (nowMs >= dueMs) {
       return false;
     }
@@ -252,7 +285,7 @@ final class Failover {
 
   private long rank() {
     long before = 0;
-    for (OtherSentinel other : primary.sentinels.values()) {
+    for (OtherSentinel other : primary.sentinels()) {
       if (other.isReachable() && other.runId.compareTo(sentinel.myId()) < 0) {
         before++;
       }
@@ -260,17 +293,14 @@ final class Failover {
     return before;
   }
 
-  /**
-   * How long this Sentinel leaves a primary that wants to be relieved to those before it, in
-   * milliseconds.
-   */
-  long turnMs() {
+  @Override
+  public long turnMs() {
     return rank() * REPORT_WAIT_MS;
   }
 
-  /** Has a replica take the place of a primary that wants that, if nobody else has yet. */
-  void relieve(long nowMs) {
-    if (!inProgress() && primary.canHandOver() && bestReplica(nowMs) != null) {
+  @Override
+  public void relieve(long nowMs) {
+    if (!inProgress() && primary.canHandOver() && mode.policy().best(nowMs) != null) {
       order(true, nowMs);
       primary.step();
     }
@@ -296,14 +326,11 @@ final class Failover {
     lastAttemptMs = nowMs;
     voteDurable = false;
     enter(FailoverState.WAIT_START, nowMs);
-    sentinel.events().plain(Level.WARNING, "+new-epoch", primary, Long.toUnsignedString(epoch));
+    sentinel.announceEpoch(primary);
     sentinel.events().warning("+try-failover", primary, "");
     long standingIn = epoch;
-    sentinel.vote(
-        primary,
-        epoch,
-        sentinel.myId(),
-        (leader, unused) -> ownVoteSaved(standingIn, leader != null));
+    voter.vote(
+        epoch, sentinel.myId(), (leader, unused) -> ownVoteSaved(standingIn, leader != null));
   }
 
   /**
@@ -327,13 +354,7 @@ final class Failover {
   }
 
   private long electionTimeoutMs() {
-    return Math.min(sentinel.timings().electionTimeoutMs, stepTimeoutMs());
-  }
-
-  private long stepTimeoutMs() {
-    return primary.strong.isActive()
-        ? Math.min(STRONG_WAIT_MS, primary.failoverTimeoutMs)
-        : primary.failoverTimeoutMs;
+    return Math.min(sentinel.timings().electionTimeoutMs, mode.policy().stepTimeoutMs());
   }
 
   private void enter(FailoverState next, long nowMs) {
@@ -343,7 +364,7 @@ final class Failover {
   }
 
   /** Takes every step that can be taken now. */
-  void advance(long nowMs, Deadline deadline) {
+  private void advance(long nowMs, Deadline deadline) {
     FailoverState before;
     do {
       before = state;
@@ -361,7 +382,7 @@ final class Failover {
         // It pauses its clients until this order, and some of them wait for +switch-master.
         primary.confirmRoles(promoted);
       }
-      sentinel.switchToPromoted(primary);
+      primarySwitch.switchToPromoted();
     }
   }
 
@@ -369,8 +390,8 @@ final class Failover {
     if (!voteDurable) {
       return;
     }
-    Tally tally = Tally.of(primary, epoch, sentinel.myId());
-    if (forced || (tally.mine() >= primary.votesNeeded() && primary.members.elects(epoch))) {
+    Tally tally = Tally.of(primary, voter, epoch, sentinel.myId());
+    if (forced || (tally.mine() >= primary.votesNeeded() && isAuthorized())) {
       elected(nowMs);
     } else if (tally.isWonByAnother(primary.votesNeeded())) {
       abort("-failover-abort-not-elected", nowMs);
@@ -390,10 +411,14 @@ final class Failover {
     }
   }
 
+  private boolean isAuthorized() {
+    return !mode.policy().needsMemberMajority() || members.elects(epoch);
+  }
+
   private void elected(long nowMs) {
     splitVotes = 0;
     sentinel.events().warning("+elected-leader", primary, "");
-    sentinel.crashIfAsked(Sentinel.CRASH_AFTER_ELECTION);
+    sentinel.crashIfAsked(LocalSentinel.CRASH_AFTER_ELECTION);
     enter(FailoverState.SELECT_REPLICA, nowMs);
     sentinel.events().warning("+failover-state-select-slave", primary, "");
   }
@@ -401,34 +426,29 @@ final class Failover {
   private void selectReplica(long nowMs, Deadline deadline) {
     triesHandover &= onlyTogether || primary.canHandOver();
     if (triesHandover) {
-      select(bestReplica(nowMs), nowMs);
+      select(mode.policy().best(nowMs), nowMs);
     } else if (isPrimaryBack() && !resolvesFence) {
       abort("-failover-abort-master-is-back", nowMs);
       retryMs = nowMs; // should it go again, nobody else may stand for a while
-    } else if (primary.strong.isActive()) {
-      selectNominee(nowMs);
     } else {
-      if (fencing == null) {
-        fencing = new Fencing(primary, epoch, nowMs);
-      }
-      if (fencing.isComplete(nowMs, deadline)) {
-        selectFenced(new Candidates(primary, nowMs), nowMs, deadline);
-      }
+      mode.policy().selectReplica(this, lastAttemptMs, nowMs, deadline);
     }
   }
 
-  private void selectNominee(long nowMs) {
-    fencing = null;
-    MonitoredReplica best = bestReplica(nowMs);
-    boolean tried = best == null || best.lostElectionMs >= lastAttemptMs;
-    if (tried
-        && !primary.reportedPrimary
-        && primary.report.priority != 0
-        && primary.takesOrders()) {
-      // The node at the primary's address has come back as a replica.
-      primary.strong.nominate(primary, () -> true, won -> primary.requestInfo());
+  @Override
+  public void selectUnderFence(long nowMs, Deadline deadline) {
+    if (fencing == null) {
+      fencing = new Fencing(primary, epoch, nowMs);
     }
-    select(tried ? null : best, nowMs);
+    if (fencing.isComplete(nowMs, deadline)) {
+      selectFenced(new Candidates(primary, nowMs), nowMs, deadline);
+    }
+  }
+
+  @Override
+  public void selectNominee(MonitoredReplica nominee, long nowMs) {
+    fencing = null;
+    select(nominee, nowMs);
   }
 
   private void nominate(long nowMs) {
@@ -437,7 +457,7 @@ final class Failover {
     sentinel.events().notice("+failover-state-wait-promotion", nominee, "");
     enter(FailoverState.WAIT_PROMOTION, nowMs);
     nomineeHeardMs = nowMs;
-    primary.strong.nominate(
+    mode.nominate(
         nominee,
         () -> {
           boolean wanted = epoch == orderedIn && promoted == nominee && nomineeHeardMs != 0;
@@ -455,8 +475,7 @@ final class Failover {
   }
 
   private void tryNextNominee(long nowMs) {
-    promoted.lostElectionMs = nowMs;
-    promoted.promoted = false;
+    promoted.lostElection(nowMs);
     promoted = null;
     enter(FailoverState.SELECT_REPLICA, nowMs);
   }
@@ -485,7 +504,7 @@ final class Failover {
   /** A replica has granted this epoch to another leader, who may still be at work. */
   private void retryAbove(long granted, long nowMs, Deadline deadline) {
     boolean busy =
-        primary.replicas.values().stream()
+        primary.replicas().stream()
             .anyMatch(each -> each.report.fenceEpoch == granted && !fencing.holds(each));
     boolean byOrder = forced;
     sentinel.raiseEpoch(granted);
@@ -500,7 +519,7 @@ final class Failover {
 
   /** This epoch names the old address again, which overrules what an earlier leader decided. */
   private void keepAddress(long nowMs) {
-    primary.configEpoch = epoch;
+    primary.configEpoch(epoch);
     abort("-failover-abort-master-is-back", nowMs);
     retryMs = nowMs + REPORT_WAIT_MS;
     sentinel.saveConfiguration();
@@ -515,7 +534,6 @@ final class Failover {
     }
     sentinel.events().warning("+selected-slave", chosen, "");
     vainElections = 0;
-    chosen.promoted = true;
     promoted = chosen;
     enter(FailoverState.SEND_PROMOTION, nowMs);
     sentinel.events().notice("+failover-state-send-slaveof-noone", chosen, "");
@@ -526,27 +544,12 @@ final class Failover {
    * Sentinel: it stands again after a pause that grows to what the rule is.
    */
   private void lookAgainForReplica(long nowMs) {
-    if (!primary.replicas.isEmpty()) {
+    if (!primary.replicas().isEmpty()) {
       vainElections++;
-      long longestMs = primary.failoverTimeoutMs * 2;
+      long longestMs = primary.options.failoverTimeoutMs * 2;
       long pauseMs = 1_000L << Math.min(vainElections - 1, 20);
       retryMs = nowMs + Math.min(pauseMs, longestMs);
     }
-  }
-
-  /** The replica to promote, or null when none is fit. */
-  MonitoredReplica bestReplica(long nowMs) {
-    if (primary.strong.isActive()) {
-      return primary.strong.candidates(nowMs).stream().findFirst().orElse(null);
-    }
-    return new Candidates(primary, nowMs).preferred();
-  }
-
-  /** How many replicas could be promoted now. */
-  int fitReplicas(long nowMs) {
-    return primary.strong.isActive()
-        ? primary.strong.candidates(nowMs).size()
-        : new Candidates(primary, nowMs).count();
   }
 
   private void promotionRefused(long orderedIn) {
@@ -575,7 +578,7 @@ final class Failover {
   }
 
   private void askForHandover(long nowMs) {
-    long patienceMs = Math.min(primary.failoverTimeoutMs / 2, HANDOVER_MS);
+    long patienceMs = Math.min(primary.options.failoverTimeoutMs / 2, HANDOVER_MS);
     long endsMs = nowMs + patienceMs + REPORT_WAIT_MS;
     // CLIENT PAUSE blocks the link to a stock primary, which then has nothing left to hand over.
     boolean mayBeBlocked = !primary.report.knowsPositions() && !onlyTogether;
@@ -643,7 +646,6 @@ final class Failover {
       abort("-failover-abort-master-is-away", nowMs);
     } else {
       triesHandover = false;
-      promoted.promoted = false;
       promoted = null;
       enter(FailoverState.SELECT_REPLICA, nowMs);
     }
@@ -651,7 +653,7 @@ final class Failover {
 
   private void awaitPromotion(long nowMs, Deadline deadline) {
     if (nomineeHeardMs != 0) {
-      if (!promoted.answers(nowMs) || nowMs - nomineeHeardMs > STRONG_WAIT_MS) {
+      if (!promoted.answers(nowMs) || nowMs - nomineeHeardMs > NOMINEE_TIMEOUT_MS) {
         tryNextNominee(nowMs);
       }
       deadline.at(nowMs + REPORT_WAIT_MS);
@@ -670,10 +672,10 @@ final class Failover {
   }
 
   private void abortWhenLate(long nowMs, Deadline deadline) {
-    if (nowMs - stateSinceMs > primary.failoverTimeoutMs) {
+    if (nowMs - stateSinceMs > primary.options.failoverTimeoutMs) {
       abort("-failover-abort-slave-timeout", nowMs);
     } else {
-      deadline.at(stateSinceMs + primary.failoverTimeoutMs + 1);
+      deadline.at(stateSinceMs + primary.options.failoverTimeoutMs + 1);
     }
   }
 
@@ -689,10 +691,7 @@ final class Failover {
     }
     forced = false;
     handoverEndsMs = 0;
-    if (promoted != null) {
-      promoted.promoted = false;
-      promoted = null;
-    }
+    promoted = null;
     enter(FailoverState.NONE, nowMs);
   }
 
@@ -700,13 +699,13 @@ final class Failover {
    * The chosen replica reports that it is a primary: from here on the group's address is its
    * address.
    */
-  void promotionSeen() {
+  private void promotionSeen() {
     long nowMs = sentinel.nowMs();
-    primary.configEpoch = epoch;
+    primary.configEpoch(epoch);
     enter(FailoverState.RECONFIGURE_REPLICAS, nowMs);
     sentinel.saveConfiguration();
     sentinel.events().warning("+promoted-slave", promoted, "");
-    sentinel.crashIfAsked(Sentinel.CRASH_AFTER_PROMOTION);
+    sentinel.crashIfAsked(LocalSentinel.CRASH_AFTER_PROMOTION);
     if (handoverEndsMs != 0) {
       handoverEndsMs = 0;
       if (!primary.report.knowsPositions()) {
@@ -716,7 +715,7 @@ final class Failover {
       primary.sendReplicaOf(promoted.address);
     }
     sentinel.events().warning("+failover-state-reconf-slaves", primary, "");
-    sentinel.runReconfigScript(primary, "leader", primary.address, promoted.address);
+    primarySwitch.runReconfigScript("leader", primary.address, promoted.address);
     primary.publishSoon();
     primary.step();
   }
@@ -745,16 +744,16 @@ final class Failover {
 
   private void reconfigureReplicas(long nowMs, Deadline deadline) {
     int busy = 0;
-    for (MonitoredReplica replica : primary.replicas.values()) {
+    for (MonitoredReplica replica : primary.replicas()) {
       replica.expireReconfiguration(nowMs);
-      busy += isBusy(replica) ? 1 : 0;
+      busy += replica.isReconfiguring() ? 1 : 0;
     }
-    for (MonitoredReplica replica : primary.replicas.values()) {
-      if (busy >= primary.parallelSyncs && !primary.strong.isActive()) {
+    for (MonitoredReplica replica : primary.replicas()) {
+      if (busy >= mode.policy().parallelSyncs()) {
         break;
       }
       boolean waiting =
-          !replica.promoted && replica.reconfiguration == MonitoredReplica.Reconfiguration.NONE;
+          !replica.isPromoted() && replica.reconfiguration == MonitoredReplica.Reconfiguration.NONE;
       if (waiting && replica.reconfigure(promoted, "+slave-reconf-sent", nowMs)) {
         busy++;
         replica.step();
@@ -763,24 +762,19 @@ final class Failover {
     detectEnd(nowMs, deadline);
   }
 
-  private static boolean isBusy(MonitoredReplica replica) {
-    return replica.reconfiguration == MonitoredReplica.Reconfiguration.SENT
-        || replica.reconfiguration == MonitoredReplica.Reconfiguration.IN_PROGRESS;
-  }
-
   private void detectEnd(long nowMs, Deadline deadline) {
-    if (promoted.subjectivelyDown && !primary.strong.isActive()) {
+    if (!mode.policy().mayEnd(promoted)) {
       return;
     }
     int left = 0;
-    for (MonitoredReplica replica : primary.replicas.values()) {
+    for (MonitoredReplica replica : primary.replicas()) {
       boolean settled =
-          replica.promoted
+          replica.isPromoted()
               || replica.reconfiguration == MonitoredReplica.Reconfiguration.DONE
               || replica.subjectivelyDown;
       left += settled ? 0 : 1;
     }
-    boolean late = nowMs - stateSinceMs > stepTimeoutMs();
+    boolean late = nowMs - stateSinceMs > mode.policy().stepTimeoutMs();
     if (late) {
       sentinel.events().warning("+failover-end-for-timeout", primary, "");
     }
@@ -791,12 +785,13 @@ final class Failover {
     if (late) {
       tellTheRest(nowMs);
     }
-    deadline.at(stateSinceMs + stepTimeoutMs() + 1);
+    deadline.at(stateSinceMs + mode.policy().stepTimeoutMs() + 1);
   }
 
   private void tellTheRest(long nowMs) {
-    for (MonitoredReplica replica : primary.replicas.values()) {
-      if (!replica.promoted && replica.reconfiguration == MonitoredReplica.Reconfiguration.NONE) {
+    for (MonitoredReplica replica : primary.replicas()) {
+      if (!replica.isPromoted()
+          && replica.reconfiguration == MonitoredReplica.Reconfiguration.NONE) {
         replica.reconfigure(promoted, "+slave-reconf-sent-be", nowMs);
       }
     }

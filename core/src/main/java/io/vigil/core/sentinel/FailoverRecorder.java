@@ -3,27 +3,27 @@ package io.vigil.core.sentinel;
 import io.vigil.core.base.Address;
 import io.vigil.core.observe.FailoverHistory;
 import io.vigil.core.observe.FailoverTimeline;
+import java.util.function.Predicate;
 
 /** Builds a group's failover timelines from the Sentinel's events. It influences no decision. */
-final class FailoverRecorder {
+final class FailoverRecorder implements GroupObserver {
   private static final String ABORT = "-failover-abort-";
 
   final FailoverHistory history = new FailoverHistory();
   final TimelineExchange exchange;
   private final MonitoredPrimary group;
+  private final FailoverMode mode;
   private FailoverTimeline open;
   private boolean attempted;
 
-  FailoverRecorder(MonitoredPrimary group) {
+  FailoverRecorder(MonitoredPrimary group, FailoverMode mode, Predicate<String> isStock) {
+    this.mode = mode;
     this.group = group;
-    this.exchange = new TimelineExchange(group);
+    this.exchange = new TimelineExchange(group, timeline -> timeline == open, isStock);
   }
 
-  boolean isOpen(FailoverTimeline timeline) {
-    return timeline == open;
-  }
-
-  void event(String event, Instance about, String text) {
+  @Override
+  public void event(String event, Instance about, String text) {
     if (about == group && event.equals("+sdown")) {
       suspected();
     } else if (event.equals("+try-failover")) {
@@ -44,11 +44,11 @@ final class FailoverRecorder {
     if (begin() && group.link.hasAnswered) {
       open.add(group.link.lastAvailableMs, "Last reply", "from " + group.address.joined());
     }
-    boolean silent = group.sentinel.nowMs() - group.link.lastAvailableMs >= group.downAfterMs;
+    boolean silent = group.sentinel.nowMs() - group.link.lastAvailableMs >= group.downAfterMs();
     add(
         "SDOWN",
         silent
-            ? "No valid reply for " + group.downAfterMs + " ms"
+            ? "No valid reply for " + group.downAfterMs() + " ms"
             : "It replies but cannot serve as the primary");
   }
 
@@ -63,11 +63,11 @@ final class FailoverRecorder {
         if (!group.failover.isForced()) {
           add(
               "Leader elected",
-              group.votesNeeded() + " of " + (group.sentinels.size() + 1) + " votes were needed");
+              group.votesNeeded() + " of " + (group.sentinels().size() + 1) + " votes were needed");
         }
       }
       case "+selected-slave" -> {
-        open.reason(SelectionReason.of(group, (MonitoredReplica) about));
+        open.reason(mode.policy().explain((MonitoredReplica) about));
         add("Replica chosen", address);
       }
       case "+promoted-slave" -> {
@@ -115,7 +115,8 @@ final class FailoverRecorder {
     }
   }
 
-  void voted(Instance voter, String leaderId) {
+  @Override
+  public void voted(Instance voter, String leaderId) {
     if (open != null && !group.failover.isForced()) {
       String voterId = voter instanceof OtherSentinel ? voter.runId : group.sentinel.myId();
       add("Vote", name(voterId) + " for " + (voterId.equals(leaderId) ? "itself" : name(leaderId)));
@@ -123,14 +124,15 @@ final class FailoverRecorder {
   }
 
   private String name(String id) {
-    OtherSentinel other = group.sentinels.get(id);
+    OtherSentinel other = group.findSentinel(id);
     if (other != null) {
       return other.address.joined();
     }
-    return group.sentinel.myId().equals(id) ? GroupStatus.ownAddress(group) : "an unknown Sentinel";
+    return group.sentinel.myId().equals(id) ? group.ownAddress() : "an unknown Sentinel";
   }
 
-  void switched(Address target) {
+  @Override
+  public void switched(Address target) {
     begin();
     if (target.joined().equals(open.to())) {
       add("Finished", "+switch-master published");

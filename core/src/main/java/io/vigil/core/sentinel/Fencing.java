@@ -39,7 +39,7 @@ final class Fencing {
   boolean isComplete(long nowMs, Deadline deadline) {
     boolean missing = false;
     boolean acknowledges = false;
-    for (MonitoredReplica replica : group.replicas.values()) {
+    for (MonitoredReplica replica : group.replicas()) {
       if (replica.answers(nowMs) && !asked.contains(replica)) {
         fence(replica);
       }
@@ -90,7 +90,8 @@ final class Fencing {
       group.sentinel.events().notice("+slave-catch-up", preferred, "");
       String host = newest.address.host();
       String port = Integer.toString(newest.address.port());
-      send(preferred, () -> catchUpEndsMs = 0, "CATCHUP", epoch, "HOST", host, "PORT", port);
+      preferred.sendFenceOrder(
+          () -> catchUpEndsMs = 0, "CATCHUP", epoch, "HOST", host, "PORT", port);
       preferred.requestInfo();
     }
     if (catchingUp != preferred || nowMs >= catchUpEndsMs) {
@@ -116,7 +117,7 @@ final class Fencing {
     if (!replica.takesOrders()) {
       return false;
     }
-    send(replica, refused, "PROMOTE", epoch);
+    replica.sendFenceOrder(refused, "PROMOTE", epoch);
     replica.requestInfo();
     return true;
   }
@@ -127,29 +128,8 @@ final class Fencing {
       if (replica == catchingUp) {
         replica.sendReplicaOf(group.address);
       } else if (replica.report.knowsPositions()) {
-        unfence(replica, epoch);
+        replica.unfence(epoch);
       }
     }
-  }
-
-  /** Lifts any fence up to {@code epoch}. */
-  static void unfence(MonitoredReplica replica, String epoch) {
-    if (replica.takesOrders()) {
-      send(replica, () -> {}, "UNFENCE", epoch);
-    }
-  }
-
-  private static void send(MonitoredReplica replica, Runnable refused, String... arguments) {
-    List<String> command = new ArrayList<>(List.of(arguments));
-    command.addFirst(replica.command("REPLCONF"));
-    replica.link.send(
-        reply -> {
-          if (reply instanceof Reply.Failure failure) {
-            String text = " refused " + arguments[0] + ": " + failure.text();
-            replica.sentinel.env().log().warning(replica.describe() + text);
-            refused.run();
-          }
-        },
-        command.toArray(String[]::new));
   }
 }

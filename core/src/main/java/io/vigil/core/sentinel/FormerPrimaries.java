@@ -51,8 +51,8 @@ final class FormerPrimaries {
 
   private void recordCurrent() {
     add(group.address);
-    for (MonitoredReplica replica : group.replicas.values()) {
-      if (replica.promoted || replica.reportedPrimary) {
+    for (MonitoredReplica replica : group.replicas()) {
+      if (replica.isPromoted() || replica.reportedPrimary) {
         add(replica.address);
       }
     }

@@ -9,72 +9,49 @@ final class GroupMetrics {
 
   private GroupMetrics() {}
 
-  static void add(MonitoredPrimary group, Metrics out) {
-    String address = group.address.host() + ":" + group.address.port();
-    String status = group.objectivelyDown ? "odown" : group.subjectivelyDown ? "sdown" : "ok";
-    String[] name = {"master_name", group.name};
-    String[] labels = {"master_name", group.name, "master_address", address};
+  static void add(Group group, Metrics out) {
+    MonitoredPrimary primary = group.primary();
+    String address = primary.address.host() + ":" + primary.address.port();
+    String status = primary.status();
+    String[] name = {"master_name", primary.name};
+    String[] labels = {"master_name", primary.name, "master_address", address};
     out.gauge(
         PREFIX + "status",
         "1 unless the primary is SDOWN or ODOWN.",
         status.equals("ok") ? 1 : 0,
         "master_name",
-        group.name,
+        primary.name,
         "master_address",
         address,
         "master_status",
         status);
-    out.gauge(PREFIX + "slaves", "Known replicas.", group.replicas.size(), labels);
+    out.gauge(PREFIX + "slaves", "Known replicas.", primary.replicas().size(), labels);
     out.gauge(
-        PREFIX + "ok_slaves",
-        "Replicas that are not SDOWN.",
-        countUp(group.replicas.values()),
-        labels);
+        PREFIX + "ok_slaves", "Replicas that are not SDOWN.", countUp(primary.replicas()), labels);
     out.gauge(
         PREFIX + "sentinels",
         "Known Sentinels, including this one.",
-        group.sentinels.size() + 1,
+        primary.sentinels().size() + 1,
         labels);
     out.gauge(
         PREFIX + "ok_sentinels",
         "Sentinels that are not SDOWN, including this one.",
-        countUp(group.sentinels.values()) + 1,
+        countUp(primary.sentinels()) + 1,
         labels);
     out.gauge(
         PREFIX + "ckquorum_status",
         "1 if SENTINEL CKQUORUM succeeds.",
-        group.quorumCheck.run().ok() ? 1 : 0,
+        group.quorumCheck().run().ok() ? 1 : 0,
         name);
     out.gauge(
         "vigil_sentinel_failover_possible",
         "1 if this Sentinel could replace the primary now.",
-        obstacle(group) == null ? 1 : 0,
+        group.quorumCheck().obstacle() == null ? 1 : 0,
         name);
-    group.recorder.history.addMetrics(out, name);
+    group.recorder().history.addMetrics(out, name);
   }
 
   private static long countUp(Collection<? extends Instance> instances) {
     return instances.stream().filter(each -> !each.subjectivelyDown).count();
-  }
-
-  /** Why this Sentinel could not replace the primary now, or null. */
-  static String obstacle(MonitoredPrimary group) {
-    long nowMs = group.sentinel.nowMs();
-    QuorumCheck.Result quorum = group.quorumCheck.run();
-    if (!quorum.ok()) {
-      return quorum.text();
-    }
-    if (group.sentinel.isTilted()) {
-      return "This Sentinel is in TILT mode";
-    }
-    if (group.sentinel.saveFailure() != null) {
-      return "This Sentinel cannot save its configuration";
-    }
-    if (group.failover.fitReplicas(nowMs) == 0) {
-      return "No replica can be promoted";
-    }
-    return group.strong.obstacle(nowMs) == null
-        ? null
-        : "Without the primary, the voting data nodes have no majority";
   }
 }

@@ -1,9 +1,15 @@
 package io.vigil.core.sentinel;
 
 import io.vigil.core.base.Numbers;
+import io.vigil.core.env.Processes;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 
-/** The options of one group that the configuration file sets. */
+/** The options of one group, as the configuration file and SENTINEL SET give them. */
 final class GroupOptions {
   /** First words of statements whose second word is a group's name. */
   static final List<String> NAMES =
@@ -25,37 +31,58 @@ final class GroupOptions {
           "master-reboot-down-after-period",
           "primary-reboot-down-after-period");
 
-  private GroupOptions() {}
+  private static final long DEFAULT_FORGET_AFTER_MS = 3_600_000;
+
+  private final Timings defaults;
+  private final Map<String, String> renamedCommands = new LinkedHashMap<>();
+  int quorum;
+  long downAfterMs;
+  long failoverTimeoutMs;
+  int parallelSyncs = 1;
+  String notificationScript;
+  String clientReconfigScript;
+  String authUser;
+  String authPassword;
+  long rebootDownAfterMs;
+  long forgetAfterMs = DEFAULT_FORGET_AFTER_MS;
+
+  GroupOptions(Timings defaults, int quorum) {
+    this.defaults = defaults;
+    this.quorum = quorum;
+    this.downAfterMs = defaults.defaultDownAfterMs;
+    this.failoverTimeoutMs = defaults.defaultFailoverTimeoutMs;
+  }
 
   /** Sets an option of a group; false when a line of three words has no such option. */
-  static boolean configure(Sentinel sentinel, MonitoredPrimary primary, String option, String value)
-      throws SentinelException {
+  boolean configure(String option, String value, Processes processes) throws SentinelException {
     switch (option) {
-      case "down-after-milliseconds" -> primary.downAfterMs = positive(value);
-      case "failover-timeout" -> primary.failoverTimeoutMs = positive(value);
+      case "down-after-milliseconds" -> downAfterMs = positive(value);
+      case "failover-timeout" -> failoverTimeoutMs = positive(value);
       case "forget-after-milliseconds" -> {
-        primary.forgetAfterMs = Numbers.parseLong(value).orElse(-1);
-        if (primary.forgetAfterMs < 0) {
+        forgetAfterMs = Numbers.parseLong(value).orElse(-1);
+        if (forgetAfterMs < 0) {
           throw new SentinelException(
               "'" + value + "' is not a number of milliseconds, or 0 for never.");
         }
       }
-      case "parallel-syncs" -> primary.parallelSyncs = (int) ConfigurationReader.number(value);
+      case "parallel-syncs" -> parallelSyncs = (int) ConfigValues.number(value);
       case "notification-script" -> {
         requireExecutable(
-            sentinel, value, "Notification script seems non existing or non executable.");
-        primary.notificationScript = value;
+            processes, value, "Notification script seems non existing or non executable.");
+        notificationScript = value;
       }
       case "client-reconfig-script" -> {
         requireExecutable(
-            sentinel, value, "Client reconfiguration script seems non existing or non executable.");
-        primary.clientReconfigScript = value;
+            processes,
+            value,
+            "Client reconfiguration script seems non existing or non executable.");
+        clientReconfigScript = value;
       }
-      case "auth-pass" -> primary.authPassword = value;
-      case "auth-user" -> primary.authUser = value;
+      case "auth-pass" -> authPassword = value;
+      case "auth-user" -> authUser = value;
       case "master-reboot-down-after-period", "primary-reboot-down-after-period" -> {
-        primary.rebootDownAfterMs = ConfigurationReader.number(value);
-        if (primary.rebootDownAfterMs < 0) {
+        rebootDownAfterMs = ConfigValues.number(value);
+        if (rebootDownAfterMs < 0) {
           throw new SentinelException("negative time parameter.");
         }
       }
@@ -66,8 +93,70 @@ final class GroupOptions {
     return true;
   }
 
+  /** Sets a numeric option to a value that the caller has validated. */
+  void set(String option, long value) {
+    switch (option) {
+      case "down-after-milliseconds" -> downAfterMs = value;
+      case "failover-timeout" -> failoverTimeoutMs = value;
+      case "forget-after-milliseconds" -> forgetAfterMs = value;
+      case "parallel-syncs" -> parallelSyncs = (int) Math.min(value, Integer.MAX_VALUE);
+      case "quorum" -> quorum = (int) Math.min(value, Integer.MAX_VALUE);
+      case "master-reboot-down-after-period", "primary-reboot-down-after-period" ->
+          rebootDownAfterMs = value;
+      default -> throw new IllegalArgumentException(option);
+    }
+  }
+
+  /** Sets a script or a credential; null removes it. */
+  void set(String option, String value) {
+    switch (option) {
+      case "notification-script" -> notificationScript = value;
+      case "client-reconfig-script" -> clientReconfigScript = value;
+      case "auth-pass" -> authPassword = value;
+      case "auth-user" -> authUser = value;
+      default -> throw new IllegalArgumentException(option);
+    }
+  }
+
+  /** The options that differ from their defaults, in the order in which Redis writes them. */
+  Map<String, String> changed() {
+    Map<String, String> changed = new LinkedHashMap<>();
+    changed.put("down-after-milliseconds", unless(defaults.defaultDownAfterMs, downAfterMs));
+    changed.put("failover-timeout", unless(defaults.defaultFailoverTimeoutMs, failoverTimeoutMs));
+    changed.put("forget-after-milliseconds", unless(DEFAULT_FORGET_AFTER_MS, forgetAfterMs));
+    changed.put("parallel-syncs", unless(1, parallelSyncs));
+    changed.put("notification-script", notificationScript);
+    changed.put("client-reconfig-script", clientReconfigScript);
+    changed.put("auth-pass", authPassword);
+    changed.put("auth-user", authUser);
+    changed.put("master-reboot-down-after-period", unless(0, rebootDownAfterMs));
+    changed.values().removeIf(Objects::isNull);
+    return changed;
+  }
+
+  private static String unless(long defaultValue, long value) {
+    return value == defaultValue ? null : Long.toString(value);
+  }
+
+  String renamedCommand(String command) {
+    return renamedCommands.getOrDefault(command.toLowerCase(Locale.ROOT), command);
+  }
+
+  Map<String, String> renamedCommands() {
+    return Collections.unmodifiableMap(renamedCommands);
+  }
+
+  /** Replaces a command's new name, or removes it if that is null. */
+  void rename(String command, String newName) {
+    String key = command.toLowerCase(Locale.ROOT);
+    renamedCommands.remove(key);
+    if (newName != null) {
+      renamedCommands.put(key, newName);
+    }
+  }
+
   private static long positive(String value) throws SentinelException {
-    long number = ConfigurationReader.number(value);
+    long number = ConfigValues.number(value);
     if (number <= 0) {
       throw new SentinelException(
           "negative or zero time parameter. '" + value + "' is not a number above 0.");
@@ -75,9 +164,9 @@ final class GroupOptions {
     return number;
   }
 
-  private static void requireExecutable(Sentinel sentinel, String path, String error)
+  private static void requireExecutable(Processes processes, String path, String error)
       throws SentinelException {
-    if (!sentinel.env().processes().isExecutable(path)) {
+    if (!processes.isExecutable(path)) {
       throw new SentinelException(error);
     }
   }

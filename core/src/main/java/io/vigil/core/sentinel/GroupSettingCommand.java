@@ -1,8 +1,8 @@
 package io.vigil.core.sentinel;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Numbers;
 import java.util.Locale;
-import java.util.OptionalLong;
 
 /**
  * SENTINEL SET: options are taken one after the other, each told as a {@code +set} event; the first
@@ -13,13 +13,13 @@ final class GroupSettingCommand {
       "ERR Reconfiguration of scripts path is denied for security reasons. Check the"
           + " deny-scripts-reconfig configuration directive in your Sentinel configuration";
 
-  private final Sentinel sentinel;
+  private final LocalSentinel sentinel;
   private final MonitoredPrimary primary;
   private final Arguments words;
   private int at;
   private int changes;
 
-  GroupSettingCommand(Sentinel sentinel, MonitoredPrimary primary, Arguments words) {
+  GroupSettingCommand(LocalSentinel sentinel, MonitoredPrimary primary, Arguments words) {
     this.sentinel = sentinel;
     this.primary = primary;
     this.words = words;
@@ -64,47 +64,25 @@ final class GroupSettingCommand {
       return unknown(option);
     }
     return switch (name) {
-      case "down-after-milliseconds" -> {
-        long value = number(1);
-        primary.downAfterMs = value > 0 ? value : primary.downAfterMs;
-        yield value > 0 ? accept() : invalid(option);
-      }
-      case "failover-timeout" -> {
-        long value = number(1);
-        primary.failoverTimeoutMs = value > 0 ? value : primary.failoverTimeoutMs;
-        yield value > 0 ? accept() : invalid(option);
-      }
-      case "forget-after-milliseconds" -> {
-        long value = number(0);
-        primary.forgetAfterMs = value >= 0 ? value : primary.forgetAfterMs;
-        yield value >= 0 ? accept() : invalid(option);
-      }
-      case "parallel-syncs" -> {
-        long value = number(1);
-        primary.parallelSyncs =
-            value > 0 ? (int) Math.min(value, Integer.MAX_VALUE) : primary.parallelSyncs;
-        yield value > 0 ? accept() : invalid(option);
-      }
-      case "quorum" -> {
-        long value = number(1);
-        primary.quorum = value > 0 ? (int) Math.min(value, Integer.MAX_VALUE) : primary.quorum;
-        yield value > 0 ? accept() : invalid(option);
-      }
-      case "master-reboot-down-after-period", "primary-reboot-down-after-period" -> {
-        long value = number(0);
-        primary.rebootDownAfterMs = value >= 0 ? value : primary.rebootDownAfterMs;
-        yield value >= 0 ? accept() : invalid(option);
-      }
+      case "down-after-milliseconds", "failover-timeout", "parallel-syncs", "quorum" ->
+          number(option, 1);
+      case "forget-after-milliseconds",
+          "master-reboot-down-after-period",
+          "primary-reboot-down-after-period" ->
+          number(option, 0);
       case "notification-script", "client-reconfig-script" -> script(name);
       case "auth-pass", "auth-user" -> credentials(name);
       default -> unknown(option);
     };
   }
 
-  /** The next word as a number of at least {@code minimum}; -1 when it is not one. */
-  private long number(long minimum) {
-    OptionalLong value = io.vigil.core.base.Numbers.parseLong(words.text(at + 1));
-    return value.isPresent() && value.getAsLong() >= minimum ? value.getAsLong() : -1;
+  private String number(String option, long minimum) {
+    long value = Numbers.parseLong(words.text(at + 1)).orElse(-1);
+    if (value < minimum) {
+      return invalid(option);
+    }
+    primary.options.set(option.toLowerCase(Locale.ROOT), value);
+    return accept();
   }
 
   private String accept() {
@@ -130,22 +108,12 @@ final class GroupSettingCommand {
       String what = notification ? "Notification script" : "Client reconfiguration script";
       return "ERR " + what + " seems non existing or non executable";
     }
-    String value = path.isEmpty() ? null : path;
-    if (notification) {
-      primary.notificationScript = value;
-    } else {
-      primary.clientReconfigScript = value;
-    }
+    primary.options.set(option, path.isEmpty() ? null : path);
     return accept();
   }
 
   private String credentials(String option) {
-    String value = words.length(at + 1) == 0 ? null : words.text(at + 1);
-    if (option.equals("auth-pass")) {
-      primary.authPassword = value;
-    } else {
-      primary.authUser = value;
-    }
+    primary.options.set(option, words.length(at + 1) == 0 ? null : words.text(at + 1));
     primary.reconnect();
     return accept();
   }
@@ -156,11 +124,7 @@ final class GroupSettingCommand {
     if (from.isEmpty() || to.isEmpty()) {
       return "ERR Invalid argument '' for SENTINEL SET '" + option + "'";
     }
-    String key = from.toLowerCase(Locale.ROOT);
-    primary.renamedCommands.remove(key);
-    if (!from.equalsIgnoreCase(to)) {
-      primary.renamedCommands.put(key, to);
-    }
+    primary.options.rename(from, from.equalsIgnoreCase(to) ? null : to);
     at += 2;
     return null;
   }

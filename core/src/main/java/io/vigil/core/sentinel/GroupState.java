@@ -1,5 +1,6 @@
 package io.vigil.core.sentinel;
 
+import io.vigil.core.env.Log;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,50 +13,56 @@ final class GroupState {
 
   private GroupState() {}
 
-  static String encode(MonitoredPrimary group) {
+  static String encode(Group group) {
+    MonitoredPrimary primary = group.primary();
     StateFields out = new StateFields();
-    out.put("group", group.name);
-    out.put("group-id", group.groupId);
-    out.put("strong", group.strong.formed ? "1" : null);
-    out.put("primary", group.currentAddress().spaced());
-    group.members.write(out);
-    group.formerPrimaries.write(out);
+    out.put("group", primary.name);
+    out.put("group-id", primary.groupId);
+    group.mode().write(out);
+    out.put("primary", primary.currentAddress().spaced());
+    group.members().write(out);
+    primary.formerPrimaries.write(out);
     return out.encode();
   }
 
   /** Restores the configured groups. The state of a damaged line is learned again from peers. */
-  static void restore(Sentinel sentinel, List<String> states) {
-    List<MonitoredPrimary> withoutState = new ArrayList<>(sentinel.primaries.values());
+  static void restore(Groups groups, Log log, List<String> states) {
+    List<MonitoredPrimary> withoutState = new ArrayList<>(groups.primaries());
     for (String text : states) {
       try {
         StateFields in = StateFields.parse(text);
-        MonitoredPrimary group = sentinel.primaries.get(in.text("group"));
+        Group group = groups.find(in.text("group"));
         if (group != null) {
           read(group, in);
-          withoutState.remove(group);
+          withoutState.remove(group.primary());
         }
       } catch (IllegalArgumentException damaged) {
-        sentinel.env().log().warning("Damaged " + MARK + " line skipped: " + damaged.getMessage());
+        log.warning("Damaged " + MARK + " line skipped: " + damaged.getMessage());
       }
     }
-    for (MonitoredPrimary group : withoutState) {
-      if (group.configEpoch != 0) {
+    for (MonitoredPrimary primary : withoutState) {
+      if (primary.configEpoch != 0) {
         // There was a failover, and the file does not say from which node.
-        group.replicas.values().forEach(replica -> group.formerPrimaries.add(replica.address));
+        primary.replicas().forEach(replica -> primary.formerPrimaries.add(replica.address));
       }
     }
   }
 
-  private static void read(MonitoredPrimary group, StateFields in) {
-    group.members.read(in);
-    group.formerPrimaries.read(in);
+  private static void read(Group group, StateFields in) {
+    MonitoredPrimary primary = group.primary();
+    group.members().read(in);
+    primary.formerPrimaries.read(in);
     // An edited monitor line may name another data set.
-    group.strong.formed = in.has("strong") && in.all("primary").contains(group.address.spaced());
-    if (in.has("group-id") && in.all("primary").contains(group.address.spaced())) {
+    if (!in.all("primary").contains(primary.address.spaced())) {
+      group.mode().reset();
+      return;
+    }
+    group.mode().read(in);
+    if (in.has("group-id")) {
       if (!in.text("group-id").matches("[0-9a-fA-F]{40}")) {
         throw new IllegalArgumentException("'group-id' must be 40 hex digits");
       }
-      group.groupId = in.text("group-id");
+      primary.groupId(in.text("group-id"));
     }
   }
 }

@@ -11,6 +11,7 @@ import java.util.Map;
 
 /** One group as the web console shows it. */
 final class GroupStatus {
+  private final Group parts;
   private final MonitoredPrimary group;
   private final Map<DataNode, InfoFields> members = new LinkedHashMap<>();
   private final Map<String, JsonObject> nodes = new LinkedHashMap<>();
@@ -18,24 +19,12 @@ final class GroupStatus {
   /** The promoted replica while the others are still being reconfigured. */
   private final DataNode primary;
 
-  GroupStatus(MonitoredPrimary group) {
-    this.group = group;
+  GroupStatus(Group parts) {
+    this.parts = parts;
+    this.group = parts.primary();
     this.primary = group.currentAddress().equals(group.address) ? group : group.failover.promoted();
     members.put(group, group.sampler.info());
-    group.replicas.values().forEach(replica -> members.put(replica, replica.sampler.info()));
-  }
-
-  /** This Sentinel's address as it announces it. */
-  static String ownAddress(MonitoredPrimary group) {
-    // This runs during the first election, which a cold stream pipeline would delay.
-    List<Instance> peers = new ArrayList<>(group.replicas.values());
-    peers.add(group);
-    peers.addAll(group.sentinels.values());
-    String host = "";
-    for (Instance peer : peers) {
-      host = peer.link.isConnected() ? peer.link.localHost() : host;
-    }
-    return group.sentinel.helloFor(group, host).speaker().joined();
+    group.replicas().forEach(replica -> members.put(replica, replica.sampler.info()));
   }
 
   /** Writes the status, and requests what the next one will show. */
@@ -51,22 +40,20 @@ final class GroupStatus {
           }
         });
     List<JsonObject> all = new ArrayList<>(nodes.values());
-    all.add(NodeStatus.node(ownAddress(group), "sentinel", "up").put("self", true));
-    for (OtherSentinel other : group.sentinels.values()) {
+    all.add(NodeStatus.node(group.ownAddress(), "sentinel", "up").put("self", true));
+    for (OtherSentinel other : group.sentinels()) {
       all.add(NodeStatus.node(other.address.joined(), "sentinel", state(other)));
     }
     JsonObject consensus = NodeStatus.consensus(members.get(primary));
     out.putBytes("group", group.name)
-        .put("quorum", group.quorum)
-        .putBytes("obstacle", GroupMetrics.obstacle(group))
+        .put("quorum", group.options.quorum)
+        .putBytes("obstacle", parts.quorumCheck().obstacle())
         .put("nodes", all)
         .put("sample", primary.sampler.sample())
-        .put(
-            "consensus",
-            consensus == null && group.strong.isActive() ? new JsonObject() : consensus)
-        .put("failovers", group.recorder.history.toJson());
+        .put("consensus", parts.mode().policy().consensusStatus(consensus))
+        .put("failovers", parts.recorder().history.toJson());
     members.keySet().forEach(node -> node.sampler.refresh(node == primary));
-    group.recorder.exchange.fetch();
+    parts.recorder().exchange.fetch();
   }
 
   private void addMember(DataNode member, InfoFields info) {

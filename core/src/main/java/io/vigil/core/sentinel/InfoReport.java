@@ -97,6 +97,29 @@ final class InfoReport {
         && consensus != ConsensusState.SERVING;
   }
 
+  boolean takesPartInElections() {
+    return consensus != ConsensusState.OFF;
+  }
+
+  boolean isLearner() {
+    return takesPartInElections() && !isVoter;
+  }
+
+  boolean isElected() {
+    return consensus == ConsensusState.SERVING;
+  }
+
+  /** It runs for election and is fetching what it lacks. */
+  boolean isCatchingUp() {
+    return consensus == ConsensusState.SYNCING;
+  }
+
+  /** True for a primary that replies but should be replaced. */
+  boolean isStuck(long downAfterMs) {
+    return consensus == ConsensusState.BEHIND
+        || (consensus == ConsensusState.NO_QUORUM && unavailableMs > downAfterMs);
+  }
+
   boolean awaitsReplicas() {
     return restartCheck.equals("unchecked") || restartCheck.equals("waiting");
   }

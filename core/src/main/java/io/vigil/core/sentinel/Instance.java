@@ -12,11 +12,11 @@ import io.vigil.core.resp.Reply;
  * rather than at the next tick. An event that may change the outcome (a reply, a lost connection, a
  * hello) calls {@code step} at once.
  */
-abstract sealed class Instance permits DataNode, OtherSentinel {
+abstract sealed class Instance implements SentinelEvents.Subject permits DataNode, OtherSentinel {
   /** No instance sleeps longer than this, so that a stall of the whole process is noticed. */
   private static final long LONGEST_SLEEP_MS = 1_000;
 
-  final Sentinel sentinel;
+  final LocalSentinel sentinel;
   String name;
   Address address;
   String runId;
@@ -31,7 +31,7 @@ abstract sealed class Instance permits DataNode, OtherSentinel {
   /** When a hello message was last published through this instance. */
   long lastPublishMs;
 
-  Instance(Sentinel sentinel, String name, Address address) {
+  Instance(LocalSentinel sentinel, String name, Address address) {
     this.sentinel = sentinel;
     this.name = name;
     this.address = address;
@@ -61,7 +61,7 @@ abstract sealed class Instance permits DataNode, OtherSentinel {
 
   /** A command's name as this group spells it: administrators may have renamed it. */
   final String command(String name) {
-    return primary().renamedCommand(name);
+    return primary().options.renamedCommand(name);
   }
 
   final boolean isReleased() {
@@ -255,7 +255,8 @@ abstract sealed class Instance permits DataNode, OtherSentinel {
   /**
    * How events name an instance: {@code <type> <name> <ip> <port> [@ <primary name> <ip> <port>]}.
    */
-  final String describe() {
+  @Override
+  public final String describe() {
     String self = typeWord() + " " + announcedName() + " " + sentinel.announced(address).spaced();
     MonitoredPrimary primary = primary();
     return primary == this
@@ -266,5 +267,15 @@ abstract sealed class Instance permits DataNode, OtherSentinel {
   /** Its name as others are told of it. */
   String announcedName() {
     return name;
+  }
+
+  @Override
+  public final void record(String event, String text) {
+    primary().observer.event(event, this, text);
+  }
+
+  @Override
+  public final String notificationScript() {
+    return primary().options.notificationScript;
   }
 }

@@ -15,7 +15,7 @@ final class InstanceLink {
   /** How long a released link stays open for the replies to its last orders. */
   private static final long LINGER_MS = 5_000;
 
-  private final Sentinel sentinel;
+  private final LocalSentinel sentinel;
   private final boolean withSubscription;
   private final List<Instance> users = new ArrayList<>();
 
@@ -47,7 +47,7 @@ final class InstanceLink {
 
   long lastPongMs;
 
-  InstanceLink(Sentinel sentinel, Instance first, boolean withSubscription) {
+  InstanceLink(LocalSentinel sentinel, Instance first, boolean withSubscription) {
     this.sentinel = sentinel;
     this.withSubscription = withSubscription;
     users.add(first);

@@ -87,16 +87,16 @@ final class InstanceReply {
 
   private void addPrimary(MonitoredPrimary primary) {
     add("config-epoch", Long.toUnsignedString(primary.configEpoch));
-    add("num-slaves", primary.replicas.size());
-    add("num-other-sentinels", primary.sentinels.size());
-    add("quorum", primary.quorum);
-    add("failover-timeout", primary.failoverTimeoutMs);
-    add("parallel-syncs", primary.parallelSyncs);
-    if (primary.notificationScript != null) {
-      add("notification-script", primary.notificationScript);
+    add("num-slaves", primary.replicas().size());
+    add("num-other-sentinels", primary.sentinels().size());
+    add("quorum", primary.options.quorum);
+    add("failover-timeout", primary.options.failoverTimeoutMs);
+    add("parallel-syncs", primary.options.parallelSyncs);
+    if (primary.options.notificationScript != null) {
+      add("notification-script", primary.options.notificationScript);
     }
-    if (primary.clientReconfigScript != null) {
-      add("client-reconfig-script", primary.clientReconfigScript);
+    if (primary.options.clientReconfigScript != null) {
+      add("client-reconfig-script", primary.options.clientReconfigScript);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.vigil.core.sentinel;
 
+import io.vigil.core.base.PlantedBug;
 import io.vigil.core.resp.Reply;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,8 +15,9 @@ import java.util.List;
  * it heard of that, which is later, and for a tenth longer: so here the loan never ends first. The
  * words are those of {@code WriteLease} in {@code replication}.
  */
-final class Lending {
+final class Lending implements DataNode.LeaseRenewal {
   private final DataNode node;
+  private final WriteLoans loans;
 
   /** The life of the node that named {@link #namedMs}; null before it has named one. */
   private String run;
@@ -30,24 +32,26 @@ final class Lending {
   private boolean hasLent;
   private boolean refusalTold;
 
-  Lending(DataNode node) {
+  Lending(DataNode node, WriteLoans loans) {
+    this.loans = loans;
     this.node = node;
   }
 
   /** Sends what is due on the node's link. */
-  void act(long nowMs, Deadline deadline) {
+  @Override
+  public void act(long nowMs, Deadline deadline) {
     MonitoredPrimary group = node.primary();
     boolean lends = group.writer() == node;
-    if (!group.lendsWrites || !lends && !group.loans.isHeldBy(node.address, nowMs)) {
+    if (!group.lendsWrites || !lends && !loans.isHeldBy(node.address, nowMs)) {
       return;
     }
     DataNode writer = group.writer();
     if (!lends && writer != null && node.sentinel.names().areSame(node.address, writer.address)) {
       return; // The primary is also listed under an alias: this would revoke its own lease.
     }
-    long periodMs = node.sentinel.timings().pingPeriodFor(group.downAfterMs);
+    long periodMs = node.sentinel.timings().pingPeriodFor(group.downAfterMs());
     boolean fresh = run != null && nowMs - heardMs < periodMs * 2;
-    long freeMs = lends ? group.loans.freeForMs(node.address) : nowMs;
+    long freeMs = lends ? loans.freeForMs(node.address) : nowMs;
     boolean canLend = lends && fresh && freeMs <= nowMs;
     long dueMs = canLend && !hasLent ? nowMs : lastSentMs + Math.min(periodMs, lastPeriodMs);
     if (nowMs >= dueMs && node.link.canSend()) {
@@ -65,8 +69,9 @@ final class Lending {
 
   private List<String> loan(MonitoredPrimary group) {
     hasLent = true;
-    group.loans.lent(node.address, heardMs + group.downAfterMs);
-    String forMs = Long.toString(node.sentinel.loanMs(group.downAfterMs));
+    loans.lent(node.address, heardMs + group.downAfterMs());
+    boolean tooLong = node.sentinel.hasBug(PlantedBug.WRITE_LENT_TOO_LONG);
+    String forMs = Long.toString(tooLong ? group.downAfterMs() * 3 : group.downAfterMs() * 9 / 10);
     return List.of("RUN", run, "SINCE", Long.toString(namedMs), "FOR", forMs);
   }
 
@@ -105,7 +110,7 @@ final class Lending {
 
   private void returned() {
     hasLent = false;
-    node.primary().loans.returned(node.address);
+    loans.returned(node.address);
     DataNode writer = node.primary().writer();
     if (writer != null) {
       writer.step();

@@ -67,7 +67,7 @@ final class MemberContacts {
 
   /** True for this Sentinel, and for a reachable one with a fresh report. */
   boolean isLive(String id) {
-    OtherSentinel other = group.sentinels.get(id);
+    OtherSentinel other = group.findSentinel(id);
     if (other == null) {
       return id.equals(group.sentinel.myId());
     }
@@ -86,6 +86,6 @@ final class MemberContacts {
     long arrivedMs = of(newcomer).firstSeenMs;
     return arrivedMs > old.lastHeardMs
         || (arrivedMs - old.firstSeenMs > FRESH_MS
-            && old.lastHeardMs - arrivedMs < group.forgetAfterMs);
+            && old.lastHeardMs - arrivedMs < group.options.forgetAfterMs);
   }
 }

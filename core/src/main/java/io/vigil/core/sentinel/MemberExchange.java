@@ -3,29 +3,33 @@ package io.vigil.core.sentinel;
 import io.vigil.core.resp.Reply;
 
 /** Exchanges {@link MemberReport}s with one other Sentinel. */
-final class MemberExchange {
+final class MemberExchange implements OtherSentinel.MemberSync {
   static final long PERIOD_MS = 2_000;
 
   /** A Sentinel that rejects the command is rarely retried: each try shows in its error stats. */
   private static final long STOCK_PERIOD_MS = 60_000;
 
   private final OtherSentinel other;
+  private final Membership members;
   private long lastSentMs = Long.MIN_VALUE / 2;
 
-  MemberExchange(OtherSentinel other) {
+  MemberExchange(OtherSentinel other, Membership members) {
+    this.members = members;
     this.other = other;
   }
 
-  void sendWhenDue(long nowMs, Deadline deadline) {
-    long periodMs = members().isStock(other.runId) ? STOCK_PERIOD_MS : PERIOD_MS;
+  @Override
+  public void sendWhenDue(long nowMs, Deadline deadline) {
+    long periodMs = members.isStock(other.runId) ? STOCK_PERIOD_MS : PERIOD_MS;
     if (nowMs - lastSentMs >= periodMs) {
       send();
     }
     deadline.at(lastSentMs + periodMs);
   }
 
-  void sendNow() {
-    if (other.identity.isConfirmed() && !members().isStock(other.runId)) {
+  @Override
+  public void sendNow() {
+    if (other.identity.isConfirmed() && !members.isStock(other.runId)) {
       send();
     }
   }
@@ -38,7 +42,7 @@ final class MemberExchange {
           other.command("SENTINEL"),
           "sync-members",
           other.primary().name,
-          members().report().encode());
+          members.report().encode());
     }
   }
 
@@ -50,7 +54,7 @@ final class MemberExchange {
       received(bulk.text());
     } else if (reply instanceof Reply.Failure failure
         && (failure.code().equals("NOPERM") || failure.text().contains("subcommand"))) {
-      members().markStock(other.runId);
+      members.markStock(other.runId);
     }
   }
 
@@ -63,10 +67,6 @@ final class MemberExchange {
       other.sentinel.env().log().warning(other.describe() + problem);
       return;
     }
-    members().receive(report);
-  }
-
-  private Membership members() {
-    return other.primary().members;
+    members.receive(report);
   }
 }

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 final class Membership {
   private static final int RETRY_MS = 1_000;
 
-  private final Sentinel sentinel;
+  private final LocalSentinel sentinel;
   private final MonitoredPrimary group;
   final MemberContacts contacts;
 
@@ -47,7 +47,7 @@ final class Membership {
 
   void start() {
     dismissedMs = sentinel.nowMs();
-    if (state == null && !group.sentinels.isEmpty()) {
+    if (state == null && !group.sentinels().isEmpty()) {
       change(firstState());
     }
     prune();
@@ -59,7 +59,7 @@ final class Membership {
   }
 
   private Set<String> knownIds() {
-    Set<String> ids = new TreeSet<>(group.sentinels.keySet());
+    Set<String> ids = new TreeSet<>(group.sentinelIds());
     ids.add(sentinel.myId());
     return ids;
   }
@@ -77,19 +77,13 @@ final class Membership {
     return voters.stream().filter(counts).count() > voters.size() / 2;
   }
 
-  /**
-   * True if the list lets these Sentinels elect a leader. It binds no group with stock ones, and
-   * none in strong mode, where a second leader can do no harm.
-   */
+  /** True if the list lets these Sentinels elect a leader. It binds no group with stock ones. */
   boolean authorizes(Predicate<String> supports) {
     // During a replacement the list has both ids of one Sentinel, which still counts once.
     List<String> voters =
         voters().stream().map(id -> standIns.getOrDefault(id, id)).distinct().toList();
     long votes = voters.stream().filter(supports).count();
-    return !stock.isEmpty()
-        || group.strong.isActive()
-        || voters.isEmpty()
-        || votes > voters.size() / 2;
+    return !stock.isEmpty() || voters.isEmpty() || votes > voters.size() / 2;
   }
 
   /** True if a majority of the list voted for this Sentinel, a candidate in {@code epoch}. */
@@ -97,7 +91,7 @@ final class Membership {
     String myId = sentinel.myId();
     return authorizes(
         id -> {
-          OtherSentinel other = group.sentinels.get(id);
+          OtherSentinel other = group.findSentinel(id);
           return other == null
               ? id.equals(myId)
               : other.votedEpoch == epoch && myId.equals(other.votedLeader);
@@ -107,7 +101,7 @@ final class Membership {
   /** True while a majority confirms this version of the list, and no stock Sentinel is known. */
   boolean allowsForgetting() {
     return state == null
-        ? group.sentinels.isEmpty()
+        ? group.sentinels().isEmpty()
         : stock.isEmpty() && isMajority(this::isInSync);
   }
 
@@ -128,6 +122,10 @@ final class Membership {
   }
 
   // ---- discovery
+
+  boolean canSave(String id) {
+    return contacts.canSave(id);
+  }
 
   boolean isStock(String id) {
     return stock.contains(id);
@@ -184,7 +182,7 @@ final class Membership {
   }
 
   void receive(MemberReport report) {
-    if (!group.sentinels.containsKey(report.sender())) {
+    if (group.findSentinel(report.sender()) == null) {
       return;
     }
     contacts.reported(report);
@@ -264,7 +262,7 @@ final class Membership {
         }
       }
     }
-    return group.sentinels.keySet().stream()
+    return group.sentinelIds().stream()
         .filter(id -> !list.voters().contains(id) && isInSync(id))
         .findFirst()
         .map(list::admit)
@@ -303,7 +301,7 @@ final class Membership {
           saving = false;
           if (error == null && !group.isReleased()) {
             durable = written;
-            group.sentinels.values().forEach(other -> other.exchange.sendNow());
+            group.sentinels().forEach(other -> other.exchange.sendNow());
             save();
             advance();
           }

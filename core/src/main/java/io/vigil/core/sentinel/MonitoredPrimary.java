@@ -1,34 +1,30 @@
 package io.vigil.core.sentinel;
 
 import io.vigil.core.base.Address;
-import io.vigil.core.consensus.ConsensusState;
+import io.vigil.core.base.PlantedBug;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
 
 /**
  * A group under watch: the primary, its replicas, the other Sentinels, and the configuration of the
  * group.
  *
  * <pre>
- *   subjectively down --(quorum of Sentinels agrees)--> objectively down --> {@link Failover}
+ *   subjectively down --(quorum of Sentinels agrees)--> objectively down --> failover
  * </pre>
  */
 final class MonitoredPrimary extends DataNode {
   /** Time for the Sentinel that ordered a hand-over to announce it itself. */
   private static final long ANNOUNCE_MS = 300;
 
-  int quorum;
-  long downAfterMs;
-  long failoverTimeoutMs;
-  int parallelSyncs = 1;
-  String notificationScript;
-  String clientReconfigScript;
-  String authUser;
-  String authPassword;
-  long rebootDownAfterMs;
-  long forgetAfterMs = DeadMembers.DEFAULT_FORGET_AFTER_MS;
-  final Map<String, String> renamedCommands = new LinkedHashMap<>();
+  final GroupOptions options;
 
   final Map<String, MonitoredReplica> replicas = new LinkedHashMap<>();
   final Map<String, OtherSentinel> sentinels = new LinkedHashMap<>();
@@ -41,47 +37,81 @@ final class MonitoredPrimary extends DataNode {
   /** Epoch since which the address is the group's: the newest one wins everywhere. */
   long configEpoch;
 
-  /**
-   * Whom this Sentinel voted for, and in which epoch. At most one vote an epoch, durable before it
-   * is told.
-   */
-  String leader;
-
-  long leaderEpoch;
-
-  /** The epoch of the last vote that is on disk. */
-  long savedVoteEpoch;
-
-  /** What another Sentinel said of the group in the same epoch, and was told otherwise. */
-  Address disputed;
-
   /** A node of the group takes writes only while Sentinels let it. */
   boolean lendsWrites;
 
   /** Identifies the group's data: 40 hex digits, or null while unknown. Persisted. */
   String groupId;
 
-  final Membership members = new Membership(this);
   final FormerPrimaries formerPrimaries = new FormerPrimaries(this);
-  final QuorumCheck quorumCheck = new QuorumCheck(this);
-  final FailoverRecorder recorder = new FailoverRecorder(this);
-  final StrongGroup strong = new StrongGroup(this);
-  final WriteLoans loans;
-  final Failover failover;
+  FailoverControl failover;
+  GroupObserver observer;
+  Function<DataNode, DataNode.LeaseRenewal> leaseRenewals;
+  Function<OtherSentinel, OtherSentinel.MemberSync> memberSyncs;
   private long watchedSinceMs;
 
   /** Whom the primary says it follows; null while it follows nobody. */
   private Address reportedSuccessor;
 
-  MonitoredPrimary(Sentinel sentinel, String name, Address address, int quorum) {
+  MonitoredPrimary(LocalSentinel sentinel, String name, Address address, int quorum) {
     super(sentinel, name, address);
-    this.quorum = quorum;
-    this.downAfterMs = sentinel.timings().defaultDownAfterMs;
-    this.failoverTimeoutMs = sentinel.timings().defaultFailoverTimeoutMs;
-    this.loans = new WriteLoans(sentinel.names());
-    this.failover = new Failover(sentinel, this);
+    this.options = new GroupOptions(sentinel.timings(), quorum);
     this.watchedSinceMs = sentinel.nowMs();
     connectLink();
+  }
+
+  /** Connects the packages that build on monitoring. Called once, before any other method. */
+  void bind(
+      FailoverControl failover,
+      GroupObserver observer,
+      Function<DataNode, DataNode.LeaseRenewal> leaseRenewals,
+      Function<OtherSentinel, OtherSentinel.MemberSync> memberSyncs) {
+    this.failover = failover;
+    this.observer = observer;
+    this.leaseRenewals = leaseRenewals;
+    this.memberSyncs = memberSyncs;
+  }
+
+  Collection<MonitoredReplica> replicas() {
+    return Collections.unmodifiableCollection(replicas.values());
+  }
+
+  Collection<OtherSentinel> sentinels() {
+    return Collections.unmodifiableCollection(sentinels.values());
+  }
+
+  Set<String> sentinelIds() {
+    return Collections.unmodifiableSet(sentinels.keySet());
+  }
+
+  OtherSentinel findSentinel(String runId) {
+    return sentinels.get(runId);
+  }
+
+  void configEpoch(long epoch) {
+    configEpoch = epoch;
+  }
+
+  void groupId(String id) {
+    groupId = id;
+  }
+
+  /** The state as INFO and the metrics name it. */
+  String status() {
+    return objectivelyDown ? "odown" : subjectivelyDown ? "sdown" : "ok";
+  }
+
+  /** This Sentinel's address as it announces it. */
+  String ownAddress() {
+    // This runs during the first election, which a cold stream pipeline would delay.
+    List<Instance> peers = new ArrayList<>(replicas.values());
+    peers.add(this);
+    peers.addAll(sentinels.values());
+    String host = "";
+    for (Instance peer : peers) {
+      host = peer.link.isConnected() ? peer.link.localHost() : host;
+    }
+    return sentinel.helloFor(this, host).speaker().joined();
   }
 
   @Override
@@ -101,11 +131,7 @@ final class MonitoredPrimary extends DataNode {
 
   @Override
   long downAfterMs() {
-    return downAfterMs;
-  }
-
-  String renamedCommand(String command) {
-    return renamedCommands.getOrDefault(command.toLowerCase(Locale.ROOT), command);
+    return options.downAfterMs;
   }
 
   /**
@@ -158,7 +184,7 @@ final class MonitoredPrimary extends DataNode {
 
   /** True if an order would arrive now rather than wait in a socket until it is outdated. */
   boolean isResponsive(long nowMs) {
-    return nowMs - link.lastPongMs <= 2 * sentinel.timings().pingPeriodFor(downAfterMs);
+    return nowMs - link.lastPongMs <= 2 * sentinel.timings().pingPeriodFor(options.downAfterMs);
   }
 
   /**
@@ -209,7 +235,7 @@ final class MonitoredPrimary extends DataNode {
 
   @Override
   void rebooted(long nowMs) {
-    if (rebootDownAfterMs != 0) {
+    if (options.rebootDownAfterMs != 0) {
       rebooting = true;
       rebootSinceMs = nowMs;
     }
@@ -297,18 +323,38 @@ final class MonitoredPrimary extends DataNode {
     return added;
   }
 
+  /** Adds a Sentinel. It shares the link that any of {@code groups} has to the same process. */
+  OtherSentinel addSentinel(String runId, Address address, List<MonitoredPrimary> groups) {
+    OtherSentinel added = new OtherSentinel(sentinel, this, runId, address, groups);
+    sentinels.put(runId, added);
+    if (sentinel.isRunning()) {
+      added.start();
+    }
+    return added;
+  }
+
+  /** Stops monitoring a replica or a Sentinel. */
+  void forget(Instance instance) {
+    instance.release();
+    if (instance instanceof MonitoredReplica replica) {
+      replicas.values().remove(replica);
+    } else {
+      sentinels.remove(instance.runId);
+    }
+  }
+
   @Override
   boolean isWrong(long nowMs, Deadline deadline) {
-    long wrongRoleMs = downAfterMs + infoPeriodMs() * 2;
-    boolean catchesUp = report.consensus == ConsensusState.SYNCING;
+    long wrongRoleMs = options.downAfterMs + infoPeriodMs() * 2;
+    boolean catchesUp = report.isCatchingUp();
     boolean wrongRole = !reportedPrimary && !catchesUp && nowMs - roleReportedSinceMs > wrongRoleMs;
-    boolean rebootedTooLong = rebooting && nowMs - rebootSinceMs > rebootDownAfterMs;
+    boolean rebootedTooLong = rebooting && nowMs - rebootSinceMs > options.rebootDownAfterMs;
     if (rebooting) {
-      deadline.at(rebootSinceMs + rebootDownAfterMs + 1);
+      deadline.at(rebootSinceMs + options.rebootDownAfterMs + 1);
     }
     return wrongRole
         || rebootedTooLong
-        || strong.isPrimaryStuck()
+        || report.isStuck(options.downAfterMs)
         || report.isBehind()
         || super.isWrong(nowMs, deadline);
   }
@@ -323,12 +369,11 @@ final class MonitoredPrimary extends DataNode {
   void act(long nowMs, Deadline deadline) {
     MonitoredReplica successor = successor(nowMs, deadline);
     if (successor != null) {
-      sentinel.follow(this, successor);
+      failover.follow(successor);
       return;
     }
     checkObjectivelyDown(nowMs);
-    failover.startWhenDue(nowMs, deadline);
-    failover.advance(nowMs, deadline);
+    failover.act(nowMs, deadline);
     askOthers(nowMs, deadline);
   }
 
@@ -340,12 +385,13 @@ final class MonitoredPrimary extends DataNode {
         agree += other.saysPrimaryDown ? 1 : 0;
       }
     }
-    boolean down = sentinel.isQuorum(agree, quorum);
+    boolean down =
+        agree >= options.quorum || (agree > 0 && sentinel.hasBug(PlantedBug.QUORUM_NOT_COUNTED));
     if (down && !objectivelyDown) {
       objectivelyDown = true;
       objectivelyDownSinceMs = nowMs;
       failover.resetStandDelay();
-      sentinel.events().warning("+odown", this, " #quorum " + agree + "/" + quorum);
+      sentinel.events().warning("+odown", this, " #quorum " + agree + "/" + options.quorum);
       replicas.values().forEach(DataNode::requestInfo); // a leader will choose by it
     } else if (!down && objectivelyDown) {
       objectivelyDown = false;
@@ -361,7 +407,7 @@ final class MonitoredPrimary extends DataNode {
     if (!subjectivelyDown && !failover.isStanding()) {
       return;
     }
-    long periodMs = sentinel.timings().askPeriodFor(downAfterMs);
+    long periodMs = sentinel.timings().askPeriodFor(options.downAfterMs);
     for (OtherSentinel other : sentinels.values()) {
       if (other.link.isConnected() && nowMs - other.lastAskMs >= periodMs) {
         other.ask(nowMs, failover.isStanding());
@@ -395,7 +441,7 @@ final class MonitoredPrimary extends DataNode {
    * Takes the group up anew under {@code newAddress}, with the replicas at {@code addresses}; what
    * the other Sentinels are stays known.
    */
-  void restart(Address newAddress, java.util.List<Address> addresses) {
+  void restart(Address newAddress, List<Address> addresses) {
     replicas.values().forEach(Instance::release);
     replicas.clear();
     link.release(this);
@@ -407,8 +453,7 @@ final class MonitoredPrimary extends DataNode {
     objectivelyDown = false;
     objectivelyDownSinceMs = 0;
     rebooting = false;
-    leader = null;
-    disputed = null;
+
     info = null;
     infoRefreshMs = 0;
     reportedPrimary = true;
@@ -428,19 +473,10 @@ final class MonitoredPrimary extends DataNode {
 
   /** Starts this group and all that was known of it from the configuration. */
   void startAll() {
-    rememberLoans();
+
     start();
     replicas.values().forEach(Instance::start);
     sentinels.values().forEach(Instance::start);
-    members.start();
-    GroupUpkeep.schedule(this);
-  }
-
-  /** An earlier life of this Sentinel may have let any of these nodes write until just now. */
-  private void rememberLoans() {
-    long untilMs = sentinel.nowMs() + downAfterMs;
-    loans.lent(address, untilMs);
-    replicas.values().forEach(replica -> loans.lent(replica.address, untilMs));
   }
 
   /** Drops the links to the primary and its replicas: what to log in with has changed. */
@@ -453,10 +489,18 @@ final class MonitoredPrimary extends DataNode {
     }
   }
 
+  /** Drops the links to the other Sentinels, whose credentials have changed. */
+  void reconnectSentinels() {
+    for (OtherSentinel other : sentinels.values()) {
+      other.link.drop();
+      other.step();
+    }
+  }
+
   /** Votes needed to lead: the majority of all known Sentinels, and at least the quorum. */
   int votesNeeded() {
     int voters = sentinels.size() + 1;
-    return Math.max(voters / 2 + 1, quorum);
+    return Math.max(voters / 2 + 1, options.quorum);
   }
 
   @Override

@@ -1,7 +1,9 @@
 package io.vigil.core.sentinel;
 
 import io.vigil.core.base.Address;
-import io.vigil.core.consensus.ConsensusState;
+import io.vigil.core.resp.Reply;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 
 /** A replica of a monitored primary, or the instance that is being promoted in its place. */
@@ -19,7 +21,7 @@ final class MonitoredReplica extends DataNode {
   Reconfiguration reconfiguration = Reconfiguration.NONE;
   private long broughtBackMs = Long.MIN_VALUE / 2;
   private long reconfigurationSentMs;
-  boolean promoted;
+
   long lostElectionMs = Long.MIN_VALUE / 2;
 
   long linkDownMs;
@@ -38,7 +40,7 @@ final class MonitoredReplica extends DataNode {
   /** The run of the primary for which this replica was told to reconnect. */
   private String reconnectedFor;
 
-  MonitoredReplica(Sentinel sentinel, MonitoredPrimary primary, Address address) {
+  MonitoredReplica(LocalSentinel sentinel, MonitoredPrimary primary, Address address) {
     super(sentinel, address.joined(), address);
     this.primary = primary;
     this.reportedPrimarySinceMs = sentinel.nowMs();
@@ -68,7 +70,7 @@ final class MonitoredReplica extends DataNode {
 
   @Override
   long downAfterMs() {
-    return primary.downAfterMs;
+    return primary.downAfterMs();
   }
 
   @Override
@@ -82,7 +84,7 @@ final class MonitoredReplica extends DataNode {
             || primary.failover.inProgress()
             || linkDownMs != 0
             || (!linkUp && report.knowsPositions())
-            || (report.consensus != ConsensusState.OFF && !report.isVoter)
+            || report.isLearner()
             || fenceEpoch != 0
             || primary.identity.awaitsReplicas()
             || reportedPrimary;
@@ -91,7 +93,7 @@ final class MonitoredReplica extends DataNode {
 
   @Override
   void act(long nowMs, Deadline deadline) {
-    if (reconfiguration == Reconfiguration.SENT || reconfiguration == Reconfiguration.IN_PROGRESS) {
+    if (isReconfiguring()) {
       deadline.at(nowMs + 100);
     }
   }
@@ -125,6 +127,44 @@ final class MonitoredReplica extends DataNode {
     }
   }
 
+  boolean isPromoted() {
+    return primary.failover.promoted() == this;
+  }
+
+  /** True from the order to follow the new primary until the replica does. */
+  boolean isReconfiguring() {
+    return reconfiguration == Reconfiguration.SENT
+        || reconfiguration == Reconfiguration.IN_PROGRESS;
+  }
+
+  void lostElection(long nowMs) {
+    lostElectionMs = nowMs;
+  }
+
+  /** Lifts any fence up to {@code epoch}. */
+  void unfence(String epoch) {
+    if (takesOrders()) {
+      sendFenceOrder(() -> {}, "UNFENCE", epoch);
+    }
+  }
+
+  /** Sends a REPLCONF subcommand, and logs a refusal. */
+  void sendFenceOrder(Runnable refused, String... arguments) {
+    List<String> command = new ArrayList<>(List.of(arguments));
+    command.addFirst(command("REPLCONF"));
+    link.send(
+        reply -> {
+          if (reply instanceof Reply.Failure failure) {
+            sentinel
+                .env()
+                .log()
+                .warning(describe() + " refused " + arguments[0] + ": " + failure.text());
+            refused.run();
+          }
+        },
+        command.toArray(String[]::new));
+  }
+
   /** True if it is up and known to belong to this group. */
   boolean answers(long nowMs) {
     return !subjectivelyDown
@@ -151,11 +191,12 @@ final class MonitoredReplica extends DataNode {
    */
   private void correct(InfoReport report, long nowMs) {
     if (report.isPrimary) {
-      if (promoted && primary.failover.awaitsRole()) {
-        primary.failover.promotionSeen();
-      } else if (report.holdsNewRestore) {
+      if (primary.failover.confirmPromotion(this)) {
+        return;
+      }
+      if (report.holdsNewRestore) {
         yieldToRestore(nowMs);
-      } else if (!promoted) {
+      } else if (!isPromoted()) {
         demoteWhenAstray(nowMs);
       }
       return;
@@ -166,7 +207,7 @@ final class MonitoredReplica extends DataNode {
     } else if (fenceEpoch != 0
         && fenceEpoch <= primary.configEpoch
         && !primary.failover.inProgress()) {
-      Fencing.unfence(this, Long.toString(fenceEpoch));
+      unfence(Long.toString(fenceEpoch));
     }
     followReconfiguration();
     closeDeadLink();
@@ -179,7 +220,7 @@ final class MonitoredReplica extends DataNode {
             && identity.isMember()
             && !primary.failover.inProgress()
             && primary.looksSane(nowMs)
-            && primary.report.consensus == ConsensusState.OFF;
+            && !primary.report.takesPartInElections();
     if (due && primary.sendReplicaOf(address)) {
       sentinel.events().warning("+restored-slave", this, "");
       primary.requestInfo();
@@ -217,7 +258,7 @@ final class MonitoredReplica extends DataNode {
   }
 
   private void redirectWhenAstray(long nowMs) {
-    long patienceMs = primary.failoverTimeoutMs;
+    long patienceMs = primary.options.failoverTimeoutMs;
     if (bringBack(reportedPrimarySinceMs, patienceMs, patienceMs, nowMs)) {
       sentinel.events().notice("+fix-slave-config", this, "");
     }
@@ -234,7 +275,7 @@ final class MonitoredReplica extends DataNode {
             && !primary.failover.inProgress()
             && !primary.hasUnresolvedFence(0, nowMs)
             && primary.looksSane(nowMs)
-            && report.consensus != ConsensusState.SERVING
+            && !report.isElected()
             && noDownFor(patienceMs, nowMs)
             && nowMs - sinceMs > patienceMs
             && nowMs - broughtBackMs > againMs
@@ -303,7 +344,7 @@ final class MonitoredReplica extends DataNode {
 
   @Override
   void appendRoleFlags(StringBuilder flags) {
-    appendFlag(flags, promoted, "promoted");
+    appendFlag(flags, isPromoted(), "promoted");
     appendFlag(flags, reconfiguration == Reconfiguration.SENT, "reconf_sent");
     appendFlag(flags, reconfiguration == Reconfiguration.IN_PROGRESS, "reconf_inprog");
     appendFlag(flags, reconfiguration == Reconfiguration.DONE, "reconf_done");

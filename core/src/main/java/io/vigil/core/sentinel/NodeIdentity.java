@@ -94,7 +94,7 @@ final class NodeIdentity {
     if (names && (group.groupId == null || (sameProcess && isStranger()))) {
       group.groupId = report.groupId;
       node.sentinel.saveConfiguration();
-      group.replicas.values().forEach(DataNode::requestInfo);
+      group.replicas().forEach(DataNode::requestInfo);
     }
     if (isStranger()) {
       logStranger(report);
@@ -142,7 +142,7 @@ final class NodeIdentity {
     boolean early = node.connectedForMs() < DOWN_REPLICAS_COUNT_MS;
     return node != group || group.failover.inProgress()
         ? Integer.MAX_VALUE
-        : group.replicas.values().stream()
+        : group.replicas().stream()
             .filter(each -> each.mayAttach() && (early || !each.subjectivelyDown))
             .count();
   }

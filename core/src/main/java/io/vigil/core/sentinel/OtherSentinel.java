@@ -9,9 +9,16 @@ import java.util.List;
  * vote.
  */
 final class OtherSentinel extends Instance {
+  /** Exchanges the group's member list with one Sentinel. */
+  interface MemberSync {
+    void sendWhenDue(long nowMs, Deadline deadline);
+
+    void sendNow();
+  }
+
   private final MonitoredPrimary primary;
   final SentinelIdentity identity = new SentinelIdentity(this);
-  final MemberExchange exchange = new MemberExchange(this);
+  final MemberSync exchange;
 
   /** It said, lately, that the primary is down. */
   boolean saysPrimaryDown;
@@ -25,12 +32,33 @@ final class OtherSentinel extends Instance {
 
   long votedEpoch;
 
-  OtherSentinel(Sentinel sentinel, MonitoredPrimary primary, String runId, Address address) {
+  OtherSentinel(
+      LocalSentinel sentinel,
+      MonitoredPrimary primary,
+      String runId,
+      Address address,
+      List<MonitoredPrimary> groups) {
     super(sentinel, runId, address);
     this.primary = primary;
     this.runId = runId;
     this.lastHelloMs = sentinel.nowMs();
-    this.link = sentinel.linkToSentinel(this);
+    this.exchange = primary.memberSyncs.apply(this);
+    this.link = sharedLink(groups);
+  }
+
+  private InstanceLink sharedLink(List<MonitoredPrimary> groups) {
+    for (MonitoredPrimary group : groups) {
+      OtherSentinel known = group.findSentinel(runId);
+      if (known != null && sentinel.names().areSame(known.address, address)) {
+        known.link.share(this);
+        return known.link;
+      }
+    }
+    return new InstanceLink(sentinel, this, false);
+  }
+
+  void heardHello() {
+    lastHelloMs = sentinel.nowMs();
   }
 
   @Override
@@ -45,7 +73,7 @@ final class OtherSentinel extends Instance {
 
   @Override
   long downAfterMs() {
-    return primary.downAfterMs;
+    return primary.downAfterMs();
   }
 
   @Override
@@ -60,7 +88,7 @@ final class OtherSentinel extends Instance {
 
   @Override
   String[] authentication() {
-    return sentinel.sentinelAuthentication();
+    return sentinel.settings().authentication();
   }
 
   @Override
@@ -138,7 +166,11 @@ final class OtherSentinel extends Instance {
     }
     if (asked) {
       if (votedEpoch != epoch.value() && !isReleased()) {
-        sentinel.logVote(this, leader, epoch.value());
+        primary.observer.voted(this, leader);
+        sentinel
+            .env()
+            .log()
+            .warning(name + " voted for " + leader + " " + Long.toUnsignedString(epoch.value()));
       }
       votedLeader = leader;
       votedEpoch = epoch.value();

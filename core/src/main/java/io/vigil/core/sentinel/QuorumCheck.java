@@ -14,16 +14,20 @@ final class QuorumCheck {
   record Result(boolean ok, String text) {}
 
   private final MonitoredPrimary group;
+  private final Membership members;
+  private final FailoverMode mode;
   private long lastOkMs;
   private String logged;
 
-  QuorumCheck(MonitoredPrimary group) {
+  QuorumCheck(MonitoredPrimary group, Membership members, FailoverMode mode) {
+    this.members = members;
+    this.mode = mode;
     this.group = group;
     this.lastOkMs = group.sentinel.nowMs();
   }
 
   Result run() {
-    Sentinel sentinel = group.sentinel;
+    LocalSentinel sentinel = group.sentinel;
     Set<String> usable = new HashSet<>();
     List<String> notes = new ArrayList<>();
     if (sentinel.saveFailure() == null) {
@@ -32,11 +36,11 @@ final class QuorumCheck {
       String reason = sentinel.saveFailure().replaceAll("[\r\n]", " ");
       notes.add("This Sentinel cannot save its configuration, so it cannot vote: " + reason);
     }
-    for (OtherSentinel other : group.sentinels.values()) {
+    for (OtherSentinel other : group.sentinels()) {
       if (other.subjectivelyDown) {
         continue;
       }
-      if (group.members.contacts.canSave(other.runId)) {
+      if (members.canSave(other.runId)) {
         usable.add(other.runId);
       } else {
         notes.add("Sentinel " + other.address.joined() + " cannot save its configuration");
@@ -53,7 +57,7 @@ final class QuorumCheck {
           "But no replica can be promoted: each is down, out of date, not yet synchronized or has"
               + " priority 0");
     }
-    String minority = group.strong.obstacle(sentinel.nowMs());
+    String minority = mode.obstacle(sentinel.nowMs());
     if (minority != null) {
       notes.add(minority);
     }
@@ -69,7 +73,7 @@ final class QuorumCheck {
   /** A fault of the configuration, which does not go away by itself; null if there is none. */
   private String refusalByAllReplicas() {
     List<String> refusals =
-        group.replicas.values().stream()
+        group.replicas().stream()
             .filter(each -> !each.subjectivelyDown && each.priority != 0)
             .map(each -> each.identity.orderRefusal())
             .toList();
@@ -78,21 +82,22 @@ final class QuorumCheck {
 
   /** The reply stays OK, since readiness probes that use it run before the replicas are up. */
   private boolean lacksCandidate() {
-    return !group.replicas.isEmpty() && group.failover.fitReplicas(group.sentinel.nowMs()) == 0;
+    return !group.replicas().isEmpty()
+        && mode.policy().candidates(group.sentinel.nowMs()).isEmpty();
   }
 
   private List<String> obstacles(Set<String> usable) {
     List<String> obstacles = new ArrayList<>();
-    if (usable.size() < group.quorum) {
+    if (usable.size() < group.options.quorum) {
       obstacles.add("Not enough available Sentinels to reach the specified quorum for this master");
     }
-    if (usable.size() <= (group.sentinels.size() + 1) / 2) {
+    if (usable.size() <= (group.sentinels().size() + 1) / 2) {
       obstacles.add(
           "Not enough available Sentinels to reach the majority and authorize a failover");
-    } else if (!group.members.authorizes(usable::contains)) {
+    } else if (mode.policy().needsMemberMajority() && !members.authorizes(usable::contains)) {
       obstacles.add(
           "No majority of the "
-              + group.members.voters().size()
+              + members.voters().size()
               + " Sentinels on the member list is available. If the missing ones are gone for"
               + " good, run SENTINEL RESET");
     }
@@ -102,7 +107,7 @@ final class QuorumCheck {
   /** Logs a lasting obstacle once, and its end. */
   void logChanges(long nowMs) {
     Result result = run();
-    if (result.ok && !lacksCandidate() && group.strong.obstacle(nowMs) == null) {
+    if (result.ok && !lacksCandidate() && mode.obstacle(nowMs) == null) {
       lastOkMs = nowMs;
       if (logged != null) {
         logged = null;
@@ -112,5 +117,26 @@ final class QuorumCheck {
       logged = result.text;
       group.sentinel.env().log().warning("Failover of '" + group.name + "' would fail: " + logged);
     }
+  }
+
+  /** Why this Sentinel could not replace the primary now, or null. */
+  String obstacle() {
+    long nowMs = group.sentinel.nowMs();
+    Result quorum = run();
+    if (!quorum.ok()) {
+      return quorum.text();
+    }
+    if (group.sentinel.isTilted()) {
+      return "This Sentinel is in TILT mode";
+    }
+    if (group.sentinel.saveFailure() != null) {
+      return "This Sentinel cannot save its configuration";
+    }
+    if (mode.policy().candidates(nowMs).isEmpty()) {
+      return "No replica can be promoted";
+    }
+    return mode.obstacle(nowMs) == null
+        ? null
+        : "Without the primary, the voting data nodes have no majority";
   }
 }

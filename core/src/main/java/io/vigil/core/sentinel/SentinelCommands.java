@@ -35,9 +35,11 @@ import java.util.stream.IntStream;
 final class SentinelCommands {
   private static final String SAVE_FAILED = "ERR Failed to save config file";
 
-  private final Sentinel sentinel;
+  private final LocalSentinel sentinel;
+  private final Groups groups;
 
-  SentinelCommands(Sentinel sentinel) {
+  SentinelCommands(LocalSentinel sentinel, Groups groups) {
+    this.groups = groups;
     this.sentinel = sentinel;
   }
 
@@ -127,12 +129,12 @@ final class SentinelCommands {
         .multiple();
   }
 
-  private MonitoredPrimary group(CommandContext context) {
-    MonitoredPrimary primary = sentinel.primaries.get(context.arguments().text(2));
-    if (primary == null) {
+  private Group group(CommandContext context) {
+    Group group = groups.find(context.arguments().text(2));
+    if (group == null) {
       throw new CommandError("ERR No such master with that name");
     }
-    return primary;
+    return group;
   }
 
   private static long number(Arguments words, int index, String error) {
@@ -202,7 +204,7 @@ final class SentinelCommands {
   }
 
   private void masters(Invocation call) {
-    describe(sentinel.primaries.values(), call.reply());
+    describe(groups.primaries(), call.reply());
   }
 
   private static void describe(Collection<? extends Instance> instances, ReplyWriter reply) {
@@ -213,12 +215,12 @@ final class SentinelCommands {
   }
 
   private void master(Invocation call) {
-    InstanceReply.write(group(call), call.reply());
+    InstanceReply.write(group(call).primary(), call.reply());
   }
 
   private void replicas(Invocation call) {
     List<MonitoredReplica> announced = new ArrayList<>();
-    for (MonitoredReplica replica : group(call).replicas.values()) {
+    for (MonitoredReplica replica : group(call).primary().replicas()) {
       if (replica.announced) {
         announced.add(replica);
       }
@@ -227,7 +229,7 @@ final class SentinelCommands {
   }
 
   private void sentinels(Invocation call) {
-    describe(group(call).sentinels.values(), call.reply());
+    describe(group(call).primary().sentinels(), call.reply());
   }
 
   private void myId(Invocation call) {
@@ -235,12 +237,12 @@ final class SentinelCommands {
   }
 
   private void address(Invocation call) {
-    MonitoredPrimary primary = sentinel.primaries.get(call.arguments().text(2));
-    if (primary == null) {
+    Group group = groups.find(call.arguments().text(2));
+    if (group == null) {
       call.reply().nullArray();
       return;
     }
-    Address address = sentinel.announced(primary.currentAddress());
+    Address address = sentinel.announced(group.primary().currentAddress());
     call.reply().array(2);
     call.reply().bulk(address.host());
     call.reply().bulkInteger(address.port());
@@ -250,18 +252,18 @@ final class SentinelCommands {
     Arguments words = call.arguments();
     Map<String, MonitoredPrimary> chosen = new LinkedHashMap<>();
     for (int i = 2; i < words.count(); i++) {
-      MonitoredPrimary primary = sentinel.primaries.get(words.text(i));
-      if (primary != null) {
-        chosen.put(primary.name, primary);
+      Group group = groups.find(words.text(i));
+      if (group != null) {
+        chosen.put(words.text(i), group.primary());
       }
     }
     ReplyWriter reply = call.reply();
     reply.array(chosen.size() * 2L);
     for (MonitoredPrimary primary : chosen.values()) {
       reply.bulk(primary.name);
-      reply.array(primary.replicas.size() + 1L);
+      reply.array(primary.replicas().size() + 1L);
       writeInfo(primary, reply);
-      for (MonitoredReplica replica : primary.replicas.values()) {
+      for (MonitoredReplica replica : primary.replicas()) {
         writeInfo(replica, reply);
       }
     }
@@ -299,7 +301,7 @@ final class SentinelCommands {
   }
 
   private void checkQuorum(Invocation call) {
-    QuorumCheck.Result result = group(call).quorumCheck.run();
+    QuorumCheck.Result result = group(call).quorumCheck().run();
     if (result.ok()) {
       call.reply().simple(result.text());
     } else {
@@ -378,11 +380,11 @@ final class SentinelCommands {
 
   private void timeline(Invocation call) {
     long epoch = number(call.arguments(), 3, "Invalid epoch");
-    call.reply().bulk(group(call).recorder.exchange.encode(epoch));
+    call.reply().bulk(group(call).recorder().exchange.encode(epoch));
   }
 
   private void syncMembers(Invocation call) {
-    Membership members = group(call).members;
+    Membership members = group(call).members();
     MemberReport report;
     try {
       report = MemberReport.parse(call.text(3));
@@ -407,10 +409,7 @@ final class SentinelCommands {
     try {
       int shownPort = port < 0 || port > 65_535 ? 0 : (int) port;
       int shownQuorum = (int) Math.min(quorum, Integer.MAX_VALUE);
-      MonitoredPrimary primary =
-          sentinel.monitor(words.text(2), new Address(host, shownPort), shownQuorum);
-      sentinel.events().warning("+monitor", primary, " quorum " + shownQuorum);
-      primary.startAll();
+      groups.add(words.text(2), new Address(host, shownPort), shownQuorum).start();
     } catch (SentinelException refused) {
       throw new CommandError("ERR " + refused.getMessage());
     }
@@ -418,14 +417,15 @@ final class SentinelCommands {
   }
 
   private void remove(Invocation call) {
-    MonitoredPrimary primary = group(call);
-    sentinel.events().warning("-monitor", primary, "");
-    sentinel.forget(primary);
+    Group group = group(call);
+    sentinel.events().warning("-monitor", group.primary(), "");
+    groups.remove(group);
     answerWhenSaved(call);
   }
 
   private void set(Invocation call) {
-    GroupSettingCommand setting = new GroupSettingCommand(sentinel, group(call), call.arguments());
+    GroupSettingCommand setting =
+        new GroupSettingCommand(sentinel, group(call).primary(), call.arguments());
     String error = setting.run(3);
     if (error != null) {
       if (setting.changed()) {
@@ -439,9 +439,9 @@ final class SentinelCommands {
   private void reset(Invocation call) {
     String pattern = call.arguments().text(2);
     long count = 0;
-    for (MonitoredPrimary primary : sentinel.primaries.values()) {
-      if (Glob.matchesIgnoringCase(pattern, primary.name)) {
-        sentinel.resetGroup(primary);
+    for (Group group : groups.all()) {
+      if (Glob.matchesIgnoringCase(pattern, group.primary().name)) {
+        group.reset();
         count++;
       }
     }
@@ -450,7 +450,8 @@ final class SentinelCommands {
   }
 
   private void failover(Invocation call) {
-    MonitoredPrimary primary = group(call);
+    Group group = group(call);
+    MonitoredPrimary primary = group.primary();
     long nowMs = sentinel.nowMs();
     boolean together = call.count() == 4 && call.is(3, "COORDINATED");
     if (call.count() > 3 && !together) {
@@ -459,7 +460,7 @@ final class SentinelCommands {
     if (primary.failover.inProgress()) {
       throw new CommandError("INPROG Failover already in progress");
     }
-    if (primary.failover.bestReplica(nowMs) == null) {
+    if (group.mode().policy().best(nowMs) == null) {
       throw new CommandError("NOGOODSLAVE No suitable replica to promote");
     }
     if (sentinel.isTilted()) {
@@ -472,7 +473,7 @@ final class SentinelCommands {
           "ERR The master is unreachable, so a coordinated failover is not possible");
     }
     sentinel.env().log().warning("Executing user requested FAILOVER of '" + primary.name + "'");
-    primary.failover.order(together, nowMs);
+    group.failover().order(together, nowMs);
     call.reply().ok();
   }
 
@@ -485,28 +486,31 @@ final class SentinelCommands {
     long port = number(words, 3, null);
     long epoch = number(words, 4, null);
     Address asked = new Address(words.text(2), Math.clamp(port, -1, Integer.MAX_VALUE));
-    MonitoredPrimary primary = find(asked);
-    boolean down = primary != null && isDown(primary, asked) && !sentinel.isTilted();
+    Group group = find(asked);
+    boolean down = group != null && isDown(group.primary(), asked) && !sentinel.isTilted();
     String candidate = words.text(5);
-    if (primary == null || candidate.equals("*")) {
+    if (group == null || candidate.equals("*")) {
       writeVote(call.reply(), down, null, 0);
       return;
     }
     Deferred later = call.defer();
-    sentinel.vote(
-        primary,
-        epoch,
-        candidate,
-        (leader, leaderEpoch) ->
-            later.complete(reply -> writeVote(reply, down, leader, leaderEpoch)));
+    group
+        .failover()
+        .voter()
+        .vote(
+            epoch,
+            candidate,
+            (leader, leaderEpoch) ->
+                later.complete(reply -> writeVote(reply, down, leader, leaderEpoch)));
   }
 
   /** The group whose primary is at this address, or will be when its failover has ended. */
-  private MonitoredPrimary find(Address asked) {
-    for (MonitoredPrimary primary : sentinel.primaries.values()) {
+  private Group find(Address asked) {
+    for (Group group : groups.all()) {
+      MonitoredPrimary primary = group.primary();
       if (sentinel.names().areSame(primary.address, asked)
           || sentinel.names().areSame(primary.currentAddress(), asked)) {
-        return primary;
+        return group;
       }
     }
     return null;
@@ -609,65 +613,38 @@ final class SentinelCommands {
         throw new CommandError("ERR Duplicate argument '" + option + "' to SENTINEL CONFIG SET");
       }
     }
-    values.forEach(this::setConfig);
+    try {
+      for (Map.Entry<String, String> value : values.entrySet()) {
+        sentinel.settings().configure(value.getKey(), value.getValue());
+      }
+    } catch (SentinelException refused) {
+      throw new IllegalStateException("the values were checked", refused);
+    }
     answerWhenSaved(call);
     if (values.containsKey("sentinel-user") || values.containsKey("sentinel-pass")) {
-      sentinel.dropSentinelConnections();
+      groups.primaries().forEach(MonitoredPrimary::reconnectSentinels);
     }
   }
 
   /** Refuses an unknown option, and a value that it cannot have; null for one that is missing. */
   private static void checkConfig(String option, String value) {
-    switch (option.toLowerCase(Locale.ROOT)) {
-      case "announce-ip", "sentinel-user", "sentinel-pass" -> {}
-      case "resolve-hostnames", "announce-hostnames" -> {
-        if (value != null) {
-          yes(option, value);
-        }
-      }
-      case "announce-port" -> {
-        if (value != null) {
-          port(option, value);
-        }
-      }
-      default ->
-          throw new CommandError("ERR Invalid argument '" + option + "' to SENTINEL CONFIG SET");
+    boolean valid =
+        switch (option.toLowerCase(Locale.ROOT)) {
+          case "announce-ip", "sentinel-user", "sentinel-pass" -> true;
+          case "resolve-hostnames", "announce-hostnames" ->
+              value == null || List.of("yes", "no").contains(value.toLowerCase(Locale.ROOT));
+          case "announce-port" -> {
+            long port = value == null ? 0 : Numbers.parseLong(value).orElse(-1);
+            yield port >= 0 && port <= 65_535;
+          }
+          default ->
+              throw new CommandError(
+                  "ERR Invalid argument '" + option + "' to SENTINEL CONFIG SET");
+        };
+    if (!valid) {
+      throw new CommandError(
+          "ERR Invalid value '" + value + "' to SENTINEL CONFIG SET '" + option + "'");
     }
-  }
-
-  private void setConfig(String option, String value) {
-    SentinelSettings settings = sentinel.settings();
-    String own = value.isEmpty() ? null : value;
-    switch (option) {
-      case "resolve-hostnames" -> settings.resolveHostnames = yes(option, value);
-      case "announce-hostnames" -> settings.announceHostnames = yes(option, value);
-      case "announce-ip" -> settings.announceIp = own;
-      case "announce-port" -> settings.announcePort = port(option, value);
-      case "sentinel-user" -> settings.sentinelUser = own;
-      case "sentinel-pass" -> settings.sentinelPassword = own;
-      default -> throw new IllegalStateException("unchecked option " + option);
-    }
-  }
-
-  private static boolean yes(String option, String value) {
-    return switch (value.toLowerCase(Locale.ROOT)) {
-      case "yes" -> true;
-      case "no" -> false;
-      default -> throw badConfig(option, value);
-    };
-  }
-
-  private static int port(String option, String value) {
-    OptionalLong number = Numbers.parseLong(value);
-    if (number.isEmpty() || number.getAsLong() < 0 || number.getAsLong() > 65_535) {
-      throw badConfig(option, value);
-    }
-    return (int) number.getAsLong();
-  }
-
-  private static CommandError badConfig(String option, String value) {
-    return new CommandError(
-        "ERR Invalid value '" + value + "' to SENTINEL CONFIG SET '" + option + "'");
   }
 
   private void getConfig(Invocation call) {
@@ -730,10 +707,10 @@ final class SentinelCommands {
     int failures = 0;
     for (int i = 2; i < words.count(); i++) {
       if (words.is(i, "CRASH-AFTER-ELECTION")) {
-        failures |= Sentinel.CRASH_AFTER_ELECTION;
+        failures |= LocalSentinel.CRASH_AFTER_ELECTION;
         tellSimulation("after being successfully elected as failover leader");
       } else if (words.is(i, "CRASH-AFTER-PROMOTION")) {
-        failures |= Sentinel.CRASH_AFTER_PROMOTION;
+        failures |= LocalSentinel.CRASH_AFTER_PROMOTION;
         tellSimulation("after promoting the selected replica to master");
       } else if (words.is(i, "HELP")) {
         call.reply().array(2);

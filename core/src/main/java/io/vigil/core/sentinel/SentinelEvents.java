@@ -14,6 +14,17 @@ final class SentinelEvents {
     void publish(String channel, String message);
   }
 
+  /** The instance that an event is about. */
+  interface Subject {
+    String describe();
+
+    /** Adds the event to the failover timeline of its group. */
+    void record(String event, String text);
+
+    /** Null if its group has none. */
+    String notificationScript();
+  }
+
   private final Log log;
   private final Publisher publisher;
   private final ScriptRunner scripts;
@@ -24,19 +35,19 @@ final class SentinelEvents {
     this.scripts = scripts;
   }
 
-  void warning(String event, Instance about, String rest) {
+  void warning(String event, Subject about, String rest) {
     tell(Level.WARNING, event, about, about.describe() + rest);
   }
 
-  void notice(String event, Instance about, String rest) {
+  void notice(String event, Subject about, String rest) {
     tell(Level.NOTICE, event, about, about.describe() + rest);
   }
 
-  void verbose(String event, Instance about, String rest) {
+  void verbose(String event, Subject about, String rest) {
     tell(Level.VERBOSE, event, about, about.describe() + rest);
   }
 
-  void debug(String event, Instance about, String rest) {
+  void debug(String event, Subject about, String rest) {
     tell(Level.DEBUG, event, about, about.describe() + " " + rest);
   }
 
@@ -44,13 +55,13 @@ final class SentinelEvents {
    * An event whose text does not start with an instance; {@code about} may be null and decides the
    * script only.
    */
-  void plain(Level level, String event, Instance about, String text) {
+  void plain(Level level, String event, Subject about, String text) {
     tell(level, event, about, text);
   }
 
-  private void tell(Level level, String event, Instance about, String text) {
+  private void tell(Level level, String event, Subject about, String text) {
     if (about != null) {
-      about.primary().recorder.event(event, about, text);
+      about.record(event, text);
     }
     if (log.isEnabled(level)) {
       log.log(level, event + " " + text);
@@ -59,7 +70,7 @@ final class SentinelEvents {
       publisher.publish(event, text);
     }
     if (level == Level.WARNING && about != null) {
-      String script = about.primary().notificationScript;
+      String script = about.notificationScript();
       if (script != null) {
         scripts.schedule(script, event, text);
       }

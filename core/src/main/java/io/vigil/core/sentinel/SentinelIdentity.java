@@ -70,7 +70,7 @@ final class SentinelIdentity {
     for (int i = 0; i + 1 < pairs.size(); i += 2) {
       fields.put(Replies.text(pairs.get(i)), String.valueOf(Replies.text(pairs.get(i + 1))));
     }
-    int port = (int) ConfigurationReader.number(fields.getOrDefault("port", ""));
+    int port = (int) ConfigValues.number(fields.getOrDefault("port", ""));
     boolean stranded =
         "".equals(fields.get("runid"))
             && fields.containsKey("s-down-time")

@@ -1,21 +1,13 @@
 package io.vigil.core.sentinel;
 
-import static io.vigil.core.spec.ArgumentSpec.arg;
-import static io.vigil.core.spec.CommandSpec.command;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.ByteText;
 import io.vigil.core.base.JsonObject;
-import io.vigil.core.command.common.Invocation;
 import io.vigil.core.env.Env;
 import io.vigil.core.observe.Metrics;
 import io.vigil.core.sentinel.ConfigurationReader.Refused;
 import io.vigil.core.sentinel.ConfigurationReader.Statement;
-import io.vigil.core.spec.AclCategory;
-import io.vigil.core.spec.ArgumentSpec.Type;
-import io.vigil.core.spec.CommandError;
-import io.vigil.core.spec.CommandFlag;
-import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import java.util.List;
 import java.util.Locale;
@@ -24,7 +16,8 @@ import java.util.function.Supplier;
 
 /** The door to this package: what a node that is a Sentinel needs of it. */
 public final class SentinelService {
-  private final Sentinel sentinel;
+  private final LocalSentinel sentinel;
+  private final Groups groups;
   private final ConfigurationStore store;
 
   /** Publishes an event to the clients that subscribed to its name. */
@@ -45,7 +38,7 @@ public final class SentinelService {
       Env env, ConfigurationStore store, Publisher publisher, int listenPort, Links links) {
     this.store = store;
     this.sentinel =
-        new Sentinel(
+        new LocalSentinel(
             env,
             (host, port, events) ->
                 LinkPeer.connect(
@@ -56,35 +49,39 @@ public final class SentinelService {
                     links.encrypted.getAsBoolean(),
                     events),
             publisher::publish,
-            store);
-    sentinel.settings().listenPort = listenPort;
+            store,
+            new SentinelSettings(listenPort));
+    this.groups = new Groups(sentinel);
+    sentinel.bind(
+        new Discovery(sentinel, groups)::receivedHello,
+        () -> ConfigurationLines.of(sentinel, groups));
   }
 
   /** The password this Sentinel asks of its clients, and offers to other Sentinels. */
   public void requiredPassword(String password) {
-    sentinel.settings().requiredPassword = password;
+    sentinel.settings().requiredPassword(password);
   }
 
   /** Takes the {@code sentinel} statements of the configuration file, in any order. */
   public void configure(List<Statement> statements) throws Refused {
-    new ConfigurationReader(sentinel).read(statements);
-    GroupState.restore(sentinel, store.groupStates());
+    new ConfigurationReader(sentinel, groups).read(statements);
+    GroupState.restore(groups, sentinel.env().log(), store.groupStates());
   }
 
   /** Starts watching. */
   public void start() {
-    sentinel.start();
+    sentinel.start(() -> groups.all().forEach(Group::start));
   }
 
   /**
    * Where a group's clients are sent, as {@code host:port}; empty for a group that is not watched.
    */
   public String primaryAddress(String group) {
-    MonitoredPrimary primary = sentinel.primaries.get(group);
-    if (primary == null) {
+    Group found = groups.find(group);
+    if (found == null) {
       return "";
     }
-    Address address = primary.currentAddress();
+    Address address = found.primary().currentAddress();
     return address.host() + ":" + address.port();
   }
 
@@ -106,21 +103,21 @@ public final class SentinelService {
 
   /** How a group that is watched stands. */
   public GroupView view(String group) {
-    MonitoredPrimary primary = sentinel.primaries.get(group);
+    MonitoredPrimary primary = groups.find(group).primary();
     long nowMs = sentinel.nowMs();
     return new GroupView(
         primaryAddress(group),
         primary.looksSane(nowMs),
-        primary.failover.fitReplicas(nowMs),
-        (int) primary.sentinels.values().stream().filter(OtherSentinel::isReachable).count(),
+        groups.find(group).mode().policy().candidates(nowMs).size(),
+        (int) primary.sentinels().stream().filter(OtherSentinel::isReachable).count(),
         primary.failover.inProgress());
   }
 
   /** Asks the servers of a group at once how they are, which is otherwise done in ten seconds. */
   public void lookNow(String group) {
-    MonitoredPrimary primary = sentinel.primaries.get(group);
+    MonitoredPrimary primary = groups.find(group).primary();
     primary.requestInfo();
-    primary.replicas.values().forEach(DataNode::requestInfo);
+    primary.replicas().forEach(DataNode::requestInfo);
   }
 
   /** Takes a field of INFO. */
@@ -134,15 +131,15 @@ public final class SentinelService {
         "vigil_sentinel_config_writable",
         "1 if this Sentinel can save its configuration.",
         sentinel.saveFailure() == null ? 1 : 0);
-    sentinel.primaries.values().forEach(group -> GroupMetrics.add(group, out));
+    groups.all().forEach(group -> GroupMetrics.add(group, out));
   }
 
   /** The first group for which SENTINEL CKQUORUM fails, with the reason; null if there is none. */
   public String quorumProblem() {
-    for (MonitoredPrimary group : sentinel.primaries.values()) {
-      QuorumCheck.Result quorum = group.quorumCheck.run();
+    for (Group group : groups.all()) {
+      QuorumCheck.Result quorum = group.quorumCheck().run();
       if (!quorum.ok()) {
-        return group.name + ": " + quorum.text();
+        return group.primary().name + ": " + quorum.text();
       }
     }
     return null;
@@ -150,17 +147,17 @@ public final class SentinelService {
 
   /** Writes the web console's view of the group whose decoded name is given, or of the first. */
   public void writeStatus(JsonObject out, String name) {
-    List<MonitoredPrimary> groups = List.copyOf(sentinel.primaries.values());
-    List<String> names = groups.stream().map(group -> ByteText.decode(group.name)).toList();
+    List<String> names =
+        groups.primaries().stream().map(group -> ByteText.decode(group.name)).toList();
     out.put("nowMs", sentinel.nowMs()).put("groups", names).put("nodes", List.of());
-    if (!groups.isEmpty()) {
-      new GroupStatus(groups.get(Math.max(0, names.indexOf(name)))).write(out);
+    if (!names.isEmpty()) {
+      new GroupStatus(groups.all().get(Math.max(0, names.indexOf(name)))).write(out);
     }
   }
 
   /** Writes the fields of INFO's Sentinel section that belong to no group. */
   public void writeProcessInfo(FieldWriter out) {
-    out.field("sentinel_masters", Integer.toString(sentinel.primaries.size()));
+    out.field("sentinel_masters", Integer.toString(groups.all().size()));
     out.field("sentinel_tilt", sentinel.isTilted() ? "1" : "0");
     out.field("sentinel_tilt_since_seconds", Long.toString(sentinel.tiltSeconds()));
     out.field("sentinel_running_scripts", Integer.toString(sentinel.scripts().runningCount()));
@@ -172,73 +169,28 @@ public final class SentinelService {
   public void writeInfo(FieldWriter out) {
     writeProcessInfo(out);
     int index = 0;
-    for (MonitoredPrimary primary : sentinel.primaries.values()) {
-      String status = primary.objectivelyDown ? "odown" : primary.subjectivelyDown ? "sdown" : "ok";
+    for (MonitoredPrimary primary : groups.primaries()) {
+
       out.field(
           "master" + index++,
           String.format(
               Locale.ROOT,
               "name=%s,status=%s,address=%s:%d,slaves=%d,sentinels=%d",
               primary.name,
-              status,
+              primary.status(),
               primary.address.host(),
               primary.address.port(),
-              primary.replicas.size(),
-              primary.sentinels.size() + 1));
+              primary.replicas().size(),
+              primary.sentinels().size() + 1));
     }
   }
 
   /** The commands that only a Sentinel has, and those that it answers in its own way. */
   public List<CommandSpec> commands() {
-    return List.of(new SentinelCommands(sentinel).declaration(), publish(), role());
-  }
-
-  private CommandSpec publish() {
-    return command("publish")
-        .group(CommandGroup.PUBSUB)
-        .since("2.0.0")
-        .arity(3)
-        .flags(
-            CommandFlag.PUBSUB,
-            CommandFlag.LOADING,
-            CommandFlag.STALE,
-            CommandFlag.FAST,
-            CommandFlag.SENTINEL)
-        .arguments(arg("channel", Type.STRING), arg("message", Type.STRING))
-        .summary("Receives another Sentinel's hello message.")
-        .complexity("O(1)")
-        .handler(this::receive);
-  }
-
-  private void receive(Invocation call) {
-    if (!call.text(1).equals(HelloMessage.CHANNEL)) {
-      throw new CommandError("ERR Only HELLO messages are accepted by Sentinel instances.");
-    }
-    sentinel.receivedHello(call.text(2));
-    call.reply().integer(1);
-  }
-
-  private CommandSpec role() {
-    return command("role")
-        .group(CommandGroup.SERVER)
-        .since("2.8.12")
-        .arity(1)
-        .flags(
-            CommandFlag.NOSCRIPT,
-            CommandFlag.LOADING,
-            CommandFlag.STALE,
-            CommandFlag.FAST,
-            CommandFlag.SENTINEL)
-        .categories(AclCategory.ADMIN, AclCategory.DANGEROUS)
-        .summary("Returns the sentinel role and the names of the monitored primaries.")
-        .complexity("O(N) for N groups")
-        .handler(this::describeRole);
-  }
-
-  private void describeRole(Invocation call) {
-    call.reply().array(2);
-    call.reply().bulk("sentinel");
-    call.reply().array(sentinel.primaries.size());
-    sentinel.primaries.keySet().forEach(call.reply()::bulk);
+    SentinelOverrides overrides = new SentinelOverrides(sentinel, groups);
+    return List.of(
+        new SentinelCommands(sentinel, groups).declaration(),
+        overrides.publish(),
+        overrides.role());
   }
 }

@@ -17,9 +17,49 @@ final class SentinelSettings {
   String requiredPassword;
 
   /** The port this Sentinel listens on. */
-  int listenPort;
+  private final int listenPort;
+
+  SentinelSettings(int listenPort) {
+    this.listenPort = listenPort;
+  }
+
+  void requiredPassword(String password) {
+    requiredPassword = password;
+  }
 
   int announcedPort() {
     return announcePort != 0 ? announcePort : listenPort;
+  }
+
+  /** Sets an option; false if there is none of this name. */
+  boolean configure(String option, String value) throws SentinelException {
+    String text = value.isEmpty() ? null : value;
+    String notBoolean = "Please specify yes or no for the " + option + " option";
+    switch (option) {
+      case "announce-ip" -> announceIp = text;
+      case "announce-port" -> announcePort = (int) ConfigValues.number(value);
+      case "sentinel-user" -> sentinelUser = text;
+      case "sentinel-pass" -> sentinelPassword = text;
+      case "deny-scripts-reconfig" ->
+          denyScriptsReconfig = ConfigValues.yes(value, notBoolean + "s.");
+      case "resolve-hostnames" -> resolveHostnames = ConfigValues.yes(value, notBoolean + ".");
+      case "announce-hostnames" -> announceHostnames = ConfigValues.yes(value, notBoolean + ".");
+      default -> {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** The AUTH command for other Sentinels; empty if none is needed. */
+  String[] authentication() {
+    String password = sentinelPassword;
+    if (password == null) {
+      String own = requiredPassword;
+      return own == null || own.isEmpty() ? new String[0] : new String[] {"AUTH", own};
+    }
+    return sentinelUser == null
+        ? new String[] {"AUTH", password}
+        : new String[] {"AUTH", sentinelUser, password};
   }
 }

@@ -19,12 +19,12 @@ final class Tally {
     this.myId = myId;
   }
 
-  static Tally of(MonitoredPrimary primary, long epoch, String myId) {
+  static Tally of(MonitoredPrimary primary, Voter voter, long epoch, String myId) {
     Tally tally = new Tally(myId);
-    if (primary.leader != null && primary.leaderEpoch == epoch) {
-      tally.votes.merge(primary.leader, 1, Integer::sum);
+    if (voter.leaderIn(epoch) != null) {
+      tally.votes.merge(voter.leaderIn(epoch), 1, Integer::sum);
     }
-    for (OtherSentinel other : primary.sentinels.values()) {
+    for (OtherSentinel other : primary.sentinels()) {
       tally.count(other, epoch);
     }
     return tally;

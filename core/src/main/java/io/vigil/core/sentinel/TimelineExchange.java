@@ -7,6 +7,7 @@ import io.vigil.core.resp.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -19,6 +20,8 @@ final class TimelineExchange {
   private static final long MAX_RETRY_MS = 30_000;
 
   private final MonitoredPrimary group;
+  private final Predicate<FailoverTimeline> isOpen;
+  private final Predicate<String> isStock;
 
   /** Both by configuration epoch. */
   private final TreeMap<Long, FailoverTimeline> led = new TreeMap<>();
@@ -27,7 +30,10 @@ final class TimelineExchange {
   private long askedMs = Long.MIN_VALUE / 2;
   private long retryMs;
 
-  TimelineExchange(MonitoredPrimary group) {
+  TimelineExchange(
+      MonitoredPrimary group, Predicate<FailoverTimeline> isOpen, Predicate<String> isStock) {
+    this.isOpen = isOpen;
+    this.isStock = isStock;
     this.group = group;
   }
 
@@ -56,7 +62,7 @@ final class TimelineExchange {
     long nowMs = group.sentinel.nowMs();
     StateFields fields = new StateFields();
     fields.put("reason", timeline.reason());
-    fields.put("open", group.recorder.isOpen(timeline) ? "1" : null);
+    fields.put("open", isOpen.test(timeline) ? "1" : null);
     fields.putAll(
         "steps",
         timeline.steps().stream()
@@ -73,10 +79,10 @@ final class TimelineExchange {
     }
     askedMs = nowMs;
     retryMs = Math.min(2 * retryMs, MAX_RETRY_MS);
-    for (OtherSentinel other : group.sentinels.values()) {
+    for (OtherSentinel other : group.sentinels()) {
       // Requests must not pile up on a link that votes need.
       boolean idle = other.link.canSend() && other.link.pendingCommands < FailoverHistory.CAPACITY;
-      if (idle && other.identity.isConfirmed() && !group.members.isStock(other.runId)) {
+      if (idle && other.identity.isConfirmed() && !isStock.test(other.runId)) {
         for (long epoch : wanted.keySet()) {
           other.link.send(
               reply -> received(other, epoch, reply),

@@ -118,8 +118,8 @@ final class SentinelPartsTest {
 
   @Test
   void numbersAreReadAsFarAsTheirDigitsGo() {
-    assertThat(ConfigurationReader.number("12ms")).isEqualTo(12);
-    assertThat(ConfigurationReader.number("-3")).isEqualTo(-3);
-    assertThat(ConfigurationReader.number("x")).isZero();
+    assertThat(ConfigValues.number("12ms")).isEqualTo(12);
+    assertThat(ConfigValues.number("-3")).isEqualTo(-3);
+    assertThat(ConfigValues.number("x")).isZero();
   }
 }

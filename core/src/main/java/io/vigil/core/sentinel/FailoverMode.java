@@ -1,39 +1,41 @@
 package io.vigil.core.sentinel;
 
-import io.vigil.core.consensus.ConsensusState;
 import io.vigil.core.resp.Reply;
-import java.util.Comparator;
-import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A Sentinel's part in a group with {@code vigil-consistency strong}. The data nodes decide who may
- * serve. The Sentinel tells them where the others are, and nominates a replica when the primary is
- * down or has no majority.
+ * Tracks whether a group runs with {@code vigil-consistency strong}, and so which {@link
+ * FailoverPolicy} applies. In strong mode it also tells the data nodes where the others are.
  */
-final class StrongGroup {
-  /** A replica that lost its election lets the others try for this long. */
-  private static final long REFUSED_MS = 10_000;
+final class FailoverMode {
 
   private final MonitoredPrimary group;
+  private final FailoverPolicy async;
+  private final FailoverPolicy strong;
 
   /** The data nodes have formed a group, so an empty primary must not form another. Persisted. */
-  boolean formed;
+  private boolean formed;
 
   /** The latest view that a data node has reported; older ones say nothing about the mode. */
   private long viewVersion;
 
-  StrongGroup(MonitoredPrimary group) {
+  FailoverMode(MonitoredPrimary group) {
     this.group = group;
+    this.async = new AsyncPolicy(group);
+    this.strong = new StrongPolicy(group, this);
   }
 
-  /** True if a failover has to go through the data nodes' election. */
-  boolean isActive() {
+  /** The mode can change at any time, also during a failover: do not keep the result. */
+  FailoverPolicy policy() {
+    return isStrong() ? strong : async;
+  }
+
+  private boolean isStrong() {
     return formed
-        || group.replicas.values().stream()
+        || group.replicas().stream()
             .anyMatch(
                 each -> each.report.isStrongMember() && each.report.viewVersion >= viewVersion);
   }
@@ -44,13 +46,12 @@ final class StrongGroup {
       return;
     }
     boolean next = formed;
-    if (report.viewVersion > 0
-        && (report.viewVersion >= viewVersion || report.consensus == ConsensusState.SERVING)) {
+    if (report.viewVersion > 0 && (report.viewVersion >= viewVersion || report.isElected())) {
       viewVersion = report.viewVersion;
       next = report.isStrongMember() || (formed && report.voters > 0);
     } else if (node == group
         && report.servesAsynchronously()
-        && group.replicas.values().stream().noneMatch(each -> each.report.isStrongMember())) {
+        && group.replicas().stream().noneMatch(each -> each.report.isStrongMember())) {
       // All nodes were restarted with another configuration.
       viewVersion = 0;
       next = false;
@@ -59,14 +60,14 @@ final class StrongGroup {
       formed = next;
       group.sentinel.saveConfiguration();
     }
-    if (report.consensus != ConsensusState.OFF) {
+    if (report.takesPartInElections()) {
       sendPeers(node);
     }
   }
 
   private void sendPeers(DataNode node) {
     String peers =
-        Stream.<DataNode>concat(Stream.of(group), group.replicas.values().stream())
+        Stream.<DataNode>concat(Stream.of(group), group.replicas().stream())
             .filter(each -> each != node && !each.identity.isStranger())
             .map(each -> each.address.joined())
             .collect(Collectors.joining(","));
@@ -86,35 +87,6 @@ final class StrongGroup {
         formed ? "1" : "0",
         "MAJORITY",
         Integer.toString(group.votesNeeded()));
-  }
-
-  /** True if the primary answers but should be replaced. */
-  boolean isPrimaryStuck() {
-    InfoReport report = group.report;
-    return report.consensus == ConsensusState.BEHIND
-        || (report.consensus == ConsensusState.NO_QUORUM
-            && report.unavailableMs > group.downAfterMs);
-  }
-
-  /** The replicas that can run for election, best first. Any of them catches up by itself. */
-  List<MonitoredReplica> candidates(long nowMs) {
-    return group.replicas.values().stream()
-        .filter(
-            each ->
-                each.answers(nowMs)
-                    && !each.isSameProcess(group)
-                    && each.report.consensus != ConsensusState.OFF)
-        .filter(each -> each.priority != 0 || each.report.consensus == ConsensusState.SERVING)
-        .sorted(
-            Comparator.comparingLong(
-                    (MonitoredReplica each) -> Math.max(each.lostElectionMs, nowMs - REFUSED_MS))
-                .thenComparing(each -> each.report.consensus != ConsensusState.SERVING)
-                .thenComparing(each -> each.report.consensus != ConsensusState.SYNCING)
-                .thenComparing(each -> !each.report.isVoter)
-                .thenComparingInt(each -> each.priority)
-                .thenComparingLong(each -> -each.report.epoch)
-                .thenComparingLong(each -> -each.report.dataOffset()))
-        .toList();
   }
 
   /**
@@ -154,7 +126,7 @@ final class StrongGroup {
   String obstacle(long nowMs) {
     long voters = group.report.voters;
     long left =
-        group.replicas.values().stream()
+        group.replicas().stream()
             .filter(each -> each.answers(nowMs) && each.report.isVoter)
             .count();
     return voters == 0 || 2 * left > voters
@@ -164,5 +136,17 @@ final class StrongGroup {
             + " of "
             + voters
             + " voting data nodes are available, which is no majority";
+  }
+
+  void reset() {
+    formed = false;
+  }
+
+  void write(StateFields out) {
+    out.put("strong", formed ? "1" : null);
+  }
+
+  void read(StateFields in) {
+    formed = in.has("strong");
   }
 }
