@@ -10,7 +10,7 @@ import io.vigil.core.replication.Role;
 import io.vigil.core.replication.primary.PrimarySide;
 import io.vigil.core.replication.replica.ReplicaSide;
 import io.vigil.core.role.Replication;
-import io.vigil.core.sentinel.LeavingMessage;
+import io.vigil.core.sentinel.net.LeavingMessage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;

@@ -1,13 +1,30 @@
 package io.vigil.core.sentinel;
 
-
 import io.vigil.core.base.Address;
 import io.vigil.core.base.ByteText;
 import io.vigil.core.base.JsonObject;
 import io.vigil.core.env.Env;
 import io.vigil.core.observe.Metrics;
-import io.vigil.core.sentinel.ConfigurationReader.Refused;
-import io.vigil.core.sentinel.ConfigurationReader.Statement;
+import io.vigil.core.sentinel.command.SentinelCommands;
+import io.vigil.core.sentinel.command.SentinelOverrides;
+import io.vigil.core.sentinel.config.ConfigurationStore;
+import io.vigil.core.sentinel.config.SentinelSettings;
+import io.vigil.core.sentinel.configfile.ConfigurationLines;
+import io.vigil.core.sentinel.configfile.ConfigurationReader;
+import io.vigil.core.sentinel.configfile.ConfigurationReader.Refused;
+import io.vigil.core.sentinel.configfile.ConfigurationReader.Statement;
+import io.vigil.core.sentinel.configfile.GroupState;
+import io.vigil.core.sentinel.failover.QuorumCheck;
+import io.vigil.core.sentinel.group.Discovery;
+import io.vigil.core.sentinel.group.Group;
+import io.vigil.core.sentinel.group.Groups;
+import io.vigil.core.sentinel.monitor.DataNode;
+import io.vigil.core.sentinel.monitor.LocalSentinel;
+import io.vigil.core.sentinel.monitor.MonitoredPrimary;
+import io.vigil.core.sentinel.monitor.OtherSentinel;
+import io.vigil.core.sentinel.net.LinkPeer;
+import io.vigil.core.sentinel.status.GroupMetrics;
+import io.vigil.core.sentinel.status.GroupStatus;
 import io.vigil.core.spec.CommandSpec;
 import java.util.List;
 import java.util.Locale;
@@ -110,7 +127,7 @@ public final class SentinelService {
         primary.looksSane(nowMs),
         groups.find(group).mode().policy().candidates(nowMs).size(),
         (int) primary.sentinels().stream().filter(OtherSentinel::isReachable).count(),
-        primary.failover.inProgress());
+        primary.failover().inProgress());
   }
 
   /** Asks the servers of a group at once how they are, which is otherwise done in ten seconds. */
@@ -139,7 +156,7 @@ public final class SentinelService {
     for (Group group : groups.all()) {
       QuorumCheck.Result quorum = group.quorumCheck().run();
       if (!quorum.ok()) {
-        return group.primary().name + ": " + quorum.text();
+        return group.primary().name() + ": " + quorum.text();
       }
     }
     return null;
@@ -148,7 +165,7 @@ public final class SentinelService {
   /** Writes the web console's view of the group whose decoded name is given, or of the first. */
   public void writeStatus(JsonObject out, String name) {
     List<String> names =
-        groups.primaries().stream().map(group -> ByteText.decode(group.name)).toList();
+        groups.primaries().stream().map(group -> ByteText.decode(group.name())).toList();
     out.put("nowMs", sentinel.nowMs()).put("groups", names).put("nodes", List.of());
     if (!names.isEmpty()) {
       new GroupStatus(groups.all().get(Math.max(0, names.indexOf(name)))).write(out);
@@ -176,10 +193,10 @@ public final class SentinelService {
           String.format(
               Locale.ROOT,
               "name=%s,status=%s,address=%s:%d,slaves=%d,sentinels=%d",
-              primary.name,
+              primary.name(),
               primary.status(),
-              primary.address.host(),
-              primary.address.port(),
+              primary.address().host(),
+              primary.address().port(),
               primary.replicas().size(),
               primary.sentinels().size() + 1));
     }

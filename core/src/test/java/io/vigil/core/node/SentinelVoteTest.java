@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.config.ConfigRegistry;
 import io.vigil.core.config.Settings;
-import io.vigil.core.sentinel.ConfigurationReader.Refused;
-import io.vigil.core.sentinel.ConfigurationReader.Statement;
+import io.vigil.core.sentinel.configfile.ConfigurationReader.Refused;
+import io.vigil.core.sentinel.configfile.ConfigurationReader.Statement;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -63,6 +63,11 @@ class ArchitectureTest {
         new Wall("role", Rules::onlyNodeRoleChangesTheRole, "core.replication.Usurper"),
         new Wall("service", Rules::onlyServiceStateDecidesOnService, "Consensus.refusesClients()"),
         new Wall("strong mode", Rules::fewSeeConsensus, "core.replication.Usurper"),
+        new Wall(
+            "failover policy",
+            Rules::onlySentinelPolicyKnowsTheMode,
+            "ModeCheck.isStrong(",
+            "ModeCheck.isAsync("),
         new Wall("tables", Rules::onlyTheKeyspaceMutatesTables, "core.session.Reckless"),
         new Wall(
             "embedding API",

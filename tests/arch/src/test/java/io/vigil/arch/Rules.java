@@ -442,6 +442,26 @@ final class Rules {
             resideInAPackage(core + "consensus").and(not(simpleName("ConsensusState"))));
   }
 
+  /** The rest of Sentinel calls a {@code FailoverPolicy} without knowing which one it is. */
+  static ArchRule onlySentinelPolicyKnowsTheMode(String root) {
+    String sentinel = root + ".core.sentinel.";
+    String report = sentinel + "monitor.InfoReport";
+    return noClasses()
+        .that()
+        .resideInAPackage(sentinel + ".")
+        .and()
+        .resideOutsideOfPackage(sentinel + "policy")
+        .and()
+        .doNotHaveFullyQualifiedName(report)
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching(".*[.](AsyncPolicy|StrongPolicy|ConsensusState)")
+        .orShould()
+        .callMethod(report, "isStrongMember")
+        .orShould()
+        .callMethod(report, "servesAsynchronously");
+  }
+
   static ArchRule onlyTheKeyspaceMutatesTables(String root) {
     return classes()
         .that(

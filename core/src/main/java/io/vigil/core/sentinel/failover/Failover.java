@@ -1,0 +1,816 @@
+package io.vigil.core.sentinel.failover;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.resp.Reply;
+import io.vigil.core.sentinel.members.Membership;
+import io.vigil.core.sentinel.monitor.DataNode;
+import io.vigil.core.sentinel.monitor.Deadline;
+import io.vigil.core.sentinel.monitor.FailoverControl;
+import io.vigil.core.sentinel.monitor.FailoverState;
+import io.vigil.core.sentinel.monitor.LocalSentinel;
+import io.vigil.core.sentinel.monitor.MonitoredPrimary;
+import io.vigil.core.sentinel.monitor.MonitoredReplica;
+import io.vigil.core.sentinel.monitor.OtherSentinel;
+import io.vigil.core.sentinel.net.HelloMessage;
+import io.vigil.core.sentinel.policy.Candidates;
+import io.vigil.core.sentinel.policy.FailoverMode;
+import io.vigil.core.sentinel.policy.FailoverPolicy;
+
+/**
+ * The failover of one group, as a state machine driven by its primary's timer.
+ *
+ * <pre>
+ *   NONE --odown, after rank x 40 ms--> WAIT_START --elected--> SELECT_REPLICA --> SEND_PROMOTION --> WAIT_PROMOTION
+ *     ^                                     |                       |                   |                  |
+ *     |<----- not elected ------------------+<-- no good replica ---+<----- timeout ----+------------------+
+ *     |                                                                                  INFO says "master" |
+ *     +<-- (the group starts anew under its new primary) <-- UPDATE_CONFIG <-- RECONFIGURE_REPLICAS <-------+
+ * </pre>
+ *
+ * <p>Exact deadlines would make all Sentinels stand at once and split the vote. So each waits its
+ * rank among the reachable ones times {@value #RANK_DELAY_MS} ms, and a little chance, and
+ * meanwhile votes for whoever asks first. An election lost to a split vote, or won while no replica
+ * was fit, is tried again in a new epoch after a growing pause; one that another Sentinel won is
+ * not tried again for twice the failover timeout, the time that winner has for its work, unless it
+ * stands again: then others get their turn. A primary that answers again before a replica was
+ * chosen keeps its place.
+ *
+ * <p>The leader {@linkplain Fencing fences} the replicas before it chooses one. A fence that its
+ * leader left unresolved starts another election, which may name the old primary again.
+ *
+ * <p>Where an administrator orders a failover the primary mostly lives. It is then asked to hand
+ * over, by its own FAILOVER: it stops writing until the chosen replica has everything, so no write
+ * is lost. One that does not know how, may not be asked, or comes to no end is passed over, as a
+ * dead one is.
+ */
+public final class Failover implements FailoverControl, FailoverPolicy.Leader {
+  private static final int RANK_DELAY_MS = 40;
+  private static final int CHANCE_DELAY_MS = 20;
+
+  /** How long a Sentinel that was elected in vain may go on trying before another tries. */
+  private static final int TURN_MS = 5_000;
+
+  /** What Redis and we answer to FAILOVER while another one is under way. */
+  private static final String HANDS_OVER_ALREADY = "ERR FAILOVER already in progress";
+
+  private static final String UNKNOWN_TARGET = "ERR FAILOVER target HOST and PORT";
+
+  /** How long a primary may take to hand over; its clients wait meanwhile. */
+  private static final int HANDOVER_MS = 5_000;
+
+  /** Time for the result of an order to show in INFO. */
+  private static final int REPORT_WAIT_MS = 500;
+
+  /** A fence this old has lost its leader. */
+  private static final int ABANDONED_FENCE_MS = 5_000;
+
+  /** A nominee that is silent for this long is replaced by the next. */
+  private static final int NOMINEE_TIMEOUT_MS = 2_000;
+
+  private final LocalSentinel sentinel;
+  private final MonitoredPrimary primary;
+  private final Membership members;
+  private final FailoverMode mode;
+  private final Voter voter;
+  private final PrimarySwitch primarySwitch;
+
+  private FailoverState state = FailoverState.NONE;
+  private long stateSinceMs;
+  private long epoch;
+  private boolean forced;
+
+  /** A failover only with the help of the primary: one by order, which said so. */
+  private boolean onlyTogether;
+
+  /** Until when the primary may hand over; 0 where it does not. */
+  private long handoverEndsMs;
+
+  /** The primary is yet to be asked to hand over. */
+  private boolean triesHandover;
+
+  /** Null until this Sentinel, as leader, starts to fence the replicas. */
+  private Fencing fencing;
+
+  /** This election finishes what an earlier leader began. */
+  private boolean resolvesFence;
+
+  /**
+   * In strong mode, when the nominated replica last reported on its election; 0 if there is none.
+   */
+  private long nomineeHeardMs;
+
+  private boolean voteDurable;
+  private MonitoredReplica promoted;
+
+  /**
+   * When this Sentinel last stood or voted for another; none may start within twice the failover
+   * timeout of it.
+   */
+  private long lastAttemptMs = Long.MIN_VALUE / 2;
+
+  /** When this Sentinel last voted for another. */
+  private long lastVoteMs = Long.MIN_VALUE / 2;
+
+  /**
+   * Set after a split vote: the moment of the next try, instead of the rule above. 0 when none is
+   * planned.
+   */
+  private long retryMs;
+
+  private int splitVotes;
+
+  /** Elections won in a row without a replica to promote. */
+  private int vainElections;
+
+  private long standMs;
+  private long delayLoggedForMs = Long.MIN_VALUE;
+
+  public Failover(MonitoredPrimary primary, Membership members, FailoverMode mode) {
+    this.sentinel = primary.sentinel();
+    this.primary = primary;
+    this.members = members;
+    this.mode = mode;
+    this.voter = new Voter(primary, () -> votedForAnother(sentinel.nowMs()));
+    this.primarySwitch = new PrimarySwitch(primary, this);
+  }
+
+  public Voter voter() {
+    return voter;
+  }
+
+  /** Adopts or disputes the configuration that another Sentinel announces. */
+  public void reconcile(HelloMessage hello, OtherSentinel from) {
+    primarySwitch.reconcile(hello, from);
+  }
+
+  @Override
+  public void follow(MonitoredReplica successor) {
+    primarySwitch.follow(successor);
+  }
+
+  @Override
+  public void reported(DataNode node) {
+    mode.reported(node);
+  }
+
+  @Override
+  public void act(long nowMs, Deadline deadline) {
+    startWhenDue(nowMs, deadline);
+    advance(nowMs, deadline);
+  }
+
+  @Override
+  public boolean confirmPromotion(MonitoredReplica replica) {
+    // A nominee is promoted by its election, not by what its INFO says.
+    boolean confirmed =
+        replica == promoted && state == FailoverState.WAIT_PROMOTION && nomineeHeardMs == 0;
+    if (confirmed) {
+      promotionSeen();
+    }
+    return confirmed;
+  }
+
+  @Override
+  public FailoverState state() {
+    return state;
+  }
+
+  @Override
+  public long epoch() {
+    return epoch;
+  }
+
+  @Override
+  public void reset(long nowMs) {
+    voter.forgetLeader();
+    primarySwitch.reset();
+    fencing = null;
+    promoted = null;
+    forced = false;
+    handoverEndsMs = 0;
+    voteDurable = false;
+    standMs = 0;
+    retryMs = 0;
+    splitVotes = 0;
+    vainElections = 0;
+    lastAttemptMs = Long.MIN_VALUE / 2;
+    lastVoteMs = Long.MIN_VALUE / 2;
+    enter(FailoverState.NONE, nowMs);
+  }
+
+  @Override
+  public boolean isForced() {
+    return forced;
+  }
+
+  @Override
+  public boolean isStanding() {
+    return state == FailoverState.WAIT_START && voteDurable;
+  }
+
+  @Override
+  public boolean isHandingOver() {
+    return handoverEndsMs != 0 && state == FailoverState.WAIT_PROMOTION;
+  }
+
+  @Override
+  public MonitoredReplica promoted() {
+    return promoted;
+  }
+
+  @Override
+  public boolean isAwaiting(MonitoredReplica replica) {
+    return switch (state) {
+      case SELECT_REPLICA -> fencing != null && fencing.isCatchingUp(replica);
+      case WAIT_PROMOTION -> replica == promoted;
+      case RECONFIGURE_REPLICAS -> replica.isReconfiguring();
+      default -> false;
+    };
+  }
+
+  /**
+   * This Sentinel voted for another one, which now has the time of a failover to itself. A second
+   * vote within that time tells that it came to nothing, perhaps for want of a replica which that
+   * Sentinel can reach and this one can: then it is soon this one's turn.
+   */
+  private void votedForAnother(long nowMs) {
+    boolean inVain = nowMs - lastVoteMs < primary.options().failoverTimeoutMs() * 2;
+    lastVoteMs = nowMs;
+    if (!inVain) {
+      lastAttemptMs = nowMs;
+      retryMs = 0;
+    } else if (retryMs < nowMs) {
+      retryMs = nowMs + Math.min(TURN_MS, primary.options().failoverTimeoutMs() * 2);
+    }
+    splitVotes = 0;
+    if (state == FailoverState.WAIT_START && !forced) {
+      abort("-failover-abort-not-elected", nowMs);
+    }
+  }
+
+  @Override
+  public void resetStandDelay() {
+    standMs = 0;
+    vainElections = 0;
+  }
+
+  /**
+   * Starts a failover when the primary is down, none is under way or too recent, and the wait by
+   * rank is over.
+   */
+  private void startWhenDue(long nowMs, Deadline deadline) {
+    boolean abandoned =
+        primary.hasUnresolvedFence(ABANDONED_FENCE_MS, nowMs)
+            && nowMs - Math.max(lastAttemptMs, lastVoteMs) >= ABANDONED_FENCE_MS;
+    if (inProgress()
+        || (!abandoned && (!primary.objectivelyDown() || waitsForOthers(nowMs, deadline)))) {
+      return;
+    }
+    if (standMs == 0) {
+      standMs = nowMs + rank() * RANK_DELAY_MS + sentinel.rng().nextInt(CHANCE_DELAY_MS + 1);
+    }
+    if (nowMs < standMs) {
+      deadline.at(standMs);
+      return;
+    }
+    start(false, nowMs);
+  }
+
+  private boolean waitsForOthers(long nowMs, Deadline deadline) {
+    long dueMs = retryMs != 0 ? retryMs : lastAttemptMs + primary.options().failoverTimeoutMs() * 2;
+    dueMs = mode.policy().nextAttemptMs(dueMs, Math.max(lastAttemptMs, lastVoteMs));
+    if (nowMs >= dueMs) {
+      return false;
+    }
+    deadline.at(dueMs);
+    if (retryMs == 0 && delayLoggedForMs != lastAttemptMs) {
+      delayLoggedForMs = lastAttemptMs;
+      sentinel
+          .env()
+          .log()
+          .warning(
+              "Next failover delay: I will not start a failover before "
+                  + (dueMs - nowMs)
+                  + " ms have passed");
+    }
+    return true;
+  }
+
+  private long rank() {
+    long before = 0;
+    for (OtherSentinel other : primary.sentinels()) {
+      if (other.isReachable() && other.runId().compareTo(sentinel.myId()) < 0) {
+        before++;
+      }
+    }
+    return before;
+  }
+
+  @Override
+  public long turnMs() {
+    return rank() * REPORT_WAIT_MS;
+  }
+
+  @Override
+  public void relieve(long nowMs) {
+    if (!inProgress() && primary.canHandOver() && mode.policy().best(nowMs) != null) {
+      order(true, nowMs);
+      primary.step();
+    }
+  }
+
+  /** A failover by order; {@code together} for one only with the help of the primary. */
+  public void order(boolean together, long nowMs) {
+    onlyTogether = together;
+    start(true, nowMs);
+  }
+
+  /**
+   * Stands for leader of a new epoch; a forced failover, by an administrator's order, needs no
+   * votes.
+   */
+  private void start(boolean byOrder, long nowMs) {
+    epoch = sentinel.nextEpoch();
+    forced = byOrder;
+    triesHandover = byOrder;
+    resolvesFence = primary.hasUnresolvedFence(0, nowMs);
+    standMs = 0;
+    retryMs = 0;
+    lastAttemptMs = nowMs;
+    voteDurable = false;
+    enter(FailoverState.WAIT_START, nowMs);
+    sentinel.announceEpoch(primary);
+    sentinel.events().warning("+try-failover", primary, "");
+    long standingIn = epoch;
+    voter.vote(
+        epoch, sentinel.myId(), (leader, unused) -> ownVoteSaved(standingIn, leader != null));
+  }
+
+  /**
+   * Without its own vote on disk a Sentinel must not lead: it leaves the field to the others, whom
+   * it has not asked yet and so not held back, and stands again when the disk may have room.
+   */
+  private void ownVoteSaved(long standingIn, boolean durable) {
+    if (epoch != standingIn || state != FailoverState.WAIT_START) {
+      return;
+    }
+    if (durable) {
+      voteDurable = true;
+      stateSinceMs = sentinel.nowMs(); // The others' time to answer begins now.
+      primary.askOthersNow(sentinel.nowMs());
+    } else {
+      long nowMs = sentinel.nowMs();
+      abort("-failover-abort-not-elected", nowMs);
+      retryMs = nowMs + electionTimeoutMs();
+    }
+    primary.step();
+  }
+
+  private long electionTimeoutMs() {
+    return Math.min(sentinel.timings().electionTimeoutMs(), mode.policy().stepTimeoutMs());
+  }
+
+  private void enter(FailoverState next, long nowMs) {
+    state = next;
+    stateSinceMs = nowMs;
+    nomineeHeardMs = 0;
+  }
+
+  /** Takes every step that can be taken now. */
+  private void advance(long nowMs, Deadline deadline) {
+    FailoverState before;
+    do {
+      before = state;
+      switch (state) {
+        case NONE, UPDATE_CONFIG -> {}
+        case WAIT_START -> countVotes(nowMs, deadline);
+        case SELECT_REPLICA -> selectReplica(nowMs, deadline);
+        case SEND_PROMOTION -> sendPromotion(nowMs, deadline);
+        case WAIT_PROMOTION -> awaitPromotion(nowMs, deadline);
+        case RECONFIGURE_REPLICAS -> reconfigureReplicas(nowMs, deadline);
+      }
+    } while (state != before && state != FailoverState.UPDATE_CONFIG);
+    if (state == FailoverState.UPDATE_CONFIG) {
+      if (triesHandover && primary.report().knowsPositions()) {
+        // It pauses its clients until this order, and some of them wait for +switch-master.
+        primary.confirmRoles(promoted);
+      }
+      primarySwitch.switchToPromoted();
+    }
+  }
+
+  private void countVotes(long nowMs, Deadline deadline) {
+    if (!voteDurable) {
+      return;
+    }
+    Tally tally = Tally.of(primary, voter, epoch, sentinel.myId());
+    if (forced || (tally.mine() >= primary.votesNeeded() && isAuthorized())) {
+      elected(nowMs);
+    } else if (tally.isWonByAnother(primary.votesNeeded())) {
+      abort("-failover-abort-not-elected", nowMs);
+    } else if (tally.isSplit(primary.votesNeeded())) {
+      splitVotes++;
+      abort("-failover-abort-not-elected", nowMs);
+      long pauseMs = Math.min(100L << Math.min(splitVotes - 1, 4), 1_600);
+      retryMs = nowMs + pauseMs + sentinel.rng().nextInt(200);
+      deadline.at(retryMs);
+    } else {
+      long timeoutMs = electionTimeoutMs();
+      if (nowMs - stateSinceMs > timeoutMs) {
+        abort("-failover-abort-not-elected", nowMs);
+      } else {
+        deadline.at(stateSinceMs + timeoutMs + 1);
+      }
+    }
+  }
+
+  private boolean isAuthorized() {
+    return !mode.policy().needsMemberMajority() || members.elects(epoch);
+  }
+
+  private void elected(long nowMs) {
+    splitVotes = 0;
+    sentinel.events().warning("+elected-leader", primary, "");
+    sentinel.crashIfAsked(LocalSentinel.CRASH_AFTER_ELECTION);
+    enter(FailoverState.SELECT_REPLICA, nowMs);
+    sentinel.events().warning("+failover-state-select-slave", primary, "");
+  }
+
+  private void selectReplica(long nowMs, Deadline deadline) {
+    triesHandover &= onlyTogether || primary.canHandOver();
+    if (triesHandover) {
+      select(mode.policy().best(nowMs), nowMs);
+    } else if (isPrimaryBack() && !resolvesFence) {
+      abort("-failover-abort-master-is-back", nowMs);
+      retryMs = nowMs; // should it go again, nobody else may stand for a while
+    } else {
+      mode.policy().selectReplica(this, lastAttemptMs, nowMs, deadline);
+    }
+  }
+
+  @Override
+  public void selectUnderFence(long nowMs, Deadline deadline) {
+    if (fencing == null) {
+      fencing = new Fencing(primary, epoch, nowMs);
+    }
+    if (fencing.isComplete(nowMs, deadline)) {
+      selectFenced(new Candidates(primary, nowMs), nowMs, deadline);
+    }
+  }
+
+  @Override
+  public void selectNominee(MonitoredReplica nominee, long nowMs) {
+    fencing = null;
+    select(nominee, nowMs);
+  }
+
+  private void nominate(long nowMs) {
+    long orderedIn = epoch;
+    MonitoredReplica nominee = promoted;
+    sentinel.events().notice("+failover-state-wait-promotion", nominee, "");
+    enter(FailoverState.WAIT_PROMOTION, nowMs);
+    nomineeHeardMs = nowMs;
+    mode.nominate(
+        nominee,
+        () -> {
+          boolean wanted = epoch == orderedIn && promoted == nominee && nomineeHeardMs != 0;
+          nomineeHeardMs = wanted ? sentinel.nowMs() : nomineeHeardMs;
+          return wanted;
+        },
+        won -> {
+          if (won) {
+            promotionSeen();
+          } else {
+            tryNextNominee(sentinel.nowMs());
+            primary.step();
+          }
+        });
+  }
+
+  private void tryNextNominee(long nowMs) {
+    promoted.lostElection(nowMs);
+    promoted = null;
+    enter(FailoverState.SELECT_REPLICA, nowMs);
+  }
+
+  private boolean isPrimaryBack() {
+    return !forced && !primary.subjectivelyDown();
+  }
+
+  private void selectFenced(Candidates candidates, long nowMs, Deadline deadline) {
+    MonitoredReplica preferred = candidates.preferred();
+    MonitoredReplica newest = candidates.newest();
+    if (fencing.higherEpoch() != 0) {
+      retryAbove(fencing.higherEpoch(), nowMs, deadline);
+    } else if (isPrimaryBack() && !candidates.hasSuccessor()) {
+      keepAddress(nowMs);
+    } else if (!forced && candidates.isBestAtPrimaryAddress()) {
+      primary.sendReplicaOf(null);
+      keepAddress(nowMs);
+    } else if (preferred == null
+        || preferred.report().dataOffset() >= newest.report().dataOffset()) {
+      select(preferred, nowMs);
+    } else if (!fencing.catchesUp(preferred, newest, nowMs, deadline)) {
+      select(fencing.isCatchingUp(preferred) ? candidates.newestPromotable() : preferred, nowMs);
+    }
+  }
+
+  /** A replica has granted this epoch to another leader, who may still be at work. */
+  private void retryAbove(long granted, long nowMs, Deadline deadline) {
+    boolean busy =
+        primary.replicas().stream()
+            .anyMatch(each -> each.report().fenceEpoch() == granted && !fencing.holds(each));
+    boolean byOrder = forced;
+    sentinel.raiseEpoch(granted);
+    abort("-failover-abort-not-elected", nowMs);
+    if (!busy) {
+      start(byOrder, nowMs);
+    } else {
+      retryMs = nowMs + ABANDONED_FENCE_MS;
+      deadline.at(retryMs);
+    }
+  }
+
+  /** This epoch names the old address again, which overrules what an earlier leader decided. */
+  private void keepAddress(long nowMs) {
+    primary.configEpoch(epoch);
+    abort("-failover-abort-master-is-back", nowMs);
+    retryMs = nowMs + REPORT_WAIT_MS;
+    sentinel.saveConfiguration();
+    primary.publishSoon();
+  }
+
+  private void select(MonitoredReplica chosen, long nowMs) {
+    if (chosen == null) {
+      abort("-failover-abort-no-good-slave", nowMs);
+      lookAgainForReplica(nowMs);
+      return;
+    }
+    sentinel.events().warning("+selected-slave", chosen, "");
+    vainElections = 0;
+    promoted = chosen;
+    enter(FailoverState.SEND_PROMOTION, nowMs);
+    sentinel.events().notice("+failover-state-send-slaveof-noone", chosen, "");
+  }
+
+  /**
+   * A replica that is unfit now may be fit soon, and those who voted hold back in favour of this
+   * Sentinel: it stands again after a pause that grows to what the rule is.
+   */
+  private void lookAgainForReplica(long nowMs) {
+    if (!primary.replicas().isEmpty()) {
+      vainElections++;
+      long longestMs = primary.options().failoverTimeoutMs() * 2;
+      long pauseMs = 1_000L << Math.min(vainElections - 1, 20);
+      retryMs = nowMs + Math.min(pauseMs, longestMs);
+    }
+  }
+
+  private void promotionRefused(long orderedIn) {
+    if (epoch == orderedIn && state == FailoverState.WAIT_PROMOTION) {
+      long nowMs = sentinel.nowMs();
+      abort("-failover-abort-no-good-slave", nowMs);
+      lookAgainForReplica(nowMs);
+    }
+  }
+
+  private void sendPromotion(long nowMs, Deadline deadline) {
+    long orderedIn = epoch;
+    if (triesHandover && primary.canHandOver()) {
+      askForHandover(nowMs);
+    } else if (triesHandover) {
+      abort("-failover-abort-master-is-away", nowMs);
+    } else if (fencing == null) {
+      nominate(nowMs);
+    } else if (fencing.promote(promoted, () -> promotionRefused(orderedIn))) {
+      sentinel.events().notice("+failover-state-wait-promotion", promoted, "");
+      enter(FailoverState.WAIT_PROMOTION, nowMs);
+      promoted.step();
+    } else {
+      abortWhenLate(nowMs, deadline);
+    }
+  }
+
+  private void askForHandover(long nowMs) {
+    long patienceMs = Math.min(primary.options().failoverTimeoutMs() / 2, HANDOVER_MS);
+    long endsMs = nowMs + patienceMs + REPORT_WAIT_MS;
+    // CLIENT PAUSE blocks the link to a stock primary, which then has nothing left to hand over.
+    boolean mayBeBlocked = !primary.report().knowsPositions() && !onlyTogether;
+    handoverEndsMs = mayBeBlocked ? Math.min(endsMs, nowMs + 2 * REPORT_WAIT_MS) : endsMs;
+    if (promoted.report().knowsPositions()) {
+      promoted.link().send(reply -> {}, promoted.command("CLIENT"), "UNPAUSE");
+    }
+    // The primary knows its replica only by what that announces, be it a name or an IP address.
+    Address listed =
+        primary.report().replicas().stream()
+            .filter(each -> sentinel.names().areSame(each, promoted.address()))
+            .findFirst()
+            .orElse(promoted.address());
+    sendHandover(listed, patienceMs, endsMs);
+    sentinel.events().notice("+failover-state-wait-promotion", promoted, "");
+    enter(FailoverState.WAIT_PROMOTION, nowMs);
+    promoted.step();
+  }
+
+  private void sendHandover(Address target, long timeoutMs, long endsMs) {
+    long orderedIn = epoch;
+    Address numeric = new Address(sentinel.names().numeric(target.host()), target.port());
+    primary
+        .link()
+        .send(
+            reply -> {
+              if (epoch != orderedIn || handoverEndsMs == 0) {
+                return;
+              }
+              if (!(reply instanceof Reply.Failure failure)) {
+                handoverEndsMs = endsMs;
+              } else if (failure.text().startsWith(UNKNOWN_TARGET) && !numeric.equals(target)) {
+                sendHandover(numeric, timeoutMs, endsMs); // It attached after the last INFO.
+              } else {
+                handoverRefused(failure.text());
+              }
+            },
+            primary.command("FAILOVER"),
+            "TO",
+            target.host(),
+            Integer.toString(target.port()),
+            "TIMEOUT",
+            Long.toString(Math.max(1, timeoutMs)));
+  }
+
+  private void handoverRefused(String reason) {
+    if (state != FailoverState.WAIT_PROMOTION || handoverEndsMs == 0) {
+      return;
+    }
+    tellNoHandover(reason);
+    if (reason.startsWith(HANDS_OVER_ALREADY)) {
+      abort("-failover-abort-not-elected", sentinel.nowMs()); // for somebody else: let it be
+    } else {
+      promoteAlone(sentinel.nowMs());
+    }
+    primary.step();
+  }
+
+  private void tellNoHandover(String reason) {
+    sentinel.env().log().warning(primary.describe() + " does not hand over: " + reason);
+  }
+
+  /** The primary does not hand over: its replica is promoted as if it were dead. */
+  private void promoteAlone(long nowMs) {
+    handoverEndsMs = 0;
+    if (onlyTogether) {
+      abort("-failover-abort-master-is-away", nowMs);
+    } else {
+      triesHandover = false;
+      promoted = null;
+      enter(FailoverState.SELECT_REPLICA, nowMs);
+    }
+  }
+
+  private void awaitPromotion(long nowMs, Deadline deadline) {
+    if (nomineeHeardMs != 0) {
+      if (!promoted.answers(nowMs) || nowMs - nomineeHeardMs > NOMINEE_TIMEOUT_MS) {
+        tryNextNominee(nowMs);
+      }
+      deadline.at(nowMs + REPORT_WAIT_MS);
+      return;
+    }
+    if (handoverEndsMs != 0 && nowMs >= handoverEndsMs) {
+      tellNoHandover("it takes too long");
+      promoteAlone(nowMs);
+    }
+    if (handoverEndsMs != 0) {
+      deadline.at(handoverEndsMs);
+    }
+    if (state == FailoverState.WAIT_PROMOTION) {
+      abortWhenLate(nowMs, deadline);
+    }
+  }
+
+  private void abortWhenLate(long nowMs, Deadline deadline) {
+    if (nowMs - stateSinceMs > primary.options().failoverTimeoutMs()) {
+      abort("-failover-abort-slave-timeout", nowMs);
+    } else {
+      deadline.at(stateSinceMs + primary.options().failoverTimeoutMs() + 1);
+    }
+  }
+
+  private void abort(String event, long nowMs) {
+    sentinel.events().warning(event, primary, "");
+    // Once a promotion has been sent, only another election may lift the fences.
+    if (fencing != null && state.compareTo(FailoverState.WAIT_PROMOTION) < 0) {
+      fencing.release();
+    }
+    fencing = null;
+    if (forced) {
+      retryMs = nowMs; // An order that came to nothing must not keep a dead primary in its place.
+    }
+    forced = false;
+    handoverEndsMs = 0;
+    promoted = null;
+    enter(FailoverState.NONE, nowMs);
+  }
+
+  /**
+   * The chosen replica reports that it is a primary: from here on the group's address is its
+   * address.
+   */
+  private void promotionSeen() {
+    long nowMs = sentinel.nowMs();
+    primary.configEpoch(epoch);
+    enter(FailoverState.RECONFIGURE_REPLICAS, nowMs);
+    sentinel.saveConfiguration();
+    sentinel.events().warning("+promoted-slave", promoted, "");
+    sentinel.crashIfAsked(LocalSentinel.CRASH_AFTER_PROMOTION);
+    if (handoverEndsMs != 0) {
+      handoverEndsMs = 0;
+      if (!primary.report().knowsPositions()) {
+        primary.confirmRoles(promoted);
+      }
+    } else if (primary.isResponsive(nowMs) && !promoted.isSameProcess(primary)) {
+      primary.sendReplicaOf(promoted.address());
+    }
+    sentinel.events().warning("+failover-state-reconf-slaves", primary, "");
+    primarySwitch.runReconfigScript("leader", primary.address(), promoted.address());
+    primary.publishSoon();
+    primary.step();
+  }
+
+  /**
+   * A newer configuration says that {@code decided} is the primary: this failover ends, unless it
+   * says the same. What it has ordered is taken back at once, so that there are two primaries, or
+   * none, for no longer than must be.
+   */
+  void giveWayTo(Address decided, long nowMs) {
+    if (promoted == null && !forced) {
+      return;
+    }
+    if (promoted != null && sentinel.names().areSame(promoted.address(), decided)) {
+      return;
+    }
+    MonitoredReplica chosen = primary.findReplica(decided);
+    if (chosen != null && chosen.reconfiguration() != MonitoredReplica.Reconfiguration.NONE) {
+      chosen.sendReplicaOf(null);
+    }
+    if (state.compareTo(FailoverState.WAIT_PROMOTION) >= 0) {
+      promoted.sendReplicaOf(decided);
+    }
+    abort("-failover-abort-not-elected", nowMs);
+  }
+
+  private void reconfigureReplicas(long nowMs, Deadline deadline) {
+    int busy = 0;
+    for (MonitoredReplica replica : primary.replicas()) {
+      replica.expireReconfiguration(nowMs);
+      busy += replica.isReconfiguring() ? 1 : 0;
+    }
+    for (MonitoredReplica replica : primary.replicas()) {
+      if (busy >= mode.policy().parallelSyncs()) {
+        break;
+      }
+      boolean waiting =
+          !replica.isPromoted()
+              && replica.reconfiguration() == MonitoredReplica.Reconfiguration.NONE;
+      if (waiting && replica.reconfigure(promoted, "+slave-reconf-sent", nowMs)) {
+        busy++;
+        replica.step();
+      }
+    }
+    detectEnd(nowMs, deadline);
+  }
+
+  private void detectEnd(long nowMs, Deadline deadline) {
+    if (!mode.policy().mayEnd(promoted)) {
+      return;
+    }
+    int left = 0;
+    for (MonitoredReplica replica : primary.replicas()) {
+      boolean settled =
+          replica.isPromoted()
+              || replica.reconfiguration() == MonitoredReplica.Reconfiguration.DONE
+              || replica.subjectivelyDown();
+      left += settled ? 0 : 1;
+    }
+    boolean late = nowMs - stateSinceMs > mode.policy().stepTimeoutMs();
+    if (late) {
+      sentinel.events().warning("+failover-end-for-timeout", primary, "");
+    }
+    if (left == 0 || late) {
+      sentinel.events().warning("+failover-end", primary, "");
+      enter(FailoverState.UPDATE_CONFIG, nowMs);
+    }
+    if (late) {
+      tellTheRest(nowMs);
+    }
+    deadline.at(stateSinceMs + mode.policy().stepTimeoutMs() + 1);
+  }
+
+  private void tellTheRest(long nowMs) {
+    for (MonitoredReplica replica : primary.replicas()) {
+      if (!replica.isPromoted()
+          && replica.reconfiguration() == MonitoredReplica.Reconfiguration.NONE) {
+        replica.reconfigure(promoted, "+slave-reconf-sent-be", nowMs);
+      }
+    }
+  }
+}

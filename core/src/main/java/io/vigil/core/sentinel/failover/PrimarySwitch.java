@@ -1,0 +1,162 @@
+package io.vigil.core.sentinel.failover;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.env.Log.Level;
+import io.vigil.core.sentinel.monitor.LocalSentinel;
+import io.vigil.core.sentinel.monitor.MonitoredPrimary;
+import io.vigil.core.sentinel.monitor.MonitoredReplica;
+import io.vigil.core.sentinel.monitor.OtherSentinel;
+import io.vigil.core.sentinel.net.HelloMessage;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Moves a group to another primary: after a failover, a hand-over or a newer configuration. */
+final class PrimarySwitch {
+  private final LocalSentinel sentinel;
+  private final MonitoredPrimary primary;
+  private final Failover failover;
+
+  /** The address that another Sentinel named in the same epoch, and that was overruled. */
+  private Address overruled;
+
+  PrimarySwitch(MonitoredPrimary primary, Failover failover) {
+    this.sentinel = primary.sentinel();
+    this.primary = primary;
+    this.failover = failover;
+  }
+
+  void reset() {
+    overruled = null;
+  }
+
+  /** Compares the configuration in a hello message with this Sentinel's. */
+  void reconcile(HelloMessage hello, OtherSentinel from) {
+    int newer = Long.compareUnsigned(hello.configEpoch(), primary.configEpoch());
+    if (newer > 0) {
+      adoptConfiguration(hello, from);
+    } else if (newer == 0) {
+      settleDispute(hello);
+    }
+  }
+
+  /**
+   * Takes a newer configuration. A failover that this Sentinel leads gives way to it where its
+   * epoch is newer still: two leaders, each by an administrator's order, need no votes.
+   */
+  private void adoptConfiguration(HelloMessage hello, OtherSentinel from) {
+    primary.configEpoch(hello.configEpoch());
+    Address before = primary.currentAddress();
+    boolean isSame = sentinel.names().areSame(before, hello.primary());
+    if (!isSame || Long.compareUnsigned(hello.configEpoch(), failover.epoch()) > 0) {
+      failover.giveWayTo(hello.primary(), sentinel.nowMs());
+    }
+    if (isSame) {
+      sentinel.saveConfiguration();
+      return;
+    }
+    sentinel.events().warning("+config-update-from", from, "");
+    if (primary.findReplica(hello.primary()) == null) {
+      primary.groupId(null); // It may have been learnt from a node that was never the primary.
+    }
+    observeSwitch(before, hello.primary());
+  }
+
+  /**
+   * Two failovers by order may take the same epoch and choose different replicas. Equal epochs
+   * never give way to each other, so the Sentinel with the greater id takes a new one for what it
+   * says, once, if it is sure of its primary.
+   */
+  private void settleDispute(HelloMessage hello) {
+    boolean disputed =
+        primary.configEpoch() != 0
+            && !sentinel.names().areSame(primary.currentAddress(), hello.primary())
+            && !hello.primary().equals(overruled)
+            && sentinel.myId().compareTo(hello.speakerId()) > 0
+            && (primary.currentAddress() != primary.address()
+                || primary.looksSane(sentinel.nowMs()));
+    if (disputed) {
+      overruled = hello.primary();
+      primary.configEpoch(sentinel.nextEpoch());
+      sentinel.saveConfiguration();
+      sentinel.announceEpoch(primary);
+      primary.publishSoon();
+    }
+  }
+
+  /**
+   * The group's primary has handed its role to {@code heir}, without a Sentinel that tells of it:
+   * this one does.
+   */
+  void follow(MonitoredReplica heir) {
+    primary.confirmRoles(heir);
+    for (MonitoredReplica replica : primary.replicas()) {
+      if (replica != heir) {
+        replica.reconfigure(heir, "+slave-reconf-sent", sentinel.nowMs());
+      }
+    }
+    primary.configEpoch(sentinel.nextEpoch());
+    sentinel.announceEpoch(primary);
+    observeSwitch(primary.address(), heir.address());
+    primary.publishSoon();
+  }
+
+  /** The failover is complete: the promoted replica is the group's primary. */
+  void switchToPromoted() {
+    Address target = failover.promoted().address();
+    announceSwitch(primary.address(), target);
+    moveTo(target);
+  }
+
+  /** The group has another primary, to which this Sentinel has not promoted it. */
+  private void observeSwitch(Address from, Address target) {
+    announceSwitch(from, target);
+    runReconfigScript("observer", from, target);
+    moveTo(target);
+  }
+
+  private void announceSwitch(Address from, Address target) {
+    String text =
+        primary.name()
+            + " "
+            + sentinel.announced(from).spaced()
+            + " "
+            + sentinel.announced(target).spaced();
+    primary.observer().switched(target);
+    sentinel.events().plain(Level.WARNING, "+switch-master", primary, text);
+  }
+
+  /**
+   * Replicas stay known under the new address, and the old primary becomes one: it will be told
+   * when it returns.
+   */
+  private void moveTo(Address target) {
+    List<Address> replicas = new ArrayList<>();
+    for (MonitoredReplica replica : primary.replicas()) {
+      if (!sentinel.names().areSame(replica.address(), target)) {
+        replicas.add(replica.address());
+      }
+    }
+    if (!sentinel.names().areSame(primary.address(), target)) {
+      replicas.add(primary.address());
+    }
+    primary.restart(target, replicas);
+    sentinel.saveConfiguration();
+    primary.step();
+  }
+
+  void runReconfigScript(String role, Address from, Address to) {
+    if (primary.options().clientReconfigScript() != null) {
+      sentinel
+          .scripts()
+          .schedule(
+              primary.options().clientReconfigScript(),
+              primary.name(),
+              role,
+              "start",
+              sentinel.announced(from).host(),
+              Integer.toString(from.port()),
+              sentinel.announced(to).host(),
+              Integer.toString(to.port()));
+    }
+  }
+}

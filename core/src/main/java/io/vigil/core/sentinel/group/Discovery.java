@@ -1,0 +1,95 @@
+package io.vigil.core.sentinel.group;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.sentinel.monitor.LocalSentinel;
+import io.vigil.core.sentinel.monitor.MonitoredPrimary;
+import io.vigil.core.sentinel.monitor.OtherSentinel;
+import io.vigil.core.sentinel.net.HelloMessage;
+import java.util.List;
+import java.util.Locale;
+
+/** Learns of other Sentinels, their epochs and their configurations from hello messages. */
+public final class Discovery {
+  private final LocalSentinel sentinel;
+  private final Groups groups;
+
+  public Discovery(LocalSentinel sentinel, Groups groups) {
+    this.sentinel = sentinel;
+    this.groups = groups;
+  }
+
+  public void receivedHello(String text) {
+    HelloMessage hello = HelloMessage.parse(text);
+    if (hello == null || hello.speakerId().equals(sentinel.myId())) {
+      return;
+    }
+    if (!sentinel.canBeReached(hello.speaker()) || !sentinel.canBeReached(hello.primary())) {
+      sentinel.env().log().verbose("Ignored a hello message with an invalid address: " + text);
+      return;
+    }
+    Group group = groups.find(hello.primaryName());
+    if (group == null) {
+      return;
+    }
+    // A replica that catches up replays the hellos of this Sentinel's predecessor.
+    if (sentinel.isOwnAddress(hello.speaker())) {
+      return;
+    }
+    group.members().heardHello(hello.speakerId());
+    OtherSentinel speaker = knowSpeaker(group, hello);
+    sentinel.adoptEpoch(hello.currentEpoch(), group.primary());
+    group.failover().reconcile(hello, speaker);
+    speaker.heardHello();
+  }
+
+  private OtherSentinel knowSpeaker(Group group, HelloMessage hello) {
+    MonitoredPrimary primary = group.primary();
+    OtherSentinel known = primary.findSentinel(hello.speakerId());
+    if (known != null && sentinel.names().areSame(known.address(), hello.speaker())) {
+      return known;
+    }
+    if (known != null) {
+      primary.forget(known);
+      sentinel
+          .events()
+          .notice(
+              "+sentinel-address-switch",
+              primary,
+              String.format(
+                  Locale.ROOT,
+                  " ip %s port %d for %s",
+                  hello.speaker().host(),
+                  hello.speaker().port(),
+                  hello.speakerId()));
+    }
+    vacateAddress(group, hello, known == null);
+    OtherSentinel added = groups.addSentinel(primary, hello.speakerId(), hello.speaker());
+    if (known == null) {
+      sentinel.events().notice("+sentinel", added, "");
+    }
+    sentinel.saveConfiguration();
+    return added;
+  }
+
+  /**
+   * Two ids at one address would count one process twice. A new Sentinel takes the place of the one
+   * that was there. If a known one moved there, the other stays counted, with port 0 until its next
+   * hello. Either way the number of known Sentinels does not shrink.
+   */
+  private void vacateAddress(Group group, HelloMessage hello, boolean isNew) {
+    MonitoredPrimary primary = group.primary();
+    boolean replaces = isNew;
+    for (OtherSentinel other : List.copyOf(primary.sentinels())) {
+      if (sentinel.names().areSame(other.address(), hello.speaker())) {
+        sentinel.events().notice("+sentinel-invalid-addr", other, "");
+        primary.forget(other);
+        if (replaces) {
+          group.members().displaced(other.runId(), hello.speakerId());
+          replaces = false;
+        } else {
+          groups.addSentinel(primary, other.runId(), new Address(other.address().host(), 0));
+        }
+      }
+    }
+  }
+}

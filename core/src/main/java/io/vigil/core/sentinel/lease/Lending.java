@@ -1,0 +1,141 @@
+package io.vigil.core.sentinel.lease;
+
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.resp.Reply;
+import io.vigil.core.sentinel.monitor.DataNode;
+import io.vigil.core.sentinel.monitor.Deadline;
+import io.vigil.core.sentinel.monitor.MonitoredPrimary;
+import io.vigil.core.sentinel.net.Replies;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * The part of this Sentinel in one node's right to write, where the group asks for that: lends it
+ * to the primary with every ping, and takes it back from a node that is none any more, so that the
+ * next primary need not wait for the end of the loan.
+ *
+ * <p>The node counts a loan from a moment that it has named, this Sentinel from the moment at which
+ * it heard of that, which is later, and for a tenth longer: so here the loan never ends first. The
+ * words are those of {@code WriteLease} in {@code replication}.
+ */
+public final class Lending implements DataNode.LeaseRenewal {
+  private final DataNode node;
+  private final WriteLoans loans;
+
+  /** The life of the node that named {@link #namedMs}; null before it has named one. */
+  private String run;
+
+  private long namedMs;
+  private long heardMs;
+  private long lastSentMs = Long.MIN_VALUE / 2;
+
+  /** The last lease must be renewed in time even if down-after has been raised since. */
+  private long lastPeriodMs;
+
+  private boolean hasLent;
+  private boolean refusalTold;
+
+  public Lending(DataNode node, WriteLoans loans) {
+    this.loans = loans;
+    this.node = node;
+  }
+
+  /** Sends what is due on the node's link. */
+  @Override
+  public void act(long nowMs, Deadline deadline) {
+    MonitoredPrimary group = node.primary();
+    boolean lends = group.writer() == node;
+    if (!group.lendsWrites() || !lends && !loans.isHeldBy(node.address(), nowMs)) {
+      return;
+    }
+    DataNode writer = group.writer();
+    if (!lends
+        && writer != null
+        && node.sentinel().names().areSame(node.address(), writer.address())) {
+      return; // The primary is also listed under an alias: this would revoke its own lease.
+    }
+    long periodMs = node.sentinel().timings().pingPeriodFor(group.downAfterMs());
+    boolean fresh = run != null && nowMs - heardMs < periodMs * 2;
+    long freeMs = lends ? loans.freeForMs(node.address()) : nowMs;
+    boolean canLend = lends && fresh && freeMs <= nowMs;
+    long dueMs = canLend && !hasLent ? nowMs : lastSentMs + Math.min(periodMs, lastPeriodMs);
+    if (nowMs >= dueMs && node.link().canSend()) {
+      lastSentMs = nowMs;
+      lastPeriodMs = periodMs;
+      dueMs = nowMs + periodMs;
+      if (lends) {
+        send(canLend ? loan(group) : List.of(), false);
+      } else {
+        send(List.of("FOR", "0"), true);
+      }
+    }
+    deadline.at(freeMs > nowMs ? Math.min(dueMs, freeMs) : dueMs);
+  }
+
+  private List<String> loan(MonitoredPrimary group) {
+    hasLent = true;
+    loans.lent(node.address(), heardMs + group.downAfterMs());
+    boolean tooLong = node.sentinel().hasBug(PlantedBug.WRITE_LENT_TOO_LONG);
+    String forMs = Long.toString(tooLong ? group.downAfterMs() * 3 : group.downAfterMs() * 9 / 10);
+    return List.of("RUN", run, "SINCE", Long.toString(namedMs), "FOR", forMs);
+  }
+
+  private void send(List<String> options, boolean takesBack) {
+    List<String> words = new ArrayList<>();
+    Collections.addAll(words, node.command("REPLCONF"), "LEASE", node.sentinel().myId());
+    words.addAll(options);
+    node.link().send(reply -> answered(reply, takesBack), words.toArray(String[]::new));
+  }
+
+  private void answered(Reply reply, boolean takesBack) {
+    if (node.isReleased()) {
+      return;
+    }
+    if (reply instanceof Reply.Failure failure) {
+      refused(failure, takesBack);
+      return;
+    }
+    if (!(reply instanceof Reply.Array array)
+        || array.elements().size() != 2
+        || !(array.elements().get(1) instanceof Reply.Int moment)) {
+      return;
+    }
+    String answering = Replies.text(array.elements().getFirst());
+    boolean isAnother = !answering.equals(run);
+    run = answering;
+    namedMs = moment.value();
+    heardMs = node.sentinel().nowMs();
+    if (takesBack) {
+      returned();
+    } else if (isAnother || !hasLent) {
+      hasLent = false; // What was lent to an earlier life is lost with it.
+      node.step();
+    }
+  }
+
+  private void returned() {
+    hasLent = false;
+    loans.returned(node.address());
+    DataNode writer = node.primary().writer();
+    if (writer != null) {
+      writer.step();
+    }
+  }
+
+  /** A server that does not know the words holds no lease; one that forbids them may. */
+  private void refused(Reply.Failure failure, boolean takesBack) {
+    if (failure.code().equals("ERR") && takesBack) {
+      returned();
+    } else if (!refusalTold) {
+      refusalTold = true;
+      node.sentinel()
+          .env()
+          .log()
+          .warning(
+              node.describe()
+                  + " requires a write lease but rejected the grant: "
+                  + failure.text());
+    }
+  }
+}

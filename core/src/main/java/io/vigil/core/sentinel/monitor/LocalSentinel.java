@@ -1,0 +1,307 @@
+package io.vigil.core.sentinel.monitor;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.base.NumericAddress;
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.base.Rng;
+import io.vigil.core.env.Env;
+import io.vigil.core.env.Log.Level;
+import io.vigil.core.sentinel.config.ConfigurationStore;
+import io.vigil.core.sentinel.config.SentinelException;
+import io.vigil.core.sentinel.config.SentinelSettings;
+import io.vigil.core.sentinel.config.Timings;
+import io.vigil.core.sentinel.events.ScriptRunner;
+import io.vigil.core.sentinel.events.SentinelEvents;
+import io.vigil.core.sentinel.net.HelloMessage;
+import io.vigil.core.sentinel.net.HostNames;
+import io.vigil.core.sentinel.net.Peer;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * This Sentinel's own state, which all groups share: its id, epoch, clock and settings.
+ *
+ * <p>Time enters as a parameter and every deadline is a timer, see {@link Instance#step}. What must
+ * survive a crash (epochs, votes, addresses) goes to the configuration file before it is acted on:
+ * a vote is durable before it is told to anyone. Durations are measured by the monotonic clock, so
+ * a jump of the wall clock changes nothing; a stall of the process is noticed by the next step
+ * being late, and leads to TILT: for a while this Sentinel only watches.
+ */
+public final class LocalSentinel {
+  public static final int CRASH_AFTER_ELECTION = 1;
+  public static final int CRASH_AFTER_PROMOTION = 2;
+
+  private final Env env;
+  private final Peer.Factory connector;
+  private final Rng rng;
+  private final Timings timings = new Timings();
+  private final ScriptRunner scripts;
+  private final SentinelEvents events;
+  private final SentinelSettings settings;
+  private final ConfigurationStore store;
+
+  private final HostNames names;
+
+  private Consumer<String> helloReceiver;
+  private Supplier<List<List<String>>> configuration;
+  private String myId = "";
+  private long currentEpoch;
+  private boolean running;
+
+  /** The address in this Sentinel's last hello, or null. */
+  private Address announced;
+
+  private boolean tilted;
+  private long tiltedSinceMs;
+  private long lastTimeMs;
+  private int simulatedFailures;
+
+  public LocalSentinel(
+      Env env,
+      Peer.Factory connector,
+      SentinelEvents.Publisher publisher,
+      ConfigurationStore store,
+      SentinelSettings settings) {
+    this.settings = settings;
+    this.env = env;
+    this.connector = connector;
+    this.store = store;
+    this.names = new HostNames(env.dns(), env.timers(), () -> settings.resolveHostnames());
+    this.rng = new Rng(env.entropy().nextLong());
+    this.scripts = new ScriptRunner(env, timings);
+    this.events = new SentinelEvents(env.log(), publisher, scripts);
+    scripts.bind(events);
+  }
+
+  /** Sets who gets hello messages, and what supplies the statements that are saved. */
+  public void bind(Consumer<String> helloReceiver, Supplier<List<List<String>>> configuration) {
+    this.helloReceiver = helloReceiver;
+    this.configuration = configuration;
+  }
+
+  public Env env() {
+    return env;
+  }
+
+  public Rng rng() {
+    return rng;
+  }
+
+  public Timings timings() {
+    return timings;
+  }
+
+  public SentinelEvents events() {
+    return events;
+  }
+
+  public ScriptRunner scripts() {
+    return scripts;
+  }
+
+  public SentinelSettings settings() {
+    return settings;
+  }
+
+  public String myId() {
+    return myId;
+  }
+
+  public void takeId(String id) {
+    myId = id;
+  }
+
+  public long currentEpoch() {
+    return currentEpoch;
+  }
+
+  public void raiseEpoch(long epoch) {
+    if (Long.compareUnsigned(epoch, currentEpoch) > 0) {
+      currentEpoch = epoch;
+    }
+  }
+
+  public boolean isRunning() {
+    return running;
+  }
+
+  /**
+   * Starts watching what the configuration named. A Sentinel without an id draws one, and saves it
+   * before it speaks.
+   */
+  public void start(Runnable startGroups) {
+    if (myId.isEmpty()) {
+      myId = env.entropy().nextId();
+    }
+    running = true;
+    lastTimeMs = nowMs();
+    env.log().warning("Sentinel ID is " + myId);
+    saveConfiguration();
+    startGroups.run();
+    heartbeat();
+  }
+
+  /** Time passes also for a Sentinel that watches nothing: a stall must be noticed. */
+  private void heartbeat() {
+    observeTime();
+    env.timers().schedule(500, this::heartbeat);
+  }
+
+  public long nowMs() {
+    return env.clock().monotonicMs();
+  }
+
+  // ---- TILT
+
+  /**
+   * Reads the clock; a gap longer than the trigger since the last reading means that this process
+   * was stopped: TILT.
+   */
+  public long observeTime() {
+    long nowMs = nowMs();
+    long gapMs = nowMs - lastTimeMs;
+    lastTimeMs = nowMs;
+    if (gapMs > timings.tiltTriggerMs()) {
+      tiltedSinceMs = nowMs;
+      if (!tilted) {
+        tilted = true;
+        events.plain(Level.WARNING, "+tilt", null, "#tilt mode entered");
+      }
+    } else if (tilted && nowMs >= tiltEndsMs()) {
+      tilted = false;
+      events.plain(Level.WARNING, "-tilt", null, "#tilt mode exited");
+    }
+    return nowMs;
+  }
+
+  public boolean isTilted() {
+    return tilted;
+  }
+
+  public long tiltEndsMs() {
+    return tiltedSinceMs + timings.tiltPeriodMs();
+  }
+
+  public long tiltSeconds() {
+    return tilted ? (nowMs() - tiltedSinceMs) / 1000 : -1;
+  }
+
+  // ---- connections
+
+  Peer connect(Address address, Peer.Events peerEvents) {
+    return connector.connect(address.host(), address.port(), peerEvents);
+  }
+
+  public HostNames names() {
+    return names;
+  }
+
+  /**
+   * An address as others are told of it: host names only with {@code announce-hostnames}, else what
+   * they stand for.
+   */
+  public Address announced(Address address) {
+    String host = settings.announceHostnames() ? address.host() : names.numeric(address.host());
+    return new Address(host, address.port());
+  }
+
+  // ---- epochs
+
+  public long nextEpoch() {
+    currentEpoch++;
+    return currentEpoch;
+  }
+
+  /** Takes and saves another Sentinel's epoch if it is higher. */
+  public void adoptEpoch(long epoch, Instance about) {
+    if (Long.compareUnsigned(epoch, currentEpoch) > 0) {
+      currentEpoch = epoch;
+      saveConfiguration();
+      announceEpoch(about);
+    }
+  }
+
+  public void announceEpoch(Instance about) {
+    events.plain(Level.WARNING, "+new-epoch", about, Long.toUnsignedString(currentEpoch));
+  }
+
+  public boolean hasBug(PlantedBug which) {
+    return env.hasBug(which);
+  }
+
+  // ---- hello
+
+  /**
+   * What those are told who listen at the far end of a link: that this Sentinel is at the address
+   * the link has on this side, unless another is announced. A group in one network may not reach
+   * the address another group knows.
+   */
+  HelloMessage helloFor(MonitoredPrimary primary, String localHost) {
+    String host = settings.announceIp() != null ? settings.announceIp() : localHost;
+    announced = new Address(host, settings.announcedPort());
+    return new HelloMessage(
+        announced, myId, currentEpoch, primary.name, primary.currentAddress(), primary.configEpoch);
+  }
+
+  public void receivedHello(String text) {
+    helloReceiver.accept(text);
+  }
+
+  /** True for the address in this Sentinel's last hello. */
+  public boolean isOwnAddress(Address address) {
+    return address.equals(announced);
+  }
+
+  /** False for an address that cannot be one, and for a name that may not or could not be read. */
+  public boolean canBeReached(Address address) {
+    return address.port() > 0
+        && address.port() <= 65_535
+        && !address.host().isEmpty()
+        && names.isKnown(address.host());
+  }
+
+  // ---- simulated failures
+
+  public void simulateFailures(int which) {
+    simulatedFailures = which;
+  }
+
+  public int simulatedFailures() {
+    return simulatedFailures;
+  }
+
+  public void crashIfAsked(int which) {
+    if ((simulatedFailures & which) != 0) {
+      env.log().warning("Sentinel CRASH because of SENTINEL simulate-failure");
+      running = false;
+      env.host().exit(99);
+    }
+  }
+
+  // ---- configuration
+
+  /** Refuses a host name where names are not to be resolved. */
+  public void checkHost(String host) throws SentinelException {
+    if (!settings.resolveHostnames() && !NumericAddress.isValid(host)) {
+      throw new SentinelException(
+          "Can't resolve instance hostname. '"
+              + host
+              + "' is not an IP address; hostnames need 'resolve-hostnames yes'.");
+    }
+  }
+
+  /** Why the configuration cannot be saved; null if it can. */
+  public String saveFailure() {
+    return store.failure();
+  }
+
+  public void saveConfiguration() {
+    store.save(configuration.get(), () -> {});
+  }
+
+  /** Saves, and answers by {@code outcome} whether that worked. */
+  public void saveConfiguration(ConfigurationStore.Outcome outcome) {
+    store.save(configuration.get(), outcome);
+  }
+}

@@ -1,0 +1,173 @@
+package io.vigil.core.sentinel.monitor;
+
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.resp.Reply;
+import io.vigil.core.sentinel.net.Replies;
+
+/**
+ * Who answers at a data node's address. Addresses are reused, so a new connection carries no order,
+ * lease or hello message until INFO has shown that the node holds no other group's data.
+ */
+public final class NodeIdentity {
+  /** Replicas that restarted together with their primary are still marked down for a moment. */
+  private static final long DOWN_REPLICAS_COUNT_MS = 2_000;
+
+  private final DataNode node;
+  private boolean checked;
+  private boolean introduced;
+  private boolean introductionRefused;
+
+  /** A Sentinel that is new to the group does not know yet how many replicas there are. */
+  private boolean knewGroup;
+
+  private String memberRunId;
+  private String probedRunId;
+  private String loggedStranger;
+  private String orderRefusal;
+
+  NodeIdentity(DataNode node) {
+    this.node = node;
+  }
+
+  void connected() {
+    if (!node.command("SLAVEOF").equalsIgnoreCase("SLAVEOF")) {
+      probedRunId = null; // Only a connection that has used the new name may fence the node.
+    }
+    checked = false;
+    introduced = false;
+    introductionRefused = false;
+    knewGroup = node.primary().groupId != null;
+  }
+
+  boolean isChecked() {
+    return checked;
+  }
+
+  public boolean isMember() {
+    return checked && !isStranger();
+  }
+
+  /** An empty replica that has joined no group yet may be watched by the Sentinels of two. */
+  boolean carriesHellos() {
+    boolean undecided =
+        node != node.primary()
+            && node.primary().groupId != null
+            && node.report.knowsPositions()
+            && node.report.groupId == null;
+    return isMember() && !undecided;
+  }
+
+  /** True while the node holds its clients for as many replicas as this Sentinel names. */
+  boolean awaitsReplicas() {
+    return knewGroup && !introductionRefused && node.report.awaitsReplicas();
+  }
+
+  public boolean isStranger() {
+    String ours = node.primary().groupId;
+    String theirs = node.report.groupId;
+    return ours != null
+        && theirs != null
+        && !ours.equals(theirs)
+        && !node.sentinel.hasBug(PlantedBug.GROUP_NOT_CHECKED);
+  }
+
+  /** True if the node has accepted REPLCONF GROUP on this connection. */
+  boolean isIntroduced() {
+    return introduced;
+  }
+
+  /** Why the node would refuse REPLICAOF from this Sentinel, or null. */
+  public String orderRefusal() {
+    return orderRefusal;
+  }
+
+  /** The node may not be asked who it is. */
+  void infoDenied() {
+    checked = true;
+  }
+
+  void reported(InfoReport report) {
+    checked = !report.isStarting();
+    MonitoredPrimary group = node.primary();
+    // A running primary gets another id when the operator has it copy another group's data.
+    boolean sameProcess = report.runId != null && report.runId.equals(memberRunId);
+    boolean names = node == group && report.isPrimary && report.groupId != null;
+    if (names && (group.groupId == null || (sameProcess && isStranger()))) {
+      group.groupId = report.groupId;
+      node.sentinel.saveConfiguration();
+      group.replicas().forEach(DataNode::requestInfo);
+    }
+    if (isStranger()) {
+      logStranger(report);
+    } else if (checked) {
+      memberRunId = report.runId;
+      introduce(report);
+      probe(report);
+    }
+  }
+
+  private void logStranger(InfoReport report) {
+    if (!report.groupId.equals(loggedStranger)) {
+      loggedStranger = report.groupId;
+      String text = " holds the data of another group and is left alone. To use it here, ";
+      String remedy = node == node.primary() ? "run SENTINEL RESET." : "send it REPLICAOF.";
+      node.sentinel.env().log().warning(node.describe() + text + remedy);
+    }
+  }
+
+  private void introduce(InfoReport report) {
+    MonitoredPrimary group = node.primary();
+    boolean expects = awaitsReplicas();
+    boolean founds = group.groupId == null && node == group;
+    boolean due = !introduced || report.groupId == null || expects;
+    if (!report.knowsPositions() || introductionRefused || !due) {
+      return;
+    }
+    String command = node.command("REPLCONF");
+    if (founds) {
+      node.link.send(this::introduced, command, "GROUP", "?");
+    } else if (group.groupId != null && expects) {
+      String replicas = Long.toString(expectedReplicas());
+      node.link.send(this::introduced, command, "GROUP", group.groupId, "REPLICAS", replicas);
+    } else if (group.groupId != null) {
+      node.link.send(this::introduced, command, "GROUP", group.groupId);
+    }
+  }
+
+  /**
+   * A primary that was or is being replaced is to wait for its demotion, so no number of replicas
+   * satisfies it.
+   */
+  private long expectedReplicas() {
+    MonitoredPrimary group = node.primary();
+    boolean early = node.connectedForMs() < DOWN_REPLICAS_COUNT_MS;
+    return node != group || group.failover.inProgress()
+        ? Integer.MAX_VALUE
+        : group.replicas().stream()
+            .filter(each -> each.mayAttach() && (early || !each.subjectivelyDown))
+            .count();
+  }
+
+  private void introduced(Reply reply) {
+    introduced = !(reply instanceof Reply.Failure);
+    if (reply instanceof Reply.Failure failure && !introductionRefused) {
+      introductionRefused = true;
+      String text = " refuses REPLCONF, so a failover cannot fence it: ";
+      node.sentinel.env().log().warning(node.describe() + text + failure.text());
+    }
+  }
+
+  /** An invalid port makes the command harmless, but a rename or an ACL rule refuses it first. */
+  private void probe(InfoReport report) {
+    boolean isNew = report.runId != null && !report.runId.equals(probedRunId);
+    if (node != node.primary() && (isNew || orderRefusal != null)) {
+      probedRunId = report.runId;
+      node.link.send(this::probed, node.command("SLAVEOF"), "sentinel", "probe");
+    }
+  }
+
+  private void probed(Reply reply) {
+    String text = Replies.statusOrError(reply);
+    orderRefusal = text.startsWith("NOPERM") || text.startsWith("ERR unknown") ? text : null;
+  }
+}

@@ -1,0 +1,139 @@
+package io.vigil.core.sentinel.policy;
+
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.sentinel.config.Timings;
+import io.vigil.core.sentinel.monitor.DataNode;
+import io.vigil.core.sentinel.monitor.InfoReport;
+import io.vigil.core.sentinel.monitor.MonitoredPrimary;
+import io.vigil.core.sentinel.monitor.MonitoredReplica;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** The replicas of a group that hold its data at one moment, and which of them to promote. */
+public final class Candidates {
+  static final Comparator<MonitoredReplica> MOST_DATA =
+      Comparator.comparingLong(replica -> -replica.report().dataOffset());
+  static final Comparator<MonitoredReplica> BY_PRIORITY =
+      Comparator.comparingInt(replica -> replica.priority());
+  private static final Comparator<MonitoredReplica> BY_RUN_ID =
+      Comparator.comparing(
+          replica -> replica.runId(), Comparator.nullsLast(Comparator.naturalOrder()));
+
+  private final MonitoredPrimary group;
+  private final long nowMs;
+  private final List<MonitoredReplica> holders;
+
+  public Candidates(MonitoredPrimary group, long nowMs) {
+    this.group = group;
+    this.nowMs = nowMs;
+    List<MonitoredReplica> usable =
+        group.replicas().stream().filter(each -> isCurrent(each) && holdsData(each)).toList();
+    this.holders =
+        usable.stream()
+            .filter(each -> usable.stream().noneMatch(other -> supersedes(other, each)))
+            .toList();
+  }
+
+  /** The promotable replicas by lowest priority number, then most data, then smallest run id. */
+  List<MonitoredReplica> ranked() {
+    return promotable()
+        .sorted(BY_PRIORITY.thenComparing(MOST_DATA).thenComparing(BY_RUN_ID))
+        .toList();
+  }
+
+  /** The first of {@link #ranked}; null if none is promotable. */
+  public MonitoredReplica preferred() {
+    return ranked().stream().findFirst().orElse(null);
+  }
+
+  /** The replica with the most data, promotable or not; null if there is none. */
+  public MonitoredReplica newest() {
+    return first(holders.stream(), MOST_DATA);
+  }
+
+  public MonitoredReplica newestPromotable() {
+    return first(promotable(), MOST_DATA.thenComparing(BY_PRIORITY));
+  }
+
+  private Stream<MonitoredReplica> promotable() {
+    return holders.stream()
+        .filter(each -> each.priority() != 0 && each.identity().orderRefusal() == null);
+  }
+
+  private static MonitoredReplica first(
+      Stream<MonitoredReplica> replicas, Comparator<MonitoredReplica> order) {
+    return replicas.min(order.thenComparing(BY_RUN_ID)).orElse(null);
+  }
+
+  /** True if an earlier leader has promoted a replica without the Sentinels learning of it. */
+  public boolean hasSuccessor() {
+    return holders.stream().anyMatch(each -> supersedes(each, group));
+  }
+
+  /**
+   * True if the node at the primary's address is a replica without a primary and has more data than
+   * any other: it took over that address, or restarted with an outdated configuration.
+   */
+  public boolean isBestAtPrimaryAddress() {
+    InfoReport report = group.report();
+    boolean orphan =
+        report.knowsPositions()
+            && !report.isPrimary()
+            && !report.linkUp()
+            && report.priority() != 0;
+    if (!orphan || !report.isSynced() || !group.takesOrders() || group.replicas().isEmpty()) {
+      return false;
+    }
+    MonitoredReplica rival = newestPromotable();
+    return rival == null
+        || supersedes(group, rival)
+        || (!supersedes(rival, group) && report.dataOffset() > rival.report().dataOffset());
+  }
+
+  /** Offsets of different epochs do not compare. Under a stock primary there are no epochs. */
+  private boolean supersedes(DataNode newer, DataNode older) {
+    return (group.info() == null || group.report().knowsPositions())
+        && older.report().knowsPositions()
+        && newer.report().epoch() > older.report().epoch()
+        && !Objects.equals(newer.report().replicationId(), older.report().replicationId());
+  }
+
+  private boolean holdsData(MonitoredReplica replica) {
+    InfoReport report = replica.report();
+    boolean copiedStalePrimary =
+        group.report().isBehind()
+            && Objects.equals(report.replicationId(), group.report().replicationId());
+    return (report.isSynced() || group.sentinel().hasBug(PlantedBug.UNSYNCED_PROMOTED))
+        && !report.isBehind()
+        && !copiedStalePrimary;
+  }
+
+  private boolean isCurrent(MonitoredReplica replica) {
+    Timings timings = group.sentinel().timings();
+    long infoValidMs =
+        group.subjectivelyDown() ? timings.pingPeriodMs() * 5 : timings.infoPeriodMs() * 3;
+    long primaryDownMs = Math.max(group.absentForMs(nowMs), lostByAllForMs());
+    // Such a primary answered PING while it loaded, so the link was down for longer than it was.
+    boolean lostItsData = group.report().isBehind() || group.identity().isStranger();
+    return replica.answers(nowMs)
+        && replica.infoRefreshMs() != 0
+        && nowMs - replica.infoRefreshMs() <= infoValidMs
+        && (lostItsData || replica.linkDownMs() <= primaryDownMs + group.downAfterMs() * 10);
+  }
+
+  /**
+   * How long the primary has been gone, for a Sentinel that never saw it alive: the last of several
+   * replicas to lose it shows that. A single replica may just have been partitioned.
+   */
+  private long lostByAllForMs() {
+    boolean otherwiseKnown =
+        group.link().hasAnswered()
+            || group.replicas().size() < 2
+            || !group.replicas().stream().allMatch(each -> each.answers(nowMs));
+    return otherwiseKnown
+        ? 0
+        : group.replicas().stream().mapToLong(each -> each.linkDownMs()).min().orElse(0);
+  }
+}
