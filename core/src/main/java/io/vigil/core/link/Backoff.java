@@ -1,4 +1,4 @@
-package io.vigil.core.replication;
+package io.vigil.core.link;
 
 /**
  * How long to wait before something that failed is tried again: a second at first, twice as long
