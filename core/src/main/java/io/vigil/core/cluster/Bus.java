@@ -1,17 +1,18 @@
 package io.vigil.core.cluster;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
 import io.vigil.core.env.Env;
-import io.vigil.core.env.Network.ConnectTarget;
+import io.vigil.core.link.Dialer;
+import io.vigil.core.link.LinkPolicy;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The links to all other nodes, and what has gone over them. */
 final class Bus implements BusLink.Events {
-  static final int MIN_CONNECT_TIMEOUT_MS = 1000;
 
   private static final int NO_TYPE = -1;
 
@@ -48,24 +49,19 @@ final class Bus implements BusLink.Events {
   /** Takes a connection that another node has made. */
   ConnectionEvents accept(Connection connection) {
     connection.keepAlive((int) Math.max(1, settings.clusterNodeTimeoutMs.get() / 1000 * 2));
-    BusLink link = new BusLink(this, connection, null, env.clock().monotonicMs());
+    BusLink link = new BusLink(this, null, env.clock());
+    link.accept(connection);
     strangers.add(link);
     return link;
   }
 
   /** Starts to connect to a node, over a new link. */
   void connect(ClusterNode node) {
-    long nowMs = env.clock().monotonicMs();
-    BusLink link = new BusLink(this, null, node, nowMs);
-    node.link = link;
-    ConnectTarget target =
-        new ConnectTarget(
-            node.address.host(),
-            node.address.busPort(),
-            settings.bindSourceAddr.orNull(),
-            Math.max(settings.clusterNodeTimeoutMs.get(), MIN_CONNECT_TIMEOUT_MS),
-            settings.tlsCluster.get());
-    link.over(env.network().connect(target, link));
+    node.link = new BusLink(this, node, env.clock());
+    node.link.dial(
+        new Dialer(env, settings.bindSourceAddr.orNull(), settings.tlsCluster.get()),
+        new Address(node.address.host(), node.address.busPort()),
+        LinkPolicy.clusterBus(settings.clusterNodeTimeoutMs.get()));
   }
 
   /** {@code link}, made by another node, is one of {@code node}; an older one of it goes. */

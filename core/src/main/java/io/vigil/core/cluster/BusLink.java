@@ -1,16 +1,15 @@
 package io.vigil.core.cluster;
 
-import io.vigil.core.base.Address;
 import io.vigil.core.base.MemoryBudget;
-import io.vigil.core.env.Connection;
-import io.vigil.core.env.ConnectionEvents;
+import io.vigil.core.env.Clock;
+import io.vigil.core.link.Link;
 import java.util.Arrays;
 
 /**
  * One connection of the cluster bus: bytes in, whole messages out. A node asks over the link that
  * it made, and is asked over the one that the other made.
  */
-final class BusLink implements ConnectionEvents {
+final class BusLink extends Link {
   private static final byte[] NOTHING = {};
 
   /** The longest message of a node that is not known yet; gossip of thousands fits. */
@@ -26,8 +25,6 @@ final class BusLink implements ConnectionEvents {
 
   private final Events events;
   private final boolean inbound;
-  private final long createdMs;
-  private Connection connection;
   private byte[] input = NOTHING;
   private int inputBytes;
 
@@ -36,8 +33,6 @@ final class BusLink implements ConnectionEvents {
 
   private long chargedBytes;
   private long messagesReceived;
-  private boolean opened;
-  private boolean closed;
 
   /** Whose link it is; null while the other side has not said who it is. */
   ClusterNode node;
@@ -60,17 +55,12 @@ final class BusLink implements ConnectionEvents {
     void closed(BusLink link, String reason);
   }
 
-  /** {@code connection} is null for one that is yet to be made: see {@link #over}. */
-  BusLink(Events events, Connection connection, ClusterNode node, long nowMs) {
+  /** {@code node} is the one to be dialed, or null for a connection that is to be accepted. */
+  BusLink(Events events, ClusterNode node, Clock clock) {
+    super(clock);
     this.events = events;
-    this.connection = connection;
-    this.inbound = connection != null;
+    this.inbound = node == null;
     this.node = node;
-    this.createdMs = nowMs;
-  }
-
-  void over(Connection made) {
-    connection = made;
   }
 
   /** True when the other side made it. */
@@ -78,35 +68,8 @@ final class BusLink implements ConnectionEvents {
     return inbound;
   }
 
-  /** Monotonic milliseconds. */
-  long createdMs() {
-    return createdMs;
-  }
-
-  /** True once an outbound link has connected. */
-  boolean wasOpened() {
-    return opened;
-  }
-
   long messagesReceived() {
     return messagesReceived;
-  }
-
-  Connection connection() {
-    return connection;
-  }
-
-  String localHost() {
-    return Address.hostOf(connection.localAddress());
-  }
-
-  String remoteHost() {
-    return Address.hostOf(connection.remoteAddress());
-  }
-
-  /** Bytes that wait to be sent. */
-  long pendingBytes() {
-    return connection.written().pendingBytes();
   }
 
   /** Bytes of memory that wait to be sent or to become a message. */
@@ -116,48 +79,39 @@ final class BusLink implements ConnectionEvents {
 
   /** Sends a message, which must never change: many links may hold it. */
   void send(byte[] message) {
-    if (!closed) {
-      connection.output().writeShared(message, 0, message.length);
-      connection.flush();
-    }
-  }
-
-  void close(String reason) {
-    if (!closed) {
-      closed = true;
-      connection.close(reason);
-      recharge();
-    }
-  }
-
-  // ---- what the connection tells
-
-  @Override
-  public void opened() {
-    if (!closed) {
-      opened = true;
-      events.opened(this);
+    if (!isClosed()) {
+      connection().output().writeShared(message, 0, message.length);
+      connection().flush();
     }
   }
 
   @Override
-  public void received(byte[] buffer, int offset, int length) {
-    if (closed) {
-      return;
-    }
+  public void close(String reason) {
+    super.close(reason);
+    recharge();
+  }
+
+  @Override
+  protected void onOpened() {
+    events.opened(this);
+  }
+
+  @Override
+  protected void onReceived(byte[] buffer, int offset, int length) {
     int skipped = (int) Math.min(skippedBytes, length);
     skippedBytes -= skipped;
     append(buffer, offset + skipped, length - skipped);
     try {
       takeMessages();
     } catch (MalformedMessage malformed) {
-      fail(malformed.getMessage());
+      events.refused(this, malformed.getMessage());
+      abort(malformed.getMessage());
     }
     recharge();
   }
 
   private void recharge() {
-    long bytes = closed ? 0 : MemoryBudget.arrayBytes(input.length);
+    long bytes = isClosed() ? 0 : MemoryBudget.arrayBytes(input.length);
     events.budget().charge(bytes - chargedBytes);
     chargedBytes = bytes;
   }
@@ -192,7 +146,7 @@ final class BusLink implements ConnectionEvents {
 
   private void takeMessages() throws MalformedMessage {
     int at = 0;
-    while (!closed && inputBytes - at >= BusCodec.PREFIX_BYTES) {
+    while (!isClosed() && inputBytes - at >= BusCodec.PREFIX_BYTES) {
       long length = BusCodec.lengthOf(input, at);
       if (length > (node == null ? MOST_FROM_STRANGER : MOST)) {
         throw new MalformedMessage(
@@ -213,7 +167,7 @@ final class BusLink implements ConnectionEvents {
               ? Arrays.copyOfRange(input, at, at + inputBytes)
               : moveToFront(at);
     }
-    if (!closed && inputBytes >= UNRESERVED_BYTES) { // A header alone reserves nothing.
+    if (!isClosed() && inputBytes >= UNRESERVED_BYTES) { // A header alone reserves nothing.
       reserve(BusCodec.lengthOf(input, 0));
     }
   }
@@ -237,18 +191,9 @@ final class BusLink implements ConnectionEvents {
     }
   }
 
-  private void fail(String reason) {
-    events.refused(this, reason);
-    close(reason);
-    events.closed(this, reason);
-  }
-
   @Override
-  public void closed(String reason) {
-    if (!closed) {
-      closed = true;
-      recharge();
-      events.closed(this, reason);
-    }
+  protected void onClosed(String reason) {
+    recharge();
+    events.closed(this, reason);
   }
 }

@@ -17,6 +17,7 @@ import io.vigil.core.env.ConnectionEvents;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Timers.Timer;
+import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.session.ClientPause.Purpose;
 import io.vigil.core.session.Session;
@@ -347,7 +348,7 @@ public final class Cluster {
 
   /** The node timeout, with a floor for waits that must outlast a few round trips. */
   long exchangeTimeoutMs() {
-    return Math.max(timeoutMs(), Bus.MIN_CONNECT_TIMEOUT_MS);
+    return Math.max(timeoutMs(), LinkPolicy.MIN_BUS_TIMEOUT_MS);
   }
 
   /** A monotonic time as seconds of the Unix epoch, 0 for never. */

@@ -2,6 +2,7 @@ package io.vigil.core.cluster;
 
 import io.vigil.core.base.Rng;
 import io.vigil.core.cluster.BusMessage.Type;
+import io.vigil.core.link.LinkPolicy;
 import java.util.List;
 
 /**
@@ -113,8 +114,7 @@ final class Heartbeat {
     long silentMs = Math.min(nowMs - node.pingSentMs, nowMs - node.dataReceivedMs);
     if (node.link != null
         && waits
-        && silentMs > halfMs
-        && nowMs - node.link.createdMs() > cluster.timeoutMs()) {
+        && node.link.isStale(LinkPolicy.clusterBus(cluster.timeoutMs()), silentMs)) {
       // Perhaps it is the connection: the next one is made at the next tick.
       cluster.bus.drop(node.link, "no answer");
     }

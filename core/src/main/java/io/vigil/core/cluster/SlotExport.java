@@ -3,7 +3,9 @@ package io.vigil.core.cluster;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.cluster.SlotMigration.State;
-import io.vigil.core.env.Network.ConnectTarget;
+import io.vigil.core.link.Credentials;
+import io.vigil.core.link.Dialer;
+import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.session.ClientPause.Purpose;
@@ -69,14 +71,13 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
   }
 
   void start() {
-    ConnectTarget address =
-        new ConnectTarget(
-            target.address.host(),
-            target.address.port(),
+    Dialer dialer =
+        new Dialer(
+            cluster.env,
             cluster.settings.bindSourceAddr.orNull(),
-            timeoutMs(),
             cluster.settings.tlsReplication.get());
-    link = new SlotLink(cluster.env.network(), address, this);
+    link = new SlotLink(cluster.env.clock(), this);
+    link.dial(dialer, target.address.client(), LinkPolicy.timeout(timeoutMs()));
   }
 
   private long timeoutMs() {
@@ -94,13 +95,8 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
   public void opened() {
     String password = cluster.settings.masterAuth.orNull();
     String user = cluster.settings.masterUser.orNull();
-    if (password != null) {
+    if (link.sendAuth(new Credentials(user, password))) {
       awaitedAnswers++;
-      if (user == null) {
-        link.send("AUTH", password);
-      } else {
-        link.send("AUTH", user, password);
-      }
     }
     awaitedAnswers++;
     List<String> announcement = SlotMigrations.announcement(record);
@@ -169,7 +165,7 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
     record.copiedBytes += commands.length;
     link.output().writeShared(commands, 0, commands.length);
     link.flush();
-    resumeCopy = link.unsentBytes() > COPY_AHEAD_BYTES ? resume : null;
+    resumeCopy = link.pendingBytes() > COPY_AHEAD_BYTES ? resume : null;
     return resumeCopy == null;
   }
 
@@ -213,7 +209,7 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
       changeWriter.bulk(words.array(i), words.offset(i), words.length(i));
     }
     long most = cluster.server.mostUnsentBytes();
-    if (most > 0 && changes.pendingBytes() + link.unsentBytes() > most) {
+    if (most > 0 && changes.pendingBytes() + link.pendingBytes() > most) {
       end(State.FAILED, "The target cannot keep up with the write rate");
     } else if (state == State.REPLICATING) {
       changes.moveTo(link.output());
@@ -226,7 +222,7 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
   private void pauseWhenDue() {
     boolean ready = pauseWanted && record.state() == State.REPLICATING;
     long most = cluster.settings.slotMigrationMaxFailoverReplBytes.get();
-    boolean near = most < 0 || link.unsentBytes() <= Math.max(most, LAST_BYTES);
+    boolean near = most < 0 || link.pendingBytes() <= Math.max(most, LAST_BYTES);
     if (ready && near && cluster.isFree()) {
       cluster.server.pauseWrites(Purpose.SLOTS, 2 * PAUSE_MS);
       become(State.PAUSED);

@@ -1,6 +1,7 @@
 package io.vigil.core.cluster;
 
 import io.vigil.core.consensus.Consensus;
+import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.spec.CommandError;
@@ -20,8 +21,7 @@ import java.util.Map;
  * </pre>
  */
 final class SlotTransfers {
-  private static final long ASK_EVERY_MS = 100;
-  private static final long TIMEOUT_MS = 1_500;
+
   private static final String OUTGOING = "outgoing";
   private static final String PENDING = "pending";
   private static final String UNKNOWN = "unknown";
@@ -100,14 +100,15 @@ final class SlotTransfers {
     }
 
     void ask() {
-      if (cluster.nowMs() - askedMs < (link == null ? ASK_EVERY_MS : TIMEOUT_MS)) {
+      LinkPolicy policy = LinkPolicy.SLOT_OUTCOME;
+      if (cluster.nowMs() - askedMs < (link == null ? policy.redialMs() : policy.silenceMs())) {
         return;
       }
       close();
       askedMs = cluster.nowMs();
       ClusterNode node = nextNode();
       if (node != null && node.hasAddress()) {
-        link = shard.log.connect(StrongShard.endpoint(node), this);
+        link = shard.log.connect(StrongShard.endpoint(node), policy, this);
       }
     }
 
@@ -128,11 +129,7 @@ final class SlotTransfers {
 
     @Override
     public void opened() {
-      List<String> authentication = shard.log.authentication();
-      if (!authentication.isEmpty()) {
-        // If this fails and matters, the question fails too.
-        link.send(reply -> {}, authentication.toArray(String[]::new));
-      }
+
       link.send(
           this::answered,
           SlotMigrations.sentence(List.of("OUTCOME", transfer.group(), transfer.name())));

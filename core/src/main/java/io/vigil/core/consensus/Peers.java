@@ -1,6 +1,7 @@
 package io.vigil.core.consensus;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
 import io.vigil.core.resp.Reply;
 import java.util.ArrayList;
@@ -17,7 +18,6 @@ import java.util.function.Predicate;
  */
 final class Peers {
   private static final long REPLY_VALID_MS = 1_500;
-  private static final long REPLY_TIMEOUT_MS = 2_000;
   private static final long IDLE_MS = 3_000;
 
   private final Consensus node;
@@ -44,13 +44,14 @@ final class Peers {
 
     private void poll(List<String> request, long periodMs) {
       long sinceMs = node.nowMs() - askedMs;
+      LinkPolicy policy = LinkPolicy.consensus(periodMs);
       if (link == null) {
-        if (sinceMs >= periodMs) {
+        if (sinceMs >= policy.redialMs()) {
           askedMs = node.nowMs();
-          link = node.log.connect(address, this);
+          link = node.log.connect(address, policy, this);
         }
       } else if (!link.isOpen() || link.pendingReplies() > 0) {
-        if (sinceMs > REPLY_TIMEOUT_MS) {
+        if (link.isStale(policy, sinceMs)) {
           close();
         }
       } else if (sinceMs >= periodMs || !request.equals(lastRequest)) {
@@ -68,11 +69,6 @@ final class Peers {
 
     @Override
     public void opened() {
-      List<String> authentication = node.log.authentication();
-      if (!authentication.isEmpty()) {
-        // If this fails and matters, the request fails too.
-        link.send(reply -> {}, authentication.toArray(String[]::new));
-      }
       send(List.of());
     }
 

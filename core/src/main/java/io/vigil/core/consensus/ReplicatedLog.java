@@ -1,6 +1,7 @@
 package io.vigil.core.consensus;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
 import java.util.List;
 
@@ -77,9 +78,6 @@ public interface ReplicatedLog {
   /** The addresses that the attached replicas announce. */
   List<Address> replicas();
 
-  /** Connects to another data node with this node's replication settings. */
-  RespLink connect(Address peer, RespLink.Events events);
-
-  /** The AUTH command for such a link; empty if there is no password. */
-  List<String> authentication();
+  /** Connects and authenticates to another data node with this node's replication settings. */
+  RespLink connect(Address peer, LinkPolicy policy, RespLink.Events events);
 }

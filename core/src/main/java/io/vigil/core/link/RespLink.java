@@ -1,38 +1,22 @@
 package io.vigil.core.link;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
-import io.vigil.core.env.Connection;
-import io.vigil.core.env.ConnectionEvents;
-import io.vigil.core.env.Network;
-import io.vigil.core.env.Network.ConnectTarget;
+import io.vigil.core.env.Clock;
 import io.vigil.core.resp.Reply;
-import io.vigil.core.resp.ReplyReader;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
- * An outgoing connection to a server that speaks the protocol. Requests are pipelined; replies come
- * back in their order, each to the handler given with its request.
- *
- * <pre>
- *   connecting --> open --> closed
- *        +-------------------^
- * </pre>
- *
- * <p>Once {@link Events#closed} was told, or {@link #close} called, no handler runs any more:
- * replies still owed are lost. Used in the core only.
+ * A link for pipelined requests: each reply goes to the handler given with its request. Replies
+ * still owed when it closes are lost, and their handlers never run.
  */
-public final class RespLink implements ConnectionEvents {
-  private static final byte[] CRLF = {'\r', '\n'};
-
+public final class RespLink extends Link {
   private final Events events;
-  private final Connection connection;
-  private final ReplyReader reader = new ReplyReader();
+  private final Supplier<Credentials> credentials;
   private final ArrayDeque<ReplyHandler> expected = new ArrayDeque<>();
-  private boolean open;
-  private boolean closed;
 
   /** Takes one reply. */
   @FunctionalInterface
@@ -52,56 +36,59 @@ public final class RespLink implements ConnectionEvents {
     void closed(String reason);
   }
 
-  private RespLink(Network network, ConnectTarget target, Events events) {
+  private RespLink(Clock clock, Supplier<Credentials> credentials, Events events) {
+    super(clock);
+    this.credentials = credentials;
     this.events = events;
-    this.connection = network.connect(target, this);
   }
 
-  /** Starts a connection. {@code events} hears of it later, never from inside this call. */
-  public static RespLink connect(Network network, ConnectTarget target, Events events) {
-    return new RespLink(network, target, events);
+  /** Starts a connection. No event comes from inside this call. */
+  public static RespLink connect(Dialer dialer, Address peer, LinkPolicy policy, Events events) {
+    return connect(dialer, peer, policy, () -> Credentials.NONE, events);
   }
 
-  public boolean isOpen() {
-    return open;
-  }
-
-  /** This side of the connection, as {@code ip:port}; only once it is open. */
-  public String localAddress() {
-    return connection.localAddress();
-  }
-
-  /** The other side of the connection, as {@code ip:port}; only once it is open. */
-  public String remoteAddress() {
-    return connection.remoteAddress();
+  /**
+   * The same, authenticating as soon as the link opens. The reply to AUTH is ignored: if a refusal
+   * matters, the next request fails too.
+   */
+  public static RespLink connect(
+      Dialer dialer,
+      Address peer,
+      LinkPolicy policy,
+      Supplier<Credentials> credentials,
+      Events events) {
+    RespLink link = new RespLink(dialer.env().clock(), credentials, events);
+    link.dial(dialer, peer, policy);
+    return link;
   }
 
   /** Requests whose replies have not come yet. */
   public int pendingReplies() {
-    return expected.size();
+    return isClosed() ? 0 : expected.size();
   }
 
-  /** Sends a request of words in ISO 8859-1, one byte per character. */
-  public void send(ReplyHandler handler, String... words) {
-    byte[][] bytes = new byte[words.length][];
-    for (int i = 0; i < words.length; i++) {
-      bytes[i] = words[i].getBytes(StandardCharsets.ISO_8859_1);
+  /** Sends AUTH if there is a password. */
+  public void authenticate(Credentials login, ReplyHandler handler) {
+    if (sendAuth(login)) {
+      expect(handler);
     }
-    send(handler, bytes);
   }
 
-  /** Sends a request. On a closed link it is dropped, and its handler never runs. */
-  public void send(ReplyHandler handler, byte[]... words) {
-    if (closed) {
-      return;
+  /** Sends a request in ISO 8859-1, one byte per character. */
+  public void send(ReplyHandler handler, String... arguments) {
+    expect(handler);
+    sendCommand(arguments);
+  }
+
+  public void send(ReplyHandler handler, byte[]... arguments) {
+    expect(handler);
+    sendCommand(arguments);
+  }
+
+  private void expect(ReplyHandler handler) {
+    if (!isClosed()) {
+      expected.add(handler);
     }
-    OutputBuffer output = connection.output();
-    writeHeader(output, '*', words.length);
-    for (byte[] word : words) {
-      writeBulk(output, word);
-    }
-    expected.add(handler);
-    connection.flush();
   }
 
   /** Sends a request around a long argument, which is moved out of {@code payload}. */
@@ -111,10 +98,10 @@ public final class RespLink implements ConnectionEvents {
       OutputBuffer payload,
       List<byte[]> after,
       MemoryBudget budget) {
-    if (closed) {
+    if (isClosed()) {
       return;
     }
-    OutputBuffer output = connection.output();
+    OutputBuffer output = connection().output();
     output.budget(budget);
     writeHeader(output, '*', before.size() + 1L + after.size());
     before.forEach(argument -> writeBulk(output, argument));
@@ -123,60 +110,28 @@ public final class RespLink implements ConnectionEvents {
     output.write(CRLF);
     after.forEach(argument -> writeBulk(output, argument));
     expected.add(handler);
-    connection.flush();
+    connection().flush();
   }
 
-  private static void writeBulk(OutputBuffer output, byte[] argument) {
-    writeHeader(output, '$', argument.length);
-    output.write(argument);
-    output.write(CRLF);
-  }
-
-  private static void writeHeader(OutputBuffer output, char kind, long number) {
-    output.write((byte) kind);
-    output.write(Long.toString(number).getBytes(StandardCharsets.ISO_8859_1));
-    output.write(CRLF);
-  }
-
-  /** Closes the link; its events hear nothing of it. */
+  /** Closes the link without an event. */
   public void close() {
-    if (!closed) {
-      end();
-      connection.close("closed by this side");
-    }
-  }
-
-  private void end() {
-    closed = true;
-    open = false;
-    expected.clear();
+    close("closed by this side");
   }
 
   @Override
-  public void opened() {
-    if (!closed) {
-      open = true;
-      events.opened();
-    }
+  protected void onOpened() {
+    authenticate(credentials.get(), reply -> {});
+    events.opened();
   }
 
   @Override
-  public void received(byte[] buffer, int offset, int length) {
-    if (closed) {
-      return;
-    }
-    try {
-      reader.read(
-          buffer,
-          offset,
-          length,
-          reply -> {
-            take(reply);
-            return !closed;
-          });
-    } catch (ReplyReader.MalformedReply malformed) {
-      fail("Protocol error: " + malformed.getMessage());
-    }
+  protected void onReceived(byte[] buffer, int offset, int length) {
+    readReplies(buffer, offset, length, this::take);
+  }
+
+  @Override
+  protected void onClosed(String reason) {
+    events.closed(reason);
   }
 
   private void take(Reply reply) {
@@ -184,7 +139,7 @@ public final class RespLink implements ConnectionEvents {
     if (message != null) {
       events.message(text(message.get(1)), text(message.get(2)));
     } else if (expected.isEmpty()) {
-      fail("Protocol error: unexpected reply");
+      abort("Protocol error: unexpected reply");
     } else {
       expected.poll().reply(reply);
     }
@@ -204,19 +159,5 @@ public final class RespLink implements ConnectionEvents {
 
   private static String text(Reply reply) {
     return reply instanceof Reply.Bulk bulk ? bulk.text() : "";
-  }
-
-  private void fail(String reason) {
-    end();
-    connection.close(reason);
-    events.closed(reason);
-  }
-
-  @Override
-  public void closed(String reason) {
-    if (!closed) {
-      end();
-      events.closed(reason);
-    }
   }
 }

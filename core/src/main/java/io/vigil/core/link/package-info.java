@@ -1,5 +1,2 @@
-/**
- * Outgoing connections that speak the protocol: requests in order, each with the handler of its
- * reply.
- */
+/** Connections between nodes: dialing, TLS, authentication, liveness and backoff. */
 package io.vigil.core.link;

@@ -12,11 +12,13 @@ import static io.vigil.core.spec.CommandSpec.command;
 import static io.vigil.core.spec.KeySpec.key;
 import static io.vigil.core.spec.KeySpec.keyword;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.EffectSink;
 import io.vigil.core.env.Env;
 import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.link.Credentials;
 import io.vigil.core.persist.store.PersistenceSettings;
 import io.vigil.core.persist.store.SaveState;
 import io.vigil.core.reply.ReplyGate;
@@ -135,29 +137,22 @@ public final class MigrateCommand {
         .handler(this::migrate);
   }
 
-  /**
-   * What was asked for.
-   *
-   * @param password null for no AUTH
-   * @param user null for the default user
-   */
+  /** What was asked for. */
   record Request(
-      String host,
-      int port,
+      Address target,
       long database,
       long timeoutMs,
       boolean copy,
       boolean replace,
-      byte[] user,
-      byte[] password,
+      Credentials credentials,
       int sourceDatabase,
       List<byte[]> keys) {}
 
   private void migrate(DataInvocation in) {
     boolean copy = false;
     boolean replace = false;
-    byte[] user = null;
-    byte[] password = null;
+    String user = null;
+    String password = null;
     int firstKey = 3;
     int keyCount = 1;
     int i = 6;
@@ -169,12 +164,12 @@ public final class MigrateCommand {
         replace = true;
       } else if (in.is(i, "AUTH") && more >= 1) {
         in.redact(++i);
-        password = in.arguments().copy(i);
+        password = in.text(i);
       } else if (in.is(i, "AUTH2") && more >= 2) {
         in.redact(++i);
-        user = in.arguments().copy(i);
+        user = in.text(i);
         in.redact(++i);
-        password = in.arguments().copy(i);
+        password = in.text(i);
       } else if (in.is(i, "KEYS")) {
         if (in.arguments().length(3) != 0) {
           throw KEY_NOT_EMPTY;
@@ -200,14 +195,12 @@ public final class MigrateCommand {
     }
     Request request =
         new Request(
-            in.text(1),
-            port(in.text(2)),
+            new Address(in.text(1), port(in.text(2))),
             database,
             timeoutMs <= 0 ? DEFAULT_TIMEOUT_MS : timeoutMs,
             copy,
             replace,
-            user,
-            password,
+            new Credentials(user, password),
             in.databaseIndex(),
             keys);
     new Migration(this, request, in.defer(), in.budget()).start();

@@ -1,7 +1,9 @@
 package io.vigil.core.migrate;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.env.Env;
-import io.vigil.core.env.Network.ConnectTarget;
+import io.vigil.core.link.Dialer;
+import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -19,13 +21,13 @@ final class MigrateLinks {
 
   private final Env env;
   private final BooleanSupplier encrypted;
-  private final Map<String, Kept> links = new LinkedHashMap<>();
+  private final Map<Address, Kept> links = new LinkedHashMap<>();
   private boolean looking;
 
   /** One connection; in use by one migration at a time. */
   static final class Kept implements RespLink.Events {
     private final MigrateLinks owner;
-    private final String name;
+    private final Address address;
     private RespLink link;
     private long lastUseMs;
 
@@ -35,9 +37,9 @@ final class MigrateLinks {
     /** Whose migration uses it; null while it waits for the next one. */
     RespLink.Events user;
 
-    private Kept(MigrateLinks owner, String name) {
+    private Kept(MigrateLinks owner, Address address) {
       this.owner = owner;
-      this.name = name;
+      this.address = address;
     }
 
     RespLink link() {
@@ -53,7 +55,7 @@ final class MigrateLinks {
 
     @Override
     public void closed(String reason) {
-      owner.links.remove(name, this);
+      owner.links.remove(address, this);
       if (user != null) {
         user.closed(reason);
       }
@@ -72,24 +74,25 @@ final class MigrateLinks {
   }
 
   /** A connection kept from before, or null. */
-  Kept kept(String host, int port) {
-    Kept kept = links.get(host + ":" + port);
+  Kept kept(Address address) {
+    Kept kept = links.get(address);
     return kept != null && kept.user == null && kept.link.isOpen() ? kept : null;
   }
 
   /** Starts a connection for {@code user}. */
-  Kept connect(String host, int port, long timeoutMs, RespLink.Events user) {
+  Kept connect(Address address, long timeoutMs, RespLink.Events user) {
     if (links.size() == MOST_LINKS) {
       close(links.values().iterator().next());
     }
-    Kept kept = new Kept(this, host + ":" + port);
+    Kept kept = new Kept(this, address);
     kept.user = user;
     kept.link =
         RespLink.connect(
-            env.network(),
-            new ConnectTarget(host, port, null, timeoutMs, encrypted.getAsBoolean()),
+            new Dialer(env, null, encrypted.getAsBoolean()),
+            address,
+            LinkPolicy.timeout(timeoutMs),
             kept);
-    Kept old = links.put(kept.name, kept);
+    Kept old = links.put(kept.address, kept);
     if (old != null) {
       old.link.close();
     }
@@ -108,7 +111,7 @@ final class MigrateLinks {
 
   void close(Kept kept) {
     kept.user = null;
-    links.remove(kept.name, kept);
+    links.remove(kept.address, kept);
     kept.link.close();
   }
 

@@ -68,7 +68,7 @@ final class Migration implements RespLink.Events {
   void start() {
     command.pause.pause(ClientPause.Purpose.MIGRATION, ClientPause.Mode.WRITE, Long.MAX_VALUE);
     timer = command.env.timers().schedule(request.timeoutMs(), this::timedOut);
-    kept = command.links.kept(request.host(), request.port());
+    kept = command.links.kept(request.target());
     if (kept != null) {
       mayRetry = true;
       kept.user = this;
@@ -80,7 +80,7 @@ final class Migration implements RespLink.Events {
 
   private void connect() {
     opened = false;
-    kept = command.links.connect(request.host(), request.port(), request.timeoutMs(), this);
+    kept = command.links.connect(request.target(), request.timeoutMs(), this);
   }
 
   @Override
@@ -88,14 +88,7 @@ final class Migration implements RespLink.Events {
     opened = true;
     prelude = null;
     RespLink link = kept.link();
-    if (request.password() != null) {
-      byte[] auth = bytes("AUTH");
-      if (request.user() == null) {
-        link.send(this::preludeReply, auth, request.password());
-      } else {
-        link.send(this::preludeReply, auth, request.user(), request.password());
-      }
-    }
+    link.authenticate(request.credentials(), this::preludeReply);
     if (kept.database != request.database()) {
       link.send(this::preludeReply, "SELECT", Long.toString(request.database()));
     }

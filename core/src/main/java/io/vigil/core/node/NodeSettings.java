@@ -10,13 +10,13 @@ import io.vigil.core.keyspace.FilterSettings;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.keyspace.ListLimits;
 import io.vigil.core.keyspace.NotifyClass;
+import io.vigil.core.link.Credentials;
 import io.vigil.core.persist.store.PersistenceSettings;
 import io.vigil.core.rdb.FieldTtlFormat;
 import io.vigil.core.replication.ReplicationSettings;
 import io.vigil.core.replication.ReplicationSettings.DisklessLoad;
 import io.vigil.core.session.ClientSettings;
 import io.vigil.core.session.SessionLimits;
-import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
 /** Hands configured values to the parts that use them, at the start and after each CONFIG SET. */
@@ -282,8 +282,8 @@ final class NodeSettings {
     replication.minReplicasToWrite = settings.minReplicasToWrite.getInt();
     replication.minReplicasToAnswer = settings.vigilMinReplicasToAnswer.getInt();
     replication.minReplicasMaxLagSeconds = settings.minReplicasMaxLagSeconds.getInt();
-    replication.primaryPassword = bytes(settings.masterAuth.get());
-    replication.primaryUser = bytes(settings.masterUser.get());
+    replication.primaryCredentials =
+        new Credentials(settings.masterUser.orNull(), settings.masterAuth.orNull());
     replication.announcedAddress = settings.replicaAnnounceIp.get();
     replication.bindSourceAddress = settings.bindSourceAddr.orNull();
     replication.replicaPriority = settings.replicaPriority.getInt();
@@ -309,9 +309,5 @@ final class NodeSettings {
     replication.listeningPort = port;
     int announced = settings.replicaAnnouncePort.getInt();
     replication.announcedPort = announced != 0 ? announced : port;
-  }
-
-  private static byte[] bytes(String text) {
-    return text == null || text.isEmpty() ? null : text.getBytes(StandardCharsets.ISO_8859_1);
   }
 }

@@ -1,5 +1,9 @@
 package io.vigil.core.replication;
 
+import io.vigil.core.env.Env;
+import io.vigil.core.link.Credentials;
+import io.vigil.core.link.Dialer;
+
 /** What the configuration says of replication: plain values that the node keeps up to date. */
 public final class ReplicationSettings {
 
@@ -45,11 +49,8 @@ public final class ReplicationSettings {
   /** {@code tls-replication}: the link to our primary is one over TLS. */
   public boolean tls;
 
-  /** {@code masterauth}, or null. */
-  public byte[] primaryPassword;
-
-  /** {@code masteruser}, or null for the default user. */
-  public byte[] primaryUser;
+  /** {@code masteruser} and {@code masterauth}. */
+  public Credentials primaryCredentials = Credentials.NONE;
 
   /** {@code port}, or {@code replica-announce-port} where that is set. */
   public int announcedPort = 6379;
@@ -98,5 +99,10 @@ public final class ReplicationSettings {
     DISABLED,
     WHEN_EMPTY,
     SWAPDB
+  }
+
+  /** How this node connects to other data nodes. */
+  public Dialer dialer(Env env) {
+    return new Dialer(env, bindSourceAddress, tls);
   }
 }

@@ -5,14 +5,12 @@ import io.vigil.core.consensus.Manager;
 import io.vigil.core.consensus.ReplicaLink;
 import io.vigil.core.consensus.ReplicatedLog;
 import io.vigil.core.consensus.SentinelHints;
-import io.vigil.core.env.Network.ConnectTarget;
+import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
 import io.vigil.core.propagation.ReplicationStream;
-import io.vigil.core.replication.ReplicationSettings;
 import io.vigil.core.replication.primary.Replica;
 import io.vigil.core.replication.replica.ReplicaSide;
 import io.vigil.core.session.ClientPause;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -20,7 +18,7 @@ import java.util.function.Supplier;
 
 /** Gives the consensus protocol this node's replication stream, role and links. */
 public final class ConsensusLog implements ReplicatedLog {
-  private static final long CONNECT_TIMEOUT_MS = 1_000;
+
   private static final long RESPONSIVE_MS = 1_000;
 
   private final Replication node;
@@ -202,28 +200,13 @@ public final class ConsensusLog implements ReplicatedLog {
   }
 
   @Override
-  public RespLink connect(Address peer, RespLink.Events events) {
-    ReplicationSettings settings = node.settings;
-    ConnectTarget target =
-        new ConnectTarget(
-            peer.host(), peer.port(), settings.bindSourceAddress, CONNECT_TIMEOUT_MS, settings.tls);
-    return RespLink.connect(node.env.network(), target, events);
-  }
-
-  @Override
-  public List<String> authentication() {
-    byte[] password = node.settings.primaryPassword;
-    byte[] user = node.settings.primaryUser;
-    if (password == null) {
-      return ownPassword.get() == null ? List.of() : List.of("AUTH", ownPassword.get());
-    }
-    return user == null
-        ? List.of("AUTH", text(password))
-        : List.of("AUTH", text(user), text(password));
-  }
-
-  private static String text(byte[] bytes) {
-    return new String(bytes, StandardCharsets.ISO_8859_1);
+  public RespLink connect(Address peer, LinkPolicy policy, RespLink.Events events) {
+    return RespLink.connect(
+        node.settings.dialer(node.env),
+        peer,
+        policy,
+        () -> node.settings.primaryCredentials.orPassword(ownPassword.get()),
+        events);
   }
 
   record Link(Replica replica) implements ReplicaLink {

@@ -4,6 +4,7 @@ import io.vigil.core.base.Address;
 import io.vigil.core.base.ByteText;
 import io.vigil.core.base.JsonObject;
 import io.vigil.core.env.Env;
+import io.vigil.core.link.Dialer;
 import io.vigil.core.observe.Metrics;
 import io.vigil.core.sentinel.command.SentinelCommands;
 import io.vigil.core.sentinel.command.SentinelOverrides;
@@ -22,7 +23,6 @@ import io.vigil.core.sentinel.monitor.DataNode;
 import io.vigil.core.sentinel.monitor.LocalSentinel;
 import io.vigil.core.sentinel.monitor.MonitoredPrimary;
 import io.vigil.core.sentinel.monitor.OtherSentinel;
-import io.vigil.core.sentinel.net.LinkPeer;
 import io.vigil.core.sentinel.status.GroupMetrics;
 import io.vigil.core.sentinel.status.GroupStatus;
 import io.vigil.core.spec.CommandSpec;
@@ -57,14 +57,7 @@ public final class SentinelService {
     this.sentinel =
         new LocalSentinel(
             env,
-            (host, port, events) ->
-                LinkPeer.connect(
-                    env.network(),
-                    host,
-                    port,
-                    links.source.get(),
-                    links.encrypted.getAsBoolean(),
-                    events),
+            () -> new Dialer(env, links.source.get(), links.encrypted.getAsBoolean()),
             publisher::publish,
             store,
             new SentinelSettings(listenPort));

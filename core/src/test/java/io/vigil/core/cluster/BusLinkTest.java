@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Connection;
+import io.vigil.core.node.ManualEnv;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ final class BusLinkTest implements BusLink.Events {
   private final MemoryBudget budget = new MemoryBudget();
   private final List<String> heard = new ArrayList<>();
   private final OutputBuffer output = new OutputBuffer();
-  private final BusLink link = new BusLink(this, connection(), null, 0);
+  private final BusLink link = accepted();
 
   private Connection connection() {
     return (Connection)
@@ -111,9 +112,15 @@ final class BusLinkTest implements BusLink.Events {
     link.received(start, 0, start.length);
     assertThat(heard).isEmpty();
     assertThat(link.heldBytes()).isLessThan(1000);
-    BusLink second = new BusLink(this, connection(), null, 0);
+    BusLink second = accepted();
     ByteBuffer.wrap(start).putInt(4, 5 << 20);
     second.received(start, 0, start.length);
     assertThat(heard).hasSize(3).contains("closed");
+  }
+
+  private BusLink accepted() {
+    BusLink accepted = new BusLink(this, null, new ManualEnv());
+    accepted.accept(connection());
+    return accepted;
   }
 }

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.command.common.Invocation;
-import io.vigil.core.env.Network.ConnectTarget;
+import io.vigil.core.link.Dialer;
+import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
 import io.vigil.core.node.ManualEnv;
 import io.vigil.core.node.MemoryDisk;
@@ -340,17 +341,12 @@ final class Trace {
     }
 
     @Override
-    public RespLink connect(Address peer, RespLink.Events events) {
-      ConnectTarget target = new ConnectTarget(peer.host(), peer.port(), null, 1_000, false);
-      RespLink link = RespLink.connect(world, target, events);
+    public RespLink connect(Address peer, LinkPolicy policy, RespLink.Events events) {
+      Dialer dialer = new Dialer(world.env(null), null, false);
+      RespLink link = RespLink.connect(dialer, peer, policy, events);
       connections.put(peer.host(), world.outgoing().getLast());
       connecting.add(world.outgoing().getLast());
       return link;
-    }
-
-    @Override
-    public List<String> authentication() {
-      return List.of();
     }
   }
 

@@ -1,7 +1,9 @@
 package io.vigil.sim;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.env.Env;
-import io.vigil.core.env.Network.ConnectTarget;
+import io.vigil.core.link.Dialer;
+import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
 
 /**
@@ -17,8 +19,15 @@ final class ClientLink implements RespLink.Events {
   /** {@code onClosed} runs if the connection fails or the server closes it. */
   ClientLink(Env env, String host, int port, Runnable onClosed) {
     this.onClosed = onClosed;
-    ConnectTarget target = new ConnectTarget(host, port, null, CONNECT_TIMEOUT_MS, false);
-    link = RespLink.connect(env.network(), target, this);
+    link = dial(env, host, port, CONNECT_TIMEOUT_MS, this);
+  }
+
+  static RespLink dial(Env env, String host, int port, long timeoutMs, RespLink.Events events) {
+    return RespLink.connect(
+        new Dialer(env, null, false),
+        new Address(host, port),
+        LinkPolicy.timeout(timeoutMs),
+        events);
   }
 
   void send(RespLink.ReplyHandler handler, String... command) {

@@ -1,7 +1,6 @@
 package io.vigil.sim;
 
 import io.vigil.core.env.Env;
-import io.vigil.core.env.Network.ConnectTarget;
 import io.vigil.core.link.RespLink;
 import io.vigil.core.resp.Reply;
 import java.util.ArrayList;
@@ -35,9 +34,11 @@ final class ClusterAdmin {
           }
         };
     link[0] =
-        RespLink.connect(
-            env.network(),
-            new ConnectTarget(machine, ClusterWorld.PORT, null, PATIENCE_MS, false),
+        ClientLink.dial(
+            env,
+            machine,
+            ClusterWorld.PORT,
+            PATIENCE_MS,
             new RespLink.Events() {
               @Override
               public void opened() {

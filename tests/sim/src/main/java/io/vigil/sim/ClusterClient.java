@@ -2,7 +2,6 @@ package io.vigil.sim;
 
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.env.Env;
-import io.vigil.core.env.Network.ConnectTarget;
 import io.vigil.core.link.RespLink;
 import io.vigil.core.resp.Reply;
 import java.nio.charset.StandardCharsets;
@@ -115,9 +114,11 @@ final class ClusterClient {
     }
     RespLink[] opening = new RespLink[1];
     opening[0] =
-        RespLink.connect(
-            env.network(),
-            new ConnectTarget(machine, ClusterWorld.PORT, null, PATIENCE_MS, false),
+        ClientLink.dial(
+            env,
+            machine,
+            ClusterWorld.PORT,
+            PATIENCE_MS,
             new RespLink.Events() {
               @Override
               public void opened() {

@@ -1,7 +1,6 @@
 package io.vigil.sim;
 
 import io.vigil.core.env.Env;
-import io.vigil.core.env.Network.ConnectTarget;
 import io.vigil.core.link.RespLink;
 import io.vigil.core.resp.Reply;
 import java.util.ArrayList;
@@ -76,12 +75,14 @@ final class Writer {
 
   /** Orders a failover of this Sentinel, over a connection of its own, whatever it answers. */
   void orderFailover(String sentinel) {
-    ConnectTarget target = new ConnectTarget(sentinel, 26379, null, PATIENCE_MS, false);
+
     RespLink[] order = new RespLink[1];
     order[0] =
-        RespLink.connect(
-            env.network(),
-            target,
+        ClientLink.dial(
+            env,
+            sentinel,
+            26379,
+            PATIENCE_MS,
             new RespLink.Events() {
               @Override
               public void opened() {
@@ -131,12 +132,14 @@ final class Writer {
 
   private void open(String address, int port, Runnable then) {
     host = address;
-    ConnectTarget target = new ConnectTarget(address, port, null, PATIENCE_MS, false);
+
     RespLink[] opening = new RespLink[1];
     opening[0] =
-        RespLink.connect(
-            env.network(),
-            target,
+        ClientLink.dial(
+            env,
+            address,
+            port,
+            PATIENCE_MS,
             new RespLink.Events() {
               @Override
               public void opened() {

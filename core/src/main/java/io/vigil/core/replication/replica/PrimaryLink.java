@@ -1,10 +1,8 @@
 package io.vigil.core.replication.replica;
 
-import io.vigil.core.env.Connection;
-import io.vigil.core.env.ConnectionEvents;
 import io.vigil.core.env.Entropy;
 import io.vigil.core.env.Log;
-import io.vigil.core.env.Network.ConnectTarget;
+import io.vigil.core.link.Link;
 import io.vigil.core.persist.store.FileFacts;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.rdb.RdbException;
@@ -35,19 +33,14 @@ import java.util.Locale;
  * <p>Replies of the handshake are single lines; empty ones are signs of life. A link ends once, by
  * {@link #fail}, {@link #abandon} or the peer; afterwards nothing it still hears has an effect.
  */
-final class PrimaryLink implements ConnectionEvents, SyncSource {
+final class PrimaryLink extends Link implements SyncSource {
   private static final int LONGEST_LINE = 1024;
-
-  /** A restarted primary waits only briefly for replicas that still dial its old address. */
-  private static final long MANAGED_CONNECT_TIMEOUT_MS = 4_000;
 
   private final ReplicaSide side;
   private final ByteArrayOutputStream line = new ByteArrayOutputStream();
   private final ArrayDeque<Step> expected = new ArrayDeque<>();
-  private Connection connection;
   private Phase phase = Phase.CONNECTING;
   private int database;
-  private long lastHeardMs;
   private String id = ReplicationStream.NO_ID;
   private long initialOffset = -1;
   private boolean isOldPrimary;
@@ -88,28 +81,9 @@ final class PrimaryLink implements ConnectionEvents, SyncSource {
   }
 
   PrimaryLink(ReplicaSide side, int database) {
+    super(side.env.clock());
     this.side = side;
     this.database = database;
-    this.lastHeardMs = side.nowMs();
-  }
-
-  void connect(String host, int port) {
-    ReplicationSettings settings = side.settings;
-    long timeoutMs = settings.timeoutSeconds * 1000L;
-    if (side.lineage().isManaged()) {
-      timeoutMs = Math.min(timeoutMs, MANAGED_CONNECT_TIMEOUT_MS);
-    }
-    connection =
-        side.env
-            .network()
-            .connect(
-                new ConnectTarget(host, port, settings.bindSourceAddress, timeoutMs, settings.tls),
-                this);
-  }
-
-  @Override
-  public Connection connection() {
-    return connection;
   }
 
   Session session() {
@@ -119,14 +93,6 @@ final class PrimaryLink implements ConnectionEvents, SyncSource {
   /** The database selected in the stream. */
   int database() {
     return session == null ? database : session.database();
-  }
-
-  boolean isSilentFor(int seconds) {
-    return side.nowMs() - lastHeardMs > seconds * 1000L;
-  }
-
-  long lastHeardMs() {
-    return lastHeardMs;
   }
 
   PayloadReceiver payload() {
@@ -140,20 +106,15 @@ final class PrimaryLink implements ConnectionEvents, SyncSource {
   // ---- handshake
 
   @Override
-  public void opened() {
+  protected void onOpened() {
     if (phase != Phase.CONNECTING) {
       return;
     }
     log().notice("Non blocking connect for SYNC fired the event.");
     phase = Phase.LINES;
-    heard();
     side.enter(this, LinkState.HANDSHAKE);
     expected.add(Step.PING);
     send("PING");
-  }
-
-  private void heard() {
-    lastHeardMs = side.nowMs();
   }
 
   private void send(String... words) {
@@ -161,26 +122,15 @@ final class PrimaryLink implements ConnectionEvents, SyncSource {
     for (int i = 0; i < words.length; i++) {
       bytes[i] = words[i].getBytes(StandardCharsets.UTF_8);
     }
-    send(bytes);
-  }
-
-  private void send(byte[]... words) {
-    write("*" + words.length + "\r\n");
-    for (byte[] word : words) {
-      write("$" + word.length + "\r\n");
-      connection.output().write(word);
-      write("\r\n");
-    }
-    connection.flush();
+    sendCommand(bytes);
   }
 
   private void write(String text) {
-    connection.output().write(text.getBytes(StandardCharsets.ISO_8859_1));
+    connection().output().write(text.getBytes(StandardCharsets.ISO_8859_1));
   }
 
   @Override
-  public void received(byte[] buffer, int offset, int length) {
-    heard();
+  protected void onReceived(byte[] buffer, int offset, int length) {
     side.counters.receivedBytes += length;
     int at = offset;
     int end = offset + length;
@@ -265,7 +215,7 @@ final class PrimaryLink implements ConnectionEvents, SyncSource {
       case IP_ADDRESS -> optional(error, "ip-address", text);
       case CAPABILITIES -> {
         optional(error && !text.endsWith("option: version"), "capa", text);
-        side.requestSync(connection.remoteAddress(), this::sendPsync);
+        side.requestSync(connection().remoteAddress(), this::sendPsync);
       }
       case PSYNC -> psyncAnswered(text);
     }
@@ -288,13 +238,8 @@ final class PrimaryLink implements ConnectionEvents, SyncSource {
     }
     log().notice("Master replied to PING, replication can continue...");
     ReplicationSettings settings = side.settings;
-    if (settings.primaryPassword != null) {
+    if (sendAuth(settings.primaryCredentials)) {
       expected.add(Step.AUTH);
-      if (settings.primaryUser != null) {
-        send(bytes("AUTH"), settings.primaryUser, settings.primaryPassword);
-      } else {
-        send(bytes("AUTH"), settings.primaryPassword);
-      }
     }
     expected.add(Step.LISTENING_PORT);
     send("REPLCONF", "listening-port", Integer.toString(settings.announcedPort));
@@ -331,10 +276,6 @@ final class PrimaryLink implements ConnectionEvents, SyncSource {
     // Valkey picks the RDB format by this. It goes last: Redis applies the rest, then rejects it.
     command.addAll(List.of("version", "9.0.0"));
     send(command.toArray(String[]::new));
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.ISO_8859_1);
   }
 
   private void sendPsync() {
@@ -387,7 +328,7 @@ final class PrimaryLink implements ConnectionEvents, SyncSource {
       log().notice("Retrying with SYNC...");
       isOldPrimary = true;
       write("SYNC\r\n");
-      connection.flush();
+      connection().flush();
       awaitPayload();
     } else {
       log().warning("Unexpected reply to PSYNC from master: " + text);
@@ -497,7 +438,7 @@ final class PrimaryLink implements ConnectionEvents, SyncSource {
     log().notice("MASTER <-> REPLICA sync: Finished with success");
     byte[] kept = payload.takeKept();
     payload = null;
-    connection.resumeReading();
+    connection().resumeReading();
     if (kept.length > 0) {
       applier.apply(kept, 0, kept.length);
     }
@@ -510,7 +451,7 @@ final class PrimaryLink implements ConnectionEvents, SyncSource {
 
   /** Closes the connection; the payload is still loaded to its end. */
   void disconnect(String reason) {
-    connection.close(reason);
+    connection().close(reason);
   }
 
   /** What follows the payload comes over another link. */
@@ -547,7 +488,7 @@ final class PrimaryLink implements ConnectionEvents, SyncSource {
 
   private void startStream() {
     phase = Phase.STREAM;
-    session = side.sessions.open(connection);
+    session = side.sessions.open(connection());
     session.becomePrimary(this::goOn);
     session.database(database);
     applier = new StreamApplier(side, session);
@@ -582,7 +523,7 @@ final class PrimaryLink implements ConnectionEvents, SyncSource {
     } else if (phase == Phase.PAYLOAD || phase == Phase.LOADING) {
       // An empty line: a sign of life that cannot be cut in two.
       write("\n");
-      connection.flush();
+      connection().flush();
     }
     if (phase == Phase.LOADING
         || phase == Phase.LOADING_UNCONNECTED
@@ -592,7 +533,7 @@ final class PrimaryLink implements ConnectionEvents, SyncSource {
   }
 
   @Override
-  public void drained() {
+  protected void onDrained() {
     if (session != null) {
       session.drained();
     }
@@ -601,7 +542,7 @@ final class PrimaryLink implements ConnectionEvents, SyncSource {
   // ---- the end
 
   @Override
-  public void closed(String reason) {
+  protected void onClosed(String reason) {
     if (phase == Phase.ENDED) {
       releaseSession(reason);
       return;
@@ -631,7 +572,7 @@ final class PrimaryLink implements ConnectionEvents, SyncSource {
       return;
     }
     end("replication link failed");
-    connection.close("replication link failed");
+    connection().close("replication link failed");
     side.lost(this, retryAtOnce);
   }
 
@@ -639,7 +580,7 @@ final class PrimaryLink implements ConnectionEvents, SyncSource {
   void abandon(String reason) {
     if (phase != Phase.ENDED) {
       end(reason);
-      connection.close(reason);
+      connection().close(reason);
     }
   }
 

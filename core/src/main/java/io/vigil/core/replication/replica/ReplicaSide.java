@@ -1,10 +1,12 @@
 package io.vigil.core.replication.replica;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.link.Backoff;
+import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.persist.store.LoadState;
@@ -46,9 +48,6 @@ import java.util.Set;
  */
 public final class ReplicaSide implements SyncTarget {
   private static final int RECONNECT_CHECK_MS = 1000;
-
-  /** A restarted primary holds its clients until its replicas are back, so they retry quickly. */
-  private static final int QUICK_RETRY_MS = 100;
 
   private static final int QUICK_RETRIES_FOR_MS = 5_000;
 
@@ -580,7 +579,11 @@ public final class ReplicaSide implements SyncTarget {
     env.log().notice("MASTER <-> REPLICA sync started");
     link = new PrimaryLink(this, database);
     state = LinkState.CONNECTING;
-    link.connect(role.host(), role.port());
+    link.dial(settings.dialer(env), new Address(role.host(), role.port()), linkPolicy());
+  }
+
+  private LinkPolicy linkPolicy() {
+    return LinkPolicy.replication(settings.timeoutSeconds * 1000L, lineage.isManaged());
   }
 
   void enter(PrimaryLink from, LinkState next) {
@@ -653,7 +656,7 @@ public final class ReplicaSide implements SyncTarget {
       if (retryTimer != null) {
         retryTimer.cancel();
       }
-      retryTimer = env.timers().schedule(QUICK_RETRY_MS, this::connectIfIdle);
+      retryTimer = env.timers().schedule(linkPolicy().redialMs(), this::connectIfIdle);
     }
   }
 
@@ -869,7 +872,7 @@ public final class ReplicaSide implements SyncTarget {
 
   private void tick() {
     timer = env.timers().schedule(RECONNECT_CHECK_MS, this::tick);
-    if (link != null && link.isSilentFor(settings.timeoutSeconds)) {
+    if (link != null && link.isStale(linkPolicy())) {
       timedOut();
     }
     lineage.tick();

@@ -1,5 +1,7 @@
 package io.vigil.core.sentinel.config;
 
+import io.vigil.core.link.Credentials;
+
 /** Configuration of a Sentinel that belongs to no group. Null stands for "not set". */
 public final class SentinelSettings {
   private String announceIp;
@@ -79,15 +81,10 @@ public final class SentinelSettings {
     return true;
   }
 
-  /** The AUTH command for other Sentinels; empty if none is needed. */
-  public String[] authentication() {
-    String password = sentinelPassword;
-    if (password == null) {
-      String own = requiredPassword;
-      return own == null || own.isEmpty() ? new String[0] : new String[] {"AUTH", own};
-    }
-    return sentinelUser == null
-        ? new String[] {"AUTH", password}
-        : new String[] {"AUTH", sentinelUser, password};
+  /** What links to other Sentinels authenticate with. */
+  public Credentials credentials() {
+    boolean required = requiredPassword != null && !requiredPassword.isEmpty();
+    return new Credentials(sentinelUser, sentinelPassword)
+        .orPassword(required ? requiredPassword : null);
   }
 }

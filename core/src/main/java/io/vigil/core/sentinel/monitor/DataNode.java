@@ -1,6 +1,7 @@
 package io.vigil.core.sentinel.monitor;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.link.Credentials;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.sentinel.net.Replies;
 
@@ -103,15 +104,10 @@ public abstract sealed class DataNode extends Instance permits MonitoredPrimary,
   void rebooted(long nowMs) {}
 
   @Override
-  final String[] authentication() {
+  final Credentials credentials() {
     MonitoredPrimary primary = primary();
-    if (primary.options.authPassword() == null) {
-      return new String[0];
-    }
-    String auth = command("AUTH");
-    return primary.options.authUser() == null
-        ? new String[] {auth, primary.options.authPassword()}
-        : new String[] {auth, primary.options.authUser(), primary.options.authPassword()};
+    return new Credentials(
+        command("AUTH"), primary.options.authUser(), primary.options.authPassword());
   }
 
   @Override

@@ -1,8 +1,9 @@
 package io.vigil.core.sentinel.monitor;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.link.LinkPolicy;
+import io.vigil.core.link.RespLink;
 import io.vigil.core.sentinel.config.StateFields;
-import io.vigil.core.sentinel.net.Peer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,7 +20,7 @@ public final class FormerPrimaries {
 
   private final MonitoredPrimary group;
   private final SequencedSet<Address> addresses = new LinkedHashSet<>();
-  private final List<Peer> probes = new ArrayList<>();
+  private final List<RespLink> probes = new ArrayList<>();
   private long lastProbeMs = Long.MIN_VALUE / 2;
 
   FormerPrimaries(MonitoredPrimary group) {
@@ -66,7 +67,7 @@ public final class FormerPrimaries {
   }
 
   private void closeProbes() {
-    probes.forEach(Peer::close);
+    probes.forEach(RespLink::close);
     probes.clear();
   }
 
@@ -93,16 +94,16 @@ public final class FormerPrimaries {
   }
 
   /** Any reply to PING counts; an open connection alone may be a proxy's. */
-  private final class Probe implements Peer.Events {
+  private final class Probe implements RespLink.Events {
     private final Address address;
-    private Peer peer;
+    private RespLink peer;
 
     Probe(Address address) {
       this.address = address;
     }
 
     void start() {
-      peer = group.sentinel.connect(address, this);
+      peer = group.sentinel.connect(address, LinkPolicy.SENTINEL_PROBE, this);
       probes.add(peer);
     }
 
@@ -117,9 +118,6 @@ public final class FormerPrimaries {
         group.sentinel.saveConfiguration();
       }
     }
-
-    @Override
-    public void message(String channel, String payload) {}
 
     @Override
     public void closed(String reason) {

@@ -2,6 +2,7 @@ package io.vigil.core.sentinel.monitor;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.env.Timers.Timer;
+import io.vigil.core.link.Credentials;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.sentinel.events.SentinelEvents;
 import io.vigil.core.sentinel.net.HelloMessage;
@@ -73,8 +74,8 @@ public abstract sealed class Instance implements SentinelEvents.Subject
 
   abstract long downAfterMs();
 
-  /** The words of the AUTH command to open a connection with; empty when none is needed. */
-  abstract String[] authentication();
+  /** What a new connection authenticates with. */
+  abstract Credentials credentials();
 
   /** The directive that gives the password for it. */
   abstract String passwordDirective();
@@ -118,8 +119,8 @@ public abstract sealed class Instance implements SentinelEvents.Subject
     }
     long nowMs = sentinel.observeTime();
     Deadline deadline = new Deadline(nowMs + LONGEST_SLEEP_MS);
-    link.closeStale(nowMs, downAfterMs(), sentinel.timings());
-    link.connect(this, nowMs, sentinel.timings().pingPeriodFor(downAfterMs()), deadline);
+    link.closeStale(this, nowMs);
+    link.connect(this, nowMs, deadline);
     if (link.isConnected()) {
       sendPeriodic(nowMs, deadline);
     }

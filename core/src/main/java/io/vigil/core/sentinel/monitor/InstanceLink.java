@@ -1,10 +1,11 @@
 package io.vigil.core.sentinel.monitor;
 
+import io.vigil.core.link.LinkPolicy;
+import io.vigil.core.link.RespLink;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.sentinel.config.Timings;
 import io.vigil.core.sentinel.net.HelloMessage;
 import io.vigil.core.sentinel.net.LeavingMessage;
-import io.vigil.core.sentinel.net.Peer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,14 +24,10 @@ public final class InstanceLink {
   private final boolean withSubscription;
   private final List<Instance> users = new ArrayList<>();
 
-  private Peer commands;
-  private Peer subscription;
-  private boolean commandsOpen;
-  private boolean subscriptionOpen;
+  private RespLink commands;
+  private RespLink subscription;
   int pendingCommands;
   private int pendingOrders;
-  private long commandsSinceMs;
-  private long subscriptionSinceMs;
   private long lastConnectMs = Long.MIN_VALUE / 2;
   private long subscriptionActivityMs;
 
@@ -100,43 +97,54 @@ public final class InstanceLink {
   }
 
   public boolean isConnected() {
-    return commandsOpen && (!withSubscription || subscriptionOpen);
+    return isOpen(commands) && (!withSubscription || isOpen(subscription));
+  }
+
+  private static boolean isOpen(RespLink link) {
+    return link != null && link.isOpen();
   }
 
   /** The address of this side of the command connection, which must be open. */
   String localHost() {
-    return host(commands.localAddress());
-  }
-
-  private static String host(String address) {
-    return address.substring(0, address.lastIndexOf(':')).replace("[", "").replace("]", "");
+    return commands.localHost();
   }
 
   public boolean canSend() {
-    return commandsOpen && pendingCommands < 100 * users.size();
+    return isOpen(commands) && pendingCommands < 100 * users.size();
   }
 
-  /**
-   * Connects what is not connected, at most once a {@code pacePeriodMs}; returns when to try again.
-   */
-  void connect(Instance user, long nowMs, long pacePeriodMs, Deadline deadline) {
+  private LinkPolicy commandPolicy(Instance user) {
+    Timings timings = sentinel.timings();
+    long downAfterMs = user.downAfterMs();
+    return LinkPolicy.sentinelCommands(
+        downAfterMs, timings.minLinkReconnectPeriodMs(), timings.pingPeriodFor(downAfterMs));
+  }
+
+  private LinkPolicy subscriptionPolicy() {
+    Timings timings = sentinel.timings();
+    return LinkPolicy.sentinelSubscription(
+        timings.publishPeriodMs(), timings.minLinkReconnectPeriodMs());
+  }
+
+  /** Dials what is not connected, or sets {@code deadline} to when that is next allowed. */
+  void connect(Instance user, long nowMs, Deadline deadline) {
     boolean complete = commands != null && (!withSubscription || subscription != null);
     if (complete || user.address.port() == 0) {
       return;
     }
-    if (nowMs - lastConnectMs < pacePeriodMs) {
-      deadline.at(lastConnectMs + pacePeriodMs);
+    LinkPolicy policy = commandPolicy(user);
+    if (nowMs - lastConnectMs < policy.redialMs()) {
+      deadline.at(lastConnectMs + policy.redialMs());
       return;
     }
     lastConnectMs = nowMs;
     if (commands == null) {
-      commandsSinceMs = nowMs;
-      commands = sentinel.connect(user.address, new CommandEvents(user));
+      commands = sentinel.connect(user.address, policy, new CommandEvents(user));
     }
     if (withSubscription && subscription == null) {
-      subscriptionSinceMs = nowMs;
       subscriptionActivityMs = nowMs;
-      subscription = sentinel.connect(user.address, new SubscriptionEvents(user));
+      subscription =
+          sentinel.connect(user.address, subscriptionPolicy(), new SubscriptionEvents(user));
     }
     if (activePingMs == 0) {
       activePingMs = nowMs;
@@ -144,17 +152,14 @@ public final class InstanceLink {
   }
 
   /** Closes a connection that is up but brings nothing, so that it is made anew. */
-  void closeStale(long nowMs, long downAfterMs, Timings timings) {
+  void closeStale(Instance user, long nowMs) {
     if (commands != null
-        && nowMs - commandsSinceMs > timings.minLinkReconnectPeriodMs()
         && activePingMs != 0
-        && nowMs - activePingMs > downAfterMs / 2
-        && nowMs - lastPongMs > downAfterMs / 2) {
+        && commands.isStale(commandPolicy(user), nowMs - Math.max(activePingMs, lastPongMs))) {
       closeCommands();
     }
     if (subscription != null
-        && nowMs - subscriptionSinceMs > timings.minLinkReconnectPeriodMs()
-        && nowMs - subscriptionActivityMs > timings.publishPeriodMs() * 3) {
+        && subscription.isStale(subscriptionPolicy(), nowMs - subscriptionActivityMs)) {
       closeSubscription();
     }
   }
@@ -175,7 +180,6 @@ public final class InstanceLink {
 
   private void forgetCommands() {
     commands = null;
-    commandsOpen = false;
     pendingCommands = 0;
     pendingOrders = 0;
   }
@@ -185,11 +189,10 @@ public final class InstanceLink {
       subscription.close();
     }
     subscription = null;
-    subscriptionOpen = false;
   }
 
   /** Sends on the command connection, which must be open. */
-  public void send(Peer.ReplyHandler handler, String... words) {
+  public void send(RespLink.ReplyHandler handler, String... words) {
     pendingCommands++;
     commands.send(
         reply -> {
@@ -202,7 +205,7 @@ public final class InstanceLink {
   }
 
   /** As {@link #send}, but the command is delivered even if the link is released meanwhile. */
-  void sendOrder(Peer.ReplyHandler handler, String... arguments) {
+  void sendOrder(RespLink.ReplyHandler handler, String... arguments) {
     pendingOrders++;
     commands.send(
         reply -> {
@@ -215,11 +218,8 @@ public final class InstanceLink {
         arguments);
   }
 
-  private void introduce(Peer peer, Instance user, String kind) {
-    String[] auth = user.authentication();
-    if (auth.length > 0) {
-      peer.send(reply -> {}, auth);
-    }
+  private void introduce(RespLink peer, Instance user, String kind) {
+    peer.authenticate(user.credentials(), reply -> {});
     String name = "sentinel-" + sentinel.myId().substring(0, 8) + "-" + kind;
     peer.send(reply -> tellRefusal(user, kind, reply), user.command("CLIENT"), "SETNAME", name);
   }
@@ -249,7 +249,7 @@ public final class InstanceLink {
   }
 
   /** The command connection's events. */
-  private final class CommandEvents implements Peer.Events {
+  private final class CommandEvents implements RespLink.Events {
     private final Instance opener;
 
     CommandEvents(Instance opener) {
@@ -258,17 +258,13 @@ public final class InstanceLink {
 
     @Override
     public void opened() {
-      commandsOpen = true;
       connectionCount++;
-      sentinel.names().found(opener.address.host(), host(commands.remoteAddress()));
+      sentinel.names().found(opener.address.host(), commands.remoteHost());
       introduce(commands, opener, "cmd");
       opener.sendPing();
       opener.linkOpened();
       stepUsers();
     }
-
-    @Override
-    public void message(String channel, String payload) {}
 
     @Override
     public void closed(String reason) {
@@ -279,7 +275,7 @@ public final class InstanceLink {
   }
 
   /** The events of the connection that listens to hello messages. */
-  private final class SubscriptionEvents implements Peer.Events {
+  private final class SubscriptionEvents implements RespLink.Events {
     private final Instance opener;
 
     SubscriptionEvents(Instance opener) {
@@ -288,7 +284,6 @@ public final class InstanceLink {
 
     @Override
     public void opened() {
-      subscriptionOpen = true;
       introduce(subscription, opener, "pubsub");
       subscription.send(this::subscribed, opener.command("SUBSCRIBE"), HelloMessage.CHANNEL);
       // Whoever may not listen to this learns of an end as it does of a crash.
@@ -323,7 +318,6 @@ public final class InstanceLink {
     @Override
     public void closed(String reason) {
       subscription = null;
-      subscriptionOpen = false;
       sentinel.events().debug("-pubsub-link-reconnection", opener, reason);
       stepUsers();
     }

@@ -6,6 +6,9 @@ import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log.Level;
+import io.vigil.core.link.Dialer;
+import io.vigil.core.link.LinkPolicy;
+import io.vigil.core.link.RespLink;
 import io.vigil.core.sentinel.config.ConfigurationStore;
 import io.vigil.core.sentinel.config.SentinelException;
 import io.vigil.core.sentinel.config.SentinelSettings;
@@ -14,7 +17,6 @@ import io.vigil.core.sentinel.events.ScriptRunner;
 import io.vigil.core.sentinel.events.SentinelEvents;
 import io.vigil.core.sentinel.net.HelloMessage;
 import io.vigil.core.sentinel.net.HostNames;
-import io.vigil.core.sentinel.net.Peer;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -33,7 +35,7 @@ public final class LocalSentinel {
   public static final int CRASH_AFTER_PROMOTION = 2;
 
   private final Env env;
-  private final Peer.Factory connector;
+  private final Supplier<Dialer> dialer;
   private final Rng rng;
   private final Timings timings = new Timings();
   private final ScriptRunner scripts;
@@ -59,13 +61,13 @@ public final class LocalSentinel {
 
   public LocalSentinel(
       Env env,
-      Peer.Factory connector,
+      Supplier<Dialer> dialer,
       SentinelEvents.Publisher publisher,
       ConfigurationStore store,
       SentinelSettings settings) {
     this.settings = settings;
     this.env = env;
-    this.connector = connector;
+    this.dialer = dialer;
     this.store = store;
     this.names = new HostNames(env.dns(), env.timers(), () -> settings.resolveHostnames());
     this.rng = new Rng(env.entropy().nextLong());
@@ -189,8 +191,8 @@ public final class LocalSentinel {
 
   // ---- connections
 
-  Peer connect(Address address, Peer.Events peerEvents) {
-    return connector.connect(address.host(), address.port(), peerEvents);
+  RespLink connect(Address address, LinkPolicy policy, RespLink.Events linkEvents) {
+    return RespLink.connect(dialer.get(), address, policy, linkEvents);
   }
 
   public HostNames names() {

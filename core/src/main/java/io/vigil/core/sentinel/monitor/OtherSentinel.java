@@ -1,6 +1,7 @@
 package io.vigil.core.sentinel.monitor;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.link.Credentials;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.sentinel.net.Replies;
 import java.util.List;
@@ -104,8 +105,8 @@ public final class OtherSentinel extends Instance {
   }
 
   @Override
-  String[] authentication() {
-    return sentinel.settings().authentication();
+  Credentials credentials() {
+    return sentinel.settings().credentials();
   }
 
   @Override

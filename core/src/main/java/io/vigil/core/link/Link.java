@@ -1,0 +1,246 @@
+package io.vigil.core.link;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.env.Clock;
+import io.vigil.core.env.Connection;
+import io.vigil.core.env.ConnectionEvents;
+import io.vigil.core.env.Network.ConnectTarget;
+import io.vigil.core.resp.Reply;
+import io.vigil.core.resp.ReplyReader;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.function.Consumer;
+
+/**
+ * A connection to another node: dialing, sending commands, authentication, liveness and closing. A
+ * subclass frames the incoming bytes; {@link RespLink} does so for requests and replies.
+ *
+ * <pre>
+ *   connecting --> open --> closed
+ *        +-------------------^
+ * </pre>
+ *
+ * <p>A link is used once. After it has closed no hook runs, and commands are dropped.
+ */
+public abstract class Link implements ConnectionEvents {
+  static final byte[] CRLF = {'\r', '\n'};
+
+  private final Clock clock;
+  private final long createdMs;
+  private long lastHeardMs;
+  private Connection connection;
+  private ReplyReader reader;
+  private boolean opened;
+  private boolean closed;
+
+  protected Link(Clock clock) {
+    this.clock = clock;
+    this.createdMs = clock.monotonicMs();
+    this.lastHeardMs = createdMs;
+  }
+
+  /** A dialed connection is up. */
+  protected abstract void onOpened();
+
+  /** Bytes have arrived, valid only during the call. */
+  protected abstract void onReceived(byte[] buffer, int offset, int length);
+
+  /** All output has been sent. */
+  protected void onDrained() {}
+
+  /** The connection could not be made or has ended, other than by {@link #close}. */
+  protected abstract void onClosed(String reason);
+
+  /** Starts to connect. No hook runs inside this call. */
+  public final void dial(Dialer dialer, Address peer, LinkPolicy policy) {
+    ConnectTarget target =
+        new ConnectTarget(
+            peer.host(),
+            peer.port(),
+            dialer.bindAddress(),
+            policy.connectTimeoutMs(),
+            dialer.tls());
+    connection = dialer.env().network().connect(target, this);
+  }
+
+  /** Uses a connection that the peer has made, instead of dialing. */
+  public final void accept(Connection accepted) {
+    connection = accepted;
+    opened = true;
+  }
+
+  /** For addresses, raw output and read backpressure. */
+  public final Connection connection() {
+    return connection;
+  }
+
+  public final boolean isOpen() {
+    return opened && !closed;
+  }
+
+  public final boolean wasOpened() {
+    return opened;
+  }
+
+  public final boolean isClosed() {
+    return closed;
+  }
+
+  /** This side's host; only once the link is open. */
+  public final String localHost() {
+    return Address.hostOf(connection.localAddress());
+  }
+
+  /** The peer's numeric host; only once the link is open. */
+  public final String remoteHost() {
+    return Address.hostOf(connection.remoteAddress());
+  }
+
+  // ---- liveness, in monotonic milliseconds
+
+  public final long createdMs() {
+    return createdMs;
+  }
+
+  /** When the link was created, opened or last received bytes. */
+  public final long lastHeardMs() {
+    return lastHeardMs;
+  }
+
+  /** Restarts the silence, as is needed while this side does not read. */
+  protected final void heard() {
+    lastHeardMs = clock.monotonicMs();
+  }
+
+  /** True if nothing has arrived for longer than the policy allows. */
+  public final boolean isStale(LinkPolicy policy) {
+    return isStale(policy, clock.monotonicMs() - lastHeardMs);
+  }
+
+  /** The same for a protocol that measures silence itself, such as from an unanswered PING. */
+  public final boolean isStale(LinkPolicy policy, long silentMs) {
+    return silentMs > policy.silenceMs() && clock.monotonicMs() - createdMs > policy.graceMs();
+  }
+
+  // ---- output
+
+  /** Bytes that wait to be sent. */
+  public final long pendingBytes() {
+    return connection.written().pendingBytes();
+  }
+
+  /** Sends AUTH if there is a password; true if so, and then a reply follows. */
+  public final boolean sendAuth(Credentials credentials) {
+    if (credentials.password() == null) {
+      return false;
+    }
+    if (credentials.user() == null) {
+      sendCommand(credentials.command(), credentials.password());
+    } else {
+      sendCommand(credentials.command(), credentials.user(), credentials.password());
+    }
+    return true;
+  }
+
+  /** Sends a command in ISO 8859-1, one byte per character. */
+  public final void sendCommand(String... arguments) {
+    sendCommand(
+        Arrays.stream(arguments)
+            .map(argument -> argument.getBytes(StandardCharsets.ISO_8859_1))
+            .toArray(byte[][]::new));
+  }
+
+  public final void sendCommand(byte[]... arguments) {
+    if (closed) {
+      return;
+    }
+    OutputBuffer output = connection.output();
+    writeHeader(output, '*', arguments.length);
+    for (byte[] argument : arguments) {
+      writeBulk(output, argument);
+    }
+    connection.flush();
+  }
+
+  static void writeBulk(OutputBuffer output, byte[] argument) {
+    writeHeader(output, '$', argument.length);
+    output.write(argument);
+    output.write(CRLF);
+  }
+
+  static void writeHeader(OutputBuffer output, char kind, long number) {
+    output.write((byte) kind);
+    output.write(Long.toString(number).getBytes(StandardCharsets.ISO_8859_1));
+    output.write(CRLF);
+  }
+
+  // ---- input
+
+  /** Frames received bytes as RESP values. Malformed input fails the link. */
+  protected final void readReplies(byte[] buffer, int offset, int length, Consumer<Reply> handler) {
+    if (reader == null) {
+      reader = new ReplyReader();
+    }
+    try {
+      reader.read(
+          buffer,
+          offset,
+          length,
+          reply -> {
+            handler.accept(reply);
+            return !closed;
+          });
+    } catch (ReplyReader.MalformedReply malformed) {
+      abort("Protocol error: " + malformed.getMessage());
+    }
+  }
+
+  @Override
+  public final void opened() {
+    if (!closed) {
+      opened = true;
+      heard();
+      onOpened();
+    }
+  }
+
+  @Override
+  public final void received(byte[] buffer, int offset, int length) {
+    if (!closed) {
+      heard();
+      onReceived(buffer, offset, length);
+    }
+  }
+
+  @Override
+  public final void drained() {
+    if (!closed) {
+      onDrained();
+    }
+  }
+
+  // ---- closing
+
+  @Override
+  public final void closed(String reason) {
+    if (!closed) {
+      closed = true;
+      onClosed(reason);
+    }
+  }
+
+  /** Closes the link without calling {@link #onClosed}. Unsent output is lost. */
+  public void close(String reason) {
+    if (!closed) {
+      closed = true;
+      connection.close(reason);
+    }
+  }
+
+  /** Closes the link and calls {@link #onClosed} at once. */
+  protected final void abort(String reason) {
+    close(reason);
+    onClosed(reason);
+  }
+}

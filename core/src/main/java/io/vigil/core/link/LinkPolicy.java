@@ -1,0 +1,59 @@
+package io.vigil.core.link;
+
+/**
+ * The timeouts, liveness and redial interval of each kind of link. A policy is derived from the
+ * current settings whenever it is applied, so that a change reaches open links too.
+ *
+ * @param silenceMs a link that has been silent for longer is stale: its owner closes it
+ * @param graceMs a link is not stale until it is older than this
+ * @param redialMs the interval between attempts; 0 where the owner dials on demand or on its
+ *     periodic tick. {@link Backoff} adds to it after a failed sync.
+ */
+public record LinkPolicy(long connectTimeoutMs, long silenceMs, long graceMs, long redialMs) {
+  private static final long NO_GRACE = -1;
+
+  /** The shortest time allowed for a connection or an exchange on the cluster bus. */
+  public static final long MIN_BUS_TIMEOUT_MS = 1_000;
+
+  /** Asks another shard for the outcome of a slot migration. */
+  public static final LinkPolicy SLOT_OUTCOME = new LinkPolicy(1_000, 1_500, NO_GRACE, 100);
+
+  private static final long SENTINEL_CONNECT_TIMEOUT_MS = 5_000;
+
+  /** Checks whether a former primary is back. */
+  public static final LinkPolicy SENTINEL_PROBE = timeout(SENTINEL_CONNECT_TIMEOUT_MS);
+
+  /** One timeout for connecting and for silence: MIGRATE and slot migration. */
+  public static LinkPolicy timeout(long timeoutMs) {
+    return new LinkPolicy(timeoutMs, timeoutMs, NO_GRACE, 0);
+  }
+
+  /**
+   * From a replica to its primary. Under Sentinel or Cluster a restarted primary holds its clients
+   * briefly until its replicas are back, so they give up on an old address and redial sooner.
+   */
+  public static LinkPolicy replication(long timeoutMs, boolean managed) {
+    return managed
+        ? new LinkPolicy(Math.min(timeoutMs, 4_000), timeoutMs, NO_GRACE, 100)
+        : timeout(timeoutMs);
+  }
+
+  /** Between the data nodes of a group in strong mode. */
+  public static LinkPolicy consensus(long pollPeriodMs) {
+    return new LinkPolicy(1_000, 2_000, NO_GRACE, pollPeriodMs);
+  }
+
+  public static LinkPolicy clusterBus(long nodeTimeoutMs) {
+    return new LinkPolicy(
+        Math.max(nodeTimeoutMs, MIN_BUS_TIMEOUT_MS), nodeTimeoutMs / 2, nodeTimeoutMs, 0);
+  }
+
+  public static LinkPolicy sentinelCommands(long downAfterMs, long graceMs, long pingPeriodMs) {
+    return new LinkPolicy(SENTINEL_CONNECT_TIMEOUT_MS, downAfterMs / 2, graceMs, pingPeriodMs);
+  }
+
+  /** It is redialed together with the command link. */
+  public static LinkPolicy sentinelSubscription(long helloPeriodMs, long graceMs) {
+    return new LinkPolicy(SENTINEL_CONNECT_TIMEOUT_MS, 3 * helloPeriodMs, graceMs, 0);
+  }
+}
