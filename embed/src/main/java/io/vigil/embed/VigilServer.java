@@ -1,5 +1,6 @@
 package io.vigil.embed;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.node.Node;
 import io.vigil.core.replication.replica.ReplicaSide.LinkState;
 import io.vigil.core.role.Cause;
@@ -104,19 +105,19 @@ public final class VigilServer extends VigilNode {
   }
 
   private boolean isFollowedBy(Node node) {
-    return node.replica().isConnected() && node.role().port() == port();
+    return node.replica().isConnected() && node.role().primary().port() == port();
   }
 
   private void encourage(Node node) {
     if (node.replica().state() == LinkState.CONNECT) {
-      node.role().follow(Cause.MANAGER_REPLICAOF, host(), port());
+      node.role().follow(Cause.MANAGER_REPLICAOF, new Address(host(), port()));
     }
   }
 
   /** In the core of {@code node}: it follows this primary from now on, if it did not before. */
   void takeIn(Node node) {
-    if (!node.role().isReplica() || node.role().port() != port()) {
-      node.role().follow(Cause.MANAGER_REPLICAOF, host(), port());
+    if (!node.role().isReplica() || node.role().primary().port() != port()) {
+      node.role().follow(Cause.MANAGER_REPLICAOF, new Address(host(), port()));
     }
   }
 

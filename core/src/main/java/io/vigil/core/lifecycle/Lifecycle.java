@@ -1,6 +1,7 @@
 package io.vigil.core.lifecycle;
 
 import io.vigil.core.acl.AccessControl;
+import io.vigil.core.base.Address;
 import io.vigil.core.cluster.Cluster;
 import io.vigil.core.config.ConfigError;
 import io.vigil.core.config.Settings;
@@ -42,7 +43,8 @@ public record Lifecycle(
     access.ensureLoaded();
     eviction.logLimit(env.log());
     if (settings.replicaOf.host() != null) {
-      replication.role.startAsReplica(settings.replicaOf.host(), settings.replicaOf.port());
+      replication.role.startAsReplica(
+          new Address(settings.replicaOf.host(), settings.replicaOf.port()));
     }
     if (cluster != null) {
       try {

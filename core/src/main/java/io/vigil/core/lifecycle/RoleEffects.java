@@ -1,5 +1,6 @@
 package io.vigil.core.lifecycle;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.config.Settings;
 import io.vigil.core.execution.CommandCore;
@@ -48,7 +49,8 @@ public final class RoleEffects {
     migrate.roleChanged();
     outOfMemoryScore.apply();
     effects.localDeadlines().clear();
-    settings.replicaOf.adjust(role.host(), role.port());
+    Address primary = role.isReplica() ? role.primary() : new Address(null, 0);
+    settings.replicaOf.adjust(primary.host(), primary.port());
     if (role.isReplica()) {
       sessions.forEach(this::endWaitAtReplica);
     }
@@ -61,7 +63,7 @@ public final class RoleEffects {
       return;
     }
     if (session.canBeRedirected()) {
-      session.unblockWithError(Invocation.REDIRECTION + role.host() + ":" + role.port());
+      session.unblockWithError(Invocation.REDIRECTION + role.primary());
     } else {
       session.unblockWithError(
           "UNBLOCKED force unblock from blocking operation, instance state changed (master ->"

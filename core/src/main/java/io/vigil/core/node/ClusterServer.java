@@ -1,5 +1,6 @@
 package io.vigil.core.node;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.KeySlot;
@@ -92,17 +93,17 @@ final class ClusterServer implements LocalServer {
 
   @Override
   public String followed() {
-    return role.host() == null ? null : role.host() + ":" + role.port();
+    return role.isReplica() ? role.primary().toString() : null;
   }
 
   @Override
   public void resume(String host, int port) {
-    role.startAsReplica(host, port);
+    role.startAsReplica(new Address(host, port));
   }
 
   @Override
   public void follow(String host, int port) {
-    role.follow(Cause.MANAGER_REPLICAOF, host, port);
+    role.follow(Cause.MANAGER_REPLICAOF, new Address(host, port));
   }
 
   @Override

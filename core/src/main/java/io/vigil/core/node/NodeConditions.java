@@ -162,7 +162,7 @@ final class NodeConditions implements Conditions {
 
   @Override
   public String primaryAddress() {
-    return role.isReplica() ? role.host() + ":" + role.port() : null;
+    return role.isReplica() ? role.primary().toString() : null;
   }
 
   @Override

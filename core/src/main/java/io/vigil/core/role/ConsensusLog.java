@@ -61,7 +61,7 @@ public final class ConsensusLog implements ReplicatedLog {
 
   @Override
   public Address source() {
-    return node.role.isReplica() ? new Address(node.role.host(), node.role.port()) : null;
+    return node.role.primary();
   }
 
   @Override
@@ -83,7 +83,7 @@ public final class ConsensusLog implements ReplicatedLog {
   public void replicateFrom(Address source) {
     if (source == null) {
       node.role.lead(Cause.ELECTION_PROMOTION, 0);
-    } else if (!node.role.follow(Cause.ELECTION_REPLICAOF, source.host(), source.port())) {
+    } else if (!node.role.follow(Cause.ELECTION_REPLICAOF, source)) {
       node.handOver.overrule();
       node.replica.connectIfIdle();
     }
@@ -101,10 +101,10 @@ public final class ConsensusLog implements ReplicatedLog {
   @Override
   public void followWinner(Address winner, boolean hasServed) {
     node.fence.lift();
-    if (!node.role.follows(winner.host(), winner.port())) {
+    if (!node.role.follows(winner)) {
       Cause asPrimary = hasServed ? Cause.DEPOSED : Cause.NEVER_ELECTED;
       Cause cause = node.role.isReplica() ? Cause.NEW_WINNER : asPrimary;
-      node.role.follow(cause, winner.host(), winner.port());
+      node.role.follow(cause, winner);
     } else if (node.replica.isConnected()) {
       reconnect();
     } else {

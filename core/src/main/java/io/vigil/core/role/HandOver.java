@@ -1,5 +1,6 @@
 package io.vigil.core.role;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.consensus.Leadership;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.View;
@@ -178,7 +179,7 @@ final class HandOver {
 
   private void handOver() {
     waiting = false;
-    node.role.follow(Cause.HAND_OVER, host, port);
+    node.role.follow(Cause.HAND_OVER, new Address(host, port));
   }
 
   /** A Sentinel has decided on the roles: a hand-over in progress ends where it is. */

@@ -1,5 +1,6 @@
 package io.vigil.core.role;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.replication.Role;
@@ -22,8 +23,7 @@ public final class NodeRole implements Role {
 
   private final Replication node;
   private State state = State.PRIMARY;
-  private String host;
-  private int port;
+  private Address primary;
   private Runnable listener = () -> {};
 
   NodeRole(Replication node) {
@@ -45,36 +45,33 @@ public final class NodeRole implements Role {
   }
 
   @Override
-  public String host() {
-    return host;
+  public Address primary() {
+    return primary;
   }
 
-  @Override
-  public int port() {
-    return port;
-  }
-
-  boolean follows(String primaryHost, int primaryPort) {
-    return isReplica() && host.equalsIgnoreCase(primaryHost) && port == primaryPort;
+  boolean follows(Address other) {
+    return isReplica()
+        && primary.host().equalsIgnoreCase(other.host())
+        && primary.port() == other.port();
   }
 
   /** Sets the role that the node starts in, before its data are loaded. */
-  public void startAsReplica(String primaryHost, int primaryPort) {
+  public void startAsReplica(Address source) {
     Invariant.check(node.restart.isLoading(), "the initial role is set after the start");
-    enter(State.REPLICA, primaryHost, primaryPort);
+    enter(State.REPLICA, source);
     node.replica.configured();
   }
 
   /** Becomes a replica; false if it already follows that primary. Its data stay until a sync. */
-  public boolean follow(Cause cause, String primaryHost, int primaryPort) {
+  public boolean follow(Cause cause, Address source) {
     Invariant.check(cause.target() != State.PRIMARY, "a promotion names a primary");
-    return transition(cause, primaryHost, primaryPort, 0);
+    return transition(cause, source, 0);
   }
 
   /** Becomes the primary in an epoch of at least {@code leastEpoch}; false if it is one. */
   public boolean lead(Cause cause, long leastEpoch) {
     Invariant.check(cause.target() == State.PRIMARY, "a demotion names no primary");
-    return transition(cause, null, 0, leastEpoch);
+    return transition(cause, null, leastEpoch);
   }
 
   /** An election has named this primary again: its replicas reconnect to learn the epoch. */
@@ -88,9 +85,9 @@ public final class NodeRole implements Role {
     state = state == State.HANDING_OVER ? State.REPLICA : state;
   }
 
-  private boolean transition(Cause cause, String nextHost, int nextPort, long leastEpoch) {
+  private boolean transition(Cause cause, Address source, long leastEpoch) {
     boolean leads = cause.target() == State.PRIMARY;
-    boolean changes = leads ? isReplica() : cause.has(Step.REDIAL) || !follows(nextHost, nextPort);
+    boolean changes = leads ? isReplica() : cause.has(Step.REDIAL) || !follows(source);
     boolean unfinished = state == State.CATCHING_UP && !leads;
     if (cause.has(Step.CANCEL_RESTORE)) {
       node.takeover.cancel();
@@ -105,7 +102,7 @@ public final class NodeRole implements Role {
       if (leads) {
         becomePrimary(leastEpoch);
       } else {
-        becomeReplica(cause.target(), nextHost, nextPort);
+        becomeReplica(cause.target(), source);
       }
       Invariant.check(node.stream.offset() >= offset, "a role change has set the offset back");
       Invariant.check(node.lineage.epoch() >= epoch, "a role change has set the epoch back");
@@ -129,10 +126,10 @@ public final class NodeRole implements Role {
     }
   }
 
-  private void becomeReplica(State next, String nextHost, int nextPort) {
+  private void becomeReplica(State next, Address source) {
     boolean wasPrimary = !isReplica();
     node.replica.detach("REPLICAOF");
-    enter(next, nextHost, nextPort);
+    enter(next, source);
     if (wasPrimary) {
       node.replica.demoted();
       node.restart.restoreLoadedId();
@@ -144,17 +141,16 @@ public final class NodeRole implements Role {
 
   private void becomePrimary(long leastEpoch) {
     node.replica.detach("REPLICAOF NO ONE");
-    enter(State.PRIMARY, null, 0);
+    enter(State.PRIMARY, null);
     // In strong mode the history changes hands only when the node has been elected.
     node.replica.promoted(!node.consensus().isMember(), leastEpoch);
     node.fence.lift();
     announce();
   }
 
-  private void enter(State next, String nextHost, int nextPort) {
+  private void enter(State next, Address source) {
     state = next;
-    host = nextHost;
-    port = nextPort;
+    primary = source;
     node.propagation.primary(next == State.PRIMARY);
   }
 
@@ -199,7 +195,8 @@ public final class NodeRole implements Role {
   }
 
   private void checkInvariants() {
-    Invariant.check(isReplica() == (host != null), "the role and the primary's address disagree");
+    Invariant.check(
+        isReplica() == (primary != null), "the role and the primary's address disagree");
     Invariant.check(
         isReplica() == (node.replica.state() != ReplicaSide.LinkState.NONE),
         "the role and the replication link disagree");

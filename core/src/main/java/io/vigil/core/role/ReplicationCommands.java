@@ -18,6 +18,7 @@ import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandFlag.TELLS_OF_INPUT;
 import static io.vigil.core.spec.CommandSpec.command;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.ConsensusRequests;
@@ -350,7 +351,7 @@ public final class ReplicationCommands {
     }
     refuseIfNeededByGroup(host, (int) port, bySentinel);
     Cause cause = bySentinel ? Cause.SENTINEL_REPLICAOF : Cause.OPERATOR_REPLICAOF;
-    if (!role.follow(cause, host, (int) port)) {
+    if (!role.follow(cause, new Address(host, (int) port))) {
       env.log()
           .notice(
               "REPLICAOF would result into synchronization with the master we are already connected"
@@ -394,7 +395,7 @@ public final class ReplicationCommands {
     boolean votes = consensus.isVoter() && consensus.handshakes().isVoting();
     if (!bySentinel
         && consensus.isMember()
-        && !role.follows(host, port)
+        && !role.follows(new Address(host, port))
         && (votes || !consensus.isStrong())) {
       leaveOrRefuse();
     }
@@ -419,8 +420,8 @@ public final class ReplicationCommands {
     if (role.isReplica()) {
       reply.array(5);
       reply.bulk("slave");
-      reply.bulk(role.host());
-      reply.integer(role.port());
+      reply.bulk(role.primary().host());
+      reply.integer(role.primary().port());
       reply.bulk(replica.state().wireName());
       reply.integer(replica.isConnected() ? primary.stream().offset() : -1);
       return;

@@ -3,6 +3,7 @@ package io.vigil.core.role;
 import static io.vigil.core.consensus.ReplconfArguments.number;
 import static io.vigil.core.consensus.ReplconfArguments.option;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.command.common.Deferred;
 import io.vigil.core.command.common.Invocation;
@@ -138,7 +139,7 @@ final class SentinelOrders {
       if (port > 65_535) {
         throw CommandError.SYNTAX;
       }
-      node.role.follow(Cause.SENTINEL_CATCH_UP, host, (int) port);
+      node.role.follow(Cause.SENTINEL_CATCH_UP, new Address(host, (int) port));
     }
     in.reply().ok();
   }

@@ -116,9 +116,7 @@ public final class ServiceState {
     if (!node.replica.syncError().isEmpty()) {
       return "out of sync with its primary: " + node.replica.syncError();
     }
-    return node.replica.isConnected()
-        ? null
-        : "no link to its primary, " + node.role.host() + ":" + node.role.port();
+    return node.replica.isConnected() ? null : "no link to its primary, " + node.role.primary();
   }
 
   /** True for the one primary that the Sentinels' leases or the voters allow to write. */

@@ -10,8 +10,8 @@ public record LinkInfo(ReplicaSide replica) {
     PrimaryLink link = replica.link();
     boolean connected = replica.isConnected();
     boolean transfers = replica.state() == ReplicaSide.LinkState.TRANSFER;
-    out.field("master_host", replica.role.host());
-    out.field("master_port", replica.role.port());
+    out.field("master_host", replica.role.primary().host());
+    out.field("master_port", replica.role.primary().port());
     out.field("master_link_status", connected ? "up" : "down");
     out.field("master_last_io_seconds_ago", connected ? secondsSinceHeard(link) : -1);
     out.field("master_sync_in_progress", transfers ? 1 : 0);

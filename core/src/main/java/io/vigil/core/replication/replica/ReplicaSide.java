@@ -1,6 +1,5 @@
 package io.vigil.core.replication.replica;
 
-import io.vigil.core.base.Address;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
@@ -531,7 +530,7 @@ public final class ReplicaSide implements SyncTarget {
   }
 
   private void dial() {
-    env.log().notice("Connecting to MASTER " + role.host() + ":" + role.port());
+    env.log().notice("Connecting to MASTER " + role.primary());
     connect();
   }
 
@@ -563,9 +562,9 @@ public final class ReplicaSide implements SyncTarget {
                     + "): this replica keeps its "
                     + dataSet.size()
                     + " keys. REPLICAOF "
-                    + role.host()
+                    + role.primary().host()
                     + " "
-                    + role.port()
+                    + role.primary().port()
                     + " gives them up.");
       }
     }
@@ -579,7 +578,7 @@ public final class ReplicaSide implements SyncTarget {
     env.log().notice("MASTER <-> REPLICA sync started");
     link = new PrimaryLink(this, database);
     state = LinkState.CONNECTING;
-    link.dial(settings.dialer(env), new Address(role.host(), role.port()), linkPolicy());
+    link.dial(settings.dialer(env), role.primary(), linkPolicy());
   }
 
   private LinkPolicy linkPolicy() {
@@ -643,11 +642,7 @@ public final class ReplicaSide implements SyncTarget {
     if ((wasConnected || retry) && backoff.mayTry(nowMs())) {
       env.log()
           .notice(
-              "Reconnecting to MASTER "
-                  + role.host()
-                  + ":"
-                  + role.port()
-                  + (wasConnected ? "" : " after failure"));
+              "Reconnecting to MASTER " + role.primary() + (wasConnected ? "" : " after failure"));
       connect();
     } else if (lineage.isManaged()
         && refusedSync == RefusedSync.NONE
@@ -736,13 +731,13 @@ public final class ReplicaSide implements SyncTarget {
                 "Full synchronization refused: the master %s:%d came back empty, with a history"
                     + " (%s) unrelated to ours (%s), and this replica holds %d keys. They are kept"
                     + " and served as stale; REPLICAOF %s %d gives them up. Next attempt in %d ms.",
-                role.host(),
-                role.port(),
+                role.primary().host(),
+                role.primary().port(),
                 offeredId,
                 heldId,
                 dataSet.size(),
-                role.host(),
-                role.port(),
+                role.primary().host(),
+                role.primary().port(),
                 delayMs));
     return true;
   }
