@@ -11,12 +11,12 @@ import java.util.List;
  * <pre>
  *   value  [items 8][newest 8][sub-filters 4][options 4][expansion 8] layer...
  *   layer  [previous 8][capacity 8][items 8][bits 8][hashes 4][power 4][error 8][bits per item 8]
- *          [bitmap bytes 8][bitmap, padded to 8]
+ *          [bitmap bytes 8][reciprocal 8][bitmap, padded to 8]
  * </pre>
  */
 final class BloomFilter {
   static final int HEADER_BYTES = 32;
-  static final int LAYER_BYTES = 64;
+  static final int LAYER_BYTES = 72;
 
   private static final long SEED = 0xc6a4a7935bd1e995L;
 
@@ -35,6 +35,7 @@ final class BloomFilter {
   private static final int ERROR = 40;
   private static final int BITS_PER_ITEM = 48;
   private static final int BITMAP_BYTES = 56;
+  private static final int RECIPROCAL = 64;
 
   enum Outcome {
     ADDED,
@@ -83,6 +84,7 @@ final class BloomFilter {
     bytes.putDouble(at + ERROR, layer.error());
     bytes.putDouble(at + BITS_PER_ITEM, layer.bitsPerItem());
     bytes.putLong(at + BITMAP_BYTES, layer.bitmapBytes());
+    bytes.putLong(at + RECIPROCAL, Long.divideUnsigned(-1, modulus(at)));
     bytes.putLong(NEWEST, at);
     bytes.putInt(LAYERS, bytes.getInt(LAYERS) + 1L);
   }
@@ -178,15 +180,14 @@ final class BloomFilter {
       return Outcome.FULL;
     }
     long at = newest();
-    long modulus = modulus(at);
-    long probe = first;
-    for (int left = bytes.getInt(at + HASHES); left > 0; left--, probe += step) {
-      long bit = Long.remainderUnsigned(probe, modulus);
-      long position = at + LAYER_BYTES + (bit >>> 3);
-      bytes.putByte(position, bytes.getByte(position) | 1 << (bit & 7));
-    }
     bytes.putLong(at + LAYER_ITEMS, bytes.getLong(at + LAYER_ITEMS) + 1);
     bytes.putLong(ITEMS, items() + 1);
+    long modulus = modulus(at);
+    long reciprocal = bytes.getLong(at + RECIPROCAL);
+    long probe = first;
+    for (int left = bytes.getInt(at + HASHES); left > 0; left--, probe += step) {
+      bytes.setBit(at + LAYER_BYTES, remainder(probe, modulus, reciprocal));
+    }
     return Outcome.ADDED;
   }
 
@@ -210,14 +211,21 @@ final class BloomFilter {
 
   private boolean layerContains(long at, long first, long step) {
     long modulus = modulus(at);
+    long reciprocal = bytes.getLong(at + RECIPROCAL);
     long probe = first;
     for (int left = bytes.getInt(at + HASHES); left > 0; left--, probe += step) {
-      long bit = Long.remainderUnsigned(probe, modulus);
+      long bit = remainder(probe, modulus, reciprocal);
       if ((bytes.getByte(at + LAYER_BYTES + (bit >>> 3)) & 1 << (bit & 7)) == 0) {
         return false;
       }
     }
     return true;
+  }
+
+  /** Barrett reduction, which avoids a division. The estimated quotient is at most 1 too small. */
+  private static long remainder(long unsigned, long modulus, long reciprocal) {
+    long rest = unsigned - Math.unsignedMultiplyHigh(unsigned, reciprocal) * modulus;
+    return rest >= modulus ? rest - modulus : rest;
   }
 
   private long modulus(long at) {

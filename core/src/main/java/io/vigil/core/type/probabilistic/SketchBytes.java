@@ -29,6 +29,9 @@ final class SketchBytes {
   private long start;
   private long end;
 
+  /** True if no snapshot shares the chunk in the window. */
+  private boolean writable;
+
   /** Null unless the bytes are in chunks; the window is then the chunk that was used last. */
   private Records records;
 
@@ -66,13 +69,15 @@ final class SketchBytes {
   private int forReading(long at) {
     if (at < start || at >= end) {
       slide(at, records.big.address(root, at));
+      writable = false;
     }
     return base + (int) (at - start);
   }
 
   private int forWriting(long at) {
-    if (records != null) {
+    if (records != null && (!writable || at < start || at >= end)) {
       slide(at, records.big.writableAddress(root, at));
+      writable = true;
     }
     return base + (int) (at - start);
   }
@@ -93,6 +98,11 @@ final class SketchBytes {
   void putByte(long at, int value) {
     int index = forWriting(at);
     array[index] = (byte) value;
+  }
+
+  void setBit(long at, long bit) {
+    int index = forWriting(at + (bit >>> 3));
+    array[index] |= (byte) (1 << (bit & 7));
   }
 
   int getInt(long at) {
