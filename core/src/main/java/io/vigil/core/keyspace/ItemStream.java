@@ -84,11 +84,17 @@ public final class ItemStream implements ItemSink {
   }
 
   private void append(byte[] source, int offset, int length) {
-    if (!waiting.isEmpty()) {
-      waiting.add(new Part(Arrays.copyOfRange(source, offset, offset + length), null, 0));
+    if (waiting.isEmpty() && length <= STAGE_BYTES) {
+      stageBytes(source, offset, length);
       return;
     }
-    stageBytes(source, offset, length);
+    // Staged whole, a long array would grow every buffer of the snapshot, outside the budget.
+    int end = offset + length;
+    for (int at = offset; at < end; ) {
+      int next = at + Math.min(STAGE_BYTES, end - at);
+      waiting.add(new Part(Arrays.copyOfRange(source, at, next), null, 0));
+      at = next;
+    }
   }
 
   private void stageBytes(byte[] source, int offset, int length) {
