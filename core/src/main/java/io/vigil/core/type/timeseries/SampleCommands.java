@@ -83,7 +83,7 @@ final class SampleCommands {
     DuplicatePolicy policy = override == null ? policy(call, series) : override;
     long stored;
     try {
-      stored = put(call, series, timestamp, value, policy);
+      stored = put(call, 1, series, timestamp, value, policy);
     } finally {
       // As in Redis, also for a refused sample.
       call.event(NotifyClass.MODULE, "ts.add", 1);
@@ -162,7 +162,7 @@ final class SampleCommands {
     }
     DuplicatePolicy policy = policy(call, series);
     long changes = call.dirtyCount();
-    long stored = put(call, series, timestamp, value, policy);
+    long stored = put(call, at, series, timestamp, value, policy);
     if (accepted == null || call.dirtyCount() == changes) {
       return stored;
     }
@@ -222,7 +222,7 @@ final class SampleCommands {
       requireRoom(call, series);
     }
     double value = series.lastValue() + sign * amount;
-    long stored = put(call, series, timestamp, value, DuplicatePolicy.LAST);
+    long stored = put(call, 1, series, timestamp, value, DuplicatePolicy.LAST);
     call.event(NotifyClass.MODULE, call.spec().name(), 1);
     if (call.keepsEffects()) {
       Arguments command = named(name);
@@ -274,7 +274,7 @@ final class SampleCommands {
 
   /** Stores a sample and returns its timestamp, or the last one if IGNORE applies. */
   private static long put(
-      DataInvocation call, Series series, long timestamp, double value, DuplicatePolicy policy) {
+      DataInvocation call, int key, Series series, long timestamp, double value, DuplicatePolicy policy) {
     if (timestamp < series.retainedFrom()) {
       throw TOO_OLD;
     }
@@ -294,7 +294,7 @@ final class SampleCommands {
     } else if (hasRules) {
       new Compactions(call, series).updated(timestamp);
     }
-    call.modified(series.key().array());
+    call.modified(key);
     return timestamp;
   }
 

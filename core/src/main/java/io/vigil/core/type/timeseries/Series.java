@@ -7,6 +7,7 @@ import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.IdRow;
 import io.vigil.core.keyspace.ItemStream;
 import io.vigil.core.keyspace.Structure;
+import io.vigil.core.memory.Allocator;
 import io.vigil.core.type.ModuleWriter;
 import java.util.List;
 import java.util.function.Consumer;
@@ -128,7 +129,10 @@ final class Series extends Structure {
 
   /** The most that one sample can add: a chunk is copied when it grows or splits. */
   long growthBytes() {
-    long copied = Math.min(blockBytes(), 2L * options.chunkSize());
+    long copied = 2L * options.chunkSize();
+    if (copied > Allocator.MAX_BLOCK_BYTES) {
+      copied = Math.min(copied, blockBytes()); // A cache miss, worth it only for large chunks.
+    }
     return 2 * copied + 512 + rules.size() * 4096L;
   }
 

@@ -42,7 +42,7 @@ final class SeriesCreation {
     int compactions = database.keyspace().settings().timeSeries.compactions().size();
     return series == null
         ? (2L * Series.OBJECT_BYTES + labels) * (1 + compactions)
-        : labels + series.growthBytes();
+        : labels + Math.min(series.growthBytes(), series.memoryBytes());
   }
 
   /** True if {@link #create} propagates the creation itself. */
