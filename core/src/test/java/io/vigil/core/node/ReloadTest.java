@@ -217,6 +217,7 @@ class ReloadTest {
     "JSON.SET k# $ {\"name\":[\"value#\"]}",
     "BF.ADD k/50 #",
     "CF.ADD k/500 #",
+    "TS.ADD k/3000 # @1000 LABELS a b",
     "ARSET k # value#"
   })
   void loadedDataTakeNoMoreThanTheOriginal(String template) throws RdbException {

@@ -274,7 +274,12 @@ final class SampleCommands {
 
   /** Stores a sample and returns its timestamp, or the last one if IGNORE applies. */
   private static long put(
-      DataInvocation call, int key, Series series, long timestamp, double value, DuplicatePolicy policy) {
+      DataInvocation call,
+      int key,
+      Series series,
+      long timestamp,
+      double value,
+      DuplicatePolicy policy) {
     if (timestamp < series.retainedFrom()) {
       throw TOO_OLD;
     }
