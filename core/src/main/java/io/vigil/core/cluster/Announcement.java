@@ -25,18 +25,18 @@ final class Announcement {
           "port",
           "tls-port");
 
-  private final Cluster cluster;
+  private final ClusterContext context;
   private final Settings settings;
   private boolean announcesHost;
 
-  Announcement(Cluster cluster) {
-    this.cluster = cluster;
-    this.settings = cluster.settings;
+  Announcement(ClusterContext context) {
+    this.context = context;
+    this.settings = context.settings();
   }
 
   /** What other nodes are told of this one has changed in the configuration. */
   void follow() {
-    ClusterNode self = cluster.map.myself();
+    ClusterNode self = context.myself();
     if (self == null) {
       return;
     }
@@ -44,12 +44,12 @@ final class Announcement {
     // Where nothing is announced others have told it; what was announced before may be wrong.
     boolean told = address.host().isEmpty() && !announcesHost;
     announcesHost = !address.host().isEmpty();
-    self.address = told ? address.withHost(self.address.host()) : address;
-    self.hostname = orEmpty(settings.clusterAnnounceHostname.orNull());
-    self.humanName = orEmpty(settings.clusterAnnounceHumanNodename.orNull());
-    self.clientEndpoint = ClientEndpoint.of(settings);
+    self.address(told ? address.withHost(self.address().host()) : address);
+    self.hostname(orEmpty(settings.clusterAnnounceHostname.orNull()));
+    self.humanName(orEmpty(settings.clusterAnnounceHumanNodename.orNull()));
+    self.clientEndpoint(ClientEndpoint.of(settings));
     self.set(NodeFlag.NO_FAILOVER, settings.clusterReplicaNoFailover.get());
-    cluster.changed();
+    context.changed();
   }
 
   private static String orEmpty(String orNull) {

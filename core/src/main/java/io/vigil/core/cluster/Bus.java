@@ -9,23 +9,29 @@ import io.vigil.core.env.Env;
 import io.vigil.core.link.Dialer;
 import io.vigil.core.link.LinkPolicy;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 
 /** The links to all other nodes, and what has gone over them. */
 final class Bus implements BusLink.Events {
 
   private static final int NO_TYPE = -1;
 
+  private final ClusterContext context;
   private final Env env;
   private final Settings settings;
-  private final Listener listener;
+  private final Supplier<Listener> listener;
+  private final Map<ClusterNode, BusLink> outbound = new LinkedHashMap<>();
+  private final Map<ClusterNode, BusLink> inbound = new LinkedHashMap<>();
   private final long[] sent = new long[BusMessage.Type.values().length];
   private final long[] received = new long[BusMessage.Type.values().length];
 
   /** Links whose other side has not said who it is. */
   private final List<BusLink> strangers = new ArrayList<>();
 
-  MemoryBudget budget = new MemoryBudget();
+  private MemoryBudget budget = new MemoryBudget();
   private int droppedType = NO_TYPE;
   private boolean closesOnDrop;
   private long overflown;
@@ -38,13 +44,35 @@ final class Bus implements BusLink.Events {
     void received(BusLink link, BusMessage message);
   }
 
-  Bus(Env env, Settings settings, Listener listener) {
-    this.env = env;
-    this.settings = settings;
+  Bus(ClusterContext context, Supplier<Listener> listener) {
+    this.context = context;
+    this.env = context.env();
+    this.settings = context.settings();
     this.listener = listener;
   }
 
+  void budget(MemoryBudget value) {
+    budget = value;
+  }
+
   // ---- links
+
+  /** The link that this node made to {@code node}, or null. */
+  BusLink outbound(ClusterNode node) {
+    return outbound.get(node);
+  }
+
+  /** The link that {@code node} made to this one, or null. */
+  BusLink inbound(ClusterNode node) {
+    return inbound.get(node);
+  }
+
+  /** The node that was dialed has replied on {@code link} with the expected id. */
+  void verified(BusLink link) {
+    if (link == outbound(link.node)) {
+      link.node.linkState(ClusterNode.LinkState.VERIFIED);
+    }
+  }
 
   /** Takes a connection that another node has made. */
   ConnectionEvents accept(Connection connection) {
@@ -57,20 +85,20 @@ final class Bus implements BusLink.Events {
 
   /** Starts to connect to a node, over a new link. */
   void connect(ClusterNode node) {
-    node.link = new BusLink(this, node, env.clock());
-    node.link.dial(
+    BusLink link = new BusLink(this, node, env.clock());
+    outbound.put(node, link);
+    node.linkState(ClusterNode.LinkState.UNVERIFIED);
+    link.dial(
         new Dialer(env, settings.bindSourceAddr.orNull(), settings.tlsCluster.get()),
-        new Address(node.address.host(), node.address.busPort()),
+        new Address(node.address().host(), node.address().busPort()),
         LinkPolicy.clusterBus(settings.clusterNodeTimeoutMs.get()));
   }
 
   /** {@code link}, made by another node, is one of {@code node}; an older one of it goes. */
   void identify(BusLink link, ClusterNode node) {
-    if (node.inboundLink != null) {
-      drop(node.inboundLink, "replaced by another link");
-    }
+    drop(inbound(node), "replaced by another link");
     strangers.remove(link);
-    node.inboundLink = link;
+    inbound.put(node, link);
     link.node = node;
   }
 
@@ -82,21 +110,26 @@ final class Bus implements BusLink.Events {
     }
   }
 
+  /** Closes both links of a node. */
+  void disconnect(ClusterNode node, String reason) {
+    drop(outbound(node), reason);
+    drop(inbound(node), reason);
+  }
+
   private void forget(BusLink link) {
-    ClusterNode node = link.node;
-    if (node == null) {
+    if (link.node == null) {
       strangers.remove(link);
-    } else if (node.link == link) {
-      node.link = null;
-    } else if (node.inboundLink == link) {
-      node.inboundLink = null;
+    } else if (outbound.remove(link.node, link)) {
+      link.node.linkState(ClusterNode.LinkState.NONE);
+    } else {
+      inbound.remove(link.node, link);
     }
   }
 
   /** Closes the links of a node that holds back more than {@code cluster-link-sendbuf-limit}. */
   void limit(ClusterNode node) {
-    limit(node.link);
-    limit(node.inboundLink);
+    limit(outbound(node));
+    limit(inbound(node));
   }
 
   private void limit(BusLink link) {
@@ -117,7 +150,8 @@ final class Bus implements BusLink.Events {
     drop(link, "cluster-link-sendbuf-limit");
   }
 
-  void closeStrangers() {
+  void closeAll() {
+    context.map().nodes().forEach(node -> disconnect(node, "shutdown"));
     List.copyOf(strangers).forEach(link -> drop(link, "shutdown"));
   }
 
@@ -134,8 +168,8 @@ final class Bus implements BusLink.Events {
   void broadcast(List<ClusterNode> nodes, BusMessage message) {
     byte[] bytes = BusCodec.encode(message);
     for (ClusterNode node : nodes) {
-      if (node.link != null && !node.is(NodeFlag.MYSELF) && !node.is(NodeFlag.HANDSHAKE)) {
-        send(node.link, message.type(), bytes);
+      if (node.hasLink() && node.isPeer()) {
+        send(outbound(node), message.type(), bytes);
       }
     }
   }
@@ -179,14 +213,14 @@ final class Bus implements BusLink.Events {
 
   @Override
   public void opened(BusLink link) {
-    listener.connected(link.node);
+    listener.get().connected(link.node);
   }
 
   @Override
   public void received(BusLink link, BusMessage message) {
     received[message.type().ordinal()]++;
     if (message.type().ordinal() != droppedType) {
-      listener.received(link, message);
+      listener.get().received(link, message);
     } else if (closesOnDrop) {
       drop(link, "dropped packet");
     }

@@ -37,9 +37,6 @@ final class BusLink extends Link {
   /** Whose link it is; null while the other side has not said who it is. */
   ClusterNode node;
 
-  /** True once the node that was dialed has replied on this link with the expected id. */
-  boolean verified;
-
   /** What becomes of a link. None is called after it was closed from this side. */
   interface Events {
     /** A link that this node makes is up. */
@@ -66,6 +63,10 @@ final class BusLink extends Link {
   /** True when the other side made it. */
   boolean isInbound() {
     return inbound;
+  }
+
+  ClusterNode node() {
+    return node;
   }
 
   long messagesReceived() {

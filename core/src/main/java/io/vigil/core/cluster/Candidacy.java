@@ -45,7 +45,8 @@ final class Candidacy {
   /** A replica that cannot stand says so once its primary has been gone for so long. */
   private static final int QUIET_MS = 5000;
 
-  private final Cluster cluster;
+  private final ClusterContext context;
+  private final Failover failover;
   private final ClusterMap map;
   private final Rng rng;
 
@@ -87,9 +88,10 @@ final class Candidacy {
     }
   }
 
-  Candidacy(Cluster cluster, Rng rng) {
-    this.cluster = cluster;
-    this.map = cluster.map;
+  Candidacy(ClusterContext context, Failover failover, Rng rng) {
+    this.context = context;
+    this.failover = failover;
+    this.map = context.map();
     this.rng = rng;
   }
 
@@ -105,7 +107,7 @@ final class Candidacy {
 
   /** Does what is due. */
   void step() {
-    if (cluster.server.isOccupied()) {
+    if (context.server().isOccupied()) {
       return;
     }
     if (!isWanted()) {
@@ -119,25 +121,25 @@ final class Candidacy {
       withdraw();
       return;
     }
-    long ageMs = cluster.nowMs() - startMs;
+    long ageMs = context.nowMs() - startMs;
     if (ageMs > 2 * timeoutMs()) {
       plan();
       return;
     }
-    if (!asked && !asking && !cluster.handover.isActive()) {
+    if (!asked && !asking && !failover.handover.isActive()) {
       reconsiderRank();
     }
-    if (cluster.nowMs() < startMs) {
+    if (context.nowMs() < startMs) {
       hindered(Obstacle.DELAY);
     } else if (ageMs > timeoutMs()) {
       hindered(Obstacle.EXPIRED);
       withdraw();
-    } else if (!asked && !asking && !cluster.fencing.prepare()) {
-      startMs = cluster.nowMs();
+    } else if (!asked && !asking && !failover.fencing.prepare()) {
+      startMs = context.nowMs();
       hindered(Obstacle.SIBLINGS);
     } else if (!asked) {
       ask();
-    } else if (voters.size() >= cluster.health.quorum()) {
+    } else if (voters.size() >= failover.health.quorum()) {
       win();
     } else {
       askAgain();
@@ -146,36 +148,37 @@ final class Candidacy {
   }
 
   private boolean isWanted() {
-    ClusterNode primary = map.myself().primary;
+    ClusterNode primary = map.myself().primary();
     if (!map.myself().isReplica()
         || primary == null
-        || (primary.slotCount == 0 && !cluster.strong.isActive())) {
+        || (primary.slotCount() == 0 && !failover.policy.electsWithoutSlots())) {
       return false;
     }
-    return cluster.handover.isReady()
-        || primary.is(NodeFlag.FAILED) && !cluster.settings.clusterReplicaNoFailover.get();
+    return failover.handover.isReady()
+        || primary.is(NodeFlag.FAILED) && !context.settings().clusterReplicaNoFailover.get();
   }
 
   private Obstacle dataObstacle() {
-    if (cluster.strong.isActive()) {
-      // The winner catches up before it serves, so the age of its data does not matter.
-      boolean fit = cluster.strong.isMember() && (cluster.strong.consensus.canWin() || asked);
-      return fit ? Obstacle.NONE : Obstacle.NO_QUORUM;
+    ElectionPolicy.Eligibility eligibility = failover.policy.eligibility(asked);
+    if (eligibility != ElectionPolicy.Eligibility.DEPENDS_ON_DATA) {
+      return eligibility == ElectionPolicy.Eligibility.ELIGIBLE
+          ? Obstacle.NONE
+          : Obstacle.NO_QUORUM;
     }
-    if (cluster.handover.isReady()) {
+    if (failover.handover.isReady()) {
       return Obstacle.NONE;
     }
-    if (cluster.server.holdsOtherData()) {
+    if (context.server().holdsOtherData()) {
       return Obstacle.OTHER_DATA;
     }
-    if (!cluster.isSynced()) {
+    if (!context.isSynced()) {
       return Obstacle.NEVER_SYNCED;
     }
     // However old the data are, they are newer than the primary's.
-    if (cluster.server.isAheadOfPrimary() || cluster.fencing.catchUpSource() != null) {
+    if (context.server().isAheadOfPrimary() || failover.fencing.catchUpSource() != null) {
       return Obstacle.NONE;
     }
-    ClusterNode primary = map.myself().primary;
+    ClusterNode primary = map.myself().primary();
     if (primary.has(BusMessage.STEPPING_DOWN) && primary.isConnected()) {
       return Obstacle.NOT_AHEAD;
     }
@@ -184,61 +187,63 @@ final class Candidacy {
 
   /** Lifts the fences. Votes that were requested under them must not count afterwards. */
   private void withdraw() {
-    cluster.fencing.end();
-    if (cluster.nowMs() - startMs <= timeoutMs()) {
+    failover.fencing.end();
+    if (context.nowMs() - startMs <= timeoutMs()) {
       startAnew();
     }
   }
 
   long timeoutMs() {
-    return Math.max(2 * cluster.timeoutMs(), LEAST_TIMEOUT_MS);
+    return Math.max(2 * context.timeoutMs(), LEAST_TIMEOUT_MS);
   }
 
   private boolean hasOldData() {
-    long factor = cluster.settings.clusterReplicaValidityFactor.get();
-    long ageMs = cluster.server.dataAgeMs();
-    ageMs -= ageMs > cluster.timeoutMs() ? cluster.timeoutMs() : 0;
-    long pingMs = cluster.settings.replPingReplicaPeriodSeconds.get() * 1000;
-    return factor != 0 && ageMs > pingMs + cluster.timeoutMs() * factor;
+    long factor = context.settings().clusterReplicaValidityFactor.get();
+    long ageMs = context.server().dataAgeMs();
+    ageMs -= ageMs > context.timeoutMs() ? context.timeoutMs() : 0;
+    long pingMs = context.settings().replPingReplicaPeriodSeconds.get() * 1000;
+    return factor != 0 && ageMs > pingMs + context.timeoutMs() * factor;
   }
 
   private void plan() {
-    long nowMs = cluster.nowMs();
+    long nowMs = context.nowMs();
     voters.clear();
     asked = false;
-    rank = cluster.handover.isActive() ? 0 : rank();
+    rank = failover.handover.isActive() ? 0 : rank();
     long delayMs =
         FIXED_DELAY_MS
             + rng.nextInt(RANDOM_DELAY_MS)
             + (long) rank * RANK_DELAY_MS
             + (long) ties() * TIE_DELAY_MS;
-    startMs = cluster.handover.isActive() ? nowMs : nowMs + delayMs;
-    cluster.log.warning(
-        "Start of election delayed for "
-            + (startMs - nowMs)
-            + " milliseconds (rank #"
-            + rank
-            + ", offset "
-            + cluster.server.offset()
-            + ").");
+    startMs = failover.handover.isActive() ? nowMs : nowMs + delayMs;
+    context
+        .log()
+        .warning(
+            "Start of election delayed for "
+                + (startMs - nowMs)
+                + " milliseconds (rank #"
+                + rank
+                + ", offset "
+                + context.server().offset()
+                + ").");
     // A paused replica has received writes that it has not applied yet.
-    cluster.server.resumeWrites(Purpose.CLIENT_COMMAND);
-    if (!cluster.strong.isActive()
-        && (!cluster.handover.isReady() || cluster.handover.isForced())) {
-      cluster.fencing.begin();
+    context.server().resumeWrites(Purpose.CLIENT_COMMAND);
+    if (failover.policy.usesFencing()
+        && (!failover.handover.isReady() || failover.handover.isForced())) {
+      failover.fencing.begin();
     }
     // The other replicas learn how far this one is, and answer how far they are.
-    cluster.gossip.ping(map.myself().primary.replicas);
-    cluster.env.timers().schedule(startMs - nowMs, this::step);
+    failover.gossip.ping(map.myself().primary().replicas());
+    context.schedule(startMs - nowMs, this::step);
   }
 
   /** How many replicas of the same primary have more of its data. */
   private int rank() {
     int better = 0;
-    for (ClusterNode replica : map.myself().primary.replicas) {
+    for (ClusterNode replica : map.myself().primary().replicas()) {
       boolean competes =
           replica != map.myself()
-              && !(cluster.strong.isActive() && replica.isDoubted())
+              && failover.policy.yieldsTo(replica)
               && !replica.is(NodeFlag.NO_FAILOVER);
       better += competes && isAhead(replica) ? 1 : 0;
     }
@@ -246,19 +251,19 @@ final class Candidacy {
   }
 
   private boolean isAhead(ClusterNode replica) {
-    Position theirs = replica.position;
+    Position theirs = replica.position();
     return theirs == null
-        ? replica.offset > cluster.server.offset()
-        : replica.mayBeSynced() && theirs.isAfter(cluster.server.position());
+        ? replica.offset() > context.server().offset()
+        : replica.mayBeSynced() && theirs.isAfter(context.server().position());
   }
 
   /** How many have as much, and go first as their id is smaller. */
   private int ties() {
     int first = 0;
-    for (ClusterNode replica : map.myself().primary.replicas) {
+    for (ClusterNode replica : map.myself().primary().replicas()) {
       boolean competes = !replica.is(NodeFlag.NO_FAILOVER) && !replica.isDoubted();
-      boolean equal = replica.offset == cluster.server.offset();
-      first += competes && equal && replica.id.compareTo(map.myself().id) < 0 ? 1 : 0;
+      boolean equal = replica.offset() == context.server().offset();
+      first += competes && equal && replica.id().compareTo(map.myself().id()) < 0 ? 1 : 0;
     }
     return first;
   }
@@ -269,8 +274,14 @@ final class Candidacy {
       long addedMs = (long) (newRank - rank) * RANK_DELAY_MS;
       startMs += addedMs;
       rank = newRank;
-      cluster.log.warning(
-          "Replica rank updated to #" + newRank + ", added " + addedMs + " milliseconds of delay.");
+      context
+          .log()
+          .warning(
+              "Replica rank updated to #"
+                  + newRank
+                  + ", added "
+                  + addedMs
+                  + " milliseconds of delay.");
     }
   }
 
@@ -278,77 +289,78 @@ final class Candidacy {
     if (asking) {
       return;
     }
-    map.currentEpoch++;
-    epoch = map.currentEpoch;
+    epoch = map.nextEpoch();
     asking = true;
-    cluster.failures.recorder.electionStarted(epoch);
-    cluster.log.warning("Starting a failover election for epoch " + epoch + ".");
-    int marks = cluster.handover.isActive() ? BusMessage.FORCED : 0;
-    request = cluster.message(BusMessage.Type.VOTE_REQUEST, marks);
+    failover.recorder.electionStarted(epoch);
+    context.log().warning("Starting a failover election for epoch " + epoch + ".");
+    int marks = failover.handover.isActive() ? BusMessage.FORCED : 0;
+    request = failover.outbox.message(BusMessage.Type.VOTE_REQUEST, marks);
     long plannedMs = startMs;
-    cluster.file.save(
-        error -> {
-          asking = false;
-          if (error == null && startMs == plannedMs) {
-            asked = true;
-            cluster.bus.broadcast(map.nodes(), request);
-            patienceMs = ASK_AGAIN_MS;
-            waitForVotes();
-          }
-        });
+    context
+        .file()
+        .save(
+            error -> {
+              asking = false;
+              if (error == null && startMs == plannedMs) {
+                asked = true;
+                failover.bus.broadcast(map.nodes(), request);
+                patienceMs = ASK_AGAIN_MS;
+                waitForVotes();
+              }
+            });
   }
 
   private void waitForVotes() {
-    askAgainMs = cluster.nowMs() + patienceMs;
-    cluster.env.timers().schedule(patienceMs, this::step);
+    askAgainMs = context.nowMs() + patienceMs;
+    context.schedule(patienceMs, this::step);
     patienceMs = Math.min(2 * patienceMs, MOST_PATIENCE_MS);
   }
 
   /** They may not have known yet that the primary has failed, or not have heard the question. */
   private void askAgain() {
-    if (cluster.nowMs() < askAgainMs) {
+    if (context.nowMs() < askAgainMs) {
       return;
     }
     List<ClusterNode> silent = map.primaries();
     silent.removeAll(voters);
-    cluster.bus.broadcast(silent, request);
+    failover.bus.broadcast(silent, request);
     waitForVotes();
   }
 
   /** A primary has voted. */
   void voted(ClusterNode voter, long voterEpoch) {
-    if (asked && voter.isPrimary() && voter.slotCount > 0 && voterEpoch >= epoch) {
+    if (asked && voter.isPrimary() && voter.slotCount() > 0 && voterEpoch >= epoch) {
       if (voters.add(voter)) {
-        cluster.failures.recorder.voted(voter, map.myself());
+        failover.recorder.voted(voter, map.myself());
       }
       step();
     }
   }
 
   private void win() {
-    Log log = cluster.log;
+    Log log = context.log();
     log.warning("Failover election won: I'm the new master.");
     ClusterNode self = map.myself();
-    if (self.configEpoch < epoch) {
-      self.configEpoch = epoch;
+    if (self.configEpoch() < epoch) {
+      self.configEpoch(epoch);
       log.warning("configEpoch set to " + epoch + " after successful failover");
     }
     startAnew();
-    cluster.replacePrimary();
+    failover.roles.get().replacePrimary();
   }
 
   private void hindered(Obstacle reason) {
-    long nowMs = cluster.nowMs();
+    long nowMs = context.nowMs();
     if (reason == obstacle && nowMs - toldMs < SAY_AGAIN_MS) {
       return;
     }
     obstacle = reason;
-    ClusterNode primary = map.myself().primary;
+    ClusterNode primary = map.myself().primary();
     boolean recent =
-        primary.is(NodeFlag.FAILED) && nowMs - primary.failedMs < cluster.timeoutMs() + QUIET_MS;
+        primary.is(NodeFlag.FAILED) && nowMs - primary.failedMs() < context.timeoutMs() + QUIET_MS;
     if (!recent) {
       toldMs = nowMs;
-      cluster.log.warning("Currently unable to failover: " + reason.text);
+      context.log().warning("Currently unable to failover: " + reason.text);
     }
   }
 }

@@ -1,5 +1,7 @@
 package io.vigil.core.cluster;
 
+import io.vigil.core.config.Settings;
+
 /** How a client is connected, which decides the address that it is given for each node. */
 record ClientRoute(boolean tlsCluster, boolean tlsClient, boolean ipv6) {
   String host(ClusterNode node) {
@@ -20,5 +22,14 @@ record ClientRoute(boolean tlsCluster, boolean tlsClient, boolean ipv6) {
       return announced;
     }
     return tls == tlsCluster ? node.address.port() : node.address.otherPort();
+  }
+
+  /** The host that clients are given, by {@code cluster-preferred-endpoint-type}. */
+  String endpoint(ClusterNode node, Settings settings) {
+    return switch (settings.clusterPreferredEndpointType.get()) {
+      case "hostname" -> node.hostname.isEmpty() ? "?" : node.hostname;
+      case "unknown-endpoint" -> "";
+      default -> host(node);
+    };
   }
 }

@@ -2,13 +2,7 @@ package io.vigil.core.cluster;
 
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.MemoryBudget;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
-import io.vigil.core.cluster.BusMessage.Body;
-import io.vigil.core.cluster.BusMessage.Header;
-import io.vigil.core.cluster.BusMessage.Plain;
-import io.vigil.core.cluster.BusMessage.Type;
-import io.vigil.core.cluster.SlotMigration.State;
 import io.vigil.core.config.ConfigError;
 import io.vigil.core.config.ConfigRegistry;
 import io.vigil.core.config.Settings;
@@ -17,35 +11,28 @@ import io.vigil.core.env.ConnectionEvents;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Timers.Timer;
-import io.vigil.core.link.LinkPolicy;
-import io.vigil.core.propagation.Position;
-import io.vigil.core.session.ClientPause.Purpose;
-import io.vigil.core.session.Session;
+import io.vigil.core.keyspace.Keyspace;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.List;
 
 /**
  * This node's part in a cluster that shares 16,384 slots of keys among its primaries, heals itself
  * and speaks the protocol of Redis Cluster.
  *
- * <pre>
- *                       ClusterMap: nodes, slots, epochs ---- NodesFile
- *                                 ^
- *   Bus --messages--> Greetings --+-- Gossip, FailureDetector   who is there, and who is gone
- *                     Locator ----+                             where each node is
- *                     SlotClaims -+                             who serves a slot
- *                     Voting -----+-- Candidacy, Handover       who takes the place of a primary
- *                                 |-- Fencing, RestartRecovery  that the successor has the data
- *                                 |-- Upstream                  whom a replica syncs from
- *                                 |-- ReplicaMigration          who guards which primary
- *                                 |-- SlotMigrations            slots that change hands with their keys
- *                                 '-- Health                    whether clients are served
- * </pre>
+ * <p>This class creates the parts, starts and stops them and drives their periodic tasks. Each
+ * package uses only those below it:
  *
- * <p>{@link Routing} places commands by slot; {@link ClusterCommands} and {@link SlotCommands} are
- * what operators say.
+ * <pre>
+ *   strong       the policies for strong consistency
+ *   commands     CLUSTER and its subcommands
+ *   ownership    slot claims, this node's role changes, routing
+ *   migration    moving slots with their keys
+ *   failover     elections, fencing, manual failover
+ *   gossip       membership, failure detection, cluster state
+ *   bus          links and messages
+ *   local        the local server, and the context that all parts share
+ *   topology     the node table, the slot map and nodes.conf
+ * </pre>
  *
  * <p>What decides is the epoch: a counter that all nodes keep in step by telling it with every
  * message. A slot belongs to whoever claims it under the greatest epoch, and a new epoch is won by
@@ -55,42 +42,27 @@ import java.util.List;
  * them; a primary cut off from the majority goes on for {@code cluster-node-timeout}.
  */
 public final class Cluster {
-  static final int TICK_MS = 100;
-  private static final int FREE_CHECK_MS = 5;
-
-  final Env env;
-  final Log log;
-  final Settings settings;
-  final LocalServer server;
-  final ClusterMap map = new ClusterMap();
-  final ForgottenNodes forgotten = new ForgottenNodes();
-  final NodesFile file;
+  final ClusterContext context;
+  final ClusterMap map;
   final Bus bus;
+  final Membership membership;
   final Health health;
-  final FailureDetector failures;
-  final Gossip gossip;
-  final Locator locator;
-  final Handshakes handshakes;
-  final SlotClaims claims;
-  final Candidacy candidacy;
-  final Handover handover;
-  final Upstream upstream;
-  final Fencing fencing;
-  final ReplicaFence fence;
-  final PendingElections elections;
-  final RestartRecovery recovery;
-  final SlotCleaner cleaner;
-  final StrongShard strong;
+  final Failover failover;
   final SlotMigrations migrations;
-  final SlotUsage usage = new SlotUsage();
-  private final Announcement announcement;
-  private final Heartbeat heartbeat;
-  private final Greetings greetings;
-  private final Voting voting;
-  private final ReplicaMigration migration;
+  final RoleChanges roles;
+  final SlotClaims claims;
+
+  private final Env env;
+  private final Log log;
+  private final Settings settings;
+  private final LocalServer server;
+  private final OwnershipPolicy policy;
+  private final MessageDispatcher dispatcher;
+  private final ClusterCommands commands;
+  private final ShardManager shardManager;
+  private final SlotUsage usage = new SlotUsage();
   private Timer timer;
   private boolean started;
-  private boolean reviewScheduled;
 
   /** When this node last looked after the others. */
   private long lookedMs;
@@ -109,39 +81,62 @@ public final class Cluster {
     this.settings = settings;
     this.server = server;
     Rng rng = Rng.stream(env.entropy().nextLong(), "cluster");
-    this.file = new NodesFile(env, settings.clusterConfigFile.get(), () -> nodesText().forFile());
-    this.bus = new Bus(env, settings, new Arrivals());
-    this.health = new Health(this);
-    this.failures = new FailureDetector(this);
-    this.gossip = new Gossip(this, rng);
-    this.locator = new Locator(this);
-    this.handshakes = new Handshakes(this);
-    this.claims = new SlotClaims(this);
-    this.announcement = new Announcement(this);
-    this.heartbeat = new Heartbeat(this, rng);
-    this.greetings = new Greetings(this);
-    this.voting = new Voting(this);
-    this.candidacy = new Candidacy(this, rng);
-    this.handover = new Handover(this);
-    this.upstream = new Upstream(this);
-    this.fencing = new Fencing(this);
-    this.fence = new ReplicaFence(this);
-    this.elections = new PendingElections(this);
-    this.recovery = new RestartRecovery(this);
-    this.migration = new ReplicaMigration(this);
-    this.migrations = new SlotMigrations(this);
-    this.cleaner = new SlotCleaner(this);
-    this.strong = new StrongShard(this);
+    this.context = new ClusterContext(env, settings, server);
+    this.map = context.map();
+    StrongMode strong = new StrongMode(context);
+    this.policy = strong.ownership();
+    // The suppliers let a part call back into one that is created after it.
+    this.bus = new Bus(context, this::dispatcher);
+    this.membership = new Membership(context, bus, rng, this::failover);
+    this.health = membership.health();
+    this.failover = new Failover(context, bus, membership, strong.elections(), this::roles, rng);
+    this.migrations = new SlotMigrations(context, strong.migration(), membership);
+    this.roles = new RoleChanges(context, membership, failover, migrations, policy);
+    this.claims =
+        new SlotClaims(context, bus, membership.outbox(), roles, failover, migrations, policy);
+    this.dispatcher =
+        new MessageDispatcher(context, membership.greetings(), claims, failover, policy);
+    this.commands =
+        new ClusterCommands(
+            context,
+            bus,
+            membership,
+            failover,
+            roles,
+            migrations,
+            strong.commands(migrations),
+            usage);
+    this.shardManager = strong.newManager(membership, failover, roles, migrations);
     map.onRelease(this::released);
   }
 
   /** Counts arriving messages against the node's budget; once, before the start. */
   public void budget(MemoryBudget budget) {
-    bus.budget = budget;
+    bus.budget(budget);
   }
 
-  public StrongShard strongShard() {
-    return strong;
+  private MessageDispatcher dispatcher() {
+    return dispatcher;
+  }
+
+  private Failover failover() {
+    return failover;
+  }
+
+  private RoleChanges roles() {
+    return roles;
+  }
+
+  public ShardManager shardManager() {
+    return shardManager;
+  }
+
+  public ClusterCommands commands() {
+    return commands;
+  }
+
+  public Routing newRouting(Keyspace keyspace) {
+    return new Routing(context, health, migrations, policy, keyspace);
   }
 
   // ---- start and end
@@ -158,13 +153,13 @@ public final class Cluster {
     String path = settings.clusterConfigFile.get();
     String content;
     try {
-      content = file.open();
+      content = context.file().open();
     } catch (IOException e) {
       throw new ConfigError(e.getMessage());
     }
     if (content == null) {
-      ClusterNode self = newNode(NodeFlag.PRIMARY.bit());
-      self.shardId = env.entropy().nextId();
+      ClusterNode self = context.newNode(NodeFlag.PRIMARY.bit());
+      self.shardId(env.entropy().nextId());
       map.add(self);
       map.myself(self);
       log.notice("No cluster configuration found, I'm " + self);
@@ -172,13 +167,13 @@ public final class Cluster {
       read(path, content);
       log.notice("Node configuration loaded, I'm " + map.myself());
     }
-    announcement.follow();
-    changed();
+    membership.announcement().follow();
+    context.changed();
   }
 
   private void read(String path, String content) throws ConfigError {
     try {
-      nodesText().read(content);
+      context.nodesText().read(content);
     } catch (NodesText.Damaged damaged) {
       throw new ConfigError(
           "Unrecoverable error: corrupted cluster config file "
@@ -187,16 +182,16 @@ public final class Cluster {
               + damaged.getMessage());
     }
     ClusterNode self = map.myself();
-    if (self.shardId.isEmpty()) {
-      self.shardId = self.primary == null ? env.entropy().nextId() : self.primary.shardId;
+    if (self.shardId().isEmpty()) {
+      self.shardId(self.primary() == null ? env.entropy().nextId() : self.primary().shardId());
     }
   }
 
   /** Makes the server what it was before it stopped; to be called before the data are loaded. */
   public void restoreRole() {
-    ClusterNode primary = map.myself().primary;
-    if (primary != null && !primary.address.host().isEmpty()) {
-      server.resume(primary.address.host(), primary.address.port());
+    ClusterNode primary = map.myself().primary();
+    if (primary != null && !primary.address().host().isEmpty()) {
+      server.resume(primary.address().host(), primary.address().port());
     }
   }
 
@@ -204,13 +199,15 @@ public final class Cluster {
   public void start() {
     health.update();
     started = true;
-    lookedMs = nowMs();
-    locator.start();
-    recovery.tick();
-    adoptKeys();
-    cleaner.resume();
-    strong.slotsChanged();
-    timer = env.timers().schedule(TICK_MS, this::tick);
+    context.afterChanges(this::review);
+    lookedMs = context.nowMs();
+    membership.start();
+    failover.checkRestart();
+    claims.adoptKeys();
+    migrations.cleaner().resume();
+    policy.slotsChanged();
+    timer = env.timers().schedule(ClusterContext.TICK_MS, this::tick);
+    context.running(true);
   }
 
   /**
@@ -223,13 +220,13 @@ public final class Cluster {
 
   /** Slots whose keys are here although another shard serves them; it changes as they do. */
   public BitSet unservedSlots() {
-    return map.unserved;
+    return map.unserved();
   }
 
   /** The port of the node that serves {@code slot}; 0 where nobody is known to. */
   public int ownerPort(int slot) {
     ClusterNode owner = map.owner(slot);
-    return owner == null ? 0 : owner.address.port();
+    return owner == null ? 0 : owner.address().port();
   }
 
   /** True where clients are served: all slots are, and most primaries can be reached. */
@@ -244,55 +241,48 @@ public final class Cluster {
 
   /** Has a replica take this primary's place, if there is one that can; false where not. */
   public boolean offerPlace() {
-    return ownsSlots() && handover.offer();
+    return ownsSlots() && failover.offerHandover();
   }
 
   public boolean hasReplicas() {
-    return !map.myself().replicas.isEmpty();
+    return !map.myself().replicas().isEmpty();
   }
 
   public boolean ownsSlots() {
-    return map.myself().slotCount > 0;
+    return map.myself().slotCount() > 0;
   }
 
   /** True while it may still come to that. */
   public boolean awaitsSuccessor() {
-    return handover.isAwaited();
+    return failover.isHandoverPending();
   }
 
   /** Takes part no more. */
   public void stop() {
-    migrations.endAll(State.FAILED, "This node is shutting down");
+    migrations.failAll("This node is shutting down");
     if (timer != null) {
       timer.cancel();
       timer = null;
     }
-    locator.clear();
-    handshakes.clear();
-    for (ClusterNode node : map.nodes()) {
-      bus.drop(node.link, "shutdown");
-      bus.drop(node.inboundLink, "shutdown");
-    }
-    bus.closeStrangers();
-  }
-
-  boolean isRunning() {
-    return timer != null;
+    context.running(false);
+    membership.cancelPending();
+    bus.closeAll();
   }
 
   /** Keeps what others are told of this node in step with its configuration. */
   public void announceFrom(ConfigRegistry config) {
-    Announcement.DIRECTIVES.forEach(name -> config.afterChange(name, announcement::follow));
+    Announcement.DIRECTIVES.forEach(
+        name -> config.afterChange(name, membership.announcement()::follow));
   }
 
   /** What CLUSTER INFO answers. */
   public String info() {
-    return ClusterReplies.info(this);
+    return commands.infoText();
   }
 
   /** The port that this node's bus listens on. */
   public int busPort() {
-    return announcement.busPort();
+    return membership.announcement().busPort();
   }
 
   /** Takes the connections that other nodes make; none while the data are being loaded. */
@@ -300,66 +290,7 @@ public final class Cluster {
     return started ? bus.accept(connection) : null;
   }
 
-  /**
-   * Keys that were loaded must belong somewhere: their slot is this node's if nobody has it, or is
-   * flagged as on its way, so that tools see what has to be mended.
-   */
-  private void adoptKeys() {
-    if (map.myself().isReplica() || strong.isActive()) {
-      return;
-    }
-    for (int slot = 0; slot < KeySlot.COUNT; slot++) {
-      ClusterNode owner = map.owner(slot);
-      boolean known =
-          owner == map.myself()
-              || map.importingFrom(slot) != null
-              || owner != null && map.unserved.get(slot);
-      if (known || server.keysIn(slot) == 0) {
-        continue;
-      }
-      if (owner == null) {
-        log.warning("I have keys for unassigned slot " + slot + ". Taking responsibility for it.");
-        map.assign(slot, map.myself());
-      } else {
-        log.warning(
-            "I have keys for slot "
-                + slot
-                + ", but the slot is assigned to another node. Setting it to importing state.");
-        map.importingFrom(slot, owner);
-      }
-      changed();
-    }
-  }
-
-  ClientRoute routeOf(Session session) {
-    boolean ipv6 = session.connection().remoteAddress().startsWith("[");
-    return new ClientRoute(settings.tlsCluster.get(), session.connection().isEncrypted(), ipv6);
-  }
-
   // ---- time
-
-  long nowMs() {
-    return env.clock().monotonicMs();
-  }
-
-  long timeoutMs() {
-    return settings.clusterNodeTimeoutMs.get();
-  }
-
-  /** The node timeout, with a floor for waits that must outlast a few round trips. */
-  long exchangeTimeoutMs() {
-    return Math.max(timeoutMs(), LinkPolicy.MIN_BUS_TIMEOUT_MS);
-  }
-
-  /** A monotonic time as seconds of the Unix epoch, 0 for never. */
-  long wallSeconds(long timeMs) {
-    return timeMs == ClusterNode.NEVER ? 0 : (timeMs + env.clock().wallMs() - nowMs()) / 1000;
-  }
-
-  /** Seconds of the Unix epoch as a monotonic time. */
-  long monotonicMs(long wallSeconds) {
-    return wallSeconds * 1000 - env.clock().wallMs() + nowMs();
-  }
 
   /**
    * To be called before commands run. A node that has stood still for so long that others may have
@@ -368,7 +299,7 @@ public final class Cluster {
    */
   public void noticeTime(long nowMs) {
     long stillMs = nowMs - lookedMs;
-    if (started && stillMs > Math.max(timeoutMs(), 2 * TICK_MS)) {
+    if (started && stillMs > Math.max(context.timeoutMs(), 2 * ClusterContext.TICK_MS)) {
       log.warning("This node was paused for " + stillMs + " ms: others may have replaced it.");
       lookedMs = nowMs;
       health.hearAnew();
@@ -376,195 +307,38 @@ public final class Cluster {
   }
 
   private void tick() {
-    timer = env.timers().schedule(TICK_MS, this::tick);
-    noticeTime(nowMs());
-    lookedMs = nowMs();
-    boolean suspicion = heartbeat.tick();
+    timer = env.timers().schedule(ClusterContext.TICK_MS, this::tick);
+    noticeTime(context.nowMs());
+    lookedMs = context.nowMs();
+    failover.expireTimelines();
+    boolean suspicion = membership.heartbeat().tick();
     if (server.isOccupied()) {
       return;
     }
-    locator.tick();
+    membership.probe();
     claims.leaveReplica();
-    recovery.tick();
-    elections.tick();
-    fence.tick();
-    fencing.tick();
-    upstream.update();
-    handover.tick();
-    candidacy.step();
-    migration.tick();
+    failover.tick();
     migrations.tick();
     if (suspicion || !health.isOk()) {
       health.update();
     }
   }
 
-  // ---- replication
-
   /** Runs {@code sync} once the server at {@code peerAddress} is known to be the right node. */
   public void verifySyncSource(String peerAddress, Runnable sync) {
-    upstream.verify(peerAddress, sync);
-  }
-
-  /** True if this node holds a complete copy of its shard's data, however old. */
-  boolean isSynced() {
-    return server.position().has(Position.SYNCED)
-        || env.hasBug(PlantedBug.CLUSTER_UNSYNCED_REPLICA_PROMOTED);
-  }
-
-  boolean waitsForReplicas() {
-    return settings.vigilMinReplicasToAnswer.get() > 0;
-  }
-
-  // ---- messages
-
-  /** A message of this node that says all by its type. */
-  BusMessage message(Type type, int marks) {
-    return message(type, marks, Plain.PLAIN);
-  }
-
-  BusMessage message(Type type, int marks, Body body) {
-    ClusterNode self = map.myself();
-    ClusterNode shard = self.isReplica() && self.primary != null ? self.primary : self;
-    Header header =
-        new Header(
-            self.id,
-            map.currentEpoch,
-            shard.configEpoch,
-            server.offset(),
-            (BitSet) shard.slots.clone(),
-            self.primary == null ? null : self.primary.id,
-            announcement.address(),
-            self.flags,
-            !health.isOk(),
-            marks | stateMarks());
-    return new BusMessage(type, header, body);
-  }
-
-  private int stateMarks() {
-    return BusMessage.READS_POSITION
-        | (map.myself().isPrimary() && handover.isActive() ? BusMessage.PAUSED : 0)
-        | (strong.isMember() ? BusMessage.STRONG : 0)
-        | (fencing.isActive() ? BusMessage.FENCING : 0)
-        | (fencing.isActive() && handover.isForced() ? BusMessage.FORCED : 0)
-        | (recovery.isSteppingDown() ? BusMessage.STEPPING_DOWN : 0)
-        | (waitsForReplicas() ? BusMessage.WAITS_FOR_REPLICAS : 0);
-  }
-
-  void broadcast(Type type, int marks, Body body) {
-    bus.broadcast(map.nodes(), message(type, marks, body));
+    failover.verifySyncSource(peerAddress, sync);
   }
 
   /** Sends a message of a client of this node to the clients of others. */
   public void publish(byte[] channel, byte[] message, boolean toShard) {
-    ClusterNode self = map.myself();
-    ClusterNode primary = self.shardPrimary();
-    List<ClusterNode> receivers = toShard ? List.of() : map.nodes();
-    if (toShard && primary != null) {
-      receivers = new ArrayList<>(primary.replicas);
-      receivers.add(primary);
-    }
-    Type type = toShard ? Type.PUBLISH_SHARD : Type.PUBLISH;
-    bus.broadcast(receivers, message(type, 0, new BusMessage.Publication(channel, message)));
-  }
-
-  /** What comes over the bus. */
-  private final class Arrivals implements Bus.Listener {
-    @Override
-    public void connected(ClusterNode node) {
-      gossip.greet(node.link, node.is(NodeFlag.MEET) ? Type.MEET : Type.PING);
-      node.set(NodeFlag.MEET, false);
-    }
-
-    @Override
-    public void received(BusLink link, BusMessage message) {
-      boolean dialedById = !link.isInbound() && !link.node.is(NodeFlag.HANDSHAKE);
-      if (dialedById && !link.node.id.equals(message.header().sender())) {
-        // Nothing else in the message counts: its epochs may be those of another cluster.
-        locator.unexpectedReply(link, message.header());
-        return;
-      }
-      ClusterNode sender = senderOf(link, message.header());
-      if (sender != null) {
-        sender.dataReceivedMs = nowMs();
-      }
-      if (sender != null && sender != map.myself() && !sender.is(NodeFlag.HANDSHAKE)) {
-        learnProgress(sender, message.header());
-        elections.heard(sender, message);
-        handshakes.heard(sender, link);
-      }
-      if (message.type().isGreeting()) {
-        greetings.received(link, message, sender);
-      } else if (sender != null && sender != map.myself()) {
-        take(link, sender, message);
-      }
-    }
-
-    /** Who speaks, if it is known here. */
-    private ClusterNode senderOf(BusLink link, Header header) {
-      if (link.node != null && !link.node.is(NodeFlag.HANDSHAKE)) {
-        return link.node;
-      }
-      ClusterNode sender = map.find(header.sender());
-      if (sender != null && sender != map.myself() && link.node == null) {
-        bus.identify(link, sender);
-      }
-      return sender;
-    }
-
-    private void take(BusLink link, ClusterNode sender, BusMessage message) {
-      switch (message.body()) {
-        case BusMessage.Failure failure -> failures.heard(sender, failure.id());
-        case BusMessage.Claim claim -> whenFree(() -> claims.corrected(claim));
-        case BusMessage.Publication publication ->
-            server.deliver(
-                publication.channel(), publication.message(), message.type() == Type.PUBLISH_SHARD);
-        case BusMessage.Greeting unused -> {} // Taken elsewhere.
-        case Plain unused -> takePlain(link, sender, message);
-      }
-    }
-
-    private void takePlain(BusLink link, ClusterNode sender, BusMessage message) {
-      if (message.type() == Type.VOTE_REQUEST || message.type() == Type.HANDOVER) {
-        // Redis says only with its next ping whom it follows now, which may be seconds off.
-        greetings.learnRole(sender, message.header());
-      }
-      if (message.type() == Type.VOTE_REQUEST) {
-        voting.asked(sender, message.header());
-      } else if (message.type() == Type.VOTE) {
-        candidacy.voted(sender, message.header().currentEpoch());
-      } else if (message.type() == Type.HANDOVER && sender.primary == map.myself()) {
-        whenFree(() -> handover.asked(sender, link));
-      } else if (message.type() == Type.HANDOVER && sender == map.myself().primary) {
-        log.warning("Our master is shutting down and asks this replica to take over.");
-        whenFree(() -> handover.begin(false));
-      }
-    }
-  }
-
-  private void learnProgress(ClusterNode sender, Header header) {
-    map.currentEpoch = Math.max(map.currentEpoch, header.currentEpoch());
-    if (!server.isOccupied()) {
-      claims.learnSuccessor(sender, header);
-    }
-    // The epoch under which this node is followed is not the sender's.
-    if (header.configEpoch() > sender.configEpoch && !claims.hasForgotten(sender, header)) {
-      sender.configEpoch = header.configEpoch();
-      changed();
-    }
-    sender.offset = header.offset();
-    sender.marks = header.marks();
-    if (map.myself().primary == sender && header.has(BusMessage.PAUSED)) {
-      handover.stoppedAt(header.offset());
-    }
+    membership.outbox().publish(channel, message, toShard);
   }
 
   // ---- figures, and levers of DEBUG
 
   /** The slots of this node's shard; a copy. */
   public BitSet slots() {
-    ClusterNode primary = map.myself().shardPrimary();
-    return primary == null ? new BitSet() : (BitSet) primary.slots.clone();
+    return map.shardSlots();
   }
 
   /** What commands cost by slot, as far as it is told of them. */
@@ -579,7 +353,7 @@ public final class Cluster {
 
   /** Bytes of messages, in and out, that links held at the last tick. */
   public long linkBytes() {
-    return heartbeat.linkBytes();
+    return membership.heartbeat().linkBytes();
   }
 
   /** Passes over the messages of a type, by its number on the bus; -1 for none. */
@@ -605,46 +379,14 @@ public final class Cluster {
     if (node == null) {
       return false;
     }
-    bus.drop(from ? node.inboundLink : null, "closed by DEBUG");
-    bus.drop(to ? node.link : null, "closed by DEBUG");
+    bus.drop(from ? bus.inbound(node) : null, "closed by DEBUG");
+    bus.drop(to ? bus.outbound(node) : null, "closed by DEBUG");
     return true;
   }
 
-  // ---- what parts of the cluster order
-
-  /** Something that is to last, or that decides on the cluster's state, has changed. */
-  void changed() {
-    file.saveSoon();
-    if (started && !reviewScheduled) {
-      reviewScheduled = true;
-      env.timers().schedule(0, () -> whenFree(this::review));
-    }
-  }
-
   private void review() {
-    reviewScheduled = false;
     health.update();
     migrations.review();
-    letListenersGo();
-  }
-
-  /**
-   * Runs what changes roles, slots or the cluster's state: not in the middle of a script, whose
-   * effects would be torn, nor while a key is here no more and not yet there.
-   */
-  private void whenFree(Runnable action) {
-    if (isFree()) {
-      action.run();
-    } else {
-      env.timers().schedule(FREE_CHECK_MS, () -> whenFree(action));
-    }
-  }
-
-  boolean isFree() {
-    return !server.isOccupied() && !server.isMovingKeys();
-  }
-
-  private void letListenersGo() {
     if (!released.isEmpty()) {
       server.endShardChannels(released);
       released.clear();
@@ -659,169 +401,6 @@ public final class Cluster {
     }
   }
 
-  /** Forgets a node and lets go of its links. */
-  void remove(ClusterNode node) {
-    bus.drop(node.link, "the node is forgotten");
-    bus.drop(node.inboundLink, "the node is forgotten");
-    map.remove(node);
-    changed();
-  }
-
-  /** Another node has been told to forget somebody: so does this one. */
-  void forgottenElsewhere(BusMessage.Forgotten entry) {
-    ClusterNode node = map.find(entry.id());
-    if (node != null && node != map.myself() && node != map.myself().primary) {
-      long limitMs =
-          Math.max(ForgottenNodes.STAY_AWAY_MS, settings.clusterBlacklistSeconds.get() * 1000);
-      long stayMs = Math.clamp(entry.seconds() * 1000, 0, limitMs);
-      forgotten.add(node.id, nowMs() + stayMs);
-      remove(node);
-    }
-  }
-
-  /** This node's shard is served by {@code node} now. */
-  void reconfigureAsReplicaOf(ClusterNode node) {
-    log.warning("Configuration change detected. Reconfiguring myself as a replica of " + node);
-    follow(node);
-  }
-
-  /** This node, which serves no slot, becomes a replica of {@code primary}. */
-  void follow(ClusterNode primary) {
-    ClusterNode self = map.myself();
-    boolean demoted = self.isPrimary();
-    if (demoted) {
-      map.closeSlots();
-      migrations.endAll(State.FAILED, "This node has become a replica");
-    }
-    map.follow(self, primary);
-    candidacy.startAnew();
-    fencing.end();
-    fence.clear();
-    if (demoted && !env.hasBug(PlantedBug.CLUSTER_BLOCKED_CLIENTS_NOT_REDIRECTED)) {
-      // Blocked clients get MOVED now; the role change would fail them with UNBLOCKED.
-      server.reviewWaitingClients();
-      server.closeBlockedClients();
-    }
-    // Only the operator takes a node out of a strong shard.
-    boolean sameShard = strong.isMember() || self.shardId.equals(primary.shardId);
-    self.shardId = sameShard || primary.shardId.isEmpty() ? self.shardId : primary.shardId;
-    upstream.update();
-    if (demoted) {
-      // A pause that prepared the failover would now hold up redirections and replication.
-      server.resumeWrites(Purpose.CLIENT_COMMAND);
-    }
-    if (!sameShard) {
-      strong.leave();
-      server.disownData();
-      map.unserved.clear();
-    }
-    handover.end();
-    // Nobody votes for a replica that it takes for a primary.
-    gossip.announce(map.nodes());
-    changed();
-  }
-
-  /** This replica takes the place of its primary, under the epoch that it has. */
-  void replacePrimary() {
-    ClusterNode self = map.myself();
-    ClusterNode old = self.primary;
-    if (self.isReplica() && old != null) {
-      lead((BitSet) old.slots.clone());
-    }
-  }
-
-  /** This replica is the primary of these slots from now on, under the epoch that it has. */
-  void lead(BitSet slots) {
-    ClusterNode self = map.myself();
-    becomePrimary();
-    slots.stream()
-        .forEach(
-            slot -> {
-              map.release(slot);
-              map.assign(slot, self);
-            });
-    strong.slotsChanged();
-    health.update();
-    handover.end();
-    cleaner.resume();
-    // Others hear of it once it is on disk, or cannot be: they have elected this node.
-    file.save(error -> gossip.announce(map.nodes()));
-  }
-
-  private void becomePrimary() {
-    map.lead(map.myself());
-    fencing.end();
-    fence.clear();
-    server.lead(map.myself().configEpoch);
-  }
-
-  /** Starts to make one cluster of this node's and that of the node at an address. */
-  void meet(NodeAddress address) {
-    handshakes.start(address);
-  }
-
-  /** This replica takes the place of its primary without asking anybody. */
-  void takeOver() {
-    log.warning("Taking over the master (user request).");
-    claims.bumpEpoch();
-    replacePrimary();
-  }
-
-  /** Forgets all other nodes and all slots; with {@code hard} also who this node was. */
-  void reset(boolean hard) {
-    ClusterNode self = map.myself();
-    if (strong.isActive()) {
-      self.shardId = env.entropy().nextId();
-    }
-    strong.leave();
-    if (self.isReplica()) {
-      becomePrimary();
-      server.deleteAllKeys();
-    }
-    map.closeSlots();
-    migrations.endAll(State.FAILED, "This node has been reset");
-    handover.end();
-    for (ClusterNode node : map.nodes()) {
-      if (node != self) {
-        remove(node);
-      }
-    }
-    locator.clear();
-    handshakes.clear();
-    map.releaseAll(self);
-    if (hard) {
-      map.currentEpoch = 0;
-      map.lastVoteEpoch = 0;
-      self.configEpoch = 0;
-      log.warning("configEpoch set to 0 via CLUSTER RESET HARD");
-      map.rename(self, env.entropy().nextId());
-      self.shardId = env.entropy().nextId();
-      log.notice("Node hard reset, now I'm " + self);
-    }
-    strong.slotsChanged();
-    changed();
-  }
-
-  /** Turns this replica into an empty primary of a new shard. It stays in the cluster. */
-  void leaveShard() {
-    map.myself().shardId = env.entropy().nextId();
-    strong.leave();
-    becomePrimary();
-    server.deleteAllKeys();
-    map.closeSlots();
-    handover.end();
-    strong.slotsChanged();
-    changed();
-  }
-
-  ClusterNode newNode(int flags) {
-    return new ClusterNode(env.entropy().nextId(), flags, nowMs());
-  }
-
-  NodesText nodesText() {
-    return new NodesText(map, nowMs(), env.clock().wallMs(), settings.tlsCluster.get());
-  }
-
   /** True if this node's shard has every slot and all their keys. */
   public boolean holdsAllKeys() {
     return map.isOnlyShard();
@@ -829,6 +408,6 @@ public final class Cluster {
 
   /** True while a slot is marked as migrating or importing. */
   public boolean isInTransit(int slot) {
-    return map.migratingTo(slot) != null || map.importingFrom(slot) != null;
+    return map.isInTransit(slot);
   }
 }

@@ -41,18 +41,50 @@ public final class ClusterCommands {
   private static final CommandError DISABLED =
       new CommandError("ERR This instance has cluster support disabled");
 
-  /** Null where this node is in no cluster. */
-  private final Cluster cluster;
+  // All null on a server without cluster support.
+  private final ClusterContext context;
+  private final Bus bus;
+  private final Membership membership;
+  private final Failover failover;
+  private final RoleChanges roles;
+  private final SlotMigrations migrations;
+  private final CommandPolicy policy;
+  private final SlotUsage usage;
 
-  /** {@code cluster} is null for a server that is in none: it says so. */
-  public ClusterCommands(Cluster cluster) {
-    this.cluster = cluster;
+  public ClusterCommands(
+      ClusterContext context,
+      Bus bus,
+      Membership membership,
+      Failover failover,
+      RoleChanges roles,
+      SlotMigrations migrations,
+      CommandPolicy policy,
+      SlotUsage usage) {
+    this.context = context;
+    this.bus = bus;
+    this.membership = membership;
+    this.failover = failover;
+    this.roles = roles;
+    this.migrations = migrations;
+    this.policy = policy;
+    this.usage = usage;
+  }
+
+  /** The commands of a server without cluster support, which all reply with an error. */
+  public static ClusterCommands disabled() {
+    return new ClusterCommands(null, null, null, null, null, null, null, null);
+  }
+
+  /** The text of CLUSTER INFO. */
+  String infoText() {
+    return new ClusterInfo(context, bus, membership.health()).text();
   }
 
   /** All commands of this file. */
   public List<CommandSpec> all() {
-    List<CommandSpec> parts = new ArrayList<>(new SlotCommands(cluster, this).all());
-    parts.addAll(new SlotMigrationCommands(cluster, this).all());
+    List<CommandSpec> parts =
+        new ArrayList<>(new SlotCommands(context, roles, migrations, policy, this).all());
+    parts.addAll(new SlotMigrationCommands(context, migrations, policy, this).all());
     parts.addAll(
         List.of(
             bumpEpoch(),
@@ -74,7 +106,7 @@ public final class ClusterCommands {
             saveConfig(),
             setConfigEpoch(),
             shards(),
-            new SlotStatsCommand(cluster, this).spec(),
+            new SlotStatsCommand(context, usage, this).spec(),
             slots()));
     CommandSpec container =
         command("cluster")
@@ -87,8 +119,8 @@ public final class ClusterCommands {
     return List.of(
         container,
         asking(),
-        RedisSlotMigration.trimSlots(cluster, this),
-        new ClusterScanCommand(cluster, this).spec());
+        RedisSlotMigration.trimSlots(context, migrations, this),
+        new ClusterScanCommand(context, this).spec());
   }
 
   private CommandSpec asking() {
@@ -123,7 +155,7 @@ public final class ClusterCommands {
   /** The handler, where there is a cluster. */
   <C extends Invocation> Handler<C> guarded(Handler<C> handler) {
     return in -> {
-      if (cluster == null) {
+      if (context == null) {
         throw DISABLED;
       }
       handler.run(in);
@@ -136,27 +168,29 @@ public final class ClusterCommands {
   }
 
   private void answerOnceSaved(Invocation in, Consumer<ReplyWriter> answer) {
-    cluster.changed();
+    context.changed();
     if (!in.mayBlock()) {
       answer.accept(in.reply());
       return;
     }
     Deferred reply = in.defer();
-    cluster.file.save(
-        error ->
-            reply.complete(
-                writer -> {
-                  if (error == null) {
-                    answer.accept(writer);
-                  } else {
-                    writer.error("ERR error saving the cluster node config: " + error);
-                  }
-                }));
+    context
+        .file()
+        .save(
+            error ->
+                reply.complete(
+                    writer -> {
+                      if (error == null) {
+                        answer.accept(writer);
+                      } else {
+                        writer.error("ERR error saving the cluster node config: " + error);
+                      }
+                    }));
   }
 
   /** The node whose id is the word at {@code index}, or an error. */
   ClusterNode node(Invocation in, int index, String otherwise) {
-    ClusterNode node = cluster.map.find(in.text(index));
+    ClusterNode node = context.map().find(in.text(index));
     if (node == null) {
       throw new CommandError("ERR " + otherwise + " " + in.text(index));
     }
@@ -164,7 +198,7 @@ public final class ClusterCommands {
   }
 
   private ClusterReplies replies(Invocation in) {
-    return new ClusterReplies(cluster, in.reply(), cluster.routeOf(in.session()));
+    return new ClusterReplies(context, bus, in.reply(), context.routeOf(in.session()));
   }
 
   // ---- looking at the cluster
@@ -174,7 +208,7 @@ public final class ClusterCommands {
         .tips(CHANCE)
         .summary("Returns the cluster's state and statistics.")
         .complexity("O(1)")
-        .handler(guarded(in -> in.reply().verbatim("txt", ClusterReplies.info(cluster))));
+        .handler(guarded(in -> in.reply().verbatim("txt", infoText())));
   }
 
   private CommandSpec nodes() {
@@ -187,7 +221,7 @@ public final class ClusterCommands {
                 in ->
                     in.reply()
                         .verbatim(
-                            "txt", cluster.nodesText().forClient(cluster.routeOf(in.session())))));
+                            "txt", context.nodesText().forClient(context.routeOf(in.session())))));
   }
 
   private CommandSpec slots() {
@@ -224,7 +258,7 @@ public final class ClusterCommands {
         .flags(LOADING)
         .summary("Returns this node's ID.")
         .complexity("O(1)")
-        .handler(guarded(in -> in.reply().bulk(cluster.map.myself().id)));
+        .handler(guarded(in -> in.reply().bulk(context.myself().id())));
   }
 
   private CommandSpec myShardId() {
@@ -233,7 +267,7 @@ public final class ClusterCommands {
         .tips(CHANCE)
         .summary("Returns this node's shard ID.")
         .complexity("O(1)")
-        .handler(guarded(in -> in.reply().bulk(cluster.map.myself().shardId)));
+        .handler(guarded(in -> in.reply().bulk(context.myself().shardId())));
   }
 
   private CommandSpec replicas(String name, String since, String replacedBy) {
@@ -255,10 +289,10 @@ public final class ClusterCommands {
     if (node.isReplica()) {
       throw new CommandError("ERR The specified node is not a master");
     }
-    NodesText text = cluster.nodesText();
-    in.reply().array(node.replicas.size());
-    for (ClusterNode replica : node.replicas) {
-      in.reply().bulk(text.line(replica, cluster.routeOf(in.session())));
+    NodesText text = context.nodesText();
+    in.reply().array(node.replicas().size());
+    for (ClusterNode replica : node.replicas()) {
+      in.reply().bulk(text.line(replica, context.routeOf(in.session())));
     }
   }
 
@@ -271,7 +305,7 @@ public final class ClusterCommands {
         .complexity("O(N) for N reports")
         .handler(
             guarded(
-                in -> in.reply().integer(cluster.failures.reports(node(in, 2, "Unknown node")))));
+                in -> in.reply().integer(membership.failureReports(node(in, 2, "Unknown node")))));
   }
 
   // ---- who is in the cluster
@@ -302,7 +336,7 @@ public final class ClusterCommands {
     if (!NumericAddress.isValid(host) || !isPort(port) || !isPort(busPort)) {
       throw new CommandError("ERR Invalid node address specified: " + host + ":" + in.text(3));
     }
-    cluster.meet(new NodeAddress(host, (int) port, 0, (int) busPort));
+    membership.meet(new NodeAddress(host, (int) port, 0, (int) busPort));
     in.reply().ok();
   }
 
@@ -319,21 +353,19 @@ public final class ClusterCommands {
   }
 
   private void forget(Invocation in) {
-    if (cluster.map.find(in.text(2)) == null
-        && cluster.forgotten.contains(in.text(2), cluster.nowMs())) {
+    if (context.map().find(in.text(2)) == null
+        && membership.forgotten().contains(in.text(2), context.nowMs())) {
       in.reply().ok(); // another node that was told so has passed it on
       return;
     }
     ClusterNode node = node(in, 2, "Unknown node");
-    if (node == cluster.map.myself()) {
+    if (node == context.myself()) {
       throw new CommandError("ERR I tried hard but I can't forget myself...");
     }
-    if (node == cluster.map.myself().primary) {
+    if (node == context.myself().primary()) {
       throw new CommandError("ERR Can't forget my master!");
     }
-    cluster.forgotten.add(
-        node.id, cluster.nowMs() + cluster.settings.clusterBlacklistSeconds.get() * 1000);
-    cluster.remove(node);
+    membership.forgotten().forget(node);
     okOnceSaved(in);
   }
 
@@ -353,9 +385,9 @@ public final class ClusterCommands {
     if (in.count() != 4 || !in.is(2, "NO") || !in.is(3, "ONE")) {
       throw new CommandError("ERR wrong number of arguments for 'cluster|replicate' command");
     }
-    if (cluster.map.myself().isReplica()) {
-      refuseDuringTransfer();
-      cluster.leaveShard();
+    if (context.myself().isReplica()) {
+      policy.checkLeaveShard();
+      roles.leaveShard();
     }
     okOnceSaved(in);
   }
@@ -365,7 +397,7 @@ public final class ClusterCommands {
       replicateNoOne(in);
       return;
     }
-    ClusterNode self = cluster.map.myself();
+    ClusterNode self = context.myself();
     ClusterNode primary = node(in, 2, "Unknown node");
     if (primary == self) {
       throw new CommandError("ERR Can't replicate myself");
@@ -373,22 +405,12 @@ public final class ClusterCommands {
     if (primary.isReplica()) {
       throw new CommandError("ERR I can only replicate a master, not a replica.");
     }
-    if (self.isPrimary() && (self.slotCount > 0 || cluster.server.hasKeys())) {
+    if (self.isPrimary() && (self.slotCount() > 0 || context.server().hasKeys())) {
       throw new CommandError(
           "ERR To set a master the node must be empty and without assigned slots.");
     }
-    refuseDuringTransfer();
-    boolean wasEmptyPrimary = self.isPrimary();
-    if (cluster.strong.isMember()
-        && primary != self.primary
-        && !cluster.strong.isOfThisShard(primary)) {
-      cluster.strong.leave();
-    }
-    cluster.follow(primary);
-    if (wasEmptyPrimary && !cluster.strong.isMember()) {
-      // After CLUSTER RESET it may still have the shard's id, but none of its data.
-      cluster.server.disownData();
-    }
+    policy.checkLeaveShard();
+    roles.replicate(primary);
     okOnceSaved(in);
   }
 
@@ -407,44 +429,36 @@ public final class ClusterCommands {
     if (in.count() > 3 || in.count() == 3 && !forced) {
       throw CommandError.SYNTAX;
     }
-    ClusterNode self = cluster.map.myself();
+    ClusterNode self = context.myself();
     if (self.isPrimary()) {
       throw new CommandError("ERR You should send CLUSTER FAILOVER to a replica");
     }
-    if (self.primary == null) {
+    if (self.primary() == null) {
       throw new CommandError("ERR I'm a replica but my master is unknown to me");
     }
-    if (!forced && (self.primary.is(NodeFlag.FAILED) || self.primary.link == null)) {
+    if (!forced && (self.primary().is(NodeFlag.FAILED) || !self.primary().hasLink())) {
       throw new CommandError("ERR Master is down or failed, please use CLUSTER FAILOVER FORCE");
     }
-    if (takeover && (cluster.strong.isActive() || self.primary.has(BusMessage.STRONG))) {
-      throw new CommandError(
-          "ERR TAKEOVER could lose acknowledged writes under vigil-consistency strong. Use FORCE,"
-              + " or CONSISTENCY ACCEPT-LOSS");
+    if (takeover) {
+      policy.checkTakeover();
     }
-    if (forced && !takeover && !cluster.isSynced() && hasLiveCopy(self.primary)) {
+    if (forced && !takeover && !context.isSynced() && hasLiveCopy(self.primary())) {
       throw new CommandError(
           "ERR This replica has never completed a sync and another node has the data. CLUSTER"
               + " FAILOVER TAKEOVER would discard them");
     }
     if (takeover) {
-      cluster.takeOver();
+      roles.takeOver();
       okOnceSaved(in);
     } else {
-      cluster.handover.begin(forced);
+      failover.beginHandover(forced);
       in.reply().ok();
-    }
-  }
-
-  private void refuseDuringTransfer() {
-    if (cluster.map.myself().isPrimary() && !cluster.strong.ledger().transfers().isEmpty()) {
-      throw new CommandError("TRYAGAIN A slot migration of this shard has yet to finish");
     }
   }
 
   private static boolean hasLiveCopy(ClusterNode primary) {
     return isLive(primary)
-        || primary.replicas.stream().anyMatch(node -> isLive(node) && node.mayBeSynced());
+        || primary.replicas().stream().anyMatch(node -> isLive(node) && node.mayBeSynced());
   }
 
   private static boolean isLive(ClusterNode node) {
@@ -465,11 +479,11 @@ public final class ClusterCommands {
     if (in.count() > 3 || in.count() == 3 && !hard && !in.is(2, "SOFT")) {
       throw CommandError.SYNTAX;
     }
-    if (cluster.map.myself().isPrimary() && cluster.server.hasKeys()) {
+    if (context.myself().isPrimary() && context.server().hasKeys()) {
       throw new CommandError("ERR CLUSTER RESET can't be called with master nodes containing keys");
     }
-    refuseDuringTransfer();
-    cluster.reset(hard);
+    policy.checkLeaveShard();
+    roles.reset(hard);
     okOnceSaved(in);
   }
 
@@ -483,8 +497,8 @@ public final class ClusterCommands {
         .handler(
             guarded(
                 in -> {
-                  String what = cluster.claims.bumpEpoch() ? "BUMPED " : "STILL ";
-                  String answer = what + cluster.map.myself().configEpoch;
+                  String what = context.bumpEpoch() ? "BUMPED " : "STILL ";
+                  String answer = what + context.myself().configEpoch();
                   answerOnceSaved(in, reply -> reply.simple(answer));
                 }));
   }
@@ -502,18 +516,18 @@ public final class ClusterCommands {
     if (epoch < 0) {
       throw new CommandError("ERR Invalid config epoch specified: " + epoch);
     }
-    if (cluster.map.count() > 1) {
+    if (context.map().count() > 1) {
       throw new CommandError(
           "ERR The user can assign a config epoch only when the node does not know any other"
               + " node.");
     }
-    ClusterNode self = cluster.map.myself();
-    if (self.configEpoch != 0) {
+    ClusterNode self = context.myself();
+    if (self.configEpoch() != 0) {
       throw new CommandError("ERR Node config epoch is already non-zero");
     }
-    self.configEpoch = epoch;
-    cluster.map.currentEpoch = Math.max(cluster.map.currentEpoch, epoch);
-    cluster.log.warning("configEpoch set to " + epoch + " via CLUSTER SET-CONFIG-EPOCH");
+    self.configEpoch(epoch);
+    context.map().observeEpoch(epoch);
+    context.log().warning("configEpoch set to " + epoch + " via CLUSTER SET-CONFIG-EPOCH");
     okOnceSaved(in);
   }
 

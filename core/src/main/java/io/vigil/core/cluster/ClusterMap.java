@@ -46,6 +46,37 @@ final class ClusterMap {
   /** The epoch in which this node last voted. */
   long lastVoteEpoch;
 
+  long currentEpoch() {
+    return currentEpoch;
+  }
+
+  long lastVoteEpoch() {
+    return lastVoteEpoch;
+  }
+
+  /** Raises the current epoch to at least {@code epoch}. */
+  void observeEpoch(long epoch) {
+    currentEpoch = Math.max(currentEpoch, epoch);
+  }
+
+  /** Starts a new epoch and returns it. */
+  long nextEpoch() {
+    return ++currentEpoch;
+  }
+
+  /** Records a vote in the current epoch and returns that epoch. */
+  long recordVote() {
+    lastVoteEpoch = currentEpoch;
+    return lastVoteEpoch;
+  }
+
+  /** For CLUSTER RESET HARD, the only case in which these epochs go back. */
+  void resetEpochs() {
+    currentEpoch = 0;
+    lastVoteEpoch = 0;
+    myself.configEpoch = 0;
+  }
+
   /** Says who is told of a slot right before its owner loses it. */
   void onRelease(IntConsumer listener) {
     releasing = listener;
@@ -196,6 +227,22 @@ final class ClusterMap {
     }
   }
 
+  /** Gives a slot to {@code node}, taking it from its owner if it has one. */
+  void reassign(int slot, ClusterNode node) {
+    release(slot);
+    assign(slot, node);
+  }
+
+  /** The slots of this node's shard; a copy. */
+  BitSet shardSlots() {
+    ClusterNode primary = myself.shardPrimary();
+    return primary == null ? new BitSet() : (BitSet) primary.slots.clone();
+  }
+
+  BitSet unserved() {
+    return unserved;
+  }
+
   private boolean anyHasReplicas() {
     for (ClusterNode node : nodes.values()) {
       if (!node.isReplica() && !node.replicas.isEmpty()) {
@@ -259,9 +306,13 @@ final class ClusterMap {
     importingFrom[slot] = source;
   }
 
+  boolean isInTransit(int slot) {
+    return migratingTo[slot] != null || importingFrom[slot] != null;
+  }
+
   /** No keys are on their way any more. */
   void closeSlots() {
-    java.util.Arrays.fill(migratingTo, null);
-    java.util.Arrays.fill(importingFrom, null);
+    Arrays.fill(migratingTo, null);
+    Arrays.fill(importingFrom, null);
   }
 }

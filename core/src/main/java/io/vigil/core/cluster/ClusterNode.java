@@ -1,9 +1,11 @@
 package io.vigil.core.cluster;
 
 import io.vigil.core.base.KeySlot;
+import io.vigil.core.observe.NodeStatus;
 import io.vigil.core.propagation.Position;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,9 +39,6 @@ final class ClusterNode {
   /** With {@link NodeFlag#NO_ADDRESS}: where it was until a different node replied there. */
   NodeAddress lostAddress = NodeAddress.NONE;
 
-  /** True while a DNS lookup of its hostname is pending. */
-  boolean resolving;
-
   /** In a handshake that the peer began with MEET: the id it must reply with. Otherwise null. */
   String expectedId;
 
@@ -69,26 +68,26 @@ final class ClusterNode {
   /** When this node last voted for one of its replicas. */
   long votedMs = NEVER;
 
-  /** Since when it has had no replica that works; {@link #NEVER} while it has one. */
-  long orphanedMs = NEVER;
-
   /** How far it is in the stream of its shard, as it last said. */
   long offset;
 
   /** Its last reported position; null unless it is a Vigil node of this node's shard. */
   Position position;
 
-  /** The {@link BusMessage.Header#marks} of its last message. */
+  /** The marks in the header of its last message. */
   int marks;
 
-  /** The link that this node made, over which it asks; null while there is none. */
-  BusLink link;
-
-  /** The link that the other made. */
-  BusLink inboundLink;
+  private LinkState linkState = LinkState.NONE;
 
   /** Primaries that cannot reach it, and when each last said so. */
   private final Map<ClusterNode, Long> reports = new LinkedHashMap<>();
+
+  /** The state of the outbound bus link to a node. */
+  public enum LinkState {
+    NONE,
+    UNVERIFIED,
+    VERIFIED
+  }
 
   ClusterNode(String id, int flags, long nowMs) {
     this.id = id;
@@ -134,7 +133,22 @@ final class ClusterNode {
 
   /** True while a link is up on which this very node has replied. */
   boolean isConnected() {
-    return link != null && link.verified;
+    return linkState == LinkState.VERIFIED;
+  }
+
+  /** True while an outbound link exists, even one that is still connecting. */
+  boolean hasLink() {
+    return linkState != LinkState.NONE;
+  }
+
+  /** True for another node whose handshake has completed. */
+  boolean isPeer() {
+    return !is(NodeFlag.MYSELF) && !is(NodeFlag.HANDSHAKE);
+  }
+
+  /** The last known address, as the web console shows it. */
+  String displayAddress() {
+    return NodeStatus.address(lastKnownAddress().host(), lastKnownAddress().port());
   }
 
   NodeAddress lastKnownAddress() {
@@ -171,6 +185,199 @@ final class ClusterNode {
       working += replica.is(NodeFlag.FAILED) ? 0 : 1;
     }
     return working;
+  }
+
+  // ---- accessors
+
+  public BitSet slots() {
+    return slots;
+  }
+
+  public String id() {
+    return id;
+  }
+
+  public int flags() {
+    return flags;
+  }
+
+  public ClusterNode primary() {
+    return primary;
+  }
+
+  public int slotCount() {
+    return slotCount;
+  }
+
+  public long createdMs() {
+    return createdMs;
+  }
+
+  public NodeAddress lostAddress() {
+    return lostAddress;
+  }
+
+  public long offset() {
+    return offset;
+  }
+
+  public int marks() {
+    return marks;
+  }
+
+  public String shardId() {
+    return shardId;
+  }
+
+  public void shardId(String value) {
+    shardId = value;
+  }
+
+  public long configEpoch() {
+    return configEpoch;
+  }
+
+  public void configEpoch(long value) {
+    configEpoch = value;
+  }
+
+  public NodeAddress address() {
+    return address;
+  }
+
+  public void address(NodeAddress value) {
+    address = value;
+  }
+
+  public String expectedId() {
+    return expectedId;
+  }
+
+  public void expectedId(String value) {
+    expectedId = value;
+  }
+
+  public long handshakeMs() {
+    return handshakeMs;
+  }
+
+  public void handshakeMs(long value) {
+    handshakeMs = value;
+  }
+
+  public long meetSentMs() {
+    return meetSentMs;
+  }
+
+  public void meetSentMs(long value) {
+    meetSentMs = value;
+  }
+
+  public String hostname() {
+    return hostname;
+  }
+
+  public void hostname(String value) {
+    hostname = value;
+  }
+
+  public String humanName() {
+    return humanName;
+  }
+
+  public void humanName(String value) {
+    humanName = value;
+  }
+
+  public ClientEndpoint clientEndpoint() {
+    return clientEndpoint;
+  }
+
+  public void clientEndpoint(ClientEndpoint value) {
+    clientEndpoint = value;
+  }
+
+  public boolean takesExtensions() {
+    return takesExtensions;
+  }
+
+  public void takesExtensions(boolean value) {
+    takesExtensions = value;
+  }
+
+  public long pingSentMs() {
+    return pingSentMs;
+  }
+
+  public void pingSentMs(long value) {
+    pingSentMs = value;
+  }
+
+  public long pongReceivedMs() {
+    return pongReceivedMs;
+  }
+
+  public void pongReceivedMs(long value) {
+    pongReceivedMs = value;
+  }
+
+  public long dataReceivedMs() {
+    return dataReceivedMs;
+  }
+
+  public void dataReceivedMs(long value) {
+    dataReceivedMs = value;
+  }
+
+  public long failedMs() {
+    return failedMs;
+  }
+
+  public void failedMs(long value) {
+    failedMs = value;
+  }
+
+  public long votedMs() {
+    return votedMs;
+  }
+
+  public void votedMs(long value) {
+    votedMs = value;
+  }
+
+  public Position position() {
+    return position;
+  }
+
+  public void position(Position value) {
+    position = value;
+  }
+
+  public List<ClusterNode> replicas() {
+    return Collections.unmodifiableList(replicas);
+  }
+
+  public void linkState(LinkState value) {
+    linkState = value;
+  }
+
+  /** Records the header of its latest message. */
+  public void progress(long newOffset, int newMarks) {
+    offset = newOffset;
+    marks = newMarks;
+  }
+
+  public void moveTo(NodeAddress newAddress) {
+    address = newAddress;
+    lostAddress = NodeAddress.NONE;
+    set(NodeFlag.NO_ADDRESS, false);
+  }
+
+  /** A different node replies at its address. */
+  public void loseAddress() {
+    lostAddress = address;
+    address = NodeAddress.NONE;
+    set(NodeFlag.NO_ADDRESS, true);
   }
 
   // ---- what others say of it

@@ -2,33 +2,24 @@ package io.vigil.core.cluster;
 
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.SlotRanges;
-import io.vigil.core.cluster.BusMessage.Type;
 import io.vigil.core.resp.ReplyWriter;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.function.ToLongFunction;
 
-/** The cluster as CLUSTER SLOTS, SHARDS, LINKS and INFO answer it. */
+/** The cluster as CLUSTER SLOTS, SHARDS and LINKS answer it. */
 final class ClusterReplies {
-  private final Cluster cluster;
+  private final ClusterContext context;
+  private final Bus bus;
   private final ReplyWriter reply;
 
   private final ClientRoute route;
 
-  ClusterReplies(Cluster cluster, ReplyWriter reply, ClientRoute route) {
-    this.cluster = cluster;
+  ClusterReplies(ClusterContext context, Bus bus, ReplyWriter reply, ClientRoute route) {
+    this.context = context;
+    this.bus = bus;
     this.reply = reply;
     this.route = route;
-  }
-
-  /** The host that clients are told, by {@code cluster-preferred-endpoint-type}. */
-  static String endpoint(Cluster cluster, ClusterNode node, ClientRoute route) {
-    return switch (cluster.settings.clusterPreferredEndpointType.get()) {
-      case "hostname" -> node.hostname.isEmpty() ? "?" : node.hostname;
-      case "unknown-endpoint" -> "";
-      default -> route.host(node);
-    };
   }
 
   // ---- SLOTS
@@ -38,9 +29,9 @@ final class ClusterReplies {
     int ranges = 0;
     int first = 0;
     while (first < KeySlot.COUNT) {
-      ClusterNode owner = cluster.map.owner(first);
+      ClusterNode owner = context.map().owner(first);
       int end = first + 1;
-      while (end < KeySlot.COUNT && cluster.map.owner(end) == owner) {
+      while (end < KeySlot.COUNT && context.map().owner(end) == owner) {
         end++;
       }
       if (owner != null && owner.hasAddress()) {
@@ -53,9 +44,10 @@ final class ClusterReplies {
   }
 
   private void range(ClusterNode owner, int first, int last) {
-    List<ClusterNode> replicas = new ArrayList<>(owner.replicas);
+    List<ClusterNode> replicas = new ArrayList<>(owner.replicas());
     replicas.removeIf(
-        replica -> replica.is(NodeFlag.FAILED) || !replica.hasAddress() || offset(replica) == 0);
+        replica ->
+            replica.is(NodeFlag.FAILED) || !replica.hasAddress() || context.offsetOf(replica) == 0);
     reply.array(3 + replicas.size());
     reply.integer(first);
     reply.integer(last);
@@ -64,24 +56,24 @@ final class ClusterReplies {
   }
 
   private void endpoint(ClusterNode node) {
-    String preferred = cluster.settings.clusterPreferredEndpointType.get();
+    String preferred = context.settings().clusterPreferredEndpointType.get();
     reply.array(4);
     if (preferred.equals("unknown-endpoint")) {
       reply.nil();
     } else {
-      reply.bulk(endpoint(cluster, node, route));
+      reply.bulk(route.endpoint(node, context.settings()));
     }
     reply.integer(route.port(node));
-    reply.bulk(node.id);
+    reply.bulk(node.id());
     boolean host = !preferred.equals("ip");
-    boolean hostname = !preferred.equals("hostname") && !node.hostname.isEmpty();
-    String zone = node.clientEndpoint.zone();
+    boolean hostname = !preferred.equals("hostname") && !node.hostname().isEmpty();
+    String zone = node.clientEndpoint().zone();
     reply.map((host ? 1 : 0) + (hostname ? 1 : 0) + (zone.isEmpty() ? 0 : 1));
     if (host) {
       field("ip", route.host(node));
     }
     if (hostname) {
-      field("hostname", node.hostname);
+      field("hostname", node.hostname());
     }
     if (!zone.isEmpty()) {
       field("availability-zone", zone);
@@ -98,24 +90,20 @@ final class ClusterReplies {
     reply.integer(value);
   }
 
-  private long offset(ClusterNode node) {
-    return node.is(NodeFlag.MYSELF) ? cluster.server.offset() : node.offset;
-  }
-
   // ---- SHARDS
 
   void shards() {
-    List<ClusterNode> primaries = cluster.map.nodes();
+    List<ClusterNode> primaries = context.map().nodes();
     primaries.removeIf(node -> !node.isPrimary());
     reply.array(primaries.size());
     for (ClusterNode primary : primaries) {
       reply.map(2);
       reply.bulk("slots");
-      slotRanges(primary.slots);
+      slotRanges(primary.slots());
       reply.bulk("nodes");
-      reply.array(1 + primary.replicas.size());
+      reply.array(1 + primary.replicas().size());
       member(primary);
-      primary.replicas.forEach(this::member);
+      primary.replicas().forEach(this::member);
     }
   }
 
@@ -132,17 +120,17 @@ final class ClusterReplies {
   }
 
   private void member(ClusterNode node) {
-    String zone = node.clientEndpoint.zone();
+    String zone = node.clientEndpoint().zone();
     int plainPort = route.port(node, false);
     int tlsPort = route.port(node, true);
-    boolean named = !node.hostname.isEmpty();
+    boolean named = !node.hostname().isEmpty();
     reply.map(
         6
             + (plainPort != 0 ? 1 : 0)
             + (tlsPort != 0 ? 1 : 0)
             + (named ? 1 : 0)
             + (zone.isEmpty() ? 0 : 1));
-    field("id", node.id);
+    field("id", node.id());
     if (plainPort != 0) {
       field("port", plainPort);
     }
@@ -150,12 +138,12 @@ final class ClusterReplies {
       field("tls-port", tlsPort);
     }
     field("ip", route.host(node));
-    field("endpoint", endpoint(cluster, node, route));
+    field("endpoint", route.endpoint(node, context.settings()));
     if (named) {
-      field("hostname", node.hostname);
+      field("hostname", node.hostname());
     }
     field("role", node.isReplica() ? "replica" : "master");
-    field("replication-offset", offset(node));
+    field("replication-offset", context.offsetOf(node));
     field("health", health(node));
     if (!zone.isEmpty()) {
       field("availability-zone", zone);
@@ -166,19 +154,19 @@ final class ClusterReplies {
     if (node.is(NodeFlag.FAILED) || !node.hasAddress()) {
       return "fail";
     }
-    return node.isReplica() && offset(node) == 0 ? "loading" : "online";
+    return node.isReplica() && context.offsetOf(node) == 0 ? "loading" : "online";
   }
 
   // ---- LINKS
 
   void links() {
     List<BusLink> links = new ArrayList<>();
-    for (ClusterNode node : cluster.map.nodes()) {
-      if (node.link != null) {
-        links.add(node.link);
+    for (ClusterNode node : context.map().nodes()) {
+      if (node.hasLink()) {
+        links.add(bus.outbound(node));
       }
-      if (node.inboundLink != null) {
-        links.add(node.inboundLink);
+      if (bus.inbound(node) != null) {
+        links.add(bus.inbound(node));
       }
     }
     reply.array(links.size());
@@ -186,56 +174,13 @@ final class ClusterReplies {
   }
 
   private void link(BusLink link) {
-    long createdMs = link.createdMs() + cluster.env.clock().wallMs() - cluster.nowMs();
+    long createdMs = link.createdMs() + context.env().clock().wallMs() - context.nowMs();
     reply.map(6);
     field("direction", link.isInbound() ? "from" : "to");
-    field("node", link.node.id);
+    field("node", link.node().id());
     field("create-time", createdMs);
     field("events", link.pendingBytes() > 0 ? "rw" : "r");
     field("send-buffer-allocated", link.connection().written().heldBytes());
     field("send-buffer-used", link.pendingBytes());
-  }
-
-  // ---- INFO
-
-  static String info(Cluster cluster) {
-    ClusterMap map = cluster.map;
-    int[] slots = new int[3];
-    for (int slot = 0; slot < KeySlot.COUNT; slot++) {
-      ClusterNode owner = map.owner(slot);
-      if (owner != null) {
-        slots[owner.is(NodeFlag.FAILED) ? 2 : owner.is(NodeFlag.SUSPECTED) ? 1 : 0]++;
-      }
-    }
-    StringBuilder text = new StringBuilder();
-    line(text, "cluster_state", cluster.health.isOk() ? "ok" : "fail");
-    line(text, "cluster_slots_assigned", slots[0] + slots[1] + slots[2]);
-    line(text, "cluster_slots_ok", slots[0]);
-    line(text, "cluster_slots_pfail", slots[1]);
-    line(text, "cluster_slots_fail", slots[2]);
-    line(text, "cluster_known_nodes", map.count());
-    line(text, "cluster_size", cluster.health.size());
-    line(text, "cluster_current_epoch", map.currentEpoch);
-    line(text, "cluster_my_epoch", map.myself().shardEpoch());
-    messages(text, "sent", cluster.bus::sent);
-    messages(text, "received", cluster.bus::received);
-    line(text, "total_cluster_links_buffer_limit_exceeded", cluster.bus.overflown());
-    return text.toString();
-  }
-
-  private static void messages(StringBuilder text, String way, ToLongFunction<Type> count) {
-    long total = 0;
-    for (Type type : Type.values()) {
-      long messages = count.applyAsLong(type);
-      total += messages;
-      if (messages > 0) {
-        line(text, "cluster_stats_messages_" + type.word() + "_" + way, messages);
-      }
-    }
-    line(text, "cluster_stats_messages_" + way, total);
-  }
-
-  private static void line(StringBuilder text, String name, Object value) {
-    text.append(name).append(':').append(value).append("\r\n");
   }
 }

@@ -47,12 +47,12 @@ final class ClusterScanCommand {
   private static final CommandError REPEATED_SLOT =
       new CommandError("ERR SLOT option can only be specified once");
 
-  private final Cluster cluster;
+  private final ClusterContext context;
   private final ClusterCommands common;
 
-  /** {@code cluster} is null for a server that is in none. */
-  ClusterScanCommand(Cluster cluster, ClusterCommands common) {
-    this.cluster = cluster;
+  /** Only {@code common} is set on a server without cluster support. */
+  ClusterScanCommand(ClusterContext context, ClusterCommands common) {
+    this.context = context;
     this.common = common;
   }
 
@@ -102,7 +102,7 @@ final class ClusterScanCommand {
   private String walk(DataInvocation in, Place place, Options options, List<byte[]> keys) {
     SlotKeys slots = in.database().slotKeys();
     String mark = in.services().runId().substring(0, MARK_LENGTH);
-    ClusterNode shard = cluster.map.myself().shardPrimary();
+    ClusterNode shard = context.myself().shardPrimary();
     int slot = place.slot;
     long cursor = place.mark.equals(mark) ? place.cursor : 0;
     int seen = 0;
@@ -119,7 +119,7 @@ final class ClusterScanCommand {
       if (options.onlySlot() != NO_SLOT || slot == KeySlot.COUNT) {
         return START;
       }
-    } while (seen < options.count && cluster.map.owner(slot) == shard);
+    } while (seen < options.count && context.map().owner(slot) == shard);
     return beginningOf(slot);
   }
 

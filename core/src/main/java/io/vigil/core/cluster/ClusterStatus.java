@@ -20,16 +20,8 @@ public final class ClusterStatus {
     this.cluster = cluster;
   }
 
-  static String address(ClusterNode node) {
-    return NodeStatus.address(node.lastKnownAddress().host(), node.lastKnownAddress().port());
-  }
-
-  static long offset(Cluster cluster, ClusterNode node) {
-    return node == cluster.map.myself() ? cluster.server.offset() : node.offset;
-  }
-
   public void addMetrics(Metrics out) {
-    cluster.failures.recorder.history.addMetrics(out);
+    cluster.failover.history().addMetrics(out);
   }
 
   /** {@code info} is this node's INFO. */
@@ -41,7 +33,7 @@ public final class ClusterStatus {
                 .map(node -> describe(node, info))
                 .toList())
         .put("migrations", migrations())
-        .put("failovers", cluster.failures.recorder.history.toJson());
+        .put("failovers", cluster.failover.history().toJson());
     if (!cluster.isOk()) {
       out.put("problem", "the cluster is down");
     }
@@ -50,28 +42,29 @@ public final class ClusterStatus {
   private JsonObject describe(ClusterNode node, InfoFields info) {
     String state = node.is(NodeFlag.FAILED) ? "down" : node.isDoubted() ? "suspected" : "up";
     List<List<Integer>> slots = new ArrayList<>();
-    SlotRanges.forEach(node.slots, (first, last) -> slots.add(List.of(first, last)));
+    SlotRanges.forEach(node.slots(), (first, last) -> slots.add(List.of(first, last)));
     JsonObject out =
-        NodeStatus.node(address(node), node.isReplica() ? "replica" : "primary", state)
-            .put("id", node.id)
-            .putBytes("name", node.humanName.isEmpty() ? node.hostname : node.humanName)
+        NodeStatus.node(node.displayAddress(), node.isReplica() ? "replica" : "primary", state)
+            .put("id", node.id())
+            .putBytes("name", node.humanName().isEmpty() ? node.hostname() : node.humanName())
             .put("slots", slots);
-    if (node.primary == cluster.map.myself()) {
+    if (node.primary() == cluster.map.myself()) {
       out.put("link", info.replicas().isEmpty() ? "down" : null);
       for (InfoFields replica : info.replicas()) {
-        if (replica.is("ip", node.address.host())
-            && replica.number("port") == node.address.port()) {
+        if (replica.is("ip", node.address().host())
+            && replica.number("port") == node.address().port()) {
           NodeStatus.describeReplica(out, info, replica);
         }
       }
     }
-    if (node.primary != null) {
+    if (node.primary() != null) {
       // Gossip reports the two offsets at different times.
-      out.put("parent", node.primary.id)
+      out.put("parent", node.primary().id())
           .put(
               "estimatedLagBytes",
-              Math.max(0, offset(cluster, node.primary) - offset(cluster, node)));
-      if (node.primary.isDoubted()) {
+              Math.max(
+                  0, cluster.context.offsetOf(node.primary()) - cluster.context.offsetOf(node)));
+      if (node.primary().isDoubted()) {
         out.put("link", "down");
       }
     }
@@ -82,10 +75,10 @@ public final class ClusterStatus {
     List<JsonObject> all = new ArrayList<>();
     long oldestSeconds = cluster.migrations.nowSeconds() - SHOW_FINISHED_SECONDS;
     cluster.migrations.records().stream()
-        .filter(each -> !each.isOver() || each.updatedSeconds > oldestSeconds)
+        .filter(each -> !each.isOver() || each.updatedSeconds() > oldestSeconds)
         .limit(MAX_MIGRATIONS)
         .forEach(each -> all.add(describe(each)));
-    String self = cluster.map.myself().id;
+    String self = cluster.map.myself().id();
     for (int slot = 0; slot < KeySlot.COUNT && all.size() < MAX_MIGRATIONS; slot++) {
       ClusterNode target = cluster.map.migratingTo(slot);
       ClusterNode source = cluster.map.importingFrom(slot);
@@ -93,10 +86,10 @@ public final class ClusterStatus {
         all.add(
             new JsonObject()
                 .put("slots", Integer.toString(slot))
-                .put("from", source == null ? self : source.id)
-                .put("to", target == null ? self : target.id)
+                .put("from", source == null ? self : source.id())
+                .put("to", target == null ? self : target.id())
                 .put("state", target == null ? "importing" : "migrating")
-                .put("keys", cluster.server.keysIn(slot)));
+                .put("keys", cluster.context.server().keysIn(slot)));
       }
     }
     return all;
@@ -106,14 +99,14 @@ public final class ClusterStatus {
   private JsonObject describe(SlotMigration migration) {
     return new JsonObject()
         .put("slots", migration.ranges())
-        .put("from", migration.sourceId)
-        .put("to", migration.targetId)
+        .put("from", migration.sourceId())
+        .put("to", migration.targetId())
         .put("state", migration.state().word())
-        .put("sentBytes", migration.export ? migration.copiedBytes : null)
+        .put("sentBytes", migration.export() ? migration.copiedBytes() : null)
         .put(
             "keys",
             migration.isOver()
                 ? null
-                : migration.slots.stream().mapToLong(cluster.server::keysIn).sum());
+                : migration.slots().stream().mapToLong(cluster.context.server()::keysIn).sum());
   }
 }

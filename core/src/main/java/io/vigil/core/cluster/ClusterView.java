@@ -26,13 +26,13 @@ public record ClusterView(boolean ok, String id, List<Member> members) {
     List<Member> members = new ArrayList<>();
     for (ClusterNode node : cluster.map.nodes()) {
       if (!node.is(NodeFlag.HANDSHAKE)) {
-        String primary = node.primary == null ? null : node.primary.id;
-        BitSet slots = (BitSet) node.slots.clone();
+        String primary = node.primary() == null ? null : node.primary().id();
+        BitSet slots = (BitSet) node.slots().clone();
         members.add(
-            new Member(node.id, primary, node.configEpoch, slots, node.is(NodeFlag.FAILED)));
+            new Member(node.id(), primary, node.configEpoch(), slots, node.is(NodeFlag.FAILED)));
       }
     }
-    return new ClusterView(cluster.health.isOk(), cluster.map.myself().id, members);
+    return new ClusterView(cluster.health.isOk(), cluster.map.myself().id(), members);
   }
 
   /** The node itself. */

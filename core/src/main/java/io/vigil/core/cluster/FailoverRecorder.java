@@ -10,7 +10,8 @@ import java.util.stream.Collectors;
 /** Builds failover timelines from what this node sees on the bus. It influences no decision. */
 final class FailoverRecorder {
   final FailoverHistory history = new FailoverHistory();
-  private final Cluster cluster;
+  private final ClusterContext context;
+  private final Failover failover;
 
   /** By the primary that may be replaced. */
   private final Map<ClusterNode, Incident> open = new LinkedHashMap<>();
@@ -35,31 +36,32 @@ final class FailoverRecorder {
     }
   }
 
-  FailoverRecorder(Cluster cluster) {
-    this.cluster = cluster;
+  FailoverRecorder(ClusterContext context, Failover failover) {
+    this.context = context;
+    this.failover = failover;
   }
 
   void suspected(ClusterNode node) {
-    if (node.slotCount > 0) {
-      add(node, "PFAIL", "No reply for " + cluster.timeoutMs() + " ms");
+    if (node.slotCount() > 0) {
+      add(node, "PFAIL", "No reply for " + context.timeoutMs() + " ms");
     }
   }
 
   void failed(ClusterNode node) {
-    if (node.slotCount > 0) {
+    if (node.slotCount() > 0) {
       add(node, "FAIL", "The cluster marks it as failed").failed = true;
     }
   }
 
   void electionStarted(long epoch) {
-    ClusterNode self = cluster.map.myself();
+    ClusterNode self = context.myself();
     Incident incident =
         add(
-            self.primary,
+            self.primary(),
             "Election",
-            ClusterStatus.address(self)
+            self.displayAddress()
                 + " needs "
-                + cluster.health.quorum()
+                + failover.health.quorum()
                 + " votes in epoch "
                 + epoch);
     if (incident.ownElection) {
@@ -70,11 +72,11 @@ final class FailoverRecorder {
   }
 
   void voted(ClusterNode voter, ClusterNode candidate) {
-    if (candidate.primary != null) {
+    if (candidate.primary() != null) {
       add(
-                  candidate.primary,
+                  candidate.primary(),
                   "Vote",
-                  ClusterStatus.address(voter) + " for " + ClusterStatus.address(candidate))
+                  voter.displayAddress() + " for " + candidate.displayAddress())
               .contested =
           true;
     }
@@ -82,20 +84,20 @@ final class FailoverRecorder {
 
   private Incident add(ClusterNode primary, String label, String detail) {
     Incident incident = open.computeIfAbsent(primary, this::begin);
-    incident.lastStepMs = cluster.nowMs();
+    incident.lastStepMs = context.nowMs();
     incident.timeline.add(incident.lastStepMs, label, detail);
-    for (ClusterNode replica : primary.replicas) {
-      incident.offsets.put(replica, ClusterStatus.offset(cluster, replica));
+    for (ClusterNode replica : primary.replicas()) {
+      incident.offsets.put(replica, context.offsetOf(replica));
     }
     return incident;
   }
 
   private Incident begin(ClusterNode primary) {
-    String address = ClusterStatus.address(primary);
+    String address = primary.displayAddress();
     FailoverTimeline timeline = history.begin(address);
-    long heardMs = Math.max(primary.dataReceivedMs, primary.pongReceivedMs);
-    if (primary.isDoubted() && primary.dataReceivedMs != ClusterNode.NEVER) {
-      timeline.add(Math.min(heardMs, cluster.nowMs()), "Last reply", "from " + address);
+    long heardMs = Math.max(primary.dataReceivedMs(), primary.pongReceivedMs());
+    if (primary.isDoubted() && primary.dataReceivedMs() != ClusterNode.NEVER) {
+      timeline.add(Math.min(heardMs, context.nowMs()), "Last reply", "from " + address);
     }
     return new Incident(timeline);
   }
@@ -103,25 +105,25 @@ final class FailoverRecorder {
   /** Finds promotions and reconfigured replicas by comparing roles with the last review. */
   void review() {
     Map<ClusterNode, ClusterNode> current = new LinkedHashMap<>();
-    for (ClusterNode node : cluster.map.nodes()) {
+    for (ClusterNode node : context.map().nodes()) {
       ClusterNode former = followed.get(node);
-      if (node.primary != null) {
-        current.put(node, node.primary);
-      } else if (former != null && node.slotCount > 0 && former.slotCount == 0) {
+      if (node.primary() != null) {
+        current.put(node, node.primary());
+      } else if (former != null && node.slotCount() > 0 && former.slotCount() == 0) {
         promoted(node, former);
       }
     }
     followed = current;
     stragglers.keySet().retainAll(current.keySet());
     for (ClusterNode replica : List.copyOf(stragglers.keySet())) {
-      if (replica.primary == stragglers.get(replica).winner) {
+      if (replica.primary() == stragglers.get(replica).winner) {
         stragglers
             .remove(replica)
             .timeline
             .add(
-                cluster.nowMs(),
+                context.nowMs(),
                 "Reconfigured",
-                ClusterStatus.address(replica) + " follows the new primary");
+                replica.displayAddress() + " follows the new primary");
       }
     }
   }
@@ -130,7 +132,7 @@ final class FailoverRecorder {
     Incident incident = open.containsKey(former) ? open.remove(former) : begin(former);
     incident.winner = winner;
     incident.timeline.reason(reason(incident));
-    history.promoted(incident.timeline, ClusterStatus.address(winner), cluster.nowMs());
+    history.promoted(incident.timeline, winner.displayAddress(), context.nowMs());
     followed.forEach(
         (replica, primary) -> {
           if (primary == former && replica != winner) {
@@ -149,7 +151,7 @@ final class FailoverRecorder {
       return "It was the only replica.";
     }
     return incident.offsets.entrySet().stream()
-        .map(each -> ClusterStatus.address(each.getKey()) + " at " + each.getValue())
+        .map(each -> each.getKey().displayAddress() + " at " + each.getValue())
         .collect(
             Collectors.joining(
                 ", ",
@@ -166,10 +168,10 @@ final class FailoverRecorder {
     review();
     for (ClusterNode primary : List.copyOf(open.keySet())) {
       Incident incident = open.get(primary);
-      boolean gone = primary.slotCount == 0;
+      boolean gone = primary.slotCount() == 0;
       boolean undecided =
           (incident.contested || gone)
-              && cluster.nowMs() - incident.lastStepMs < cluster.candidacy.timeoutMs();
+              && context.nowMs() - incident.lastStepMs < failover.candidacy.timeoutMs();
       if (!undecided && (gone || !primary.isDoubted())) {
         add(
             primary,

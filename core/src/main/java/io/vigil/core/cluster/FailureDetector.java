@@ -1,6 +1,7 @@
 package io.vigil.core.cluster;
 
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Finds out which nodes are gone, in two steps: a node that does not answer this one is suspected;
@@ -19,12 +20,17 @@ final class FailureDetector {
   /** A primary that nobody replaces counts again after so many times the node timeout. */
   private static final int UNDO_TIMEOUTS = 2;
 
-  final FailoverRecorder recorder;
-  private final Cluster cluster;
+  private final ClusterContext context;
+  private final Health health;
+  private final Outbox outbox;
+  private final Supplier<MembershipListener> listener;
 
-  FailureDetector(Cluster cluster) {
-    this.cluster = cluster;
-    this.recorder = new FailoverRecorder(cluster);
+  FailureDetector(
+      ClusterContext context, Health health, Outbox outbox, Supplier<MembershipListener> listener) {
+    this.context = context;
+    this.health = health;
+    this.outbox = outbox;
+    this.listener = listener;
   }
 
   /** Primaries that lately said that they cannot reach {@code node}. */
@@ -33,28 +39,28 @@ final class FailureDetector {
   }
 
   private Set<ClusterNode> reporters(ClusterNode node) {
-    return node.reportersSince(cluster.nowMs() - REPORT_TIMEOUTS * cluster.timeoutMs());
+    return node.reportersSince(context.nowMs() - REPORT_TIMEOUTS * context.timeoutMs());
   }
 
   /** Suspects a node that has been silent for too long; true when that is new. */
   boolean suspect(ClusterNode node, long silentMs) {
-    if (silentMs <= cluster.timeoutMs() || node.isDoubted()) {
+    if (silentMs <= context.timeoutMs() || node.isDoubted()) {
       return false;
     }
-    cluster.log.debug("*** NODE " + node + " possibly failing");
+    context.log().debug("*** NODE " + node + " possibly failing");
     node.set(NodeFlag.SUSPECTED, true);
-    recorder.suspected(node);
+    listener.get().suspected(node);
     judge(node);
     return true;
   }
 
   /** Another primary cannot reach {@code node}, or can. */
   void told(ClusterNode reporter, ClusterNode node, boolean unreachable) {
-    if (unreachable && node.reported(reporter, cluster.nowMs())) {
-      cluster.log.verbose("Node " + reporter + " reported node " + node + " as not reachable.");
+    if (unreachable && node.reported(reporter, context.nowMs())) {
+      context.log().verbose("Node " + reporter + " reported node " + node + " as not reachable.");
       judge(node);
     } else if (!unreachable && node.withdrawn(reporter)) {
-      cluster.log.verbose("Node " + reporter + " reported node " + node + " is back online.");
+      context.log().verbose("Node " + reporter + " reported node " + node + " is back online.");
     }
   }
 
@@ -65,25 +71,25 @@ final class FailureDetector {
     }
     long voices =
         reporters(node).stream().filter(this::isVoter).count()
-            + (isVoter(cluster.map.myself()) ? 1 : 0);
-    if (voices < cluster.health.quorum()) {
+            + (isVoter(context.myself()) ? 1 : 0);
+    if (voices < health.quorum()) {
       return;
     }
-    cluster.log.notice("Marking node " + node + " as failing (quorum reached).");
+    context.log().notice("Marking node " + node + " as failing (quorum reached).");
     fail(node);
-    cluster.broadcast(BusMessage.Type.FAIL, 0, new BusMessage.Failure(node.id));
+    outbox.broadcast(BusMessage.Type.FAIL, 0, new BusMessage.Failure(node.id()));
   }
 
   /** The quorum is a majority of the primaries with slots, so others must not help to reach it. */
   private boolean isVoter(ClusterNode node) {
-    return node.isPrimary() && (node.slotCount > 0 || cluster.health.size() == 0);
+    return node.isPrimary() && (node.slotCount() > 0 || health.size() == 0);
   }
 
   /** A node tells that {@code id} has failed. */
   void heard(ClusterNode sender, String id) {
-    ClusterNode node = cluster.map.find(id);
+    ClusterNode node = context.map().find(id);
     if (node != null && !node.is(NodeFlag.FAILED) && !node.is(NodeFlag.MYSELF)) {
-      cluster.log.notice("FAIL message received from " + sender + " about " + id);
+      context.log().notice("FAIL message received from " + sender + " about " + id);
       fail(node);
     }
   }
@@ -91,19 +97,17 @@ final class FailureDetector {
   private void fail(ClusterNode node) {
     node.set(NodeFlag.SUSPECTED, false);
     node.set(NodeFlag.FAILED, true);
-    recorder.failed(node);
-    node.failedMs = cluster.nowMs();
-    cluster.changed();
-    if (node == cluster.map.myself().primary) {
-      cluster.env.timers().schedule(0, cluster.candidacy::step);
-    }
+
+    node.failedMs(context.nowMs());
+    context.changed();
+    listener.get().failed(node);
   }
 
   /** A node has answered. */
   void answered(ClusterNode node) {
     if (node.is(NodeFlag.SUSPECTED)) {
       node.set(NodeFlag.SUSPECTED, false);
-      cluster.changed();
+      context.changed();
     } else if (node.is(NodeFlag.FAILED) && !node.has(BusMessage.STEPPING_DOWN)) {
       forgive(node);
     }
@@ -113,15 +117,15 @@ final class FailureDetector {
     String reason;
     if (node.isReplica()) {
       reason = "replica is reachable again.";
-    } else if (node.slotCount == 0) {
+    } else if (node.slotCount() == 0) {
       reason = "master without slots is reachable again.";
-    } else if (cluster.nowMs() - node.failedMs > UNDO_TIMEOUTS * cluster.timeoutMs()) {
+    } else if (context.nowMs() - node.failedMs() > UNDO_TIMEOUTS * context.timeoutMs()) {
       reason = "is reachable again and nobody is serving its slots after some time.";
     } else {
       return;
     }
-    cluster.log.notice("Clear FAIL state for node " + node + ": " + reason);
+    context.log().notice("Clear FAIL state for node " + node + ": " + reason);
     node.set(NodeFlag.FAILED, false);
-    cluster.changed();
+    context.changed();
   }
 }

@@ -28,14 +28,16 @@ final class Fencing {
 
   private static final int MIN_CATCH_UP_MS = 10_000;
 
-  private final Cluster cluster;
+  private final ClusterContext context;
+  private final Failover failover;
   private final Map<ClusterNode, Position> finalPositions = new LinkedHashMap<>();
   private long startedMs = ClusterNode.NEVER;
   private long renewedMs;
   private ClusterNode catchUpSource;
 
-  Fencing(Cluster cluster) {
-    this.cluster = cluster;
+  Fencing(ClusterContext context, Failover failover) {
+    this.context = context;
+    this.failover = failover;
   }
 
   boolean isActive() {
@@ -48,8 +50,8 @@ final class Fencing {
   }
 
   void begin() {
-    if (!isActive() && !cluster.env.hasBug(PlantedBug.CLUSTER_REPLICAS_NOT_FENCED)) {
-      startedMs = cluster.nowMs();
+    if (!isActive() && !context.env().hasBug(PlantedBug.CLUSTER_REPLICAS_NOT_FENCED)) {
+      startedMs = context.nowMs();
       pingShard();
     }
   }
@@ -65,26 +67,26 @@ final class Fencing {
   }
 
   void tick() {
-    if (isActive() && (cluster.nowMs() - renewedMs >= RENEW_MS || lacksReply())) {
+    if (isActive() && (context.nowMs() - renewedMs >= RENEW_MS || lacksReply())) {
       pingShard();
     }
   }
 
   private void pingShard() {
-    renewedMs = cluster.nowMs();
-    ClusterNode primary = cluster.map.myself().primary;
+    renewedMs = context.nowMs();
+    ClusterNode primary = context.myself().primary();
     if (primary != null) {
-      cluster.gossip.ping(primary.replicas);
-      cluster.gossip.ping(List.of(primary));
+      failover.gossip.ping(primary.replicas());
+      failover.gossip.ping(List.of(primary));
     }
   }
 
   /** A PONG has arrived on the outbound link to {@code sibling}. */
   void replied(ClusterNode sibling, Header header) {
-    if (!isActive() || !header.has(BusMessage.FENCED) || sibling.position == null) {
+    if (!isActive() || !header.has(BusMessage.FENCED) || sibling.position() == null) {
       finalPositions.remove(sibling);
-    } else if (finalPositions.put(sibling, sibling.position) == null) {
-      cluster.env.timers().schedule(0, cluster.candidacy::step);
+    } else if (finalPositions.put(sibling, sibling.position()) == null) {
+      context.schedule(0, failover.candidacy::step);
     }
   }
 
@@ -93,7 +95,7 @@ final class Fencing {
     if (!isActive()) {
       return true;
     }
-    long elapsedMs = cluster.nowMs() - startedMs;
+    long elapsedMs = context.nowMs() - startedMs;
     if (lacksReply() && elapsedMs < replyTimeoutMs()) {
       return false;
     }
@@ -101,15 +103,16 @@ final class Fencing {
     if (best == null) {
       return true;
     }
-    if (elapsedMs > replyTimeoutMs() + Math.max(cluster.timeoutMs(), MIN_CATCH_UP_MS)) {
-      cluster.log.warning(
-          "Could not catch up with replica " + best + ": its last writes are lost.");
+    if (elapsedMs > replyTimeoutMs() + Math.max(context.timeoutMs(), MIN_CATCH_UP_MS)) {
+      context
+          .log()
+          .warning("Could not catch up with replica " + best + ": its last writes are lost.");
       return true;
     }
     if (best != catchUpSource) {
-      cluster.log.notice("Catching up with replica " + best + " before the election.");
+      context.log().notice("Catching up with replica " + best + " before the election.");
       catchUpSource = best;
-      cluster.upstream.update();
+      failover.upstream.update();
     }
     return false;
   }
@@ -117,18 +120,17 @@ final class Fencing {
   /** A slow sibling is worth a long wait only if replies to clients depended on it. */
   private long replyTimeoutMs() {
     boolean promised =
-        cluster.waitsForReplicas()
-            || cluster.map.myself().primary.has(BusMessage.WAITS_FOR_REPLICAS);
+        context.waitsForReplicas() || context.myself().primary().has(BusMessage.WAITS_FOR_REPLICAS);
     if (!promised) {
       return Candidacy.FIXED_DELAY_MS;
     }
-    return cluster.handover.isActive() ? FORCED_REPLY_TIMEOUT_MS : cluster.exchangeTimeoutMs();
+    return failover.handover.isActive() ? FORCED_REPLY_TIMEOUT_MS : context.exchangeTimeoutMs();
   }
 
   private boolean lacksReply() {
-    ClusterNode self = cluster.map.myself();
-    return self.primary != null
-        && self.primary.replicas.stream()
+    ClusterNode self = context.myself();
+    return self.primary() != null
+        && self.primary().replicas().stream()
             .filter(
                 node ->
                     node != self
@@ -139,8 +141,8 @@ final class Fencing {
 
   private ClusterNode mostAhead() {
     ClusterNode best = null;
-    Position furthest = cluster.server.position();
-    for (ClusterNode sibling : cluster.map.myself().primary.replicas) {
+    Position furthest = context.server().position();
+    for (ClusterNode sibling : context.myself().primary().replicas()) {
       Position position = finalPositions.get(sibling);
       if (position != null
           && !sibling.isDoubted()

@@ -13,7 +13,14 @@ import java.util.Map;
 final class ForgottenNodes {
   static final long STAY_AWAY_MS = 60_000;
 
+  private final ClusterContext context;
+  private final Bus bus;
   private final Map<String, Long> untilMs = new LinkedHashMap<>();
+
+  ForgottenNodes(ClusterContext context, Bus bus) {
+    this.context = context;
+    this.bus = bus;
+  }
 
   /** The node with this id stays away until then, by the monotonic clock. */
   void add(String id, long endMs) {
@@ -39,5 +46,32 @@ final class ForgottenNodes {
           }
         });
     return list;
+  }
+
+  /** Handles CLUSTER FORGET. */
+  void forget(ClusterNode node) {
+    add(node.id(), context.nowMs() + banMs());
+    remove(node);
+  }
+
+  /** Another node was told to forget a node, so this one does too. */
+  void forgottenElsewhere(BusMessage.Forgotten entry) {
+    ClusterNode node = context.map().find(entry.id());
+    if (node != null && node != context.myself() && node != context.myself().primary()) {
+      long stayMs = Math.clamp(entry.seconds() * 1000, 0, Math.max(STAY_AWAY_MS, banMs()));
+      add(node.id(), context.nowMs() + stayMs);
+      remove(node);
+    }
+  }
+
+  private long banMs() {
+    return context.settings().clusterBlacklistSeconds.get() * 1000;
+  }
+
+  /** Removes a node from the table and closes its links, without banning it. */
+  void remove(ClusterNode node) {
+    bus.disconnect(node, "the node is forgotten");
+    context.map().remove(node);
+    context.changed();
   }
 }

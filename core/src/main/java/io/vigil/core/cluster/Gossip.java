@@ -8,6 +8,7 @@ import io.vigil.core.cluster.BusMessage.Type;
 import io.vigil.core.propagation.Position;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * What nodes tell each other of third ones. Every greeting carries what its sender knows of a tenth
@@ -33,11 +34,31 @@ final class Gossip {
 
   private static final int MARKS = BusMessage.EXTENDED | BusMessage.READS_EXTENSIONS;
 
-  private final Cluster cluster;
+  private final ClusterContext context;
+  private final Bus bus;
+  private final Outbox outbox;
+  private final FailureDetector failures;
+  private final Locator locator;
+  private final ForgottenNodes forgotten;
+  private final Supplier<MembershipListener> listener;
   private final Rng rng;
 
-  Gossip(Cluster cluster, Rng rng) {
-    this.cluster = cluster;
+  Gossip(
+      ClusterContext context,
+      Bus bus,
+      Outbox outbox,
+      FailureDetector failures,
+      Locator locator,
+      ForgottenNodes forgotten,
+      Supplier<MembershipListener> listener,
+      Rng rng) {
+    this.context = context;
+    this.bus = bus;
+    this.outbox = outbox;
+    this.failures = failures;
+    this.locator = locator;
+    this.forgotten = forgotten;
+    this.listener = listener;
     this.rng = rng;
   }
 
@@ -48,29 +69,34 @@ final class Gossip {
     if (link == null) {
       return;
     }
-    boolean first = !link.isInbound() && link.node.pingSentMs == ClusterNode.NEVER;
+    boolean first = !link.isInbound() && link.node().pingSentMs() == ClusterNode.NEVER;
     if (type == Type.PING && first) {
-      link.node.pingSentMs = cluster.nowMs();
+      link.node().pingSentMs(context.nowMs());
     }
-    Greeting greeting = new Greeting(rumours(), extensions(link.node));
-    int marks = cluster.fence.holdsFor(link.node) ? MARKS | BusMessage.FENCED : MARKS;
-    cluster.bus.send(link, cluster.message(type, marks, greeting));
+    Greeting greeting = new Greeting(rumours(), extensions(link.node()));
+    int marks = listener.get().isFencedFor(link.node()) ? MARKS | BusMessage.FENCED : MARKS;
+    bus.send(link, outbox.message(type, marks, greeting));
   }
 
   /** Sends a pong that nobody asked for: something about this node is new. */
   void announce(List<ClusterNode> nodes) {
     for (ClusterNode node : nodes) {
-      if (!node.is(NodeFlag.MYSELF) && !node.is(NodeFlag.HANDSHAKE)) {
-        greet(node.link, Type.PONG);
+      if (node.isPeer()) {
+        greet(bus.outbound(node), Type.PONG);
       }
     }
+  }
+
+  /** Announces this node to all others once its configuration is saved, or saving has failed. */
+  void saveAndAnnounce() {
+    context.file().save(failure -> announce(context.map().nodes()));
   }
 
   /** Asks some nodes at once how they are. */
   void ping(List<ClusterNode> nodes) {
     for (ClusterNode node : nodes) {
-      if (!node.is(NodeFlag.MYSELF) && !node.is(NodeFlag.HANDSHAKE)) {
-        greet(node.link, Type.PING);
+      if (node.isPeer()) {
+        greet(bus.outbound(node), Type.PING);
       }
     }
   }
@@ -80,7 +106,7 @@ final class Gossip {
    * next ping to agree. In large clusters some are told, and the others hear it as they hear all.
    */
   void spreadSuspicion() {
-    announce(drawn(cluster.map.primaries(), MOST_TOLD));
+    announce(drawn(context.map().primaries(), MOST_TOLD));
   }
 
   /** So many of a list, drawn by chance; the list is used up. */
@@ -95,17 +121,17 @@ final class Gossip {
   }
 
   private List<Rumour> rumours() {
-    List<ClusterNode> known = cluster.map.nodes();
+    List<ClusterNode> known = context.map().nodes();
     List<ClusterNode> fit = new ArrayList<>();
     List<Rumour> rumours = new ArrayList<>();
     for (ClusterNode node : known) {
-      if (node.is(NodeFlag.MYSELF) || node.is(NodeFlag.HANDSHAKE)) {
+      if (!node.isPeer()) {
         continue;
       }
       if (node.is(NodeFlag.SUSPECTED)) {
         rumours.add(rumour(node));
-      } else if (node.link != null
-          || node.slotCount > 0 && (node.hasAddress() || node.isDoubted())) {
+      } else if (node.hasLink()
+          || node.slotCount() > 0 && (node.hasAddress() || node.isDoubted())) {
         fit.add(node);
       }
     }
@@ -117,31 +143,33 @@ final class Gossip {
 
   private Rumour rumour(ClusterNode node) {
     return new Rumour(
-        node.id,
-        cluster.wallSeconds(node.pingSentMs),
-        cluster.wallSeconds(node.pongReceivedMs),
-        node.address,
-        node.flags);
+        node.id(),
+        context.wallSeconds(node.pingSentMs()),
+        context.wallSeconds(node.pongReceivedMs()),
+        node.address(),
+        node.flags());
   }
 
   /** Versions before 7.2 know hostnames only, and log a line for anything else. */
   private Extensions extensions(ClusterNode receiver) {
-    ClusterNode self = cluster.map.myself();
-    boolean all = receiver != null && receiver.takesExtensions;
+    ClusterNode self = context.myself();
+    boolean all = receiver != null && receiver.takesExtensions();
     return all
         ? new Extensions(
-            self.hostname,
-            self.humanName,
-            self.shardId,
-            cluster.forgotten.list(cluster.nowMs()),
+            self.hostname(),
+            self.humanName(),
+            self.shardId(),
+            forgotten.list(context.nowMs()),
             positionFor(receiver),
-            self.clientEndpoint)
-        : new Extensions(self.hostname, "", null, List.of());
+            self.clientEndpoint())
+        : new Extensions(self.hostname(), "", null, List.of());
   }
 
   private Position positionFor(ClusterNode receiver) {
-    boolean sameShard = receiver.shardPrimary() == cluster.map.myself().shardPrimary();
-    return sameShard && receiver.has(BusMessage.READS_POSITION) ? cluster.server.position() : null;
+    boolean sameShard = receiver.shardPrimary() == context.myself().shardPrimary();
+    return sameShard && receiver.has(BusMessage.READS_POSITION)
+        ? context.server().position()
+        : null;
   }
 
   // ---- hearing
@@ -149,7 +177,7 @@ final class Gossip {
   /** Takes in what a node of the cluster says of others. */
   void heard(ClusterNode sender, List<Rumour> rumours) {
     for (Rumour rumour : rumours) {
-      ClusterNode node = cluster.map.find(rumour.id());
+      ClusterNode node = context.map().find(rumour.id());
       if (node != null) {
         heardOf(node, sender, rumour);
       } else {
@@ -163,16 +191,17 @@ final class Gossip {
     boolean doubted = NodeFlag.SUSPECTED.in(rumour.flags()) || NodeFlag.FAILED.in(rumour.flags());
     boolean self = node.is(NodeFlag.MYSELF);
     if (sender.isPrimary() && !self) {
-      cluster.failures.told(sender, node, doubted);
+      failures.told(sender, node, doubted);
     }
     if (doubted) {
       return;
     }
-    if (node.pingSentMs == ClusterNode.NEVER && cluster.failures.reports(node) == 0) {
+    if (node.pingSentMs() == ClusterNode.NEVER && failures.reports(node) == 0) {
       // It answered somebody else: there is no need to ask it again.
-      long answeredMs = cluster.monotonicMs(rumour.pongReceivedSeconds());
-      if (answeredMs > node.pongReceivedMs && answeredMs <= cluster.nowMs() + CLOCK_TOLERANCE_MS) {
-        node.pongReceivedMs = Math.min(answeredMs, cluster.nowMs());
+      long answeredMs = context.monotonicMs(rumour.pongReceivedSeconds());
+      if (answeredMs > node.pongReceivedMs()
+          && answeredMs <= context.nowMs() + CLOCK_TOLERANCE_MS) {
+        node.pongReceivedMs(Math.min(answeredMs, context.nowMs()));
       }
     }
     boolean moved =
@@ -180,7 +209,7 @@ final class Gossip {
             && !rumour.address().host().isEmpty()
             && !node.lastKnownAddress().equals(rumour.address());
     if ((node.isDoubted() || !node.hasAddress()) && !node.isConnected() && moved && !self) {
-      cluster.locator.move(node, rumour.address());
+      locator.move(node, rumour.address());
     }
   }
 
@@ -191,12 +220,12 @@ final class Gossip {
             && !rumour.address().host().isEmpty()
             && !NodeFlag.NO_ADDRESS.in(rumour.flags())
             && !NodeFlag.HANDSHAKE.in(rumour.flags())
-            && !cluster.forgotten.contains(rumour.id(), cluster.nowMs());
+            && !forgotten.contains(rumour.id(), context.nowMs());
     if (welcome) {
       ClusterNode node =
-          new ClusterNode(rumour.id(), rumour.flags() & TRUSTED_FLAGS, cluster.nowMs());
-      node.address = rumour.address();
-      cluster.map.add(node);
+          new ClusterNode(rumour.id(), rumour.flags() & TRUSTED_FLAGS, context.nowMs());
+      node.address(rumour.address());
+      context.map().add(node);
     }
   }
 }

@@ -6,139 +6,128 @@ import io.vigil.core.cluster.BusMessage.Header;
 import io.vigil.core.cluster.BusMessage.Type;
 
 /**
- * What a node learns from a ping, a pong or a meet about the one that sent it: that it is there,
- * where it is, whom it follows and which slots it serves.
+ * What incoming messages say about membership: who the sender is, that it is alive, its address and
+ * names, and what it knows of other nodes.
  */
 final class Greetings {
-  private final Cluster cluster;
+  private final ClusterContext context;
+  private final Bus bus;
+  private final Gossip gossip;
+  private final Locator locator;
+  private final Handshakes handshakes;
+  private final FailureDetector failures;
+  private final ForgottenNodes forgotten;
   private final ClusterMap map;
 
-  Greetings(Cluster cluster) {
-    this.cluster = cluster;
-    this.map = cluster.map;
+  Greetings(
+      ClusterContext context,
+      Bus bus,
+      Gossip gossip,
+      Locator locator,
+      Handshakes handshakes,
+      FailureDetector failures,
+      ForgottenNodes forgotten) {
+    this.context = context;
+    this.bus = bus;
+    this.gossip = gossip;
+    this.locator = locator;
+    this.handshakes = handshakes;
+    this.failures = failures;
+    this.forgotten = forgotten;
+    this.map = context.map();
   }
 
-  /** {@code sender} is null where nobody of that id is known. */
-  void received(BusLink link, BusMessage message, ClusterNode sender) {
-    Type type = message.type();
-    Header header = message.header();
-    Greeting greeting = (Greeting) message.body();
-    if (sender != null && sender != map.myself()) {
-      sender.position = greeting.extensions().position();
-      if (type == Type.PING && !cluster.server.isOccupied()) {
-        cluster.fence.pinged(sender, header);
-      }
+  /** An outbound link has connected. */
+  void connected(ClusterNode node) {
+    gossip.greet(bus.outbound(node), node.is(NodeFlag.MEET) ? Type.MEET : Type.PING);
+    node.set(NodeFlag.MEET, false);
+  }
+
+  /** False if a different node than the one dialed has replied; the link is then closed. */
+  boolean checkIdentity(BusLink link, Header header) {
+    boolean dialedById = !link.isInbound() && !link.node().is(NodeFlag.HANDSHAKE);
+    if (dialedById && !link.node().id().equals(header.sender())) {
+      locator.unexpectedReply(link, header);
+      return false;
     }
+    return true;
+  }
+
+  /** The sender of a message, or null if it is unknown. */
+  ClusterNode senderOf(BusLink link, Header header) {
+    if (link.node() != null && !link.node().is(NodeFlag.HANDSHAKE)) {
+      return link.node();
+    }
+    ClusterNode sender = map.find(header.sender());
+    if (sender != null && sender != map.myself() && link.node() == null) {
+      bus.identify(link, sender);
+    }
+    return sender;
+  }
+
+  /** Called for each message of a peer. */
+  void heard(ClusterNode sender, BusLink link) {
+    handshakes.heard(sender, link);
+  }
+
+  /** Handles a FAIL message. */
+  void failureReported(ClusterNode sender, String id) {
+    failures.heard(sender, id);
+  }
+
+  /** Replies to a PING or MEET and advances a handshake; false if that has failed. */
+  boolean admit(BusLink link, Type type, Header header, ClusterNode sender) {
     if (type != Type.PONG) {
-      cluster.locator.learnOwnHost(link, type == Type.MEET);
-      cluster.gossip.greet(link, Type.PONG);
+      locator.learnOwnHost(link, type == Type.MEET);
+      gossip.greet(link, Type.PONG);
       if (type == Type.MEET) {
-        cluster.handshakes.accept(link, header, sender);
+        handshakes.accept(link, header, sender);
       }
     }
-    if (!link.isInbound()
-        && link.node.is(NodeFlag.HANDSHAKE)
-        && !cluster.handshakes.complete(link, header, sender)) {
-      return;
-    }
-    if (!link.isInbound() && type == Type.PONG) {
-      cluster.upstream.replied(link, header);
-      cluster.fencing.replied(link.node, header);
-      link.verified = true;
-      link.node.pongReceivedMs = cluster.nowMs();
-      link.node.pingSentMs = ClusterNode.NEVER;
-      cluster.failures.answered(link.node);
-    }
-    if (sender == null || sender == map.myself() || cluster.server.isOccupied()) {
-      return; // What it says of itself it says again with the next ping.
-    }
-    sender.set(NodeFlag.NO_FAILOVER, NodeFlag.NO_FAILOVER.in(header.flags()));
-    if (type != Type.PONG) {
-      updateAddress(sender, link, header);
-    }
-    learnRole(sender, header);
-    compareSlots(sender, header);
-    cluster.gossip.heard(sender, greeting.rumours());
-    learnNames(sender, header, greeting.extensions());
-    cluster.strong.heard(sender);
+    return link.isInbound()
+        || !link.node().is(NodeFlag.HANDSHAKE)
+        || handshakes.complete(link, header, sender);
   }
 
-  private void updateAddress(ClusterNode node, BusLink link, Header header) {
-    if (link != node.link) {
-      cluster.locator.move(node, Locator.addressOf(link, header));
+  /** A PONG has arrived on an outbound link. */
+  void ponged(BusLink link) {
+    bus.verified(link);
+    link.node().pongReceivedMs(context.nowMs());
+    link.node().pingSentMs(ClusterNode.NEVER);
+    failures.answered(link.node());
+  }
+
+  void learnAddress(ClusterNode sender, BusLink link, Header header) {
+    if (link != bus.outbound(sender)) {
+      locator.move(sender, Locator.addressOf(link, header));
     }
   }
 
-  /** Takes over whom a node follows, or that it follows nobody. */
-  void learnRole(ClusterNode sender, Header header) {
-    if (header.primary() == null) {
-      if (!sender.isPrimary()) {
-        map.lead(sender);
-        cluster.changed();
-      }
-      return;
-    }
-    if (predatesPromotion(sender, header)) {
-      return;
-    }
-    boolean forgotten = cluster.claims.hasForgotten(sender, header);
-    if (sender.isPrimary()) {
-      map.releaseAll(sender);
-      map.becomeReplica(sender);
-      cluster.changed();
-    }
-    if (forgotten) {
-      cluster.claims.recall(header);
-    }
-    ClusterNode primary = map.find(header.primary());
-    if (primary != null && sender.primary != primary && primary != sender) {
-      map.follow(sender, primary);
-      cluster.changed();
-    }
+  /** With {@code adoptsShardId}, a replica takes the shard id of its primary. */
+  void learnGossip(ClusterNode sender, Header header, Greeting greeting, boolean adoptsShardId) {
+    gossip.heard(sender, greeting.rumours());
+    learnNames(sender, header, greeting.extensions(), adoptsShardId);
   }
 
-  /**
-   * True if a primary claims to follow its own replica under an older epoch. Either the message was
-   * delayed, or the sender restarted with an outdated nodes.conf and that replica will correct it.
-   */
-  private boolean predatesPromotion(ClusterNode sender, Header header) {
-    ClusterNode named = map.find(header.primary());
-    return sender.slotCount > 0
-        && header.configEpoch() < sender.configEpoch
-        && named != null
-        && named.primary == sender
-        && !named.isDoubted();
-  }
-
-  private void compareSlots(ClusterNode sender, Header header) {
-    ClusterNode shard = sender.shardPrimary();
-    if (shard != null && !shard.slots.equals(header.slots())) {
-      if (sender.isPrimary()) {
-        cluster.claims.claim(sender, header.configEpoch(), header.slots());
-      }
-      cluster.claims.correct(sender, header.configEpoch(), header.slots());
-    }
-    cluster.claims.resolveCollision(sender);
-  }
-
-  private void learnNames(ClusterNode sender, Header header, Extensions extensions) {
-    sender.takesExtensions |= readsExtensions(header, extensions);
-    if (!sender.hostname.equals(extensions.hostname())
-        || !sender.humanName.equals(extensions.humanName())) {
-      sender.hostname = extensions.hostname();
-      sender.humanName = extensions.humanName();
-      cluster.changed();
+  private void learnNames(
+      ClusterNode sender, Header header, Extensions extensions, boolean adoptsShardId) {
+    sender.takesExtensions(sender.takesExtensions() || readsExtensions(header, extensions));
+    if (!sender.hostname().equals(extensions.hostname())
+        || !sender.humanName().equals(extensions.humanName())) {
+      sender.hostname(extensions.hostname());
+      sender.humanName(extensions.humanName());
+      context.changed();
     }
     if (extensions.shardId() != null && ClusterNode.isId(extensions.shardId())) {
-      learnShard(sender, extensions.shardId());
+      learnShard(sender, extensions.shardId(), adoptsShardId);
     }
     // Without a shard id, this is the short form for peers whose version the sender does not know.
     if (extensions.shardId() != null
-        && !sender.clientEndpoint.equals(extensions.clientEndpoint())) {
-      sender.clientEndpoint = extensions.clientEndpoint();
-      cluster.changed();
+        && !sender.clientEndpoint().equals(extensions.clientEndpoint())) {
+      sender.clientEndpoint(extensions.clientEndpoint());
+      context.changed();
     }
-    extensions.forgotten().forEach(cluster::forgottenElsewhere);
+    extensions.forgotten().forEach(forgotten::forgottenElsewhere);
   }
 
   /**
@@ -155,15 +144,15 @@ final class Greetings {
         || header.has(BusMessage.EXTENDED) && !justHostname;
   }
 
-  private void learnShard(ClusterNode sender, String shardId) {
+  private void learnShard(ClusterNode sender, String shardId, boolean adoptsShardId) {
     ClusterNode self = map.myself();
-    if (!sender.shardId.equals(shardId)) {
-      sender.shardId = shardId;
-      cluster.changed();
+    if (!sender.shardId().equals(shardId)) {
+      sender.shardId(shardId);
+      context.changed();
     }
-    if (self.primary == sender && !cluster.strong.isMember() && !self.shardId.equals(shardId)) {
-      self.shardId = shardId;
-      cluster.changed();
+    if (self.primary() == sender && adoptsShardId && !self.shardId().equals(shardId)) {
+      self.shardId(shardId);
+      context.changed();
     }
   }
 }

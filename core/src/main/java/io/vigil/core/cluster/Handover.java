@@ -33,7 +33,8 @@ final class Handover {
   /** Between attempts, so that the offset of one pause is not taken for that of the next. */
   private static final int RETRY_DELAY_MS = 1000;
 
-  private final Cluster cluster;
+  private final ClusterContext context;
+  private final Failover failover;
 
   /** When it is given up; {@link ClusterNode#NEVER} while there is none. */
   private long endMs = ClusterNode.NEVER;
@@ -55,8 +56,9 @@ final class Handover {
   private boolean forced;
   private BusLink requestLink;
 
-  Handover(Cluster cluster) {
-    this.cluster = cluster;
+  Handover(ClusterContext context, Failover failover) {
+    this.context = context;
+    this.failover = failover;
   }
 
   boolean isActive() {
@@ -66,7 +68,7 @@ final class Handover {
   /** True when this replica may ask for votes although its primary works. */
   boolean isReady() {
     // A process that was paused may see its votes before its next tick.
-    return isActive() && ready && cluster.nowMs() <= endMs;
+    return isActive() && ready && context.nowMs() <= endMs;
   }
 
   /** True if the primary was not asked to pause its writes. */
@@ -77,7 +79,7 @@ final class Handover {
   /** Ends it, done or not. */
   void end() {
     if (successor != null) {
-      cluster.server.resumeWrites(Purpose.FAILOVER);
+      context.server().resumeWrites(Purpose.FAILOVER);
     }
     endMs = ClusterNode.NEVER;
     retryMs = ClusterNode.NEVER;
@@ -92,35 +94,35 @@ final class Handover {
 
   /** This replica is to take over; {@code forced} without asking the primary to stop. */
   void begin(boolean forced) {
-    deadlineMs = cluster.nowMs() + cluster.settings.clusterManualFailoverTimeoutMs.get();
+    deadlineMs = context.nowMs() + context.settings().clusterManualFailoverTimeoutMs.get();
     attempt(forced);
   }
 
   private void attempt(boolean forced) {
     end();
-    endMs = Math.min(deadlineMs, cluster.nowMs() + LIMIT_MS);
+    endMs = Math.min(deadlineMs, context.nowMs() + LIMIT_MS);
     ready = forced;
     this.forced = forced;
     // A paused replica does not apply the stream, so it could never catch up.
-    cluster.server.resumeWrites(Purpose.CLIENT_COMMAND);
-    cluster.candidacy.startAnew();
-    cluster.fencing.end();
-    cluster.upstream.update();
+    context.server().resumeWrites(Purpose.CLIENT_COMMAND);
+    failover.candidacy.startAnew();
+    failover.fencing.end();
+    failover.upstream.update();
     if (forced) {
-      cluster.log.warning("Forced failover user request accepted.");
-      cluster.env.timers().schedule(0, cluster.candidacy::step);
+      context.log().warning("Forced failover user request accepted.");
+      context.schedule(0, failover.candidacy::step);
     } else {
-      cluster.log.warning("Manual failover user request accepted.");
+      context.log().warning("Manual failover user request accepted.");
       requestPause();
     }
   }
 
   /** Asks once on each link, since a request is lost with a link that breaks. */
   private void requestPause() {
-    ClusterNode primary = cluster.map.myself().primary;
-    if (primary != null && primary.link != requestLink) {
-      requestLink = primary.link;
-      cluster.bus.send(requestLink, cluster.message(BusMessage.Type.HANDOVER, 0));
+    ClusterNode primary = context.myself().primary();
+    if (primary != null && failover.bus.outbound(primary) != requestLink) {
+      requestLink = failover.bus.outbound(primary);
+      failover.bus.send(requestLink, failover.outbox.message(BusMessage.Type.HANDOVER, 0));
     }
   }
 
@@ -130,7 +132,9 @@ final class Handover {
       return;
     }
     lastOffset = offset;
-    cluster.log.warning("Received replication offset for paused master manual failover: " + offset);
+    context
+        .log()
+        .warning("Received replication offset for paused master manual failover: " + offset);
     check();
   }
 
@@ -139,50 +143,53 @@ final class Handover {
       return;
     }
     // Offsets say nothing before the sync: a primary that never had a replica is at 0 with data.
-    if (!cluster.server.isLinked() || cluster.server.offset() < lastOffset) {
-      cluster.env.timers().schedule(CHECK_MS, this::check);
+    if (!context.server().isLinked() || context.server().offset() < lastOffset) {
+      context.schedule(CHECK_MS, this::check);
       return;
     }
     ready = true;
-    cluster.log.warning("All master replication stream processed, manual failover can start.");
-    cluster.candidacy.step();
+    context.log().warning("All master replication stream processed, manual failover can start.");
+    failover.candidacy.step();
   }
 
   // ---- at the primary
 
   /** {@code replica}, one of this node's, is to take over. */
   void asked(ClusterNode replica, BusLink link) {
-    cluster.elections.forget(replica);
-    endMs = cluster.nowMs() + LIMIT_MS;
+    failover.elections.forget(replica);
+    endMs = context.nowMs() + LIMIT_MS;
     successor = replica;
-    cluster.server.pauseWrites(Purpose.FAILOVER, PAUSE_MS);
-    cluster.log.warning("Manual failover requested by replica " + replica + ".");
-    cluster.gossip.greet(link, BusMessage.Type.PING);
+    context.server().pauseWrites(Purpose.FAILOVER, PAUSE_MS);
+    context.log().warning("Manual failover requested by replica " + replica + ".");
+    failover.gossip.greet(link, BusMessage.Type.PING);
   }
 
   /** Offers this node's place to the replica with the most data; false where there is none. */
   boolean offer() {
     ClusterNode best = null;
-    for (ClusterNode replica : cluster.map.myself().replicas) {
+    for (ClusterNode replica : context.myself().replicas()) {
       boolean fit = Health.answers(replica) && !replica.is(NodeFlag.NO_FAILOVER);
       best = fit && (best == null || isBetter(replica, best)) ? replica : best;
     }
     if (best == null) {
       return false;
     }
-    offerEndMs = cluster.nowMs() + OFFER_MS;
-    cluster.bus.send(best.link, cluster.message(BusMessage.Type.HANDOVER, 0));
+    offerEndMs = context.nowMs() + OFFER_MS;
+    failover.bus.send(
+        failover.bus.outbound(best), failover.outbox.message(BusMessage.Type.HANDOVER, 0));
     return true;
   }
 
   /** Gossip lags, so a replica last seen unsynced is still a candidate; it checks for itself. */
   private static boolean isBetter(ClusterNode one, ClusterNode other) {
-    return one.mayBeSynced() == other.mayBeSynced() ? one.offset > other.offset : one.mayBeSynced();
+    return one.mayBeSynced() == other.mayBeSynced()
+        ? one.offset() > other.offset()
+        : one.mayBeSynced();
   }
 
   /** True while somebody may still take over: the offer is open, or taken up. */
   boolean isAwaited() {
-    return isActive() || cluster.nowMs() < offerEndMs;
+    return isActive() || context.nowMs() < offerEndMs;
   }
 
   /** At the primary: who is pinged all the time, as it waits for the offset; else null. */
@@ -191,28 +198,28 @@ final class Handover {
   }
 
   void tick() {
-    if (retryMs != ClusterNode.NEVER && cluster.nowMs() >= retryMs) {
+    if (retryMs != ClusterNode.NEVER && context.nowMs() >= retryMs) {
       retryMs = ClusterNode.NEVER;
-      ClusterNode primary = cluster.map.myself().primary;
-      if (primary != null && !primary.isDoubted() && cluster.nowMs() < deadlineMs) {
+      ClusterNode primary = context.myself().primary();
+      if (primary != null && !primary.isDoubted() && context.nowMs() < deadlineMs) {
         attempt(false);
       }
     }
-    if (isActive() && !ready && lastOffset == -1 && cluster.nowMs() < endMs) {
+    if (isActive() && !ready && lastOffset == -1 && context.nowMs() < endMs) {
       requestPause();
     }
-    if (!isActive() || cluster.nowMs() <= endMs) {
+    if (!isActive() || context.nowMs() <= endMs) {
       return;
     }
     // The successor requested votes and may have won: what this node wrote now would be lost.
-    long graceMs = LIMIT_MS + (cluster.waitsForReplicas() ? cluster.fence.expiryMs() : 0);
-    if (cluster.elections.includes(successor) && cluster.nowMs() < endMs + graceMs) {
-      cluster.server.pauseWrites(Purpose.FAILOVER, PAUSE_MS);
+    long graceMs = LIMIT_MS + (context.waitsForReplicas() ? failover.fence.expiryMs() : 0);
+    if (failover.elections.includes(successor) && context.nowMs() < endMs + graceMs) {
+      context.server().pauseWrites(Purpose.FAILOVER, PAUSE_MS);
     } else {
-      cluster.log.warning("Manual failover timed out.");
+      context.log().warning("Manual failover timed out.");
       boolean behind = successor == null && !ready;
       end();
-      retryMs = behind ? cluster.nowMs() + RETRY_DELAY_MS : ClusterNode.NEVER;
+      retryMs = behind ? context.nowMs() + RETRY_DELAY_MS : ClusterNode.NEVER;
     }
   }
 }

@@ -23,15 +23,24 @@ final class Handshakes {
   /** How long the connection of a timed-out MEET stays open. */
   static final long LATE_REPLY_MS = 60_000;
 
-  private final Cluster cluster;
+  private final ClusterContext context;
+  private final Bus bus;
+  private final Gossip gossip;
+  private final Locator locator;
+  private final ForgottenNodes forgotten;
   private final ClusterMap map;
 
   /** Timed out and no longer in the map, but the peer may still read the MEET and act on it. */
   private final List<ClusterNode> overdue = new ArrayList<>();
 
-  Handshakes(Cluster cluster) {
-    this.cluster = cluster;
-    this.map = cluster.map;
+  Handshakes(
+      ClusterContext context, Bus bus, Gossip gossip, Locator locator, ForgottenNodes forgotten) {
+    this.context = context;
+    this.bus = bus;
+    this.gossip = gossip;
+    this.locator = locator;
+    this.forgotten = forgotten;
+    this.map = context.map();
   }
 
   /** Handles CLUSTER MEET. */
@@ -53,38 +62,38 @@ final class Handshakes {
 
   private boolean isPending(NodeAddress address, String expectedId) {
     return map.nodes().stream()
-        .filter(node -> node.is(NodeFlag.HANDSHAKE) && node.address.equals(address))
-        .anyMatch(node -> Objects.equals(node.expectedId, expectedId));
+        .filter(node -> node.is(NodeFlag.HANDSHAKE) && node.address().equals(address))
+        .anyMatch(node -> Objects.equals(node.expectedId(), expectedId));
   }
 
   private void add(int flags, NodeAddress address, String expectedId) {
-    ClusterNode node = cluster.newNode(flags);
-    node.address = address;
-    node.expectedId = expectedId;
+    ClusterNode node = context.newNode(flags);
+    node.address(address);
+    node.expectedId(expectedId);
     map.add(node);
   }
 
   /** The first reply gives the id of a node known only by address; false if it is not admitted. */
   boolean complete(BusLink link, Header header, ClusterNode sender) {
-    ClusterNode called = link.node;
-    boolean initiated = called.expectedId == null;
-    boolean forgotten =
-        overdue.remove(called) && cluster.forgotten.contains(header.sender(), cluster.nowMs());
-    boolean expected = initiated || called.expectedId.equals(header.sender());
-    if (sender != null || forgotten || !expected || !ClusterNode.isId(header.sender())) {
+    ClusterNode called = link.node();
+    boolean initiated = called.expectedId() == null;
+    boolean banned = overdue.remove(called) && forgotten.contains(header.sender(), context.nowMs());
+    boolean expected = initiated || called.expectedId().equals(header.sender());
+    if (sender != null || banned || !expected || !ClusterNode.isId(header.sender())) {
       if (sender != null && sender != map.myself()) {
         alreadyKnown(link, header, sender, initiated);
       }
-      cluster.remove(called);
+      forgotten.remove(called);
       return false;
     }
     map.rename(called, header.sender());
-    cluster.log.debug("Handshake with node " + called + " completed.");
+    context.log().debug("Handshake with node " + called + " completed.");
     called.set(NodeFlag.HANDSHAKE, false);
-    called.flags |= header.flags() & (NodeFlag.PRIMARY.bit() | NodeFlag.REPLICA.bit());
-    cluster.changed();
+    called.set(NodeFlag.PRIMARY, called.isPrimary() || NodeFlag.PRIMARY.in(header.flags()));
+    called.set(NodeFlag.REPLICA, called.isReplica() || NodeFlag.REPLICA.in(header.flags()));
+    context.changed();
     if (initiated) {
-      called.meetSentMs = cluster.nowMs();
+      called.meetSentMs(context.nowMs());
     } else {
       confirm(called);
     }
@@ -92,17 +101,18 @@ final class Handshakes {
   }
 
   private void alreadyKnown(BusLink link, Header header, ClusterNode sender, boolean initiated) {
-    cluster.log.verbose(
-        "Handshake: we already know node " + sender + ", updating the address if needed.");
-    cluster.locator.move(sender, Locator.addressOf(link, header));
-    if (initiated && !showsMembership(sender.inboundLink)) {
-      sender.meetSentMs = cluster.nowMs();
+    context
+        .log()
+        .verbose("Handshake: we already know node " + sender + ", updating the address if needed.");
+    locator.move(sender, Locator.addressOf(link, header));
+    if (initiated && !showsMembership(bus.inbound(sender))) {
+      sender.meetSentMs(context.nowMs());
     }
   }
 
   /** The next regular ping would do, but a RESET before it would be undone by a repeated MEET. */
   private void confirm(ClusterNode node) {
-    cluster.gossip.announce(List.of(node));
+    gossip.announce(List.of(node));
   }
 
   /** A handshake or a probe sends one message per connection; only a member is sent more. */
@@ -113,32 +123,32 @@ final class Handshakes {
   /** Called for each message of a known node. */
   void heard(ClusterNode sender, BusLink link) {
     if (showsMembership(link)) {
-      sender.meetSentMs = ClusterNode.NEVER;
-    } else if (!link.isInbound() && link == sender.link && isMeetDue(sender)) {
+      sender.meetSentMs(ClusterNode.NEVER);
+    } else if (!link.isInbound() && link == bus.outbound(sender) && isMeetDue(sender)) {
       // Only right after a reply, which proves that no other node has taken the address.
-      sender.meetSentMs = cluster.nowMs();
-      cluster.gossip.greet(link, Type.MEET);
+      sender.meetSentMs(context.nowMs());
+      gossip.greet(link, Type.MEET);
     }
   }
 
   /** True if the node has had the time for its own handshake and still does not know this one. */
   boolean isMeetDue(ClusterNode node) {
-    return node.meetSentMs != ClusterNode.NEVER
-        && cluster.nowMs() - node.meetSentMs > cluster.exchangeTimeoutMs();
+    return node.meetSentMs() != ClusterNode.NEVER
+        && context.nowMs() - node.meetSentMs() > context.exchangeTimeoutMs();
   }
 
   /** Ends handshakes that timed out. Counts ticks, so a pause of this node is not included. */
   void tick() {
     for (ClusterNode node : overdue) {
-      if (cluster.nowMs() - node.createdMs > cluster.exchangeTimeoutMs() + LATE_REPLY_MS) {
-        cluster.bus.drop(node.link, "handshake timed out");
+      if (context.nowMs() - node.createdMs() > context.exchangeTimeoutMs() + LATE_REPLY_MS) {
+        bus.drop(bus.outbound(node), "handshake timed out");
       }
     }
-    overdue.removeIf(node -> node.link == null);
+    overdue.removeIf(node -> !node.hasLink());
     for (ClusterNode node : map.nodes()) {
       if (node.is(NodeFlag.HANDSHAKE)) {
-        node.handshakeMs += Cluster.TICK_MS;
-        if (node.handshakeMs > cluster.exchangeTimeoutMs()) {
+        node.handshakeMs(node.handshakeMs() + ClusterContext.TICK_MS);
+        if (node.handshakeMs() > context.exchangeTimeoutMs()) {
           expire(node);
         }
       }
@@ -146,17 +156,17 @@ final class Handshakes {
   }
 
   private void expire(ClusterNode node) {
-    if (node.expectedId == null && node.link != null && node.link.wasOpened()) {
+    if (node.expectedId() == null && node.hasLink() && bus.outbound(node).wasOpened()) {
       map.remove(node);
       overdue.add(node);
     } else {
-      cluster.remove(node);
+      forgotten.remove(node);
     }
   }
 
   /** Stops waiting for late replies. */
   void clear() {
-    overdue.forEach(node -> cluster.bus.drop(node.link, "handshake cancelled"));
+    overdue.forEach(node -> bus.drop(bus.outbound(node), "handshake cancelled"));
     overdue.clear();
   }
 }

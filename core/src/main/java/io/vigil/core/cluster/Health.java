@@ -2,6 +2,7 @@ package io.vigil.core.cluster;
 
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.PlantedBug;
+import java.util.function.Supplier;
 
 /**
  * Whether the cluster works, as this node sees it: all slots are served, unless {@code
@@ -16,7 +17,8 @@ final class Health {
   private static final int LEAST_REJOIN_MS = 500;
   private static final int MOST_REJOIN_MS = 5000;
 
-  private final Cluster cluster;
+  private final ClusterContext context;
+  private final Supplier<MembershipListener> listener;
   private boolean ok;
   private boolean isNew;
 
@@ -26,8 +28,9 @@ final class Health {
   private long firstLookMs = ClusterNode.NEVER;
   private long minorityMs = ClusterNode.NEVER;
 
-  Health(Cluster cluster) {
-    this.cluster = cluster;
+  Health(ClusterContext context, Supplier<MembershipListener> listener) {
+    this.context = context;
+    this.listener = listener;
   }
 
   boolean isOk() {
@@ -54,45 +57,45 @@ final class Health {
 
   /** What was heard so far counts no more: this node serves once it has its majority again. */
   void hearAnew() {
-    cluster.map.nodes().forEach(node -> node.dataReceivedMs = ClusterNode.NEVER);
+    context.map().nodes().forEach(node -> node.dataReceivedMs(ClusterNode.NEVER));
     isNew = false;
     update();
   }
 
   /** Looks at everything anew. */
   void update() {
-    cluster.failures.recorder.review();
-    long nowMs = cluster.nowMs();
+    listener.get().reviewRoles();
+    long nowMs = context.nowMs();
     if (firstLookMs == ClusterNode.NEVER) {
       firstLookMs = nowMs;
     }
     // Counted before anything else: who has failed is decided by it from the start.
     boolean majority = countReachable() >= quorum();
-    boolean primary = cluster.map.myself().isPrimary();
+    boolean primary = context.myself().isPrimary();
     if (primary && !ok && !isNew && nowMs - firstLookMs < START_DELAY_MS) {
       return;
     }
-    boolean covered = !cluster.settings.clusterRequireFullCoverage.get() || allSlotsAreServed();
+    boolean covered = !context.settings().clusterRequireFullCoverage.get() || allSlotsAreServed();
     if (!majority && !isNew) {
       minorityMs = nowMs;
     }
-    boolean healthy = covered && majority && !cluster.recovery.isSteppingDown();
+    boolean healthy = covered && majority && !listener.get().isSteppingDown();
     if (healthy == ok || healthy && primary && nowMs - minorityMs < rejoinDelayMs()) {
       return;
     }
     ok = healthy;
     isNew = false;
-    cluster.log.warning("Cluster state changed: " + (ok ? "ok" : "fail"));
-    cluster.server.reviewWaitingClients();
+    context.log().warning("Cluster state changed: " + (ok ? "ok" : "fail"));
+    context.server().reviewWaitingClients();
   }
 
   private long rejoinDelayMs() {
-    return Math.clamp(cluster.timeoutMs(), LEAST_REJOIN_MS, MOST_REJOIN_MS);
+    return Math.clamp(context.timeoutMs(), LEAST_REJOIN_MS, MOST_REJOIN_MS);
   }
 
   private boolean allSlotsAreServed() {
     for (int slot = 0; slot < KeySlot.COUNT; slot++) {
-      ClusterNode owner = cluster.map.owner(slot);
+      ClusterNode owner = context.map().owner(slot);
       if (owner == null || owner.is(NodeFlag.FAILED)) {
         return false;
       }
@@ -103,9 +106,9 @@ final class Health {
   private int countReachable() {
     size = 0;
     int reachable = 0;
-    boolean trustsFile = cluster.env.hasBug(PlantedBug.CLUSTER_UNHEARD_NODES_COUNTED);
-    for (ClusterNode node : cluster.map.nodes()) {
-      if (node.isPrimary() && node.slotCount > 0) {
+    boolean trustsFile = context.env().hasBug(PlantedBug.CLUSTER_UNHEARD_NODES_COUNTED);
+    for (ClusterNode node : context.map().nodes()) {
+      if (node.isPrimary() && node.slotCount() > 0) {
         size++;
         reachable += canBeReached(node) || trustsFile && !node.isDoubted() ? 1 : 0;
       }
@@ -115,12 +118,12 @@ final class Health {
 
   /** After a start nobody is doubted yet, but who has not been heard may be out of reach. */
   private static boolean canBeReached(ClusterNode node) {
-    boolean heard = node.is(NodeFlag.MYSELF) || node.dataReceivedMs != ClusterNode.NEVER;
+    boolean heard = node.is(NodeFlag.MYSELF) || node.dataReceivedMs() != ClusterNode.NEVER;
     return heard && !node.isDoubted();
   }
 
   /** True where this node can also ask it. */
   static boolean answers(ClusterNode node) {
-    return canBeReached(node) && (node.is(NodeFlag.MYSELF) || node.link != null);
+    return canBeReached(node) && (node.is(NodeFlag.MYSELF) || node.hasLink());
   }
 }

@@ -4,6 +4,7 @@ import io.vigil.core.base.Rng;
 import io.vigil.core.cluster.BusMessage.Type;
 import io.vigil.core.link.LinkPolicy;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Keeps a link to every node and a question on its way to each often enough: within half the node
@@ -19,7 +20,12 @@ final class Heartbeat {
   /** Of so many nodes drawn by chance the one that was silent longest is pinged each second. */
   private static final int DRAWN = 5;
 
-  private final Cluster cluster;
+  private final ClusterContext context;
+  private final Bus bus;
+  private final Gossip gossip;
+  private final Handshakes handshakes;
+  private final FailureDetector failures;
+  private final Supplier<MembershipListener> listener;
   private final Rng rng;
   private long ticks;
   private long linkBytes;
@@ -29,8 +35,20 @@ final class Heartbeat {
 
   private long toldMs = ClusterNode.NEVER;
 
-  Heartbeat(Cluster cluster, Rng rng) {
-    this.cluster = cluster;
+  Heartbeat(
+      ClusterContext context,
+      Bus bus,
+      Gossip gossip,
+      Handshakes handshakes,
+      FailureDetector failures,
+      Supplier<MembershipListener> listener,
+      Rng rng) {
+    this.context = context;
+    this.bus = bus;
+    this.gossip = gossip;
+    this.handshakes = handshakes;
+    this.failures = failures;
+    this.listener = listener;
     this.rng = rng;
   }
 
@@ -43,41 +61,42 @@ final class Heartbeat {
    * Does what is due, a tenth of a second after the last time; true when a node is suspected now.
    */
   boolean tick() {
-    cluster.failures.recorder.tick();
+
     ticks++;
-    cluster.handshakes.tick();
+    handshakes.tick();
     keepLinks();
     if (ticks % TICKS_PER_SECOND == 0) {
       pingTheMostSilent();
     }
     boolean suspicion = false;
-    for (ClusterNode node : cluster.map.nodes()) {
-      if (!node.is(NodeFlag.MYSELF) && !node.is(NodeFlag.HANDSHAKE)) {
+    for (ClusterNode node : context.map().nodes()) {
+      if (node.isPeer()) {
         suspicion |= watch(node);
       }
     }
-    untold |= suspicion && cluster.map.myself().isPrimary();
-    if (untold && cluster.nowMs() - toldMs >= TELL_AGAIN_MS) {
+    untold |= suspicion && context.myself().isPrimary();
+    if (untold && context.nowMs() - toldMs >= TELL_AGAIN_MS) {
       untold = false;
-      toldMs = cluster.nowMs();
-      cluster.gossip.spreadSuspicion();
+      toldMs = context.nowMs();
+      gossip.spreadSuspicion();
     }
     return suspicion;
   }
 
   private void keepLinks() {
     linkBytes = 0;
-    for (ClusterNode node : cluster.map.nodes()) {
+    for (ClusterNode node : context.map().nodes()) {
       if (node.is(NodeFlag.MYSELF)) {
         continue;
       }
-      cluster.bus.limit(node);
-      linkBytes += heldBytes(node.link) + heldBytes(node.inboundLink);
-      if (node.link == null) {
+      bus.limit(node);
+      linkBytes += heldBytes(bus.outbound(node)) + heldBytes(bus.inbound(node));
+      if (!node.hasLink()) {
         // Counts as asked: where nobody can be reached, silence must not go unnoticed.
-        node.pingSentMs = node.pingSentMs == ClusterNode.NEVER ? cluster.nowMs() : node.pingSentMs;
+        node.pingSentMs(
+            node.pingSentMs() == ClusterNode.NEVER ? context.nowMs() : node.pingSentMs());
         if (node.hasAddress()) {
-          cluster.bus.connect(node);
+          bus.connect(node);
         }
       }
     }
@@ -88,45 +107,40 @@ final class Heartbeat {
   }
 
   private void pingTheMostSilent() {
-    List<ClusterNode> nodes = cluster.map.nodes();
+    List<ClusterNode> nodes = context.map().nodes();
     ClusterNode silent = null;
     for (int i = 0; i < DRAWN; i++) {
       ClusterNode node = nodes.get(rng.nextInt(nodes.size()));
-      boolean free =
-          node.link != null
-              && node.pingSentMs == ClusterNode.NEVER
-              && !node.is(NodeFlag.MYSELF)
-              && !node.is(NodeFlag.HANDSHAKE);
-      if (free && (silent == null || node.pongReceivedMs < silent.pongReceivedMs)) {
+      boolean free = node.hasLink() && node.pingSentMs() == ClusterNode.NEVER && node.isPeer();
+      if (free && (silent == null || node.pongReceivedMs() < silent.pongReceivedMs())) {
         silent = node;
       }
     }
     if (silent != null) {
-      cluster.gossip.greet(silent.link, Type.PING);
+      gossip.greet(bus.outbound(silent), Type.PING);
     }
   }
 
   /** Pings a node, or wonders why it does not answer; true when it is suspected now. */
   private boolean watch(ClusterNode node) {
-    long nowMs = cluster.nowMs();
-    long halfMs = cluster.timeoutMs() / 2;
-    boolean waits = node.pingSentMs != ClusterNode.NEVER;
-    long silentMs = Math.min(nowMs - node.pingSentMs, nowMs - node.dataReceivedMs);
-    if (node.link != null
+    long nowMs = context.nowMs();
+    long halfMs = context.timeoutMs() / 2;
+    boolean waits = node.pingSentMs() != ClusterNode.NEVER;
+    long silentMs = Math.min(nowMs - node.pingSentMs(), nowMs - node.dataReceivedMs());
+    if (node.hasLink()
         && waits
-        && node.link.isStale(LinkPolicy.clusterBus(cluster.timeoutMs()), silentMs)) {
+        && bus.outbound(node).isStale(LinkPolicy.clusterBus(context.timeoutMs()), silentMs)) {
       // Perhaps it is the connection: the next one is made at the next tick.
-      cluster.bus.drop(node.link, "no answer");
+      bus.drop(bus.outbound(node), "no answer");
     }
-    boolean old =
-        !waits && (nowMs - node.pongReceivedMs > halfMs || cluster.handshakes.isMeetDue(node));
-    if (node.link != null && (old || cluster.handover.successor() == node)) {
-      cluster.gossip.greet(node.link, Type.PING);
+    boolean old = !waits && (nowMs - node.pongReceivedMs() > halfMs || handshakes.isMeetDue(node));
+    if (node.hasLink() && (old || listener.get().awaitsOffset(node))) {
+      gossip.greet(bus.outbound(node), Type.PING);
       return false;
     }
     if (node.is(NodeFlag.SUSPECTED) && ticks % TICKS_PER_SECOND == 0) {
-      cluster.failures.judge(node); // Fewer may be a majority by now.
+      failures.judge(node); // Fewer may be a majority by now.
     }
-    return waits && cluster.failures.suspect(node, silentMs);
+    return waits && failures.suspect(node, silentMs);
   }
 }

@@ -128,8 +128,8 @@ public interface LocalServer extends LocalReplication {
   /** True while keys are on their way to another server, here no more and there not yet. */
   boolean isMovingKeys();
 
-  /** False while writes are held back: the stream must not move on its own. */
-  boolean mayWrite();
+  /** True during a client pause or a script, when the node must not write on its own either. */
+  boolean isPausedOrBusy();
 
   /** Hands a message of another node to the clients that listen here. */
   void deliver(byte[] channel, byte[] message, boolean toShard);

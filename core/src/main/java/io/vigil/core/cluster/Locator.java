@@ -7,6 +7,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Tracks node addresses, which may change, be swapped or be reused by unrelated servers.
@@ -19,7 +21,9 @@ final class Locator {
   private static final int PROBE_PERIOD_MS = 1000;
   private static final int MAX_FORMER_ADDRESSES = 16;
 
-  private final Cluster cluster;
+  private final ClusterContext context;
+  private final Bus bus;
+  private final Supplier<MembershipListener> listener;
   private final ClusterMap map;
 
   /** Open probes. Each link belongs to a placeholder node that is not in the map. */
@@ -28,22 +32,27 @@ final class Locator {
   /** Addresses that members have left, which another member may have taken; probed in rotation. */
   private final SequencedSet<NodeAddress> formerAddresses = new LinkedHashSet<>();
 
+  /** Nodes whose hostname is being looked up. */
+  private final Set<ClusterNode> resolving = new LinkedHashSet<>();
+
   private long probedMs;
 
-  Locator(Cluster cluster) {
-    this.cluster = cluster;
-    this.map = cluster.map;
+  Locator(ClusterContext context, Bus bus, Supplier<MembershipListener> listener) {
+    this.context = context;
+    this.bus = bus;
+    this.listener = listener;
+    this.map = context.map();
   }
 
   /** The addresses from nodes.conf get one period before anything else is tried. */
   void start() {
-    probedMs = cluster.nowMs();
-    remember(map.myself().address);
+    probedMs = context.nowMs();
+    remember(map.myself().address());
   }
 
   /** Closes all probes and forgets former addresses. */
   void clear() {
-    probes.values().forEach(probe -> cluster.bus.drop(probe.link, "probe cancelled"));
+    probes.values().forEach(probe -> bus.drop(bus.outbound(probe), "probe cancelled"));
     probes.clear();
     formerAddresses.clear();
   }
@@ -58,40 +67,40 @@ final class Locator {
 
   /** Records the address of {@code node}, and reconnects if it is new. */
   void move(ClusterNode node, NodeAddress address) {
-    if (address.equals(node.address) && !node.is(NodeFlag.NO_ADDRESS)) {
+    if (address.equals(node.address()) && !node.is(NodeFlag.NO_ADDRESS)) {
       return;
     }
     remember(node.lastKnownAddress());
-    node.address = address;
-    node.lostAddress = NodeAddress.NONE;
-    node.set(NodeFlag.NO_ADDRESS, false);
-    cluster.bus.drop(node.link, "the node has moved");
-    cluster.log.warning(
-        "Address updated for node " + node + ", now " + address.host() + ":" + address.port());
-    if (map.myself().primary == node) {
-      cluster.upstream.update();
+    node.moveTo(address);
+    bus.drop(bus.outbound(node), "the node has moved");
+    context
+        .log()
+        .warning(
+            "Address updated for node " + node + ", now " + address.host() + ":" + address.port());
+    if (map.myself().primary() == node) {
+      listener.get().primaryChanged();
     }
-    cluster.changed();
+    context.changed();
   }
 
   /** Handles the reply to a probe, or a reply from a different node than the one dialed. */
   void unexpectedReply(BusLink link, Header header) {
-    ClusterNode dialed = link.node;
+    ClusterNode dialed = link.node();
     NodeAddress address = addressOf(link, header);
-    cluster.bus.drop(link, "another node answers here");
-    if (map.find(dialed.id) == dialed) {
-      cluster.log.warning(
-          "Node "
-              + dialed
-              + " is no longer at "
-              + dialed.address.host()
-              + ":"
-              + dialed.address.port()
-              + ": a node with a different ID replies there.");
-      dialed.lostAddress = dialed.address;
-      dialed.address = NodeAddress.NONE;
-      dialed.set(NodeFlag.NO_ADDRESS, true);
-      cluster.changed();
+    bus.drop(link, "another node answers here");
+    if (map.find(dialed.id()) == dialed) {
+      context
+          .log()
+          .warning(
+              "Node "
+                  + dialed
+                  + " is no longer at "
+                  + dialed.address().host()
+                  + ":"
+                  + dialed.address().port()
+                  + ": a node with a different ID replies there.");
+      dialed.loseAddress();
+      context.changed();
     }
     ClusterNode found = map.find(header.sender());
     if (found != null && isUnreachable(found)) {
@@ -106,23 +115,23 @@ final class Locator {
   void learnOwnHost(BusLink link, boolean meet) {
     ClusterNode self = map.myself();
     String host = link.localHost();
-    if (cluster.settings.clusterAnnounceIp.isSet() || host.equals(self.address.host())) {
+    if (context.settings().clusterAnnounceIp.isSet() || host.equals(self.address().host())) {
       return;
     }
-    boolean dialedByMember = link.isInbound() && link.node != null;
-    if (meet || self.address.host().isEmpty() || dialedByMember && !isOwnHostInUse()) {
-      remember(self.address);
-      self.address = self.address.withHost(host);
-      cluster.log.warning("IP address for this node updated to " + host);
-      cluster.changed();
+    boolean dialedByMember = link.isInbound() && link.node() != null;
+    if (meet || self.address().host().isEmpty() || dialedByMember && !isOwnHostInUse()) {
+      remember(self.address());
+      self.address(self.address().withHost(host));
+      context.log().warning("IP address for this node updated to " + host);
+      context.changed();
     }
   }
 
   private boolean isOwnHostInUse() {
-    String host = map.myself().address.host();
+    String host = map.myself().address().host();
     return map.nodes().stream()
-        .filter(node -> node.inboundLink != null && !node.isDoubted())
-        .anyMatch(node -> node.inboundLink.localHost().equals(host));
+        .filter(node -> bus.inbound(node) != null && !node.isDoubted())
+        .anyMatch(node -> bus.inbound(node).localHost().equals(host));
   }
 
   private void remember(NodeAddress address) {
@@ -137,18 +146,18 @@ final class Locator {
   // ---- probing
 
   void tick() {
-    if (cluster.nowMs() - probedMs < PROBE_PERIOD_MS) {
+    if (context.nowMs() - probedMs < PROBE_PERIOD_MS) {
       return;
     }
-    probedMs = cluster.nowMs();
+    probedMs = context.nowMs();
     expireProbes();
     List<ClusterNode> unreachable = map.nodes();
     unreachable.removeIf(node -> !isUnreachable(node));
-    if (unreachable.isEmpty() || cluster.env.hasBug(PlantedBug.CLUSTER_ADDRESSES_NOT_PROBED)) {
+    if (unreachable.isEmpty() || context.env().hasBug(PlantedBug.CLUSTER_ADDRESSES_NOT_PROBED)) {
       return;
     }
     for (ClusterNode node : unreachable) {
-      probe(node.lostAddress);
+      probe(node.lostAddress());
       probeHostname(node);
     }
     if (!formerAddresses.isEmpty() && unreachable.stream().anyMatch(ClusterNode::isDoubted)) {
@@ -159,37 +168,37 @@ final class Locator {
   }
 
   private static boolean isUnreachable(ClusterNode node) {
-    return !node.isConnected() && !node.is(NodeFlag.MYSELF) && !node.is(NodeFlag.HANDSHAKE);
+    return !node.isConnected() && node.isPeer();
   }
 
   private void expireProbes() {
     for (ClusterNode probe : probes.values()) {
-      if (cluster.nowMs() - probe.createdMs > cluster.exchangeTimeoutMs()) {
-        cluster.bus.drop(probe.link, "probe timed out");
+      if (context.nowMs() - probe.createdMs() > context.exchangeTimeoutMs()) {
+        bus.drop(bus.outbound(probe), "probe timed out");
       }
     }
-    probes.values().removeIf(probe -> probe.link == null);
+    probes.values().removeIf(probe -> !probe.hasLink());
   }
 
   /** Resolves first, so that a probe stuck on the old IP does not delay one to the new IP. */
   private void probeHostname(ClusterNode node) {
-    if (node.hostname.isEmpty() || node.resolving) {
+    if (node.hostname().isEmpty() || !resolving.add(node)) {
       return;
     }
     // A nodes.conf from Redis has no ports for a noaddr node; ours are the best guess.
     NodeAddress known = node.lastKnownAddress();
-    NodeAddress ports = known.busPort() == 0 ? map.myself().address : known;
-    node.resolving = true;
-    cluster
-        .env
+    NodeAddress ports = known.busPort() == 0 ? map.myself().address() : known;
+
+    context
+        .env()
         .dns()
         .resolve(
-            node.hostname,
+            node.hostname(),
             (ip, error) -> {
-              node.resolving = false;
+              resolving.remove(node);
               if (ip == null) {
-                cluster.log.debug("Cannot resolve " + node.hostname + ": " + error);
-              } else if (cluster.isRunning() && isUnreachable(node)) {
+                context.log().debug("Cannot resolve " + node.hostname() + ": " + error);
+              } else if (context.isRunning() && isUnreachable(node)) {
                 probe(ports.withHost(ip));
               }
             });
@@ -199,16 +208,16 @@ final class Locator {
     if (address.host().isEmpty() || probes.containsKey(address) || isDialedAnyway(address)) {
       return;
     }
-    ClusterNode placeholder = cluster.newNode(0);
-    placeholder.address = address;
+    ClusterNode placeholder = context.newNode(0);
+    placeholder.address(address);
     probes.put(address, placeholder);
-    cluster.bus.connect(placeholder);
+    bus.connect(placeholder);
   }
 
   /** True for the current address of a peer, and for this node's own once a peer has used it. */
   private boolean isDialedAnyway(NodeAddress address) {
     return map.nodes().stream()
-        .filter(node -> node.address.equals(address))
+        .filter(node -> node.address().equals(address))
         .anyMatch(node -> node != map.myself() || isOwnHostInUse());
   }
 }

@@ -130,7 +130,7 @@ final class NodesText {
         .append(' ')
         .append(wallMs(node.pongReceivedMs));
     text.append(' ').append(Long.toUnsignedString(node.shardEpoch()));
-    boolean connected = node.link != null || node.is(NodeFlag.MYSELF);
+    boolean connected = node.hasLink() || node.is(NodeFlag.MYSELF);
     text.append(connected ? " connected" : " disconnected");
     writeSlots(text, node.slots);
     if (node.is(NodeFlag.MYSELF)) {

@@ -13,7 +13,8 @@ import java.util.Map;
  * failed, and a further node timeout brings no news of a win, the primary takes a higher epoch.
  */
 final class PendingElections {
-  private final Cluster cluster;
+  private final ClusterContext context;
+  private final Failover failover;
   private final ClusterMap map;
 
   /** Each candidate, and the time after which it can no longer win. */
@@ -22,9 +23,10 @@ final class PendingElections {
   /** Since when all candidates have been failed while this node was in touch with the cluster. */
   private long quietSinceMs = ClusterNode.NEVER;
 
-  PendingElections(Cluster cluster) {
-    this.cluster = cluster;
-    this.map = cluster.map;
+  PendingElections(ClusterContext context, Failover failover) {
+    this.context = context;
+    this.failover = failover;
+    this.map = context.map();
   }
 
   /** True if {@code replica} may have won an election. */
@@ -34,18 +36,18 @@ final class PendingElections {
 
   void heard(ClusterNode sender, BusMessage message) {
     Header header = message.header();
-    if (!map.myself().id.equals(header.primary()) || cluster.strong.isActive()) {
+    if (!map.myself().id().equals(header.primary()) || !failover.policy.usesFencing()) {
       return;
     }
     if (message.type() == Type.VOTE_REQUEST || header.has(BusMessage.FENCING)) {
       long limitMs =
-          header.has(BusMessage.FORCED) ? Handover.LIMIT_MS : cluster.candidacy.timeoutMs();
+          header.has(BusMessage.FORCED) ? Handover.LIMIT_MS : failover.candidacy.timeoutMs();
       // Repeated vote requests of a manual failover do not extend its time limit.
-      if (cluster.handover.successor() != sender || !includes(sender)) {
-        deadlines.put(sender, cluster.nowMs() + limitMs);
+      if (failover.handover.successor() != sender || !includes(sender)) {
+        deadlines.put(sender, context.nowMs() + limitMs);
       }
       quietSinceMs = ClusterNode.NEVER;
-    } else if (includes(sender) && cluster.nowMs() > deadlines.get(sender)) {
+    } else if (includes(sender) && context.nowMs() > deadlines.get(sender)) {
       deadlines.remove(sender);
     }
   }
@@ -57,25 +59,25 @@ final class PendingElections {
 
   void tick() {
     ClusterNode self = map.myself();
-    deadlines.keySet().removeIf(node -> !self.isPrimary() || !self.replicas.contains(node));
-    if (deadlines.isEmpty() || !cluster.health.isOk() || !onlyCandidatesFailed()) {
+    deadlines.keySet().removeIf(node -> !self.isPrimary() || !self.replicas().contains(node));
+    if (deadlines.isEmpty() || !failover.health.isOk() || !onlyCandidatesFailed()) {
       quietSinceMs = ClusterNode.NEVER;
     } else if (quietSinceMs == ClusterNode.NEVER) {
-      quietSinceMs = cluster.nowMs();
+      quietSinceMs = context.nowMs();
       // Any node that knows of a win replies with UPDATE.
-      cluster.gossip.ping(map.nodes());
-    } else if (cluster.nowMs() - quietSinceMs > cluster.exchangeTimeoutMs() && allReplied()) {
-      cluster.log.warning("A replica failed during its election: superseding any epoch it won.");
-      cluster.claims.takeNewEpoch();
-      cluster.server.leadAgain(self.configEpoch);
+      failover.gossip.ping(map.nodes());
+    } else if (context.nowMs() - quietSinceMs > context.exchangeTimeoutMs() && allReplied()) {
+      context.log().warning("A replica failed during its election: superseding any epoch it won.");
+      context.takeNewEpoch();
+      context.server().leadAgain(self.configEpoch());
       deadlines.clear();
-      cluster.file.save(error -> cluster.gossip.announce(map.nodes()));
+      failover.gossip.saveAndAnnounce();
     }
   }
 
   /** An unreachable replica may be following the winner and acknowledging its writes. */
   private boolean onlyCandidatesFailed() {
-    return map.myself().replicas.stream()
+    return map.myself().replicas().stream()
         .allMatch(node -> includes(node) ? node.is(NodeFlag.FAILED) : !node.isDoubted());
   }
 
@@ -84,6 +86,6 @@ final class PendingElections {
         .filter(
             node ->
                 node != map.myself() && !node.is(NodeFlag.FAILED) && !node.is(NodeFlag.HANDSHAKE))
-        .allMatch(node -> node.dataReceivedMs >= quietSinceMs);
+        .allMatch(node -> node.dataReceivedMs() >= quietSinceMs);
   }
 }

@@ -20,7 +20,8 @@ final class RedisSlotMigration {
 
   private RedisSlotMigration() {}
 
-  static CommandSpec trimSlots(Cluster cluster, ClusterCommands common) {
+  static CommandSpec trimSlots(
+      ClusterContext context, SlotMigrations migrations, ClusterCommands common) {
     return command("trimslots")
         .group(CommandGroup.SERVER)
         .since("8.4.0")
@@ -32,26 +33,24 @@ final class RedisSlotMigration {
             block("slots", arg("startslot", INTEGER), arg("endslot", INTEGER)).multiple())
         .summary("Deletes the keys of slots that this node does not serve.")
         .complexity("O(N) for N keys in the slots")
-        .handler(common.guarded((DataInvocation in) -> trim(cluster, in)));
+        .handler(common.guarded((DataInvocation in) -> trim(context, migrations, in)));
   }
 
-  private static void trim(Cluster cluster, DataInvocation in) {
+  private static void trim(ClusterContext context, SlotMigrations migrations, DataInvocation in) {
     BitSet slots = ranges(in);
     // A primary's command can arrive before the gossip that reassigns the slots.
     boolean fromClient = !in.origin().mustObey();
     if (fromClient) {
-      slots.stream().forEach(slot -> requireUnserved(cluster, slot));
+      slots.stream().forEach(slot -> requireUnserved(context, migrations, slot));
       in.preventPropagation(); // Valkey and older replicas do not know the command.
     }
     slots.stream().forEach(slot -> FlushSlotCommand.deleteKeys(in, slot, fromClient, key -> {}));
     in.reply().ok();
   }
 
-  private static void requireUnserved(Cluster cluster, int slot) {
-    if (cluster.map.owner(slot) == cluster.map.myself().shardPrimary()
-        || cluster.map.importingFrom(slot) != null
-        || cluster.migrations.takes(slot)
-        || cluster.strong.needsKeysOf(slot)) {
+  private static void requireUnserved(ClusterContext context, SlotMigrations migrations, int slot) {
+    if (context.map().owner(slot) == context.myself().shardPrimary()
+        || migrations.expectsKeysOf(slot)) {
       throw new CommandError("ERR the slot " + slot + " is served by this node");
     }
   }
@@ -81,21 +80,21 @@ final class RedisSlotMigration {
    *
    * @param task {@code id:source:target:operation:state:first-last first-last ...}
    */
-  static void taskChanged(Cluster cluster, String task) {
+  static void taskChanged(ClusterContext context, String task) {
     String[] fields = task.split(":", -1);
     if (fields.length < 6 || !fields[3].equals("import")) {
       return;
     }
     boolean unfinished = !fields[4].equals("completed");
-    ClusterNode primary = cluster.map.myself().shardPrimary();
+    ClusterNode primary = context.myself().shardPrimary();
     for (String range : fields[5].split(" ")) {
       String[] ends = range.split("-", -1);
       int last = slot(ends[ends.length - 1]);
       for (int slot = slot(ends[0]); slot <= last; slot++) {
-        cluster.map.unserved.set(slot, unfinished && cluster.map.owner(slot) != primary);
+        context.map().unserved().set(slot, unfinished && context.map().owner(slot) != primary);
       }
     }
-    cluster.changed();
+    context.changed();
   }
 
   private static int slot(String text) {

@@ -15,13 +15,15 @@ final class ReplicaFence {
   /** Long enough to detect a candidate's failure and for the primary to react. */
   private static final int EXPIRY_TIMEOUTS = 6;
 
-  private final Cluster cluster;
+  private final ClusterContext context;
+  private final Failover failover;
   private final Map<ClusterNode, Grant> grants = new LinkedHashMap<>();
 
   private record Grant(long renewedMs, long primaryEpoch) {}
 
-  ReplicaFence(Cluster cluster) {
-    this.cluster = cluster;
+  ReplicaFence(ClusterContext context, Failover failover) {
+    this.context = context;
+    this.failover = failover;
   }
 
   boolean isActive() {
@@ -31,13 +33,15 @@ final class ReplicaFence {
   /** True if {@code candidate} may rely on the position that this replica reports now. */
   boolean holdsFor(ClusterNode candidate) {
     return grants.containsKey(candidate)
-        && (cluster.server.isSuspended() || cluster.fencing.catchUpSource() != null);
+        && (context.server().isSuspended() || failover.fencing.catchUpSource() != null);
   }
 
   /** Requests and withdrawals are both PINGs, which arrive in order. */
   void pinged(ClusterNode sender, Header header) {
-    ClusterNode primary = cluster.map.myself().primary;
-    if (primary == null || cluster.strong.isMember() || !primary.id.equals(header.primary())) {
+    ClusterNode primary = context.myself().primary();
+    if (primary == null
+        || !failover.policy.acceptsFence()
+        || !primary.id().equals(header.primary())) {
       return;
     }
     // A replica that alone cannot reach the primary must not stop the others from replicating.
@@ -45,11 +49,11 @@ final class ReplicaFence {
     if (!header.has(BusMessage.FENCING)) {
       grants.remove(sender);
     } else if (justified || grants.containsKey(sender)) {
-      if (grants.put(sender, new Grant(cluster.nowMs(), primary.configEpoch)) == null) {
-        cluster.log.notice("Replication suspended for the election of replica " + sender);
+      if (grants.put(sender, new Grant(context.nowMs(), primary.configEpoch())) == null) {
+        context.log().notice("Replication suspended for the election of replica " + sender);
       }
     }
-    cluster.upstream.update();
+    failover.upstream.update();
   }
 
   /** This node has a new role or a new primary. */
@@ -62,14 +66,14 @@ final class ReplicaFence {
   }
 
   private boolean isOver(ClusterNode candidate, Grant grant) {
-    ClusterNode primary = cluster.map.myself().primary;
+    ClusterNode primary = context.myself().primary();
     return primary == null
-        || candidate.is(NodeFlag.FAILED) && primary.configEpoch > grant.primaryEpoch()
-        || cluster.nowMs() - grant.renewedMs() > expiryMs();
+        || candidate.is(NodeFlag.FAILED) && primary.configEpoch() > grant.primaryEpoch()
+        || context.nowMs() - grant.renewedMs() > expiryMs();
   }
 
   /** How long a shard waits for the outcome of an election whose candidate is silent. */
   long expiryMs() {
-    return EXPIRY_TIMEOUTS * cluster.exchangeTimeoutMs();
+    return EXPIRY_TIMEOUTS * context.exchangeTimeoutMs();
   }
 }

@@ -1,6 +1,8 @@
 package io.vigil.core.cluster;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A replica of a primary that has several moves to one that has lost all of its own, so that no
@@ -11,44 +13,50 @@ final class ReplicaMigration {
   /** So long a primary must have been without replicas: after a failover they may yet report. */
   private static final int ORPHANED_MS = 5000;
 
-  private final Cluster cluster;
+  private final ClusterContext context;
+  private final Failover failover;
   private final ClusterMap map;
 
-  ReplicaMigration(Cluster cluster) {
-    this.cluster = cluster;
-    this.map = cluster.map;
+  /** Since when each orphaned primary has had no working replica. */
+  private final Map<ClusterNode, Long> orphanedMs = new LinkedHashMap<>();
+
+  ReplicaMigration(ClusterContext context, Failover failover) {
+    this.context = context;
+    this.failover = failover;
+    this.map = context.map();
   }
 
   void tick() {
     ClusterNode self = map.myself();
-    if (!self.isReplica() || self.primary == null || cluster.strong.applies()) {
+    if (!self.isReplica() || self.primary() == null || !failover.policy.allowsReplicaMigration()) {
       return;
     }
     List<ClusterNode> nodes = map.nodes();
+    orphanedMs.keySet().removeIf(node -> map.find(node.id()) != node);
     int most = 0;
     ClusterNode orphan = null;
     for (ClusterNode node : nodes) {
       boolean works = node.isPrimary() && !node.is(NodeFlag.FAILED);
       most = works ? Math.max(most, node.workingReplicas()) : most;
       if (isOrphan(node)) {
-        node.orphanedMs = node.orphanedMs == ClusterNode.NEVER ? cluster.nowMs() : node.orphanedMs;
+        orphanedMs.putIfAbsent(node, context.nowMs());
         orphan = orphan == null ? node : orphan;
       } else {
-        node.orphanedMs = ClusterNode.NEVER;
+        orphanedMs.remove(node);
       }
     }
     boolean may =
         orphan != null
-            && cluster.settings.clusterAllowReplicaMigration.get()
-            && cluster.health.isOk()
+            && context.settings().clusterAllowReplicaMigration.get()
+            && failover.health.isOk()
             && most >= 2
-            && self.primary.workingReplicas() == most
+            && self.primary().workingReplicas() == most
             && isSpare();
     if (may
-        && cluster.nowMs() - orphan.orphanedMs > ORPHANED_MS
+        && context.nowMs() - orphanedMs.get(orphan) > ORPHANED_MS
         && self == firstCandidate(nodes, most)) {
-      cluster.log.warning("Migrating to orphaned master " + orphan);
-      cluster.follow(orphan);
+      context.log().warning("Migrating to orphaned master " + orphan);
+      failover.roles.get().follow(orphan);
     }
   }
 
@@ -56,17 +64,17 @@ final class ReplicaMigration {
     return node.isPrimary()
         && !node.is(NodeFlag.FAILED)
         && node.is(NodeFlag.WANTS_REPLICAS)
-        && node.slotCount > 0
+        && node.slotCount() > 0
         && node.workingReplicas() == 0;
   }
 
   /** {@code cluster-migration-barrier} replicas must be left to this node's primary. */
   private boolean isSpare() {
     int working = 0;
-    for (ClusterNode replica : map.myself().primary.replicas) {
+    for (ClusterNode replica : map.myself().primary().replicas()) {
       working += replica.isDoubted() ? 0 : 1;
     }
-    return working > cluster.settings.clusterMigrationBarrier.get();
+    return working > context.settings().clusterMigrationBarrier.get();
   }
 
   private static ClusterNode firstCandidate(List<ClusterNode> nodes, int most) {
@@ -75,8 +83,8 @@ final class ReplicaMigration {
       if (!node.isPrimary() || node.workingReplicas() != most) {
         continue;
       }
-      for (ClusterNode replica : node.replicas) {
-        boolean smaller = first == null || replica.id.compareTo(first.id) < 0;
+      for (ClusterNode replica : node.replicas()) {
+        boolean smaller = first == null || replica.id().compareTo(first.id()) < 0;
         first = smaller && !replica.isDoubted() ? replica : first;
       }
     }

@@ -15,46 +15,50 @@ final class RestartRecovery {
   /** Peers that had no link yet missed the message, and Redis clears the flag after a while. */
   private static final int REPEAT_MS = 500;
 
-  private final Cluster cluster;
+  private final ClusterContext context;
+  private final Failover failover;
   private long declaredMs = ClusterNode.NEVER;
 
-  RestartRecovery(Cluster cluster) {
-    this.cluster = cluster;
+  RestartRecovery(ClusterContext context, Failover failover) {
+    this.context = context;
+    this.failover = failover;
   }
 
   /** True while this primary waits to be replaced. */
   boolean isSteppingDown() {
     return declaredMs != ClusterNode.NEVER
-        && (cluster.server.isBehindReplica() || cluster.strong.wantsReplacement());
+        && (context.server().isBehindReplica() || failover.policy.wantsReplacement());
   }
 
   void tick() {
-    ClusterNode self = cluster.map.myself();
-    LocalServer server = cluster.server;
-    if (self.primary != null && server.holdsNewRestore()) {
-      cluster.takeOver();
+    ClusterNode self = context.myself();
+    LocalServer server = context.server();
+    if (self.primary() != null && server.holdsNewRestore()) {
+      failover.roles.get().takeOver();
     }
-    server.expectReplicas(self.slotCount == 0 ? 0 : self.workingReplicas());
-    if (cluster.health.isOk()) {
+    server.expectReplicas(self.slotCount() == 0 ? 0 : self.workingReplicas());
+    if (failover.health.isOk()) {
       // By now gossip has added the replicas that an outdated nodes.conf lacked.
-      server.concludeRestart(self.replicas.size());
+      server.concludeRestart(self.replicas().size());
     }
-    boolean stuck = cluster.strong.wantsReplacement();
+    boolean stuck = failover.policy.wantsReplacement();
     if (!self.isPrimary() || !(stuck || server.isBehindReplica())) {
       declaredMs = ClusterNode.NEVER;
-    } else if ((self.slotCount == 0 && !stuck)
-        || cluster.env.hasBug(PlantedBug.CLUSTER_RESTART_NOT_CHECKED)) {
+    } else if ((self.slotCount() == 0 && !stuck)
+        || context.env().hasBug(PlantedBug.CLUSTER_RESTART_NOT_CHECKED)) {
       // A shard without slots has no keys to keep, and holds no elections.
       server.acceptLoss();
-    } else if (cluster.nowMs() - declaredMs >= REPEAT_MS) {
+    } else if (context.nowMs() - declaredMs >= REPEAT_MS) {
       if (declaredMs == ClusterNode.NEVER) {
-        cluster.log.warning(
-            "Declaring myself failed so that a replica with newer data takes over. If none does,"
-                + " run CLUSTER FAILOVER FORCE on it.");
+        context
+            .log()
+            .warning(
+                "Declaring myself failed so that a replica with newer data takes over. If none"
+                    + " does, run CLUSTER FAILOVER FORCE on it.");
       }
-      declaredMs = cluster.nowMs();
-      cluster.health.update();
-      cluster.broadcast(Type.FAIL, 0, new BusMessage.Failure(self.id));
+      declaredMs = context.nowMs();
+      failover.health.update();
+      failover.outbox.broadcast(Type.FAIL, 0, new BusMessage.Failure(self.id()));
     }
   }
 }

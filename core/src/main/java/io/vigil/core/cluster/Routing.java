@@ -43,7 +43,10 @@ public final class Routing {
   public static final int NO_SLOT = -1;
   public static final int SEVERAL_SLOTS = -2;
 
-  private final Cluster cluster;
+  private final ClusterContext context;
+  private final Health health;
+  private final SlotMigrations migrations;
+  private final OwnershipPolicy policy;
   private final ClusterMap map;
   private final Database database;
   private final KeyPositions positions = new KeyPositions();
@@ -56,9 +59,17 @@ public final class Routing {
   private int missingKeys;
   private int presentKeys;
 
-  public Routing(Cluster cluster, Keyspace keyspace) {
-    this.cluster = cluster;
-    this.map = cluster.map;
+  public Routing(
+      ClusterContext context,
+      Health health,
+      SlotMigrations migrations,
+      OwnershipPolicy policy,
+      Keyspace keyspace) {
+    this.context = context;
+    this.health = health;
+    this.migrations = migrations;
+    this.policy = policy;
+    this.map = context.map();
     this.database = keyspace.database(0);
   }
 
@@ -128,7 +139,7 @@ public final class Routing {
       return "ERR Script attempted to execute a write command while the cluster is down and"
           + " readonly";
     }
-    boolean specific = cluster.settings.redisVersion().hasSpecificErrors();
+    boolean specific = context.settings().redisVersion().hasSpecificErrors();
     if (specific && refusal == NOT_SERVED) {
       return "ERR Script attempted to access a slot not served";
     }
@@ -194,7 +205,7 @@ public final class Routing {
   private Refusal place(Session session, Command command, Arguments words, long flags) {
     boolean channel = command.spec().group() == CommandGroup.PUBSUB;
     boolean writes = CommandSpec.has(flags, CommandFlag.WRITE);
-    if (!cluster.health.isOk()) {
+    if (!health.isOk()) {
       Refusal refusal = whileDown(channel, writes);
       if (refusal != null) {
         return refusal;
@@ -216,20 +227,20 @@ public final class Routing {
     if (importing && (session.isAsking() || CommandSpec.has(flags, CommandFlag.ASKING))) {
       return severalKeys && missingKeys > 0 ? TRY_AGAIN : null;
     }
-    if ((session.isReadOnly() || channel) && !writes && self.primary == owner) {
+    if ((session.isReadOnly() || channel) && !writes && self.primary() == owner) {
       return null;
     }
-    if (owner == self && !channel && cluster.strong.withholds(slot)) {
-      return cluster.migrations.holdsWrites() ? Refusal.POSTPONE : IN_TRANSFER;
+    if (owner == self && !channel && policy.withholds(slot)) {
+      return migrations.holdsWrites() ? Refusal.POSTPONE : IN_TRANSFER;
     }
     return owner == self ? null : sendTo("MOVED", owner, session);
   }
 
   private Refusal whileDown(boolean channel, boolean writes) {
     if (channel) {
-      return cluster.settings.clusterAllowPubsubshardWhenDown.get() ? null : DOWN;
+      return context.settings().clusterAllowPubsubshardWhenDown.get() ? null : DOWN;
     }
-    if (!cluster.settings.clusterAllowReadsWhenDown.get()) {
+    if (!context.settings().clusterAllowReadsWhenDown.get()) {
       return DOWN;
     }
     return writes ? DOWN_READ_ONLY : null;
@@ -269,14 +280,9 @@ public final class Routing {
     if (!node.hasAddress()) {
       return NOT_SERVED;
     }
+    ClientRoute route = context.routeOf(session);
     return Refusal.elsewhere(
-        how
-            + " "
-            + slot
-            + " "
-            + ClusterReplies.endpoint(cluster, node, cluster.routeOf(session))
-            + ":"
-            + cluster.routeOf(session).port(node));
+        how + " " + slot + " " + route.endpoint(node, context.settings()) + ":" + route.port(node));
   }
 
   /**
@@ -284,7 +290,7 @@ public final class Routing {
    * may go on waiting.
    */
   public String objection(Session session, Command command, byte[] key) {
-    if (!cluster.health.isOk()) {
+    if (!health.isOk()) {
       return DOWN.text();
     }
     slot = KeySlot.of(key, 0, key.length);
@@ -294,7 +300,7 @@ public final class Routing {
         session.isReadOnly()
             && !command.spec().has(CommandFlag.WRITE)
             && owner != null
-            && self.primary == owner;
+            && self.primary() == owner;
     if (owner == self || reads || map.importingFrom(slot) != null) {
       return null;
     }

@@ -1,5 +1,7 @@
 package io.vigil.core.cluster;
 
+import io.vigil.core.base.KeySlot;
+import io.vigil.core.cluster.BusMessage.Header;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
@@ -15,12 +17,31 @@ import java.util.Set;
  * its replicas.
  */
 final class SlotClaims {
-  private final Cluster cluster;
+  private final ClusterContext context;
+  private final Bus bus;
+  private final Outbox outbox;
+  private final RoleChanges roles;
+  private final Failover failover;
+  private final SlotMigrations migrations;
+  private final OwnershipPolicy policy;
   private final ClusterMap map;
 
-  SlotClaims(Cluster cluster) {
-    this.cluster = cluster;
-    this.map = cluster.map;
+  SlotClaims(
+      ClusterContext context,
+      Bus bus,
+      Outbox outbox,
+      RoleChanges roles,
+      Failover failover,
+      SlotMigrations migrations,
+      OwnershipPolicy policy) {
+    this.context = context;
+    this.bus = bus;
+    this.outbox = outbox;
+    this.roles = roles;
+    this.failover = failover;
+    this.migrations = migrations;
+    this.policy = policy;
+    this.map = context.map();
   }
 
   /** {@code claimant} is a primary and claims {@code slots} under {@code epoch}. */
@@ -36,41 +57,37 @@ final class SlotClaims {
         continue;
       }
       // A slot that keys come into is closed by hand, whatever its source says meanwhile.
-      boolean newer = map.isFree(slot) || owner.configEpoch < epoch;
-      if (!newer
-          || map.importingFrom(slot) != null
-          || cluster.strong.rejectsClaim(claimant, slot)) {
+      boolean newer = map.isFree(slot) || owner.configEpoch() < epoch;
+      if (!newer || map.importingFrom(slot) != null || policy.rejectsClaim(claimant, slot)) {
         continue;
       }
-      if (owner != null && owner == shard && cluster.server.keysIn(slot) > 0) {
+      if (owner != null && owner == shard && context.server().keysIn(slot) > 0) {
         lostWithKeys.add(slot);
       }
       taken += owner != null && owner == shard ? 1 : 0;
       map.migratingTo(slot, null);
-      map.release(slot);
-      map.assign(slot, claimant);
-      cluster.changed();
+      map.reassign(slot, claimant);
+      context.changed();
     }
     forsake(claimant, slots);
     if (taken > 0) {
-      cluster.migrations.review();
+      migrations.review();
     }
-    // A strong shard stays together without slots, since a transfer may depend on its majority.
-    boolean mayFollow = !cluster.strong.isMember() || cluster.strong.isOfThisShard(claimant);
-    if (mayFollow && isReplaced(shard, taken, slots.cardinality())) {
-      cluster.reconfigureAsReplicaOf(claimant);
+
+    if (policy.mayFollow(claimant) && isReplaced(shard, taken, slots.cardinality())) {
+      roles.reconfigureAsReplicaOf(claimant);
     } else {
-      lostWithKeys.forEach(cluster.cleaner::add);
+      lostWithKeys.forEach(migrations.cleaner()::add);
       leaveReplica();
     }
     if (taken > 0) {
-      cluster.server.reviewWaitingClients();
+      context.server().reviewWaitingClients();
     }
   }
 
   /** What a node had and does not claim any more stays with it until somebody else claims it. */
   private void forsake(ClusterNode node, BitSet claimed) {
-    BitSet left = (BitSet) node.slots.clone();
+    BitSet left = (BitSet) node.slots().clone();
     left.andNot(claimed);
     left.stream().forEach(slot -> map.claimed(slot, false));
   }
@@ -80,8 +97,8 @@ final class SlotClaims {
    * or to anybody, where replicas may move.
    */
   private boolean isReplaced(ClusterNode shard, int taken, int claimed) {
-    boolean mayMove = cluster.settings.clusterAllowReplicaMigration.get();
-    return taken > 0 && shard.slotCount == 0 && (mayMove || taken == claimed);
+    boolean mayMove = context.settings().clusterAllowReplicaMigration.get();
+    return taken > 0 && shard.slotCount() == 0 && (mayMove || taken == claimed);
   }
 
   /**
@@ -90,34 +107,35 @@ final class SlotClaims {
    */
   void leaveReplica() {
     ClusterNode self = map.myself();
-    ClusterNode grand = self.primary == null ? null : self.primary.primary;
-    if (grand != null
-        && grand != self
-        && (!cluster.strong.isMember() || cluster.strong.isOfThisShard(grand))) {
-      cluster.log.warning(
-          "I'm a sub-replica! Reconfiguring myself as a replica of grandmaster " + grand);
-      cluster.follow(grand);
+    ClusterNode grand = self.primary() == null ? null : self.primary().primary();
+    if (grand != null && grand != self && policy.mayFollow(grand)) {
+      context
+          .log()
+          .warning("I'm a sub-replica! Reconfiguring myself as a replica of grandmaster " + grand);
+      roles.follow(grand);
     }
   }
 
   /** Tells {@code sender}, who claims {@code slots} under an old epoch, who has them now. */
-  void correct(ClusterNode sender, long epoch, BitSet slots) {
+  private void correct(ClusterNode sender, long epoch, BitSet slots) {
     Set<ClusterNode> owners = new LinkedHashSet<>();
     for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
       ClusterNode owner = map.owner(slot);
-      if (!map.isFree(slot) && owner != sender && owner.configEpoch > epoch) {
+      if (!map.isFree(slot) && owner != sender && owner.configEpoch() > epoch) {
         owners.add(owner);
       }
     }
     for (ClusterNode owner : owners) {
-      cluster.log.verbose(
-          "Node "
-              + sender
-              + " has old slots configuration, sending an UPDATE message about "
-              + owner);
+      context
+          .log()
+          .verbose(
+              "Node "
+                  + sender
+                  + " has old slots configuration, sending an UPDATE message about "
+                  + owner);
       BusMessage.Claim claim =
-          new BusMessage.Claim(owner.id, owner.configEpoch, map.claimedSlots(owner));
-      cluster.bus.send(sender.link, cluster.message(BusMessage.Type.UPDATE, 0, claim));
+          new BusMessage.Claim(owner.id(), owner.configEpoch(), map.claimedSlots(owner));
+      bus.send(bus.outbound(sender), outbox.message(BusMessage.Type.UPDATE, 0, claim));
     }
   }
 
@@ -125,33 +143,33 @@ final class SlotClaims {
    * A primary that now follows its own replica under a higher epoch has been replaced by it. That
    * news can overtake the winner's claim, and the slots must not look unserved in between.
    */
-  void learnSuccessor(ClusterNode sender, BusMessage.Header header) {
+  private void learnSuccessor(ClusterNode sender, Header header) {
     if (!sender.isPrimary()
         || header.primary() == null
-        || header.configEpoch() <= sender.configEpoch) {
+        || header.configEpoch() <= sender.configEpoch()) {
       return;
     }
     ClusterNode successor = map.find(header.primary());
-    if (successor != null && successor != map.myself() && successor.primary == sender) {
-      corrected(new BusMessage.Claim(successor.id, header.configEpoch(), header.slots()));
+    if (successor != null && successor != map.myself() && successor.primary() == sender) {
+      corrected(new BusMessage.Claim(successor.id(), header.configEpoch(), header.slots()));
     }
   }
 
   /** Somebody tells this node who serves some slots now. */
   void corrected(BusMessage.Claim claim) {
     ClusterNode node = map.find(claim.id());
-    if (node == null || node.configEpoch >= claim.configEpoch()) {
+    if (node == null || node.configEpoch() >= claim.configEpoch()) {
       return;
     }
     if (node == map.myself()) {
-      cluster.log.warning("Discarding UPDATE message about myself.");
+      context.log().warning("Discarding UPDATE message about myself.");
       return;
     }
     if (node.isReplica()) {
       map.lead(node);
     }
-    node.configEpoch = claim.configEpoch();
-    cluster.changed();
+    node.configEpoch(claim.configEpoch());
+    context.changed();
     claim(node, claim.configEpoch(), claim.slots());
   }
 
@@ -160,66 +178,161 @@ final class SlotClaims {
    * has taken its place and does not know, as it could not write its file before it died. Only one
    * of both can find that, since the other knows the epoch.
    */
-  boolean hasForgotten(ClusterNode sender, BusMessage.Header header) {
+  private boolean hasForgotten(ClusterNode sender, Header header) {
     ClusterNode self = map.myself();
-    return self.primary == sender
-        && self.id.equals(header.primary())
-        && header.configEpoch() > sender.configEpoch;
+    return self.primary() == sender
+        && self.id().equals(header.primary())
+        && header.configEpoch() > sender.configEpoch();
   }
 
   /** Takes up again what this node served before it forgot, as its replica tells it. */
-  void recall(BusMessage.Header replica) {
+  private void recall(Header replica) {
     ClusterNode self = map.myself();
     long epoch = replica.configEpoch();
     BitSet slots = new BitSet();
     replica.slots().stream()
-        .filter(slot -> map.isFree(slot) || map.owner(slot).configEpoch < epoch)
+        .filter(slot -> map.isFree(slot) || map.owner(slot).configEpoch() < epoch)
         .forEach(slots::set);
-    self.configEpoch = Math.max(self.configEpoch, epoch);
-    cluster.log.warning(
-        "My master is my replica: I'm the master, under configEpoch " + self.configEpoch);
-    cluster.server.resumeAsPrimary();
-    cluster.lead(slots);
-    cluster.recovery.tick();
+    self.configEpoch(Math.max(self.configEpoch(), epoch));
+    context
+        .log()
+        .warning(
+            "My master is my replica: I'm the master, under configEpoch " + self.configEpoch());
+    context.server().resumeAsPrimary();
+    roles.lead(slots);
+    failover.checkRestart();
   }
 
   /**
    * Two primaries with one epoch, both made without a vote: that with the smaller id takes a new
    * one, so that in the end no two are alike.
    */
-  void resolveCollision(ClusterNode other) {
+  private void resolveCollision(ClusterNode other) {
     ClusterNode self = map.myself();
     boolean collides =
-        self.isPrimary() && other.isPrimary() && other.configEpoch == self.configEpoch;
-    if (!collides || other.id.compareTo(self.id) <= 0) {
+        self.isPrimary() && other.isPrimary() && other.configEpoch() == self.configEpoch();
+    if (!collides || other.id().compareTo(self.id()) <= 0) {
       return;
     }
-    map.currentEpoch++;
-    self.configEpoch = map.currentEpoch;
-    cluster.changed();
-    cluster.log.verbose(
-        "WARNING: configEpoch collision with node "
-            + other
-            + ". configEpoch set to "
-            + self.configEpoch);
+    self.configEpoch(map.nextEpoch());
+    context.changed();
+    context
+        .log()
+        .verbose(
+            "WARNING: configEpoch collision with node "
+                + other
+                + ". configEpoch set to "
+                + self.configEpoch());
   }
 
-  /** Takes a new epoch without asking anybody; false when this node has the greatest already. */
-  boolean bumpEpoch() {
-    ClusterNode self = map.myself();
-    if (self.configEpoch != 0 && self.configEpoch == map.greatestEpoch()) {
-      return false;
+  /** Takes over whom a node follows, or that it follows nobody. */
+  void learnRole(ClusterNode sender, Header header) {
+    if (header.primary() == null) {
+      if (!sender.isPrimary()) {
+        map.lead(sender);
+        context.changed();
+      }
+      return;
     }
-    takeNewEpoch();
-    return true;
+    if (predatesPromotion(sender, header)) {
+      return;
+    }
+    boolean forgotten = hasForgotten(sender, header);
+    if (sender.isPrimary()) {
+      map.releaseAll(sender);
+      map.becomeReplica(sender);
+      context.changed();
+    }
+    if (forgotten) {
+      recall(header);
+    }
+    ClusterNode primary = map.find(header.primary());
+    if (primary != null && sender.primary() != primary && primary != sender) {
+      map.follow(sender, primary);
+      context.changed();
+    }
   }
 
-  /** Takes an epoch above all that this node has heard of. */
-  void takeNewEpoch() {
-    ClusterNode self = map.myself();
-    map.currentEpoch++;
-    self.configEpoch = map.currentEpoch;
-    cluster.changed();
-    cluster.log.warning("New configEpoch set to " + self.configEpoch);
+  /**
+   * True if a primary claims to follow its own replica under an older epoch. Either the message was
+   * delayed, or the sender restarted with an outdated nodes.conf and that replica will correct it.
+   */
+  private boolean predatesPromotion(ClusterNode sender, Header header) {
+    ClusterNode named = map.find(header.primary());
+    return sender.slotCount() > 0
+        && header.configEpoch() < sender.configEpoch()
+        && named != null
+        && named.primary() == sender
+        && !named.isDoubted();
+  }
+
+  void compareSlots(ClusterNode sender, Header header) {
+    ClusterNode shard = sender.shardPrimary();
+    if (shard != null && !shard.slots().equals(header.slots())) {
+      if (sender.isPrimary()) {
+        claim(sender, header.configEpoch(), header.slots());
+      }
+      correct(sender, header.configEpoch(), header.slots());
+    }
+    resolveCollision(sender);
+  }
+
+  /**
+   * Keys that were loaded must belong somewhere: their slot is this node's if nobody has it, or is
+   * flagged as on its way, so that tools see what has to be mended.
+   */
+  void adoptKeys() {
+    if (map.myself().isReplica() || !policy.adoptsKeys()) {
+      return;
+    }
+    for (int slot = 0; slot < KeySlot.COUNT; slot++) {
+      ClusterNode owner = map.owner(slot);
+      boolean known =
+          owner == map.myself()
+              || map.importingFrom(slot) != null
+              || owner != null && map.unserved().get(slot);
+      if (known || context.server().keysIn(slot) == 0) {
+        continue;
+      }
+      if (owner == null) {
+        context
+            .log()
+            .warning("I have keys for unassigned slot " + slot + ". Taking responsibility for it.");
+        map.assign(slot, map.myself());
+      } else {
+        context
+            .log()
+            .warning(
+                "I have keys for slot "
+                    + slot
+                    + ", but the slot is assigned to another node. Setting it to importing state.");
+        map.importingFrom(slot, owner);
+      }
+      context.changed();
+    }
+  }
+
+  /** Follows {@code sender} if it has replaced this shard's primary without claiming its slots. */
+  void followIfSuccessor(ClusterNode sender) {
+    if (policy.isSuccessor(sender)) {
+      ClusterNode primary = map.myself().shardPrimary();
+      if (primary != null) {
+        map.releaseAll(primary);
+      }
+      roles.reconfigureAsReplicaOf(sender);
+    }
+  }
+
+  /** Takes over the epochs in the header of a peer's message. */
+  void learnEpochs(ClusterNode sender, Header header) {
+    map.observeEpoch(header.currentEpoch());
+    if (!context.server().isOccupied()) {
+      learnSuccessor(sender, header);
+    }
+    // The epoch under which this node is followed is not the sender's.
+    if (header.configEpoch() > sender.configEpoch() && !hasForgotten(sender, header)) {
+      sender.configEpoch(header.configEpoch());
+      context.changed();
+    }
   }
 }

@@ -11,13 +11,17 @@ final class SlotCleaner {
   private static final int KEYS_PER_TURN = 100;
   private static final int WAIT_MS = 10;
 
-  private final Cluster cluster;
+  private final ClusterContext context;
+  private final SlotMigrations migrations;
+  private final MigrationPolicy policy;
   private final BitSet slots;
   private boolean scheduled;
 
-  SlotCleaner(Cluster cluster) {
-    this.cluster = cluster;
-    this.slots = cluster.map.unserved;
+  SlotCleaner(ClusterContext context, SlotMigrations migrations, MigrationPolicy policy) {
+    this.context = context;
+    this.migrations = migrations;
+    this.policy = policy;
+    this.slots = context.map().unserved();
   }
 
   void add(int slot) {
@@ -29,22 +33,21 @@ final class SlotCleaner {
   void resume() {
     if (!scheduled && next() >= 0) {
       scheduled = true;
-      cluster.env.timers().schedule(mayDelete() ? 0 : WAIT_MS, this::clean);
+      context.schedule(mayDelete() ? 0 : WAIT_MS, this::clean);
     }
   }
 
   private boolean mayDelete() {
-    return cluster.server.mayWrite()
-        && (!cluster.strong.isActive() || cluster.strong.consensus.isViewFinal());
+    return !context.server().isPausedOrBusy() && policy.mayDeleteKeys();
   }
 
   /** The next slot to be cleaned; -1 for none. */
   private int next() {
-    if (!cluster.map.myself().isPrimary()) {
+    if (!context.myself().isPrimary()) {
       return -1;
     }
     int slot = slots.nextSetBit(0);
-    while (slot >= 0 && (cluster.migrations.fills(slot) || cluster.strong.needsKeysOf(slot))) {
+    while (slot >= 0 && (migrations.fills(slot) || policy.needsKeysOf(slot))) {
       slot = slots.nextSetBit(slot + 1);
     }
     return slot;
@@ -54,10 +57,10 @@ final class SlotCleaner {
     scheduled = false;
     int left = mayDelete() ? KEYS_PER_TURN : 0;
     for (int slot = next(); slot >= 0 && left > 0; slot = next()) {
-      int deleted = isForeign(slot) ? cluster.server.deleteKeysIn(slot, left) : 0;
+      int deleted = isForeign(slot) ? context.server().deleteKeysIn(slot, left) : 0;
       if (deleted < left) {
         slots.clear(slot);
-        cluster.changed();
+        context.changed();
       }
       left -= deleted;
     }
@@ -66,8 +69,8 @@ final class SlotCleaner {
 
   /** A tool moves keys by hand into a slot that is marked as importing. */
   private boolean isForeign(int slot) {
-    return cluster.strong.isActive()
-        || (cluster.map.owner(slot) != cluster.map.myself()
-            && cluster.map.importingFrom(slot) == null);
+    return !policy.trustsSlotMap()
+        || (context.map().owner(slot) != context.myself()
+            && context.map().importingFrom(slot) == null);
   }
 }

@@ -22,12 +22,23 @@ final class SlotCommands {
   private static final CommandError NOT_PRIMARY =
       new CommandError("ERR Target node is not a master");
 
-  private final Cluster cluster;
+  private final ClusterContext context;
+  private final RoleChanges roles;
+  private final SlotMigrations migrations;
+  private final CommandPolicy policy;
   private final ClusterCommands common;
 
-  /** {@code cluster} is null for a server that is in none. */
-  SlotCommands(Cluster cluster, ClusterCommands common) {
-    this.cluster = cluster;
+  /** Only {@code common} is set on a server without cluster support. */
+  SlotCommands(
+      ClusterContext context,
+      RoleChanges roles,
+      SlotMigrations migrations,
+      CommandPolicy policy,
+      ClusterCommands common) {
+    this.context = context;
+    this.roles = roles;
+    this.migrations = migrations;
+    this.policy = policy;
     this.common = common;
   }
 
@@ -105,7 +116,7 @@ final class SlotCommands {
     }
 
     void add(int slot) {
-      boolean taken = cluster.map.owner(slot) != null;
+      boolean taken = context.map().owner(slot) != null;
       if (taken == add) {
         throw new CommandError("ERR Slot " + slot + " is already " + (add ? "busy" : "unassigned"));
       }
@@ -116,17 +127,8 @@ final class SlotCommands {
     }
 
     void apply(Invocation in) {
-      cluster.strong.assign(slots, add);
-      slots.stream()
-          .forEach(
-              slot -> {
-                cluster.map.importingFrom(slot, null);
-                cluster.map.release(slot);
-                if (add) {
-                  cluster.map.assign(slot, cluster.map.myself());
-                }
-              });
-      cluster.strong.slotsChanged();
+      policy.assign(slots, add);
+      roles.assign(slots, add);
       common.okOnceSaved(in);
     }
   }
@@ -146,11 +148,11 @@ final class SlotCommands {
         .handler(
             common.guarded(
                 in -> {
-                  if (cluster.server.hasKeys()) {
+                  if (context.server().hasKeys()) {
                     throw new CommandError("ERR DB must be empty to perform CLUSTER FLUSHSLOTS.");
                   }
-                  cluster.strong.assign(cluster.map.myself().slots, false);
-                  cluster.map.releaseAll(cluster.map.myself());
+                  policy.assign(context.myself().slots(), false);
+                  context.map().releaseAll(context.myself());
                   common.okOnceSaved(in);
                 }));
   }
@@ -175,23 +177,21 @@ final class SlotCommands {
     if (in.origin().mustObey()) {
       return; // Valkey replicates SETSLOT. Here, as in Redis, replicas learn of slots by gossip.
     }
-    if (cluster.map.myself().isReplica()) {
+    if (context.myself().isReplica()) {
       throw new CommandError("ERR Please use SETSLOT only with masters.");
     }
     int slot = slot(in, 2);
     int count = countWithoutTimeout(in);
     boolean named = count == 5;
     boolean waitsForDisk = false;
-    if (cluster.migrations.gives(slot)) {
+    if (migrations.gives(slot)) {
       throw new CommandError("ERR Slot export in progress.");
     }
-    if (cluster.migrations.takes(slot)) {
+    if (migrations.takes(slot)) {
       throw new CommandError("ERR Slot import in progress.");
     }
-    if (named && cluster.strong.applies() && !(in.is(3, "NODE") && keepsOwnSlots(in, slot))) {
-      throw new CommandError(
-          "ERR Key-by-key slot migration can lose writes under vigil-consistency strong. Use"
-              + " CLUSTER MIGRATESLOTS");
+    if (named && !(in.is(3, "NODE") && keepsOwnSlots(in, slot))) {
+      policy.checkKeyByKeyMigration();
     }
     if (named && in.is(3, "MIGRATING")) {
       migrate(in, slot);
@@ -200,8 +200,8 @@ final class SlotCommands {
     } else if (named && in.is(3, "NODE")) {
       waitsForDisk = give(in, slot);
     } else if (count == 4 && in.is(3, "STABLE")) {
-      cluster.map.importingFrom(slot, null);
-      cluster.map.migratingTo(slot, null);
+      context.map().importingFrom(slot, null);
+      context.map().migratingTo(slot, null);
     } else {
       throw new CommandError(
           "ERR Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER HELP");
@@ -210,7 +210,7 @@ final class SlotCommands {
       common.okOnceSaved(in);
     } else {
       // After a crash the tool sets its marks again, and the new owner claims its slot.
-      cluster.changed();
+      context.changed();
       in.reply().ok();
     }
   }
@@ -228,22 +228,22 @@ final class SlotCommands {
   }
 
   private boolean keepsOwnSlots(Invocation in, int slot) {
-    ClusterNode self = cluster.map.myself();
-    return (cluster.map.owner(slot) == self) == in.text(4).equals(self.id);
+    ClusterNode self = context.myself();
+    return (context.map().owner(slot) == self) == in.text(4).equals(self.id());
   }
 
   private void migrate(Invocation in, int slot) {
-    if (cluster.map.owner(slot) != cluster.map.myself()) {
+    if (context.map().owner(slot) != context.myself()) {
       throw new CommandError("ERR I'm not the owner of hash slot " + slot);
     }
-    cluster.map.migratingTo(slot, primary(in, "I don't know about node"));
+    context.map().migratingTo(slot, primary(in, "I don't know about node"));
   }
 
   private void importSlot(Invocation in, int slot) {
-    if (cluster.map.owner(slot) == cluster.map.myself()) {
+    if (context.map().owner(slot) == context.myself()) {
       throw new CommandError("ERR I'm already the owner of hash slot " + slot);
     }
-    cluster.map.importingFrom(slot, primary(in, "I don't know about node"));
+    context.map().importingFrom(slot, primary(in, "I don't know about node"));
   }
 
   private ClusterNode primary(Invocation in, String otherwise) {
@@ -261,11 +261,11 @@ final class SlotCommands {
    *     has one less, the greater epoch of the new owner settles it
    */
   private boolean give(Invocation in, int slot) {
-    ClusterMap map = cluster.map;
+    ClusterMap map = context.map();
     ClusterNode self = map.myself();
     ClusterNode node = primary(in, "Unknown node");
     boolean mine = map.owner(slot) == self;
-    long keys = cluster.server.keysIn(slot);
+    long keys = context.server().keysIn(slot);
     if (mine && node != self && keys > 0) {
       throw new CommandError(
           "ERR Can't assign hashslot "
@@ -275,33 +275,20 @@ final class SlotCommands {
     if (keys == 0) {
       map.migratingTo(slot, null);
     }
-    map.release(slot);
-    map.assign(slot, node);
+    map.reassign(slot, node);
     if (node == self) {
-      finishImport(slot);
+      roles.finishImport(slot);
     } else if (mine) {
       followAfterLastSlot(node);
     }
-    cluster.server.reviewWaitingClients();
+    context.server().reviewWaitingClients();
     return !mine && node == self;
   }
 
-  /** Moved by hand: only a new epoch makes the others believe it. */
-  private void finishImport(int slot) {
-    if (cluster.map.importingFrom(slot) == null) {
-      return;
-    }
-    if (cluster.claims.bumpEpoch()) {
-      cluster.log.warning("configEpoch updated after importing slot " + slot);
-    }
-    cluster.map.importingFrom(slot, null);
-    cluster.file.save(error -> cluster.gossip.announce(cluster.map.nodes()));
-  }
-
   private void followAfterLastSlot(ClusterNode node) {
-    if (cluster.map.myself().slotCount == 0
-        && cluster.settings.clusterAllowReplicaMigration.get()) {
-      cluster.reconfigureAsReplicaOf(node);
+    if (context.myself().slotCount() == 0
+        && context.settings().clusterAllowReplicaMigration.get()) {
+      roles.reconfigureAsReplicaOf(node);
     }
   }
 
@@ -332,7 +319,7 @@ final class SlotCommands {
                   if (slot < 0 || slot >= KeySlot.COUNT) {
                     throw new CommandError("ERR Invalid slot");
                   }
-                  in.reply().integer(cluster.server.keysIn((int) slot));
+                  in.reply().integer(context.server().keysIn((int) slot));
                 }));
   }
 
@@ -351,7 +338,7 @@ final class SlotCommands {
                     throw new CommandError("ERR Invalid slot or number of keys");
                   }
                   List<byte[]> keys =
-                      cluster.server.keysIn((int) slot, (int) Math.min(most, Integer.MAX_VALUE));
+                      context.server().keysIn((int) slot, (int) Math.min(most, Integer.MAX_VALUE));
                   in.reply().array(keys.size());
                   keys.forEach(in.reply()::bulk);
                 }));

@@ -6,7 +6,6 @@ import io.vigil.core.cluster.SlotMigration.State;
 import io.vigil.core.link.Credentials;
 import io.vigil.core.link.Dialer;
 import io.vigil.core.link.LinkPolicy;
-import io.vigil.core.propagation.Position;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.session.ClientPause.Purpose;
 import java.util.List;
@@ -34,16 +33,14 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
   /** So soon after its writes have stopped the target must have asked for the slots. */
   private static final int PAUSE_MS = 5000;
 
-  private final Cluster cluster;
+  private final ClusterContext context;
+  private final SlotMigrations migrations;
+  private final Handoff handoff;
   private final SlotMigration record;
   private final ClusterNode target;
   private final OutputBuffer changes = new OutputBuffer();
   private final ReplyWriter changeWriter = new ReplyWriter(changes);
-  private final boolean strong;
   private SlotLink link;
-
-  /** The ledger has given up the slots, which the target hears once that has committed. */
-  private boolean releasing;
 
   /** Answers that the target still owes: to AUTH, and to the announcement of the slots. */
   private int awaitedAnswers;
@@ -54,16 +51,23 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
   private long heardMs;
   private long stepMs;
 
-  SlotExport(Cluster cluster, SlotMigration record, ClusterNode target) {
-    this.cluster = cluster;
+  SlotExport(
+      ClusterContext context,
+      SlotMigrations migrations,
+      Handoff handoff,
+      SlotMigration record,
+      ClusterNode target) {
+    this.context = context;
+    this.migrations = migrations;
+    this.handoff = handoff;
     this.record = record;
     this.target = target;
-    this.strong = cluster.strong.isActive();
-    this.heardMs = cluster.nowMs();
+
+    this.heardMs = context.nowMs();
   }
 
-  boolean isStrong() {
-    return strong;
+  Handoff handoff() {
+    return handoff;
   }
 
   SlotMigration record() {
@@ -73,36 +77,34 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
   void start() {
     Dialer dialer =
         new Dialer(
-            cluster.env,
-            cluster.settings.bindSourceAddr.orNull(),
-            cluster.settings.tlsReplication.get());
-    link = new SlotLink(cluster.env.clock(), this);
-    link.dial(dialer, target.address.client(), LinkPolicy.timeout(timeoutMs()));
+            context.env(),
+            context.settings().bindSourceAddr.orNull(),
+            context.settings().tlsReplication.get());
+    link = new SlotLink(context.env().clock(), this);
+    link.dial(dialer, target.address().client(), LinkPolicy.timeout(timeoutMs()));
   }
 
   private long timeoutMs() {
-    return cluster.settings.replTimeoutSeconds.get() * 1000;
+    return context.settings().replTimeoutSeconds.get() * 1000;
   }
 
   private void become(State state) {
-    stepMs = cluster.nowMs();
-    cluster.migrations.become(record, state, "");
+    stepMs = context.nowMs();
+    migrations.become(record, state, "");
   }
 
   // ---- the link
 
   @Override
   public void opened() {
-    String password = cluster.settings.masterAuth.orNull();
-    String user = cluster.settings.masterUser.orNull();
+    String password = context.settings().masterAuth.orNull();
+    String user = context.settings().masterUser.orNull();
     if (link.sendAuth(new Credentials(user, password))) {
       awaitedAnswers++;
     }
     awaitedAnswers++;
     List<String> announcement = SlotMigrations.announcement(record);
-    if (strong) {
-      announcement.addAll(List.of("STRONG", cluster.strong.consensus.view().group()));
-    }
+    announcement.addAll(handoff.establishArguments());
     link.say(announcement);
   }
 
@@ -119,15 +121,15 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
   }
 
   private void heard() {
-    heardMs = cluster.nowMs();
-    record.heardSeconds = cluster.migrations.nowSeconds();
+    heardMs = context.nowMs();
+    record.heardSeconds = migrations.nowSeconds();
   }
 
   @Override
   public void said(String word) {
     heard();
-    if (word.startsWith(SlotImport.PREPARED)) {
-      grant(word.substring(SlotImport.PREPARED.length()).toLowerCase(Locale.ROOT));
+    if (word.startsWith(Handoff.PREPARED)) {
+      grant(word.substring(Handoff.PREPARED.length()).toLowerCase(Locale.ROOT));
       return;
     }
     switch (word) {
@@ -151,7 +153,7 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
   // ---- the copy, and what changes meanwhile
 
   private void copy() {
-    if (cluster.server.copySlots(record.slots, this)) {
+    if (context.server().copySlots(record.slots, this)) {
       copying = true;
       become(State.SNAPSHOTTING);
     }
@@ -208,7 +210,7 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
     for (int i = 0; i < words.count(); i++) {
       changeWriter.bulk(words.array(i), words.offset(i), words.length(i));
     }
-    long most = cluster.server.mostUnsentBytes();
+    long most = context.server().mostUnsentBytes();
     if (most > 0 && changes.pendingBytes() + link.pendingBytes() > most) {
       end(State.FAILED, "The target cannot keep up with the write rate");
     } else if (state == State.REPLICATING) {
@@ -221,40 +223,28 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
 
   private void pauseWhenDue() {
     boolean ready = pauseWanted && record.state() == State.REPLICATING;
-    long most = cluster.settings.slotMigrationMaxFailoverReplBytes.get();
+    long most = context.settings().slotMigrationMaxFailoverReplBytes.get();
     boolean near = most < 0 || link.pendingBytes() <= Math.max(most, LAST_BYTES);
-    if (ready && near && cluster.isFree()) {
-      cluster.server.pauseWrites(Purpose.SLOTS, 2 * PAUSE_MS);
+    if (ready && near && context.isFree()) {
+      context.server().pauseWrites(Purpose.SLOTS, 2 * PAUSE_MS);
       become(State.PAUSED);
       link.say("PAUSED");
     }
   }
 
-  /** {@code targetGroup} is empty outside strong mode. */
+  /** {@code targetGroup} is empty if the target named none. */
   private void grant(String targetGroup) {
-    if (record.state() != State.PAUSED || !isOwner() || strong != Position.isId(targetGroup)) {
+    if (record.state() != State.PAUSED || !isOwner() || !handoff.accepts(targetGroup)) {
       end(State.FAILED, "The target requested the slots at an unexpected stage");
       return;
     }
-    cluster.server.pauseWrites(Purpose.SLOTS, 2 * silenceMs());
+    context.server().pauseWrites(Purpose.SLOTS, 2 * silenceMs());
     become(State.GRANTED);
-    releasing = strong;
-    if (strong) {
-      cluster.strong.transfers.release(record, targetGroup);
-    } else {
-      link.say("FAILOVER-GRANTED");
-    }
-  }
-
-  void ledgerCommitted() {
-    if (releasing) {
-      releasing = false;
-      link.say("FAILOVER-GRANTED");
-    }
+    handoff.release(record, targetGroup, () -> link.say("FAILOVER-GRANTED"));
   }
 
   private long silenceMs() {
-    return Math.max(cluster.timeoutMs(), 2 * SlotImport.TAKE_WITHIN_MS);
+    return Math.max(context.timeoutMs(), 2 * SlotImport.TAKE_WITHIN_MS);
   }
 
   /** True while writes wait for it. */
@@ -263,8 +253,8 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
   }
 
   private boolean isOwner() {
-    ClusterNode self = cluster.map.myself();
-    return record.slots.stream().allMatch(slot -> cluster.map.owner(slot) == self);
+    ClusterNode self = context.myself();
+    return record.slots.stream().allMatch(slot -> context.map().owner(slot) == self);
   }
 
   /** Slots have changed hands: perhaps these. */
@@ -272,7 +262,7 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
     if (isOwner()) {
       return;
     }
-    boolean given = record.slots.stream().allMatch(slot -> cluster.map.owner(slot) == target);
+    boolean given = record.slots.stream().allMatch(slot -> context.map().owner(slot) == target);
     if (given && record.state() == State.GRANTED) {
       end(State.SUCCESS, "");
     } else {
@@ -282,18 +272,13 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
 
   /** Does what is due; called ten times a second. */
   void tick(boolean acknowledge) {
-    long nowMs = cluster.nowMs();
+    long nowMs = context.nowMs();
     State state = record.state();
     if (state == State.GRANTED) {
       boolean fenced = nowMs - stepMs > 2 * SlotImport.TAKE_WITHIN_MS;
-      boolean denied = target.dataReceivedMs - stepMs > 2 * SlotImport.TAKE_WITHIN_MS;
+      boolean denied = target.dataReceivedMs() - stepMs > 2 * SlotImport.TAKE_WITHIN_MS;
       if (fenced && (denied || nowMs - stepMs > silenceMs())) {
-        end(
-            State.FAILED,
-            strong
-                ? "The target has not confirmed yet; it takes the slots once it can reach this"
-                    + " shard"
-                : "The target has not taken the slots");
+        end(State.FAILED, handoff.unconfirmedMessage());
       }
     } else if (state == State.PAUSED && nowMs - stepMs > PAUSE_MS) {
       end(State.FAILED, "The target did not ask for the slots in time");
@@ -315,12 +300,12 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
     if (record.isOver()) {
       return;
     }
-    cluster.migrations.become(record, state, message);
+    migrations.become(record, state, message);
     if (copying) {
-      cluster.server.endCopy();
+      context.server().endCopy();
     }
     link.close("the slot migration has ended");
     changes.clear();
-    cluster.migrations.ended(this);
+    migrations.ended(this);
   }
 }

@@ -20,23 +20,16 @@ final class SlotImport implements Dialog {
   /** A grant that comes later than this after the question is too old to be used. */
   static final int TAKE_WITHIN_MS = 2000;
 
-  /** In strong mode, asks for the slots; the target's group id follows. */
-  static final String PREPARED = "PREPARED=";
-
   private static final int CHECK_MS = 5;
 
   /** For so long a replica may keep the source waiting while its writes are stopped. */
   private static final int SAFETY_MS = 1000;
 
-  private final Cluster cluster;
+  private final ClusterContext context;
+  private final SlotMigrations migrations;
+  private final Handoff handoff;
   private final SlotMigration record;
   private final Session session;
-
-  /** The source shard's group id in strong mode; else null. */
-  private final String sourceGroup;
-
-  /** Runs once the ledger's last change has committed; null if nothing waits. */
-  private Runnable afterCommit;
 
   /** True once the keys that were here before are gone. */
   private boolean prepared;
@@ -45,24 +38,23 @@ final class SlotImport implements Dialog {
   private long requestedMs;
   private long toldReplicas;
 
-  SlotImport(Cluster cluster, SlotMigration record, Session session, String sourceGroup) {
-    this.sourceGroup = sourceGroup;
-    this.cluster = cluster;
+  SlotImport(
+      ClusterContext context,
+      SlotMigrations migrations,
+      Handoff handoff,
+      SlotMigration record,
+      Session session) {
+
+    this.context = context;
+    this.migrations = migrations;
+    this.handoff = handoff;
     this.record = record;
     this.session = session;
-    this.heardMs = cluster.nowMs();
+    this.heardMs = context.nowMs();
   }
 
-  boolean isStrong() {
-    return sourceGroup != null;
-  }
-
-  void ledgerCommitted() {
-    Runnable next = afterCommit;
-    afterCommit = null;
-    if (next != null) {
-      next.run();
-    }
+  Handoff handoff() {
+    return handoff;
   }
 
   SlotMigration record() {
@@ -77,21 +69,21 @@ final class SlotImport implements Dialog {
   /** Answers once the slots are empty and their marks on disk. */
   void start(Deferred answer) {
     record.slots.stream()
-        .filter(slot -> cluster.server.keysIn(slot) > 0)
-        .forEach(cluster.cleaner::add);
+        .filter(slot -> context.server().keysIn(slot) > 0)
+        .forEach(migrations.cleaner()::add);
     awaitEmptySlots(answer);
   }
 
   private void awaitEmptySlots(Deferred answer) {
     if (record.isOver() || session.isClosing()) {
       end(State.FAILED, "The source disconnected");
-    } else if ((isStrong() && !cluster.strong.consensus.isServing())
-        || record.slots.stream().anyMatch(slot -> cluster.server.keysIn(slot) > 0)) {
-      cluster.env.timers().schedule(CHECK_MS, () -> awaitEmptySlots(answer));
+    } else if (!handoff.isReadyToImport()
+        || record.slots.stream().anyMatch(slot -> context.server().keysIn(slot) > 0)) {
+      context.schedule(CHECK_MS, () -> awaitEmptySlots(answer));
     } else {
       prepared = true;
-      cluster.map.unserved.or(record.slots);
-      cluster.file.save(error -> admit(answer, error));
+      context.map().unserved().or(record.slots);
+      context.file().save(error -> admit(answer, error));
     }
   }
 
@@ -109,12 +101,12 @@ final class SlotImport implements Dialog {
   }
 
   private void tellReplicas() {
-    toldReplicas = cluster.server.fullSynchronisations();
-    cluster.migrations.tellReplicas(SlotMigrations.announcement(record));
+    toldReplicas = context.server().fullSynchronisations();
+    migrations.tellReplicas(SlotMigrations.announcement(record));
   }
 
   private void become(State state) {
-    cluster.migrations.become(record, state, "");
+    migrations.become(record, state, "");
   }
 
   // ---- what the source says
@@ -126,10 +118,10 @@ final class SlotImport implements Dialog {
     }
     boolean about = words.count() == 3 && words.is(0, "CLUSTER") && words.is(1, "SYNCSLOTS");
     if (about) {
-      heardMs = cluster.nowMs();
-      record.heardSeconds = cluster.migrations.nowSeconds();
+      heardMs = context.nowMs();
+      record.heardSeconds = migrations.nowSeconds();
       follow(words.text(2).toUpperCase(Locale.ROOT));
-    } else if (!cluster.server.apply(session, record.slots, words)) {
+    } else if (!context.server().apply(session, record.slots, words)) {
       end(
           State.FAILED,
           "The source sent "
@@ -149,7 +141,7 @@ final class SlotImport implements Dialog {
         become(State.WAITING_FOR_PAUSED);
         whenSafe(Long.MAX_VALUE, () -> say("REQUEST-PAUSE"));
       }
-      case "PAUSED" -> whenSafe(cluster.nowMs() + SAFETY_MS, this::ask);
+      case "PAUSED" -> whenSafe(context.nowMs() + SAFETY_MS, this::ask);
       case "FAILOVER-GRANTED" -> takeSlots();
       default -> end(State.FAILED, "The source sent " + word + ", which is not a known message");
     }
@@ -157,30 +149,25 @@ final class SlotImport implements Dialog {
 
   /** Runs {@code next} once a replica has what has come so far, or the time is up. */
   private void whenSafe(long untilMs, Runnable next) {
-    long offset = cluster.server.offset();
-    cluster.env.timers().schedule(0, () -> checkSafety(offset, untilMs, next));
+    long offset = context.server().offset();
+    context.schedule(0, () -> checkSafety(offset, untilMs, next));
   }
 
   private void checkSafety(long offset, long untilMs, Runnable next) {
     if (record.isOver()) {
       return;
     }
-    if (cluster.server.isSafe(offset) || cluster.nowMs() >= untilMs) {
+    if (context.server().isSafe(offset) || context.nowMs() >= untilMs) {
       next.run();
     } else {
-      cluster.env.timers().schedule(CHECK_MS, () -> checkSafety(offset, untilMs, next));
+      context.schedule(CHECK_MS, () -> checkSafety(offset, untilMs, next));
     }
   }
 
   private void ask() {
-    requestedMs = cluster.nowMs();
+    requestedMs = context.nowMs();
     become(State.REQUESTED);
-    if (isStrong()) {
-      cluster.strong.transfers.prepare(record, sourceGroup);
-      afterCommit = () -> say(PREPARED + cluster.strong.consensus.view().group());
-    } else {
-      say("REQUEST-FAILOVER");
-    }
+    handoff.request(record, this::say);
   }
 
   private void say(String word) {
@@ -193,30 +180,15 @@ final class SlotImport implements Dialog {
   }
 
   private void takeSlots() {
-    boolean timely = isStrong() || cluster.nowMs() - requestedMs < TAKE_WITHIN_MS;
+    boolean timely = !handoff.grantExpires() || context.nowMs() - requestedMs < TAKE_WITHIN_MS;
     if (record.state() != State.REQUESTED || !timely) {
       end(State.FAILED, "The source granted the slots too late");
       return;
     }
     become(State.GRANTED);
     // In the stream right behind the last key: a replica that has this has them all.
-    cluster.migrations.tellReplicas(List.of("FINISH", "STATE", "SUCCESS", "NAME", record.name));
-    if (isStrong()) {
-      cluster.strong.transfers.accept(record.name);
-      end(State.SUCCESS, ""); // The map follows the ledger.
-      return;
-    }
-    ClusterNode self = cluster.map.myself();
-    record.slots.stream()
-        .forEach(
-            slot -> {
-              cluster.map.release(slot);
-              cluster.map.assign(slot, self);
-            });
-    cluster.claims.bumpEpoch();
-    cluster.health.update();
-    // Others hear of it once it is on disk, or cannot be.
-    cluster.file.save(error -> cluster.gossip.announce(cluster.map.nodes()));
+    migrations.tellReplicas(List.of("FINISH", "STATE", "SUCCESS", "NAME", record.name));
+    handoff.take(record);
     end(State.SUCCESS, "");
   }
 
@@ -234,8 +206,8 @@ final class SlotImport implements Dialog {
   void review() {
     boolean kept =
         record.slots.stream()
-            .mapToObj(cluster.map::owner)
-            .allMatch(owner -> owner != null && owner.id.equals(record.sourceId));
+            .mapToObj(context.map()::owner)
+            .allMatch(owner -> owner != null && owner.id().equals(record.sourceId));
     if (!kept) {
       end(State.FAILED, "The source does not serve all of the slots any more");
     }
@@ -246,17 +218,17 @@ final class SlotImport implements Dialog {
     if (!prepared) {
       return;
     }
-    // A prepared strong shard must soon ask the source's successor instead.
-    boolean inDoubt = isStrong() && record.state() == State.REQUESTED;
-    if (cluster.nowMs() - heardMs
-        > (inDoubt ? TAKE_WITHIN_MS : cluster.settings.replTimeoutSeconds.get() * 1000)) {
+    // A grant may be waiting, so the target must soon ask the source's successor instead.
+    boolean inDoubt = !handoff.grantExpires() && record.state() == State.REQUESTED;
+    if (context.nowMs() - heardMs
+        > (inDoubt ? TAKE_WITHIN_MS : context.settings().replTimeoutSeconds.get() * 1000)) {
       end(State.FAILED, "The source timed out");
       return;
     }
     if (acknowledge && record.state() != State.WAITING_FOR_ACK) {
       say("ACK");
     }
-    if (toldReplicas != cluster.server.fullSynchronisations()) {
+    if (toldReplicas != context.server().fullSynchronisations()) {
       tellReplicas();
     }
   }
@@ -273,11 +245,11 @@ final class SlotImport implements Dialog {
     if (record.isOver()) {
       return;
     }
-    cluster.migrations.become(record, state, message);
+    migrations.become(record, state, message);
     if (state != State.SUCCESS && prepared) {
-      cluster.migrations.tellReplicas(
+      migrations.tellReplicas(
           List.of("FINISH", "STATE", "FAILED", "NAME", record.name, "MESSAGE", message));
     }
-    cluster.migrations.ended(this);
+    migrations.ended(this);
   }
 }

@@ -85,6 +85,42 @@ final class SlotMigration {
     this.heardSeconds = nowSeconds;
   }
 
+  String name() {
+    return name;
+  }
+
+  boolean export() {
+    return export;
+  }
+
+  BitSet slots() {
+    return slots;
+  }
+
+  String sourceId() {
+    return sourceId;
+  }
+
+  String targetId() {
+    return targetId;
+  }
+
+  long createdSeconds() {
+    return createdSeconds;
+  }
+
+  long updatedSeconds() {
+    return updatedSeconds;
+  }
+
+  long heardSeconds() {
+    return heardSeconds;
+  }
+
+  long copiedBytes() {
+    return copiedBytes;
+  }
+
   State state() {
     return state;
   }

@@ -21,12 +21,20 @@ import java.util.Locale;
 
 /** The subcommands of CLUSTER that move slots with their keys: see {@link SlotMigrations}. */
 final class SlotMigrationCommands {
-  private final Cluster cluster;
+  private final ClusterContext context;
+  private final SlotMigrations migrations;
+  private final CommandPolicy policy;
   private final ClusterCommands common;
 
-  /** {@code cluster} is null for a server that is in none. */
-  SlotMigrationCommands(Cluster cluster, ClusterCommands common) {
-    this.cluster = cluster;
+  /** Only {@code common} is set on a server without cluster support. */
+  SlotMigrationCommands(
+      ClusterContext context,
+      SlotMigrations migrations,
+      CommandPolicy policy,
+      ClusterCommands common) {
+    this.context = context;
+    this.migrations = migrations;
+    this.policy = policy;
     this.common = common;
   }
 
@@ -55,7 +63,7 @@ final class SlotMigrationCommands {
   private record Move(BitSet slots, ClusterNode target) {}
 
   private void migrate(Invocation in) {
-    if (cluster.map.myself().isReplica()) {
+    if (context.myself().isReplica()) {
       throw new CommandError("ERR Slot migration can only be used on primary nodes.");
     }
     List<Move> moves = new ArrayList<>();
@@ -80,12 +88,8 @@ final class SlotMigrationCommands {
       at += 2;
     }
     all.stream().forEach(this::requireAtRest);
-    if (cluster.strong.applies()
-        && (!cluster.strong.consensus.isServing()
-            || all.stream().anyMatch(cluster.strong::withholds))) {
-      throw new CommandError("TRYAGAIN This primary does not serve these slots at the moment");
-    }
-    moves.forEach(move -> cluster.migrations.give(move.slots, move.target));
+    policy.checkExport(all);
+    moves.forEach(move -> migrations.give(move.slots(), move.target));
     in.reply().ok();
   }
 
@@ -125,7 +129,7 @@ final class SlotMigrationCommands {
 
   private void requireOwn(BitSet slots) {
     ClusterNode owner = ownerOf(slots);
-    if (owner != cluster.map.myself()) {
+    if (owner != context.myself()) {
       throw new CommandError("ERR Slots are not served by this node.");
     }
   }
@@ -133,7 +137,7 @@ final class SlotMigrationCommands {
   private ClusterNode ownerOf(BitSet slots) {
     ClusterNode owner = null;
     for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
-      ClusterNode next = cluster.map.owner(slot);
+      ClusterNode next = context.map().owner(slot);
       if (next == null) {
         throw new CommandError("ERR Slot " + slot + " has no node served.");
       }
@@ -149,11 +153,11 @@ final class SlotMigrationCommands {
     if (!ClusterNode.isId(id)) {
       throw new CommandError("ERR Invalid node name: " + id);
     }
-    ClusterNode node = cluster.map.find(id);
+    ClusterNode node = context.map().find(id);
     if (node == null) {
       throw new CommandError("ERR Unknown node name: " + id);
     }
-    if (node == cluster.map.myself()) {
+    if (node == context.myself()) {
       throw new CommandError("ERR Target node can not be this node.");
     }
     if (node.isReplica()) {
@@ -163,10 +167,10 @@ final class SlotMigrationCommands {
   }
 
   private void requireAtRest(int slot) {
-    if (cluster.migrations.gives(slot)) {
+    if (migrations.gives(slot)) {
       throw new CommandError("ERR I am already migrating slot " + slot + ".");
     }
-    if (cluster.map.migratingTo(slot) != null || cluster.map.importingFrom(slot) != null) {
+    if (context.map().isInTransit(slot)) {
       throw new CommandError("ERR Slots are being manually migrated");
     }
   }
@@ -180,7 +184,7 @@ final class SlotMigrationCommands {
         .handler(
             common.guarded(
                 in -> {
-                  if (!cluster.migrations.cancel()) {
+                  if (!migrations.cancel()) {
                     throw new CommandError("ERR No migrations ongoing");
                   }
                   in.reply().ok();
@@ -195,24 +199,24 @@ final class SlotMigrationCommands {
   }
 
   private void list(Invocation in) {
-    Collection<SlotMigration> records = cluster.migrations.records();
+    Collection<SlotMigration> records = migrations.records();
     in.reply().array(records.size());
     records.forEach(record -> tell(record, in.reply()));
   }
 
   private static void tell(SlotMigration record, ReplyWriter out) {
-    boolean named = record.sourceId != null;
+    boolean named = record.sourceId() != null;
     out.map(named ? 12 : 10);
-    text(out, "name", record.name);
-    text(out, "operation", record.export ? "EXPORT" : "IMPORT");
+    text(out, "name", record.name());
+    text(out, "operation", record.export() ? "EXPORT" : "IMPORT");
     text(out, "slot_ranges", record.ranges());
     if (named) {
-      text(out, "target_node", record.targetId);
-      text(out, "source_node", record.sourceId);
+      text(out, "target_node", record.targetId());
+      text(out, "source_node", record.sourceId());
     }
-    number(out, "create_time", record.createdSeconds);
-    number(out, "last_update_time", record.updatedSeconds);
-    number(out, "last_ack_time", record.heardSeconds);
+    number(out, "create_time", record.createdSeconds());
+    number(out, "last_update_time", record.updatedSeconds());
+    number(out, "last_ack_time", record.heardSeconds());
     text(out, "state", record.state().word());
     text(out, "message", record.message());
     number(out, "cow_size", 0);
@@ -245,12 +249,12 @@ final class SlotMigrationCommands {
     }
     if (in.is(2, "CONF") && fromPrimary) {
       if (in.count() == 5 && in.is(3, "ASM-TASK")) {
-        RedisSlotMigration.taskChanged(cluster, in.text(4));
+        RedisSlotMigration.taskChanged(context, in.text(4));
       }
     } else if (in.is(2, "ESTABLISH")) {
       establish(in, fromPrimary);
     } else if (in.is(2, "OUTCOME") && in.count() == 5) {
-      in.reply().bulk(cluster.strong.transfers.outcome(in.text(3), in.text(4)));
+      in.reply().bulk(policy.outcome(in.text(3), in.text(4)));
     } else if (in.is(2, "FINISH") && fromPrimary) {
       finish(in);
     } else if (!isStep(in)) {
@@ -289,33 +293,31 @@ final class SlotMigrationCommands {
     }
     BitSet slots = new BitSet(KeySlot.COUNT);
     int end = readRanges(in, 8, slots);
-    boolean strong =
+    boolean grouped =
         end + 2 == in.count() && in.is(end, "STRONG") && Position.isId(in.text(end + 1));
-    if (end != in.count() && !strong) {
+    if (end != in.count() && !grouped) {
       throw CommandError.SYNTAX;
     }
     String name = in.text(6);
     if (fromPrimary) {
-      cluster.migrations.watch(name, slots);
+      migrations.watch(name, slots);
       return;
     }
     ClusterNode source = source(in.text(4), slots);
     if (!in.mayBlock()) {
       throw new CommandError("ERR Slots cannot be imported inside a transaction or script");
     }
-    if (strong != cluster.strong.applies()) {
-      throw new CommandError("ERR Source and target must have the same vigil-consistency");
-    }
-    cluster.migrations.take(
-        name, slots, source, strong ? in.text(end + 1) : null, in.session(), in.defer());
+    String sourceGroup = grouped ? in.text(end + 1) : null;
+    policy.checkImport(sourceGroup);
+    migrations.take(name, slots, source, sourceGroup, in.session(), in.defer());
   }
 
   private ClusterNode source(String id, BitSet slots) {
-    ClusterNode self = cluster.map.myself();
+    ClusterNode self = context.myself();
     if (self.isReplica()) {
       throw new CommandError("ERR Slot migration can only be used on primary nodes.");
     }
-    ClusterNode source = cluster.map.find(id);
+    ClusterNode source = context.map().find(id);
     if (source == null) {
       throw new CommandError("ERR Target node does not know the source node");
     }
@@ -325,13 +327,7 @@ final class SlotMigrationCommands {
     if (ownerOf(slots) != source) {
       throw new CommandError("ERR Target node does not agree about current slot ownership");
     }
-    boolean busy =
-        slots.stream()
-            .anyMatch(
-                slot ->
-                    cluster.migrations.takes(slot)
-                        || cluster.strong.needsKeysOf(slot)
-                        || cluster.map.importingFrom(slot) != null);
+    boolean busy = slots.stream().anyMatch(migrations::expectsKeysOf);
     if (busy) {
       throw new CommandError("ERR Slot import in progress.");
     }
@@ -345,6 +341,6 @@ final class SlotMigrationCommands {
       throw CommandError.SYNTAX;
     }
     String message = in.count() > 8 ? in.text(8) : "";
-    cluster.migrations.watched(in.text(6), in.is(4, "SUCCESS"), message);
+    migrations.watched(in.text(6), in.is(4, "SUCCESS"), message);
   }
 }

@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Moves slots with their keys to another node while both serve clients, who notice nothing but a
@@ -39,7 +40,10 @@ import java.util.List;
 final class SlotMigrations implements LocalServer.Changes {
   private static final int ACK_EVERY_MS = 1000;
 
-  private final Cluster cluster;
+  private final ClusterContext context;
+  private final MigrationPolicy policy;
+  private final Handoff standard;
+  private final SlotCleaner cleaner;
   private final List<SlotExport> exports = new ArrayList<>();
   private final List<SlotImport> imports = new ArrayList<>();
 
@@ -48,8 +52,11 @@ final class SlotMigrations implements LocalServer.Changes {
 
   private long acknowledgedMs;
 
-  SlotMigrations(Cluster cluster) {
-    this.cluster = cluster;
+  SlotMigrations(ClusterContext context, MigrationPolicy policy, Membership membership) {
+    this.context = context;
+    this.policy = policy;
+    this.standard = new EpochHandoff(context, membership);
+    this.cleaner = new SlotCleaner(context, this, policy);
   }
 
   /** The newest first. */
@@ -57,8 +64,12 @@ final class SlotMigrations implements LocalServer.Changes {
     return records;
   }
 
+  SlotCleaner cleaner() {
+    return cleaner;
+  }
+
   long nowSeconds() {
-    return cluster.env.clock().wallMs() / 1000;
+    return context.env().clock().wallMs() / 1000;
   }
 
   // ---- begin
@@ -67,15 +78,16 @@ final class SlotMigrations implements LocalServer.Changes {
   void give(BitSet slots, ClusterNode target) {
     SlotMigration record =
         new SlotMigration(
-            cluster.env.entropy().nextId(),
+            context.env().entropy().nextId(),
             true,
             slots,
-            cluster.map.myself().id,
-            target.id,
+            context.myself().id(),
+            target.id(),
             State.CONNECTING,
             nowSeconds());
     note(record);
-    SlotExport export = new SlotExport(cluster, record, target);
+    SlotExport export =
+        new SlotExport(context, this, policy.exportHandoff(standard), record, target);
     exports.add(export);
     listen();
     export.start();
@@ -94,22 +106,23 @@ final class SlotMigrations implements LocalServer.Changes {
             name,
             false,
             slots,
-            source.id,
-            cluster.map.myself().id,
+            source.id(),
+            context.myself().id(),
             State.WAITING_FOR_ACK,
             nowSeconds());
     note(record);
-    SlotImport taken = new SlotImport(cluster, record, session, sourceGroup);
+    SlotImport taken =
+        new SlotImport(context, this, policy.importHandoff(sourceGroup, standard), record, session);
     imports.add(taken);
-    cluster.strong.slotsChanged();
+    policy.importStarted();
     listen();
     taken.start(answer);
   }
 
   /** This replica's primary takes slots, whose keys follow. */
   void watch(String name, BitSet slots) {
-    cluster.map.unserved.or(slots);
-    cluster.changed();
+    context.map().unserved().or(slots);
+    context.changed();
     if (find(name) == null) {
       note(new SlotMigration(name, false, slots, null, null, State.ON_PRIMARY, nowSeconds()));
     }
@@ -122,8 +135,8 @@ final class SlotMigrations implements LocalServer.Changes {
       return;
     }
     if (success) {
-      cluster.map.unserved.andNot(record.slots);
-      cluster.changed();
+      context.map().unserved().andNot(record.slots);
+      context.changed();
     }
     become(record, success ? State.SUCCESS : State.FAILED, message);
   }
@@ -138,13 +151,13 @@ final class SlotMigrations implements LocalServer.Changes {
   }
 
   private void note(SlotMigration record) {
-    cluster.log.notice("Slot migration: " + record + " begins.");
+    context.log().notice("Slot migration: " + record + " begins.");
     records.addFirst(record);
     forgetOld();
   }
 
   private void forgetOld() {
-    long left = cluster.settings.clusterSlotMigrationLogMaxLen.get();
+    long left = context.settings().clusterSlotMigrationLogMaxLen.get();
     for (Iterator<SlotMigration> each = records.iterator(); each.hasNext(); ) {
       if (each.next().isOver() && --left < 0) {
         each.remove();
@@ -159,9 +172,9 @@ final class SlotMigrations implements LocalServer.Changes {
     record.become(state, message, nowSeconds());
     String reason = message.isEmpty() ? "" : ": " + message;
     if (record.isOver()) {
-      cluster.log.notice("Slot migration: " + record + " has ended, " + state.word() + reason);
+      context.log().notice("Slot migration: " + record + " has ended, " + state.word() + reason);
     } else {
-      cluster.log.verbose("Slot migration: " + record + " is " + state.word());
+      context.log().verbose("Slot migration: " + record + " is " + state.word());
     }
   }
 
@@ -182,7 +195,7 @@ final class SlotMigrations implements LocalServer.Changes {
   }
 
   void tellReplicas(List<String> about) {
-    cluster.server.tellReplicas(sentence(about));
+    context.server().tellReplicas(sentence(about));
   }
 
   @Override
@@ -196,12 +209,12 @@ final class SlotMigrations implements LocalServer.Changes {
 
   @Override
   public void writtenEverywhere() {
-    endAll(State.FAILED, "A command has changed keys of many slots meanwhile");
+    failAll("A command has changed keys of many slots meanwhile");
   }
 
   void tick() {
-    boolean acknowledge = cluster.nowMs() - acknowledgedMs >= ACK_EVERY_MS;
-    acknowledgedMs = acknowledge ? cluster.nowMs() : acknowledgedMs;
+    boolean acknowledge = context.nowMs() - acknowledgedMs >= ACK_EVERY_MS;
+    acknowledgedMs = acknowledge ? context.nowMs() : acknowledgedMs;
     List.copyOf(exports).forEach(export -> export.tick(acknowledge));
     List.copyOf(imports).forEach(taken -> taken.tick(acknowledge));
   }
@@ -237,20 +250,15 @@ final class SlotMigrations implements LocalServer.Changes {
     return exports.isEmpty() && imports.isEmpty();
   }
 
-  /** True while a migration runs that does not go through the shards' ledgers. */
-  boolean hasAsynchronous() {
-    return !exports.stream().allMatch(SlotExport::isStrong)
-        || !imports.stream().allMatch(SlotImport::isStrong);
+  /** The handoffs of all running migrations; a copy. */
+  List<Handoff> handoffs() {
+    return Stream.concat(
+            exports.stream().map(SlotExport::handoff), imports.stream().map(SlotImport::handoff))
+        .toList();
   }
 
   boolean holdsWrites() {
     return exports.stream().anyMatch(SlotExport::holdsWrites);
-  }
-
-  /** All changes of this strong shard's ledger have committed. */
-  void ledgerCommitted() {
-    List.copyOf(exports).forEach(SlotExport::ledgerCommitted);
-    List.copyOf(imports).forEach(SlotImport::ledgerCommitted);
   }
 
   /** True while the slot is on its way from this node. */
@@ -263,6 +271,11 @@ final class SlotMigrations implements LocalServer.Changes {
     return imports.stream().anyMatch(taken -> taken.record().slots.get(slot));
   }
 
+  /** True if {@code slot} is being imported in any way, or the policy needs its keys. */
+  boolean expectsKeysOf(int slot) {
+    return takes(slot) || policy.needsKeysOf(slot) || context.map().importingFrom(slot) != null;
+  }
+
   // ---- end
 
   /** An operator gives up what this node gives away; false where there is nothing. */
@@ -273,15 +286,15 @@ final class SlotMigrations implements LocalServer.Changes {
   }
 
   /** This node is not what it was: what was under way is given up. */
-  void endAll(State state, String message) {
-    List.copyOf(exports).forEach(export -> export.end(state, message));
-    List.copyOf(imports).forEach(taken -> taken.end(state, message));
+  void failAll(String message) {
+    List.copyOf(exports).forEach(export -> export.end(State.FAILED, message));
+    List.copyOf(imports).forEach(taken -> taken.end(State.FAILED, message));
   }
 
   void ended(SlotExport export) {
     exports.remove(export);
     if (!holdsWrites()) {
-      cluster.server.resumeWrites(Purpose.SLOTS);
+      context.server().resumeWrites(Purpose.SLOTS);
     }
     listen();
     forgetOld();
@@ -289,12 +302,12 @@ final class SlotMigrations implements LocalServer.Changes {
 
   void ended(SlotImport taken) {
     imports.remove(taken);
-    cluster.cleaner.resume();
+    cleaner.resume();
     listen();
     forgetOld();
   }
 
   private void listen() {
-    cluster.server.hearChanges(exports.isEmpty() && imports.isEmpty() ? null : this);
+    context.server().hearChanges(exports.isEmpty() && imports.isEmpty() ? null : this);
   }
 }

@@ -12,15 +12,15 @@ import java.util.BitSet;
 final class SlotSizes {
   private static final int KEYS_PER_TURN = 5000;
 
-  private final Cluster cluster;
+  private final ClusterContext context;
   private final BitSet slots;
   private final long[] bytes = new long[KeySlot.COUNT];
   private int slot;
   private long cursor;
   private int keys;
 
-  SlotSizes(Cluster cluster, BitSet slots) {
-    this.cluster = cluster;
+  SlotSizes(ClusterContext context, BitSet slots) {
+    this.context = context;
     this.slots = slots;
     this.slot = slots.nextSetBit(0);
   }
@@ -34,7 +34,7 @@ final class SlotSizes {
   boolean step() {
     keys = 0;
     while (slot >= 0 && keys < KEYS_PER_TURN) {
-      cursor = cluster.server.measureKeysIn(slot, cursor, this::add);
+      cursor = context.server().measureKeysIn(slot, cursor, this::add);
       if (cursor == 0) {
         slot = slots.nextSetBit(slot + 1);
       }
@@ -49,7 +49,7 @@ final class SlotSizes {
 
   /** Goes on in further turns, and then calls {@code ready}. */
   void finish(Runnable ready) {
-    cluster.env.timers().schedule(0, () -> finishStep(ready));
+    context.schedule(0, () -> finishStep(ready));
   }
 
   private void finishStep(Runnable ready) {

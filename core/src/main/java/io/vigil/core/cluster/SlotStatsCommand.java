@@ -34,12 +34,14 @@ final class SlotStatsCommand {
   private static final CommandError WRONG_LIMIT =
       new CommandError("ERR Limit has to lie in between 1 and 16384 (maximum number of slots).");
 
-  private final Cluster cluster;
+  private final ClusterContext context;
+  private final SlotUsage usage;
   private final ClusterCommands common;
 
-  /** {@code cluster} is null for a server that is in none. */
-  SlotStatsCommand(Cluster cluster, ClusterCommands common) {
-    this.cluster = cluster;
+  /** Only {@code common} is set on a server without cluster support. */
+  SlotStatsCommand(ClusterContext context, SlotUsage usage, ClusterCommands common) {
+    this.context = context;
+    this.usage = usage;
     this.common = common;
   }
 
@@ -92,7 +94,7 @@ final class SlotStatsCommand {
   }
 
   private List<Metric> metrics() {
-    return cluster.settings.clusterSlotStatsEnabled.is("no") ? Metric.FREE : Metric.ALL;
+    return context.settings().clusterSlotStatsEnabled.is("no") ? Metric.FREE : Metric.ALL;
   }
 
   // ---- SLOTSRANGE
@@ -104,7 +106,7 @@ final class SlotStatsCommand {
       throw new CommandError(
           "ERR Start slot number " + first + " is greater than end slot number " + last);
     }
-    BitSet wanted = cluster.slots();
+    BitSet wanted = context.map().shardSlots();
     wanted.clear(0, first);
     wanted.clear(last + 1, KeySlot.COUNT);
     List<Integer> slots = wanted.stream().boxed().toList();
@@ -151,12 +153,14 @@ final class SlotStatsCommand {
             .orElseThrow(() -> UNKNOWN_METRIC);
     Order order = Order.of(in, 4);
     if (metric == Metric.MEMORY_BYTES) {
-      List<Integer> all = cluster.slots().stream().boxed().toList();
+      List<Integer> all = context.map().shardSlots().stream().boxed().toList();
       answer(in, all, sizes -> sorted(all, sizes::bytes, order));
     } else {
       List<Integer> first =
           sorted(
-              cluster.slots().stream().boxed().toList(), slot -> value(metric, slot, null), order);
+              context.map().shardSlots().stream().boxed().toList(),
+              slot -> value(metric, slot, null),
+              order);
       answer(in, first, sizes -> first);
     }
   }
@@ -184,7 +188,7 @@ final class SlotStatsCommand {
     if (metrics.contains(Metric.MEMORY_BYTES)) {
       measured.forEach(slots::set);
     }
-    SlotSizes sizes = new SlotSizes(cluster, slots);
+    SlotSizes sizes = new SlotSizes(context, slots);
     Consumer<ReplyWriter> answer = reply -> write(reply, metrics, chosen.apply(sizes), sizes);
     boolean done = sizes.step();
     while (!done && !in.mayBlock()) {
@@ -214,11 +218,11 @@ final class SlotStatsCommand {
 
   private long value(Metric metric, int slot, SlotSizes sizes) {
     return switch (metric) {
-      case KEY_COUNT -> cluster.server.keysIn(slot);
+      case KEY_COUNT -> context.server().keysIn(slot);
       case MEMORY_BYTES -> sizes.bytes(slot);
-      case CPU_USEC -> cluster.usage.micros(slot);
-      case NETWORK_BYTES_IN -> cluster.usage.receivedBytes(slot);
-      case NETWORK_BYTES_OUT -> cluster.usage.sentBytes(slot);
+      case CPU_USEC -> usage.micros(slot);
+      case NETWORK_BYTES_IN -> usage.receivedBytes(slot);
+      case NETWORK_BYTES_OUT -> usage.sentBytes(slot);
     };
   }
 }

@@ -8,6 +8,7 @@ import io.vigil.core.spec.CommandError;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Moves slots between the ledgers of two strong shards by two-phase commit. Each step commits in
@@ -20,35 +21,51 @@ import java.util.Map;
  * 4. source: outgoing removed
  * </pre>
  */
-final class SlotTransfers {
+final class SlotTransfers implements MigrationPolicy {
 
   private static final String OUTGOING = "outgoing";
   private static final String PENDING = "pending";
   private static final String UNKNOWN = "unknown";
 
-  private final Cluster cluster;
+  private final ClusterContext context;
   private final StrongShard shard;
   private final Map<String, Inquiry> inquiries = new LinkedHashMap<>();
 
-  SlotTransfers(Cluster cluster, StrongShard shard) {
-    this.cluster = cluster;
+  SlotTransfers(ClusterContext context, StrongShard shard) {
+    this.context = context;
     this.shard = shard;
   }
 
-  void prepare(SlotMigration migration, String sourceGroup) {
-    shard.record(
-        shard
-            .ledger()
-            .with(
-                new SlotLedger.Transfer(
-                    migration.name, true, sourceGroup, migration.sourceId, migration.slots)));
+  @Override
+  public Handoff exportHandoff(Handoff standard) {
+    return shard.isActive() ? new LedgerHandoff(shard, this, null) : standard;
   }
 
-  void release(SlotMigration migration, String targetGroup) {
-    SlotLedger.Transfer transfer =
-        new SlotLedger.Transfer(
-            migration.name, false, targetGroup, migration.targetId, migration.slots);
-    shard.record(shard.ledger().withOwned(migration.slots, false).with(transfer));
+  @Override
+  public Handoff importHandoff(String sourceGroup, Handoff standard) {
+    return sourceGroup != null ? new LedgerHandoff(shard, this, sourceGroup) : standard;
+  }
+
+  @Override
+  public void importStarted() {
+    shard.slotsChanged();
+  }
+
+  @Override
+  public boolean mayDeleteKeys() {
+    return !shard.isActive() || shard.consensus.isViewFinal();
+  }
+
+  /** True unless the log has settled that this shard needs no key of {@code slot}. */
+  @Override
+  public boolean needsKeysOf(int slot) {
+    return shard.isActive()
+        && (shard.ledger().owned().get(slot) || shard.ledger().moving(true).get(slot));
+  }
+
+  @Override
+  public boolean trustsSlotMap() {
+    return !shard.isActive();
   }
 
   void accept(String name) {
@@ -59,9 +76,9 @@ final class SlotTransfers {
   }
 
   /** Answers the other shard. The reply waits for a commit, so a deposed primary sends none. */
-  String outcome(String group, String name) {
+  String outcome(String group, String name, boolean running) {
     Consensus consensus = shard.consensus;
-    boolean dissolved = !consensus.view().isActive() && cluster.map.myself().isPrimary();
+    boolean dissolved = !consensus.view().isActive() && context.myself().isPrimary();
     if (!consensus.view().group().equals(group) || !(consensus.isServing() || dissolved)) {
       throw new CommandError("ERR This node is not the serving primary of that shard");
     }
@@ -70,11 +87,11 @@ final class SlotTransfers {
     if (transfer != null) {
       return transfer.incoming() ? PENDING : OUTGOING;
     }
-    return cluster.migrations.isRunning(name) ? PENDING : UNKNOWN;
+    return running ? PENDING : UNKNOWN;
   }
 
   /** Asks about the committed transfers whose migration link is gone. */
-  void resolve() {
+  void resolve(Predicate<String> running) {
     List<SlotLedger.Transfer> open =
         shard.consensus.isServing() ? shard.ledger().transfers() : List.of();
     for (Inquiry inquiry : List.copyOf(inquiries.values())) {
@@ -83,7 +100,7 @@ final class SlotTransfers {
       }
     }
     for (SlotLedger.Transfer transfer : open) {
-      if (shard.consensus.isViewFinal() && !cluster.migrations.isRunning(transfer.name())) {
+      if (shard.consensus.isViewFinal() && !running.test(transfer.name())) {
         inquiries.computeIfAbsent(transfer.name(), name -> new Inquiry(transfer)).ask();
       }
     }
@@ -101,11 +118,11 @@ final class SlotTransfers {
 
     void ask() {
       LinkPolicy policy = LinkPolicy.SLOT_OUTCOME;
-      if (cluster.nowMs() - askedMs < (link == null ? policy.redialMs() : policy.silenceMs())) {
+      if (context.nowMs() - askedMs < (link == null ? policy.redialMs() : policy.silenceMs())) {
         return;
       }
       close();
-      askedMs = cluster.nowMs();
+      askedMs = context.nowMs();
       ClusterNode node = nextNode();
       if (node != null && node.hasAddress()) {
         link = shard.log.connect(StrongShard.endpoint(node), policy, this);
@@ -114,12 +131,12 @@ final class SlotTransfers {
 
     /** The recorded node may be gone, so every other attempt tries one of all primaries. */
     private ClusterNode nextNode() {
-      ClusterNode known = cluster.map.find(transfer.node());
+      ClusterNode known = context.map().find(transfer.node());
       if (attempts++ % 2 == 0 && known != null && !known.isDoubted()) {
         return known.shardPrimary();
       }
       List<ClusterNode> primaries =
-          cluster.map.nodes().stream()
+          context.map().nodes().stream()
               .filter(node -> node.isPrimary() && node.isConnected() && !node.isDoubted())
               .toList();
       return primaries.isEmpty()
@@ -138,13 +155,16 @@ final class SlotTransfers {
     private void answered(Reply reply) {
       close();
       if (!(reply instanceof Reply.Bulk answer)) {
-        cluster.log.verbose(
-            "No outcome of the slot migration " + transfer.name() + " yet: " + reply);
+        context
+            .log()
+            .verbose("No outcome of the slot migration " + transfer.name() + " yet: " + reply);
       } else if (shard.consensus.isServing() && shard.ledger().find(transfer.name()) != null) {
         if (answer.text().equals(UNKNOWN)) {
           shard.record(shard.ledger().without(transfer));
         } else if (answer.text().equals(OUTGOING) && transfer.incoming()) {
-          cluster.log.notice("Completing the interrupted slot migration " + transfer.name() + ".");
+          context
+              .log()
+              .notice("Completing the interrupted slot migration " + transfer.name() + ".");
           accept(transfer.name());
         }
       }

@@ -14,7 +14,8 @@ import io.vigil.core.cluster.BusMessage.Type;
  * Redis lacks, and no ACL permission.
  */
 final class Upstream {
-  private final Cluster cluster;
+  private final ClusterContext context;
+  private final Failover failover;
   private final LocalServer server;
 
   /** The IP that the replication link last connected to; null if none since the source changed. */
@@ -28,14 +29,15 @@ final class Upstream {
 
   private boolean busReconnected;
 
-  Upstream(Cluster cluster) {
-    this.cluster = cluster;
-    this.server = cluster.server;
+  Upstream(ClusterContext context, Failover failover) {
+    this.context = context;
+    this.failover = failover;
+    this.server = context.server();
   }
 
   private ClusterNode source() {
-    ClusterNode sibling = cluster.fencing.catchUpSource();
-    return sibling != null ? sibling : cluster.map.myself().primary;
+    ClusterNode sibling = failover.fencing.catchUpSource();
+    return sibling != null ? sibling : context.myself().primary();
   }
 
   private boolean follows(NodeAddress address) {
@@ -48,14 +50,14 @@ final class Upstream {
     boolean redial = wrongHost || busReconnected && server.isDialing();
     wrongHost = false;
     busReconnected = false;
-    if (source != null && source.hasAddress() && (redial || !follows(source.address))) {
+    if (source != null && source.hasAddress() && (redial || !follows(source.address()))) {
       peerHost = null;
       pendingSync = null;
       suspended = false;
-      server.follow(source.address.host(), source.address.port());
+      server.follow(source.address().host(), source.address().port());
     }
-    boolean catchingUp = cluster.fencing.catchUpSource() != null && follows(source.address);
-    boolean fenced = cluster.fence.isActive() && !catchingUp;
+    boolean catchingUp = failover.fencing.catchUpSource() != null && follows(source.address());
+    boolean fenced = failover.fence.isActive() && !catchingUp;
     if (fenced != suspended) {
       suspended = fenced;
       server.suspend(fenced);
@@ -64,7 +66,7 @@ final class Upstream {
 
   /** The replication link has connected to {@code peerAddress}; {@code sync} sends its PSYNC. */
   void verify(String peerAddress, Runnable sync) {
-    if (cluster.env.hasBug(PlantedBug.CLUSTER_SYNC_SOURCE_NOT_VERIFIED)) {
+    if (context.env().hasBug(PlantedBug.CLUSTER_SYNC_SOURCE_NOT_VERIFIED)) {
       sync.run();
       return;
     }
@@ -72,20 +74,20 @@ final class Upstream {
     pendingSync = sync;
     ClusterNode source = source();
     if (source != null) {
-      cluster.gossip.greet(source.link, Type.PING);
+      failover.gossip.greet(failover.bus.outbound(source), Type.PING);
     }
   }
 
   /** A PONG with the expected id has arrived on an outbound link, possibly its first. */
   void replied(BusLink link, Header header) {
-    ClusterNode node = link.node;
+    ClusterNode node = link.node();
     if (node != source()) {
       return;
     }
-    busReconnected |= !link.verified;
+    busReconnected |= !node.isConnected();
     wrongHost = peerHost != null && !peerHost.equals(link.remoteHost());
-    boolean samePort = header.address().port() == node.address.port();
-    if (pendingSync != null && !wrongHost && samePort && follows(node.address)) {
+    boolean samePort = header.address().port() == node.address().port();
+    if (pendingSync != null && !wrongHost && samePort && follows(node.address())) {
       Runnable sync = pendingSync;
       pendingSync = null;
       sync.run();

@@ -12,81 +12,80 @@ import java.util.BitSet;
 final class Voting {
   private static final int PATIENCE_TIMEOUTS = 2;
 
-  private final Cluster cluster;
+  private final ClusterContext context;
+  private final Failover failover;
   private final ClusterMap map;
 
-  Voting(Cluster cluster) {
-    this.cluster = cluster;
-    this.map = cluster.map;
+  Voting(ClusterContext context, Failover failover) {
+    this.context = context;
+    this.failover = failover;
+    this.map = context.map();
   }
 
   /** {@code candidate} asks for a vote. */
   void asked(ClusterNode candidate, Header request) {
     ClusterNode self = map.myself();
-    if (!self.isPrimary() || self.slotCount == 0) {
+    if (!self.isPrimary() || self.slotCount() == 0) {
       return;
     }
     String objection = objection(candidate, request);
-    Log log = cluster.log;
+    Log log = context.log();
     if (objection != null) {
       log.warning("Failover auth denied to " + candidate + ": " + objection);
       return;
     }
-    long epoch = map.currentEpoch;
-    map.lastVoteEpoch = epoch;
-    candidate.primary.votedMs = cluster.nowMs();
+    long epoch = map.recordVote();
+    candidate.primary().votedMs(context.nowMs());
     // Made now: the epoch it names must be the one it is for, whatever is heard meanwhile.
-    BusMessage vote = cluster.message(BusMessage.Type.VOTE, 0);
+    BusMessage vote = failover.outbox.message(BusMessage.Type.VOTE, 0);
     Runnable give =
         () -> {
           log.warning("Failover auth granted to " + candidate + " for epoch " + epoch);
-          cluster.failures.recorder.voted(self, candidate);
+          failover.recorder.voted(self, candidate);
           // A vote is sent only once, so not into a connection attempt that may fail.
-          boolean inbound = !candidate.isConnected() && candidate.inboundLink != null;
-          cluster.bus.send(inbound ? candidate.inboundLink : candidate.link, vote);
+          boolean inbound = !candidate.isConnected() && failover.bus.inbound(candidate) != null;
+          failover.bus.send(
+              inbound ? failover.bus.inbound(candidate) : failover.bus.outbound(candidate), vote);
         };
-    if (cluster.env.hasBug(PlantedBug.CLUSTER_VOTE_NOT_SAVED)) {
+    if (context.env().hasBug(PlantedBug.CLUSTER_VOTE_NOT_SAVED)) {
       give.run();
       return;
     }
-    cluster.file.save(
-        error -> {
-          if (error == null) {
-            give.run();
-          }
-        });
+    context
+        .file()
+        .save(
+            error -> {
+              if (error == null) {
+                give.run();
+              }
+            });
   }
 
   /** Why it gets no vote; null when it does. */
   private String objection(ClusterNode candidate, Header request) {
-    if (request.currentEpoch() < map.currentEpoch) {
-      return "reqEpoch (" + request.currentEpoch() + ") < curEpoch(" + map.currentEpoch + ")";
+    if (request.currentEpoch() < map.currentEpoch()) {
+      return "reqEpoch (" + request.currentEpoch() + ") < curEpoch(" + map.currentEpoch() + ")";
     }
-    if (map.lastVoteEpoch == map.currentEpoch) {
-      return "already voted for epoch " + map.currentEpoch;
+    if (map.lastVoteEpoch() == map.currentEpoch()) {
+      return "already voted for epoch " + map.currentEpoch();
     }
-    ClusterNode primary = candidate.primary;
+    ClusterNode primary = candidate.primary();
     if (candidate.isPrimary()) {
       return "it is a master node";
     }
     if (primary == null) {
       return "I don't know its master";
     }
-    boolean strong =
-        primary == map.myself() || primary.marks == 0
-            ? cluster.strong.isMember()
-            : primary.has(BusMessage.STRONG)
-                || primary.replicas.stream()
-                    .anyMatch(each -> each.has(BusMessage.STRONG) && !each.isDoubted());
-    if (strong && !request.has(BusMessage.STRONG)) {
-      return "its shard is strongly consistent and it is not";
+    String mismatch = failover.policy.voteObjection(primary, request);
+    if (mismatch != null) {
+      return mismatch;
     }
     boolean failed =
-        primary == map.myself() ? cluster.recovery.isSteppingDown() : primary.is(NodeFlag.FAILED);
+        primary == map.myself() ? failover.recovery.isSteppingDown() : primary.is(NodeFlag.FAILED);
     if (!failed && !request.has(BusMessage.FORCED)) {
       return "its master is up";
     }
-    long waitMs = PATIENCE_TIMEOUTS * cluster.timeoutMs() - (cluster.nowMs() - primary.votedMs);
+    long waitMs = PATIENCE_TIMEOUTS * context.timeoutMs() - (context.nowMs() - primary.votedMs());
     if (waitMs > 0 && !request.has(BusMessage.FORCED)) {
       return "can't vote about this master before " + waitMs + " milliseconds";
     }
@@ -96,11 +95,11 @@ final class Voting {
   /** The candidate must know of everybody who has taken one of its slots since. */
   private String newerClaim(BitSet slots, long epoch) {
     for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
-      if (!map.isFree(slot) && map.owner(slot).configEpoch > epoch) {
+      if (!map.isFree(slot) && map.owner(slot).configEpoch() > epoch) {
         return "slot "
             + slot
             + " epoch ("
-            + map.owner(slot).configEpoch
+            + map.owner(slot).configEpoch()
             + ") > reqEpoch ("
             + epoch
             + ")";

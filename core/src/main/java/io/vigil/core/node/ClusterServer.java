@@ -56,7 +56,7 @@ final class ClusterServer implements LocalServer {
     this.core = node.core;
     this.transfer = new SlotTransfer(node);
     this.cluster = new Cluster(node.env, node.settings, this);
-    this.routing = new Routing(cluster, keyspace);
+    this.routing = cluster.newRouting(keyspace);
     keyspace.unservedSlots(cluster.unservedSlots());
     replica.syncPermit(cluster::verifySyncSource);
     pubSub.relay(cluster::publish);
@@ -291,8 +291,8 @@ final class ClusterServer implements LocalServer {
   }
 
   @Override
-  public boolean mayWrite() {
-    return !pause.isActive() && !core.isOccupied();
+  public boolean isPausedOrBusy() {
+    return pause.isActive() || core.isOccupied();
   }
 
   @Override

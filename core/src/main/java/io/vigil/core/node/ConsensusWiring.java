@@ -22,11 +22,11 @@ final class ConsensusWiring {
             node.services().env(),
             log,
             new Files(settings, node.aof),
-            cluster == null ? log.sentinels() : cluster.strongShard(),
+            cluster == null ? log.sentinels() : cluster.shardManager(),
             node.sessions());
     node.replication.consensus(consensus);
     if (cluster != null) {
-      cluster.strongShard().bind(consensus, log);
+      cluster.shardManager().bind(consensus, log);
     }
     node.keyspace().linearizableWhile(() -> consensus.leadership() != null);
     BooleanSupplier strong = () -> settings.vigilConsistency.get().equals("strong");
@@ -36,7 +36,7 @@ final class ConsensusWiring {
         "vigil-consistency",
         () ->
             cluster != null && strong.getAsBoolean()
-                ? cluster.strongShard().objectionToForming(true)
+                ? cluster.shardManager().objectionToForming(true)
                 : null);
     config.afterChange("vigil-consistency", apply);
     apply.run();

@@ -59,7 +59,8 @@ final class NodeCommands {
     specs.addAll(new DumpCommands(node.persistence.settings()).all());
     specs.addAll(new ReplicationCommands(node.replication).all());
     specs.add(node.migrate.spec());
-    specs.addAll(new ClusterCommands(node.cluster).all());
+    specs.addAll(
+        (node.cluster == null ? ClusterCommands.disabled() : node.cluster.commands()).all());
     specs.addAll(node.scripting.commands(node.functions));
     return specs;
   }

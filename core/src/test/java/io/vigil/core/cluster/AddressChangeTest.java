@@ -41,7 +41,7 @@ final class AddressChangeTest {
       assertThat(member.cluster.isWhole()).as(member.host).isTrue();
       assertThat(member.cluster.map.count()).isEqualTo(members.size());
       for (Member other : members) {
-        assertThat(member.view(other).address.host()).isEqualTo(other.host);
+        assertThat(member.view(other).address().host()).isEqualTo(other.host);
       }
     }
   }
@@ -75,17 +75,17 @@ final class AddressChangeTest {
     assertThat(stranger.cluster.bus.received(BusMessage.Type.PING)).isPositive();
     assertThat(stranger.cluster.map.count()).isOne();
     assertThat(named.get(0).view(stranger)).isNull();
-    assertThat(named.get(0).view(named.get(2)).address.host()).isEqualTo("10.0.0.3");
+    assertThat(named.get(0).view(named.get(2)).address().host()).isEqualTo("10.0.0.3");
   }
 
   @Test
   void aPrimaryReplacedByAStrangerIsFailedOverWithoutAdoptingItsEpochs() {
     net.form(3, 1);
-    long epoch = member(1).cluster.map.currentEpoch;
+    long epoch = member(1).cluster.map.currentEpoch();
     member(0).stop();
     Member stranger = net.start(member(0).host, new MemoryDisk());
-    stranger.cluster.map.currentEpoch = 500;
-    stranger.self().configEpoch = 500;
+    stranger.cluster.map.observeEpoch(500);
+    stranger.self().configEpoch(500);
     net.passMs(2 * TestNet.TIMEOUT_MS);
     assertThat(member(1).cluster.map.owner(0)).isSameAs(member(1).view(member(3)));
     assertThat(member(1).cluster.map.greatestEpoch()).isEqualTo(epoch + 1);

@@ -126,7 +126,7 @@ public final class BusTarget implements FuzzTarget {
     Cluster cluster = server.node().cluster();
     TestClient peer = server.connect(cluster::accept);
     if ((input[0] & OUTBOUND) != 0) {
-      cluster.meet(new NodeAddress("127.0.0.9", 6379, 0, 16379));
+      cluster.membership.meet(new NodeAddress("127.0.0.9", 6379, 0, 16379));
       server.world().advanceMs(100);
       List<TestClient> links = server.world().outgoing();
       peer = links.get((input[0] >> 2 & 7) % links.size());

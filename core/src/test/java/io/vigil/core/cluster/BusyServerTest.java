@@ -15,7 +15,7 @@ class BusyServerTest {
     Member primary = net.members.get(0);
     Member replica = net.members.get(3);
     primary.occupied = true;
-    replica.cluster.handover.begin(false);
+    replica.cluster.failover.beginHandover(false);
     net.passMs(500);
     assertThat(primary.writesPaused).isFalse();
     assertThat(replica.self().isReplica()).isTrue();
@@ -31,7 +31,7 @@ class BusyServerTest {
     Member primary = net.members.get(0);
     Member replica = net.members.get(3);
     primary.movingKeys = true;
-    replica.cluster.handover.begin(false);
+    replica.cluster.failover.beginHandover(false);
     net.passMs(500);
     assertThat(primary.writesPaused).isFalse();
     primary.movingKeys = false;
@@ -45,7 +45,7 @@ class BusyServerTest {
     Member replica = net.members.get(3);
     net.members.get(0).offset = 100;
     replica.offset = 107;
-    replica.cluster.handover.begin(false);
+    replica.cluster.failover.beginHandover(false);
     net.passMs(1000);
     assertThat(replica.self().isPrimary()).isTrue();
   }
@@ -72,9 +72,9 @@ class BusyServerTest {
     loser.keys.put(7, 250);
     loser.writesPaused = true;
     winner.assign(7, 7);
-    winner.cluster.claims.bumpEpoch();
+    winner.cluster.context.bumpEpoch();
     net.passMs(2 * TestNet.TIMEOUT_MS);
-    assertThat(loser.view(winner).slots.get(7)).isTrue();
+    assertThat(loser.view(winner).slots().get(7)).isTrue();
     assertThat(loser.keys.get(7)).isEqualTo(250);
 
     loser.stop();

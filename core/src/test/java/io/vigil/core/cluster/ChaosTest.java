@@ -49,8 +49,8 @@ final class ChaosTest {
       case 3 -> net.isolate(one);
       case 4 -> one.disk.failWrites(rng.nextInt(2) == 0 ? new IOException("full") : null);
       case 5 -> {
-        if (one.self().isReplica() && one.self().primary != null) {
-          one.cluster.handover.begin(rng.nextInt(2) == 0);
+        if (one.self().isReplica() && one.self().primary() != null) {
+          one.cluster.failover.beginHandover(rng.nextInt(2) == 0);
         }
       }
       default -> {
@@ -69,10 +69,10 @@ final class ChaosTest {
   private void noteWinners() {
     for (Member member : running()) {
       ClusterNode self = member.self();
-      if (self.isPrimary() && self.slotCount > 0) {
-        assertThat(winners.merge(self.configEpoch, self.id, (before, now) -> before))
-            .as("epoch " + self.configEpoch)
-            .isEqualTo(self.id);
+      if (self.isPrimary() && self.slotCount() > 0) {
+        assertThat(winners.merge(self.configEpoch(), self.id(), (before, now) -> before))
+            .as("epoch " + self.configEpoch())
+            .isEqualTo(self.id());
       }
     }
   }
@@ -83,13 +83,14 @@ final class ChaosTest {
     for (Member member : running) {
       assertThat(member.cluster.health.isOk()).as(member.host).isTrue();
       for (int slot = 0; slot < 16384; slot += 100) {
-        assertThat(member.cluster.map.owner(slot).id).isEqualTo(first.cluster.map.owner(slot).id);
+        assertThat(member.cluster.map.owner(slot).id())
+            .isEqualTo(first.cluster.map.owner(slot).id());
       }
       ClusterNode self = member.self();
       assertThat(self.isPrimary()).isEqualTo(member.followed == null);
       if (self.isReplica()) {
-        assertThat(member.followed).isEqualTo(self.primary.address.host() + ":7000");
-        assertThat(self.primary.slotCount).isPositive();
+        assertThat(member.followed).isEqualTo(self.primary().address().host() + ":7000");
+        assertThat(self.primary().slotCount()).isPositive();
       }
     }
   }

@@ -24,16 +24,16 @@ class ClientEndpointTest {
     Member other = net.start();
     other.meet(announcer);
     net.passMs(3000);
-    NodesText text = other.cluster.nodesText();
+    NodesText text = other.cluster.context.nodesText();
     assertThat(text.forClient(new ClientRoute(false, false, false)))
         .contains(" 192.0.2.1:80@", " 10.0.0.2:7000@");
     assertThat(text.forClient(new ClientRoute(false, true, true))).contains(" 2001:db8::1:44300@");
 
     ClusterMap loaded = new ClusterMap();
     new NodesText(loaded, 0, 0, false).read(text.forFile());
-    ClusterNode node = loaded.find(announcer.self().id);
-    assertThat(node.address.host()).isEqualTo(announcer.host);
-    assertThat(node.clientEndpoint)
+    ClusterNode node = loaded.find(announcer.self().id());
+    assertThat(node.address().host()).isEqualTo(announcer.host);
+    assertThat(node.clientEndpoint())
         .isEqualTo(new ClientEndpoint("192.0.2.1", "2001:db8::1", 80, 44300, "east"));
   }
 }

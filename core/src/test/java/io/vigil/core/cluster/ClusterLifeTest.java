@@ -20,7 +20,7 @@ final class ClusterLifeTest {
   }
 
   private static List<String> ids(Member member) {
-    return member.cluster.map.nodes().stream().map(node -> node.id).sorted().toList();
+    return member.cluster.map.nodes().stream().map(node -> node.id()).sorted().toList();
   }
 
   private static boolean is(Member member, Member other, NodeFlag flag) {
@@ -40,10 +40,10 @@ final class ClusterLifeTest {
     net.passMs(5000);
     for (Member member : net.members) {
       assertThat(ids(member)).hasSize(7).isEqualTo(ids(member(0)));
-      assertThat(member.self().address.host()).isEqualTo(member.host);
+      assertThat(member.self().address().host()).isEqualTo(member.host);
       for (Member other : net.members) {
         assertThat(is(member, other, NodeFlag.HANDSHAKE)).isFalse();
-        assertThat(member.view(other).address.host()).isEqualTo(other.host);
+        assertThat(member.view(other).address().host()).isEqualTo(other.host);
       }
     }
   }
@@ -53,8 +53,9 @@ final class ClusterLifeTest {
     net.form(3, 0);
     for (Member member : net.members) {
       ClusterNode self = member.self();
-      assertThat(self.pongReceivedMs).isNotEqualTo(ClusterNode.NEVER);
-      assertThat(member.cluster.nowMs() - self.pongReceivedMs).isLessThan(3 * TestNet.TIMEOUT_MS);
+      assertThat(self.pongReceivedMs()).isNotEqualTo(ClusterNode.NEVER);
+      assertThat(member.cluster.context.nowMs() - self.pongReceivedMs())
+          .isLessThan(3 * TestNet.TIMEOUT_MS);
     }
   }
 
@@ -75,7 +76,7 @@ final class ClusterLifeTest {
     member(0).move("10.0.9.9");
     net.passMs(3000);
     for (Member member : net.members.subList(1, 4)) {
-      assertThat(member.view(member(0)).address.host()).isEqualTo("10.0.9.9");
+      assertThat(member.view(member(0)).address().host()).isEqualTo("10.0.9.9");
       assertThat(is(member, member(0), NodeFlag.FAILED)).isFalse();
     }
     assertThat(member(3).followed).isEqualTo("10.0.9.9:7000");
@@ -89,7 +90,7 @@ final class ClusterLifeTest {
     net.passMs(2000);
     member(0).move("10.0.9.9");
     net.passMs(5000);
-    assertThat(member(3).view(member(0)).address.host()).isEqualTo("10.0.9.9");
+    assertThat(member(3).view(member(0)).address().host()).isEqualTo("10.0.9.9");
     assertThat(member(3).followed).isEqualTo("10.0.9.9:7000");
   }
 
@@ -125,8 +126,11 @@ final class ClusterLifeTest {
     net.passMs(3000);
     assertThat(member(2).view(gone)).isNotNull();
     Cluster cluster = member(0).cluster;
-    cluster.forgotten.add(gone.self().id, cluster.nowMs() + ForgottenNodes.STAY_AWAY_MS);
-    cluster.remove(member(0).view(gone));
+    cluster
+        .membership
+        .forgotten()
+        .add(gone.self().id(), cluster.context.nowMs() + ForgottenNodes.STAY_AWAY_MS);
+    cluster.membership.forgotten().remove(member(0).view(gone));
     net.passMs(50_000);
     for (int i = 0; i < 3; i++) {
       assertThat(member(i).view(gone)).isNull();
@@ -157,23 +161,25 @@ final class ClusterLifeTest {
             Extensions.NONE);
     Cluster speaker = member(1).cluster;
     speaker.bus.send(
-        member(1).view(member(0)).link, speaker.message(BusMessage.Type.PING, 0, greeting));
+        speaker.bus.outbound(member(1).view(member(0))),
+        speaker.membership.outbox().message(BusMessage.Type.PING, 0, greeting));
     net.passMs(50);
     assertThat(ids(member(0)))
-        .containsExactlyInAnyOrder(member(0).self().id, member(1).self().id, fit);
+        .containsExactlyInAnyOrder(member(0).self().id(), member(1).self().id(), fit);
   }
 
   @Test
   void nobodyElseSaysWhatThisNodeServes() {
     net.form(2, 1);
     Member replica = member(2);
-    BusMessage.Claim claim = new BusMessage.Claim(replica.self().id, 99, new java.util.BitSet());
+    BusMessage.Claim claim = new BusMessage.Claim(replica.self().id(), 99, new java.util.BitSet());
     Cluster speaker = member(1).cluster;
     speaker.bus.send(
-        member(1).view(replica).link, speaker.message(BusMessage.Type.UPDATE, 0, claim));
+        speaker.bus.outbound(member(1).view(replica)),
+        speaker.membership.outbox().message(BusMessage.Type.UPDATE, 0, claim));
     net.passMs(50);
     assertThat(replica.self().isReplica()).isTrue();
-    assertThat(replica.self().configEpoch).isZero();
+    assertThat(replica.self().configEpoch()).isZero();
   }
 
   // ---- who is gone

@@ -8,15 +8,7 @@ class FailoverRecorderTest {
   private final TestNet net = new TestNet();
 
   private String timelines(int member) {
-    return net.members
-        .get(member)
-        .cluster
-        .failures
-        .recorder
-        .history
-        .toJson()
-        .toString()
-        .replace("\"", "");
+    return net.members.get(member).cluster.failover.history().toJson().toString().replace("\"", "");
   }
 
   @Test
@@ -51,8 +43,8 @@ class FailoverRecorderTest {
   @Test
   void aManualFailoverIsRecordedButAResetIsNot() {
     net.form(3, 2);
-    net.members.get(4).cluster.reset(false);
-    net.members.get(3).cluster.handover.begin(false);
+    net.members.get(4).cluster.roles.reset(false);
+    net.members.get(3).cluster.failover.beginHandover(false);
     net.passMs(6000);
     assertThat(timelines(4)).isEqualTo("[]");
     assertThat(timelines(0)).containsOnlyOnce("outcome:").contains("completed", "CLUSTER FAILOVER");

@@ -26,7 +26,7 @@ final class FailoverTest {
     net.passMs(3000);
     second.follow(member(0));
     net.passMs(3000);
-    assertThat(member(1).view(member(0)).replicas).hasSize(2);
+    assertThat(member(1).view(member(0)).replicas()).hasSize(2);
   }
 
   private void assertPrimary(Member primary, Member... replicas) {
@@ -36,7 +36,7 @@ final class FailoverTest {
       }
     }
     for (Member replica : replicas) {
-      assertThat(replica.self().primary).isSameAs(replica.view(primary));
+      assertThat(replica.self().primary()).isSameAs(replica.view(primary));
       assertThat(replica.followed).isEqualTo(primary.host + ":7000");
     }
     assertThat(primary.followed).isNull();
@@ -49,12 +49,12 @@ final class FailoverTest {
     formWithTwoReplicas();
     member(3).offset = 50;
     member(4).offset = 100;
-    long epoch = member(1).cluster.map.currentEpoch;
+    long epoch = member(1).cluster.map.currentEpoch();
     member(0).stop();
     net.passMs(6000);
     assertPrimary(member(4), member(3));
-    assertThat(member(4).self().configEpoch).isEqualTo(epoch + 1);
-    assertThat(member(1).cluster.map.lastVoteEpoch).isEqualTo(epoch + 1);
+    assertThat(member(4).self().configEpoch()).isEqualTo(epoch + 1);
+    assertThat(member(1).cluster.map.lastVoteEpoch()).isEqualTo(epoch + 1);
     assertThat(member(1).cluster.health.isOk()).isTrue();
 
     Member back = net.start(member(0).host, member(0).disk);
@@ -137,7 +137,7 @@ final class FailoverTest {
     member(0).stop();
     net.passMs(10_000);
     assertThat(member(3).self().isReplica()).isTrue();
-    assertThat(NodeFlag.text(member(1).view(member(3)).flags)).isEqualTo("slave,nofailover");
+    assertThat(NodeFlag.text(member(1).view(member(3)).flags())).isEqualTo("slave,nofailover");
   }
 
   @Test
@@ -147,7 +147,7 @@ final class FailoverTest {
     member(2).disk.failWrites(new IOException("No space left on device"));
     member(0).stop();
     net.passMs(10_000);
-    assertThat(member(1).cluster.map.lastVoteEpoch).isPositive();
+    assertThat(member(1).cluster.map.lastVoteEpoch()).isPositive();
     assertThat(member(1).cluster.bus.sent(BusMessage.Type.VOTE)).isZero();
     assertThat(member(3).self().isReplica()).isTrue();
     member(1).disk.failWrites(null);
@@ -175,18 +175,23 @@ final class FailoverTest {
     member(0).stop();
     net.passMs(6000);
     Member voter = member(1);
-    long epoch = voter.cluster.map.lastVoteEpoch;
+    long epoch = voter.cluster.map.lastVoteEpoch();
     long votes = voter.cluster.bus.sent(BusMessage.Type.VOTE);
     assertThat(epoch).isPositive();
     assertThat(votes).isOne();
     Member candidate = member(3).self().isReplica() ? member(3) : member(4);
-    BusMessage request = candidate.cluster.message(BusMessage.Type.VOTE_REQUEST, BusMessage.FORCED);
-    candidate.cluster.bus.send(candidate.view(voter).link, request);
+    BusMessage request =
+        candidate
+            .cluster
+            .membership
+            .outbox()
+            .message(BusMessage.Type.VOTE_REQUEST, BusMessage.FORCED);
+    candidate.cluster.bus.send(candidate.cluster.bus.outbound(candidate.view(voter)), request);
     net.passMs(100);
     assertThat(voter.cluster.bus.sent(BusMessage.Type.VOTE)).isEqualTo(votes);
     voter.stop();
     Member again = net.start(voter.host, voter.disk);
-    assertThat(again.cluster.map.lastVoteEpoch).isEqualTo(epoch);
+    assertThat(again.cluster.map.lastVoteEpoch()).isEqualTo(epoch);
   }
 
   /** The others must know at once who follows whom now. */
@@ -194,10 +199,10 @@ final class FailoverTest {
   void aHandoverBackNeedsNoRest() {
     net.form(3, 1);
     for (int round = 0; round < 3; round++) {
-      member(3).cluster.handover.begin(false);
+      member(3).cluster.failover.beginHandover(false);
       net.passMs(200);
       assertPrimary(member(3), member(0));
-      member(0).cluster.handover.begin(false);
+      member(0).cluster.failover.beginHandover(false);
       net.passMs(200);
       assertPrimary(member(0), member(3));
     }
@@ -209,19 +214,19 @@ final class FailoverTest {
     net.form(3, 1);
     Member first = member(0);
     Member second = member(3);
-    second.cluster.handover.begin(false);
+    second.cluster.failover.beginHandover(false);
     net.passMs(100);
-    first.cluster.handover.begin(false);
+    first.cluster.failover.beginHandover(false);
     net.passMs(100);
     assertPrimary(first, second);
-    long epoch = first.self().configEpoch;
+    long epoch = first.self().configEpoch();
     first.stop();
     int waitedMs = 0;
     while (second.self().isReplica() && waitedMs < 4 * TestNet.TIMEOUT_MS) {
       net.passMs(50);
       waitedMs += 50;
     }
-    assertThat(second.self().configEpoch).isGreaterThan(epoch);
+    assertThat(second.self().configEpoch()).isGreaterThan(epoch);
     assertThat(waitedMs).isLessThan(4 * TestNet.TIMEOUT_MS);
   }
 
@@ -234,7 +239,7 @@ final class FailoverTest {
     Member replica = member(3);
     old.offset = 70;
     replica.offset = 60;
-    replica.cluster.handover.begin(false);
+    replica.cluster.failover.beginHandover(false);
     net.passMs(1000);
     assertThat(old.writesPaused).isTrue();
     assertThat(replica.self().isReplica()).isTrue();
@@ -242,7 +247,7 @@ final class FailoverTest {
     net.passMs(1000);
     assertPrimary(replica, old);
     assertThat(old.writesPaused).isFalse();
-    assertThat(replica.cluster.handover.isActive()).isFalse();
+    assertThat(replica.cluster.failover.isHandoverPending()).isFalse();
   }
 
   /** Redis lets its next ping say whom it follows now; the order may come before. */
@@ -254,7 +259,7 @@ final class FailoverTest {
     net.passMs(3000);
     replica.cluster.map.follow(replica.self(), replica.view(member(0)));
     assertThat(member(1).view(replica).isPrimary()).isTrue();
-    replica.cluster.handover.begin(false);
+    replica.cluster.failover.beginHandover(false);
     net.passMs(100);
     assertPrimary(replica, member(0));
   }
@@ -264,7 +269,7 @@ final class FailoverTest {
     net.form(3, 1, "cluster-node-timeout", "8000");
     net.cut(member(3), member(1));
     net.cut(member(3), member(2));
-    member(3).cluster.handover.begin(false);
+    member(3).cluster.failover.beginHandover(false);
     net.passMs(4000);
     assertThat(member(3).self().isReplica()).isTrue();
     net.heal();
@@ -276,20 +281,20 @@ final class FailoverTest {
   void aHandoverThatDoesNotComeToAnEndChangesNothing() {
     net.form(3, 1);
     member(0).offset = 70;
-    member(3).cluster.handover.begin(false);
+    member(3).cluster.failover.beginHandover(false);
     net.passMs(4000);
     assertThat(member(0).writesPaused).isTrue();
     net.passMs(2000);
     assertPrimary(member(0), member(3));
     assertThat(member(0).writesPaused).isFalse();
-    assertThat(member(3).cluster.handover.isActive()).isFalse();
+    assertThat(member(3).cluster.failover.isHandoverPending()).isFalse();
   }
 
   @Test
   void aForcedFailoverDoesNotAskThePrimary() {
     net.form(3, 1);
     member(0).offset = 70;
-    member(3).cluster.handover.begin(true);
+    member(3).cluster.failover.beginHandover(true);
     net.passMs(500);
     assertPrimary(member(3), member(0));
     assertThat(member(3).cluster.bus.sent(BusMessage.Type.HANDOVER)).isZero();
@@ -300,7 +305,7 @@ final class FailoverTest {
     net.form(3, 1);
     net.isolate(member(3));
     net.passMs(3000);
-    member(3).cluster.takeOver();
+    member(3).cluster.roles.takeOver();
     assertThat(member(3).self().isPrimary()).isTrue();
     net.passMs(3000);
     assertThat(member(1).cluster.map.owner(FIRST_SLOT)).isSameAs(member(1).view(member(0)));
@@ -316,16 +321,17 @@ final class FailoverTest {
     net.form(2, 4);
     member(3).stop();
     net.passMs(4000);
-    assertThat(member(0).view(member(0)).replicas).hasSize(2);
+    assertThat(member(0).view(member(0)).replicas()).hasSize(2);
     member(5).stop();
     net.passMs(5000);
-    assertThat(member(0).self().replicas).hasSize(2);
+    assertThat(member(0).self().replicas()).hasSize(2);
     net.passMs(5000);
-    assertThat(member(0).self().replicas).hasSize(1);
+    assertThat(member(0).self().replicas()).hasSize(1);
     assertThat(member(0).view(member(1)).workingReplicas()).isOne();
-    Member moved = member(2).self().primary.id.equals(member(1).self().id) ? member(2) : member(4);
+    Member moved =
+        member(2).self().primary().id().equals(member(1).self().id()) ? member(2) : member(4);
     Member stayed = moved == member(2) ? member(4) : member(2);
-    assertThat(moved.self().id).isLessThan(stayed.self().id);
+    assertThat(moved.self().id()).isLessThan(stayed.self().id());
   }
 
   // ---- claims
@@ -335,7 +341,7 @@ final class FailoverTest {
     net.form(5, 0);
     Set<Long> epochs = new LinkedHashSet<>();
     for (Member member : net.members) {
-      epochs.add(member.self().configEpoch);
+      epochs.add(member.self().configEpoch());
     }
     assertThat(epochs).hasSize(5);
   }
@@ -345,7 +351,7 @@ final class FailoverTest {
     net.form(3, 0);
     member(0).keys.put(FIRST_SLOT, 250);
     member(0).keys.put(1, 3);
-    member(1).cluster.claims.bumpEpoch();
+    member(1).cluster.context.bumpEpoch();
     member(1).assign(FIRST_SLOT, FIRST_SLOT);
     net.passMs(2000);
     assertPrimary(member(1));
@@ -356,7 +362,7 @@ final class FailoverTest {
   @Test
   void anOlderClaimIsCorrected() {
     net.form(3, 0);
-    member(0).cluster.claims.bumpEpoch();
+    member(0).cluster.context.bumpEpoch();
     net.passMs(2000);
     member(1).assign(FIRST_SLOT, FIRST_SLOT);
     net.passMs(2000);
@@ -368,7 +374,7 @@ final class FailoverTest {
   void aSlotThatKeysComeIntoIsClosedByHand() {
     net.form(3, 0);
     member(2).cluster.map.importingFrom(FIRST_SLOT, member(2).view(member(0)));
-    member(1).cluster.claims.bumpEpoch();
+    member(1).cluster.context.bumpEpoch();
     member(1).assign(FIRST_SLOT, FIRST_SLOT);
     net.passMs(2000);
     assertThat(member(2).cluster.map.owner(FIRST_SLOT)).isSameAs(member(2).view(member(0)));

@@ -105,7 +105,7 @@ final class HandshakeTest {
   @Test
   void resetCancelsAPendingHandshake() {
     meetAndPause(called, 0);
-    caller.cluster.reset(false);
+    caller.cluster.roles.reset(false);
     called.resume();
     net.passMs(LONG_MS);
     assertAlone(caller);
@@ -114,8 +114,11 @@ final class HandshakeTest {
   @Test
   void aLateReplyDoesNotUndoForget() {
     meetAndPause(called, 0);
-    caller.cluster.forgotten.add(
-        called.self().id, caller.cluster.nowMs() + ForgottenNodes.STAY_AWAY_MS);
+    caller
+        .cluster
+        .membership
+        .forgotten()
+        .add(called.self().id(), caller.cluster.context.nowMs() + ForgottenNodes.STAY_AWAY_MS);
     called.resume();
     net.passMs(LONG_MS);
     assertAlone(caller);
@@ -128,7 +131,7 @@ final class HandshakeTest {
     net.passMs(210);
     assertThat(called.view(caller)).isNotNull();
     Member leaving = ofCaller ? caller : called;
-    leaving.cluster.reset(false);
+    leaving.cluster.roles.reset(false);
     net.passMs(LONG_MS);
     assertAlone(leaving);
   }
@@ -137,7 +140,7 @@ final class HandshakeTest {
   void forgetHoldsRightAfterTheHandshake() {
     caller.meet(called);
     net.passMs(210);
-    called.cluster.remove(called.view(caller));
+    called.cluster.membership.forgotten().remove(called.view(caller));
     net.passMs(2 * ForgottenNodes.STAY_AWAY_MS);
     assertAlone(called);
   }

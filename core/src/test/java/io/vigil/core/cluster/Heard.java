@@ -8,13 +8,13 @@ public final class Heard {
 
   /** The node with this id has just sent something. */
   public static void from(Cluster cluster, String id) {
-    cluster.map.find(id).dataReceivedMs = cluster.nowMs();
+    cluster.map.find(id).dataReceivedMs(cluster.context.nowMs());
   }
 
   /** The node with this id says that it serves these slots, under an epoch of its own. */
   public static void claim(Cluster cluster, String id, BitSet slots) {
     ClusterNode node = cluster.map.find(id);
-    node.configEpoch = cluster.map.greatestEpoch() + 1;
-    cluster.claims.claim(node, node.configEpoch, slots);
+    node.configEpoch(cluster.map.greatestEpoch() + 1);
+    cluster.claims.claim(node, node.configEpoch(), slots);
   }
 }

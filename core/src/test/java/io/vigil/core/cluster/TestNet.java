@@ -161,7 +161,7 @@ final class TestNet {
 
     /** What this member thinks of another. */
     ClusterNode view(Member other) {
-      return cluster.map.find(other.self().id);
+      return cluster.map.find(other.self().id());
     }
 
     void meet(Member other) {
@@ -169,7 +169,7 @@ final class TestNet {
     }
 
     void meet(String address) {
-      cluster.meet(new NodeAddress(address, PORT, 0, PORT + NodeAddress.BUS_OFFSET));
+      cluster.membership.meet(new NodeAddress(address, PORT, 0, PORT + NodeAddress.BUS_OFFSET));
     }
 
     void assign(int first, int last) {
@@ -177,11 +177,11 @@ final class TestNet {
         cluster.map.release(slot);
         cluster.map.assign(slot, self());
       }
-      cluster.changed();
+      cluster.context.changed();
     }
 
     void follow(Member primary) {
-      cluster.follow(view(primary));
+      cluster.roles.follow(view(primary));
     }
 
     /** The process ends. */
@@ -316,7 +316,7 @@ final class TestNet {
     /** No data move here, so each member has a history of its own that none can catch up with. */
     @Override
     public Position position() {
-      return new Position("", 0, self().id, offset, 0, "").with(Position.SYNCED, !holdsOtherData);
+      return new Position("", 0, self().id(), offset, 0, "").with(Position.SYNCED, !holdsOtherData);
     }
 
     @Override
@@ -463,8 +463,8 @@ final class TestNet {
     }
 
     @Override
-    public boolean mayWrite() {
-      return !writesPaused && !occupied;
+    public boolean isPausedOrBusy() {
+      return writesPaused || occupied;
     }
 
     @Override

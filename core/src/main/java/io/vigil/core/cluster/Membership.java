@@ -1,0 +1,83 @@
+package io.vigil.core.cluster;
+
+import io.vigil.core.base.Rng;
+import java.util.function.Supplier;
+
+/** Tracks which nodes are in the cluster, where they are and whether they are alive. */
+final class Membership {
+  private final Announcement announcement;
+  private final Health health;
+  private final Outbox outbox;
+  private final ForgottenNodes forgotten;
+  private final FailureDetector failures;
+  private final Locator locator;
+  private final Gossip gossip;
+  private final Handshakes handshakes;
+  private final Heartbeat heartbeat;
+  private final Greetings greetings;
+
+  Membership(ClusterContext context, Bus bus, Rng rng, Supplier<MembershipListener> listener) {
+    announcement = new Announcement(context);
+    health = new Health(context, listener);
+    outbox = new Outbox(context, bus, announcement, health, listener);
+    forgotten = new ForgottenNodes(context, bus);
+    failures = new FailureDetector(context, health, outbox, listener);
+    locator = new Locator(context, bus, listener);
+    gossip = new Gossip(context, bus, outbox, failures, locator, forgotten, listener, rng);
+    handshakes = new Handshakes(context, bus, gossip, locator, forgotten);
+    heartbeat = new Heartbeat(context, bus, gossip, handshakes, failures, listener, rng);
+    greetings = new Greetings(context, bus, gossip, locator, handshakes, failures, forgotten);
+  }
+
+  Announcement announcement() {
+    return announcement;
+  }
+
+  Health health() {
+    return health;
+  }
+
+  Outbox outbox() {
+    return outbox;
+  }
+
+  ForgottenNodes forgotten() {
+    return forgotten;
+  }
+
+  Gossip gossip() {
+    return gossip;
+  }
+
+  Heartbeat heartbeat() {
+    return heartbeat;
+  }
+
+  Greetings greetings() {
+    return greetings;
+  }
+
+  void start() {
+    locator.start();
+  }
+
+  /** Looks for unreachable nodes at other addresses, if that is due. */
+  void probe() {
+    locator.tick();
+  }
+
+  /** Handles CLUSTER MEET. */
+  void meet(NodeAddress address) {
+    handshakes.start(address);
+  }
+
+  int failureReports(ClusterNode node) {
+    return failures.reports(node);
+  }
+
+  /** Cancels probes, and stops waiting for late replies to handshakes. */
+  void cancelPending() {
+    locator.clear();
+    handshakes.clear();
+  }
+}

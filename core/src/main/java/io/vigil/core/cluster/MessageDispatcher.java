@@ -1,0 +1,107 @@
+package io.vigil.core.cluster;
+
+import io.vigil.core.cluster.BusMessage.Greeting;
+import io.vigil.core.cluster.BusMessage.Header;
+import io.vigil.core.cluster.BusMessage.Plain;
+import io.vigil.core.cluster.BusMessage.Type;
+
+/** Passes each incoming bus message to the parts that it concerns, in the required order. */
+final class MessageDispatcher implements Bus.Listener {
+  private final ClusterContext context;
+  private final Greetings greetings;
+  private final SlotClaims claims;
+  private final Failover failover;
+  private final OwnershipPolicy policy;
+
+  MessageDispatcher(
+      ClusterContext context,
+      Greetings greetings,
+      SlotClaims claims,
+      Failover failover,
+      OwnershipPolicy policy) {
+    this.context = context;
+    this.greetings = greetings;
+    this.claims = claims;
+    this.failover = failover;
+    this.policy = policy;
+  }
+
+  @Override
+  public void connected(ClusterNode node) {
+    greetings.connected(node);
+  }
+
+  @Override
+  public void received(BusLink link, BusMessage message) {
+    Header header = message.header();
+    if (!greetings.checkIdentity(link, header)) {
+      return; // Its epochs may be those of another cluster.
+    }
+    ClusterNode sender = greetings.senderOf(link, header);
+    if (sender != null) {
+      sender.dataReceivedMs(context.nowMs());
+    }
+    if (sender != null && sender.isPeer()) {
+      claims.learnEpochs(sender, header);
+      sender.progress(header.offset(), header.marks());
+      failover.heard(sender, message);
+      greetings.heard(sender, link);
+    }
+    if (!message.type().isGreeting() && !isOther(sender)) {
+      return;
+    }
+    switch (message.body()) {
+      case Greeting greeting -> greeted(link, sender, message, greeting);
+      case BusMessage.Failure failure -> greetings.failureReported(sender, failure.id());
+      case BusMessage.Claim claim -> context.whenFree(() -> claims.corrected(claim));
+      case BusMessage.Publication publication ->
+          context
+              .server()
+              .deliver(
+                  publication.channel(),
+                  publication.message(),
+                  message.type() == Type.PUBLISH_SHARD);
+      case Plain unused -> {
+        if (message.type() == Type.VOTE_REQUEST || message.type() == Type.HANDOVER) {
+          // Redis reports its new primary only with its next ping, which may be seconds off.
+          claims.learnRole(sender, header);
+        }
+        failover.received(link, sender, message);
+      }
+    }
+  }
+
+  private boolean isOther(ClusterNode sender) {
+    return sender != null && sender != context.myself();
+  }
+
+  /** Handles PING, PONG and MEET; {@code sender} is null if it is unknown. */
+  private void greeted(BusLink link, ClusterNode sender, BusMessage message, Greeting greeting) {
+    Type type = message.type();
+    Header header = message.header();
+    if (isOther(sender)) {
+      sender.position(greeting.extensions().position());
+      if (type == Type.PING && !context.server().isOccupied()) {
+        failover.pinged(sender, header);
+      }
+    }
+    if (!greetings.admit(link, type, header, sender)) {
+      return;
+    }
+    if (!link.isInbound() && type == Type.PONG) {
+      failover.ponged(link, header);
+      greetings.ponged(link);
+    }
+    if (!isOther(sender) || context.server().isOccupied()) {
+      return; // The next ping repeats the rest.
+    }
+    sender.set(NodeFlag.NO_FAILOVER, NodeFlag.NO_FAILOVER.in(header.flags()));
+    if (type != Type.PONG) {
+      greetings.learnAddress(sender, link, header);
+    }
+    claims.learnRole(sender, header);
+    claims.compareSlots(sender, header);
+    greetings.learnGossip(sender, header, greeting, !policy.pinsShard());
+    claims.followIfSuccessor(sender);
+  }
+}
