@@ -2,7 +2,6 @@ package io.vigil.core.cluster;
 
 import io.vigil.core.base.Rng;
 import io.vigil.core.env.Log;
-import io.vigil.core.propagation.Position;
 import io.vigil.core.session.ClientPause.Purpose;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -209,12 +208,12 @@ final class Candidacy {
     long nowMs = context.nowMs();
     voters.clear();
     asked = false;
-    rank = failover.handover.isActive() ? 0 : rank();
+    rank = failover.handover.isActive() ? 0 : failover.ranking.rank();
     long delayMs =
         FIXED_DELAY_MS
             + rng.nextInt(RANDOM_DELAY_MS)
             + (long) rank * RANK_DELAY_MS
-            + (long) ties() * TIE_DELAY_MS;
+            + (long) failover.ranking.ties() * TIE_DELAY_MS;
     startMs = failover.handover.isActive() ? nowMs : nowMs + delayMs;
     context
         .log()
@@ -237,39 +236,8 @@ final class Candidacy {
     context.schedule(startMs - nowMs, this::step);
   }
 
-  /** How many replicas of the same primary have more of its data. */
-  private int rank() {
-    int better = 0;
-    for (ClusterNode replica : map.myself().primary().replicas()) {
-      boolean competes =
-          replica != map.myself()
-              && failover.policy.yieldsTo(replica)
-              && !replica.is(NodeFlag.NO_FAILOVER);
-      better += competes && isAhead(replica) ? 1 : 0;
-    }
-    return better;
-  }
-
-  private boolean isAhead(ClusterNode replica) {
-    Position theirs = replica.position();
-    return theirs == null
-        ? replica.offset() > context.server().offset()
-        : replica.mayBeSynced() && theirs.isAfter(context.server().position());
-  }
-
-  /** How many have as much, and go first as their id is smaller. */
-  private int ties() {
-    int first = 0;
-    for (ClusterNode replica : map.myself().primary().replicas()) {
-      boolean competes = !replica.is(NodeFlag.NO_FAILOVER) && !replica.isDoubted();
-      boolean equal = replica.offset() == context.server().offset();
-      first += competes && equal && replica.id().compareTo(map.myself().id()) < 0 ? 1 : 0;
-    }
-    return first;
-  }
-
   private void reconsiderRank() {
-    int newRank = rank();
+    int newRank = failover.ranking.rank();
     if (newRank > rank) {
       long addedMs = (long) (newRank - rank) * RANK_DELAY_MS;
       startMs += addedMs;

@@ -23,6 +23,7 @@ final class Failover implements MembershipListener {
   final Outbox outbox;
   final ElectionPolicy policy;
   final Supplier<Roles> roles;
+  final ReplicaRanking ranking;
   final Candidacy candidacy;
   final Handover handover;
   final Upstream upstream;
@@ -50,6 +51,7 @@ final class Failover implements MembershipListener {
     this.outbox = membership.outbox();
     this.policy = policy;
     this.roles = roles;
+    this.ranking = new ReplicaRanking(context, policy);
     this.candidacy = new Candidacy(context, this, rng);
     this.handover = new Handover(context, this);
     this.upstream = new Upstream(context, this);

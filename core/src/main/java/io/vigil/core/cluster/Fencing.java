@@ -99,7 +99,7 @@ final class Fencing {
     if (lacksReply() && elapsedMs < replyTimeoutMs()) {
       return false;
     }
-    ClusterNode best = mostAhead();
+    ClusterNode best = failover.ranking.catchUpSource(finalPositions);
     if (best == null) {
       return true;
     }
@@ -137,29 +137,5 @@ final class Fencing {
                         && node.has(BusMessage.READS_POSITION)
                         && !node.is(NodeFlag.FAILED))
             .anyMatch(node -> !finalPositions.containsKey(node));
-  }
-
-  private ClusterNode mostAhead() {
-    ClusterNode best = null;
-    Position furthest = context.server().position();
-    for (ClusterNode sibling : context.myself().primary().replicas()) {
-      Position position = finalPositions.get(sibling);
-      if (position != null
-          && !sibling.isDoubted()
-          && sibling.hasAddress()
-          && isAhead(position, furthest)) {
-        best = sibling;
-        furthest = position;
-      }
-    }
-    return best;
-  }
-
-  /** True if {@code theirs} is a complete and later copy of the same data set as {@code ours}. */
-  private static boolean isAhead(Position theirs, Position ours) {
-    boolean related =
-        theirs.replicationId().equals(ours.replicationId())
-            || !theirs.group().isEmpty() && theirs.group().equals(ours.group());
-    return theirs.has(Position.SYNCED) && related && theirs.isAfter(ours);
   }
 }

@@ -166,11 +166,7 @@ final class Handover {
 
   /** Offers this node's place to the replica with the most data; false where there is none. */
   boolean offer() {
-    ClusterNode best = null;
-    for (ClusterNode replica : context.myself().replicas()) {
-      boolean fit = Health.answers(replica) && !replica.is(NodeFlag.NO_FAILOVER);
-      best = fit && (best == null || isBetter(replica, best)) ? replica : best;
-    }
+    ClusterNode best = failover.ranking.successor();
     if (best == null) {
       return false;
     }
@@ -178,13 +174,6 @@ final class Handover {
     failover.bus.send(
         failover.bus.outbound(best), failover.outbox.message(BusMessage.Type.HANDOVER, 0));
     return true;
-  }
-
-  /** Gossip lags, so a replica last seen unsynced is still a candidate; it checks for itself. */
-  private static boolean isBetter(ClusterNode one, ClusterNode other) {
-    return one.mayBeSynced() == other.mayBeSynced()
-        ? one.offset() > other.offset()
-        : one.mayBeSynced();
   }
 
   /** True while somebody may still take over: the offer is open, or taken up. */
