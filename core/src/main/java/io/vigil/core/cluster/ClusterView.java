@@ -1,5 +1,7 @@
 package io.vigil.core.cluster;
 
+import io.vigil.core.cluster.topology.ClusterNode;
+import io.vigil.core.cluster.topology.NodeFlag;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -1,9 +1,19 @@
 package io.vigil.core.cluster;
 
-import io.vigil.core.cluster.BusMessage.Greeting;
-import io.vigil.core.cluster.BusMessage.Header;
-import io.vigil.core.cluster.BusMessage.Plain;
-import io.vigil.core.cluster.BusMessage.Type;
+import io.vigil.core.cluster.bus.Bus;
+import io.vigil.core.cluster.bus.BusLink;
+import io.vigil.core.cluster.bus.BusMessage;
+import io.vigil.core.cluster.bus.BusMessage.Greeting;
+import io.vigil.core.cluster.bus.BusMessage.Header;
+import io.vigil.core.cluster.bus.BusMessage.Plain;
+import io.vigil.core.cluster.bus.BusMessage.Type;
+import io.vigil.core.cluster.failover.Failover;
+import io.vigil.core.cluster.gossip.Greetings;
+import io.vigil.core.cluster.local.ClusterContext;
+import io.vigil.core.cluster.ownership.OwnershipPolicy;
+import io.vigil.core.cluster.ownership.SlotClaims;
+import io.vigil.core.cluster.topology.ClusterNode;
+import io.vigil.core.cluster.topology.NodeFlag;
 
 /** Passes each incoming bus message to the parts that it concerns, in the required order. */
 final class MessageDispatcher implements Bus.Listener {

@@ -1,6 +1,7 @@
 package io.vigil.core.cluster;
 
 import io.vigil.core.base.KeySlot;
+import io.vigil.core.cluster.topology.NodeAddress;
 import java.util.ArrayList;
 import java.util.List;
 

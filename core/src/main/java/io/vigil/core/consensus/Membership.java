@@ -29,7 +29,7 @@ final class Membership {
   /** The new ids of restarted nodes whose former id has been removed. */
   private final Set<String> rejoining = new LinkedHashSet<>();
 
-  Membership(Consensus node, Leadership leadership) {
+  public Membership(Consensus node, Leadership leadership) {
     this.node = node;
     this.leadership = leadership;
   }

@@ -1,6 +1,6 @@
 package io.vigil.core.node;
 
-import io.vigil.core.cluster.ClusterCommands;
+import io.vigil.core.cluster.commands.ClusterCommands;
 import io.vigil.core.command.common.AclCommands;
 import io.vigil.core.command.common.ClientCommands;
 import io.vigil.core.command.common.ConfigCommands;

@@ -1,8 +1,8 @@
 package io.vigil.core.node;
 
 import io.vigil.core.base.Arguments;
-import io.vigil.core.cluster.LocalServer;
-import io.vigil.core.cluster.Routing;
+import io.vigil.core.cluster.local.LocalServer;
+import io.vigil.core.cluster.ownership.Routing;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.persist.aof.CommandsTarget;
 import io.vigil.core.persist.store.KeyspaceSnapshot;

@@ -3,6 +3,7 @@ package io.vigil.core.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.cluster.TestNet.Member;
+import io.vigil.core.cluster.bus.BusMessage;
 import io.vigil.core.node.MemoryDisk;
 import java.util.ArrayList;
 import java.util.List;

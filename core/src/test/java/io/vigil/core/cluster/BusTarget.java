@@ -2,8 +2,15 @@ package io.vigil.core.cluster;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.vigil.core.cluster.BusMessage.Body;
-import io.vigil.core.cluster.BusMessage.Type;
+import io.vigil.core.cluster.bus.BusCodec;
+import io.vigil.core.cluster.bus.BusMessage;
+import io.vigil.core.cluster.bus.BusMessage.Body;
+import io.vigil.core.cluster.bus.BusMessage.Type;
+import io.vigil.core.cluster.topology.ClusterMap;
+import io.vigil.core.cluster.topology.ClusterNode;
+import io.vigil.core.cluster.topology.NodeAddress;
+import io.vigil.core.cluster.topology.NodeFlag;
+import io.vigil.core.cluster.topology.NodesText;
 import io.vigil.core.fuzz.FuzzTarget;
 import io.vigil.core.node.FuzzNode;
 import io.vigil.core.node.MemoryDisk;

@@ -3,6 +3,7 @@ package io.vigil.core.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.cluster.TestNet.Member;
+import io.vigil.core.cluster.topology.NodeFlag;
 import org.junit.jupiter.api.Test;
 
 /** The cluster waits for scripts, for keys on their way and for pauses. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Rng;
 import io.vigil.core.cluster.TestNet.Member;
+import io.vigil.core.cluster.topology.ClusterNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

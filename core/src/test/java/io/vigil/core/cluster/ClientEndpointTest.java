@@ -3,6 +3,11 @@ package io.vigil.core.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.cluster.TestNet.Member;
+import io.vigil.core.cluster.topology.ClientEndpoint;
+import io.vigil.core.cluster.topology.ClientRoute;
+import io.vigil.core.cluster.topology.ClusterMap;
+import io.vigil.core.cluster.topology.ClusterNode;
+import io.vigil.core.cluster.topology.NodesText;
 import org.junit.jupiter.api.Test;
 
 class ClientEndpointTest {

@@ -2,10 +2,15 @@ package io.vigil.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.cluster.BusMessage.Extensions;
-import io.vigil.core.cluster.BusMessage.Greeting;
-import io.vigil.core.cluster.BusMessage.Rumour;
 import io.vigil.core.cluster.TestNet.Member;
+import io.vigil.core.cluster.bus.BusMessage;
+import io.vigil.core.cluster.bus.BusMessage.Extensions;
+import io.vigil.core.cluster.bus.BusMessage.Greeting;
+import io.vigil.core.cluster.bus.BusMessage.Rumour;
+import io.vigil.core.cluster.gossip.ForgottenNodes;
+import io.vigil.core.cluster.topology.ClusterNode;
+import io.vigil.core.cluster.topology.NodeAddress;
+import io.vigil.core.cluster.topology.NodeFlag;
 import io.vigil.core.node.MemoryDisk;
 import java.util.List;
 import java.util.stream.IntStream;

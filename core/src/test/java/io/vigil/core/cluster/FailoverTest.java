@@ -3,6 +3,8 @@ package io.vigil.core.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.cluster.TestNet.Member;
+import io.vigil.core.cluster.bus.BusMessage;
+import io.vigil.core.cluster.topology.NodeFlag;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.Set;

@@ -3,8 +3,10 @@ package io.vigil.core.cluster;
 import static io.vigil.core.cluster.TestNet.TIMEOUT_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.cluster.BusMessage.Type;
 import io.vigil.core.cluster.TestNet.Member;
+import io.vigil.core.cluster.bus.BusMessage.Type;
+import io.vigil.core.cluster.gossip.ForgottenNodes;
+import io.vigil.core.cluster.gossip.Handshakes;
 import io.vigil.core.node.MemoryDisk;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

@@ -1,5 +1,6 @@
 package io.vigil.core.cluster;
 
+import io.vigil.core.cluster.topology.ClusterNode;
 import java.util.BitSet;
 
 /** For tests of one node alone: lets it think that it has heard of others. */

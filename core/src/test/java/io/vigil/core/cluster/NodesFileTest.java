@@ -2,6 +2,7 @@ package io.vigil.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.cluster.topology.NodesFile;
 import io.vigil.core.node.ManualEnv;
 import io.vigil.core.node.MemoryDisk;
 import java.io.IOException;

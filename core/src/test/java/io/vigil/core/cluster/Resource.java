@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
 /** Files beside the tests. */
-final class Resource {
+public final class Resource {
   private Resource() {}
 
-  static String text(String path) {
+  public static String text(String path) {
     try (var file = Resource.class.getResourceAsStream(path)) {
       return new String(file.readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {

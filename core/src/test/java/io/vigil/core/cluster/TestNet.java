@@ -2,6 +2,9 @@ package io.vigil.core.cluster;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.cluster.local.LocalServer;
+import io.vigil.core.cluster.topology.ClusterNode;
+import io.vigil.core.cluster.topology.NodeAddress;
 import io.vigil.core.config.ConfigError;
 import io.vigil.core.config.ConfigRegistry;
 import io.vigil.core.config.Settings;

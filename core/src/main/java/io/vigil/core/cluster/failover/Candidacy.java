@@ -1,0 +1,339 @@
+package io.vigil.core.cluster.failover;
+
+import io.vigil.core.base.Rng;
+import io.vigil.core.cluster.bus.BusMessage;
+import io.vigil.core.cluster.local.ClusterContext;
+import io.vigil.core.cluster.topology.ClusterMap;
+import io.vigil.core.cluster.topology.ClusterNode;
+import io.vigil.core.cluster.topology.NodeFlag;
+import io.vigil.core.env.Log;
+import io.vigil.core.session.ClientPause.Purpose;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * How a replica takes the place of its primary once that has failed, or hands over: it asks all
+ * primaries for their votes and takes the slots when more than half have given theirs.
+ *
+ * <pre>
+ *   primary FAILED --fence, delay----> ask, and ask again --majority--> PRIMARY
+ *        ^                                   |
+ *        '---- no majority in time: once more after twice that time
+ * </pre>
+ *
+ * <p>The replica with the most data asks after a tenth of a second, others a second later for each
+ * that has more, and a fifth of one for each that has as much and a smaller id. So one asks alone,
+ * and two rarely share the votes of an epoch. Redis has them all wait half a second, so that
+ * everybody knows by then that the primary has failed; here who does not know yet is asked again.
+ */
+final class Candidacy {
+  static final int FIXED_DELAY_MS = 100;
+
+  private static final int RANDOM_DELAY_MS = 20;
+  private static final int RANK_DELAY_MS = 1000;
+  private static final int TIE_DELAY_MS = 200;
+
+  /** Who has not voted is asked again after so long, then after twice as long, and so on. */
+  private static final int ASK_AGAIN_MS = 50;
+
+  /**
+   * It is never left alone for longer. Redis gives no second vote about a primary for a while, and
+   * that may end just before a handover does.
+   */
+  private static final int MOST_PATIENCE_MS = 500;
+
+  private static final int LEAST_TIMEOUT_MS = 2000;
+  private static final int SAY_AGAIN_MS = 300_000;
+
+  /** A replica that cannot stand says so once its primary has been gone for so long. */
+  private static final int QUIET_MS = 5000;
+
+  private final ClusterContext context;
+  private final Failover failover;
+  private final ClusterMap map;
+  private final Rng rng;
+
+  /** When this replica asks for votes, or did; {@link ClusterNode#NEVER} before the first time. */
+  private long startMs = ClusterNode.NEVER;
+
+  private int rank;
+  private boolean asked;
+  private boolean asking;
+  private long epoch;
+  private final Set<ClusterNode> voters = new LinkedHashSet<>();
+  private BusMessage request;
+  private long askAgainMs;
+  private long patienceMs;
+  private Obstacle obstacle = Obstacle.NONE;
+  private long toldMs = ClusterNode.NEVER;
+
+  /** Why a replica does not take over. */
+  private enum Obstacle {
+    NONE(null),
+    OLD_DATA(
+        "Disconnected from master for longer than allowed. Please check the"
+            + " 'cluster-replica-validity-factor' configuration option."),
+    OTHER_DATA("The master failed before the first sync: this node holds another shard's data."),
+    NEVER_SYNCED("This replica has never completed a sync with its master."),
+    NOT_AHEAD("The restarted master waits for a replica with newer data than this one."),
+    SIBLINGS("Waiting for the other replicas to stop replicating and to pass on their data."),
+    NO_QUORUM(
+        "Under strong consistency it needs a majority of the shard's voters, and must be set to"
+            + " strong itself."),
+    DELAY("Waiting the delay before I can start a new failover."),
+    EXPIRED("Failover attempt expired."),
+    VOTES("Waiting for votes, but majority still not reached.");
+
+    private final String text;
+
+    Obstacle(String text) {
+      this.text = text;
+    }
+  }
+
+  Candidacy(ClusterContext context, Failover failover, Rng rng) {
+    this.context = context;
+    this.failover = failover;
+    this.map = context.map();
+    this.rng = rng;
+  }
+
+  /**
+   * What was planned or asked for before counts no more: an order has come, or it was about another
+   * primary.
+   */
+  void startAnew() {
+    startMs = ClusterNode.NEVER;
+    asked = false;
+    voters.clear();
+  }
+
+  /** Does what is due. */
+  void step() {
+    if (context.server().isOccupied()) {
+      return;
+    }
+    if (!isWanted()) {
+      obstacle = Obstacle.NONE;
+      withdraw();
+      return;
+    }
+    Obstacle unfit = dataObstacle();
+    if (unfit != Obstacle.NONE) {
+      hindered(unfit);
+      withdraw();
+      return;
+    }
+    long ageMs = context.nowMs() - startMs;
+    if (ageMs > 2 * timeoutMs()) {
+      plan();
+      return;
+    }
+    if (!asked && !asking && !failover.handover.isActive()) {
+      reconsiderRank();
+    }
+    if (context.nowMs() < startMs) {
+      hindered(Obstacle.DELAY);
+    } else if (ageMs > timeoutMs()) {
+      hindered(Obstacle.EXPIRED);
+      withdraw();
+    } else if (!asked && !asking && !failover.fencing.prepare()) {
+      startMs = context.nowMs();
+      hindered(Obstacle.SIBLINGS);
+    } else if (!asked) {
+      ask();
+    } else if (voters.size() >= failover.health.quorum()) {
+      win();
+    } else {
+      askAgain();
+      hindered(Obstacle.VOTES);
+    }
+  }
+
+  private boolean isWanted() {
+    ClusterNode primary = map.myself().primary();
+    if (!map.myself().isReplica()
+        || primary == null
+        || (primary.slotCount() == 0 && !failover.policy.electsWithoutSlots())) {
+      return false;
+    }
+    return failover.handover.isReady()
+        || primary.is(NodeFlag.FAILED) && !context.settings().clusterReplicaNoFailover.get();
+  }
+
+  private Obstacle dataObstacle() {
+    ElectionPolicy.Eligibility eligibility = failover.policy.eligibility(asked);
+    if (eligibility != ElectionPolicy.Eligibility.DEPENDS_ON_DATA) {
+      return eligibility == ElectionPolicy.Eligibility.ELIGIBLE
+          ? Obstacle.NONE
+          : Obstacle.NO_QUORUM;
+    }
+    if (failover.handover.isReady()) {
+      return Obstacle.NONE;
+    }
+    if (context.server().holdsOtherData()) {
+      return Obstacle.OTHER_DATA;
+    }
+    if (!context.isSynced()) {
+      return Obstacle.NEVER_SYNCED;
+    }
+    // However old the data are, they are newer than the primary's.
+    if (context.server().isAheadOfPrimary() || failover.fencing.catchUpSource() != null) {
+      return Obstacle.NONE;
+    }
+    ClusterNode primary = map.myself().primary();
+    if (primary.has(BusMessage.STEPPING_DOWN) && primary.isConnected()) {
+      return Obstacle.NOT_AHEAD;
+    }
+    return hasOldData() ? Obstacle.OLD_DATA : Obstacle.NONE;
+  }
+
+  /** Lifts the fences. Votes that were requested under them must not count afterwards. */
+  private void withdraw() {
+    failover.fencing.end();
+    if (context.nowMs() - startMs <= timeoutMs()) {
+      startAnew();
+    }
+  }
+
+  long timeoutMs() {
+    return Math.max(2 * context.timeoutMs(), LEAST_TIMEOUT_MS);
+  }
+
+  private boolean hasOldData() {
+    long factor = context.settings().clusterReplicaValidityFactor.get();
+    long ageMs = context.server().dataAgeMs();
+    ageMs -= ageMs > context.timeoutMs() ? context.timeoutMs() : 0;
+    long pingMs = context.settings().replPingReplicaPeriodSeconds.get() * 1000;
+    return factor != 0 && ageMs > pingMs + context.timeoutMs() * factor;
+  }
+
+  private void plan() {
+    long nowMs = context.nowMs();
+    voters.clear();
+    asked = false;
+    rank = failover.handover.isActive() ? 0 : failover.ranking.rank();
+    long delayMs =
+        FIXED_DELAY_MS
+            + rng.nextInt(RANDOM_DELAY_MS)
+            + (long) rank * RANK_DELAY_MS
+            + (long) failover.ranking.ties() * TIE_DELAY_MS;
+    startMs = failover.handover.isActive() ? nowMs : nowMs + delayMs;
+    context
+        .log()
+        .warning(
+            "Start of election delayed for "
+                + (startMs - nowMs)
+                + " milliseconds (rank #"
+                + rank
+                + ", offset "
+                + context.server().offset()
+                + ").");
+    // A paused replica has received writes that it has not applied yet.
+    context.server().resumeWrites(Purpose.CLIENT_COMMAND);
+    if (failover.policy.usesFencing()
+        && (!failover.handover.isReady() || failover.handover.isForced())) {
+      failover.fencing.begin();
+    }
+    // The other replicas learn how far this one is, and answer how far they are.
+    failover.gossip.ping(map.myself().primary().replicas());
+    context.schedule(startMs - nowMs, this::step);
+  }
+
+  private void reconsiderRank() {
+    int newRank = failover.ranking.rank();
+    if (newRank > rank) {
+      long addedMs = (long) (newRank - rank) * RANK_DELAY_MS;
+      startMs += addedMs;
+      rank = newRank;
+      context
+          .log()
+          .warning(
+              "Replica rank updated to #"
+                  + newRank
+                  + ", added "
+                  + addedMs
+                  + " milliseconds of delay.");
+    }
+  }
+
+  private void ask() {
+    if (asking) {
+      return;
+    }
+    epoch = map.nextEpoch();
+    asking = true;
+    failover.recorder.electionStarted(epoch);
+    context.log().warning("Starting a failover election for epoch " + epoch + ".");
+    int marks = failover.handover.isActive() ? BusMessage.FORCED : 0;
+    request = failover.outbox.message(BusMessage.Type.VOTE_REQUEST, marks);
+    long plannedMs = startMs;
+    context
+        .file()
+        .save(
+            error -> {
+              asking = false;
+              if (error == null && startMs == plannedMs) {
+                asked = true;
+                failover.bus.broadcast(map.nodes(), request);
+                patienceMs = ASK_AGAIN_MS;
+                waitForVotes();
+              }
+            });
+  }
+
+  private void waitForVotes() {
+    askAgainMs = context.nowMs() + patienceMs;
+    context.schedule(patienceMs, this::step);
+    patienceMs = Math.min(2 * patienceMs, MOST_PATIENCE_MS);
+  }
+
+  /** They may not have known yet that the primary has failed, or not have heard the question. */
+  private void askAgain() {
+    if (context.nowMs() < askAgainMs) {
+      return;
+    }
+    List<ClusterNode> silent = map.primaries();
+    silent.removeAll(voters);
+    failover.bus.broadcast(silent, request);
+    waitForVotes();
+  }
+
+  /** A primary has voted. */
+  void voted(ClusterNode voter, long voterEpoch) {
+    if (asked && voter.isPrimary() && voter.slotCount() > 0 && voterEpoch >= epoch) {
+      if (voters.add(voter)) {
+        failover.recorder.voted(voter, map.myself());
+      }
+      step();
+    }
+  }
+
+  private void win() {
+    Log log = context.log();
+    log.warning("Failover election won: I'm the new master.");
+    ClusterNode self = map.myself();
+    if (self.configEpoch() < epoch) {
+      self.configEpoch(epoch);
+      log.warning("configEpoch set to " + epoch + " after successful failover");
+    }
+    startAnew();
+    failover.roles.get().replacePrimary();
+  }
+
+  private void hindered(Obstacle reason) {
+    long nowMs = context.nowMs();
+    if (reason == obstacle && nowMs - toldMs < SAY_AGAIN_MS) {
+      return;
+    }
+    obstacle = reason;
+    ClusterNode primary = map.myself().primary();
+    boolean recent =
+        primary.is(NodeFlag.FAILED) && nowMs - primary.failedMs() < context.timeoutMs() + QUIET_MS;
+    if (!recent) {
+      toldMs = nowMs;
+      context.log().warning("Currently unable to failover: " + reason.text);
+    }
+  }
+}

@@ -1,0 +1,145 @@
+package io.vigil.core.cluster.failover;
+
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.cluster.bus.BusMessage;
+import io.vigil.core.cluster.bus.BusMessage.Header;
+import io.vigil.core.cluster.local.ClusterContext;
+import io.vigil.core.cluster.topology.ClusterNode;
+import io.vigil.core.cluster.topology.NodeFlag;
+import io.vigil.core.propagation.Position;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What a candidate does before it requests votes: it fences the other replicas of its shard, and
+ * catches up from any whose final position is ahead. It then holds every write that a replica has
+ * acknowledged, even if the old primary is still running.
+ *
+ * <pre>
+ *   candidate --PING, FENCING--> sibling          suspends replication ({@link ReplicaFence})
+ *   candidate <--PONG, FENCED, position--
+ *   candidate --PSYNC--> sibling                  only if that is ahead
+ * </pre>
+ *
+ * <p>All waits are bounded, and nodes that cannot be fenced (Redis, older Vigil) are skipped.
+ */
+final class Fencing {
+  private static final int RENEW_MS = 500;
+
+  /** CLUSTER FAILOVER FORCE has five seconds in all. */
+  private static final int FORCED_REPLY_TIMEOUT_MS = 2000;
+
+  private static final int MIN_CATCH_UP_MS = 10_000;
+
+  private final ClusterContext context;
+  private final Failover failover;
+  private final Map<ClusterNode, Position> finalPositions = new LinkedHashMap<>();
+  private long startedMs = ClusterNode.NEVER;
+  private long renewedMs;
+  private ClusterNode catchUpSource;
+
+  Fencing(ClusterContext context, Failover failover) {
+    this.context = context;
+    this.failover = failover;
+  }
+
+  boolean isActive() {
+    return startedMs != ClusterNode.NEVER;
+  }
+
+  /** The sibling that this node replicates from instead of its primary, or null. */
+  ClusterNode catchUpSource() {
+    return catchUpSource;
+  }
+
+  void begin() {
+    if (!isActive() && !context.env().hasBug(PlantedBug.CLUSTER_REPLICAS_NOT_FENCED)) {
+      startedMs = context.nowMs();
+      pingShard();
+    }
+  }
+
+  /** Withdraws the request. After a win the siblings stay fenced until they follow this node. */
+  void end() {
+    if (isActive()) {
+      startedMs = ClusterNode.NEVER;
+      finalPositions.clear();
+      catchUpSource = null;
+      pingShard();
+    }
+  }
+
+  void tick() {
+    if (isActive() && (context.nowMs() - renewedMs >= RENEW_MS || lacksReply())) {
+      pingShard();
+    }
+  }
+
+  private void pingShard() {
+    renewedMs = context.nowMs();
+    ClusterNode primary = context.myself().primary();
+    if (primary != null) {
+      failover.gossip.ping(primary.replicas());
+      failover.gossip.ping(List.of(primary));
+    }
+  }
+
+  /** A PONG has arrived on the outbound link to {@code sibling}. */
+  void replied(ClusterNode sibling, Header header) {
+    if (!isActive() || !header.has(BusMessage.FENCED) || sibling.position() == null) {
+      finalPositions.remove(sibling);
+    } else if (finalPositions.put(sibling, sibling.position()) == null) {
+      context.schedule(0, failover.candidacy::step);
+    }
+  }
+
+  /** Starts to catch up if needed; true once the election may start. */
+  boolean prepare() {
+    if (!isActive()) {
+      return true;
+    }
+    long elapsedMs = context.nowMs() - startedMs;
+    if (lacksReply() && elapsedMs < replyTimeoutMs()) {
+      return false;
+    }
+    ClusterNode best = failover.ranking.catchUpSource(finalPositions);
+    if (best == null) {
+      return true;
+    }
+    if (elapsedMs > replyTimeoutMs() + Math.max(context.timeoutMs(), MIN_CATCH_UP_MS)) {
+      context
+          .log()
+          .warning("Could not catch up with replica " + best + ": its last writes are lost.");
+      return true;
+    }
+    if (best != catchUpSource) {
+      context.log().notice("Catching up with replica " + best + " before the election.");
+      catchUpSource = best;
+      failover.upstream.update();
+    }
+    return false;
+  }
+
+  /** A slow sibling is worth a long wait only if replies to clients depended on it. */
+  private long replyTimeoutMs() {
+    boolean promised =
+        context.waitsForReplicas() || context.myself().primary().has(BusMessage.WAITS_FOR_REPLICAS);
+    if (!promised) {
+      return Candidacy.FIXED_DELAY_MS;
+    }
+    return failover.handover.isActive() ? FORCED_REPLY_TIMEOUT_MS : context.exchangeTimeoutMs();
+  }
+
+  private boolean lacksReply() {
+    ClusterNode self = context.myself();
+    return self.primary() != null
+        && self.primary().replicas().stream()
+            .filter(
+                node ->
+                    node != self
+                        && node.has(BusMessage.READS_POSITION)
+                        && !node.is(NodeFlag.FAILED))
+            .anyMatch(node -> !finalPositions.containsKey(node));
+  }
+}

@@ -1,0 +1,96 @@
+package io.vigil.core.cluster.failover;
+
+import io.vigil.core.cluster.bus.BusMessage;
+import io.vigil.core.cluster.bus.BusMessage.Header;
+import io.vigil.core.cluster.bus.BusMessage.Type;
+import io.vigil.core.cluster.local.ClusterContext;
+import io.vigil.core.cluster.topology.ClusterMap;
+import io.vigil.core.cluster.topology.ClusterNode;
+import io.vigil.core.cluster.topology.NodeFlag;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * A primary's view of its replicas' elections whose outcome it does not know.
+ *
+ * <p>A replica can win, save its epoch and crash before anyone hears of it. On its return that
+ * epoch would take the slots and discard everything written since. So once such a replica has
+ * failed, and a further node timeout brings no news of a win, the primary takes a higher epoch.
+ */
+final class PendingElections {
+  private final ClusterContext context;
+  private final Failover failover;
+  private final ClusterMap map;
+
+  /** Each candidate, and the time after which it can no longer win. */
+  private final Map<ClusterNode, Long> deadlines = new LinkedHashMap<>();
+
+  /** Since when all candidates have been failed while this node was in touch with the cluster. */
+  private long quietSinceMs = ClusterNode.NEVER;
+
+  PendingElections(ClusterContext context, Failover failover) {
+    this.context = context;
+    this.failover = failover;
+    this.map = context.map();
+  }
+
+  /** True if {@code replica} may have won an election. */
+  boolean includes(ClusterNode replica) {
+    return deadlines.containsKey(replica);
+  }
+
+  void heard(ClusterNode sender, BusMessage message) {
+    Header header = message.header();
+    if (!map.myself().id().equals(header.primary()) || !failover.policy.usesFencing()) {
+      return;
+    }
+    if (message.type() == Type.VOTE_REQUEST || header.has(BusMessage.FENCING)) {
+      long limitMs =
+          header.has(BusMessage.FORCED) ? Handover.LIMIT_MS : failover.candidacy.timeoutMs();
+      // Repeated vote requests of a manual failover do not extend its time limit.
+      if (failover.handover.successor() != sender || !includes(sender)) {
+        deadlines.put(sender, context.nowMs() + limitMs);
+      }
+      quietSinceMs = ClusterNode.NEVER;
+    } else if (includes(sender) && context.nowMs() > deadlines.get(sender)) {
+      deadlines.remove(sender);
+    }
+  }
+
+  /** {@code replica} starts a manual failover, so it has not won any earlier election. */
+  void forget(ClusterNode replica) {
+    deadlines.remove(replica);
+  }
+
+  void tick() {
+    ClusterNode self = map.myself();
+    deadlines.keySet().removeIf(node -> !self.isPrimary() || !self.replicas().contains(node));
+    if (deadlines.isEmpty() || !failover.health.isOk() || !onlyCandidatesFailed()) {
+      quietSinceMs = ClusterNode.NEVER;
+    } else if (quietSinceMs == ClusterNode.NEVER) {
+      quietSinceMs = context.nowMs();
+      // Any node that knows of a win replies with UPDATE.
+      failover.gossip.ping(map.nodes());
+    } else if (context.nowMs() - quietSinceMs > context.exchangeTimeoutMs() && allReplied()) {
+      context.log().warning("A replica failed during its election: superseding any epoch it won.");
+      context.takeNewEpoch();
+      context.server().leadAgain(self.configEpoch());
+      deadlines.clear();
+      failover.gossip.saveAndAnnounce();
+    }
+  }
+
+  /** An unreachable replica may be following the winner and acknowledging its writes. */
+  private boolean onlyCandidatesFailed() {
+    return map.myself().replicas().stream()
+        .allMatch(node -> includes(node) ? node.is(NodeFlag.FAILED) : !node.isDoubted());
+  }
+
+  private boolean allReplied() {
+    return map.nodes().stream()
+        .filter(
+            node ->
+                node != map.myself() && !node.is(NodeFlag.FAILED) && !node.is(NodeFlag.HANDSHAKE))
+        .allMatch(node -> node.dataReceivedMs() >= quietSinceMs);
+  }
+}

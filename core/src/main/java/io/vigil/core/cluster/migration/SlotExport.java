@@ -1,0 +1,314 @@
+package io.vigil.core.cluster.migration;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.cluster.local.ClusterContext;
+import io.vigil.core.cluster.local.LocalServer;
+import io.vigil.core.cluster.migration.SlotMigration.State;
+import io.vigil.core.cluster.topology.ClusterNode;
+import io.vigil.core.link.Credentials;
+import io.vigil.core.link.Dialer;
+import io.vigil.core.link.LinkPolicy;
+import io.vigil.core.resp.ReplyWriter;
+import io.vigil.core.session.ClientPause.Purpose;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Slots of this node on their way to another one: its half of what {@link SlotMigrations} shows.
+ *
+ * <p>Changes wait here while the copy is being sent, as they begin where it ends.
+ *
+ * <p>Once the target may take the slots, only it knows whether it has. Writes stay paused until it
+ * says so, or says something else so much later that it cannot take them any more; or until it has
+ * been silent for as long as makes others give it up.
+ */
+final class SlotExport implements SlotLink.Events, LocalServer.Copy {
+  /** The copy waits while more than this is unsent. */
+  private static final int COPY_AHEAD_BYTES = 1 << 20;
+
+  /**
+   * Writes stop once no more than this is unsent, so that they do not stop for long; an operator
+   * may allow more.
+   */
+  private static final int LAST_BYTES = 64 << 10;
+
+  /** So soon after its writes have stopped the target must have asked for the slots. */
+  private static final int PAUSE_MS = 5000;
+
+  private final ClusterContext context;
+  private final SlotMigrations migrations;
+  private final Handoff handoff;
+  private final SlotMigration record;
+  private final ClusterNode target;
+  private final OutputBuffer changes = new OutputBuffer();
+  private final ReplyWriter changeWriter = new ReplyWriter(changes);
+  private SlotLink link;
+
+  /** Answers that the target still owes: to AUTH, and to the announcement of the slots. */
+  private int awaitedAnswers;
+
+  private Runnable resumeCopy;
+  private boolean copying;
+  private boolean pauseWanted;
+  private long heardMs;
+  private long stepMs;
+
+  SlotExport(
+      ClusterContext context,
+      SlotMigrations migrations,
+      Handoff handoff,
+      SlotMigration record,
+      ClusterNode target) {
+    this.context = context;
+    this.migrations = migrations;
+    this.handoff = handoff;
+    this.record = record;
+    this.target = target;
+
+    this.heardMs = context.nowMs();
+  }
+
+  Handoff handoff() {
+    return handoff;
+  }
+
+  SlotMigration record() {
+    return record;
+  }
+
+  void start() {
+    Dialer dialer =
+        new Dialer(
+            context.env(),
+            context.settings().bindSourceAddr.orNull(),
+            context.settings().tlsReplication.get());
+    link = new SlotLink(context.env().clock(), this);
+    link.dial(dialer, target.address().client(), LinkPolicy.timeout(timeoutMs()));
+  }
+
+  private long timeoutMs() {
+    return context.settings().replTimeoutSeconds.get() * 1000;
+  }
+
+  private void become(State state) {
+    stepMs = context.nowMs();
+    migrations.become(record, state, "");
+  }
+
+  // ---- the link
+
+  @Override
+  public void opened() {
+    String password = context.settings().masterAuth.orNull();
+    String user = context.settings().masterUser.orNull();
+    if (link.sendAuth(new Credentials(user, password))) {
+      awaitedAnswers++;
+    }
+    awaitedAnswers++;
+    List<String> announcement = SlotMigrations.announcement(record);
+    announcement.addAll(handoff.establishArguments());
+    link.say(announcement);
+  }
+
+  @Override
+  public void answered(String error) {
+    if (error != null) {
+      end(State.FAILED, "The target has refused: " + error);
+    } else if (awaitedAnswers > 0 && --awaitedAnswers == 0) {
+      heard();
+      link.say("ACK");
+      become(State.WAITING_TO_SNAPSHOT);
+      copy();
+    }
+  }
+
+  private void heard() {
+    heardMs = context.nowMs();
+    record.heardSeconds = migrations.nowSeconds();
+  }
+
+  @Override
+  public void said(String word) {
+    heard();
+    if (word.startsWith(Handoff.PREPARED)) {
+      grant(word.substring(Handoff.PREPARED.length()).toLowerCase(Locale.ROOT));
+      return;
+    }
+    switch (word) {
+      case "ACK" -> {} // It is there, which is all it says.
+      case "REQUEST-PAUSE" -> {
+        pauseWanted = true;
+        pauseWhenDue();
+      }
+      case "REQUEST-FAILOVER" -> grant("");
+      default -> end(State.FAILED, "The target sent " + word + ", which is not a known message");
+    }
+  }
+
+  @Override
+  public void closed(String reason) {
+    if (record.state() != State.GRANTED) {
+      end(State.FAILED, "Connection lost to target: " + reason);
+    }
+  }
+
+  // ---- the copy, and what changes meanwhile
+
+  private void copy() {
+    if (context.server().copySlots(record.slots, this)) {
+      copying = true;
+      become(State.SNAPSHOTTING);
+    }
+  }
+
+  @Override
+  public boolean take(byte[] commands, Runnable resume) {
+    if (record.isOver()) {
+      return true;
+    }
+    record.copiedBytes += commands.length;
+    link.output().writeShared(commands, 0, commands.length);
+    link.flush();
+    resumeCopy = link.pendingBytes() > COPY_AHEAD_BYTES ? resume : null;
+    return resumeCopy == null;
+  }
+
+  @Override
+  public void drained() {
+    if (resumeCopy != null) {
+      Runnable resume = resumeCopy;
+      resumeCopy = null;
+      resume.run();
+    }
+    pauseWhenDue();
+  }
+
+  @Override
+  public void ended(String failure) {
+    copying = false;
+    if (record.isOver()) {
+      return;
+    }
+    if (failure != null) {
+      end(State.FAILED, "The keys could not be copied: " + failure);
+      return;
+    }
+    link.say("SNAPSHOT-EOF");
+    changes.moveTo(link.output());
+    link.flush();
+    become(State.REPLICATING);
+  }
+
+  /** Keys of these slots have changed. */
+  void written(Arguments words) {
+    State state = record.state();
+    if (state == State.PAUSED) {
+      end(State.FAILED, "A write arrived while writes were paused");
+    }
+    if (state != State.SNAPSHOTTING && state != State.REPLICATING) {
+      return; // Not yet copied.
+    }
+    changeWriter.array(words.count());
+    for (int i = 0; i < words.count(); i++) {
+      changeWriter.bulk(words.array(i), words.offset(i), words.length(i));
+    }
+    long most = context.server().mostUnsentBytes();
+    if (most > 0 && changes.pendingBytes() + link.pendingBytes() > most) {
+      end(State.FAILED, "The target cannot keep up with the write rate");
+    } else if (state == State.REPLICATING) {
+      changes.moveTo(link.output());
+      link.flush();
+    }
+  }
+
+  // ---- the slots change hands
+
+  private void pauseWhenDue() {
+    boolean ready = pauseWanted && record.state() == State.REPLICATING;
+    long most = context.settings().slotMigrationMaxFailoverReplBytes.get();
+    boolean near = most < 0 || link.pendingBytes() <= Math.max(most, LAST_BYTES);
+    if (ready && near && context.isFree()) {
+      context.server().pauseWrites(Purpose.SLOTS, 2 * PAUSE_MS);
+      become(State.PAUSED);
+      link.say("PAUSED");
+    }
+  }
+
+  /** {@code targetGroup} is empty if the target named none. */
+  private void grant(String targetGroup) {
+    if (record.state() != State.PAUSED || !isOwner() || !handoff.accepts(targetGroup)) {
+      end(State.FAILED, "The target requested the slots at an unexpected stage");
+      return;
+    }
+    context.server().pauseWrites(Purpose.SLOTS, 2 * silenceMs());
+    become(State.GRANTED);
+    handoff.release(record, targetGroup, () -> link.say("FAILOVER-GRANTED"));
+  }
+
+  private long silenceMs() {
+    return Math.max(context.timeoutMs(), 2 * SlotImport.TAKE_WITHIN_MS);
+  }
+
+  /** True while writes wait for it. */
+  boolean holdsWrites() {
+    return record.state() == State.PAUSED || record.state() == State.GRANTED;
+  }
+
+  private boolean isOwner() {
+    ClusterNode self = context.myself();
+    return record.slots.stream().allMatch(slot -> context.map().owner(slot) == self);
+  }
+
+  /** Slots have changed hands: perhaps these. */
+  void review() {
+    if (isOwner()) {
+      return;
+    }
+    boolean given = record.slots.stream().allMatch(slot -> context.map().owner(slot) == target);
+    if (given && record.state() == State.GRANTED) {
+      end(State.SUCCESS, "");
+    } else {
+      end(State.FAILED, "Another node now owns one of the slots");
+    }
+  }
+
+  /** Does what is due; called ten times a second. */
+  void tick(boolean acknowledge) {
+    long nowMs = context.nowMs();
+    State state = record.state();
+    if (state == State.GRANTED) {
+      boolean fenced = nowMs - stepMs > 2 * SlotImport.TAKE_WITHIN_MS;
+      boolean denied = target.dataReceivedMs() - stepMs > 2 * SlotImport.TAKE_WITHIN_MS;
+      if (fenced && (denied || nowMs - stepMs > silenceMs())) {
+        end(State.FAILED, handoff.unconfirmedMessage());
+      }
+    } else if (state == State.PAUSED && nowMs - stepMs > PAUSE_MS) {
+      end(State.FAILED, "The target did not ask for the slots in time");
+    } else if (nowMs - heardMs > timeoutMs()) {
+      end(State.FAILED, "The target timed out");
+    } else if (state != State.CONNECTING) {
+      if (acknowledge) {
+        link.say("ACK");
+      }
+      if (state == State.WAITING_TO_SNAPSHOT) {
+        copy();
+      }
+      pauseWhenDue();
+    }
+  }
+
+  /** It is over, for good or not. */
+  void end(State state, String message) {
+    if (record.isOver()) {
+      return;
+    }
+    migrations.become(record, state, message);
+    if (copying) {
+      context.server().endCopy();
+    }
+    link.close("the slot migration has ended");
+    changes.clear();
+    migrations.ended(this);
+  }
+}

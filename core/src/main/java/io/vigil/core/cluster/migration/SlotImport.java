@@ -1,0 +1,256 @@
+package io.vigil.core.cluster.migration;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.cluster.local.ClusterContext;
+import io.vigil.core.cluster.migration.SlotMigration.State;
+import io.vigil.core.command.common.Deferred;
+import io.vigil.core.resp.ReplyWriter;
+import io.vigil.core.session.Dialog;
+import io.vigil.core.session.Session;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Slots of another node on their way here: its half of what {@link SlotMigrations} shows.
+ *
+ * <p>Their keys lie among those of this node, marked as {@linkplain ClusterMap#unserved unserved};
+ * the marks stand in the file, so that whatever happens they are deleted unless this node gets the
+ * slots. Before it asks for them, a replica must have the keys too.
+ */
+final class SlotImport implements Dialog {
+  /** A grant that comes later than this after the question is too old to be used. */
+  static final int TAKE_WITHIN_MS = 2000;
+
+  private static final int CHECK_MS = 5;
+
+  /** For so long a replica may keep the source waiting while its writes are stopped. */
+  private static final int SAFETY_MS = 1000;
+
+  private final ClusterContext context;
+  private final SlotMigrations migrations;
+  private final Handoff handoff;
+  private final SlotMigration record;
+  private final Session session;
+
+  /** True once the keys that were here before are gone. */
+  private boolean prepared;
+
+  private long heardMs;
+  private long requestedMs;
+  private long toldReplicas;
+
+  SlotImport(
+      ClusterContext context,
+      SlotMigrations migrations,
+      Handoff handoff,
+      SlotMigration record,
+      Session session) {
+
+    this.context = context;
+    this.migrations = migrations;
+    this.handoff = handoff;
+    this.record = record;
+    this.session = session;
+    this.heardMs = context.nowMs();
+  }
+
+  Handoff handoff() {
+    return handoff;
+  }
+
+  SlotMigration record() {
+    return record;
+  }
+
+  /** True once keys of these slots may be new ones, which must not be swept out. */
+  boolean isPrepared() {
+    return prepared;
+  }
+
+  /** Answers once the slots are empty and their marks on disk. */
+  void start(Deferred answer) {
+    record.slots.stream()
+        .filter(slot -> context.server().keysIn(slot) > 0)
+        .forEach(migrations.cleaner()::add);
+    awaitEmptySlots(answer);
+  }
+
+  private void awaitEmptySlots(Deferred answer) {
+    if (record.isOver() || session.isClosing()) {
+      end(State.FAILED, "The source disconnected");
+    } else if (!handoff.isReadyToImport()
+        || record.slots.stream().anyMatch(slot -> context.server().keysIn(slot) > 0)) {
+      context.schedule(CHECK_MS, () -> awaitEmptySlots(answer));
+    } else {
+      prepared = true;
+      context.map().unserved().or(record.slots);
+      context.file().save(error -> admit(answer, error));
+    }
+  }
+
+  private void admit(Deferred answer, String error) {
+    if (error != null) {
+      finish(State.FAILED, "The slots' migration state could not be saved: " + error);
+    }
+    if (record.isOver()) {
+      answer.complete(reply -> reply.error("ERR " + record.message()));
+      return;
+    }
+    tellReplicas();
+    answer.complete(ReplyWriter::ok);
+    session.becomeSlotSource(this);
+  }
+
+  private void tellReplicas() {
+    toldReplicas = context.server().fullSynchronisations();
+    migrations.tellReplicas(SlotMigrations.announcement(record));
+  }
+
+  private void become(State state) {
+    migrations.become(record, state, "");
+  }
+
+  // ---- what the source says
+
+  @Override
+  public void said(Arguments words) {
+    if (record.isOver()) {
+      return;
+    }
+    boolean about = words.count() == 3 && words.is(0, "CLUSTER") && words.is(1, "SYNCSLOTS");
+    if (about) {
+      heardMs = context.nowMs();
+      record.heardSeconds = migrations.nowSeconds();
+      follow(words.text(2).toUpperCase(Locale.ROOT));
+    } else if (!context.server().apply(session, record.slots, words)) {
+      end(
+          State.FAILED,
+          "The source sent "
+              + words.text(0)
+              + ", which failed or is not a write to the migrating slots");
+    }
+  }
+
+  private void follow(String word) {
+    switch (word) {
+      case "ACK" -> {
+        if (record.state() == State.WAITING_FOR_ACK) {
+          become(State.RECEIVING_SNAPSHOT);
+        }
+      }
+      case "SNAPSHOT-EOF" -> {
+        become(State.WAITING_FOR_PAUSED);
+        whenSafe(Long.MAX_VALUE, () -> say("REQUEST-PAUSE"));
+      }
+      case "PAUSED" -> whenSafe(context.nowMs() + SAFETY_MS, this::ask);
+      case "FAILOVER-GRANTED" -> takeSlots();
+      default -> end(State.FAILED, "The source sent " + word + ", which is not a known message");
+    }
+  }
+
+  /** Runs {@code next} once a replica has what has come so far, or the time is up. */
+  private void whenSafe(long untilMs, Runnable next) {
+    long offset = context.server().offset();
+    context.schedule(0, () -> checkSafety(offset, untilMs, next));
+  }
+
+  private void checkSafety(long offset, long untilMs, Runnable next) {
+    if (record.isOver()) {
+      return;
+    }
+    if (context.server().isSafe(offset) || context.nowMs() >= untilMs) {
+      next.run();
+    } else {
+      context.schedule(CHECK_MS, () -> checkSafety(offset, untilMs, next));
+    }
+  }
+
+  private void ask() {
+    requestedMs = context.nowMs();
+    become(State.REQUESTED);
+    handoff.request(record, this::say);
+  }
+
+  private void say(String word) {
+    ReplyWriter writer = session.pushWriter();
+    writer.array(3);
+    writer.bulk("CLUSTER");
+    writer.bulk("SYNCSLOTS");
+    writer.bulk(word);
+    session.flush();
+  }
+
+  private void takeSlots() {
+    boolean timely = !handoff.grantExpires() || context.nowMs() - requestedMs < TAKE_WITHIN_MS;
+    if (record.state() != State.REQUESTED || !timely) {
+      end(State.FAILED, "The source granted the slots too late");
+      return;
+    }
+    become(State.GRANTED);
+    // In the stream right behind the last key: a replica that has this has them all.
+    migrations.tellReplicas(List.of("FINISH", "STATE", "SUCCESS", "NAME", record.name));
+    handoff.take(record);
+    end(State.SUCCESS, "");
+  }
+
+  // ---- the end
+
+  @Override
+  public void left() {
+    end(
+        State.FAILED,
+        "Connection lost to source. Check CLUSTER GETSLOTMIGRATIONS on the source node for more"
+            + " information.");
+  }
+
+  /** Slots have changed hands: perhaps these, and to somebody else. */
+  void review() {
+    boolean kept =
+        record.slots.stream()
+            .mapToObj(context.map()::owner)
+            .allMatch(owner -> owner != null && owner.id().equals(record.sourceId));
+    if (!kept) {
+      end(State.FAILED, "The source does not serve all of the slots any more");
+    }
+  }
+
+  /** Does what is due; called ten times a second. */
+  void tick(boolean acknowledge) {
+    if (!prepared) {
+      return;
+    }
+    // A grant may be waiting, so the target must soon ask the source's successor instead.
+    boolean inDoubt = !handoff.grantExpires() && record.state() == State.REQUESTED;
+    if (context.nowMs() - heardMs
+        > (inDoubt ? TAKE_WITHIN_MS : context.settings().replTimeoutSeconds.get() * 1000)) {
+      end(State.FAILED, "The source timed out");
+      return;
+    }
+    if (acknowledge && record.state() != State.WAITING_FOR_ACK) {
+      say("ACK");
+    }
+    if (toldReplicas != context.server().fullSynchronisations()) {
+      tellReplicas();
+    }
+  }
+
+  /** It is over, for good or not. */
+  void end(State state, String message) {
+    finish(state, message);
+    if (session.origin().mustObey()) {
+      session.close("the slot migration has ended");
+    }
+  }
+
+  private void finish(State state, String message) {
+    if (record.isOver()) {
+      return;
+    }
+    migrations.become(record, state, message);
+    if (state != State.SUCCESS && prepared) {
+      migrations.tellReplicas(
+          List.of("FINISH", "STATE", "FAILED", "NAME", record.name, "MESSAGE", message));
+    }
+    migrations.ended(this);
+  }
+}

@@ -1,0 +1,346 @@
+package io.vigil.core.cluster.ownership;
+
+import io.vigil.core.base.KeySlot;
+import io.vigil.core.cluster.bus.Bus;
+import io.vigil.core.cluster.bus.BusMessage;
+import io.vigil.core.cluster.bus.BusMessage.Header;
+import io.vigil.core.cluster.failover.Failover;
+import io.vigil.core.cluster.gossip.Outbox;
+import io.vigil.core.cluster.local.ClusterContext;
+import io.vigil.core.cluster.migration.SlotMigrations;
+import io.vigil.core.cluster.topology.ClusterMap;
+import io.vigil.core.cluster.topology.ClusterNode;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Who serves a slot, where two nodes say different things: the claim under the greater epoch holds.
+ * Each election, and each slot that has been moved by hand, makes a new epoch, so the last change
+ * wins wherever the news of it arrives.
+ *
+ * <p>A primary that loses its last slot this way has been replaced and follows the winner; so do
+ * its replicas.
+ */
+public final class SlotClaims {
+  private final ClusterContext context;
+  private final Bus bus;
+  private final Outbox outbox;
+  private final RoleChanges roles;
+  private final Failover failover;
+  private final SlotMigrations migrations;
+  private final OwnershipPolicy policy;
+  private final ClusterMap map;
+
+  public SlotClaims(
+      ClusterContext context,
+      Bus bus,
+      Outbox outbox,
+      RoleChanges roles,
+      Failover failover,
+      SlotMigrations migrations,
+      OwnershipPolicy policy) {
+    this.context = context;
+    this.bus = bus;
+    this.outbox = outbox;
+    this.roles = roles;
+    this.failover = failover;
+    this.migrations = migrations;
+    this.policy = policy;
+    this.map = context.map();
+  }
+
+  /** {@code claimant} is a primary and claims {@code slots} under {@code epoch}. */
+  public void claim(ClusterNode claimant, long epoch, BitSet slots) {
+    ClusterNode self = map.myself();
+    ClusterNode shard = self.shardPrimary();
+    List<Integer> lostWithKeys = new ArrayList<>();
+    int taken = 0;
+    for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
+      ClusterNode owner = map.owner(slot);
+      if (owner == claimant) {
+        map.claimed(slot, true);
+        continue;
+      }
+      // A slot that keys come into is closed by hand, whatever its source says meanwhile.
+      boolean newer = map.isFree(slot) || owner.configEpoch() < epoch;
+      if (!newer || map.importingFrom(slot) != null || policy.rejectsClaim(claimant, slot)) {
+        continue;
+      }
+      if (owner != null && owner == shard && context.server().keysIn(slot) > 0) {
+        lostWithKeys.add(slot);
+      }
+      taken += owner != null && owner == shard ? 1 : 0;
+      map.migratingTo(slot, null);
+      map.reassign(slot, claimant);
+      context.changed();
+    }
+    forsake(claimant, slots);
+    if (taken > 0) {
+      migrations.review();
+    }
+
+    if (policy.mayFollow(claimant) && isReplaced(shard, taken, slots.cardinality())) {
+      roles.reconfigureAsReplicaOf(claimant);
+    } else {
+      lostWithKeys.forEach(migrations.cleaner()::add);
+      leaveReplica();
+    }
+    if (taken > 0) {
+      context.server().reviewWaitingClients();
+    }
+  }
+
+  /** What a node had and does not claim any more stays with it until somebody else claims it. */
+  private void forsake(ClusterNode node, BitSet claimed) {
+    BitSet left = (BitSet) node.slots().clone();
+    left.andNot(claimed);
+    left.stream().forEach(slot -> map.claimed(slot, false));
+  }
+
+  /**
+   * True when the last slots of this node's shard have gone to one that has claimed nothing else;
+   * or to anybody, where replicas may move.
+   */
+  private boolean isReplaced(ClusterNode shard, int taken, int claimed) {
+    boolean mayMove = context.settings().clusterAllowReplicaMigration.get();
+    return taken > 0 && shard.slotCount() == 0 && (mayMove || taken == claimed);
+  }
+
+  /**
+   * A replica whose primary has become one itself follows the primary of that. Where it has heard
+   * of that only after a start, nobody claims anything new: so it looks now and then.
+   */
+  public void leaveReplica() {
+    ClusterNode self = map.myself();
+    ClusterNode grand = self.primary() == null ? null : self.primary().primary();
+    if (grand != null && grand != self && policy.mayFollow(grand)) {
+      context
+          .log()
+          .warning("I'm a sub-replica! Reconfiguring myself as a replica of grandmaster " + grand);
+      roles.follow(grand);
+    }
+  }
+
+  /** Tells {@code sender}, who claims {@code slots} under an old epoch, who has them now. */
+  private void correct(ClusterNode sender, long epoch, BitSet slots) {
+    Set<ClusterNode> owners = new LinkedHashSet<>();
+    for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
+      ClusterNode owner = map.owner(slot);
+      if (!map.isFree(slot) && owner != sender && owner.configEpoch() > epoch) {
+        owners.add(owner);
+      }
+    }
+    for (ClusterNode owner : owners) {
+      context
+          .log()
+          .verbose(
+              "Node "
+                  + sender
+                  + " has old slots configuration, sending an UPDATE message about "
+                  + owner);
+      BusMessage.Claim claim =
+          new BusMessage.Claim(owner.id(), owner.configEpoch(), map.claimedSlots(owner));
+      bus.send(bus.outbound(sender), outbox.message(BusMessage.Type.UPDATE, 0, claim));
+    }
+  }
+
+  /**
+   * A primary that now follows its own replica under a higher epoch has been replaced by it. That
+   * news can overtake the winner's claim, and the slots must not look unserved in between.
+   */
+  private void learnSuccessor(ClusterNode sender, Header header) {
+    if (!sender.isPrimary()
+        || header.primary() == null
+        || header.configEpoch() <= sender.configEpoch()) {
+      return;
+    }
+    ClusterNode successor = map.find(header.primary());
+    if (successor != null && successor != map.myself() && successor.primary() == sender) {
+      corrected(new BusMessage.Claim(successor.id(), header.configEpoch(), header.slots()));
+    }
+  }
+
+  /** Somebody tells this node who serves some slots now. */
+  public void corrected(BusMessage.Claim claim) {
+    ClusterNode node = map.find(claim.id());
+    if (node == null || node.configEpoch() >= claim.configEpoch()) {
+      return;
+    }
+    if (node == map.myself()) {
+      context.log().warning("Discarding UPDATE message about myself.");
+      return;
+    }
+    if (node.isReplica()) {
+      map.lead(node);
+    }
+    node.configEpoch(claim.configEpoch());
+    context.changed();
+    claim(node, claim.configEpoch(), claim.slots());
+  }
+
+  /**
+   * True when this node's primary follows this node, under an epoch that is news here: this node
+   * has taken its place and does not know, as it could not write its file before it died. Only one
+   * of both can find that, since the other knows the epoch.
+   */
+  private boolean hasForgotten(ClusterNode sender, Header header) {
+    ClusterNode self = map.myself();
+    return self.primary() == sender
+        && self.id().equals(header.primary())
+        && header.configEpoch() > sender.configEpoch();
+  }
+
+  /** Takes up again what this node served before it forgot, as its replica tells it. */
+  private void recall(Header replica) {
+    ClusterNode self = map.myself();
+    long epoch = replica.configEpoch();
+    BitSet slots = new BitSet();
+    replica.slots().stream()
+        .filter(slot -> map.isFree(slot) || map.owner(slot).configEpoch() < epoch)
+        .forEach(slots::set);
+    self.configEpoch(Math.max(self.configEpoch(), epoch));
+    context
+        .log()
+        .warning(
+            "My master is my replica: I'm the master, under configEpoch " + self.configEpoch());
+    context.server().resumeAsPrimary();
+    roles.lead(slots);
+    failover.checkRestart();
+  }
+
+  /**
+   * Two primaries with one epoch, both made without a vote: that with the smaller id takes a new
+   * one, so that in the end no two are alike.
+   */
+  private void resolveCollision(ClusterNode other) {
+    ClusterNode self = map.myself();
+    boolean collides =
+        self.isPrimary() && other.isPrimary() && other.configEpoch() == self.configEpoch();
+    if (!collides || other.id().compareTo(self.id()) <= 0) {
+      return;
+    }
+    self.configEpoch(map.nextEpoch());
+    context.changed();
+    context
+        .log()
+        .verbose(
+            "WARNING: configEpoch collision with node "
+                + other
+                + ". configEpoch set to "
+                + self.configEpoch());
+  }
+
+  /** Takes over whom a node follows, or that it follows nobody. */
+  public void learnRole(ClusterNode sender, Header header) {
+    if (header.primary() == null) {
+      if (!sender.isPrimary()) {
+        map.lead(sender);
+        context.changed();
+      }
+      return;
+    }
+    if (predatesPromotion(sender, header)) {
+      return;
+    }
+    boolean forgotten = hasForgotten(sender, header);
+    if (sender.isPrimary()) {
+      map.releaseAll(sender);
+      map.becomeReplica(sender);
+      context.changed();
+    }
+    if (forgotten) {
+      recall(header);
+    }
+    ClusterNode primary = map.find(header.primary());
+    if (primary != null && sender.primary() != primary && primary != sender) {
+      map.follow(sender, primary);
+      context.changed();
+    }
+  }
+
+  /**
+   * True if a primary claims to follow its own replica under an older epoch. Either the message was
+   * delayed, or the sender restarted with an outdated nodes.conf and that replica will correct it.
+   */
+  private boolean predatesPromotion(ClusterNode sender, Header header) {
+    ClusterNode named = map.find(header.primary());
+    return sender.slotCount() > 0
+        && header.configEpoch() < sender.configEpoch()
+        && named != null
+        && named.primary() == sender
+        && !named.isDoubted();
+  }
+
+  public void compareSlots(ClusterNode sender, Header header) {
+    ClusterNode shard = sender.shardPrimary();
+    if (shard != null && !shard.slots().equals(header.slots())) {
+      if (sender.isPrimary()) {
+        claim(sender, header.configEpoch(), header.slots());
+      }
+      correct(sender, header.configEpoch(), header.slots());
+    }
+    resolveCollision(sender);
+  }
+
+  /**
+   * Keys that were loaded must belong somewhere: their slot is this node's if nobody has it, or is
+   * flagged as on its way, so that tools see what has to be mended.
+   */
+  public void adoptKeys() {
+    if (map.myself().isReplica() || !policy.adoptsKeys()) {
+      return;
+    }
+    for (int slot = 0; slot < KeySlot.COUNT; slot++) {
+      ClusterNode owner = map.owner(slot);
+      boolean known =
+          owner == map.myself()
+              || map.importingFrom(slot) != null
+              || owner != null && map.unserved().get(slot);
+      if (known || context.server().keysIn(slot) == 0) {
+        continue;
+      }
+      if (owner == null) {
+        context
+            .log()
+            .warning("I have keys for unassigned slot " + slot + ". Taking responsibility for it.");
+        map.assign(slot, map.myself());
+      } else {
+        context
+            .log()
+            .warning(
+                "I have keys for slot "
+                    + slot
+                    + ", but the slot is assigned to another node. Setting it to importing state.");
+        map.importingFrom(slot, owner);
+      }
+      context.changed();
+    }
+  }
+
+  /** Follows {@code sender} if it has replaced this shard's primary without claiming its slots. */
+  public void followIfSuccessor(ClusterNode sender) {
+    if (policy.isSuccessor(sender)) {
+      ClusterNode primary = map.myself().shardPrimary();
+      if (primary != null) {
+        map.releaseAll(primary);
+      }
+      roles.reconfigureAsReplicaOf(sender);
+    }
+  }
+
+  /** Takes over the epochs in the header of a peer's message. */
+  public void learnEpochs(ClusterNode sender, Header header) {
+    map.observeEpoch(header.currentEpoch());
+    if (!context.server().isOccupied()) {
+      learnSuccessor(sender, header);
+    }
+    // The epoch under which this node is followed is not the sender's.
+    if (header.configEpoch() > sender.configEpoch() && !hasForgotten(sender, header)) {
+      sender.configEpoch(header.configEpoch());
+      context.changed();
+    }
+  }
+}

@@ -1,0 +1,190 @@
+package io.vigil.core.cluster.strong;
+
+import io.vigil.core.cluster.local.ClusterContext;
+import io.vigil.core.cluster.migration.Handoff;
+import io.vigil.core.cluster.migration.MigrationPolicy;
+import io.vigil.core.cluster.migration.SlotMigrations;
+import io.vigil.core.cluster.topology.ClusterNode;
+import io.vigil.core.consensus.Consensus;
+import io.vigil.core.link.LinkPolicy;
+import io.vigil.core.link.RespLink;
+import io.vigil.core.resp.Reply;
+import io.vigil.core.spec.CommandError;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * Moves slots between the ledgers of two strong shards by two-phase commit. Each step commits in
+ * its shard's log before the other shard hears of it, so any later primary can finish the transfer.
+ *
+ * <pre>
+ * 1. target: incoming, after the last key
+ * 2. source: outgoing, slots no longer owned        the decision
+ * 3. target: slots owned, incoming removed          or only removed, if the source knows nothing
+ * 4. source: outgoing removed
+ * </pre>
+ */
+final class SlotTransfers implements MigrationPolicy {
+
+  private static final String OUTGOING = "outgoing";
+  private static final String PENDING = "pending";
+  private static final String UNKNOWN = "unknown";
+
+  private final ClusterContext context;
+  private final StrongShard shard;
+  private final Map<String, Inquiry> inquiries = new LinkedHashMap<>();
+
+  SlotTransfers(ClusterContext context, StrongShard shard) {
+    this.context = context;
+    this.shard = shard;
+  }
+
+  @Override
+  public Handoff exportHandoff(Handoff standard) {
+    return shard.isActive() ? new LedgerHandoff(shard, this, null) : standard;
+  }
+
+  @Override
+  public Handoff importHandoff(String sourceGroup, Handoff standard) {
+    return sourceGroup != null ? new LedgerHandoff(shard, this, sourceGroup) : standard;
+  }
+
+  @Override
+  public void importStarted() {
+    shard.slotsChanged();
+  }
+
+  @Override
+  public boolean mayDeleteKeys() {
+    return !shard.isActive() || shard.consensus.isViewFinal();
+  }
+
+  /** True unless the log has settled that this shard needs no key of {@code slot}. */
+  @Override
+  public boolean needsKeysOf(int slot) {
+    return shard.isActive()
+        && (shard.ledger().owned().get(slot) || shard.ledger().moving(true).get(slot));
+  }
+
+  @Override
+  public boolean trustsSlotMap() {
+    return !shard.isActive();
+  }
+
+  void accept(String name) {
+    SlotLedger.Transfer transfer = shard.ledger().find(name);
+    if (transfer != null) {
+      shard.record(shard.ledger().withOwned(transfer.slots(), true).without(transfer));
+    }
+  }
+
+  /** Answers the other shard. The reply waits for a commit, so a deposed primary sends none. */
+  String outcome(String group, String name, boolean running) {
+    Consensus consensus = shard.consensus;
+    boolean dissolved = !consensus.view().isActive() && context.myself().isPrimary();
+    if (!consensus.view().group().equals(group) || !(consensus.isServing() || dissolved)) {
+      throw new CommandError("ERR This node is not the serving primary of that shard");
+    }
+    shard.log.holdReplyUntilCommit();
+    SlotLedger.Transfer transfer = shard.ledger().find(name);
+    if (transfer != null) {
+      return transfer.incoming() ? PENDING : OUTGOING;
+    }
+    return running ? PENDING : UNKNOWN;
+  }
+
+  /** Asks about the committed transfers whose migration link is gone. */
+  void resolve(Predicate<String> running) {
+    List<SlotLedger.Transfer> open =
+        shard.consensus.isServing() ? shard.ledger().transfers() : List.of();
+    for (Inquiry inquiry : List.copyOf(inquiries.values())) {
+      if (!open.contains(inquiry.transfer)) {
+        inquiries.remove(inquiry.transfer.name()).close();
+      }
+    }
+    for (SlotLedger.Transfer transfer : open) {
+      if (shard.consensus.isViewFinal() && !running.test(transfer.name())) {
+        inquiries.computeIfAbsent(transfer.name(), name -> new Inquiry(transfer)).ask();
+      }
+    }
+  }
+
+  private final class Inquiry implements RespLink.Events {
+    private final SlotLedger.Transfer transfer;
+    private RespLink link;
+    private long askedMs = ClusterNode.NEVER;
+    private int attempts;
+
+    Inquiry(SlotLedger.Transfer transfer) {
+      this.transfer = transfer;
+    }
+
+    void ask() {
+      LinkPolicy policy = LinkPolicy.SLOT_OUTCOME;
+      if (context.nowMs() - askedMs < (link == null ? policy.redialMs() : policy.silenceMs())) {
+        return;
+      }
+      close();
+      askedMs = context.nowMs();
+      ClusterNode node = nextNode();
+      if (node != null && node.hasAddress()) {
+        link = shard.log.connect(StrongShard.endpoint(node), policy, this);
+      }
+    }
+
+    /** The recorded node may be gone, so every other attempt tries one of all primaries. */
+    private ClusterNode nextNode() {
+      ClusterNode known = context.map().find(transfer.node());
+      if (attempts++ % 2 == 0 && known != null && !known.isDoubted()) {
+        return known.shardPrimary();
+      }
+      List<ClusterNode> primaries =
+          context.map().nodes().stream()
+              .filter(node -> node.isPrimary() && node.isConnected() && !node.isDoubted())
+              .toList();
+      return primaries.isEmpty()
+          ? null
+          : primaries.get(Math.floorMod(attempts / 2, primaries.size()));
+    }
+
+    @Override
+    public void opened() {
+
+      link.send(
+          this::answered,
+          SlotMigrations.sentence(List.of("OUTCOME", transfer.group(), transfer.name())));
+    }
+
+    private void answered(Reply reply) {
+      close();
+      if (!(reply instanceof Reply.Bulk answer)) {
+        context
+            .log()
+            .verbose("No outcome of the slot migration " + transfer.name() + " yet: " + reply);
+      } else if (shard.consensus.isServing() && shard.ledger().find(transfer.name()) != null) {
+        if (answer.text().equals(UNKNOWN)) {
+          shard.record(shard.ledger().without(transfer));
+        } else if (answer.text().equals(OUTGOING) && transfer.incoming()) {
+          context
+              .log()
+              .notice("Completing the interrupted slot migration " + transfer.name() + ".");
+          accept(transfer.name());
+        }
+      }
+    }
+
+    @Override
+    public void closed(String reason) {
+      link = null;
+    }
+
+    void close() {
+      if (link != null) {
+        link.close();
+        link = null;
+      }
+    }
+  }
+}

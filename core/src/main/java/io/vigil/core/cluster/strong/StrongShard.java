@@ -1,0 +1,157 @@
+package io.vigil.core.cluster.strong;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.cluster.bus.BusMessage;
+import io.vigil.core.cluster.local.ClusterContext;
+import io.vigil.core.cluster.ownership.OwnershipPolicy;
+import io.vigil.core.cluster.topology.ClusterMap;
+import io.vigil.core.cluster.topology.ClusterNode;
+import io.vigil.core.consensus.Consensus;
+import io.vigil.core.consensus.ReplicatedLog;
+import java.util.List;
+
+/**
+ * This node's shard under {@code vigil-consistency strong}: its membership and {@link SlotLedger}.
+ * While the mode is off, this and the other policies here give the answers of Redis Cluster.
+ */
+public final class StrongShard implements OwnershipPolicy {
+  private final ClusterContext context;
+  private final ClusterMap map;
+
+  /** Both null until {@link ShardManager#bind}. */
+  Consensus consensus;
+
+  ReplicatedLog log;
+
+  private String ledgerText = "";
+  private SlotLedger ledger = SlotLedger.parse("");
+
+  /** Another shard has claimed a slot of this one under a higher epoch. */
+  boolean contested;
+
+  StrongShard(ClusterContext context) {
+    this.context = context;
+    this.map = context.map();
+  }
+
+  /** True if this node holds the data of a strong shard, whether or not it may lead it. */
+  boolean isActive() {
+    return consensus != null && consensus.view().isActive();
+  }
+
+  boolean isMember() {
+    return isActive() && consensus.isMember();
+  }
+
+  /** True if this node's shard is strong, or will be once this node has slots. */
+  boolean applies() {
+    return consensus != null && consensus.takesPart();
+  }
+
+  SlotLedger ledger() {
+    String text = isActive() ? consensus.view().slots() : "";
+    if (!text.equals(ledgerText)) {
+      ledgerText = text;
+      try {
+        ledger = SlotLedger.parse(text);
+      } catch (IllegalArgumentException damaged) {
+        context
+            .log()
+            .warning(
+                "The slots stored with the data are damaged, so those of nodes.conf are used: "
+                    + damaged.getMessage());
+        ledger = new SlotLedger(map.myself().shardId(), context.map().shardSlots(), List.of());
+      }
+    }
+    return ledger;
+  }
+
+  void record(SlotLedger next) {
+    consensus.changeSlots(next.encode());
+  }
+
+  /** A node's first slots make it form a group before it serves them. */
+  @Override
+  public void slotsChanged() {
+    if (applies()) {
+      consensus.refresh();
+      consensus.stepSoon();
+    }
+  }
+
+  @Override
+  public boolean withholds(int slot) {
+    return isActive()
+        && consensus.isServing()
+        && !ledger().owned().get(slot)
+        && !consensus.hasBug(PlantedBug.STRONG_SLOTS_NOT_CHECKED);
+  }
+
+  @Override
+  public boolean rejectsClaim(ClusterNode claimant, int slot) {
+    boolean rejected = isMember() && ledger().owned().get(slot) && !isOfThisShard(claimant);
+    contested |= rejected && consensus.isServing();
+    return rejected;
+  }
+
+  /** A stock replica that took over has left the shard, since it cannot have been elected. */
+  private boolean isOfThisShard(ClusterNode node) {
+    return (hasOwnShardId(node) || (node.shardId().isEmpty() && isNamedVoter(node)))
+        && (node.dataReceivedMs() == ClusterNode.NEVER || node.has(BusMessage.READS_POSITION));
+  }
+
+  @Override
+  public boolean adoptsKeys() {
+    return !isActive();
+  }
+
+  @Override
+  public boolean pinsShard() {
+    return isMember();
+  }
+
+  /** A strong shard stays together without slots, since a transfer may depend on its majority. */
+  @Override
+  public boolean mayFollow(ClusterNode node) {
+    return !isMember() || isOfThisShard(node);
+  }
+
+  @Override
+  public boolean isSuccessor(ClusterNode sender) {
+    ClusterNode primary = map.myself().shardPrimary();
+    return applies()
+        && sender.isPrimary()
+        && sender.has(BusMessage.STRONG)
+        && isOfThisShard(sender)
+        && (primary == null || (sender != primary && sender.configEpoch() > primary.configEpoch()));
+  }
+
+  @Override
+  public void reset() {
+    if (isActive()) {
+      map.myself().shardId(context.env().entropy().nextId());
+    }
+    leave();
+  }
+
+  @Override
+  public void leave() {
+    if (consensus != null) {
+      consensus.leave();
+    }
+  }
+
+  static Address endpoint(ClusterNode node) {
+    return node.lastKnownAddress().client();
+  }
+
+  /** Ids that nodes.conf lacks are empty until gossip brings them. */
+  boolean hasOwnShardId(ClusterNode node) {
+    return !node.shardId().isEmpty() && node.shardId().equals(map.myself().shardId());
+  }
+
+  boolean isNamedVoter(ClusterNode node) {
+    return consensus.view().voters().stream().anyMatch(voter -> voter.name().equals(node.id()));
+  }
+}
