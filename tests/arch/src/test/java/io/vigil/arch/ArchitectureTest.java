@@ -63,6 +63,7 @@ class ArchitectureTest {
         new Wall("role", Rules::onlyNodeRoleChangesTheRole, "core.replication.Usurper"),
         new Wall("service", Rules::onlyServiceStateDecidesOnService, "Consensus.refusesClients()"),
         new Wall("strong mode", Rules::fewSeeConsensus, "core.replication.Usurper"),
+        new Wall("strong shard", Rules::fewSeeConsensus, "core.cluster.failover.Bypasser"),
         new Wall(
             "failover policy",
             Rules::onlySentinelPolicyKnowsTheMode,

@@ -436,7 +436,7 @@ final class Rules {
         .resideInAPackage(core + ".")
         .and()
         .resideOutsideOfPackages(
-            core + "consensus", core + "role", core + "cluster..", core + "node")
+            core + "consensus", core + "role", core + "cluster.strong", core + "node")
         .should()
         .dependOnClassesThat(
             resideInAPackage(core + "consensus").and(not(simpleName("ConsensusState"))));
