@@ -73,7 +73,8 @@ public record Lifecycle(
   @Override
   public boolean hasPeers(boolean managed) {
     return replication.role.isReplica()
-        || (cluster == null ? managed || isVoter() : cluster.hasReplicas());
+        || isVoter()
+        || (cluster == null ? managed : cluster.hasReplicas());
   }
 
   @Override

@@ -47,6 +47,20 @@ final class StrongShardTest {
   }
 
   @Test
+  void aDamagedVoterRepairsItselfAlthoughItsNodesConfNamesNoReplica() {
+    SimDisk disk = primary.kill().disk();
+    String nodes = new String(disk.contentOf("nodes.conf"), StandardCharsets.ISO_8859_1);
+    disk.install(
+        "nodes.conf", nodes.replaceAll(".* slave .*\n", "").getBytes(StandardCharsets.ISO_8859_1));
+    DiskDamage.FLIP_DIGIT.apply(primary, scenario.rng("damage"));
+    primary.start();
+
+    scenario.await(
+        "a repair", 30_000, () -> primary.isAlive() && primary.node().replica().isConnected());
+    assertThat(awaitVoters(3).call("GET", KEY)).isEqualTo("value");
+  }
+
+  @Test
   void aReplicaWithoutAShardIdWaitsForItsOwnPrimary() {
     List<NewCluster.Member> members = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
