@@ -185,6 +185,18 @@ class AppendOnlyFileTest {
   }
 
   @Test
+  void aLargeDatasetWithModuleValuesGetsAnRdbBase() {
+    node.configure("aof-use-rdb-preamble", "no");
+    node.node().keyspace().memory().setLimitBytes(64 << 20);
+    node.run("TS.ADD", "series", "1", "1");
+    node.run("BGREWRITEAOF");
+    assertThat(manifest()).contains("2.base.aof");
+    node.run("BF.RESERVE", "filter", "0.01", "8000000");
+    node.run("BGREWRITEAOF");
+    assertThat(manifest()).contains("3.base.rdb");
+  }
+
+  @Test
   void messagesStayOutOfTheFile() {
     node.run("PUBLISH", "chat", "one");
     node.run(

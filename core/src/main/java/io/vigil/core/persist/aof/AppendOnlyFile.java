@@ -5,6 +5,7 @@ import io.vigil.core.env.Disk;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
+import io.vigil.core.memory.MemoryAccount;
 import io.vigil.core.observe.Observations;
 import io.vigil.core.persist.aof.Manifest.Segment;
 import io.vigil.core.persist.store.FileTarget;
@@ -14,6 +15,7 @@ import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.Propagation;
 import io.vigil.core.propagation.ReplicationStream;
 import java.io.IOException;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -47,6 +49,9 @@ import java.util.function.Supplier;
  */
 public final class AppendOnlyFile {
   private static final long MAX_RETRY_MS = 30_000;
+
+  /** A quarter of the longest argument, since a value can grow when it is serialized. */
+  private static final long MAX_RESTORED_BYTES = 128L << 20;
 
   private final Env env;
   private final Settings settings;
@@ -393,14 +398,26 @@ public final class AppendOnlyFile {
   /** Commands take two copies of an element to write and to load, and only one is sure to fit. */
   private boolean rewritesAsRdb() {
     boolean configured = settings.aofUseRdbPreamble.get();
-    if (!configured && persistence.keyspace().memory().hasLongElements()) {
+    if (!configured
+        && (persistence.keyspace().memory().hasLongElements() || mayHoldLongRestore())) {
       log()
           .notice(
-              "The AOF base is written as an RDB: an element is too long for this heap as a"
+              "The AOF base is written as an RDB: a value may be too long for this heap as a"
                   + " command");
       return true;
     }
     return configured;
+  }
+
+  /** A module value becomes one RESTORE, and only the size of all data bounds its length. */
+  private boolean mayHoldLongRestore() {
+    MemoryAccount memory = persistence.keyspace().memory();
+    if (memory.usedBytes() <= Math.min(memory.limitBytes() / 8, MAX_RESTORED_BYTES)) {
+      return false;
+    }
+    BitSet present = persistence.keyspace().typesInUse();
+    return persistence.settings().types.moduleTypes().stream()
+        .anyMatch(type -> present.get(type.valueType().code()));
   }
 
   /** Effects go to a new increment from now on. */
