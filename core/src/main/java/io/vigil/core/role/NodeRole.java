@@ -99,13 +99,17 @@ public final class NodeRole implements Role {
       prepare(cause);
       long offset = node.stream.offset();
       long epoch = node.lineage.epoch();
+      boolean hadView = node.consensus().view().isActive();
       if (leads) {
         becomePrimary(leastEpoch);
       } else {
         becomeReplica(cause.target(), source);
       }
       Invariant.check(node.stream.offset() >= offset, "a role change has set the offset back");
-      Invariant.check(node.lineage.epoch() >= epoch, "a role change has set the epoch back");
+      // An asynchronous primary leaves the strong group whose epochs it has only overheard.
+      boolean leftGroup = hadView && !node.consensus().view().isActive();
+      Invariant.check(
+          leftGroup || node.lineage.epoch() >= epoch, "a role change has set the epoch back");
     } else if (unfinished && cause.has(Step.FINISH_ORDER)) {
       state = State.REPLICA;
     }

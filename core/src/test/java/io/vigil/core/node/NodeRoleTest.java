@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vigil.core.base.Invariant;
+import io.vigil.core.consensus.View;
 import io.vigil.core.replication.replica.ReplicaSide;
 import io.vigil.core.replication.replica.ReplicaSide.Hold;
 import io.vigil.core.replication.replica.ReplicaSide.LinkState;
 import io.vigil.core.role.Cause;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class NodeRoleTest {
@@ -45,6 +47,16 @@ class NodeRoleTest {
     assertThat(link.state()).isEqualTo(LinkState.NONE);
     assertThat(tester.text("INFO", "replication"))
         .contains("role:master", "vigil_epoch:1\r", "vigil_fence_epoch:0\r", "vigil_writes:ok");
+  }
+
+  @Test
+  void aReplicaThatOverheardAStrongGroupCanBePromoted() {
+    String id = "b".repeat(40);
+    View view = new View(id, 5, 1, List.of(new View.Voter(id, "10.0.0.9:7000")), "");
+    tester.node().replication().consensus().received(view.encode());
+    assertThat(tester.text("INFO", "replication")).contains("vigil_epoch:5\r");
+    assertThat(tester.text("REPLICAOF", "NO", "ONE")).isEqualTo("+OK\r\n");
+    assertThat(tester.text("SET", "a", "1")).isEqualTo("+OK\r\n");
   }
 
   @Test

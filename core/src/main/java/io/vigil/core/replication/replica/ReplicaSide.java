@@ -322,7 +322,9 @@ public final class ReplicaSide implements SyncTarget {
   public void attach() {
     downSinceMs = downSinceMs < 0 ? nowMs() : downSinceMs;
     state = LinkState.CONNECT;
-    dial();
+    if (holds.isEmpty()) {
+      dial();
+    }
   }
 
   /** A primary has become a replica, and may go on from its own history. */
