@@ -58,7 +58,21 @@ class RecordLayoutTest {
     assertThat(Encoding.EMBSTR.code()).isEqualTo(2);
     assertThat(keyspace.types())
         .map(type -> type.code() + " " + type.redisName())
-        .containsExactly("0 string", "1 list", "2 set", "3 zset", "4 hash", "6 stream", "7 array");
+        .containsExactly(
+            "0 string",
+            "1 list",
+            "2 set",
+            "3 zset",
+            "4 hash",
+            "6 stream",
+            "7 array",
+            "8 ReJSON-RL",
+            "9 MBbloom--",
+            "10 MBbloomCF",
+            "11 CMSk-TYPE",
+            "12 TopK-TYPE",
+            "13 TDIS-TYPE",
+            "14 TSDB-TYPE");
     for (Encoding encoding : Encoding.values()) {
       assertThat(Encoding.of(encoding.code())).isEqualTo(encoding);
     }
