@@ -12,7 +12,7 @@ final class GroupWiring {
 
   private GroupWiring() {}
 
-  /** A standalone server's AOF stays exactly as Redis writes it. */
+  /** A standalone server's AOF needs no positions. */
   private static boolean belongsToGroup(Node node) {
     return node.stream().isActive()
         || (!node.isClustered() && node.replica().lineage().isManaged());
@@ -30,7 +30,8 @@ final class GroupWiring {
     replica
         .lineage()
         .managers(
-            node.isClustered(), () -> pubSub.subscribers(PubSub.Kind.CHANNEL, HELLO_CHANNEL) > 0);
+            node.isClustered(),
+            () -> pubSub.hasSubscriber(HELLO_CHANNEL, each -> each.identity().mayActAsSentinel()));
     replica.lineage().recordWatched(node.loader.damagedFiles()::recordManaged);
     replica.rewind().bind(new AofTruncation(node.env, node.settings, node.aof, node.loader));
     // Hello messages move the offset; a primary that forgot them would seem to have lost data.
