@@ -58,7 +58,7 @@ class AuthorityTrustTest {
     Files.writeString(directory.resolve("subject"), subject, StandardCharsets.UTF_8);
     run(
         ("openssl req -utf8 -newkey ed25519 -nodes -keyout %1$s.key -subj \"$(cat subject)\""
-                + " | openssl x509 -req %2$s %3$s %4$s -out %1$s.crt")
+                + " -out request && openssl x509 -req -in request %2$s %3$s %4$s -out %1$s.crt")
             .formatted(
                 name,
                 issuer == null

@@ -64,7 +64,7 @@ final class RestartedNodeTest {
                 .toList()
                 .getLast();
     String content = new String(disk.contentOf(path), ISO_8859_1);
-    disk.install(path, content.substring(0, content.length() - 3).getBytes(ISO_8859_1));
+    disk.install(path, content.substring(0, content.lastIndexOf("#OFF:") + 3).getBytes(ISO_8859_1));
 
     awaitLink(replica.start());
 
