@@ -64,6 +64,8 @@ final class MixedQuorumIT {
       ours.add(SentinelProcess.ours(directory, lines));
     } else {
       stock.add(SentinelProcess.stock(directory, lines));
+      // It skips a replica whose INFO is over 5 s old, and waits only 0.1 s for a newer one.
+      stock.getLast().call("SENTINEL", "DEBUG", "INFO-PERIOD", "1000");
     }
   }
 

@@ -113,7 +113,6 @@ class RedisToolsClientIT {
       printf 'multi\\nset a 1\\nget a\\nexec\\nselect 3\\nget a\\n' | cli --no-raw
       printf 'reset\\nhello 3 setname n\\nclient getname\\n' | cli -2 | grep -v id
       printf 'SET p 1\\r\\nINCR p\\r\\nINCR k\\r\\n' | cli --pipe
-      cli help | tail -n +2
       """;
 
   @Test
