@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 
 /**
  * A disk that forgets. What was written and not synced may be gone after a crash, or cut anywhere;
@@ -16,8 +17,8 @@ import java.util.TreeMap;
  * before.
  *
  * <p>Faults: un-synced bytes lost or torn at a crash, death in the middle of a write, un-synced
- * renames undone, "no space left" while {@link #full} is set, fsyncs that fail and drop their pages
- * as Linux does. {@link DiskDamage} changes files at rest.
+ * renames undone, "no space left" while {@link #full} is set, fsyncs that are slow, or fail and
+ * drop their pages as Linux does. {@link DiskDamage} changes files at rest.
  */
 final class SimDisk implements Disk {
   private static final int SECTOR_BYTES = 512;
@@ -32,6 +33,8 @@ final class SimDisk implements Disk {
   private long refusedWrites;
   private int writesToDeath;
   private Runnable death = () -> {};
+  private long syncNanos;
+  private LongConsumer waiter = _ -> {};
 
   /** The bytes of one file: what a reader sees, and how much of it is certain to survive. */
   private static final class Content {
@@ -73,7 +76,18 @@ final class SimDisk implements Disk {
     return List.copyOf(names.keySet());
   }
 
+  /** Every fsync of a file or directory takes this long from now on. */
+  void syncLatency(long latencyMs) {
+    syncNanos = latencyMs * 1_000_000;
+  }
+
+  /** Sets who spends the nanoseconds that an fsync takes. */
+  void onSync(LongConsumer caller) {
+    waiter = caller;
+  }
+
   private void requireSync() throws IOException {
+    waiter.accept(syncNanos);
     if (failingSyncs > 0) {
       failingSyncs--;
       throw new IOException("Input/output error");

@@ -115,6 +115,18 @@ final class SimMachine {
     process.delayJobs(delayMs);
   }
 
+  /** Every fsync takes this long, also after a restart, and blocks the thread that calls it. */
+  void slowFsync(long latencyMs) {
+    scenario.print(id, "-- fsync takes " + latencyMs + " ms");
+    disk.syncLatency(latencyMs);
+  }
+
+  /** Each event-loop iteration of the running process takes up to this long; 0 ends that. */
+  void slowCpu(long maxLagMs) {
+    scenario.print(id, "-- an iteration takes up to " + maxLagMs + " ms");
+    process.starve(maxLagMs);
+  }
+
   /** Sets the wall clock forwards or backwards. */
   void jumpClock(long byMs) {
     process.jumpWallClock(byMs * 1_000);

@@ -7,6 +7,7 @@ import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
 import io.vigil.core.env.Network.Acceptor;
 import io.vigil.core.env.Network.ConnectTarget;
+import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -32,6 +33,11 @@ final class SimNetwork {
   private static final long BASE_DELAY_NANOS = 100_000;
   private static final long CHANCE_DELAY_NANOS = 900_000;
 
+  // Linux's retransmission timeouts.
+  private static final long FIRST_RTO_MS = 200;
+  private static final long FIRST_SYN_RTO_MS = 1_000;
+  private static final long MAX_RTO_MS = 120_000;
+
   /** Why a name has no address. */
   static final String UNRESOLVED = "Temporary failure in name resolution";
 
@@ -48,6 +54,7 @@ final class SimNetwork {
   private final Map<String, String> lastMachineAt = new LinkedHashMap<>();
   private long unresolved;
   private int nextPort = 40_000;
+  private boolean backsOff;
 
   SimNetwork(Scheduler scheduler, Rng rng, Trace trace) {
     this.scheduler = scheduler;
@@ -64,6 +71,14 @@ final class SimNetwork {
   /** Bytes wait on this way from now on, until each cut of it is mended. */
   void cut(Way way) {
     cuts.merge(way, 1, Integer::sum);
+  }
+
+  /**
+   * From now on bytes that meet a partition are retransmitted at doubling intervals, as by TCP. A
+   * connection then stays silent after the healing, for up to as long as the partition lasted.
+   */
+  void backOffRetransmissions() {
+    backsOff = true;
   }
 
   /** Takes one cut of this way back. */
@@ -224,13 +239,20 @@ final class SimNetwork {
       scheduler.after(rng.nextLong(1_000_000_000L), () -> near.fail(UNRESOLVED));
       return near;
     }
-    String machine = machineAt(to);
-    if (machine == null || isCut(from.machine(), machine) || isCut(machine, from.machine())) {
-      scheduler.after(target.timeoutMs() * 1_000_000, () -> near.fail("Connection timed out"));
-      return near;
-    }
-    scheduler.after(delayNanos(from.machine(), machine), () -> arrive(near, to, target.port()));
+    sendSyn(near, to, target.port(), target.timeoutMs(), FIRST_SYN_RTO_MS);
     return near;
+  }
+
+  private void sendSyn(SimConnection near, String to, int port, long leftMs, long rtoMs) {
+    String from = near.process.machine();
+    String machine = machineAt(to);
+    if (machine != null && !isCut(from, machine) && !isCut(machine, from)) {
+      scheduler.after(delayNanos(from, machine), () -> arrive(near, to, port));
+    } else if (backsOff && rtoMs < leftMs) {
+      scheduler.after(rtoMs * 1_000_000, () -> sendSyn(near, to, port, leftMs - rtoMs, 2 * rtoMs));
+    } else {
+      scheduler.after(leftMs * 1_000_000, () -> near.fail("Connection timed out"));
+    }
   }
 
   private void arrive(SimConnection near, String host, int port) {
@@ -270,6 +292,7 @@ final class SimNetwork {
     private final ArrayDeque<byte[]> waiting = new ArrayDeque<>();
     private boolean endWaiting;
     private boolean moving;
+    private boolean awaitsRetransmission;
 
     Direction(SimConnection source, SimConnection target) {
       this.source = source;
@@ -289,7 +312,7 @@ final class SimNetwork {
 
     void pump() {
       boolean idle = waiting.isEmpty() && !endWaiting;
-      if (moving || idle || isHeld()) {
+      if (moving || idle || isLost() || isHeld()) {
         return;
       }
       moving = true;
@@ -297,21 +320,64 @@ final class SimNetwork {
       scheduler.after(delay, this::deliver);
     }
 
+    /** True if what is sent now does not arrive; starts the retransmission timer. */
+    private boolean isLost() {
+      if (backsOff && !awaitsRetransmission && isPartitioned()) {
+        awaitsRetransmission = true;
+        retransmitAfter(FIRST_RTO_MS);
+      }
+      return awaitsRetransmission || isPartitioned();
+    }
+
+    private boolean isPartitioned() {
+      return isCut(source.process.machine(), target.process.machine());
+    }
+
+    private void retransmitAfter(long rtoMs) {
+      scheduler.after(
+          rtoMs * 1_000_000,
+          () -> {
+            if (isPartitioned()) {
+              retransmitAfter(Math.min(2 * rtoMs, MAX_RTO_MS));
+            } else {
+              awaitsRetransmission = false;
+              pump();
+            }
+          });
+    }
+
     private boolean isHeld() {
-      return isCut(source.process.machine(), target.process.machine())
-          || target.paused
-          || target.process.isStalled();
+      return target.paused || target.process.isStalled();
+    }
+
+    /** A receiver that was blocked finds everything in its socket buffer. */
+    private void deliverAll() {
+      if (waiting.size() > 1) {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        waiting.forEach(all::writeBytes);
+        waiting.clear();
+        waiting.add(all.toByteArray());
+      }
+      deliver(false);
     }
 
     private void deliver() {
+      if (target.process.isAlive() && target.process.loop().isBlocked()) {
+        target.process.loop().run(this::deliverAll);
+      } else {
+        deliver(true);
+      }
+    }
+
+    private void deliver(boolean maySplit) {
       moving = false;
-      if (isHeld()) {
+      if (isLost() || isHeld()) {
         return;
       }
       if (!waiting.isEmpty()) {
         byte[] bytes = waiting.poll();
         int taken =
-            bytes.length > 1 && rng.nextInt(4) == 0
+            maySplit && bytes.length > 1 && rng.nextInt(4) == 0
                 ? 1 + rng.nextInt(bytes.length - 1)
                 : bytes.length;
         if (taken < bytes.length) {
@@ -417,9 +483,13 @@ final class SimNetwork {
     @Override
     public void flush() {
       if (!flushPlanned && !closed) {
-        flushPlanned = true;
-        scheduler.after(0, this::write);
+        planWrite();
       }
+    }
+
+    private void planWrite() {
+      flushPlanned = true;
+      scheduler.after(0, () -> process.loop().write(this::write));
     }
 
     private void write() {
@@ -454,8 +524,7 @@ final class SimNetwork {
     public void closeAfterFlush(String reason) {
       closing = true;
       closingReason = reason;
-      flushPlanned = true;
-      scheduler.after(0, this::write);
+      planWrite();
     }
 
     @Override

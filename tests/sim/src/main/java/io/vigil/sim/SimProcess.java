@@ -45,7 +45,11 @@ final class SimProcess {
   private final Set<SimNetwork.SimConnection> connections = new LinkedHashSet<>();
   private final Map<String, List<Runnable>> lanes = new LinkedHashMap<>();
   private final Set<Runnable> deferred = new LinkedHashSet<>();
-  private Runnable gate = () -> {};
+  private final SimEventLoop loop;
+
+  /** The time that the running background job has spent in fsyncs; -1 outside a job. */
+  private long jobSyncNanos = -1;
+
   private boolean alive = true;
   private Integer exitStatus;
 
@@ -74,6 +78,8 @@ final class SimProcess {
     this.scripts = new SimScripts(rng, totals, this::schedule);
     this.driftPerMillion = rng.nextInt(201) - 100;
     this.wallSkewMicros = (rng.nextInt(2_001) - 1_000) * 1_000L;
+    this.loop = new SimEventLoop(scheduler, this::isAlive);
+    disk.onSync(this::awaitSync);
   }
 
   String machine() {
@@ -174,10 +180,24 @@ final class SimProcess {
       return;
     }
     if (alive) {
-      action.run();
+      loop.run(action);
     }
-    if (alive) {
-      gate.run();
+  }
+
+  SimEventLoop loop() {
+    return loop;
+  }
+
+  /** Each event-loop iteration takes a random time up to {@code maxLagMs}; 0 ends that. */
+  void starve(long maxLagMs) {
+    loop.lag(() -> maxLagMs == 0 ? 0 : rng.nextLong(maxLagMs * 1_000_000));
+  }
+
+  private void awaitSync(long nanos) {
+    if (jobSyncNanos >= 0) {
+      jobSyncNanos += nanos;
+    } else {
+      loop.block(nanos);
     }
   }
 
@@ -192,7 +212,7 @@ final class SimProcess {
   }
 
   private long localNanos() {
-    long now = scheduler.nowNanos();
+    long now = loop.nowNanos();
     return (now + now / 1_000_000 * driftPerMillion) * clockPercent / 100;
   }
 
@@ -207,8 +227,10 @@ final class SimProcess {
             action.run();
           }
         };
+    long aheadNanos = loop.nowNanos() - scheduler.nowNanos();
     Scheduler.Event event =
-        scheduler.after(delayNanos - delayNanos / 1_000_000 * driftPerMillion, () -> run(due));
+        scheduler.after(
+            aheadNanos + delayNanos - delayNanos / 1_000_000 * driftPerMillion, () -> run(due));
     return () -> {
       cancelled[0] = true;
       event.cancel();
@@ -255,7 +277,7 @@ final class SimProcess {
 
     @Override
     public void beforeOutput(Runnable action) {
-      gate = action;
+      loop.beforeOutput(action);
     }
   }
 
@@ -272,23 +294,42 @@ final class SimProcess {
 
     private void planNext(List<Runnable> queue) {
       scheduler.after(
-          jobDelayNanos + 20_000 + rng.nextLong(2_000_000),
-          () -> SimProcess.this.run(queue.getFirst()));
+          jobDelayNanos + 20_000 + rng.nextLong(2_000_000), () -> start(queue.getFirst()));
+    }
+
+    /** A job has a thread of its own, so a blocked event loop does not delay it. */
+    private void start(Runnable job) {
+      if (alive && loop.isBlocked() && !isStalled()) {
+        job.run();
+      } else {
+        SimProcess.this.run(job);
+      }
     }
 
     private <T> void runJob(List<Runnable> queue, Callable<T> job, Completion<T> completion) {
       T result = null;
       Exception failure = null;
+      jobSyncNanos = 0;
       try {
         result = job.call();
       } catch (Exception thrown) {
         failure = thrown;
       }
+      long tookNanos = jobSyncNanos;
+      jobSyncNanos = -1;
       T finalResult = result;
       Exception finalFailure = failure;
       scheduler.after(
-          rng.nextLong(200_000),
+          tookNanos + rng.nextLong(200_000),
           () -> SimProcess.this.run(() -> completion.done(finalResult, finalFailure)));
+      if (tookNanos == 0) {
+        finish(queue);
+      } else {
+        scheduler.after(tookNanos, () -> finish(queue));
+      }
+    }
+
+    private void finish(List<Runnable> queue) {
       queue.removeFirst();
       if (!queue.isEmpty()) {
         planNext(queue);
