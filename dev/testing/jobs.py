@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+import resource
 import signal
 import subprocess
 import time
@@ -51,6 +52,12 @@ def read_count(output: str, status: int) -> Count:
     return count + Count(failed=1) if status != 0 and not count.failed else count
 
 
+def children_cpu_seconds() -> float:
+    """Grows when a child is reaped, by its time and that of the descendants it waited for."""
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return usage.ru_utime + usage.ru_stime
+
+
 @dataclass
 class Job:
     kind: str
@@ -61,6 +68,7 @@ class Job:
     may_retry: bool = False
     count: Count = field(default=Count(), init=False)
     seconds: float = field(default=0, init=False)
+    cpu_seconds: float = field(default=0, init=False)
 
     @property
     def log(self) -> Path:
@@ -79,10 +87,12 @@ class Job:
     def poll(self) -> bool:
         """Whether the job has ended; `count` is then its result."""
         self.seconds = time.monotonic() - self._started
+        cpu_before = children_cpu_seconds()
         running = self._process.poll() is None
         if running and self.seconds < TIME_LIMIT_SECONDS:
             return False
         self.stop()
+        self.cpu_seconds = children_cpu_seconds() - cpu_before
         if running:
             with self.log.open("a") as log:
                 log.write(f"\nstopped: still running after {TIME_LIMIT_SECONDS} s\n")

@@ -7,7 +7,10 @@ import shutil
 import signal
 import subprocess
 import sys
+import tempfile
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager, nullcontext
 
 import plan
 import scheduler
@@ -15,6 +18,9 @@ from jobs import ALONE, LOGS, Count, Job
 from scheduler import minutes
 
 FAILURE_LINES = 60
+MEMORY_DISK = "/dev/shm"
+MEMORY_DISK_BYTES = 2 << 30
+SMALL_HEAP_MIB = 240
 
 
 def parse_options() -> argparse.Namespace:
@@ -49,7 +55,7 @@ def choose_jobs(options: argparse.Namespace, isolated: bool) -> list[Job]:
             sys.exit(2)
     jobs = [job for job in jobs if not options.chosen or any(is_named(job, word) for word in options.chosen)]
     # Jobs that compute go first, so that they do not compete with those that have timeouts to meet.
-    return sorted(jobs, key=lambda job: (job.load == ALONE, job.kind != "static", -job.load))
+    return sorted(jobs, key=lambda job: (job.load == ALONE, -job.load))
 
 
 def retry_alone(jobs: list[Job]) -> list[str]:
@@ -68,7 +74,7 @@ def report(jobs: list[Job], notes: list[str]) -> Count:
         notes = notes + [line for line in lines if line.startswith("left out:")]
         if job.count.failed:
             print(f"\n==== {job.name} failed; the end of {job.log}:", *lines[-FAILURE_LINES:], sep="\n")
-    print(f"\n{'kind':15} passed failed skipped    time (sum of jobs that overlap)")
+    print(f"\n{'kind':15} passed failed skipped    time     CPU (sums of jobs that overlap)")
     total = Count()
     for kind in plan.KINDS:
         of_kind = [job for job in jobs if job.kind == kind]
@@ -78,8 +84,8 @@ def report(jobs: list[Job], notes: list[str]) -> Count:
                 notes = [*notes, f"no {kind} test ran"]
                 count = Count(failed=1)
             total += count
-            seconds = sum(job.seconds for job in of_kind)
-            print(f"{kind:15} {count.passed:6} {count.failed:6} {count.skipped:7} {minutes(seconds):>7}")
+            wall, cpu = minutes(sum(job.seconds for job in of_kind)), minutes(sum(job.cpu_seconds for job in of_kind))
+            print(f"{kind:15} {count.passed:6} {count.failed:6} {count.skipped:7} {wall:>7} {cpu:>7}")
     print(*dict.fromkeys(notes), total, sep="\n")
     return total
 
@@ -93,6 +99,35 @@ def lock_clone() -> None:
         sys.exit("vigil test: another test run is using this clone")
 
 
+def build_beside(jobs: list[Job]) -> bool:
+    """Maven keeps one core busy; jobs that need no build use another."""
+    print("building, with the static checks of Java", flush=True)
+    build = subprocess.Popen(["dev/build", "--with-tests"])
+    try:
+        scheduler.run(jobs, 1)
+        return build.wait() == 0
+    finally:
+        build.kill()
+
+
+def has_memory_disk() -> bool:
+    if not os.access(MEMORY_DISK, os.W_OK):
+        return False
+    disk = os.statvfs(MEMORY_DISK)
+    return disk.f_bavail * disk.f_frsize >= MEMORY_DISK_BYTES and not disk.f_flag & os.ST_NOEXEC
+
+
+@contextmanager
+def cheap_servers() -> Iterator[None]:
+    """The fast tier starts hundreds of servers. With a small heap they neither compile eagerly nor warm up,
+    which cuts a start to a third. With their files in memory, a slow disk cannot stall them."""
+    os.environ.setdefault("VIGIL_HEAP", str(SMALL_HEAP_MIB))
+    with tempfile.TemporaryDirectory(prefix="vigil-", dir=MEMORY_DISK if has_memory_disk() else None) as folder:
+        os.chmod(folder, 0o755)  # some tests run a program as another user
+        os.environ["TMPDIR"] = os.environ["CONFORMANCE_TREES"] = folder
+        yield
+
+
 def main() -> int:
     options = parse_options()
     isolated = subprocess.call([plan.ISOLATE, "true"]) == 0
@@ -103,18 +138,21 @@ def main() -> int:
 
     lock_clone()
     started = time.monotonic()
-    if not options.no_build:
-        print("building, with the static checks of Java", flush=True)
-        if subprocess.call(["dev/build", "--with-tests"]) != 0:
-            print("the build failed", Count(failed=1), sep="\n")
-            return 1
-        jobs = choose_jobs(options, isolated)  # with the class paths of this build
-    built = time.monotonic()
-
     shutil.rmtree(LOGS, ignore_errors=True)
     LOGS.mkdir(parents=True)
-    scheduler.run(jobs, options.cores)
-    notes = retry_alone(jobs)
+    static = [job for job in jobs if job.kind == "static"]
+    if options.no_build:
+        scheduler.run(static, options.cores)
+    elif not build_beside(static):
+        print("the build failed", Count(failed=1), sep="\n")
+        return 1
+    built = time.monotonic()
+
+    with nullcontext() if options.all else cheap_servers():
+        # Chosen again, with the class paths of this build.
+        tests = [job for job in choose_jobs(options, isolated) if job.kind != "static"]
+        scheduler.run(tests, options.cores)
+        notes = retry_alone(tests)
     if not isolated:
         notes.append("dev/isolate cannot make a network namespace here, so tests that use ports ran one at a time")
     if options.without_peers:
@@ -122,7 +160,7 @@ def main() -> int:
     for group in options.missing:
         notes.append(f"left out: {group} tests that need a peer; the first lines of this run say how to get it")
     notes.append(f"{minutes(time.monotonic() - started)} in all, {minutes(built - started)} of it for the build")
-    return 1 if report(jobs, notes).failed or options.missing else 0
+    return 1 if report([*static, *tests], notes).failed or options.missing else 0
 
 
 if __name__ == "__main__":

@@ -30,7 +30,8 @@ def junit_jobs(excluded_tags: list[str], isolated: bool) -> Iterator[Job]:
         if module != "it":
             kind = {"arch": "architecture", "sim": "simulator"}.get(module, "unit")
             command = junit_command(directory, module, "--scan-classpath=target/test-classes", excluded_tags)
-            yield Job(kind, module, [ISOLATE, *command] if isolated else command, COMPUTES, str(directory))
+            load = WAITS if isolated and module in ("embed", "junit") else COMPUTES
+            yield Job(kind, module, [ISOLATE, *command] if isolated else command, load, str(directory))
             continue
         for source in sorted(sources.rglob("*.java")):
             class_tags = re.findall(r'^@Tag\("(\w+)"\)', source.read_text(encoding="utf-8"), re.M)
@@ -62,6 +63,7 @@ def junit_command(directory: Path, report: str, selector: str, excluded_tags: li
     return [
         os.environ["JAVA_HOME"] + "/bin/java",
         *["-ea", "-Xmx2g", "-XX:+UseCompactObjectHeaders", "--enable-native-access=ALL-UNNAMED", *compiler],
+        *["-XX:+UseSerialGC", "-XX:-UsePerfData", "-Djava.io.tmpdir=" + os.environ.get("TMPDIR", "/tmp")],
         *["-cp", ":".join(map(str, class_path)), "org.junit.platform.console.ConsoleLauncher", "execute"],
         *["--disable-banner", "--disable-ansi-colors", "--details=summary", f"--reports-dir={LOGS.absolute() / report}"],
         *[selector, f"--include-classname={TEST_CLASS}", *(f"--exclude-tag={tag}" for tag in excluded_tags)],

@@ -1,24 +1,63 @@
 """Runs jobs side by side and prints their progress."""
 
+import os
 import time
+from pathlib import Path
 
 from jobs import Job
 
 QUIET_SECONDS = 30
+IDLE_WINDOW_SECONDS = 1
+SPARE_CORES = 0.3
 
 
 def minutes(seconds: float) -> str:
     return f"{int(seconds) // 60}:{int(seconds) % 60:02}"
 
 
+def idle_seconds() -> float:
+    """How long the cores of this process have been idle or waited for a disk."""
+    ours = {f"cpu{core}" for core in os.sched_getaffinity(0)}
+    rows = [line.split() for line in Path("/proc/stat").read_text().splitlines()]
+    return sum(int(row[4]) + int(row[5]) for row in rows if row[0] in ours) / os.sysconf("SC_CLK_TCK")
+
+
+class IdleMeter:
+    def __init__(self) -> None:
+        self.restart()
+
+    def restart(self) -> None:
+        self._since = time.monotonic()
+        self._idle = idle_seconds()
+
+    def found_spare_cpu(self) -> bool:
+        """True at most once in a window, if the cores had time to spare in it."""
+        window, before = time.monotonic() - self._since, self._idle
+        if window < IDLE_WINDOW_SECONDS:
+            return False
+        self.restart()
+        return self._idle - before >= SPARE_CORES * window
+
+
+def may_start(job: Job, running: list[Job], cores: float, meter: IdleMeter) -> bool:
+    """A job that never fits runs alone. More jobs than cores run only while they leave CPU unused:
+    on a slow machine they would finish no sooner, and starve each other's servers."""
+    if not running:
+        return True
+    fits = sum(each.load for each in running) + job.load <= cores
+    return fits and (len(running) < cores or meter.found_spare_cpu())
+
+
 def run(jobs: list[Job], cores: float) -> None:
-    """Starts the jobs in order while their loads fit the cores. A job that never fits runs alone."""
+    """Starts the jobs in order."""
+    meter = IdleMeter()
     waiting = list(jobs)
     running: list[Job] = []
     printed = time.monotonic()
     try:
         while waiting or running:
-            while waiting and (not running or sum(job.load for job in running) + waiting[0].load <= cores):
+            while waiting and may_start(waiting[0], running, cores, meter):
+                meter.restart()
                 waiting[0].start()
                 running.append(waiting.pop(0))
             time.sleep(0.1)
@@ -26,7 +65,8 @@ def run(jobs: list[Job], cores: float) -> None:
                 running.remove(job)
                 done = len(jobs) - len(waiting) - len(running)
                 verdict = "FAILED" if job.count.failed else "ok"
-                print(f"[{done:3}/{len(jobs)}] {verdict:6} {minutes(job.seconds):>5}  {job.name}", flush=True)
+                times = f"{minutes(job.seconds):>5}, CPU {minutes(job.cpu_seconds):>5}"
+                print(f"[{done:3}/{len(jobs)}] {verdict:6} {times}  {job.name}", flush=True)
                 printed = time.monotonic()
             if time.monotonic() - printed > QUIET_SECONDS:
                 print("running:", ", ".join(f"{job.name} ({minutes(job.seconds)})" for job in running), flush=True)

@@ -4,7 +4,7 @@ import sys
 import tempfile
 import unittest
 from pathlib import Path
-from unittest.mock import patch
+from unittest.mock import Mock, patch
 
 import main
 import plan
@@ -47,6 +47,19 @@ class RunnerTest(unittest.TestCase):
         scheduler.run(jobs, 1)
         self.assertEqual(main.retry_alone(jobs), ["passed only when run again, alone: slow"])
         self.assertEqual([job.count.failed for job in jobs], [1, 0])
+
+    def test_more_jobs_than_cores_need_spare_cpu(self):
+        job, meter = self.job("waits", PASS), Mock()
+        for running, spare, expected in [(1, False, True), (2, False, False), (2, True, True), (4, True, False)]:
+            meter.found_spare_cpu.return_value = spare
+            self.assertEqual(scheduler.may_start(job, [job] * running, 2, meter), expected)
+
+    def test_cpu_time_is_counted_per_job(self):
+        busy = self.job("busy", f"{sys.executable} -c 'import time\nwhile time.process_time() < 0.5: pass'; {PASS}")
+        idle = self.job("idle", PASS)
+        scheduler.run([busy, idle], 0)
+        self.assertGreater(busy.cpu_seconds, 0.4)
+        self.assertLess(idle.cpu_seconds, 0.4)
 
     def test_fast_tier_has_no_retries(self):
         self.assertEqual({job.may_retry for job in plan.suite_jobs(["fast"], True)}, {False})
