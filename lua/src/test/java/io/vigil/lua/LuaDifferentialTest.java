@@ -31,7 +31,14 @@ class LuaDifferentialTest {
   @TempDir private Path folder;
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4})
+  @ValueSource(longs = {2, 3, 4})
+  @Tag("slow")
+  void moreGeneratedProgramsPrintTheSame(long seed) throws Exception {
+    generatedProgramsPrintTheSame(seed);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = 1)
   void generatedProgramsPrintTheSame(long seed) throws Exception {
     String source = new ProgramGenerator(seed).program(CASES);
     List<String> theirs = reference(source).lines().toList();

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -83,7 +84,14 @@ class TranslatorTest {
   };
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 7, 100, 1_000_000})
+  @ValueSource(ints = {2, 3, 7, 100})
+  @Tag("slow")
+  void slicesOfOtherSizesEndAtTheSamePlace(int slice) {
+    everySliceEndsAtTheSamePlace(slice);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 1_000_000})
   void everySliceEndsAtTheSamePlace(int slice) {
     for (String program : PROGRAMS) {
       List<String> interpreted = history(new Scripts(NEVER), program, slice, () -> {});
@@ -120,6 +128,7 @@ class TranslatorTest {
   }
 
   @Test
+  @Tag("slow")
   void aClassThatComesWhileTheFunctionRunsTakesOver() {
     for (String program : PROGRAMS) {
       Scripts scripts = new Scripts(NEVER);

@@ -81,8 +81,8 @@ class SlotKeysTest {
       Set<String> expected = twin.getOrDefault(slot, Set.of());
       assertThat(slotKeys.count(slot)).isEqualTo(expected.size());
       if (!expected.isEmpty()) {
-        assertThat(texts(slotKeys.list(slot, Long.MAX_VALUE)))
-            .containsExactlyInAnyOrderElementsOf(expected);
+        assertThat(texts(slotKeys.list(slot, Long.MAX_VALUE)).stream().sorted().toList())
+            .isEqualTo(expected.stream().sorted().toList());
       }
     }
   }

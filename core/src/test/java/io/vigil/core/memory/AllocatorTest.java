@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.Rng;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -23,9 +24,9 @@ class AllocatorTest {
   private static void check(Allocator allocator, Block block) {
     byte[] bytes = new byte[block.bytes];
     allocator.pages().copyOut(block.address, bytes, 0, block.bytes);
-    for (byte b : bytes) {
-      assertThat(b).isEqualTo(block.content);
-    }
+    byte[] expected = new byte[block.bytes];
+    Arrays.fill(expected, block.content);
+    assertThat(Arrays.mismatch(bytes, expected)).as("first changed byte").isEqualTo(-1);
   }
 
   @Test

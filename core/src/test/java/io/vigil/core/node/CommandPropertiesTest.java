@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -100,7 +101,14 @@ class CommandPropertiesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @ValueSource(longs = {2, 3})
+  @Tag("slow")
+  void everyCommandKeepsItWithMoreSeeds(long seed) {
+    everyCommandKeepsWhatItDeclares(seed);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = 1)
   void everyCommandKeepsWhatItDeclares(long seed) {
     // SETRANGE and SETBIT far out are errors then, not hundreds of megabytes.
     tester.configure("proto-max-bulk-len", "1mb");

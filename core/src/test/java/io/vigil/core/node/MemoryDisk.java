@@ -17,14 +17,38 @@ public final class MemoryDisk implements Disk {
   private Runnable changed = () -> {};
 
   private static final class Content {
-    byte[] bytes = {};
+    byte[] buffer = {};
+    int size;
+
+    /** May be the same array as the buffer, until a write changes what was synced. */
     byte[] synced = {};
+
+    int syncedSize;
+
+    byte[] bytes() {
+      return Arrays.copyOf(buffer, size);
+    }
+
+    void replace(byte[] bytes) {
+      buffer = bytes;
+      size = bytes.length;
+    }
+
+    void write(int at, byte[] source, int offset, int length) {
+      if (at + length > buffer.length) {
+        buffer = Arrays.copyOf(buffer, Math.max(at + length, size + size / 2));
+      } else if (buffer == synced && at < syncedSize) {
+        buffer = buffer.clone();
+      }
+      System.arraycopy(source, offset, buffer, at, length);
+      size = Math.max(size, at + length);
+    }
   }
 
   /** The files as they are now, as a process that was killed leaves them. */
   public MemoryDisk copy() {
     MemoryDisk copy = new MemoryDisk();
-    files.forEach((path, content) -> copy.put(path, content.bytes));
+    files.forEach((path, content) -> copy.put(path, content.bytes()));
     return copy;
   }
 
@@ -35,7 +59,8 @@ public final class MemoryDisk implements Disk {
 
   /** What of a file would survive a loss of power for certain. */
   public byte[] synced(String path) {
-    return files.get(path).synced.clone();
+    Content content = files.get(path);
+    return Arrays.copyOf(content.synced, content.syncedSize);
   }
 
   /** Takes so many bytes more; of what is too much, the part that has room is written. */
@@ -56,13 +81,13 @@ public final class MemoryDisk implements Disk {
   /** The bytes of a file, or null. */
   public byte[] bytes(String path) {
     Content content = files.get(path);
-    return content == null ? null : content.bytes.clone();
+    return content == null ? null : content.bytes();
   }
 
   /** Puts a file in place. */
   public void put(String path, byte[] bytes) {
     Content content = new Content();
-    content.bytes = bytes.clone();
+    content.replace(bytes.clone());
     files.put(path, content);
   }
 
@@ -93,12 +118,12 @@ public final class MemoryDisk implements Disk {
 
     @Override
     public int read(byte[] target, int offset, int length) {
-      int left = content.bytes.length - position;
+      int left = content.size - position;
       if (left == 0) {
         return -1;
       }
       int count = Math.min(left, length);
-      System.arraycopy(content.bytes, position, target, offset, count);
+      System.arraycopy(content.buffer, position, target, offset, count);
       position += count;
       return count;
     }
@@ -106,12 +131,11 @@ public final class MemoryDisk implements Disk {
     @Override
     public void write(byte[] source, int offset, int length) throws IOException {
       mayWrite();
-      int end = appends ? content.bytes.length : position;
+      int end = appends ? content.size : position;
       int part = (int) Math.min(length, roomBytes);
       roomBytes -= part;
-      content.bytes = Arrays.copyOf(content.bytes, Math.max(content.bytes.length, end + part));
+      content.write(end, source, offset, part);
       position = end + part;
-      System.arraycopy(source, offset, content.bytes, end, part);
       changed.run();
       if (part < length) {
         throw new IOException("No space left on device");
@@ -128,12 +152,13 @@ public final class MemoryDisk implements Disk {
       if (syncFailure != null) {
         throw syncFailure;
       }
-      content.synced = content.bytes;
+      content.synced = content.buffer;
+      content.syncedSize = content.size;
     }
 
     @Override
     public long size() {
-      return content.bytes.length;
+      return content.size;
     }
 
     @Override
@@ -141,7 +166,7 @@ public final class MemoryDisk implements Disk {
       if (!truncates) {
         throw new IOException("Operation not permitted");
       }
-      content.bytes = Arrays.copyOf(content.bytes, (int) size);
+      content.replace(Arrays.copyOf(content.buffer, (int) size));
       position = Math.min(position, (int) size);
     }
 

@@ -43,10 +43,7 @@ class SizeTest {
   @Test
   void methodsAndClassesStayWithinTheirLimits() throws IOException {
     Map<String, Integer> tooLong = new TreeMap<>();
-    for (Path source : sources(modules())) {
-      Reading reading = read(CLONE.relativize(source).toString(), Files.readString(source));
-      tooLong.putAll(reading.tooLong);
-    }
+    read(sources(modules())).forEach(reading -> tooLong.putAll(reading.tooLong));
     assertThat(tooLong)
         .as("what is too long, against size-exceptions.txt: shorten the new, strike out the mended")
         .isEqualTo(exceptions());
@@ -54,11 +51,10 @@ class SizeTest {
 
   @Test
   void coreHasNoSynchronizedBlocks() throws IOException {
-    List<String> found = new ArrayList<>();
-    for (Path source : sources(List.of("core"))) {
-      found.addAll(read(CLONE.relativize(source).toString(), Files.readString(source)).locks);
-    }
-    assertThat(found).isEmpty();
+    assertThat(read(sources(List.of("core"))))
+        .isNotEmpty()
+        .flatMap(reading -> reading.locks)
+        .isEmpty();
   }
 
   @Test
@@ -94,13 +90,16 @@ class SizeTest {
     return modules;
   }
 
-  private static List<Path> sources(List<String> modules) throws IOException {
-    List<Path> sources = new ArrayList<>();
+  /** The text of each source by its path. */
+  private static Map<String, String> sources(List<String> modules) throws IOException {
+    Map<String, String> sources = new TreeMap<>();
     for (String module : modules) {
       Path folder = CLONE.resolve(module).resolve("src/main");
       if (Files.isDirectory(folder)) {
         try (Stream<Path> files = Files.walk(folder)) {
-          files.filter(file -> file.toString().endsWith(".java")).sorted().forEach(sources::add);
+          for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
+            sources.put(CLONE.relativize(file).toString(), Files.readString(file));
+          }
         }
       }
     }
@@ -119,25 +118,28 @@ class SizeTest {
   }
 
   private static Reading read(String name, String text) {
-    JavaFileObject file =
-        new SimpleJavaFileObject(URI.create("string:///A.java"), JavaFileObject.Kind.SOURCE) {
-          @Override
-          public CharSequence getCharContent(boolean ignoreEncodingErrors) {
-            return text;
-          }
-        };
+    return read(Map.of(name, text)).getFirst();
+  }
+
+  /** Parses all in one task, since a task costs far more than a file. */
+  private static List<Reading> read(Map<String, String> sources) {
+    List<JavaFileObject> files = new ArrayList<>();
+    sources.forEach(
+        (name, text) ->
+            files.add(SimpleJavaFileObject.forSource(URI.create("string:///" + name), text)));
     var compiler = ToolProvider.getSystemJavaCompiler();
-    var task =
-        (JavacTask) compiler.getTask(null, FILES, null, List.of("-proc:none"), null, List.of(file));
-    Reading reading = new Reading(name, Trees.instance(task).getSourcePositions());
+    var task = (JavacTask) compiler.getTask(null, FILES, null, List.of("-proc:none"), null, files);
+    List<Reading> readings = new ArrayList<>();
     try {
       for (CompilationUnitTree unit : task.parse()) {
-        reading.scan(unit, null);
+        String name = unit.getSourceFile().toUri().getPath().substring(1);
+        readings.add(new Reading(name, Trees.instance(task).getSourcePositions()));
+        readings.getLast().scan(unit, null);
       }
     } catch (IOException e) {
       throw new AssertionError("a source in memory cannot fail to be read", e);
     }
-    return reading;
+    return readings;
   }
 
   /** Walks one source and notes what is too long, and where it locks. */

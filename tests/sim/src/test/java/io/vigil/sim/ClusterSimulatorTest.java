@@ -7,6 +7,7 @@ import io.vigil.core.base.Rng;
 import io.vigil.sim.ClusterFaults.Fault;
 import io.vigil.sim.ClusterFaults.Kind;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,6 +17,13 @@ final class ClusterSimulatorTest {
   private static final int SEEDS = 40;
 
   @Test
+  void theFirstSeedsHold() {
+    SimMain.Summary<ClusterTotals> summary = SimMain.clusters(1, 5, false, false);
+    assertThat(summary.failures()).as(summary.toString()).isEmpty();
+  }
+
+  @Test
+  @Tag("slow")
   void everySeedHoldsAndEveryKindOfEventOccurs() {
     SimMain.Summary<ClusterTotals> summary = SimMain.clusters(1, SEEDS, false, false);
     System.out.println(summary);
@@ -69,6 +77,7 @@ final class ClusterSimulatorTest {
   }
 
   @Test
+  @Tag("slow")
   void aVoteThatIsSentBeforeItIsSavedIsFound() {
     assertThat(seedThatFinds(PlantedBug.CLUSTER_VOTE_NOT_SAVED)).isPositive();
     assertThat(seedThatFinds(PlantedBug.NONE)).isZero();

@@ -9,6 +9,7 @@ import io.vigil.sim.SentinelGroup.Addressing;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -31,10 +32,21 @@ final class IncidentTest {
   @ParameterizedTest
   @EnumSource
   void theGroupSurvives(Incident incident) {
-    long seed = (long) incident.ordinal() * DEPLOYMENTS.size();
-    for (Deployment deployment : DEPLOYMENTS) {
-      assertThat(violation(++seed, PlantedBug.NONE, deployment, incident)).isNull();
+    assertSurvives(incident, incident.ordinal() % DEPLOYMENTS.size());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("slow")
+  void everyDeploymentSurvives(Incident incident) {
+    for (int deployment = 0; deployment < DEPLOYMENTS.size(); deployment++) {
+      assertSurvives(incident, deployment);
     }
+  }
+
+  private static void assertSurvives(Incident incident, int deployment) {
+    long seed = (long) incident.ordinal() * DEPLOYMENTS.size() + deployment + 1;
+    assertThat(violation(seed, PlantedBug.NONE, DEPLOYMENTS.get(deployment), incident)).isNull();
   }
 
   /** The plan is fixed and the seeds vary only its timing, so no test depends on one seed. */
@@ -54,6 +66,7 @@ final class IncidentTest {
           NO_OP_WRITE_NOT_HELD, PRIMARY_PARTITIONED, 3, RDB, LEASE_AND_ACK, acknowledged writes
           GROUP_NOT_CHECKED, STRANGER_TAKES_REPLICA_ADDRESS, 2, RDB, DEFAULT, another group
           """)
+  @Tag("slow")
   void aPlantedBugIsFound(
       PlantedBug bug,
       Incident incident,

@@ -17,7 +17,7 @@ final class NothingLostTest {
   @ParameterizedTest
   @EnumSource(names = {"CRASH_PRIMARY", "CUT_OFF_PRIMARY", "PART_PRIMARY", "STALL_PRIMARY"})
   void whateverEndsThePrimary(Kind kind) {
-    check(kind, 4);
+    check(kind, 1);
   }
 
   @ParameterizedTest

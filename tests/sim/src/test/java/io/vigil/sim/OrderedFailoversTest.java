@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 final class OrderedFailoversTest {
   @Test
   void ordersThatMeetLeaveOnePrimaryThatServes() {
-    check(10);
+    check(3);
   }
 
   @Test

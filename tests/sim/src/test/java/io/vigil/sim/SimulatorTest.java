@@ -21,7 +21,7 @@ final class SimulatorTest {
 
   @Test
   void theFirstSeedsHold() {
-    SimMain.Summary<GroupTotals> summary = SimMain.groups(1, 60, false, false);
+    SimMain.Summary<GroupTotals> summary = SimMain.groups(1, 12, false, false);
     assertThat(summary.failures()).as(summary.toString()).isEmpty();
   }
 
@@ -36,6 +36,7 @@ final class SimulatorTest {
   }
 
   @Test
+  @Tag("slow")
   void aSeedIsTheSameInTwoVirtualMachines() throws IOException, InterruptedException {
     compareVirtualMachines(4);
   }

@@ -53,6 +53,7 @@ final class StrongSimulatorTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "(STRONG|AOF)_.*")
+  @Tag("slow")
   void aPlantedBugIsRejected(PlantedBug bug) {
     Storage storage =
         bug == PlantedBug.STRONG_LOST_STATE_IGNORED ? Storage.AOF : Storage.AOF_ALWAYS;

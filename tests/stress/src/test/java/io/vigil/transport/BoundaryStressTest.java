@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs {@link CoreStress} for about half a minute. By hand it runs for as long as one likes: {@code
  * org.openjdk.jcstress.Main -t CoreStress -m tough} on the same class path.
  */
+@Tag("slow")
 class BoundaryStressTest {
   @TempDir Path results;
 
