@@ -34,7 +34,7 @@ class FaultsTest {
 
   @Test
   void aClusterFailsOverAcrossAPartition() {
-    try (VigilCluster cluster = VigilCluster.builder().nodeTimeoutMs(1000).start()) {
+    try (VigilCluster cluster = VigilCluster.builder().nodeTimeoutMs(2500).start()) {
       VigilServer first = cluster.primaries().getFirst();
       cluster.partition(first);
       VigilServer next = cluster.awaitFailover(first, TIMEOUT);

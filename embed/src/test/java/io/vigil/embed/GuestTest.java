@@ -41,7 +41,7 @@ class GuestTest {
         SSLSocket socket =
             (SSLSocket)
                 trusting(certificate).getSocketFactory().createSocket(server.host(), tlsPort);
-        Jedis plain = new Jedis(server.host(), server.port())) {
+        Jedis plain = new Jedis(server.host(), server.port(), 60_000)) {
       socket.getOutputStream().write("PING\r\n".getBytes(StandardCharsets.US_ASCII));
       assertThat(socket.getInputStream().readNBytes(5)).asString().isEqualTo("+PONG");
       assertThat(plain.info("server")).contains("redis_version");

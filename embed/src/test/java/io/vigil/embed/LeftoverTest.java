@@ -30,7 +30,7 @@ class LeftoverTest {
       String loops = Integer.toString(1 + i % 3);
       VigilServer server =
           VigilServer.builder().set("appendonly", "yes").set("io-threads", loops).start();
-      try (Jedis client = new Jedis(server.host(), server.port())) {
+      try (Jedis client = new Jedis(server.host(), server.port(), 60_000)) {
         client.set("name", "vigil");
         client.eval("return redis.call('get', 'name')");
         client.bgsave();

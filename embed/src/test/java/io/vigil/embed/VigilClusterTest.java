@@ -8,21 +8,21 @@ import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 
 class VigilClusterTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   private static Jedis client(VigilServer server) {
-    return new Jedis(server.host(), server.port());
+    return new Jedis(server.host(), server.port(), 60_000);
   }
 
   @Test
   void aPrimaryThatIsKilledIsReplacedAndHealed() {
-    try (VigilCluster cluster = VigilCluster.builder().nodeTimeoutMs(700).start()) {
+    try (VigilCluster cluster = VigilCluster.builder().nodeTimeoutMs(2500).start()) {
       assertThat(cluster.servers()).hasSize(6).containsAll(cluster.primaries());
       assertThat(cluster.primaries()).hasSize(3).doesNotHaveDuplicates();
       VigilServer first = cluster.primaryOf("name");
       try (Jedis client = client(first)) {
         client.set("name", "vigil");
-        assertThat(client.waitReplicas(1, 10_000)).isEqualTo(1);
+        assertThat(client.waitReplicas(1, 50_000)).isEqualTo(1);
       }
       first.kill();
       VigilServer next = cluster.awaitFailover(first, PATIENCE);

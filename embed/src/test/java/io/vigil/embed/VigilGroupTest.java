@@ -8,20 +8,20 @@ import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 
 class VigilGroupTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(40);
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   private static Jedis client(VigilServer server) {
-    return new Jedis(server.host(), server.port());
+    return new Jedis(server.host(), server.port(), 60_000);
   }
 
   @Test
   void aPrimaryThatIsKilledIsReplacedAndHealed() {
-    try (VigilGroup group = VigilGroup.builder().downAfterMs(300).start()) {
+    try (VigilGroup group = VigilGroup.builder().downAfterMs(2500).start()) {
       VigilServer first = group.primary();
       assertThat(group.replicas()).hasSize(2).doesNotContain(first);
       try (Jedis client = client(first)) {
         client.set("name", "vigil");
-        assertThat(client.waitReplicas(2, 10_000)).isEqualTo(2);
+        assertThat(client.waitReplicas(2, 50_000)).isEqualTo(2);
       }
       first.kill();
       VigilServer next = group.awaitFailover(first, PATIENCE);

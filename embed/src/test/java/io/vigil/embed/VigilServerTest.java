@@ -19,7 +19,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 
 class VigilServerTest {
   private static Jedis client(VigilServer server) {
-    return new Jedis(server.host(), server.port());
+    return new Jedis(server.host(), server.port(), 60_000);
   }
 
   @Test

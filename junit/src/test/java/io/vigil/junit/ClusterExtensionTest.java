@@ -11,12 +11,12 @@ import redis.clients.jedis.Jedis;
 class ClusterExtensionTest {
   @RegisterExtension
   static final VigilExtension<VigilCluster> vigil =
-      VigilExtension.cluster(VigilCluster.builder().nodeTimeoutMs(700));
+      VigilExtension.cluster(VigilCluster.builder().nodeTimeoutMs(2500));
 
   @RepeatedTest(2)
   void eachTestFindsAWholeAndEmptyCluster() {
     VigilServer server = vigil.get().primaryOf("name");
-    try (Jedis client = new Jedis(server.host(), server.port())) {
+    try (Jedis client = new Jedis(server.host(), server.port(), 60_000)) {
       assertThat(client.dbSize()).isZero();
       client.set("name", "vigil");
     }

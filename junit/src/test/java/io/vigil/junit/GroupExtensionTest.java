@@ -12,16 +12,16 @@ import redis.clients.jedis.Jedis;
 class GroupExtensionTest {
   @RegisterExtension
   static final VigilExtension<VigilGroup> vigil =
-      VigilExtension.group(VigilGroup.builder().replicas(1).downAfterMs(300));
+      VigilExtension.group(VigilGroup.builder().replicas(1).downAfterMs(2500));
 
   @RepeatedTest(2)
   void eachTestFindsAWholeAndEmptyGroup() {
     VigilServer first = vigil.get().primary();
-    try (Jedis client = new Jedis(first.host(), first.port())) {
+    try (Jedis client = new Jedis(first.host(), first.port(), 60_000)) {
       assertThat(client.dbSize()).isZero();
       client.set("name", "vigil");
     }
     first.kill();
-    assertThat(vigil.get().awaitFailover(first, Duration.ofSeconds(20)).isRunning()).isTrue();
+    assertThat(vigil.get().awaitFailover(first, Duration.ofMinutes(2)).isRunning()).isTrue();
   }
 }

@@ -17,7 +17,7 @@ class StrongExtensionTest {
   @RepeatedTest(2)
   void eachTestFindsAllVotersAndNoData() {
     VigilServer primary = vigil.get().primary();
-    try (Jedis client = new Jedis(primary.host(), primary.port())) {
+    try (Jedis client = new Jedis(primary.host(), primary.port(), 60_000)) {
       assertThat(client.info("replication")).contains("vigil_voters_online:3");
       assertThat(client.incr("visits")).isEqualTo(1);
     }

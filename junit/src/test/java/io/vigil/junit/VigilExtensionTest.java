@@ -18,7 +18,7 @@ class VigilExtensionTest {
   private static int lastOwnPort;
 
   private static Jedis client(VigilServer server) {
-    return new Jedis(server.host(), server.port());
+    return new Jedis(server.host(), server.port(), 60_000);
   }
 
   @RepeatedTest(3)

@@ -46,7 +46,12 @@ class AccessControlClientIT {
   private RedisClient jedis(String password) {
     return RedisClient.builder()
         .hostAndPort(new HostAndPort("127.0.0.1", node.port()))
-        .clientConfig(DefaultJedisClientConfig.builder().user("app").password(password).build())
+        .clientConfig(
+            DefaultJedisClientConfig.builder()
+                .timeoutMillis(Await.PATIENCE_MS)
+                .user("app")
+                .password(password)
+                .build())
         .build();
   }
 

@@ -1,13 +1,14 @@
 package io.vigil.it;
 
+import static io.vigil.it.Await.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,7 +17,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The append-only file of real processes: killed ones, and stock Redis on the same files. */
 class AppendOnlyFileIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(40);
   private static final int WRITERS = 4;
 
   @TempDir Path folder;
@@ -133,7 +133,10 @@ class AppendOnlyFileIT {
           answered.set(i, 0);
           writers.add(writer(node.port(), i, answered));
         }
-        Await.until("writes", PATIENCE, () -> answered.get(0) > 100);
+        Await.until(
+            "every writer has answers",
+            PATIENCE,
+            () -> IntStream.range(0, WRITERS).allMatch(i -> answered.get(i) > 100));
         node.call("BGREWRITEAOF");
         long before = answered.get(0);
         // The kill comes before, within and after the end of the rewrite.
@@ -168,7 +171,7 @@ class AppendOnlyFileIT {
       replica.awaitEqualTo(primary);
       digest = replica.digest();
       files = replica.folder();
-      assertThat(primary.call("WAITAOF", "0", "1", "10000")).contains("1");
+      assertThat(primary.call("WAITAOF", "0", "1", "" + Await.PATIENCE_MS)).contains("1");
     }
     try (DataNode restarted =
         DataNode.ours(folder, "--appendonly", "yes", "--save", "", "--dir", files.toString())) {

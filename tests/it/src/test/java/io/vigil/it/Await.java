@@ -10,7 +10,15 @@ import org.assertj.core.api.Assertions;
  * a test looks again and again.
  */
 final class Await {
+  /** Bounds a hang and nothing else, so it is far longer than a slow, busy machine needs. */
+  static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  static final int PATIENCE_MS = (int) PATIENCE.toMillis();
+
   private static final int POLL_MS = 20;
+
+  /** Asking costs both sides CPU, so a long wait asks less often. */
+  private static final int LONGEST_POLL_MS = 150;
 
   private Await() {}
 
@@ -27,24 +35,31 @@ final class Await {
 
   /** Asks until it holds, or fails with what was waited for, put into words only then. */
   static void until(Supplier<String> what, Duration limit, Check check) {
-    long deadline = System.nanoTime() + limit.toNanos();
-    Exception last = null;
-    while (System.nanoTime() < deadline) {
+    long startNanos = System.nanoTime();
+    while (true) {
+      Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
+      Exception failure = null;
       try {
         if (check.holds()) {
           return;
         }
       } catch (Exception e) {
-        last = e;
+        failure = e;
       }
-      pause();
+      if (waited.compareTo(limit) >= 0) {
+        Assertions.fail("not within " + limit.toSeconds() + " s: " + what.get(), failure);
+      }
+      sleep(Math.clamp(waited.toMillis() / 10, POLL_MS, LONGEST_POLL_MS));
     }
-    Assertions.fail("not within " + limit.toSeconds() + " s: " + what.get(), last);
   }
 
   static void pause() {
+    sleep(POLL_MS);
+  }
+
+  static void sleep(long ms) {
     try {
-      Thread.sleep(POLL_MS);
+      Thread.sleep(ms);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException(e);

@@ -1,11 +1,11 @@
 package io.vigil.it;
 
+import static io.vigil.it.Await.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,7 +13,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A backup that is taken while clients write, and the servers that are started from it. */
 class BackupIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(40);
 
   @TempDir Path folder;
 
@@ -66,9 +65,9 @@ class BackupIT {
           PATIENCE,
           () -> Long.parseLong(node.info("total_commands_processed")) > changed + 3_000);
       String sealed = seal(node);
+      Await.until("a write follows the seal", PATIENCE, () -> !node.digest().equals(sealed));
       ended.set(true);
       writer.join();
-      assertThat(node.digest()).isNotEqualTo(sealed);
 
       Path backup = node.folder().resolve("backupdir");
       Path manifest = backup.resolve("appendonly.aof.manifest");

@@ -1,5 +1,6 @@
 package io.vigil.it;
 
+import static io.vigil.it.Await.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.EOFException;
@@ -13,10 +14,9 @@ import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,7 +27,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * primary that is none, and {@code kill -9} while it saves or synchronises.
  */
 class BadInputIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   /** So that a save of 2,000 keys, or their synchronisation, takes four seconds and more. */
   private static final String SLOW_MICROS = "2000";
@@ -78,8 +77,8 @@ class BadInputIT {
   /** Sends it all, reads what comes, and hangs up; the server may hang up first. */
   private static void throwAt(int port, byte[] garbage) throws IOException {
     try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress("127.0.0.1", port), 5_000);
-      socket.setSoTimeout(10_000);
+      socket.connect(new InetSocketAddress("127.0.0.1", port), Await.PATIENCE_MS);
+      socket.setSoTimeout(Await.PATIENCE_MS);
       try {
         socket.getOutputStream().write(garbage);
         socket.shutdownOutput();
@@ -137,7 +136,7 @@ class BadInputIT {
 
   private static void killAndWait(DataNode node) throws Exception {
     node.kill();
-    assertThat(node.process().waitFor(30, TimeUnit.SECONDS)).isTrue();
+    assertThat(node.process().waitFor(PATIENCE)).isTrue();
   }
 
   @Test
@@ -230,6 +229,7 @@ class BadInputIT {
 
   /** Killed a dozen times while clients write and it saves, it always comes back. */
   @Test
+  @Tag("slow")
   void aServerKilledAtAnyTimeStartsAgain() throws Exception {
     Random random = new Random(11);
     Path place = Files.createDirectories(folder.resolve("survivor"));

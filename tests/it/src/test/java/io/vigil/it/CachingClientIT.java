@@ -1,5 +1,6 @@
 package io.vigil.it;
 
+import static io.vigil.it.Await.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lettuce.core.RedisURI;
@@ -9,7 +10,6 @@ import io.lettuce.core.support.caching.CacheAccessor;
 import io.lettuce.core.support.caching.CacheFrontend;
 import io.lettuce.core.support.caching.ClientSideCaching;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
@@ -25,7 +25,6 @@ import redis.clients.jedis.csc.DefaultCacheable;
 
 /** Clients that keep copies of values and are told when these are out of date. */
 class CachingClientIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   @TempDir Path directory;
   private DataNode node;
@@ -58,7 +57,11 @@ class CachingClientIT {
     try (RedisClient client =
         RedisClient.builder()
             .hostAndPort(new HostAndPort("127.0.0.1", node.port()))
-            .clientConfig(DefaultJedisClientConfig.builder().protocol(RedisProtocol.RESP3).build())
+            .clientConfig(
+                DefaultJedisClientConfig.builder()
+                    .timeoutMillis(Await.PATIENCE_MS)
+                    .protocol(RedisProtocol.RESP3)
+                    .build())
             .cache(new AnyVersionCache())
             .build()) {
       assertThat(client.get("name")).isEqualTo("old");

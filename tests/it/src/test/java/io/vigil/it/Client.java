@@ -17,10 +17,10 @@ public final class Client implements Closeable {
   private final ReplyReader reader = new ReplyReader();
   private final byte[] buffer = new byte[8192];
 
-  /** Connects to 127.0.0.1. Replies may take 20 s. */
+  /** Connects to 127.0.0.1. */
   public Client(int port) throws IOException {
-    socket.connect(new InetSocketAddress("127.0.0.1", port), 5_000);
-    socket.setSoTimeout(20_000);
+    socket.connect(new InetSocketAddress("127.0.0.1", port), Await.PATIENCE_MS);
+    socket.setSoTimeout(Await.PATIENCE_MS);
     socket.setTcpNoDelay(true);
   }
 

@@ -47,6 +47,7 @@ final class ClusterLoad implements AutoCloseable {
         whole &= set("{load:" + i + "}:" + round, "new");
       }
       rounds += whole ? 1 : 0;
+      Await.pause();
     }
   }
 
@@ -159,7 +160,7 @@ final class ClusterLoad implements AutoCloseable {
       TestCluster.expectOk(target, "CLUSTER", "SETSLOT", slot, "IMPORTING", sourceId);
       TestCluster.expectOk(source, "CLUSTER", "SETSLOT", slot, "MIGRATING", targetId);
       List<String> words = new ArrayList<>(List.of("MIGRATE", "127.0.0.1", port, "", "0"));
-      words.addAll(List.of("5000", "KEYS"));
+      words.addAll(List.of("" + Await.PATIENCE_MS, "KEYS"));
       Resp.ask(source.port(), "CLUSTER", "GETKEYSINSLOT", slot, "1000")
           .elements()
           .forEach(key -> words.add(key.utf8()));

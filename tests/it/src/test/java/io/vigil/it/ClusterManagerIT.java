@@ -117,6 +117,7 @@ class ClusterManagerIT {
 
   @ParameterizedTest
   @CsvSource({"redis-cli, STOCK", "redis-cli, OURS", "/usr/bin/redis-cli, OURS"})
+  @Tag("slow")
   void aClusterIsMadeAndChangedWithoutLosingKeys(String client, TestCluster.Maker others)
       throws IOException {
     start(client, others);

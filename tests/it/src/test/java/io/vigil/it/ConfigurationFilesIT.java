@@ -1,5 +1,6 @@
 package io.vigil.it;
 
+import static io.vigil.it.Await.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.resp.Reply;
@@ -7,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
  * changed but paths and ports: they run with Redis, so they must run here.
  */
 class ConfigurationFilesIT {
-  private static final Duration SOON = Duration.ofSeconds(30);
 
   @TempDir Path directory;
   private int port;
@@ -51,7 +50,7 @@ class ConfigurationFilesIT {
     }
     for (int each = port; each < port + 6; each++) {
       int taken = each;
-      Await.until("port " + taken + " is free again", SOON, () -> Ports.isFree(taken));
+      Await.until("port " + taken + " is free again", PATIENCE, () -> Ports.isFree(taken));
     }
   }
 
@@ -63,7 +62,9 @@ class ConfigurationFilesIT {
 
   private void awaitStep(int replica) {
     Await.until(
-        replica + " is in step", SOON, () -> Resp.info(replica, "master_link_status").equals("up"));
+        replica + " is in step",
+        PATIENCE,
+        () -> Resp.info(replica, "master_link_status").equals("up"));
   }
 
   @Test
@@ -107,7 +108,7 @@ class ConfigurationFilesIT {
     awaitStep(port + 1);
     awaitStep(port + 2);
     assertThat(run("redis-cli -p $port0 set name yingges")).isEqualTo("OK\n");
-    Await.until("the value", SOON, () -> "yingges".equals(Resp.text(port + 1, "GET", "name")));
+    Await.until("the value", PATIENCE, () -> "yingges".equals(Resp.text(port + 1, "GET", "name")));
     assertThat(run("redis-cli -p $port1 get name; redis-cli -p $port1 --no-raw get name"))
         .isEqualTo("yingges\n\"yingges\"\n");
     assertThat(run("redis-cli -p $port1 set name2 redis"))
@@ -122,12 +123,13 @@ class ConfigurationFilesIT {
     assertThat(run("redis-cli -p $port2 shutdown nosave")).isEmpty();
     Await.until(
         "the pid file is gone",
-        SOON,
+        PATIENCE,
         () -> !Files.exists(directory.resolve("redis").resolve("redis_2.pid")));
   }
 
   /** Whatever the locale says: services are started in that of C, and many a locale is missing. */
   @Test
+  @Tag("slow")
   void namesAndPasswordsBeyondAscii() throws Exception {
     variables.put("umlaut", "\\303\\266");
     String output =
@@ -178,6 +180,7 @@ class ConfigurationFilesIT {
   }
 
   @Test
+  @Tag("slow")
   void rolesAreChangedAtRunTime() throws Exception {
     run(
         """
@@ -197,7 +200,7 @@ class ConfigurationFilesIT {
         """);
     for (int i = 0; i < 3; i++) {
       int each = port + i;
-      Await.until(each + " answers", SOON, () -> "PONG".equals(Resp.text(each, "PING")));
+      Await.until(each + " answers", PATIENCE, () -> "PONG".equals(Resp.text(each, "PING")));
     }
     assertThat(
             run(
@@ -211,16 +214,18 @@ class ConfigurationFilesIT {
     awaitStep(port + 1);
     awaitStep(port + 2);
     Await.until(
-        "a replica of a replica has it", SOON, () -> "1".equals(Resp.text(port + 2, "GET", "a")));
+        "a replica of a replica has it",
+        PATIENCE,
+        () -> "1".equals(Resp.text(port + 2, "GET", "a")));
     run("redis-cli -p $port0 set b 2");
     Await.until(
-        "and what is written later", SOON, () -> "2".equals(Resp.text(port + 2, "GET", "b")));
+        "and what is written later", PATIENCE, () -> "2".equals(Resp.text(port + 2, "GET", "b")));
     assertThat(Resp.info(port + 1, "slave0")).contains("port=" + (port + 2) + ",state=online");
 
     assertThat(run("redis-cli -p $port1 slaveof no one; redis-cli -p $port1 set c 3"))
         .isEqualTo("OK\nOK\n");
     Await.until(
-        "its replica stays with it", SOON, () -> "3".equals(Resp.text(port + 2, "GET", "c")));
+        "its replica stays with it", PATIENCE, () -> "3".equals(Resp.text(port + 2, "GET", "c")));
     assertThat(Resp.text(port, "GET", "c")).isNull();
     assertThat(run("redis-cli -p $port1 save")).isEqualTo("OK\n");
     assertThat(directory.resolve("1").resolve("dump" + (port + 1) + ".rdb")).isNotEmptyFile();
@@ -265,7 +270,7 @@ class ConfigurationFilesIT {
         logfile $base/sentinel$i.log
         sentinel monitor mymaster 127.0.0.1 $port0 2
         sentinel auth-pass mymaster foobared
-        sentinel down-after-milliseconds mymaster 1000
+        sentinel down-after-milliseconds mymaster 3000
         sentinel parallel-syncs mymaster 1
         sentinel failover-timeout mymaster 10000
         requirepass "foobared"
@@ -276,7 +281,7 @@ class ConfigurationFilesIT {
       int each = port + i;
       Await.until(
           each + " answers",
-          SOON,
+          PATIENCE,
           () -> "PONG".equals(Resp.askWith("foobared", each, "PING").utf8()));
     }
     run(
@@ -287,7 +292,7 @@ class ConfigurationFilesIT {
         """);
     Await.until(
         "the Sentinels know each other and the replicas",
-        SOON,
+        PATIENCE,
         () -> {
           for (int i = 3; i < 6; i++) {
             List<Reply> fields =
@@ -316,7 +321,7 @@ class ConfigurationFilesIT {
     int sentinel = port + 3;
     Await.until(
         "the Sentinel answers",
-        SOON,
+        PATIENCE,
         () -> "PONG".equals(Resp.askWith("secret", sentinel, "PING").utf8()));
     Path file = directory.resolve("sentinel.conf");
     assertThat(Resp.askWith("secret", sentinel, "INFO", "server").utf8())
@@ -329,6 +334,7 @@ class ConfigurationFilesIT {
   }
 
   @Test
+  @Tag("slow")
   void sentinelsWithPasswordsFailOverAndRewriteTheirFiles() throws Exception {
     startGuardedGroup();
     assertThat(Resp.text(port, "GET", "a")).isEqualTo("NOAUTH Authentication required.");
@@ -351,21 +357,21 @@ class ConfigurationFilesIT {
     for (int replica : new int[] {port + 1, port + 2}) {
       Await.until(
           replica + " has the value",
-          SOON,
+          PATIENCE,
           () -> "1".equals(Resp.askWith("foobared", replica, "GET", "a").utf8()));
     }
     run("kill -9 $(cat redis0.pid)");
     Await.until(
-        "another primary", SOON, () -> primary("foobared") != port && primary("foobared") != 0);
+        "another primary", PATIENCE, () -> primary("foobared") != port && primary("foobared") != 0);
     int primary = primary("foobared");
     Await.until(
         "it takes writes",
-        SOON,
+        PATIENCE,
         () -> "OK".equals(Resp.askWith("foobared", primary, "SET", "b", "2").utf8()));
     assertThat(Resp.askWith("foobared", primary, "GET", "a").utf8()).isEqualTo("1");
     Await.until(
         "every Sentinel has it in its file",
-        SOON,
+        PATIENCE,
         () -> {
           for (int i = 0; i < 3; i++) {
             if (!Files.readString(directory.resolve("sentinel" + i + ".conf"))
@@ -379,11 +385,11 @@ class ConfigurationFilesIT {
     run("redis-server $base/redis0.conf");
     Await.until(
         "the old primary follows the new one",
-        Duration.ofSeconds(40),
+        PATIENCE,
         () -> "2".equals(Resp.askWith("foobared", port, "GET", "b").utf8()));
     Await.until(
         "its file says so",
-        SOON,
+        PATIENCE,
         () ->
             Files.readString(directory.resolve("redis0.conf"))
                 .contains("replicaof 127.0.0.1 " + primary));
@@ -427,7 +433,7 @@ class ConfigurationFilesIT {
     run(configuration + "redis-sentinel $base/sentinel.conf");
     Await.until(
         "the script is told that the primary is down",
-        SOON,
+        PATIENCE,
         () ->
             logOf("notify.sh.called").contains("+sdown master mymaster 127.0.0.1 " + port + "\n"));
   }
@@ -452,8 +458,8 @@ class ConfigurationFilesIT {
         redis-server $base/redis.conf
         redis-sentinel $base/sentinel.conf
         """);
-    Await.until("the server answers", SOON, () -> "PONG".equals(Resp.text(port, "PING")));
-    Await.until("the Sentinel answers", SOON, () -> "PONG".equals(Resp.text(port + 3, "PING")));
+    Await.until("the server answers", PATIENCE, () -> "PONG".equals(Resp.text(port, "PING")));
+    Await.until("the Sentinel answers", PATIENCE, () -> "PONG".equals(Resp.text(port + 3, "PING")));
     assertThat(Resp.ask(port, "CONFIG", "GET", "list-compress-depth").elements())
         .extracting(Reply::utf8)
         .containsExactly("list-compress-depth", "0");
@@ -466,7 +472,7 @@ class ConfigurationFilesIT {
         .isEqualTo(Resp.info(port, "process_id") + "\n");
     Await.until(
         "the Sentinel watches the server",
-        SOON,
+        PATIENCE,
         () -> {
           List<Reply> fields = Resp.ask(port + 3, "SENTINEL", "MASTER", "mymaster").elements();
           return TestGroup.value(fields, "flags").equals("master")

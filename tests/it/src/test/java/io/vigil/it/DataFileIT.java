@@ -1,12 +1,11 @@
 package io.vigil.it;
 
+import static io.vigil.it.Await.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Data files between our server and stock Redis, files that are broken, and a disk that is full.
  */
 class DataFileIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   @TempDir Path folder;
 
@@ -87,7 +85,7 @@ class DataFileIT {
     Path place = Files.createTempDirectory(folder, "broken");
     Files.write(place.resolve("dump.rdb"), file);
     try (DataNode refused = DataNode.oursThatFails(folder, "--dir", place.toString())) {
-      assertThat(refused.process().waitFor(30, TimeUnit.SECONDS)).isTrue();
+      assertThat(refused.process().waitFor(PATIENCE)).isTrue();
       assertThat(refused.process().exitValue()).isEqualTo(1);
       assertThat(refused.output()).contains(reason);
     }
@@ -102,7 +100,7 @@ class DataFileIT {
       assertThat(ours.call("BGSAVE")).isEqualTo("Background saving started");
       Await.until("the file is begun", PATIENCE, () -> hasUnfinishedFile(ours));
       ours.process().destroy();
-      assertThat(ours.process().waitFor(30, TimeUnit.SECONDS)).isTrue();
+      assertThat(ours.process().waitFor(PATIENCE)).isTrue();
       assertThat(hasUnfinishedFile(ours)).isFalse();
     }
   }

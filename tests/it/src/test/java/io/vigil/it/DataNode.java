@@ -1,15 +1,15 @@
 package io.vigil.it;
 
+import static io.vigil.it.Await.PATIENCE;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /** A server of a replication test, ours or stock Redis, in a process and a folder of its own. */
 public final class DataNode implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(40);
 
   private final int port;
   private final Path folder;
@@ -35,6 +35,11 @@ public final class DataNode implements AutoCloseable {
   /** Starts a server of ours and waits until it answers. */
   public static DataNode ours(Path parent, String... options) throws IOException {
     return oursWith(List.of(), parent, options);
+  }
+
+  /** As {@link #ours}, with the heap and the compiler settings of production in every tier. */
+  public static DataNode oursWithFullHeap(Path parent, String... options) throws IOException {
+    return oursWith(List.of("VIGIL_HEAP="), parent, options);
   }
 
   /** As {@link #ours}, with variables of the environment as {@code NAME=value}. */
@@ -87,7 +92,12 @@ public final class DataNode implements AutoCloseable {
     Await.until(
         () -> "the server on port " + port + " answers; it said:\n" + output(),
         PATIENCE,
-        () -> call("PING").contains("PONG"));
+        () -> {
+          if (!process.isAlive()) {
+            throw new AssertionError("the server on port " + port + " ended:\n" + output());
+          }
+          return call("PING").contains("PONG");
+        });
     return this;
   }
 
@@ -182,8 +192,10 @@ public final class DataNode implements AutoCloseable {
     process.destroyForcibly();
   }
 
+  /** Returns once its files and ports are free. */
   @Override
   public void close() {
     kill();
+    process.onExit().join();
   }
 }

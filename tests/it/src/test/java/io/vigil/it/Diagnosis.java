@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /** Runs the doctor in this process. */
 final class Diagnosis {
-  static final Duration PATIENCE = Duration.ofSeconds(40);
+  static final Duration PATIENCE = Await.PATIENCE;
   private static final Pattern FINDING = Pattern.compile("(?m)^(WARNING|CRITICAL) [a-z-]+");
 
   private Diagnosis() {}

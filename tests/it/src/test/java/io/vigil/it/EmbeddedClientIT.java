@@ -25,7 +25,7 @@ import redis.clients.jedis.RedisClusterClient;
  */
 class EmbeddedClientIT {
   private static final Pattern EXAMPLE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration PATIENCE = Await.PATIENCE;
 
   @Test
   void theExamplesOfThePageAreOurs() throws Exception {

@@ -1,16 +1,15 @@
 package io.vigil.it;
 
+import static io.vigil.it.Await.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.time.Duration;
 
 /**
  * The one story every client is to live through: it writes, the primary is killed, it writes again.
  */
 final class Failover {
   private static final int WRITES = 200;
-  private static final Duration UNTIL_WRITING_AGAIN = Duration.ofSeconds(40);
 
   private Failover() {}
 
@@ -28,10 +27,16 @@ final class Failover {
     for (int i = 0; i < WRITES; i++) {
       writer.set("before:" + i, Integer.toString(i));
     }
+    for (int port : group.nodePorts()) {
+      Await.until(
+          "port " + port + " has the first write",
+          PATIENCE,
+          () -> "0".equals(Resp.text(port, "GET", "before:0")));
+    }
     int old = group.killPrimary();
     Await.until(
         "the client writes again",
-        UNTIL_WRITING_AGAIN,
+        PATIENCE,
         () -> {
           writer.set("after:first", "yes");
           return true;
@@ -40,9 +45,7 @@ final class Failover {
       writer.set("after:" + i, Integer.toString(i));
     }
     Await.until(
-        "the first Sentinel names another primary",
-        UNTIL_WRITING_AGAIN,
-        () -> group.primaryPort() != old);
+        "the first Sentinel names another primary", PATIENCE, () -> group.primaryPort() != old);
     assertHolds(group.primaryPort());
   }
 

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -84,7 +83,7 @@ class InPlaceSaveIT {
       assertThat(call(command)).as(command).isEqualTo("OK");
     }
     Process rival = launch(Programs.server(), "conf", "--port", "" + (port + 1));
-    assertThat(rival.waitFor(60, TimeUnit.SECONDS)).isTrue();
+    assertThat(rival.waitFor(Await.PATIENCE)).isTrue();
     assertThat(logs.resolve("log1")).content().contains("locked by another process");
 
     killAll();

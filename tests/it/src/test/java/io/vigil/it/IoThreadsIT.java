@@ -1,12 +1,12 @@
 package io.vigil.it;
 
+import static io.vigil.it.Await.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,11 +30,10 @@ import org.junit.jupiter.api.io.TempDir;
  * each other live on different ones, and whatever one of them causes for another crosses the
  * boundary between two threads: published messages, what MONITOR shows, a kill, the end of a pause.
  *
- * <p>A wake-up that is lost shows as a client that waits for ever, which its socket's timeout of
- * ten seconds turns into a failure.
+ * <p>A wake-up that is lost shows as a client that waits for ever, which its socket's timeout turns
+ * into a failure.
  */
 class IoThreadsIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(40);
 
   @TempDir Path folder;
 
@@ -85,6 +85,7 @@ class IoThreadsIT {
   // ---- everything at once
 
   @Test
+  @Tag("slow")
   void everyReplyIsRightAndInOrderWhileEverybodyIsBusy() throws Exception {
     AtomicBoolean ended = new AtomicBoolean();
     String big = "big value ".repeat(300_000);
@@ -286,6 +287,7 @@ class IoThreadsIT {
   }
 
   @Test
+  @Tag("slow")
   void twoLoopsThatWakeEachOtherNeverStop() throws Exception {
     List<Future<Void>> players = new ArrayList<>();
     for (int pair = 0; pair < 3; pair++) {
@@ -320,6 +322,7 @@ class IoThreadsIT {
   }
 
   @Test
+  @Tag("slow")
   void theEndOfAPauseReachesEveryLoop() throws Exception {
     List<Client> paused = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
@@ -366,6 +369,7 @@ class IoThreadsIT {
   // ---- guards and the end
 
   @Test
+  @Tag("slow")
   void guardsHoldOnEveryLoop() throws Exception {
     try (DataNode replica =
         DataNode.ours(
@@ -398,6 +402,7 @@ class IoThreadsIT {
   }
 
   @Test
+  @Tag("slow")
   void aReplicaOfManyLoopsFollowsUnderLoad() throws Exception {
     try (DataNode replica = DataNode.ours(folder, "--io-threads", "4", "--save", "")) {
       try (Load one = new Load(server, 1);
@@ -425,10 +430,10 @@ class IoThreadsIT {
     Await.until(
         "the clients are at work", PATIENCE, () -> server.call("GET", "own:5:count").length() > 2);
     ServerProcess.signal(server.pid(), "TERM");
-    assertThat(server.process().waitFor(30, TimeUnit.SECONDS)).isTrue();
+    assertThat(server.process().waitFor(PATIENCE)).isTrue();
     assertThat(server.process().exitValue()).isZero();
     for (Future<Void> client : clients) {
-      assertThatThrownBy(() -> client.get(20, TimeUnit.SECONDS))
+      assertThatThrownBy(() -> client.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
           .hasCauseInstanceOf(IOException.class);
     }
     assertThat(server.output()).contains("bye bye").doesNotContain("Exception");

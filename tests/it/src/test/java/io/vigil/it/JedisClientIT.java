@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import org.apache.commons.pool2.impl.GenericObjectPoolConfig;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.HostAndPort;
@@ -50,6 +51,7 @@ class JedisClientIT {
 
   @Test
   @SuppressWarnings("deprecation") // deprecated in Jedis 8, and in use everywhere
+  @Tag("slow")
   void sentinelPoolGoesOnWriting() throws Exception {
     Set<String> addresses =
         sentinels().stream().map(HostAndPort::toString).collect(Collectors.toSet());
@@ -71,6 +73,7 @@ class JedisClientIT {
    * fails.
    */
   @Test
+  @Tag("slow")
   void plainClientGoesOnWritingAtTheAddressASentinelNames() throws Exception {
     RedisClient[] current = {RedisClient.create(primary())};
     try {

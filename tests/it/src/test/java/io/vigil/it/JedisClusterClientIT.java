@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.ClusterPipeline;
@@ -54,6 +55,7 @@ class JedisClusterClientIT {
   }
 
   @Test
+  @Tag("slow")
   void allThatAnApplicationDoes() throws Exception {
     List<Response<String>> replies = new ArrayList<>();
     try (ClusterPipeline pipeline = client.pipelined()) {
@@ -101,13 +103,13 @@ class JedisClusterClientIT {
     Thread.ofVirtual().start(() -> client.subscribe(listener, "news"));
     Await.until("there is a listener", TestCluster.PATIENCE, listener::isSubscribed);
     client.publish("news", "to all");
-    assertThat(heard.poll(20, TimeUnit.SECONDS)).isEqualTo("to all");
+    assertThat(heard.poll(Await.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo("to all");
     Thread.ofVirtual().start(() -> client.ssubscribe(shardListener, "shard news"));
     Await.until(
         "a message reaches a listener of the shard",
         TestCluster.PATIENCE,
         () -> client.spublish("shard news", "to a shard") == 1);
-    assertThat(heard.poll(20, TimeUnit.SECONDS)).isEqualTo("to a shard");
+    assertThat(heard.poll(Await.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo("to a shard");
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +47,7 @@ class LettuceClientIT {
   }
 
   @Test
+  @Tag("slow")
   void sentinelConnectionGoesOnWriting() throws Exception {
     try (StatefulRedisConnection<String, String> connection = client.connect(sentinels())) {
       Failover.assertWritesGoOn(

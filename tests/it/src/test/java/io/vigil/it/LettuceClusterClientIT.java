@@ -25,6 +25,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -119,14 +120,15 @@ class LettuceClusterClientIT {
           });
       listener.sync().subscribe("news");
       connection.sync().publish("news", "to all");
-      assertThat(heard.poll(20, TimeUnit.SECONDS)).isEqualTo("to all");
+      assertThat(heard.poll(Await.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo("to all");
       listener.sync().ssubscribe("shard news");
       connection.sync().spublish("shard news", "to a shard");
-      assertThat(heard.poll(20, TimeUnit.SECONDS)).isEqualTo("to a shard");
+      assertThat(heard.poll(Await.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo("to a shard");
     }
   }
 
   @Test
+  @Tag("slow")
   void writesGoOnWhenAPrimaryDies() throws Exception {
     RedisAdvancedClusterCommands<String, String> commands = connection.sync();
     ClusterLoad.assertWritesGoOnAfterDeath(

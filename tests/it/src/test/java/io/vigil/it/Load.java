@@ -29,6 +29,7 @@ final class Load implements AutoCloseable {
           client.receive();
         }
         writes += 20;
+        Await.sleep(1); // At full speed it would starve the servers and outrun their backlog.
       }
     } catch (IOException e) {
       failure = e;

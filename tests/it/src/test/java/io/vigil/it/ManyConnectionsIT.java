@@ -1,5 +1,6 @@
 package io.vigil.it;
 
+import static io.vigil.it.Await.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -8,7 +9,6 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -23,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** As many clients as the server takes, one more, and one that does not read what it asked for. */
 @Tag("alone")
 class ManyConnectionsIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int MAX_CLIENTS = 10_000;
   private static final int WORKERS = 50;
 
@@ -36,8 +35,8 @@ class ManyConnectionsIT {
 
   private static Socket open(int port) throws IOException {
     Socket socket = new Socket();
-    socket.connect(new InetSocketAddress("127.0.0.1", port), 10_000);
-    socket.setSoTimeout(30_000);
+    socket.connect(new InetSocketAddress("127.0.0.1", port), Await.PATIENCE_MS);
+    socket.setSoTimeout(Await.PATIENCE_MS);
     return socket;
   }
 
@@ -51,7 +50,7 @@ class ManyConnectionsIT {
   void holdsTenThousandAndRefusesTheNext() throws Exception {
     DescriptorRoom.need(MAX_CLIENTS + 500);
     List<Socket> sockets = new ArrayList<>();
-    try (DataNode server = DataNode.ours(folder, "--save", "")) {
+    try (DataNode server = DataNode.oursWithFullHeap(folder, "--save", "")) {
       assertThat(server.call("CONFIG", "GET", "maxclients"))
           .isEqualTo("[maxclients, " + MAX_CLIENTS + "]");
       Await.until("nobody is there", PATIENCE, () -> connected(server) == 1);
@@ -93,7 +92,7 @@ class ManyConnectionsIT {
   void aClientThatNeverReadsIsCutAndNobodyElseNotices() throws Exception {
     ExecutorService threads = Executors.newCachedThreadPool();
     try (DataNode server =
-        DataNode.ours(
+        DataNode.oursWithFullHeap(
             folder,
             "--save",
             "",

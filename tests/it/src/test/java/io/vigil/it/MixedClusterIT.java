@@ -93,6 +93,7 @@ class MixedClusterIT {
   }
 
   @Test
+  @Tag("slow")
   void eachHandsOverToTheOther() throws Exception {
     DataNode ours = cluster.node(0);
     DataNode stock = cluster.node(1);
@@ -116,6 +117,7 @@ class MixedClusterIT {
   }
 
   @Test
+  @Tag("slow")
   void allSayTheSame() throws Exception {
     write("one", cluster.node(0), cluster.node(1), cluster.node(2));
     cluster.node(3).awaitEqualTo(cluster.node(0));

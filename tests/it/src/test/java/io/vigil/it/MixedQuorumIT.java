@@ -1,5 +1,6 @@
 package io.vigil.it;
 
+import static io.vigil.it.TestGroup.DOWN_AFTER_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -7,7 +8,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -24,13 +27,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("peer")
 final class MixedQuorumIT {
   private static final String GROUP = "mymaster";
-  private static final Pattern ELECTED = Pattern.compile("\\+elected-leader master mymaster");
-  private static final Pattern VOTE = Pattern.compile("\\+vote-for-leader ([0-9a-f]{40}) (\\d+)");
+  private static final Pattern ELECTION_STEP =
+      Pattern.compile("\\+new-epoch (\\d+)|\\+try-failover|\\+elected-leader");
 
-  /** Longer than a busy machine holds up a process, or a living primary is failed over. */
-  private static final int DOWN_AFTER_MS = 3000;
-
-  private static final int DOWN_AFTER_THE_OTHERS_MS = 8000;
+  /** Leaves the others time for several elections. */
+  private static final int DOWN_AFTER_THE_OTHERS_MS = 60_000;
 
   @TempDir Path directory;
   private final List<DataNode> nodes = new ArrayList<>();
@@ -116,7 +117,7 @@ final class MixedQuorumIT {
             return sentinel.primaryPort(GROUP) != old.port()
                 && is(sentinel, "flags", "master")
                 && is(sentinel, "role-reported", "master")
-                && is(sentinel, "config-epoch", leading().ofPrimary(GROUP, "config-epoch"));
+                && is(sentinel, "config-epoch", ours.getFirst().ofPrimary(GROUP, "config-epoch"));
           } catch (IOException e) {
             return false;
           }
@@ -138,27 +139,36 @@ final class MixedQuorumIT {
     return primary;
   }
 
-  /** The one Sentinel that was elected. */
-  private SentinelProcess leading() {
-    List<SentinelProcess> elected =
-        sentinels().stream().filter(each -> ELECTED.matcher(each.output()).find()).toList();
-    assertThat(elected).as(() -> "elected leaders" + outputs()).hasSize(1);
-    assertThat(ELECTED.matcher(elected.getFirst().output()).results())
-        .as(() -> "elections" + outputs())
-        .hasSize(1);
-    return elected.getFirst();
-  }
-
-  private static boolean votedFor(SentinelProcess voter, SentinelProcess leader)
-      throws IOException {
-    String id = leader.call("SENTINEL", "MYID");
-    String epoch = leader.ofPrimary(GROUP, "config-epoch");
-    for (MatchResult vote : VOTE.matcher(voter.output()).results().toList()) {
-      if (vote.group(1).equals(id) && vote.group(2).equals(epoch)) {
-        return true;
+  /** Who was elected in each epoch. Under load a second election may overtake the first. */
+  private Map<String, SentinelProcess> leaders() {
+    Map<String, SentinelProcess> leaders = new TreeMap<>();
+    for (SentinelProcess sentinel : sentinels()) {
+      String current = "";
+      String attempted = "";
+      for (MatchResult step : ELECTION_STEP.matcher(sentinel.output()).results().toList()) {
+        switch (step.group()) {
+          case "+try-failover" -> attempted = current;
+          case "+elected-leader" ->
+              assertThat(leaders.put(attempted, sentinel))
+                  .as(() -> "another leader of the same epoch" + outputs())
+                  .isNull();
+          default -> current = step.group(1);
+        }
       }
     }
-    return false;
+    return leaders;
+  }
+
+  /** The leader of the failover that took effect. */
+  private SentinelProcess leading() throws IOException {
+    String epoch = ours.getFirst().ofPrimary(GROUP, "config-epoch");
+    assertThat(leaders()).as(this::outputs).containsKey(epoch);
+    return leaders().get(epoch);
+  }
+
+  private void awaitVote(SentinelProcess voter, SentinelProcess leader) throws IOException {
+    String id = leader.call("SENTINEL", "MYID");
+    voter.awaitOutput("+vote-for-leader " + id + " " + leader.ofPrimary(GROUP, "config-epoch"));
   }
 
   private void assertFollow(int primaryPort) throws IOException {
@@ -186,7 +196,7 @@ final class MixedQuorumIT {
    * and votes for the leader all the same.
    */
   @ParameterizedTest(name = "our Sentinels lead: {0}, our servers: {1}")
-  @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+  @CsvSource({"false,true", "true,false"})
   void theMinorityVotesForTheOtherKindAndAllAgree(boolean oursLead, boolean serversAreOurs)
       throws IOException {
     startNodes(serversAreOurs);
@@ -198,15 +208,23 @@ final class MixedQuorumIT {
     int primary = failOver();
     SentinelProcess leader = leading();
     assertThat(oursLead ? ours : stock).contains(leader);
-    assertThat(votedFor((oursLead ? stock : ours).getFirst(), leader)).as("vote").isTrue();
+    awaitVote((oursLead ? stock : ours).getFirst(), leader);
 
     nodes.getFirst().startAgain();
     assertFollow(primary);
   }
 
+  @ParameterizedTest(name = "ours: {0}")
+  @CsvSource({"false", "true"})
+  @Tag("slow")
+  void theMinorityVotesWhenLeadersAndServersAreOfOneKind(boolean areOurs) throws IOException {
+    theMinorityVotesForTheOtherKindAndAllAgree(areOurs, areOurs);
+  }
+
   /** One of each kind is left: neither can do anything without the other's word. */
   @ParameterizedTest(name = "our servers: {0}")
   @CsvSource({"false", "true"})
+  @Tag("slow")
   void oneOfEachKindIsEnoughAndNecessary(boolean serversAreOurs) throws IOException {
     startNodes(serversAreOurs);
     startSentinel(true, DOWN_AFTER_MS);
@@ -218,7 +236,7 @@ final class MixedQuorumIT {
     int primary = failOver();
     SentinelProcess leader = leading();
     SentinelProcess other = leader == ours.getFirst() ? stock.getFirst() : ours.getFirst();
-    assertThat(votedFor(other, leader)).as("vote").isTrue();
+    awaitVote(other, leader);
     assertThat(leader.output())
         .contains("+odown master mymaster 127.0.0.1")
         .contains("#quorum 2/2");

@@ -1,10 +1,10 @@
 package io.vigil.it;
 
+import static io.vigil.it.Await.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -15,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A primary that lives is to be replaced: it hands over, and nothing it acknowledged is lost. */
 final class OrderedFailoverIT {
   private static final String GROUP = "mymaster";
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   @TempDir Path directory;
   private final List<AutoCloseable> all = new ArrayList<>();
@@ -34,6 +33,7 @@ final class OrderedFailoverIT {
 
   @Test
   @Tag("peer")
+  @Tag("slow")
   void losesNothingOfStockServers() throws IOException {
     assertNothingIsLost(DataNode.stock(directory), DataNode.stock(directory));
   }
@@ -56,6 +56,7 @@ final class OrderedFailoverIT {
 
   /** The others would not miss it for eight seconds. */
   @Test
+  @Tag("slow")
   void aPrimaryOfAClusterThatIsShutDownHandsOverFirst() throws Exception {
     TestCluster cluster = TestCluster.ours(directory);
     all.add(cluster);

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -126,6 +127,7 @@ class OutOfMemoryIT {
   }
 
   @Test
+  @Tag("slow")
   void aServerExitsEvenIfItsLogBlocks() throws Exception {
     assertThat(run("blocked-log", 134)).doesNotContain("UncaughtExceptionHandler");
   }

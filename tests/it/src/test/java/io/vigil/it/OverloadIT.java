@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Environment variables: {@code VIGIL_OVERLOAD_SEED}; {@code VIGIL_OVERLOAD_MINUTES} repeats passes
  * for so long, at about half a core.
  */
+@Tag("slow")
 class OverloadIT {
   private static final List<String> HEAP = List.of("VIGIL_HEAP=128");
   private static final int LOADS_AT_ONCE = 4;

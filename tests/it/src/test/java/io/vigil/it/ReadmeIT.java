@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the README's walkthrough in a terminal and compares the output with the page. No other test
  * uses the default ports; if something else on the machine does, all ports are shifted.
  */
+@Tag("alone") // `vigil up` uses short timeouts, which a busy neighbour can trip
 class ReadmeIT {
   private static final int DEFAULT_PORT = 6379;
   private static final int PROCESSES = 6;
@@ -56,7 +57,7 @@ class ReadmeIT {
         assertThat(node.folder()).startsWith(clone);
         Await.until(
             "the cluster is up",
-            Duration.ofSeconds(60),
+            Await.PATIENCE,
             () -> Resp.text(node.port(), "CLUSTER", "INFO").contains("cluster_state:ok"));
       }
       replay(steps.getLast().group(2));

@@ -1,11 +1,11 @@
 package io.vigil.it;
 
+import static io.vigil.it.Await.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -16,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Redis's own tools against our server, and our command line client beside them. */
 @Tag("peer")
 class RedisToolsClientIT {
-  private static final Duration SOON = Duration.ofSeconds(20);
 
   @TempDir Path directory;
   private int port;
@@ -29,14 +28,14 @@ class RedisToolsClientIT {
         redis-server --port $port --dir $base --save "" --daemonize yes --pidfile $base/server.pid \\
           --logfile $base/server.log
         """);
-    Await.until("the server answers", SOON, () -> "PONG".equals(Resp.text(port, "PING")));
+    Await.until("the server answers", PATIENCE, () -> "PONG".equals(Resp.text(port, "PING")));
   }
 
   @AfterEach
   void stop() throws Exception {
     String pid = Files.readString(directory.resolve("server.pid")).trim();
     ProcessHandle.of(Long.parseLong(pid)).ifPresent(ProcessHandle::destroyForcibly);
-    Await.until("the port is free", SOON, () -> Ports.isFree(port));
+    Await.until("the port is free", PATIENCE, () -> Ports.isFree(port));
   }
 
   private Script.Result script(String lines) throws IOException {

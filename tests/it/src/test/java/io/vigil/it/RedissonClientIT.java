@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.redisson.Redisson;
@@ -22,20 +22,19 @@ import org.redisson.config.Config;
 
 /** Redisson, all of whose objects are Lua scripts. */
 class RedissonClientIT {
-  @TempDir Path directory;
-  private DataNode node;
-  private RedissonClient one;
-  private RedissonClient other;
+  private static DataNode node;
+  private static RedissonClient one;
+  private static RedissonClient other;
 
-  @BeforeEach
-  void start() throws Exception {
+  @BeforeAll
+  static void start(@TempDir Path directory) throws Exception {
     node = DataNode.ours(directory, "--save", "");
     one = connect(node.port());
     other = connect(node.port());
   }
 
-  @AfterEach
-  void stop() {
+  @AfterAll
+  static void stop() {
     one.shutdown(0, 2, TimeUnit.SECONDS);
     other.shutdown(0, 2, TimeUnit.SECONDS);
     node.close();
@@ -47,7 +46,8 @@ class RedissonClientIT {
         .useSingleServer()
         .setAddress("redis://127.0.0.1:" + port)
         .setConnectionMinimumIdleSize(2)
-        .setConnectionPoolSize(8);
+        .setConnectionPoolSize(8)
+        .setTimeout(Await.PATIENCE_MS);
     return Redisson.create(config);
   }
 
@@ -62,7 +62,7 @@ class RedissonClientIT {
     mine.unlock();
     assertThat(theirs.isLocked()).isTrue();
     mine.unlock();
-    assertThat(theirs.tryLock(20, TimeUnit.SECONDS)).isTrue();
+    assertThat(theirs.tryLock(Await.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
     theirs.unlock();
   }
 
@@ -82,7 +82,7 @@ class RedissonClientIT {
     cache.put("short", "lived", 500, TimeUnit.MILLISECONDS);
     cache.put("long", "lived", 1, TimeUnit.HOURS);
     assertThat(cache.putIfAbsent("long", "other")).isEqualTo("lived");
-    Await.until("the entry ends", Duration.ofSeconds(20), () -> cache.get("short") == null);
+    Await.until("the entry ends", Await.PATIENCE, () -> cache.get("short") == null);
     assertThat(cache.get("long")).isEqualTo("lived");
   }
 
@@ -94,7 +94,7 @@ class RedissonClientIT {
     RSemaphore shared = other.getSemaphore("semaphore");
     assertThat(shared.tryAcquire()).isFalse();
     semaphore.release();
-    assertThat(shared.tryAcquire(Duration.ofSeconds(20))).isTrue();
+    assertThat(shared.tryAcquire(Await.PATIENCE)).isTrue();
   }
 
   @Test
@@ -105,9 +105,9 @@ class RedissonClientIT {
     long from = System.nanoTime();
     delayed.offer("second", 5, TimeUnit.SECONDS);
     delayed.offer("first", 500, TimeUnit.MILLISECONDS);
-    assertThat(queue.poll(30, TimeUnit.SECONDS)).isEqualTo("first");
+    assertThat(queue.poll(Await.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo("first");
     assertThat(Duration.ofNanos(System.nanoTime() - from)).isGreaterThan(Duration.ofMillis(400));
-    assertThat(queue.poll(30, TimeUnit.SECONDS)).isEqualTo("second");
+    assertThat(queue.poll(Await.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo("second");
     delayed.destroy();
   }
 }

@@ -9,6 +9,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.redisson.Redisson;
@@ -20,6 +21,7 @@ import org.redisson.client.codec.StringCodec;
 import org.redisson.config.Config;
 
 /** Redisson in a cluster of ours. */
+@Tag("slow")
 class RedissonClusterClientIT {
   @TempDir Path directory;
   private TestCluster cluster;
@@ -87,12 +89,12 @@ class RedissonClusterClientIT {
     BlockingQueue<String> heard = new LinkedBlockingQueue<>();
     client.getTopic("news").addListener(String.class, (_, message) -> heard.add(message));
     client.getTopic("news").publish("to all");
-    assertThat(heard.poll(20, TimeUnit.SECONDS)).isEqualTo("to all");
+    assertThat(heard.poll(Await.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo("to all");
     client
         .getShardedTopic("shard news")
         .addListener(String.class, (_, message) -> heard.add(message));
     client.getShardedTopic("shard news").publish("to a shard");
-    assertThat(heard.poll(20, TimeUnit.SECONDS)).isEqualTo("to a shard");
+    assertThat(heard.poll(Await.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo("to a shard");
   }
 
   @Test

@@ -1,11 +1,11 @@
 package io.vigil.it;
 
+import static io.vigil.it.Await.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -17,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
  * needs, and the commands that only a demoted primary has.
  */
 class ReplicationFilesIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(40);
 
   @TempDir Path folder;
 
@@ -38,6 +37,7 @@ class ReplicationFilesIT {
   }
 
   @Test
+  @Tag("slow")
   void theBacklogOfASlowReplicaGoesToDiskAndReachesIt() throws Exception {
     try (DataNode primary =
             DataNode.ours(

@@ -1,5 +1,6 @@
 package io.vigil.it;
 
+import static io.vigil.it.Await.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -16,12 +17,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Replication between our server and stock Redis, both ways, while clients write. */
 class ReplicationIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   /**
-   * The load writes some 20 MB a second, more than a replica applies while it starts: at the moment
-   * its link is cut it may be several MB behind (with redis-server on both sides more than 1 MB).
-   * With the usual backlog of 1 MB a partial resynchronisation then is impossible, for anybody.
+   * A replica may be several MB behind the load when its link is cut. The default backlog of 1 MB
+   * would then rule out a partial resynchronisation, with Redis too.
    */
   private static final String BACKLOG = "64mb";
 
@@ -92,6 +91,7 @@ class ReplicationIT {
   /** As between two of ours, with a file on the primary's side and each way on the replica's. */
   @ParameterizedTest
   @CsvSource({"disabled", "on-empty-db", "swapdb"})
+  @Tag("slow")
   void aDataFileSynchronisesTwoOfOurs(String disklessLoad) throws IOException {
     try (DataNode primary =
             DataNode.ours(
@@ -196,8 +196,9 @@ class ReplicationIT {
       stock.follow(ours);
       try (Client client = new Client(ours.port())) {
         client.call("SET", "a", "1");
-        assertThat(client.call("WAIT", "1", "5000")).isEqualTo("1");
+        assertThat(client.call("WAIT", "1", "0")).isEqualTo("1");
         client.call("SET", "a", "2");
+        assertThat(client.call("WAIT", "1", "0")).isEqualTo("1");
         assertThat(client.call("WAIT", "2", "200")).isEqualTo("1");
       }
     }

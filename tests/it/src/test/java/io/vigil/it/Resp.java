@@ -7,7 +7,6 @@ import java.io.IOException;
 
 /** Single questions to a server on loopback, each on a connection of its own. */
 final class Resp {
-  private static final int TIMEOUT_MS = 20_000;
 
   private Resp() {}
 
@@ -48,6 +47,6 @@ final class Resp {
   }
 
   private static RedisConnection open(int port) throws IOException {
-    return RedisConnection.open(new Address.Tcp("127.0.0.1", port), TIMEOUT_MS);
+    return RedisConnection.open(new Address.Tcp("127.0.0.1", port), Await.PATIENCE_MS);
   }
 }

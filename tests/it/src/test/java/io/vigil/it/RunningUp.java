@@ -1,10 +1,11 @@
 package io.vigil.it;
 
+import static io.vigil.it.Await.PATIENCE;
+
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -15,7 +16,6 @@ import java.util.regex.Pattern;
 
 /** A `vigil up` in a process of its own, and what it prints. */
 final class RunningUp implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Pattern ROW =
       Pattern.compile("(primary|replica|sentinel) +127\\.0\\.0\\.1:(\\d+) +(\\d+) +(/.*)");
 
@@ -81,7 +81,7 @@ final class RunningUp implements AutoCloseable {
         PATIENCE,
         () -> {
           if (!process.isAlive()) {
-            throw new IllegalStateException("it ended with " + process.exitValue());
+            throw new AssertionError("it ended with " + process.exitValue() + ":\n" + output());
           }
           return rows().size() == members;
         });

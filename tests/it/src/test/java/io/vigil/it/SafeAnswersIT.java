@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,12 +54,12 @@ final class SafeAnswersIT {
       writer.send("GET", "b");
       Await.until(
           "the primary has run the write and holds its reply",
-          Duration.ofSeconds(30),
+          Await.PATIENCE,
           () -> primary.info("vigil_held_answers").equals("1"));
       assertThat(primary.call("GET", "a")).isEqualTo("300"); // others are served
       writer.timeoutMs(1); // A reply that was not held would be in the socket by now.
       assertThatThrownBy(writer::receive).isInstanceOf(SocketTimeoutException.class);
-      writer.timeoutMs(30_000);
+      writer.timeoutMs(Await.PATIENCE_MS);
       ServerProcess.signal(replica.pid(), "CONT");
       assertThat(Client.text(writer.receive())).isEqualTo("OK");
       assertThat(Client.text(writer.receive())).isEqualTo("1");

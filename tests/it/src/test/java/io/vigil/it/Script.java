@@ -12,7 +12,6 @@ import java.util.concurrent.TimeoutException;
 
 /** Runs shell lines as a user would type them, with the programs under test first in PATH. */
 final class Script {
-  private static final int LIMIT_SECONDS = 60;
 
   private Script() {}
 
@@ -21,8 +20,8 @@ final class Script {
 
   /**
    * Runs lines in a folder; {@code $name} stands for the value of a variable. A script that does
-   * not end within a minute, or that leaves a process holding its output, fails the test: a daemon
-   * has let go of both.
+   * not end in time, or that leaves a process holding its output, fails the test: a daemon has let
+   * go of both.
    */
   static Result run(Path folder, Map<String, String> variables, String lines) throws IOException {
     Path output = Files.createTempFile(folder, "script", ".out");
@@ -35,7 +34,7 @@ final class Script {
     builder.redirectErrorStream(true).redirectOutput(Redirect.to(output.toFile()));
     Process process = builder.start();
     try {
-      process.onExit().get(LIMIT_SECONDS, TimeUnit.SECONDS);
+      process.onExit().get(Await.PATIENCE.toSeconds(), TimeUnit.SECONDS);
     } catch (InterruptedException | ExecutionException | TimeoutException e) {
       process.destroyForcibly();
       throw new AssertionError(

@@ -70,7 +70,7 @@ class ScriptDifferentialIT {
 
     Connection(DataNode node, String protocol) throws IOException {
       socket = new Socket("127.0.0.1", node.port());
-      socket.setSoTimeout(20_000);
+      socket.setSoTimeout(Await.PATIENCE_MS);
       socket.getOutputStream().write(words("HELLO", protocol));
       socket.getOutputStream().write(words("ECHO", MARK));
       replies(1);

@@ -52,7 +52,7 @@ class SeccompIT {
             python3 -c "$sandbox" $filter "$(command -v redis-server)" --port $port --save '' > log &
             server=$!
             until grep -q 'Ready to accept' log; do kill -0 $server || exit; sleep 0.05; done
-            timeout 30 redis-benchmark -p $port -t get -n 10000 -q > /dev/null
+            timeout 100 redis-benchmark -p $port -t get -n 10000 -q > /dev/null
             kill $server
             wait $server
             status=$?

@@ -57,7 +57,7 @@ class SecretsIT {
                 ? plain
                 : new TlsClient(new TlsClient.Options(null, ca, null, false, null, null, null))
                     .over(plain)) {
-      socket.setSoTimeout(30_000);
+      socket.setSoTimeout(Await.PATIENCE_MS);
       String header = authorization == null ? "" : "Authorization: " + authorization + "\r\n";
       String request = "GET " + path + " HTTP/1.0\r\n" + header + "\r\n";
       socket.getOutputStream().write(request.getBytes(ISO_8859_1));

@@ -15,7 +15,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,7 +41,7 @@ final class SentinelBadInputIT {
   }
 
   private void assertRefused(SentinelProcess sentinel, String... texts) throws Exception {
-    assertThat(sentinel.process().waitFor(20, TimeUnit.SECONDS)).as("it ends").isTrue();
+    assertThat(sentinel.process().waitFor(Await.PATIENCE)).as("it ends").isTrue();
     assertThat(sentinel.process().exitValue()).isEqualTo(1);
     assertThat(sentinel.output()).contains(texts);
   }

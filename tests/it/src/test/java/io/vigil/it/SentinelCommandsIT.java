@@ -297,6 +297,7 @@ final class SentinelCommandsIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"*", "m*"})
+  @Tag("slow")
   void resetForgetsAlike(String pattern) throws IOException {
     List<String> replies = new ArrayList<>();
     for (SentinelProcess sentinel : sentinels) {

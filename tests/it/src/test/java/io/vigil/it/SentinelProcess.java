@@ -11,7 +11,7 @@ import java.util.List;
 
 /** A Sentinel of a test, ours or stock, in a process and a folder of its own. */
 final class SentinelProcess implements AutoCloseable {
-  static final Duration PATIENCE = Duration.ofSeconds(40);
+  static final Duration PATIENCE = Await.PATIENCE;
 
   private final int port;
   private final Path folder;

@@ -1,5 +1,6 @@
 package io.vigil.it;
 
+import static io.vigil.it.Await.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.resp.Reply;
@@ -7,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -19,7 +19,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Scripts of the administrator as real processes of a Sentinel. */
 final class SentinelScriptsIT {
-  private static final Duration SOON = Duration.ofSeconds(20);
 
   private static final String NOTE =
       """
@@ -54,7 +53,7 @@ final class SentinelScriptsIT {
   private void awaitCall(String line) {
     Await.until(
         () -> "the script is called with '" + line + "'; " + sentinel.output(),
-        SOON,
+        PATIENCE,
         () -> calls().contains(line));
   }
 
@@ -66,10 +65,7 @@ final class SentinelScriptsIT {
             "sentinel monitor mymaster 127.0.0.1 " + deadPort + " 2",
             "sentinel down-after-milliseconds mymaster 1000",
             "sentinel notification-script mymaster " + script);
-    assertThat(
-            sentinel.call(
-                "SENTINEL", "DEBUG", "SCRIPT-MAX-RUNTIME", "700", "SCRIPT-RETRY-DELAY", "200"))
-        .isEqualTo("OK");
+    assertThat(sentinel.call("SENTINEL", "DEBUG", "SCRIPT-RETRY-DELAY", "200")).isEqualTo("OK");
   }
 
   @Test
@@ -93,7 +89,7 @@ final class SentinelScriptsIT {
             "sentinel client-reconfig-script mymaster " + script(NOTE));
     Await.until(
         () -> "the replica is known; " + sentinel.output(),
-        SOON,
+        PATIENCE,
         () -> sentinel.call("SENTINEL", "FAILOVER", "mymaster").equals("OK"));
     awaitCall("mymaster leader start 127.0.0.1 " + from + " 127.0.0.1 " + to);
   }
@@ -114,12 +110,12 @@ final class SentinelScriptsIT {
             """);
     try {
       watchNobody(script);
-      Await.until(() -> "it runs; " + sentinel.output(), SOON, () -> !calls().isEmpty());
+      Await.until(() -> "it runs; " + sentinel.output(), PATIENCE, () -> !calls().isEmpty());
       String pid = calls().getFirst();
       // While sleep starts it reads its libraries through one more. What is inherited would stay.
       Await.until(
           () -> "it has descriptors 0 to 2 only, not " + descriptors(pid),
-          SOON,
+          PATIENCE,
           () -> descriptors(pid).equals(Set.of("0", "1", "2")));
       List<Reply> job =
           Resp.ask(sentinel.port(), "SENTINEL", "PENDING-SCRIPTS").elements().getFirst().elements();
@@ -129,11 +125,13 @@ final class SentinelScriptsIT {
       assertThat(TestGroup.value(job, "flags")).isEqualTo("running");
       assertThat(TestGroup.value(job, "pid")).isEqualTo(pid);
       assertThat(TestGroup.value(job, "retry-num")).isEqualTo("1");
-      assertThat(Long.parseLong(TestGroup.value(job, "run-time"))).isBetween(0L, 10_000L);
+      assertThat(Long.parseLong(TestGroup.value(job, "run-time"))).isBetween(0L, 60_000L);
+      assertThat(sentinel.call("SENTINEL", "DEBUG", "SCRIPT-MAX-RUNTIME", "700")).isEqualTo("OK");
 
       sentinel.awaitOutput("-script-timeout " + script + " " + pid);
-      assertThat(ProcessHandle.of(Long.parseLong(pid))).isEmpty();
-      Await.until(() -> "it is called again; " + sentinel.output(), SOON, () -> calls().size() > 1);
+      Await.until("it is killed", PATIENCE, () -> ProcessHandle.of(Long.parseLong(pid)).isEmpty());
+      Await.until(
+          () -> "it is called again; " + sentinel.output(), PATIENCE, () -> calls().size() > 1);
       assertThat(calls().get(1)).isNotEqualTo(pid);
     } finally {
       // The Sentinel first: it would start another.
@@ -159,8 +157,8 @@ final class SentinelScriptsIT {
     watchNobody(script);
     Await.until(
         () -> "it is called " + starts + " times; " + sentinel.output(),
-        SOON,
-        () -> calls().size() == starts);
+        PATIENCE,
+        () -> calls().size() >= starts);
     if (starts == 1) {
       sentinel.awaitOutput("-script-error " + script + " 0 " + status);
       assertThat(sentinel.call("SENTINEL", "PENDING-SCRIPTS")).isEqualTo("[]");

@@ -7,10 +7,8 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -18,7 +16,6 @@ import java.util.stream.Stream;
  * bin}. Its standard output and error go to a file in its folder.
  */
 public final class ServerProcess implements AutoCloseable {
-  private static final long PATIENCE_MS = 60_000;
 
   private final Process process;
   private final Path output;
@@ -96,7 +93,7 @@ public final class ServerProcess implements AutoCloseable {
   public ServerProcess awaitOutput(String text) throws IOException {
     Await.until(
         () -> "'" + text + "' in the output of the server, or its end",
-        Duration.ofMillis(PATIENCE_MS),
+        Await.PATIENCE,
         () -> output().contains(text) || !process.isAlive());
     if (!output().contains(text)) {
       throw new AssertionError("no '" + text + "' in the output of the server:\n" + output());
@@ -129,7 +126,7 @@ public final class ServerProcess implements AutoCloseable {
   /** Stops a process; when this returns, no thread of it runs. */
   public static void stop(long pid) throws IOException {
     signal(pid, "STOP");
-    Await.until("process " + pid + " stands", Duration.ofSeconds(20), () -> stands(pid));
+    Await.until("process " + pid + " stands", Await.PATIENCE, () -> stands(pid));
   }
 
   private static boolean stands(long pid) throws IOException {
@@ -147,7 +144,7 @@ public final class ServerProcess implements AutoCloseable {
   /** Waits for the end; returns the exit status. */
   public int awaitExit() throws IOException {
     try {
-      if (!process.waitFor(PATIENCE_MS, TimeUnit.MILLISECONDS)) {
+      if (!process.waitFor(Await.PATIENCE)) {
         throw new AssertionError("the server did not end; it said:\n" + output());
       }
     } catch (InterruptedException e) {

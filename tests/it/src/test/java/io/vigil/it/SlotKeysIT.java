@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What newer servers tell of the slots of a cluster and do with them, at real nodes. */
+@Tag("slow")
 final class SlotKeysIT {
   private static TestCluster cluster;
 
@@ -39,7 +41,7 @@ final class SlotKeysIT {
     }
     String[] question = {"CLUSTER", "SLOT-STATS", "SLOTSRANGE", "3300", "3300"};
     TestCluster.expectOk(primary, "SET", "b", "1");
-    assertThat(primary.call("WAIT", "1", "10000")).isEqualTo("1");
+    replica.awaitEqualTo(primary);
     assertThat(primary.call(question))
         .startsWith("[[3300, [key-count, 1, memory-bytes, ")
         .endsWith("network-bytes-in, 27, network-bytes-out, 5]]]");

@@ -1,5 +1,6 @@
 package io.vigil.it;
 
+import static io.vigil.it.Await.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
  * a primary by its clients, on a replica by the stream and by a full synchronisation.
  */
 class SmallHeapIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String OUT_OF_MEMORY =
       "-OOM command not allowed when used memory > 'maxmemory'.";
   private static final List<String> SMALL = List.of("VIGIL_HEAP=256");
@@ -160,6 +160,7 @@ class SmallHeapIT {
   }
 
   @Test
+  @Tag("slow")
   void aMassDeleteGivesTheHeapBack() throws Exception {
     try (DataNode node = DataNode.oursWith(List.of("VIGIL_HEAP=1024"), folder, "--save", "")) {
       fill(node, 0, 150_000);
@@ -251,6 +252,7 @@ class SmallHeapIT {
 
   /** A command that waits is copied: without room for that it is refused. */
   @Test
+  @Tag("slow")
   void aCommandTooLargeToWaitIsRefused() throws Exception {
     try (DataNode node = small()) {
       node.call("SET", "kept", "1");
@@ -315,6 +317,7 @@ class SmallHeapIT {
 
   /** The texts of a reply are copied on their way to the client. */
   @Test
+  @Tag("slow")
   void aScriptWhoseReplyFindsNoRoomIsOverAllTheSame() throws Exception {
     try (DataNode node = smallWithFile()) {
       node.call("SET", "kept", "1");
@@ -330,6 +333,7 @@ class SmallHeapIT {
   }
 
   @Test
+  @Tag("slow")
   void aScriptThatReadsTooMuchAfterALongTimeFailsToo() throws Exception {
     try (DataNode node = smallWithFile()) {
       String script =

@@ -11,7 +11,8 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,13 +41,12 @@ import org.springframework.data.redis.listener.RedisMessageListenerContainer;
 
 /** Spring Data Redis on every data type, as an application has it: a template over Lettuce. */
 class SpringDataClientIT {
-  @TempDir Path directory;
-  private DataNode node;
-  private LettuceConnectionFactory connections;
-  private StringRedisTemplate template;
+  private static DataNode node;
+  private static LettuceConnectionFactory connections;
+  private static StringRedisTemplate template;
 
-  @BeforeEach
-  void start() throws Exception {
+  @BeforeAll
+  static void start(@TempDir Path directory) throws Exception {
     node = DataNode.ours(directory, "--save", "");
     connections = new LettuceConnectionFactory("127.0.0.1", node.port());
     connections.afterPropertiesSet();
@@ -54,8 +54,13 @@ class SpringDataClientIT {
     template = new StringRedisTemplate(connections);
   }
 
-  @AfterEach
-  void stop() {
+  @BeforeEach
+  void flush() throws Exception {
+    assertThat(node.call("FLUSHALL")).isEqualTo("OK");
+  }
+
+  @AfterAll
+  static void stop() {
     connections.destroy();
     node.close();
   }
@@ -212,7 +217,7 @@ class SpringDataClientIT {
           "the listener is there",
           TestGroup.PATIENCE,
           () -> template.convertAndSend("news", "hello") == 1);
-      assertThat(messages.poll(10, TimeUnit.SECONDS)).isEqualTo("hello");
+      assertThat(messages.poll(Await.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo("hello");
     } finally {
       container.destroy();
     }

@@ -163,7 +163,9 @@ class StartIT {
       }
       long pid = daemons.get(i);
       ProcessHandle.of(pid)
-          .ifPresent(daemon -> daemon.onExit().orTimeout(20, TimeUnit.SECONDS).join());
+          .ifPresent(
+              daemon ->
+                  daemon.onExit().orTimeout(Await.PATIENCE.toSeconds(), TimeUnit.SECONDS).join());
       assertThat(folder.resolve("redis" + ports.get(i) + ".pid")).doesNotExist();
     }
   }

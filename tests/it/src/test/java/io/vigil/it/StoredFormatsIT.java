@@ -1,7 +1,6 @@
 package io.vigil.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,7 +67,7 @@ class StoredFormatsIT {
   @Test
   void strongGroup() throws IOException {
     port = STRONG_PORT;
-    assumeTrue(IntStream.range(port, port + 6).allMatch(Ports::isFree), "its ports are taken");
+    assertThat(IntStream.range(port, port + 6)).as("free ports").allMatch(Ports::isFree);
     install("format-2/strong");
     List<ServerProcess> processes = new ArrayList<>();
     try {
@@ -76,7 +76,10 @@ class StoredFormatsIT {
         processes.add(
             ServerProcess.start(folder.resolve("sentinel-" + i), "node.conf", "--sentinel"));
       }
-      Await.until("a primary with three voters", TestGroup.PATIENCE, () -> servingPort() != 0);
+      Await.until(
+          () -> "a primary with three voters" + outputs(processes),
+          TestGroup.PATIENCE,
+          () -> servingPort() != 0);
       assertReplies(servingPort(), folder);
       assertThat(Resp.text(servingPort(), "SET", "new", "write")).isEqualTo("OK");
     } finally {
@@ -84,6 +87,18 @@ class StoredFormatsIT {
         process.close();
       }
     }
+  }
+
+  private static String outputs(List<ServerProcess> processes) {
+    StringBuilder text = new StringBuilder();
+    for (ServerProcess process : processes) {
+      try {
+        text.append('\n').append(process.output());
+      } catch (IOException e) {
+        text.append('\n').append(e);
+      }
+    }
+    return text.toString();
   }
 
   private int servingPort() throws IOException {
@@ -116,6 +131,7 @@ class StoredFormatsIT {
   }
 
   @Test
+  @Tag("slow")
   void upDirectory() throws IOException {
     install("format-1/up");
     try (RunningUp up = RunningUp.start(folder, "output", "--dir", folder.toString())) {

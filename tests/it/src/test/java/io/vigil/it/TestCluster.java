@@ -16,9 +16,9 @@ import java.util.List;
  * tests are slow at times; only {@link #kill} makes them impatient.
  */
 final class TestCluster implements AutoCloseable {
-  static final Duration PATIENCE = Duration.ofSeconds(60);
+  static final Duration PATIENCE = Await.PATIENCE;
   private static final String PATIENT_MS = "8000";
-  private static final String IMPATIENT_MS = "1500";
+  private static final String IMPATIENT_MS = Integer.toString(TestGroup.DOWN_AFTER_MS);
 
   /** Whose program a node runs. */
   enum Maker {

@@ -17,7 +17,11 @@ import java.util.TreeMap;
  */
 final class TestGroup implements AutoCloseable {
   static final String NAME = "mymaster";
-  static final Duration PATIENCE = Duration.ofSeconds(40);
+  static final Duration PATIENCE = Await.PATIENCE;
+
+  /** Longer than a busy machine holds up a process, or a living primary is failed over. */
+  static final int DOWN_AFTER_MS = 3000;
+
   private static final int NODES = 3;
 
   private final Path directory;
@@ -114,10 +118,10 @@ final class TestGroup implements AutoCloseable {
         bind 127.0.0.1
         port %d
         sentinel monitor %s 127.0.0.1 %d 2
-        sentinel down-after-milliseconds %s 1000
+        sentinel down-after-milliseconds %s %d
         sentinel failover-timeout %s 10000
         """
-            .formatted(port, NAME, firstPort, NAME, NAME));
+            .formatted(port, NAME, firstPort, NAME, DOWN_AFTER_MS, NAME));
   }
 
   private void start(int port, String program, String configuration) throws IOException {

@@ -1,5 +1,6 @@
 package io.vigil.it;
 
+import static io.vigil.it.Await.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.env.TlsOptions;
@@ -10,7 +11,6 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -25,8 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** TLS beside stock programs: redis-cli as the client, redis-server as primary and as replica. */
 @Tag("peer")
 class TlsIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
 
+  @TempDir static Path originals;
   @TempDir Path directory;
   private final List<DataNode> nodes = new ArrayList<>();
   private final List<DataNode> vigilNodes = new ArrayList<>();
@@ -34,6 +34,12 @@ class TlsIT {
 
   @BeforeEach
   void certificates() throws Exception {
+    tlsPort = Ports.block(4);
+    // RSA keys take long to make, and tests may change their copies.
+    if (originals.toFile().list().length > 0) {
+      copyFiles(originals, directory);
+      return;
+    }
     openssl("req -x509 -newkey rsa:2048 -nodes -keyout ca.key -out ca.crt -days 2 -subj /CN=ca");
     openssl("req -new -newkey rsa:2048 -nodes -keyout node.key -out node.csr -subj /CN=node");
     openssl(
@@ -42,7 +48,13 @@ class TlsIT {
     openssl("req -new -key ec.key -out ec.csr -subj /CN=ec");
     openssl("x509 -req -in ec.csr -CA ca.crt -CAkey ca.key -CAcreateserial -days 2 -out ec.crt");
     openssl("rsa -in node.key -aes256 -passout pass:secret -out locked.key");
-    tlsPort = Ports.block(4);
+    copyFiles(directory, originals);
+  }
+
+  private static void copyFiles(Path from, Path to) throws IOException {
+    for (String name : from.toFile().list()) {
+      Files.copy(from.resolve(name), to.resolve(name));
+    }
   }
 
   @AfterEach
@@ -64,7 +76,7 @@ class TlsIT {
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("openssl.log").toFile())
             .start();
-    assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
+    assertThat(process.waitFor(PATIENCE)).isTrue();
     assertThat(process.exitValue()).as(words).isZero();
   }
 
@@ -130,7 +142,7 @@ class TlsIT {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String text =
         new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-    assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
+    assertThat(process.waitFor(PATIENCE)).isTrue();
     return text;
   }
 
@@ -161,6 +173,7 @@ class TlsIT {
 
   /** What comes last on a command line counts. */
   @Test
+  @Tag("slow")
   void ourClientSpeaksItToo() throws Exception {
     keep(startVigil(directory.resolve("a"), options(tlsPort, "ec")));
     keep(DataNode.stock(directory.resolve("stock"), options(tlsPort + 1, "node")));
@@ -255,6 +268,7 @@ class TlsIT {
 
   /** What a file of authorities may hold besides them is no reason to trust anybody. */
   @Test
+  @Tag("slow")
   void itTrustsWhomStockServersTrust() throws Exception {
     String authority = "basicConstraints=critical,CA:TRUE\n";
     String peer = "basicConstraints=CA:FALSE\n";
@@ -302,6 +316,7 @@ class TlsIT {
 
   /** The same holds for those that it connects to. */
   @Test
+  @Tag("slow")
   void itConnectsToNobodyWhoseCertificateHasExpired() throws Exception {
     certify("expired", "ca", -1, "basicConstraints=CA:FALSE\n");
     keep(DataNode.stock(directory.resolve("stock"), options(tlsPort, "expired")));
@@ -335,7 +350,7 @@ class TlsIT {
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .start();
     process.getOutputStream().close();
-    assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
+    assertThat(process.waitFor(PATIENCE)).isTrue();
     return process.exitValue() == 0;
   }
 
@@ -371,6 +386,7 @@ class TlsIT {
 
   /** Every client with OpenSSL would refuse it, and nobody here would hear of that. */
   @Test
+  @Tag("slow")
   void itRefusesToShowAWeakCertificate() throws Exception {
     openssl("req -new -newkey rsa:1024 -nodes -keyout small.key -out small.csr -subj /CN=small");
     openssl("x509 -req -in small.csr -CA ca.crt -CAkey ca.key -CAcreateserial -out small.crt");
@@ -424,11 +440,12 @@ class TlsIT {
     assertThat(writers).noneMatch(FutureTask::isDone);
     ServerProcess.signal(replica.pid(), "CONT");
     assertThat(writers)
-        .extracting(writer -> writer.get(20, TimeUnit.SECONDS))
+        .extracting(writer -> writer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
         .containsExactlyInAnyOrder("1", "2", "3", "4");
   }
 
   @Test
+  @Tag("slow")
   void acceptsTheFilesThatOpenSslAccepts() throws Exception {
     DataNode node =
         keep(

@@ -1,16 +1,15 @@
 package io.vigil.it;
 
+import static io.vigil.it.Await.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A group whose primary takes writes only while two of its three Sentinels let it. */
 final class WriteLeaseIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   @TempDir Path directory;
 
@@ -28,7 +27,7 @@ final class WriteLeaseIT {
       int old = group.primaryPort();
       Await.until("the primary may write", PATIENCE, () -> takesWrites(old));
       try (Client client = new Client(old)) {
-        assertThat(client.call("WAIT", "2", "20000")).isEqualTo("2"); // Both follow the stream.
+        assertThat(client.call("WAIT", "2", "0")).isEqualTo("2"); // Both follow the stream.
         assertThat(client.call("SET", "before", "1")).isEqualTo("OK");
         group.suspend(old);
         client.send("SET", "late", "1");

@@ -123,7 +123,7 @@ class DifferentialIT {
   @Test
   void everyCommandAnswersAsStock() throws IOException {
     Map<String, String> differences = new TreeMap<>();
-    try (DataNode ours = DataNode.ours(folder, OPTIONS);
+    try (DataNode ours = DataNode.oursWithFullHeap(folder, OPTIONS);
         DataNode stock = DataNode.stock(folder, OPTIONS);
         Comparison comparison = new Comparison(ours.port(), stock.port())) {
       List<Grammar> grammars = grammars(stock.port());
@@ -149,7 +149,7 @@ class DifferentialIT {
   /** Clients wait in the rows of keys, and are served by what others do, in the same order. */
   @Test
   void clientsThatWaitAreServedAsByStock() throws IOException {
-    try (DataNode ours = DataNode.ours(folder, OPTIONS);
+    try (DataNode ours = DataNode.oursWithFullHeap(folder, OPTIONS);
         DataNode stock = DataNode.stock(folder, OPTIONS)) {
       List<Grammar> grammars =
           grammars(stock.port()).stream().filter(DifferentialIT::isForCrowds).toList();
