@@ -81,8 +81,11 @@ public final class CliMain {
         new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
     try {
       ProcessList.hide(args, Set.of("-a", "--pass", "-u", "--cluster-from-pass")::contains, false);
-    } catch (IOException ignored) {
-      // OptionsParser warns of a password on the command line, unless it is told not to.
+    } catch (IOException e) {
+      // Scripts pass this option to keep the error stream empty.
+      if (!List.of(args).contains("--no-auth-warning")) {
+        err.println("Warning: " + e.getMessage());
+      }
     }
     boolean outputIsTerminal = Environment.isOutputTerminal() || System.getenv("FAKETTY") != null;
     CliMain main =

@@ -19,6 +19,10 @@ public final class CheckAofMain {
   }
 
   static int run(PrintStream out, InputStream in, long nowMs, String... arguments) {
+    if (Programs.asksForVersion(arguments)) {
+      out.println(Programs.version("vigil-check-aof"));
+      return 0;
+    }
     Mode mode = Mode.TELL;
     long untilSeconds = 0;
     if (arguments.length == 2 && arguments[0].equals("--fix")) {

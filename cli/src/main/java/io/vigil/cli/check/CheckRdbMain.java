@@ -22,7 +22,7 @@ public final class CheckRdbMain {
       err.println("       " + Programs.name("vigil-check-rdb") + " " + RdbExport.USAGE);
       return 1;
     }
-    if (arguments[0].equals("-v") || arguments[0].equals("--version")) {
+    if (Programs.asksForVersion(arguments)) {
       out.println(Programs.version("vigil-check-rdb"));
       return 0;
     }

@@ -10,6 +10,10 @@ final class Programs {
     return System.getProperty("vigil.cli.name", own);
   }
 
+  static boolean asksForVersion(String... arguments) {
+    return arguments.length == 1 && (arguments[0].equals("-v") || arguments[0].equals("--version"));
+  }
+
   static String version(String own) {
     String name = name(own);
     return name.equals(own)

@@ -29,10 +29,7 @@ final class ConsolePorts {
 
   private static int preferred(Member member) throws IOException {
     int offset = member.isNode() ? 0 : UpOptions.MAX_MEMBERS - UpOptions.SENTINEL_PORT_DISTANCE;
-    return (int)
-        MemberConfiguration.read(member)
-            .number(0, "vigil-http-port")
-            .orElse(member.port() + DISTANCE + offset);
+    return MemberConfiguration.read(member).httpPortOr(member.port() + DISTANCE + offset);
   }
 
   /**

@@ -41,7 +41,6 @@ import java.util.TreeMap;
  */
 final class GroupFolder implements Closeable {
   private static final String MASTER_NAME = "mymaster";
-  private static final String REPLICA_OF = "replicaof|slaveof";
   private static final int DOWN_AFTER_MS = 1000;
   private static final int FAILOVER_TIMEOUT_MS = 10_000;
   private static final int CLUSTER_TIMEOUT_MS = 2000;
@@ -304,7 +303,7 @@ final class GroupFolder implements Closeable {
         ids.put(sentinel.port(), random.nextId());
         continue;
       }
-      List<String> id = MemberConfiguration.read(sentinel).arguments("sentinel", "myid");
+      List<String> id = MemberConfiguration.read(sentinel).sentinelArguments("myid");
       if (!id.isEmpty()) {
         ids.put(sentinel.port(), id.getFirst());
       }
@@ -319,21 +318,24 @@ final class GroupFolder implements Closeable {
       return null;
     }
     MemberConfiguration file = MemberConfiguration.read(sentinel);
-    int port = (int) file.number(1, "sentinel", "monitor", MASTER_NAME).orElse(0);
-    long epoch = file.number(0, "sentinel", "config-epoch", MASTER_NAME).orElse(0);
+    int port = (int) file.sentinelNumber(1, "monitor", MASTER_NAME).orElse(0);
+    long epoch = file.sentinelNumber(0, "config-epoch", MASTER_NAME).orElse(0);
     return port == 0 ? null : new Monitored(port, epoch);
   }
 
   /** The port of the primary that a node's configuration names, 0 if it is a primary itself. */
   int replicaOf(Member node) throws IOException {
-    return (int) MemberConfiguration.read(node).number(1, REPLICA_OF).orElse(0);
+    return MemberConfiguration.read(node).primaryPort();
   }
 
   /** Writes the role into the configuration of a node that does not run. */
   void setReplicaOf(Member node, int primaryPort) throws IOException {
-    List<String> lines = new ArrayList<>(MemberConfiguration.read(node).linesWithout(REPLICA_OF));
+    MemberConfiguration file = MemberConfiguration.read(node);
+    List<String> lines = new ArrayList<>(file.linesWithoutRole());
     if (primaryPort != 0) {
       lines.add("replicaof " + Member.HOST + " " + primaryPort);
+    } else if (file.hasIncludes()) {
+      lines.add("replicaof no one"); // An included file may name a primary.
     }
     String text = String.join("\n", lines) + "\n";
     write(node.configuration(), text.getBytes(StandardCharsets.ISO_8859_1));

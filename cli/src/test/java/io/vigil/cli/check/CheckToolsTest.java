@@ -48,6 +48,14 @@ class CheckToolsTest {
   }
 
   @Test
+  void theVersionOptionsAreNotFileNames() {
+    for (String option : new String[] {"-v", "--version"}) {
+      assertThat(check("", option).status()).isZero();
+      assertThat(check("", option).text()).startsWith("vigil-check-aof 0.");
+    }
+  }
+
+  @Test
   void aWholeFileIsValid() throws IOException {
     assertThat(check("", write("a", SET + "#TS:5\r\n" + SET)))
         .isEqualTo(

@@ -152,6 +152,25 @@ class GroupFolderTest {
     }
   }
 
+  @Test
+  void includedFilesCountAndInvalidLinesDoNot() throws IOException {
+    try (GroupFolder folder = open("--port", "7000")) {
+      folder.prepare();
+    }
+    rewrite(sentinel(27001).resolveSibling("state.conf"), 7002, 4);
+    Files.writeString(sentinel(27001), "include missing.conf\ninclude state*.conf\n");
+    Files.writeString(node(7002).resolveSibling("role.conf"), "SLAVEOF 127.0.0.1 7000\r\n");
+    Files.writeString(node(7002), "no-such-directive 1\ninclude role.conf\n");
+    try (GroupFolder folder = open()) {
+      Member promoted = folder.layout().nodes().get(2);
+      assertThat(folder.replicaOf(promoted)).isEqualTo(7000);
+      folder.prepare();
+      assertThat(folder.primaryPort()).isEqualTo(7002);
+      assertThat(folder.replicaOf(promoted)).isZero();
+      assertThat(node(7002)).content().startsWith("no-such-directive 1\ninclude role.conf\n");
+    }
+  }
+
   private static void rewrite(Path file, int primary, int epoch) throws IOException {
     Files.writeString(
         file,

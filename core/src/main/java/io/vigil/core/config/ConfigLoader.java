@@ -64,6 +64,7 @@ public final class ConfigLoader {
   private final Map<Directive, Place> lastSet = new LinkedHashMap<>();
   private String fileText = "";
   private int depth;
+  private boolean skipsInvalidLines;
 
   /** A line is wrong. */
   private static final class Malformed extends Exception {
@@ -111,6 +112,26 @@ public final class ConfigLoader {
     checkLogFile();
     settings.savePoints.endLoading();
     checkWhole();
+  }
+
+  /**
+   * Reads another process's file and what it includes, and skips the lines that cannot be used.
+   *
+   * @throws IOException if the file itself cannot be read
+   */
+  public void loadValidLines(String file) throws IOException {
+    skipsInvalidLines = true;
+    fileText = ConfigText.read(disk, file);
+    try {
+      parse(fileText, file, Long.MAX_VALUE);
+    } catch (ConfigError impossible) {
+      throw new AssertionError(impossible);
+    }
+  }
+
+  /** True if a line gave this directive its value, even the default. */
+  public boolean hasSet(Directive directive) {
+    return lastSet.containsKey(directive);
   }
 
   /** The decoded text of the file that was loaded, without what it includes. */
@@ -185,7 +206,13 @@ public final class ConfigLoader {
           warn(place, "The text after a carriage return is part of the comment; use LF line ends.");
         }
       } else if (!line.isEmpty()) {
-        parseLine(place);
+        try {
+          parseLine(place);
+        } catch (ConfigError e) {
+          if (!skipsInvalidLines) {
+            throw e;
+          }
+        }
       }
     }
   }
@@ -314,10 +341,13 @@ public final class ConfigLoader {
               + " nested files");
     }
     depth++;
-    for (String file : files(path)) {
-      parse(read(file, path), file, Long.MAX_VALUE);
+    try {
+      for (String file : files(path)) {
+        parse(read(file, path), file, Long.MAX_VALUE);
+      }
+    } finally {
+      depth--;
     }
-    depth--;
   }
 
   private void sentinelLine(List<String> words, Place place) throws Malformed {

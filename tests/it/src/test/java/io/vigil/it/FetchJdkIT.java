@@ -92,7 +92,8 @@ class FetchJdkIT {
   @ValueSource(strings = {"python3", "curl", "wget"})
   void temurinIsFetchedOnce(String downloader) throws IOException {
     String only = "path=$(command -v $name) && { [ $name = python3 ] || ln -s $path tools; }";
-    assumeTrue(Script.run(folder, Map.of("name", downloader), only).code() == 0);
+    assumeTrue(
+        Script.run(folder, Map.of("name", downloader), only).code() == 0, "needs " + downloader);
     Script.Result first = find("");
     assertThat(first.output()).contains("fetching Eclipse Temurin 25", "VIGIL_FETCH_JDK=no");
     assertThat(first.code()).as(first.output()).isZero();
