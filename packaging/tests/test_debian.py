@@ -56,6 +56,8 @@ class DebianTest(InstallTest):
 
     def test_data_and_configuration_survive_upgrade_and_removal(self):
         self.admin.run("dpkg", "-i", self.package)
+        self.assertIn("Valkey contributors", (self.root / "usr/share/doc/vigil/copyright").read_text())
+        self.assertIn("valkey-check-aof", self.admin.run("/usr/lib/vigil/bin/compat/valkey-check-aof", "-v"))
         self.assertIn("jemalloc", self.admin.run("redis-server", "--version"))
         self.assertEqual(
             self.admin.run("systemd-analyze", "verify", "vigil-server.service", "vigil-sentinel.service"), ""

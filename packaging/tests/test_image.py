@@ -41,6 +41,15 @@ class ImageTest(InstallTest):
         connect(6379, ssl=True, ssl_ca_certs=data / "ca.crt")
         check_health(container)
 
+    def test_a_sentinel_keeps_its_state_in_a_mounted_file(self) -> None:
+        file = self.scratch / "sentinel.conf"
+        file.write_text("sentinel monitor mymaster 127.0.0.1 6379 1\n")
+        mounts = {"/data": (self.directory("data"), True), "/etc/sentinel.conf": (file, True)}
+        container = from_image(mounts).start(self, "sentinel", *entrypoint("valkey-sentinel", "/etc/sentinel.conf"))
+        self.assertIn("sentinel myid " + connect(26379).execute_command("SENTINEL", "MYID"), file.read_text())
+        check_health(container)
+        self.assertIn("Valkey contributors", container.execute("sh", "-c", "cat /opt/vigil-*/NOTICE"))
+
     def test_it_runs_without_ever_being_root(self):
         container = self.start("redis-server", "--appendonly", "yes", user="999:999")
         connect(6379).set("key", "value")

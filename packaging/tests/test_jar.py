@@ -4,6 +4,7 @@ import os
 import pty
 import subprocess
 import termios
+import zipfile
 from pathlib import Path
 
 import redis
@@ -63,6 +64,9 @@ class JarTest(InstallTest):
                 for key in range(4000):
                     client.set(key, "x" * 100_000)
             self.assertEqual(len(client.get(0)), 100_000)
+
+    def test_it_has_the_notice(self) -> None:
+        self.assertEqual(zipfile.ZipFile(artifact("*.jar")).read("META-INF/NOTICE"), (CLONE / "NOTICE").read_bytes())
 
     def test_an_old_java_gets_one_line(self):
         java = next(Path("/usr/lib/jvm").glob("java-17-openjdk-*"))
