@@ -19,7 +19,8 @@ class ControlRightsTest {
           user redis-sentinel on >secret allchannels +multi +slaveof +ping +exec +subscribe \
           +config|rewrite +role +publish +info +client|setname +client|kill +script|kill
           user sentinel on >secret &__sentinel__:* +multi +exec +ping +info +role +subscribe \
-          +publish +slaveof +replicaof +config|rewrite +client +script|kill +failover +replconf
+          +publish +slaveof +replicaof +config|rewrite +client +script|kill +function|kill \
+          +failover +replconf
           masteruser replica
           masterauth secret
           """;

@@ -45,7 +45,7 @@ public final class SentinelOverrides {
     if (!call.text(1).equals(HelloMessage.CHANNEL)) {
       throw new CommandError("ERR Only HELLO messages are accepted by Sentinel instances.");
     }
-    sentinel.receivedHello(call.text(2));
+    sentinel.receivedHello(call.text(2), true);
     call.reply().integer(1);
   }
 

@@ -3,6 +3,7 @@ package io.vigil.core.sentinel.group;
 import io.vigil.core.base.Address;
 import io.vigil.core.sentinel.monitor.LocalSentinel;
 import io.vigil.core.sentinel.monitor.MonitoredPrimary;
+import io.vigil.core.sentinel.monitor.MonitoredReplica;
 import io.vigil.core.sentinel.monitor.OtherSentinel;
 import io.vigil.core.sentinel.net.HelloMessage;
 import java.util.List;
@@ -18,7 +19,12 @@ public final class Discovery {
     this.groups = groups;
   }
 
-  public void receivedHello(String text) {
+  /**
+   * A hello that is not {@code authorized} may be an application's. Its epochs and primary count
+   * only if that node was seen being promoted. This delays no failover, since Sentinels send each
+   * hello directly as well.
+   */
+  public void receivedHello(String text, boolean authorized) {
     HelloMessage hello = HelloMessage.parse(text);
     if (hello == null || hello.speakerId().equals(sentinel.myId())) {
       return;
@@ -37,9 +43,14 @@ public final class Discovery {
     }
     group.members().heardHello(hello.speakerId());
     OtherSentinel speaker = knowSpeaker(group, hello);
-    sentinel.adoptEpoch(hello.currentEpoch(), group.primary());
-    group.failover().reconcile(hello, speaker);
-    speaker.heardHello();
+    MonitoredReplica named = group.primary().findReplica(hello.primary());
+    if (authorized || (named != null && named.wasSeenPromoted())) {
+      sentinel.adoptEpoch(hello.currentEpoch(), group.primary());
+      group.failover().reconcile(hello, speaker);
+      speaker.heardHello();
+    } else if (hello.configEpoch() == group.primary().configEpoch()) {
+      speaker.heardHello();
+    }
   }
 
   private OtherSentinel knowSpeaker(Group group, HelloMessage hello) {

@@ -27,6 +27,7 @@ public abstract sealed class DataNode extends Instance permits MonitoredPrimary,
   InfoReport report = new InfoReport();
 
   final InfoSampler sampler = new InfoSampler(this);
+  final ScriptKill scriptKill = new ScriptKill(this);
   NodeIdentity identity;
   private long connectedMs;
 
@@ -66,6 +67,7 @@ public abstract sealed class DataNode extends Instance permits MonitoredPrimary,
   }
 
   final void connectLink() {
+    scriptKill.cancel();
     link = new InstanceLink(sentinel, this, true);
     identity = new NodeIdentity(this);
     report = new InfoReport();
@@ -81,6 +83,19 @@ public abstract sealed class DataNode extends Instance permits MonitoredPrimary,
   @Override
   boolean isWrong(long nowMs, Deadline deadline) {
     return identity.isStranger();
+  }
+
+  /**
+   * False if an application may have published a hello that comes through this node: a replica also
+   * relays what is published on its primary.
+   */
+  final boolean guardsHellos() {
+    MonitoredPrimary group = primary();
+    return report.guardsHellos
+        && (report.isPrimary
+            || (group.report.guardsHellos
+                && group.replicas().stream()
+                    .noneMatch(each -> each.report.roleKnown && !each.report.guardsHellos)));
   }
 
   final long connectedForMs() {

@@ -31,6 +31,9 @@ public final class InfoReport {
   /** As a primary it holds replies until replicas acknowledge. */
   private boolean holdsReplies;
 
+  /** Only a Sentinel's user may publish a hello there. */
+  boolean guardsHellos;
+
   String replicationId;
 
   /** Null while the node has no established group id. */
@@ -154,6 +157,7 @@ public final class InfoReport {
       case "slave_priority" -> priority = (int) number(value, 100);
       case "slave_repl_offset" -> offset = number(value, 0);
       case "vigil_min_sentinels_to_write" -> needsLease = true;
+      case "vigil_version" -> guardsHellos = !value.equals("0.1.0"); // 0.2.0 reports that too
       case "vigil_held_answers" -> holdsReplies = true;
       case "master_replid" -> replicationId = value;
       case "master_repl_offset" -> streamOffset = number(value, 0);

@@ -110,6 +110,7 @@ public abstract sealed class Instance implements SentinelEvents.Subject
       timer.cancel();
     }
     link.release(this);
+    cancelScriptKill();
   }
 
   /** Does everything that is due now and sets the timer for what comes next. */
@@ -183,6 +184,7 @@ public abstract sealed class Instance implements SentinelEvents.Subject
       link.lastAvailableMs = nowMs;
       link.hasAnswered = true;
       link.activePingMs = 0;
+      cancelScriptKill();
       if (text.startsWith("PONG")) {
         answeredReady();
       }
@@ -191,10 +193,19 @@ public abstract sealed class Instance implements SentinelEvents.Subject
       }
     } else if (text.startsWith("STALE") && this instanceof DataNode node) {
       node.requestInfo();
-    } else if (text.startsWith("BUSY") && subjectivelyDown && !scriptKillSent) {
+    } else if (text.startsWith("BUSY")
+        && subjectivelyDown
+        && !scriptKillSent
+        && this instanceof DataNode node) {
       scriptKillSent = true;
       sentinel.events().debug("+script-kill-sent", this, "");
-      link.send(ignored -> {}, command("SCRIPT"), "KILL");
+      node.scriptKill.send();
+    }
+  }
+
+  private void cancelScriptKill() {
+    if (this instanceof DataNode node) {
+      node.scriptKill.cancel();
     }
   }
 
@@ -228,6 +239,9 @@ public abstract sealed class Instance implements SentinelEvents.Subject
     boolean silent = asked && nowMs >= dueMs;
     if (asked && !silent) {
       deadline.at(dueMs);
+      if (this instanceof MonitoredPrimary primary) {
+        primary.scriptKill.sendBefore(dueMs, nowMs, deadline);
+      }
     }
     boolean down = silent || isWrong(nowMs, deadline);
     if (down && !subjectivelyDown) {

@@ -306,7 +306,7 @@ public final class InstanceLink {
         return;
       }
       if (channel.equals(HelloMessage.CHANNEL)) {
-        sentinel.receivedHello(payload);
+        sentinel.receivedHello(payload, opener instanceof DataNode node && node.guardsHellos());
       } else if (channel.equals(LeavingMessage.CHANNEL)
           && opener instanceof MonitoredPrimary primary
           && primary.report.knowsPositions() // Redis lets any application publish there.

@@ -18,7 +18,7 @@ import io.vigil.core.sentinel.events.SentinelEvents;
 import io.vigil.core.sentinel.net.HelloMessage;
 import io.vigil.core.sentinel.net.HostNames;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -45,7 +45,7 @@ public final class LocalSentinel {
 
   private final HostNames names;
 
-  private Consumer<String> helloReceiver;
+  private BiConsumer<String, Boolean> helloReceiver;
   private Supplier<List<List<String>>> configuration;
   private String myId = "";
   private long currentEpoch;
@@ -77,7 +77,8 @@ public final class LocalSentinel {
   }
 
   /** Sets who gets hello messages, and what supplies the statements that are saved. */
-  public void bind(Consumer<String> helloReceiver, Supplier<List<List<String>>> configuration) {
+  public void bind(
+      BiConsumer<String, Boolean> helloReceiver, Supplier<List<List<String>>> configuration) {
     this.helloReceiver = helloReceiver;
     this.configuration = configuration;
   }
@@ -246,8 +247,9 @@ public final class LocalSentinel {
         announced, myId, currentEpoch, primary.name, primary.currentAddress(), primary.configEpoch);
   }
 
-  public void receivedHello(String text) {
-    helloReceiver.accept(text);
+  /** {@code authorized} says that only a Sentinel's user can have sent it. */
+  public void receivedHello(String text, boolean authorized) {
+    helloReceiver.accept(text, authorized);
   }
 
   /** True for the address in this Sentinel's last hello. */

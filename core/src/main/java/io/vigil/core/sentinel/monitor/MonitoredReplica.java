@@ -260,6 +260,11 @@ public final class MonitoredReplica extends DataNode {
     }
   }
 
+  /** True if it reports itself a primary after it was a replica, unlike a former primary. */
+  public boolean wasSeenPromoted() {
+    return wasReplica && reportedPrimary && !subjectivelyDown;
+  }
+
   /**
    * A node that calls itself primary while the group has a sane one: most likely the one before,
    * which goes on taking writes that will be lost. A newer configuration, in which it is the
