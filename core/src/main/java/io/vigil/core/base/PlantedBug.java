@@ -61,6 +61,8 @@ public enum PlantedBug {
   STRONG_LOST_STATE_IGNORED,
   /** A durable voter acknowledges data that are not on its disk yet. */
   STRONG_ACKNOWLEDGED_BEFORE_FSYNC,
+  /** A primary counts itself towards a majority while its own fsync still runs. */
+  STRONG_UNSYNCED_PRIMARY_COUNTED,
   /** A primary serves reads without a lease. */
   STRONG_READ_WITHOUT_LEASE,
   /** A new primary serves while the old one's lease runs. */

@@ -105,16 +105,15 @@ public final class Handshakes {
   }
 
   private boolean advance() {
-    boolean advances =
-        acknowledged < node.log.offset()
-            && node.isRunning()
-            && node.voter.id().equals(claimedId)
-            && node.voter.acknowledge(node.position());
-    if (advances) {
-      acknowledged = node.log.offset();
-      advancedMs = node.nowMs();
+    boolean mayAdvance =
+        acknowledged < node.log.offset() && node.isRunning() && node.voter.id().equals(claimedId);
+    long reached = mayAdvance ? node.voter.acknowledge(node.position()) : -1;
+    if (reached <= acknowledged) {
+      return false;
     }
-    return advances;
+    acknowledged = reached;
+    advancedMs = node.nowMs();
+    return true;
   }
 
   /** Acknowledges a batch of the stream. */

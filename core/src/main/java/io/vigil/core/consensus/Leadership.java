@@ -10,6 +10,9 @@ import java.util.Map;
 
 /**
  * The state of an elected primary for one epoch: its followers, the commit offset and the lease.
+ *
+ * <p>The primary sends entries while it fsyncs them, and counts as one voter among the others. So
+ * the commit offset may be ahead of its own disk.
  */
 public final class Leadership {
   /** Voters acknowledge several times a second, even when the stream is idle. */
@@ -17,6 +20,11 @@ public final class Leadership {
 
   private static final long TAKE_OFFICE_MS = 500;
   private static final long MAX_ACKNOWLEDGEMENT_GAP_MS = 1_000;
+
+  /** Heartbeats outlast a disk that hangs, so a voter must also let commits go on. */
+  private static final long STALL_MS = 10_000;
+
+  private static final long NOT_WAITING = Long.MAX_VALUE;
 
   private final Consensus node;
   private final ReplicatedLog log;
@@ -32,7 +40,14 @@ public final class Leadership {
   private final long markerOffset;
   private long viewOffset;
   private long committed;
+  private long flushedOffset;
+
+  /** What this node has acknowledged as a voter. */
   private long ownOffset;
+
+  /** Since when entries have waited without any commit. */
+  private long waitingSinceMs = NOT_WAITING;
+
   private long wantedOffset;
   private boolean established;
 
@@ -123,13 +138,23 @@ public final class Leadership {
 
   /** Ends a batch of commands. */
   void flush() {
-    Invariant.check(log.offset() >= ownOffset, "a leader's log has become shorter");
+    Invariant.check(log.offset() >= flushedOffset, "a leader's log has become shorter");
     if (wantedOffset > log.offset()) {
       log.append(null);
     }
-    if (ownOffset < log.offset() && node.voter.acknowledge(node.position())) {
-      ownOffset = log.offset();
-      advance();
+    flushedOffset = log.offset();
+    if (ownOffset < flushedOffset) {
+      long reached = node.voter.acknowledge(node.position());
+      if (established && node.hasBug(PlantedBug.STRONG_UNSYNCED_PRIMARY_COUNTED)) {
+        reached = flushedOffset;
+      }
+      if (reached > ownOffset) {
+        ownOffset = reached;
+        advance();
+      }
+    }
+    if (committed < flushedOffset && waitingSinceMs == NOT_WAITING) {
+      waitingSinceMs = node.nowMs();
     }
   }
 
@@ -150,6 +175,7 @@ public final class Leadership {
         node.stepSoon();
       }
       committed = reached;
+      waitingSinceMs = NOT_WAITING;
       lease.committed(reached);
       if (!log.isBusy()) {
         uncommitted.advance(reached);
@@ -157,9 +183,9 @@ public final class Leadership {
     }
   }
 
-  /** True for the first up-to-date voters that make a majority with this node. */
+  /** True for the first up-to-date voters that make a majority, with this node if it is one. */
   public boolean isInQuorum(ReplicaLink link) {
-    int needed = node.view().majority() - (ownIndex < 0 ? 0 : 1);
+    int needed = node.view().majority() - (ownIndex < 0 || ownOffset < committed ? 0 : 1);
     for (int i = 0; i < links.length && needed > 0; i++) {
       if (links[i] != null && links[i].acknowledgedOffset() >= committed) {
         if (links[i].equals(link)) {
@@ -226,11 +252,16 @@ public final class Leadership {
   /** True if the node of this id is acknowledging entries of this epoch. */
   boolean isOnline(String id) {
     if (id.equals(node.voter.id())) {
-      return ownOffset >= markerOffset;
+      return keepsUp(ownOffset);
     }
     return isAttached(id)
-        && followers.get(id).link().acknowledgedOffset() >= markerOffset
+        && keepsUp(followers.get(id).link().acknowledgedOffset())
         && silentMs(id) < SILENCE_MS;
+  }
+
+  private boolean keepsUp(long acknowledged) {
+    boolean stalled = waitingSinceMs != NOT_WAITING && node.nowMs() - waitingSinceMs > STALL_MS;
+    return acknowledged >= markerOffset && (!stalled || acknowledged > committed);
   }
 
   /** True if it is online, or will be once it has synchronized and rewritten its AOF. */

@@ -1,5 +1,7 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.propagation.Position;
+
 /** What the consensus protocol needs to know about persistence. */
 public interface Storage {
   /** The name of the file for the voter's own state. */
@@ -14,8 +16,11 @@ public interface Storage {
   /** Writes pending effects; true if all data and the view are then on disk. */
   boolean isDurable();
 
-  /** The offset that the fsynced files would be loaded at; -1 if they name none. */
-  long durableOffset();
+  /** The position that the fsynced files would be loaded at; null if they name none. */
+  Position durablePosition();
+
+  /** How long the last fsync took, or the age of the one in progress if that is more. */
+  long fsyncMs();
 
   /** Forces the data and their exact position to disk; false if that is not possible now. */
   boolean force();

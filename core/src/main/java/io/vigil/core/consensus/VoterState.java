@@ -186,25 +186,39 @@ final class VoterState {
     return savedId.equals(id) && savedGroup.equals(group);
   }
 
-  /** True if the data up to {@code current} may be acknowledged now, which the caller then does. */
-  boolean acknowledge(LogPosition current) {
-    boolean waitsForDisk = !env.hasBug(PlantedBug.STRONG_ACKNOWLEDGED_BEFORE_FSYNC);
-    if (!update(current) || (isDurable() && waitsForDisk && !storage.isDurable())) {
-      return false;
+  /**
+   * The offset up to which the log may be acknowledged now, which the caller then does; -1 if none.
+   * While an fsync runs, that is what the previous one covered.
+   */
+  long acknowledge(LogPosition current) {
+    if (!update(current)) {
+      return -1;
     }
-    if (isDurable() && !record(new LogPosition(current.epoch(), storage.durableOffset()))) {
-      return false;
+    LogPosition reached = current;
+    if (isDurable()) {
+      boolean all = storage.isDurable() || env.hasBug(PlantedBug.STRONG_ACKNOWLEDGED_BEFORE_FSYNC);
+      LogPosition stored = storedIn(current.epoch());
+      reached = all ? current : stored;
+      if (reached == null || (stored != null && !record(stored))) {
+        return -1;
+      }
     }
-    floor = floor.max(current);
-    return true;
+    floor = floor.max(reached);
+    return reached.offset();
+  }
+
+  /** The end of the fsynced log; null unless that includes the marker of {@code epoch}. */
+  private LogPosition storedIn(long epoch) {
+    Position stored = storage.durablePosition();
+    return stored == null || stored.epoch() != epoch
+        ? null
+        : new LogPosition(epoch, stored.offset());
   }
 
   /** Lets the next start notice if the log no longer reaches {@code stored}. */
   private boolean record(LogPosition stored) {
     try {
-      if (stored.offset() >= 0) {
-        mark.advance(stored);
-      }
+      mark.advance(stored);
       return true;
     } catch (IOException e) {
       failed(e);

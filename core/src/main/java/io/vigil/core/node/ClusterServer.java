@@ -259,6 +259,11 @@ final class ClusterServer implements LocalServer {
   }
 
   @Override
+  public boolean awaitsFsync(long offset) {
+    return replication.awaitsFsync(offset);
+  }
+
+  @Override
   public long fullSynchronisations() {
     return transfer.fullSynchronisations();
   }
@@ -288,6 +293,11 @@ final class ClusterServer implements LocalServer {
   @Override
   public boolean isMovingKeys() {
     return pause.isActive(ClientPause.Purpose.MIGRATION);
+  }
+
+  @Override
+  public boolean repliesAwaitFsync() {
+    return replication.repliesAwaitFsync();
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.Storage;
 import io.vigil.core.persist.aof.AppendOnlyFile;
+import io.vigil.core.propagation.Position;
 import io.vigil.core.role.ConsensusLog;
 import java.util.function.BooleanSupplier;
 
@@ -55,9 +56,7 @@ final class ConsensusWiring {
 
     @Override
     public boolean fsyncsAlways() {
-      return isAppendOnly()
-          && settings.appendFsync.get().equals("always")
-          && !settings.noAppendfsyncOnRewrite.get();
+      return aof.syncsAlways();
     }
 
     @Override
@@ -66,8 +65,13 @@ final class ConsensusWiring {
     }
 
     @Override
-    public long durableOffset() {
-      return aof.durableOffset();
+    public Position durablePosition() {
+      return aof.durablePosition();
+    }
+
+    @Override
+    public long fsyncMs() {
+      return Math.max(aof.fsyncLatency().lastMs(), aof.fsyncLatency().runningMs());
     }
 
     @Override

@@ -8,6 +8,9 @@ public interface CommitRule {
   /** The offset of output that waits for no replica. */
   long NO_OFFSET = -1;
 
+  /** The AOF mark of output that waits for no fsync of this node. */
+  long NO_MARK = 0;
+
   /** Classifies a command of {@code client}, directly or inside EXEC or a script. */
   Dependency classify(DataInvocation call, Session client);
 
@@ -28,7 +31,12 @@ public interface CommitRule {
    */
   long requiredOffset(Dependency total, long startOffset, long nowMs, boolean abandoned);
 
-  /** False if the output can leave at once. */
+  /** How much of the AOF this node must fsync before the output leaves, or {@link #NO_MARK}. */
+  default long requiredAofMark(Dependency total) {
+    return NO_MARK;
+  }
+
+  /** False if the output need not wait for a commit. */
   boolean mustHold(Dependency total, long offset);
 
   /** True if even the timeout of a blocked client would tell it something. */

@@ -3,7 +3,7 @@ package io.vigil.core.reply;
 /** What output waits for in the {@link ReplyGate}, weakest first. */
 public enum Dependency {
   NONE,
-  /** In strong mode, the proof that no other primary serves. */
+  /** In strong mode, the proof that no other primary serves. Otherwise, this node's fsync. */
   READ,
   /** That, and the commit of all earlier writes. */
   EARLIER_WRITES,

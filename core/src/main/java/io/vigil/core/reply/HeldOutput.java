@@ -6,13 +6,18 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 
 /**
- * The {@link ReplyGate}'s queue. A hold is open until its stream offset is known, then sealed. Each
- * connection may send up to the position of its oldest hold.
+ * The {@link ReplyGate}'s queue. A hold is open until its stream offset is known, then sealed. It
+ * waits for this node's fsync first and for its commit afterwards, in separate queues, so that a
+ * read never queues behind another client's wait for replicas. Each connection may send up to the
+ * position of its oldest hold.
  */
 final class HeldOutput {
-  private final ArrayDeque<Hold> sealed = new ArrayDeque<>();
+  private final ArrayDeque<Hold> unsynced = new ArrayDeque<>();
+  private final ArrayDeque<Hold> uncommitted = new ArrayDeque<>();
   private final List<Hold> open = new ArrayList<>();
   private final Map<Session, Hold> newest = new HashMap<>();
   private long batch;
@@ -23,9 +28,10 @@ final class HeldOutput {
   /** One connection's output from a byte position up to its next hold. */
   static final class Hold {
     final Session session;
-    long offset;
+    long offset = CommitRule.NO_OFFSET;
     long sinceMs;
     private final long position;
+    private long aofMark;
     private boolean write;
     private boolean isOpen = true;
     private long batch;
@@ -35,6 +41,16 @@ final class HeldOutput {
     private Hold(Session session, long position) {
       this.session = session;
       this.position = position;
+    }
+
+    private void require(long moreOffset, long moreAofMark, boolean isWrite) {
+      offset = Math.max(offset, moreOffset);
+      aofMark = Math.max(aofMark, moreAofMark);
+      write |= isWrite;
+    }
+
+    private boolean needsCommit() {
+      return write || offset != CommitRule.NO_OFFSET;
     }
   }
 
@@ -58,12 +74,11 @@ final class HeldOutput {
   /**
    * A shortcut for {@link #open} and {@link #seal} within a pipeline; false if it does not apply.
    */
-  boolean extend(Session session, long offset, boolean write) {
+  boolean extend(Session session, long offset, long aofMark, boolean write) {
     if (recent == null || recent.session != session || hasOpen()) {
       return false;
     }
-    recent.offset = Math.max(recent.offset, offset);
-    recent.write |= write;
+    recent.require(offset, aofMark, write);
     return true;
   }
 
@@ -72,22 +87,20 @@ final class HeldOutput {
   }
 
   /** Gives all open holds their offset. A connection's holds of one batch are merged. */
-  void seal(long offset, boolean write, long nowMs) {
+  void seal(long offset, long aofMark, boolean write, long nowMs) {
     for (int i = 0; i < open.size(); i++) {
       Hold hold = open.get(i);
       Hold previous = hold.previous;
       if (previous != null && previous.batch == batch) {
-        previous.offset = Math.max(previous.offset, offset);
-        previous.write |= write;
+        previous.require(offset, aofMark, write);
         previous.next = null;
         newest.put(hold.session, previous);
       } else {
         hold.isOpen = false;
-        hold.offset = offset;
-        hold.write = write;
+        hold.require(offset, aofMark, write);
         hold.sinceMs = nowMs;
         hold.batch = batch;
-        sealed.add(hold);
+        unsynced.add(hold);
         recent = hold;
       }
     }
@@ -100,19 +113,45 @@ final class HeldOutput {
     recent = null;
   }
 
-  /** The oldest sealed hold, or null. */
+  boolean hasSealed() {
+    return !unsynced.isEmpty() || !uncommitted.isEmpty();
+  }
+
+  /** Releases the holds whose fsync is done, or has them wait for their commit. */
+  void passSynced(LongPredicate awaitsFsync) {
+    while (!unsynced.isEmpty() && !awaitsFsync.test(unsynced.peek().aofMark)) {
+      Hold hold = unsynced.remove();
+      if (hold.needsCommit()) {
+        uncommitted.add(hold);
+      } else {
+        remove(hold);
+      }
+    }
+  }
+
+  /** The oldest hold that waits for its commit, or null. */
   Hold oldest() {
-    return sealed.peek();
+    return uncommitted.peek();
   }
 
   /** Releases the output of {@link #oldest}, unless its connection was closed. */
   void removeOldest() {
-    Hold hold = sealed.remove();
+    remove(uncommitted.remove());
+  }
+
+  private void remove(Hold hold) {
     Session session = hold.session;
-    if (hold.next == null) {
-      newest.remove(session);
+    Hold previous = hold.previous;
+    if (hold.next != null) {
+      hold.next.previous = previous;
+    } else if (previous != null) {
+      newest.put(session, previous);
     } else {
-      hold.next.previous = null;
+      newest.remove(session);
+    }
+    if (previous != null) {
+      previous.next = hold.next; // The output now leaves with that of the earlier hold.
+      return;
     }
     if (session.isClosing()) {
       return;
@@ -128,7 +167,7 @@ final class HeldOutput {
   /** Closes the connections with held output of a write; false if there are none. */
   boolean closeWriters(String reason) {
     boolean any = false;
-    for (Hold hold : sealed) {
+    for (Hold hold : sealed()) {
       if (hold.write && !hold.session.isClosing()) {
         hold.session.close(reason);
         any = true;
@@ -137,13 +176,17 @@ final class HeldOutput {
     return any;
   }
 
-  /** Closes all connections with held output. */
+  private List<Hold> sealed() {
+    return Stream.concat(uncommitted.stream(), unsynced.stream()).toList();
+  }
+
+  /** Closes all connections whose output waits for more than this node's fsync. */
   void closeAll(String reason) {
-    sealed.forEach(hold -> hold.session.close(reason));
+    sealed().stream().filter(Hold::needsCommit).forEach(hold -> hold.session.close(reason));
     open.forEach(hold -> hold.session.close(reason));
   }
 
   int size() {
-    return sealed.size() + open.size();
+    return unsynced.size() + uncommitted.size() + open.size();
   }
 }

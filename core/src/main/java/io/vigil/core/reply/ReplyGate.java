@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
  *
  * <pre>
  *   begin(client) -> commands run, messages are published -> end(): held at the stream's offset
- *   beforeOutput: AOF written -> replicas fed -> offset committed and lease valid? -> released
+ *   beforeOutput: AOF written -> replicas fed -> fsynced, committed, lease valid? -> released
  * </pre>
  *
  * <p>A hold covers a connection's output from one byte position on, so earlier replies leave and
@@ -70,6 +70,9 @@ public final class ReplyGate {
 
     /** Writes pending effects to the AOF and hands them to the replicas. */
     void flush();
+
+    /** True if the AOF is not yet fsynced up to a mark of {@link CommitRule#requiredAofMark}. */
+    boolean awaitsFsync(long aofMark);
 
     boolean isCommitted(long offset);
 
@@ -224,10 +227,11 @@ public final class ReplyGate {
     long nowMs =
         (client == null ? env.clock().monotonicNanos() : commandNanos.getAsLong()) / 1_000_000;
     long offset = rule.requiredOffset(total, startOffset, nowMs, abandonedBecause != null);
+    long aofMark = rule.requiredAofMark(total);
     boolean extended = false;
-    if (rule.mustHold(total, offset)) {
+    if (aofMark != CommitRule.NO_MARK || rule.mustHold(total, offset)) {
       if (hasReplyToHold()) {
-        extended = held.extend(client, offset, write);
+        extended = held.extend(client, offset, aofMark, write);
         if (!extended) {
           held.open(client, replyPosition);
         }
@@ -235,7 +239,7 @@ public final class ReplyGate {
       holdDeliveries();
     }
     if (extended || held.hasOpen()) {
-      held.seal(offset, write, nowMs);
+      held.seal(offset, aofMark, write, nowMs);
       rule.awaits(offset);
     }
   }
@@ -267,7 +271,7 @@ public final class ReplyGate {
   /** Releases committed output, and closes the connections whose output never will be released. */
   public void release() {
     policy.advance(false);
-    if (held.oldest() == null) {
+    if (!held.hasSealed()) {
       return;
     }
     held.endBatch();
@@ -275,6 +279,7 @@ public final class ReplyGate {
       expiredLeases++;
       env.log().warning("The write lease expired: closing the clients with unacknowledged writes.");
     }
+    held.passSynced(policy::awaitsFsync);
     for (HeldOutput.Hold hold = held.oldest(); hold != null; hold = held.oldest()) {
       if (!hold.session.isClosing() && !policy.isCommitted(hold.offset)) {
         long leftMs = hold.sinceMs + policy.timeoutMs() - env.clock().monotonicMs();

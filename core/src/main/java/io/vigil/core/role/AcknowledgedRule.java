@@ -9,7 +9,10 @@ import io.vigil.core.session.Session;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandSpec;
 
-/** The asynchronous commit rule: writes wait for the lease and the configured replicas. */
+/**
+ * The asynchronous commit rule: writes wait for the lease and the configured replicas. If the fsync
+ * of {@code appendfsync always} runs meanwhile, all output that shows data waits for that too.
+ */
 final class AcknowledgedRule implements CommitRule {
   private static final long MAY_WRITE = CommandFlag.WRITE.mask() | CommandFlag.MAY_REPLICATE.mask();
 
@@ -33,7 +36,21 @@ final class AcknowledgedRule implements CommitRule {
     boolean mayWrite =
         spec.has(CommandFlag.RUNS_SCRIPT) && (spec.flagsOf(call.arguments()) & MAY_WRITE) != 0;
     boolean wokenByWrite = client.blockedReason() == BlockedReason.KEYS;
-    return mayWrite || wokenByWrite ? Dependency.EARLIER_WRITES : Dependency.NONE;
+    if (mayWrite || wokenByWrite) {
+      return Dependency.EARLIER_WRITES;
+    }
+    return hasUnsyncedWrites() && DataReads.showsData(call.command())
+        ? Dependency.READ
+        : Dependency.NONE;
+  }
+
+  private boolean hasUnsyncedWrites() {
+    return node.aof.owesSync(node.aof.mark());
+  }
+
+  @Override
+  public long requiredAofMark(Dependency total) {
+    return total != Dependency.NONE && hasUnsyncedWrites() ? node.aof.mark() : NO_MARK;
   }
 
   @Override
@@ -46,7 +63,7 @@ final class AcknowledgedRule implements CommitRule {
     if (total == Dependency.WRITE && node.settings.minReplicasToAnswer > 0 && !abandoned) {
       uncommittedWriteOffset = node.stream.offset();
     }
-    return total == Dependency.NONE ? NO_OFFSET : uncommittedWriteOffset;
+    return total.compareTo(Dependency.READ) <= 0 ? NO_OFFSET : uncommittedWriteOffset;
   }
 
   /** A write is held even without an offset, so that the lease is checked as its reply leaves. */

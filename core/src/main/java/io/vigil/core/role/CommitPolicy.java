@@ -9,9 +9,21 @@ import java.util.function.Predicate;
 
 /** Chooses the commit rule, and carries acknowledgements from the replicas to those who wait. */
 final class CommitPolicy implements ReplyGate.Policy, PrimarySide.Group {
+  /** What keeps the promise of {@code appendfsync always}. */
+  private enum Fsync {
+    /** The event loop waits for the disk before any output leaves. Cheapest without replicas. */
+    ON_LOOP,
+    /** The fsync overlaps with the replicas' work, and {@link AcknowledgedRule} waits for both. */
+    BEFORE_REPLY,
+    /** The fsync overlaps too, and is this voter's share of a majority. */
+    BEFORE_ACKNOWLEDGEMENT
+  }
+
   private final Replication node;
   private final AcknowledgedRule acknowledged;
   private QuorumRule quorum;
+  private Fsync fsync = Fsync.ON_LOOP;
+  private boolean syncedSinceFlush;
 
   CommitPolicy(Replication node) {
     this.node = node;
@@ -25,7 +37,9 @@ final class CommitPolicy implements ReplyGate.Policy, PrimarySide.Group {
   @Override
   public boolean holdsOutput() {
     boolean configured = node.settings.minReplicasToAnswer > 0 || node.lease.needed() > 0;
-    return (configured && !node.role.isReplica()) || leadership() != null;
+    return (configured && !node.role.isReplica())
+        || leadership() != null
+        || fsync == Fsync.BEFORE_REPLY;
   }
 
   @Override
@@ -38,6 +52,11 @@ final class CommitPolicy implements ReplyGate.Policy, PrimarySide.Group {
       quorum = new QuorumRule(node, current);
     }
     return quorum;
+  }
+
+  @Override
+  public boolean awaitsFsync(long aofMark) {
+    return node.aof.owesSync(aofMark);
   }
 
   @Override
@@ -65,9 +84,45 @@ final class CommitPolicy implements ReplyGate.Policy, PrimarySide.Group {
   @Override
   public void flush() {
     node.backlogFile.beforeAof();
-    node.aof.beforeOutput();
+    writeAof();
     node.consensus().beforeOutput();
     node.primary.beforeOutput();
+    if (syncedSinceFlush) {
+      syncedSinceFlush = false;
+      if (node.handOver.isActive()) {
+        node.env.timers().schedule(0, node.handOver::check); // After the gate has released.
+      }
+    }
+  }
+
+  /** Output may have escaped both rules while they changed, so that batch is fsynced at once. */
+  private void writeAof() {
+    Fsync wanted = wantedFsync();
+    if (wanted == fsync) {
+      node.aof.beforeOutput();
+      return;
+    }
+    node.aof.syncInBackground(false);
+    node.aof.beforeOutput();
+    fsync = wanted;
+    node.aof.syncInBackground(wanted != Fsync.ON_LOOP);
+  }
+
+  private Fsync wantedFsync() {
+    if (!node.aof.syncsAlways()) {
+      return Fsync.ON_LOOP;
+    }
+    if (node.consensus().isMember()) {
+      return Fsync.BEFORE_ACKNOWLEDGEMENT;
+    }
+    boolean waitsForReplicas = node.settings.minReplicasToAnswer > 0 && !node.role.isReplica();
+    return waitsForReplicas && node.aof.isComplete() ? Fsync.BEFORE_REPLY : Fsync.ON_LOOP;
+  }
+
+  /** More of the AOF is fsynced. The gate runs next, and acknowledges and releases. */
+  void synced() {
+    syncedSinceFlush = true;
+    node.primary.moreSaved();
   }
 
   @Override

@@ -136,7 +136,7 @@ final class HandOver {
     Leadership leadership = node.consensus().leadership();
     // Replies that still wait for a majority would be lost with the role.
     boolean settled = leadership == null || leadership.committedOffset() == node.stream.offset();
-    Replica level = settled ? levelReplica() : null;
+    Replica level = settled && !node.repliesAwaitFsync() ? levelReplica() : null;
     if (level == null) {
       timer = node.env.timers().schedule(CHECK_MS, this::check);
       return;

@@ -9,19 +9,9 @@ import io.vigil.core.reply.Dependency;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandSpec;
-import java.util.List;
 
 /** The commit rule of one epoch in strong mode: output shows only what a majority holds. */
 record QuorumRule(Replication node, Leadership leadership) implements CommitRule {
-  /** These read data that their declared keys do not cover. */
-  private static final List<String> WIDE_READS =
-      List.of(
-          "sort_ro",
-          "cluster|countkeysinslot",
-          "cluster|getkeysinslot",
-          "function|list",
-          "function|dump");
-
   @Override
   public Dependency classify(DataInvocation call, Session client) {
     Dependency found = classify(call, leadership.uncommitted());
@@ -46,10 +36,7 @@ record QuorumRule(Replication node, Leadership leadership) implements CommitRule
     if (spec.has(CommandFlag.READONLY) && uncommitted.isEmpty()) {
       return Dependency.READ;
     }
-    // An aborted EXEC shows that a watched key was written.
-    if (spec.has(CommandFlag.RUNS_QUEUE)
-        || call.unnamedKeys() != null
-        || WIDE_READS.contains(call.command().fullName())) {
+    if (call.unnamedKeys() != null || DataReads.readsBeyondKeys(call.command())) {
       return read(!uncommitted.isEmpty());
     }
     return spec.has(CommandFlag.READONLY)

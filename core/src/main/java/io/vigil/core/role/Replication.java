@@ -115,7 +115,7 @@ public final class Replication {
     lease = new WriteLease(env.clock(), services.runId());
     backlogFile = new BacklogFile(env, stream, aof, () -> persistence.settings().dataFileName);
     gate = new ReplyGate(env, propagation, stream, commits, execution.commandNanos());
-    aof.onSynced(primary::moreSaved);
+    aof.onSynced(commits::synced);
     services.pubSub().beforeMessage(gate::beforeMessage);
     env.network().beforeOutput(gate::beforeOutput);
   }
@@ -127,6 +127,18 @@ public final class Replication {
 
   public Consensus consensus() {
     return consensus;
+  }
+
+  /** True while replies may still wait for this node's fsync, and would be lost with its role. */
+  public boolean repliesAwaitFsync() {
+    return gate.heldCount() > 0 && aof.owesSync(aof.mark());
+  }
+
+  /**
+   * True while the stream up to {@code offset} owes this node an fsync that no majority replaces.
+   */
+  public boolean awaitsFsync(long offset) {
+    return !consensus.isMember() && aof.owesSync(aof.mark()) && aof.syncedOffset() < offset;
   }
 
   long nowMs() {

@@ -466,6 +466,16 @@ final class TestNet {
     }
 
     @Override
+    public boolean repliesAwaitFsync() {
+      return false;
+    }
+
+    @Override
+    public boolean awaitsFsync(long offset) {
+      return false;
+    }
+
+    @Override
     public boolean isPausedOrBusy() {
       return writesPaused || occupied;
     }

@@ -21,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.consensus.Trace.FakeReplica;
 import io.vigil.core.node.MemoryDisk;
+import io.vigil.core.propagation.Position;
 import io.vigil.core.spec.Refusal;
 import java.io.IOException;
 import java.util.List;
@@ -247,6 +248,16 @@ class ConsensusTest {
     a.write();
     a.expect();
     a.storage.fsynced = true;
+    a.expect("acknowledge 110");
+  }
+
+  @Test
+  void aFollowerAcknowledgesOneBatchWhileItFsyncsTheNext() {
+    followC();
+    a.storage.fsynced = false;
+    a.write();
+    a.write();
+    a.storage.stored = new Position(Trace.GROUP, 1, Trace.GROUP, 110, 0, "");
     a.expect("acknowledge 110");
   }
 

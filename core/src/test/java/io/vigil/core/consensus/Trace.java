@@ -10,6 +10,7 @@ import io.vigil.core.link.RespLink;
 import io.vigil.core.node.ManualEnv;
 import io.vigil.core.node.MemoryDisk;
 import io.vigil.core.node.TestClient;
+import io.vigil.core.propagation.Position;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.Refusal;
@@ -353,6 +354,9 @@ final class Trace {
   final class FakeStorage implements Storage {
     boolean fsynced = true;
 
+    /** What is on disk unless all is {@link #fsynced}. */
+    Position stored;
+
     @Override
     public String voterFile() {
       return VOTER_FILE;
@@ -374,8 +378,13 @@ final class Trace {
     }
 
     @Override
-    public long durableOffset() {
-      return log.offset;
+    public Position durablePosition() {
+      return fsynced ? new Position(GROUP, node.view().epoch(), GROUP, log.offset, 0, "") : stored;
+    }
+
+    @Override
+    public long fsyncMs() {
+      return 0;
     }
 
     @Override

@@ -54,6 +54,14 @@ enum FaultScript {
       "SOON HEAL_NETWORK PRIMARY",
       "NOW ISOLATE LEFT",
       "NOW POWER_OFF PRIMARY 20"),
+  /** The primary loses writes that it has sent but not fsynced, and their replicas are away. */
+  UNSYNCED_PRIMARY(
+      "SOON CUT_FROM_PRIMARY LEFT",
+      "NOW SLOW_DISK PRIMARY",
+      "SOON ISOLATE RIGHT",
+      "NOW POWER_OFF PRIMARY 20"),
+  /** The replicas commit without the primary, which then comes back with a shorter log. */
+  OVERTAKEN_PRIMARY("SOON SLOW_DISK PRIMARY", "SOON POWER_OFF PRIMARY 20"),
   /** The only replicas with the last writes come back with a shorter log. */
   SHORTENED_LOG("SOON CUT_FROM_PRIMARY LEFT", "SOON ISOLATE PRIMARY", "NOW TRUNCATE_LOG RIGHT 20"),
   DAMAGED_LOG("SOON CUT_FROM_PRIMARY LEFT", "SOON ISOLATE PRIMARY", "NOW DAMAGE_FILES RIGHT 20"),

@@ -179,7 +179,7 @@ public final class Failover implements MembershipListener {
   public int marks() {
     return BusMessage.READS_POSITION
         | policy.marks()
-        | (context.myself().isPrimary() && handover.isActive() ? BusMessage.PAUSED : 0)
+        | (context.myself().isPrimary() && handover.hasPaused() ? BusMessage.PAUSED : 0)
         | (fencing.isActive() ? BusMessage.FENCING : 0)
         | (fencing.isActive() && handover.isForced() ? BusMessage.FORCED : 0)
         | (recovery.isSteppingDown() ? BusMessage.STEPPING_DOWN : 0)

@@ -165,7 +165,25 @@ final class Handover {
     successor = replica;
     context.server().pauseWrites(Purpose.FAILOVER, PAUSE_MS);
     context.log().warning("Manual failover requested by replica " + replica + ".");
-    failover.gossip.greet(link, BusMessage.Type.PING);
+    if (hasPaused()) {
+      failover.gossip.greet(link, BusMessage.Type.PING);
+    } else {
+      announceOncePaused(replica);
+    }
+  }
+
+  /** True once the successor may go ahead without costing a client its reply. */
+  boolean hasPaused() {
+    return isActive() && !context.server().repliesAwaitFsync();
+  }
+
+  private void announceOncePaused(ClusterNode replica) {
+    BusLink link = successor == replica ? failover.bus.outbound(replica) : null;
+    if (link != null && hasPaused()) {
+      failover.gossip.greet(link, BusMessage.Type.PING);
+    } else if (link != null && isActive()) {
+      context.schedule(1, () -> announceOncePaused(replica));
+    }
   }
 
   /** Offers this node's place to the replica with the most data; false where there is none. */

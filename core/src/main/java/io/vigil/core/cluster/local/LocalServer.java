@@ -109,6 +109,9 @@ public interface LocalServer extends LocalReplication {
   /** True when a replica has the stream up to an offset, or there is none that gets it. */
   boolean isSafe(long offset);
 
+  /** True while {@code appendfsync always} has yet to fsync the stream up to an offset. */
+  boolean awaitsFsync(long offset);
+
   /** How many replicas have been sent all data so far. */
   long fullSynchronisations();
 
@@ -127,6 +130,9 @@ public interface LocalServer extends LocalReplication {
 
   /** True while keys are on their way to another server, here no more and there not yet. */
   boolean isMovingKeys();
+
+  /** True while replies may still wait for this node's fsync, and would be lost with its role. */
+  boolean repliesAwaitFsync();
 
   /** True during a client pause or a script, when the node must not write on its own either. */
   boolean isPausedOrBusy();

@@ -158,7 +158,8 @@ final class SlotImport implements Dialog {
     if (record.isOver()) {
       return;
     }
-    if (context.server().isSafe(offset) || context.nowMs() >= untilMs) {
+    boolean replicated = context.server().isSafe(offset) || context.nowMs() >= untilMs;
+    if (replicated && !context.server().awaitsFsync(offset)) {
       next.run();
     } else {
       context.schedule(CHECK_MS, () -> checkSafety(offset, untilMs, next));

@@ -306,6 +306,14 @@ public final class AppendOnlyFile {
     writer.write(false);
   }
 
+  /**
+   * Moves the fsyncs of {@code appendfsync always} off the event loop. The caller must then hold
+   * back what depends on them. Switching back fsyncs all that is outstanding.
+   */
+  public void syncInBackground(boolean wanted) {
+    writer.background(wanted);
+  }
+
   /** Looks at what is scheduled, and at the length of the file; called ten times a second or so. */
   public void tick() {
     writer.write(false);
@@ -700,6 +708,27 @@ public final class AppendOnlyFile {
     return state == State.ON && writer.isSynced(mark);
   }
 
+  /** True if a background fsync has yet to cover changes before {@code mark}. */
+  public boolean owesSync(long mark) {
+    return writer.owesSync(mark);
+  }
+
+  /** True if the configuration has every write fsynced, even during a snapshot. */
+  public boolean syncsAlways() {
+    return settings.appendOnly.get()
+        && settings.appendFsync.get().equals("always")
+        && !settings.noAppendfsyncOnRewrite.get();
+  }
+
+  /** True if the files have a base and take effects. */
+  public boolean isComplete() {
+    return state == State.ON;
+  }
+
+  public FsyncLatency fsyncLatency() {
+    return writer.latency();
+  }
+
   /** Writes what waits; true if all data and their view are then on the device. */
   public boolean isDurable() {
     writer.write(false);
@@ -716,9 +745,9 @@ public final class AppendOnlyFile {
     return state == State.ON ? writer.syncedOffset() : -1;
   }
 
-  /** The replication offset that a restart would find after a power cut; -1 if unknown. */
-  public long durableOffset() {
-    return state == State.ON ? writer.durableOffset() : -1;
+  /** The replication position that a restart would find after a power cut; null if unknown. */
+  public Position durablePosition() {
+    return state == State.ON ? writer.durablePosition() : null;
   }
 
   /** Waits so long before each write: a lever of tests. */

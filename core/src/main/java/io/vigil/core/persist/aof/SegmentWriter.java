@@ -21,7 +21,8 @@ import java.util.function.Supplier;
  * <pre>
  *   effects -> buffer --{@link #write}, before any output goes out--> file --sync--> device
  *
- *   always     the sync belongs to the write: one for all commands of a turn of the loop
+ *   always     one fsync for all commands of an event-loop iteration, on the loop; or, {@link
+ *              #background in the background}, one for all that ran during the previous fsync
  *   everysec   once a second in a job; while it runs writes wait, for two seconds at most
  *   no         left to the system
  * </pre>
@@ -43,6 +44,11 @@ final class SegmentWriter implements AofSink {
   private static final long LONGEST_POSTPONED_MS = 2000;
   private static final long REPORT_EVERY_MS = 30_000;
 
+  /** More than this goes to the page cache without waiting for a background fsync to end. */
+  private static final long MAX_POSTPONED_BYTES = 256 * 1024;
+
+  private static final Place NOWHERE = new Place(0, 0, 0, null);
+
   /** The share of the data limit that may wait for a file that takes no writes. */
   private static final int BUFFER_LIMIT_DIVISOR = 32;
 
@@ -50,6 +56,7 @@ final class SegmentWriter implements AofSink {
   private final Owner owner;
   private final Settings settings;
   private final Observations observed;
+  private final FsyncLatency latency;
   private final OutputBuffer buffer = new OutputBuffer();
   private final ReplyWriter out = new ReplyWriter(buffer);
   private Runnable moreSynced = () -> {};
@@ -65,8 +72,8 @@ final class SegmentWriter implements AofSink {
   /** How much of the buffer the chain has seen: a failed write leaves sealed sections there. */
   private long sealedBytes;
 
-  /** The replication offset in the file's last annotation, or -1. */
-  private long annotatedOffset = -1;
+  /** The position in the file's last annotation, or null. */
+  private Position annotated;
 
   private long fileBytes;
   private int database = NO_DATABASE;
@@ -76,7 +83,14 @@ final class SegmentWriter implements AofSink {
   private long syncedBytes;
 
   private long lastSyncMs;
-  private int pendingSyncs;
+  private boolean background;
+
+  /** The fsync that runs in a job, or null. */
+  private Sync running;
+
+  /** How many fsyncs have failed. A later one confirms nothing that was written before. */
+  private int failedSyncs;
+
   private long postponedSinceMs = -1;
   private long delayedSyncs;
   private String writeFailure;
@@ -86,7 +100,7 @@ final class SegmentWriter implements AofSink {
   private long appendedBytes;
 
   /** What is in the file, and what is on the device. */
-  private Place written = new Place(0, 0, 0, -1);
+  private Place written = NOWHERE;
 
   private Place synced = written;
 
@@ -99,8 +113,10 @@ final class SegmentWriter implements AofSink {
   private long flushSleepMicros;
 
   /** How far the file is behind: in bytes appended, and in the replication stream. */
-  private record Place(
-      long appendedBytes, long streamOffset, long fileBytes, long annotatedOffset) {}
+  private record Place(long appendedBytes, long streamOffset, long fileBytes, Position annotated) {}
+
+  /** What an fsync confirms once it has succeeded. */
+  private record Sync(DiskFile file, Place end) {}
 
   /** What the writer needs from its {@link AppendOnlyFile}. */
   interface Owner {
@@ -120,6 +136,7 @@ final class SegmentWriter implements AofSink {
     this.settings = observed.settings;
     this.observed = observed;
     this.owner = owner;
+    this.latency = new FsyncLatency(env.clock());
   }
 
   /** Runs {@code action} each time more is known to be on the device. */
@@ -142,7 +159,7 @@ final class SegmentWriter implements AofSink {
     close();
     file = next;
     startAt(0, new ChecksumChain(env.entropy().nextLong()));
-    openedAt = new Place(appendedBytes, owner.streamOffset(), 0, -1);
+    openedAt = new Place(appendedBytes, owner.streamOffset(), 0, null);
     link = previousBytes < 0 ? null : ChecksumChain.line(ChecksumChain.PREVIOUS + previousBytes);
   }
 
@@ -166,7 +183,7 @@ final class SegmentWriter implements AofSink {
     link = null;
     fileBytes = bytes;
     syncedBytes = bytes;
-    written = new Place(written.appendedBytes, written.streamOffset, bytes, -1);
+    written = new Place(written.appendedBytes, written.streamOffset, bytes, null);
     lastSyncMs = env.clock().monotonicMs();
   }
 
@@ -174,8 +191,8 @@ final class SegmentWriter implements AofSink {
   void close() {
     buffer.clear();
     sealedBytes = 0;
-    annotatedOffset = -1;
-    durable = new Place(0, 0, 0, -1);
+    annotated = null;
+    durable = NOWHERE;
     annotations.reset(null);
     database = NO_DATABASE;
     postponedSinceMs = -1;
@@ -183,6 +200,7 @@ final class SegmentWriter implements AofSink {
     if (file != null) {
       DiskFile old = file;
       Place end = written;
+      int failedBefore = failedSyncs;
       file = null;
       inLane(
           () -> {
@@ -191,7 +209,11 @@ final class SegmentWriter implements AofSink {
             }
             return null;
           },
-          () -> syncedUpTo(end));
+          () -> {
+            if (failedSyncs == failedBefore) {
+              syncedUpTo(end);
+            }
+          });
     }
   }
 
@@ -272,32 +294,53 @@ final class SegmentWriter implements AofSink {
 
   // ---- to the file
 
+  /** See {@link AppendOnlyFile#syncInBackground}. */
+  void background(boolean wanted) {
+    if (background && !wanted) {
+      write(true);
+    }
+    background = wanted;
+  }
+
   /**
    * Writes what has been appended, and forces it to the device if it is time to.
    *
-   * @param force do not wait for a sync that runs
+   * @param force do not wait for a sync that runs, and leave nothing to a background fsync
    */
   void write(boolean force) {
-    if (file == null) {
+    if (!writeOut(force)) {
       return;
+    }
+    if (force && background) {
+      if (!isFlushed()) {
+        syncNow();
+      }
+    } else if (syncedBytes != fileBytes) {
+      syncIfDue();
+    }
+  }
+
+  /** False if effects are left in the buffer, or there is no file. */
+  private boolean writeOut(boolean force) {
+    if (file == null) {
+      return false;
     }
     boolean hasEffects = !buffer.isEmpty();
     if (hasEffects && !force && mustWait()) {
-      return;
+      return false;
     }
     // Losing an annotation alone loses no data, so it is not worth an fsync or a wait for one.
     boolean staysSynced = !hasEffects && syncedBytes == fileBytes;
-    if (writeFailure == null && (hasEffects || force || pendingSyncs == 0)) {
+    if (writeFailure == null && (hasEffects || force || running == null)) {
       staysSynced &= !annotate(force);
     }
     if (!buffer.isEmpty() && !writeBuffer()) {
-      return;
+      return false;
     }
     if (staysSynced) {
       syncedBytes = fileBytes;
-    } else {
-      syncIfDue();
     }
+    return true;
   }
 
   /** True if the annotation has a new view, which is as important as data. */
@@ -311,7 +354,7 @@ final class SegmentWriter implements AofSink {
     String line = annotations.next(current);
     if (line != null) {
       buffer.write(line.getBytes(StandardCharsets.ISO_8859_1));
-      annotatedOffset = current.offset();
+      annotated = current;
     }
     return newView;
   }
@@ -326,8 +369,11 @@ final class SegmentWriter implements AofSink {
 
   /** A write beside a sync of the same file may take as long as the sync. */
   private boolean mustWait() {
-    if (pendingSyncs == 0 || !syncsEverySecond()) {
+    if (running == null) {
       return false;
+    }
+    if (!syncsEverySecond()) {
+      return background && buffer.pendingBytes() < MAX_POSTPONED_BYTES;
     }
     long now = env.clock().monotonicMs();
     if (postponedSinceMs < 0) {
@@ -363,7 +409,7 @@ final class SegmentWriter implements AofSink {
       return false;
     }
     noteLatency(env.clock().monotonicNanos() - startNanos);
-    written = new Place(appendedBytes, owner.streamOffset(), fileBytes, annotatedOffset);
+    written = new Place(appendedBytes, owner.streamOffset(), fileBytes, annotated);
     if (writeFailure != null) {
       writeFailure = null;
       env.log().warning("AOF write error looks solved, Redis can write again.");
@@ -387,7 +433,7 @@ final class SegmentWriter implements AofSink {
 
   private void noteLatency(long nanos) {
     String circumstance =
-        pendingSyncs > 0
+        running != null
             ? "aof-write-pending-fsync"
             : owner.snapshotRuns() ? "aof-write-active-child" : "aof-write-alone";
     observed.spike(circumstance, nanos, env.clock());
@@ -450,14 +496,13 @@ final class SegmentWriter implements AofSink {
   // ---- to the device
 
   private void syncIfDue() {
-    if (settings.noAppendfsyncOnRewrite.get() && owner.snapshotRuns()) {
+    if (background) {
+      syncLater();
+    } else if (settings.noAppendfsyncOnRewrite.get() && owner.snapshotRuns()) {
       return;
-    }
-    if (syncsAlways()) {
+    } else if (syncsAlways()) {
       syncNow();
-    } else if (syncsEverySecond()
-        && pendingSyncs == 0
-        && env.clock().monotonicMs() - lastSyncMs >= SYNC_EVERY_MS) {
+    } else if (syncsEverySecond() && env.clock().monotonicMs() - lastSyncMs >= SYNC_EVERY_MS) {
       syncLater();
     }
   }
@@ -466,24 +511,38 @@ final class SegmentWriter implements AofSink {
     long startNanos = env.clock().monotonicNanos();
     if (syncFile()) {
       observed.spike("aof-fsync-always", env.clock().monotonicNanos() - startNanos, env.clock());
-      lastSyncMs = env.clock().monotonicMs();
-      syncedUpTo(written);
     }
   }
 
   private boolean syncFile() {
+    long startMs = env.clock().monotonicMs();
     try {
       file.sync();
     } catch (IOException e) {
       syncFailed(e);
       return false;
     }
+    lastSyncMs = env.clock().monotonicMs();
+    latency.record(lastSyncMs - startMs);
     syncedBytes = fileBytes;
-    durable = written;
+    Sync done = new Sync(file, written);
+    if (running == null) {
+      confirm(done);
+    } else {
+      running = done; // The kernel reports a failure only once, and the job may have received it.
+    }
     return true;
   }
 
+  private void confirm(Sync done) {
+    if (done.file == file) {
+      durable = done.end;
+    }
+    syncedUpTo(done.end);
+  }
+
   private void syncFailed(Exception failure) {
+    failedSyncs++;
     markForRewrite();
     if (syncsAlways() && owner.isPrimary()) {
       env.log()
@@ -508,12 +567,18 @@ final class SegmentWriter implements AofSink {
     }
   }
 
+  /** Starts an fsync in a job, unless one is running. */
   private void syncLater() {
+    if (running != null) {
+      return;
+    }
     DiskFile behind = file;
-    Place end = written;
+    long startNanos = env.clock().monotonicNanos();
+    int failedBefore = failedSyncs;
+    running = new Sync(file, written);
     syncedBytes = fileBytes;
     lastSyncMs = env.clock().monotonicMs();
-    pendingSyncs++;
+    latency.backgroundStarted();
     env.offload()
         .submit(
             LANE,
@@ -522,15 +587,28 @@ final class SegmentWriter implements AofSink {
               return null;
             },
             (unused, failure) -> {
-              pendingSyncs--;
-              // The kernel reports a failure only once, so it counts for a closed file too.
-              if (failure != null && file != null) {
-                syncFailed(failure);
-              } else if (behind == file) {
-                durable = end.fileBytes > durable.fileBytes ? end : durable;
-                syncedUpTo(end);
+              if (background) {
+                long nanos = env.clock().monotonicNanos() - startNanos;
+                observed.spike("aof-fsync-always", nanos, env.clock());
               }
+              syncEnded(failure, failedSyncs != failedBefore);
             });
+  }
+
+  private void syncEnded(Exception failure, boolean anotherFailed) {
+    Sync done = running;
+    running = null;
+    latency.backgroundEnded();
+    if (failure == null) {
+      if (!anotherFailed) {
+        confirm(done);
+      }
+    } else if (file != null) {
+      syncFailed(failure); // The kernel reports it only once, so it counts for a closed file too.
+    } else {
+      failedSyncs++;
+      env.log().warning("Fail to fsync the AOF file: " + failure.getMessage());
+    }
   }
 
   /** A new base holds everything before the current file, also what an abandoned one lacked. */
@@ -550,8 +628,7 @@ final class SegmentWriter implements AofSink {
     if (file == null) {
       return true;
     }
-    write(true);
-    return file != null && buffer.isEmpty() && syncFile();
+    return writeOut(true) && syncFile();
   }
 
   // ---- what others ask
@@ -563,7 +640,7 @@ final class SegmentWriter implements AofSink {
 
   /** True if nothing waits to be written or fsynced. */
   boolean isFlushed() {
-    return buffer.isEmpty() && syncedBytes == fileBytes && pendingSyncs == 0;
+    return buffer.isEmpty() && syncedBytes == fileBytes && running == null;
   }
 
   /** Length of the file. */
@@ -577,7 +654,16 @@ final class SegmentWriter implements AofSink {
   }
 
   int pendingSyncs() {
-    return pendingSyncs;
+    return running == null ? 0 : 1;
+  }
+
+  FsyncLatency latency() {
+    return latency;
+  }
+
+  /** True if a background fsync has yet to cover some of the first {@code bytes} appended. */
+  boolean owesSync(long bytes) {
+    return background && !isSynced(bytes);
   }
 
   long delayedSyncs() {
@@ -600,9 +686,9 @@ final class SegmentWriter implements AofSink {
     return isSynced(appendedBytes) ? owner.streamOffset() : synced.streamOffset;
   }
 
-  /** The replication offset of the last annotation that has been fsynced, or -1. */
-  long durableOffset() {
-    return durable.annotatedOffset;
+  /** The position in the last annotation that has been fsynced, or null. */
+  Position durablePosition() {
+    return durable.annotated;
   }
 
   /** Waits so long before each write: a lever of tests. */
