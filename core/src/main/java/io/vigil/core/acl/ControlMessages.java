@@ -42,7 +42,7 @@ final class ControlMessages {
   }
 
   private static Denial checkReplconf(Identity user, Arguments words, int index) {
-    if (words.is(index, "VOTER")) {
+    if (words.is(index, "VOTER") || words.is(index, "REDIAL")) {
       return user.mayRun("psync") ? null : Denial.lacking("psync");
     }
     for (String message : FROM_SENTINELS) {

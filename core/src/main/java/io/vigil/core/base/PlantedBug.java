@@ -23,6 +23,8 @@ public enum PlantedBug {
   REPLICAS_NOT_FENCED,
   /** Whoever answers at a member's address is taken for that member. */
   GROUP_NOT_CHECKED,
+  /** After a network outage, a link waits for TCP's next retransmission. */
+  SILENT_LINK_NOT_REDIALLED,
   /** A partial resynchronisation starts one byte late. */
   BACKLOG_OFF_BY_ONE,
   /** A write that changes nothing, such as a retry, is acknowledged without waiting. */

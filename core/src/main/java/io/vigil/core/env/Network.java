@@ -18,6 +18,11 @@ public interface Network {
    */
   Connection connect(ConnectTarget target, ConnectionEvents events);
 
+  /** The same for a connection that carries no bytes, and only shows that the peer is reachable. */
+  default Connection probe(ConnectTarget target, ConnectionEvents events) {
+    return connect(target, events);
+  }
+
   /**
    * Says what TLS is made with from now on, and reads the files. On failure nothing changes.
    *

@@ -1,5 +1,6 @@
 package io.vigil.core.link;
 
+import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Clock;
@@ -21,9 +22,20 @@ import java.util.function.Consumer;
  *        +-------------------^
  * </pre>
  *
- * <p>A link is used once. After it has closed no hook runs, and commands are dropped.
+ * <p>A link is used once. After it has closed no hook runs, and commands are dropped. A dialed link
+ * that stays silent after a network outage ends with {@link #AFTER_OUTAGE}; see {@link
+ * OutageWatch}.
  */
 public abstract class Link implements ConnectionEvents {
+  /** The reason for closing a link whose owner should redial at once. */
+  public static final String AFTER_OUTAGE = "still silent after a network outage";
+
+  /** The tolerated silence while the peer owes nothing. */
+  protected static final long UNLIMITED = Long.MAX_VALUE;
+
+  /** TCP's own retransmissions are less than a second apart until then. */
+  protected static final long REPLY_OVERDUE_MS = 1_000;
+
   static final byte[] CRLF = {'\r', '\n'};
 
   private final Clock clock;
@@ -31,6 +43,7 @@ public abstract class Link implements ConnectionEvents {
   private long lastHeardMs;
   private Connection connection;
   private ReplyReader reader;
+  private OutageWatch watch;
   private boolean opened;
   private boolean closed;
 
@@ -52,6 +65,16 @@ public abstract class Link implements ConnectionEvents {
   /** The connection could not be made or has ended, other than by {@link #close}. */
   protected abstract void onClosed(String reason);
 
+  /** How long the open link may be silent, since {@link #expectBytes} or the last bytes. */
+  protected long toleratedSilenceMs() {
+    return UNLIMITED;
+  }
+
+  /** The peer is reachable again, but this link is silent. Repeats until either changes. */
+  protected void onOutageEnded() {
+    abort(AFTER_OUTAGE);
+  }
+
   /** Starts to connect. No hook runs inside this call. */
   public final void dial(Dialer dialer, Address peer, LinkPolicy policy) {
     ConnectTarget target =
@@ -62,6 +85,10 @@ public abstract class Link implements ConnectionEvents {
             policy.connectTimeoutMs(),
             dialer.tls());
     connection = dialer.env().network().connect(target, this);
+    if (policy.probeMs() > 0 && !dialer.env().hasBug(PlantedBug.SILENT_LINK_NOT_REDIALLED)) {
+      watch = new OutageWatch(this, dialer, peer, policy.probeMs());
+      watch.expect();
+    }
   }
 
   /** Uses a connection that the peer has made, instead of dialing. */
@@ -111,6 +138,22 @@ public abstract class Link implements ConnectionEvents {
   /** Restarts the silence, as is needed while this side does not read. */
   protected final void heard() {
     lastHeardMs = clock.monotonicMs();
+    if (watch != null) {
+      watch.heard();
+    }
+  }
+
+  /** The peer owes bytes from now on, within {@link #toleratedSilenceMs}. */
+  protected final void expectBytes() {
+    if (watch != null && isOpen()) {
+      watch.expect();
+    }
+  }
+
+  private void stopWatch() {
+    if (watch != null) {
+      watch.stop();
+    }
   }
 
   /** True if nothing has arrived for longer than the policy allows. */
@@ -200,7 +243,9 @@ public abstract class Link implements ConnectionEvents {
   public final void opened() {
     if (!closed) {
       opened = true;
+      stopWatch();
       heard();
+      expectBytes();
       onOpened();
     }
   }
@@ -226,6 +271,7 @@ public abstract class Link implements ConnectionEvents {
   public final void closed(String reason) {
     if (!closed) {
       closed = true;
+      stopWatch();
       onClosed(reason);
     }
   }
@@ -234,6 +280,7 @@ public abstract class Link implements ConnectionEvents {
   public void close(String reason) {
     if (!closed) {
       closed = true;
+      stopWatch();
       connection.close(reason);
     }
   }

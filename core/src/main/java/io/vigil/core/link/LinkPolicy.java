@@ -8,9 +8,16 @@ package io.vigil.core.link;
  * @param graceMs a link is not stale until it is older than this
  * @param redialMs the interval between attempts; 0 where the owner dials on demand or on its
  *     periodic tick. {@link Backoff} adds to it after a failed sync.
+ * @param probeMs the interval between probes of an {@link OutageWatch}; 0 for a link that is not
+ *     worth redialing
  */
-public record LinkPolicy(long connectTimeoutMs, long silenceMs, long graceMs, long redialMs) {
+public record LinkPolicy(
+    long connectTimeoutMs, long silenceMs, long graceMs, long redialMs, long probeMs) {
   private static final long NO_GRACE = -1;
+  private static final long PROBE_MS = 250;
+
+  /** Limits a node to 100 probes a second when all of a large cluster is unreachable. */
+  private static final long PROBE_MS_PER_NODE = 10;
 
   /** The shortest time allowed for a connection or an exchange on the cluster bus. */
   public static final long MIN_BUS_TIMEOUT_MS = 1_000;
@@ -23,9 +30,13 @@ public record LinkPolicy(long connectTimeoutMs, long silenceMs, long graceMs, lo
   /** Checks whether a former primary is back. */
   public static final LinkPolicy SENTINEL_PROBE = timeout(SENTINEL_CONNECT_TIMEOUT_MS);
 
+  public LinkPolicy(long connectTimeoutMs, long silenceMs, long graceMs, long redialMs) {
+    this(connectTimeoutMs, silenceMs, graceMs, redialMs, PROBE_MS);
+  }
+
   /** One timeout for connecting and for silence: MIGRATE and slot migration. */
   public static LinkPolicy timeout(long timeoutMs) {
-    return new LinkPolicy(timeoutMs, timeoutMs, NO_GRACE, 0);
+    return new LinkPolicy(timeoutMs, timeoutMs, NO_GRACE, 0, 0);
   }
 
   /**
@@ -35,7 +46,7 @@ public record LinkPolicy(long connectTimeoutMs, long silenceMs, long graceMs, lo
   public static LinkPolicy replication(long timeoutMs, boolean managed) {
     return managed
         ? new LinkPolicy(Math.min(timeoutMs, 4_000), timeoutMs, NO_GRACE, 100)
-        : timeout(timeoutMs);
+        : new LinkPolicy(timeoutMs, timeoutMs, NO_GRACE, 0);
   }
 
   /** Between the data nodes of a group in strong mode. */
@@ -43,9 +54,9 @@ public record LinkPolicy(long connectTimeoutMs, long silenceMs, long graceMs, lo
     return new LinkPolicy(1_000, 2_000, NO_GRACE, pollPeriodMs);
   }
 
-  public static LinkPolicy clusterBus(long nodeTimeoutMs) {
+  public static LinkPolicy clusterBus(long nodeTimeoutMs, int nodes) {
     return new LinkPolicy(
-        Math.max(nodeTimeoutMs, MIN_BUS_TIMEOUT_MS), nodeTimeoutMs / 2, nodeTimeoutMs, 0);
+        Math.max(nodeTimeoutMs, MIN_BUS_TIMEOUT_MS), nodeTimeoutMs / 2, nodeTimeoutMs, 0, Math.max(PROBE_MS, nodes * PROBE_MS_PER_NODE));
   }
 
   public static LinkPolicy sentinelCommands(long downAfterMs, long graceMs, long pingPeriodMs) {

@@ -88,7 +88,15 @@ public final class RespLink extends Link {
   private void expect(ReplyHandler handler) {
     if (!isClosed()) {
       expected.add(handler);
+      if (expected.size() == 1) {
+        expectBytes();
+      }
     }
+  }
+
+  @Override
+  protected long toleratedSilenceMs() {
+    return expected.isEmpty() ? UNLIMITED : REPLY_OVERDUE_MS;
   }
 
   /** Sends a request around a long argument, which is moved out of {@code payload}. */
@@ -109,7 +117,7 @@ public final class RespLink extends Link {
     payload.moveTo(output);
     output.write(CRLF);
     after.forEach(argument -> writeBulk(output, argument));
-    expected.add(handler);
+    expect(handler);
     connection().flush();
   }
 

@@ -14,6 +14,13 @@ public record SyncOffer(Position start, String previousId, String voter) {
   public static final String VOTER_CAPABILITY = "vigil-voter=";
   public static final String CAPABILITY = "vigil-position=";
   public static final String REWIND_CAPABILITY = "vigil-rewind=";
+
+  /** Asks for keepalives. Its token is the same on all links of one replica process. */
+  public static final String LINK_CAPABILITY = "vigil-link=";
+
+  /** The line before the reply to PSYNC with which a primary promises them. */
+  public static final String SENDS_KEEPALIVES = "+KEEPALIVES";
+
   public static final String PREFIX = "+POSITION ";
 
   /** Returns null for a malformed line. */

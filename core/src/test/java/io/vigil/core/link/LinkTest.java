@@ -106,6 +106,49 @@ final class LinkTest implements RespLink.Events {
     assertThat(events).isEmpty();
   }
 
+  private RespLink awaitingReply() {
+    LinkPolicy policy = LinkPolicy.replication(60_000, false);
+    RespLink link = RespLink.connect(dialer, PEER, policy, this);
+    link.opened();
+    link.send(noted("PING"), "PING");
+    return link;
+  }
+
+  @Test
+  void aSilentLinkEndsOnceAProbeGetsThroughAfterALostOne() {
+    awaitingReply();
+    env.advanceMs(5_000);
+    assertThat(events).containsExactly("opened");
+
+    env.probes().getLast().accept();
+    env.advanceMs(100);
+
+    assertThat(events).containsExactly("opened", "closed: " + Link.AFTER_OUTAGE);
+  }
+
+  @Test
+  void aLinkToASlowPeerIsKeptAndProbedEverLessOften() {
+    RespLink link = awaitingReply();
+    int accepted = 0;
+    for (int i = 0; i < 600; i++) {
+      env.advanceMs(100);
+      while (accepted < env.probes().size()) {
+        env.probes().get(accepted++).accept();
+      }
+    }
+    assertThat(link.isOpen()).isTrue();
+    assertThat(accepted).isBetween(5, 15);
+  }
+
+  @Test
+  void aDialThatAProbeOvertakesEnds() {
+    RespLink.connect(dialer, PEER, LinkPolicy.replication(60_000, false), this);
+    env.advanceMs(250);
+    env.probes().getLast().accept();
+    env.advanceMs(100);
+    assertThat(events).containsExactly("closed: " + Link.AFTER_OUTAGE);
+  }
+
   @Test
   void rawLinkGetsBytesUnparsedAndClosesOnce() {
     Link link = new RawLink();
@@ -190,7 +233,7 @@ final class LinkTest implements RespLink.Events {
 
   @Test
   void isNotStaleWithinItsGracePeriod() {
-    LinkPolicy policy = LinkPolicy.clusterBus(2_000);
+    LinkPolicy policy = LinkPolicy.clusterBus(2_000, 3);
     RespLink link = open(Credentials.NONE);
     env.advanceMs(2_000);
     assertThat(link.isStale(policy, 60_000)).isFalse();

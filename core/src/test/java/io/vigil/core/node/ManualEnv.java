@@ -30,6 +30,7 @@ public final class ManualEnv implements Clock, Timers, Log, Host, Network, Offlo
   private final Deque<Runnable> jobs = new ArrayDeque<>();
   private final List<String> logged = new ArrayList<>();
   private final List<TestClient> outgoing = new ArrayList<>();
+  private final List<TestClient> probes = new ArrayList<>();
   private String lastSource;
   private final Rng random = new Rng(7);
   private long nowNanos = 1_000_000_000L;
@@ -132,6 +133,11 @@ public final class ManualEnv implements Clock, Timers, Log, Host, Network, Offlo
     return outgoing;
   }
 
+  /** The same for reachability probes, which are lost unless the test accepts them. */
+  public List<TestClient> probes() {
+    return probes;
+  }
+
   /** Log lines so far, without level. */
   public List<String> logged() {
     return logged;
@@ -215,6 +221,14 @@ public final class ManualEnv implements Clock, Timers, Log, Host, Network, Offlo
     TestClient peer = new TestClient(this, target.host() + ":" + target.port());
     peer.connect(events);
     outgoing.add(peer);
+    return peer;
+  }
+
+  @Override
+  public Connection probe(ConnectTarget target, ConnectionEvents events) {
+    TestClient peer = new TestClient(this, target.host() + ":" + target.port());
+    peer.connect(events);
+    probes.add(peer);
     return peer;
   }
 

@@ -93,7 +93,11 @@ public final class Bus implements BusLink.Events {
     link.dial(
         new Dialer(env, settings.bindSourceAddr.orNull(), settings.tlsCluster.get()),
         new Address(node.address().host(), node.address().busPort()),
-        LinkPolicy.clusterBus(settings.clusterNodeTimeoutMs.get()));
+        linkPolicy());
+  }
+
+  public LinkPolicy linkPolicy() {
+    return LinkPolicy.clusterBus(settings.clusterNodeTimeoutMs.get(), outbound.size());
   }
 
   /** {@code link}, made by another node, is one of {@code node}; an older one of it goes. */
@@ -178,6 +182,9 @@ public final class Bus implements BusLink.Events {
 
   private void send(BusLink link, BusMessage.Type type, byte[] bytes) {
     sent[type.ordinal()]++;
+    if (type == BusMessage.Type.PING || type == BusMessage.Type.MEET) {
+      link.expectPong();
+    }
     link.send(bytes);
   }
 

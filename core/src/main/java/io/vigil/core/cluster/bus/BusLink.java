@@ -34,6 +34,7 @@ public final class BusLink extends Link {
 
   private long chargedBytes;
   private long messagesReceived;
+  private boolean awaitsPong;
 
   /** Whose link it is; null while the other side has not said who it is. */
   ClusterNode node;
@@ -85,6 +86,18 @@ public final class BusLink extends Link {
       connection().output().writeShared(message, 0, message.length);
       connection().flush();
     }
+  }
+
+  void expectPong() {
+    if (!awaitsPong) {
+      awaitsPong = true;
+      expectBytes();
+    }
+  }
+
+  @Override
+  protected long toleratedSilenceMs() {
+    return awaitsPong ? REPLY_OVERDUE_MS : UNLIMITED;
   }
 
   @Override
@@ -189,6 +202,7 @@ public final class BusLink extends Link {
     }
     if (message != null) {
       messagesReceived++;
+      awaitsPong &= message.type() != BusMessage.Type.PONG;
       events.received(this, message);
     }
   }

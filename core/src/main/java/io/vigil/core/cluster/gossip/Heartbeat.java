@@ -7,7 +7,6 @@ import io.vigil.core.cluster.bus.BusMessage.Type;
 import io.vigil.core.cluster.local.ClusterContext;
 import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.cluster.topology.NodeFlag;
-import io.vigil.core.link.LinkPolicy;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -134,7 +133,7 @@ public final class Heartbeat {
     long silentMs = Math.min(nowMs - node.pingSentMs(), nowMs - node.dataReceivedMs());
     if (node.hasLink()
         && waits
-        && bus.outbound(node).isStale(LinkPolicy.clusterBus(context.timeoutMs()), silentMs)) {
+        && bus.outbound(node).isStale(bus.linkPolicy(), silentMs)) {
       // Perhaps it is the connection: the next one is made at the next tick.
       bus.drop(bus.outbound(node), "no answer");
     }

@@ -69,6 +69,7 @@ public final class PrimarySide {
   private Timer timer;
   private final LostTail tail;
   private final WriterBrake brake;
+  private final ReplicaRedial redial;
 
   /** What the owner of the node's role makes of the replicas. */
   public interface Group {
@@ -109,6 +110,7 @@ public final class PrimarySide {
     this.fullSync = new FullSync(env, this, settings, persistence);
     this.moduleTypes = new ModuleTypeGate(persistence, stream, settings, role::isReplica);
     this.waiting = new WaitingClients(this);
+    this.redial = new ReplicaRedial(this, stream, settings);
     this.spill = new BacklogSpill(env, stream, settings);
     this.noReplicasSinceMs = nowMs();
     stream.onAppend(this::appended);
@@ -152,6 +154,10 @@ public final class PrimarySide {
   /** More of what this node wrote is on its own device: who waits for that may be answered. */
   public void moreSaved() {
     waiting.acknowledged();
+  }
+
+  public ReplicaRedial redial() {
+    return redial;
   }
 
   public WaitingClients waiting() {
@@ -238,6 +244,8 @@ public final class PrimarySide {
       of(session).position = Position.parse(capability.substring(SyncOffer.CAPABILITY.length()));
     } else if (capability.startsWith(SyncOffer.REWIND_CAPABILITY)) {
       of(session).branch = capability.substring(SyncOffer.REWIND_CAPABILITY.length());
+    } else if (capability.startsWith(SyncOffer.LINK_CAPABILITY)) {
+      of(session).linkToken = capability.substring(SyncOffer.LINK_CAPABILITY.length());
     } else if (capability.startsWith(SyncOffer.VOTER_CAPABILITY)) {
       of(session).voter = capability.substring(SyncOffer.VOTER_CAPABILITY.length());
     } else {
@@ -282,6 +290,7 @@ public final class PrimarySide {
       replica.streamsOnAcknowledgement = false;
       scheduleFlush();
     }
+    redial.acknowledged(replica);
     waiting.acknowledged();
     group.acknowledged(first);
   }
@@ -318,7 +327,10 @@ public final class PrimarySide {
   public void psync(Session session, String id, long offset) {
     Replica replica = of(session);
     log().notice("Replica " + replica.name() + " asks for synchronization");
-    if (continues(replica, id, offset)) {
+    redial.greet(replica);
+    boolean continued = continues(replica, id, offset);
+    redial.closeEarlierLinks(replica);
+    if (continued) {
       counters.partialSyncs++;
       return;
     }
@@ -544,7 +556,7 @@ public final class PrimarySide {
     long needed = fullSync.neededFrom();
     for (Replica replica : replicas.values()) {
       if (replica.cursor != null) {
-        needed = Math.min(needed, replica.cursor.offset());
+        needed = Math.min(needed, redial.neededFrom(replica));
       }
     }
     stream.keepFrom(needed);

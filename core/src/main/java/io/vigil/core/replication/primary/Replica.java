@@ -31,6 +31,11 @@ public final class Replica implements Peer {
   /** Its status if it takes part in strong mode; else null. */
   String voter;
 
+  /** The argument of {@link SyncOffer#LINK_CAPABILITY}; null if it takes no keepalives. */
+  String linkToken;
+
+  long keepaliveMs = Long.MIN_VALUE / 2;
+
   boolean takesEndMark;
   boolean takesNewIds;
   boolean onlyDataFile;

@@ -36,6 +36,12 @@ import java.util.Locale;
 final class PrimaryLink extends Link implements SyncSource {
   private static final int LONGEST_LINE = 1024;
 
+  /** Keepalives are replies to acknowledgements, which are sent every second. */
+  private static final long KEEPALIVE_OVERDUE_MS = 1_300;
+
+  /** A dial that took this long to fail is repeated at once. Also the time allowed for a PSYNC. */
+  private static final long REDIAL_MS = 1_000;
+
   private final ReplicaSide side;
   private final ByteArrayOutputStream line = new ByteArrayOutputStream();
   private final ArrayDeque<Step> expected = new ArrayDeque<>();
@@ -44,6 +50,8 @@ final class PrimaryLink extends Link implements SyncSource {
   private String id = ReplicationStream.NO_ID;
   private long initialOffset = -1;
   private boolean isOldPrimary;
+  private boolean getsKeepalives;
+  private RedialCheck redialCheck;
 
   /** Null unless the primary is a Vigil node that knows positions. */
   private SyncOffer offer;
@@ -115,6 +123,7 @@ final class PrimaryLink extends Link implements SyncSource {
     side.enter(this, LinkState.HANDSHAKE);
     expected.add(Step.PING);
     send("PING");
+    expectBytes();
   }
 
   private void send(String... words) {
@@ -196,6 +205,8 @@ final class PrimaryLink extends Link implements SyncSource {
       fail(false);
     } else if (expected.peek() == Step.PSYNC && text.startsWith(SyncOffer.PREFIX)) {
       offer = SyncOffer.parse(text);
+    } else if (expected.peek() == Step.PSYNC && text.equals(SyncOffer.SENDS_KEEPALIVES)) {
+      getsKeepalives = true;
     } else {
       reply(expected.remove(), text);
     }
@@ -262,6 +273,7 @@ final class PrimaryLink extends Link implements SyncSource {
                 ReplicaFormats.moduleCapability(side.persistence.settings().types),
                 "capa",
                 SyncOffer.CAPABILITY + side.claim().encode()));
+    command.addAll(List.of("capa", SyncOffer.LINK_CAPABILITY + side.linkToken()));
     String voter = side.group.voterStatus();
     if (voter != null) {
       command.addAll(List.of("capa", SyncOffer.VOTER_CAPABILITY + voter));
@@ -296,6 +308,7 @@ final class PrimaryLink extends Link implements SyncSource {
       send("PSYNC", knownId, from, "FAILOVER");
     } else {
       send("PSYNC", knownId, from);
+      expectBytes();
     }
   }
 
@@ -493,6 +506,7 @@ final class PrimaryLink extends Link implements SyncSource {
     session.database(database);
     applier = new StreamApplier(side, session);
     side.connected(this);
+    expectBytes();
     if (!isOldPrimary) {
       sendAcknowledgement();
     }
@@ -539,6 +553,49 @@ final class PrimaryLink extends Link implements SyncSource {
     }
   }
 
+  // ---- network outages
+
+  /** A full sync is not worth starting again, and a PSYNC FAILOVER must not be repeated. */
+  @Override
+  protected long toleratedSilenceMs() {
+    if (phase == Phase.STREAM) {
+      return KEEPALIVE_OVERDUE_MS + (getsKeepalives ? 0 : side.settings.pingPeriodSeconds * 1000L);
+    }
+    boolean handsOver = expected.peek() == Step.PSYNC && side.group.asksToTakeOver();
+    return phase == Phase.LINES && !expected.isEmpty() && !handsOver ? REPLY_OVERDUE_MS : UNLIMITED;
+  }
+
+  @Override
+  protected void onOutageEnded() {
+    if (phase == Phase.CONNECTING || phase == Phase.LINES) {
+      log().notice("The MASTER is reachable again after a network outage.");
+      fail(true);
+    } else if (phase == Phase.STREAM && (redialCheck == null || !redialCheck.isPending())) {
+      cancelRedialCheck();
+      long silentSinceMs = lastHeardMs();
+      redialCheck = new RedialCheck(side, side.role.primary(), () -> redial(silentSinceMs));
+    }
+  }
+
+  private void redial(long silentSinceMs) {
+    if (lastHeardMs() != silentSinceMs) {
+      return;
+    }
+    log().notice("The link to the MASTER is " + AFTER_OUTAGE + ": replacing it.");
+    end(AFTER_OUTAGE);
+    // The primary keeps the backlog for this connection, so it must outlast the next PSYNC.
+    connection().pauseReading();
+    side.env.timers().schedule(REDIAL_MS, () -> close(AFTER_OUTAGE));
+    side.lost(this, true);
+  }
+
+  private void cancelRedialCheck() {
+    if (redialCheck != null) {
+      redialCheck.cancel();
+      redialCheck = null;
+    }
+  }
+
   // ---- the end
 
   @Override
@@ -561,7 +618,7 @@ final class PrimaryLink extends Link implements SyncSource {
       return;
     }
     boolean retry =
-        phase == Phase.PAYLOAD_HEADER || phase == Phase.PAYLOAD || phase == Phase.LOADING;
+        phase == Phase.PAYLOAD_HEADER || phase == Phase.PAYLOAD || phase == Phase.LOADING || (phase == Phase.CONNECTING && side.nowMs() - createdMs() >= REDIAL_MS);
     end(reason);
     side.lost(this, retry);
   }
@@ -586,6 +643,7 @@ final class PrimaryLink extends Link implements SyncSource {
 
   private void end(String reason) {
     phase = Phase.ENDED;
+    cancelRedialCheck();
     if (payload != null) {
       payload.abandon();
       payload = null;

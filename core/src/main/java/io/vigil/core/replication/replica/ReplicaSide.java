@@ -90,6 +90,7 @@ public final class ReplicaSide implements SyncTarget {
 
   private boolean owesAcknowledgement;
   private String syncError = "";
+  private String linkToken;
 
   private final LostTail tail;
   private final List<Runnable> afterScript = new ArrayList<>();
@@ -581,6 +582,14 @@ public final class ReplicaSide implements SyncTarget {
     link = new PrimaryLink(this, database);
     state = LinkState.CONNECTING;
     link.dial(settings.dialer(env), role.primary(), linkPolicy());
+  }
+
+  /** Lets a primary recognize the links of this process. */
+  String linkToken() {
+    if (linkToken == null) {
+      linkToken = Long.toHexString(env.entropy().nextLong());
+    }
+    return linkToken;
   }
 
   private LinkPolicy linkPolicy() {

@@ -1,5 +1,6 @@
 package io.vigil.core.sentinel.monitor;
 
+import io.vigil.core.link.Link;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
 import io.vigil.core.resp.Reply;
@@ -269,6 +270,9 @@ public final class InstanceLink {
     @Override
     public void closed(String reason) {
       forgetCommands();
+      if (Link.AFTER_OUTAGE.equals(reason)) {
+        drop(); // The subscription is owed nothing, so it cannot notice the outage itself.
+      }
       sentinel.events().debug("-cmd-link-reconnection", opener, reason);
       stepUsers();
     }
@@ -318,6 +322,9 @@ public final class InstanceLink {
     @Override
     public void closed(String reason) {
       subscription = null;
+      if (Link.AFTER_OUTAGE.equals(reason)) {
+        lastConnectMs = Long.MIN_VALUE / 2;
+      }
       sentinel.events().debug("-pubsub-link-reconnection", opener, reason);
       stepUsers();
     }
