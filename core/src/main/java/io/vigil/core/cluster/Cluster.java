@@ -1,5 +1,6 @@
 package io.vigil.core.cluster;
 
+import java.util.function.Predicate;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.Rng;
@@ -260,8 +261,12 @@ public final class Cluster {
   }
 
   /** Has a replica take this primary's place, if there is one that can; false where not. */
-  public boolean offerPlace() {
-    return ownsSlots() && failover.offerHandover();
+  public boolean offerPlace(Predicate<String> acceptsNodeId) {
+    return ownsSlots() && failover.offerHandover(acceptsNodeId);
+  }
+
+  public String nodeId() {
+    return map.myself().id();
   }
 
   public boolean hasReplicas() {

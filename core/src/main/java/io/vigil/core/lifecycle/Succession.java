@@ -65,7 +65,7 @@ public final class Succession {
       return false;
     }
     if (cluster != null) {
-      asked = cluster.offerPlace();
+      asked = cluster.offerPlace(id -> true);
       return asked;
     }
     byte[] id = services.runId().getBytes(StandardCharsets.ISO_8859_1);

@@ -1,5 +1,6 @@
 package io.vigil.core.node;
 
+import io.vigil.core.lifecycle.Relief;
 import io.vigil.core.acl.AccessControl;
 import io.vigil.core.cluster.Cluster;
 import io.vigil.core.command.common.Invocation;
@@ -177,6 +178,7 @@ public final class Node implements ServerRole {
     replication =
         new Replication(services, propagation, stream, persistence, aof, data, loading, execution);
     cluster = settings.clusterEnabled.get() ? new ClusterServer(this).cluster() : null;
+    replication.fitness.bind(new Relief(services, settings, cluster));
     migrate = newMigrate();
 
     memory = newMemoryUse();

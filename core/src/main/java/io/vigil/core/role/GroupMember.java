@@ -148,6 +148,7 @@ public final class GroupMember {
     node.primary.stop();
     node.restart.stop();
     node.fence.stop();
+    node.fitness.reset();
     node.consensus().stop();
     node.roleSwitch.stop();
     node.replica.stop();
@@ -232,6 +233,9 @@ public final class GroupMember {
     out.field("vigil_synced", lineage.isSynced() ? 1 : 0);
     out.field("vigil_fence_epoch", node.fence.isActive() ? node.fence.epoch() : 0);
     out.field("vigil_restart_check", node.restart.wireName());
+    if (node.restart.isLoading() && node.loading.isLoadingOwnFiles()) {
+      out.field("vigil_loading_offset", node.loading.endOffset());
+    }
     if (node.takeover.isWanted()) {
       out.field("vigil_restore_takeover", 1);
     }

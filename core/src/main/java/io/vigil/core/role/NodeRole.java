@@ -135,6 +135,7 @@ public final class NodeRole implements Role {
     node.replica.detach("REPLICAOF");
     enter(next, source);
     if (wasPrimary) {
+      node.fitness.reset();
       node.replica.demoted();
       node.restart.restoreLoadedId();
     }

@@ -31,6 +31,7 @@ public final class Replication {
   public final NodeRole role = new NodeRole(this);
   public final ServiceState service = new ServiceState(this);
   public final GroupMember member = new GroupMember(this);
+  public final Fitness fitness = new Fitness(this);
   public final ReplicaSide replica;
   public final PrimarySide primary;
   public final Lineage lineage;

@@ -219,6 +219,10 @@ public final class ReplicationCommands {
           boolean saves = i + 3 < in.count() && in.is(i + 2, "FACK") && in.isInteger(i + 3);
           long savedOffset = saves ? in.integer(i + 3) : 0;
           primary.acknowledged(in.session(), in.integer(i + 1), savedOffset);
+          int disk = saves ? i + 4 : i + 2;
+          if (disk + 3 < in.count() && in.is(disk, "DISK") && in.is(disk + 2, "NODE")) {
+            node.fitness.reported(in.session(), in.text(disk + 1), in.text(disk + 3));
+          }
         }
         return;
       }

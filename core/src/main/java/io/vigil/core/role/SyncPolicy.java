@@ -1,5 +1,6 @@
 package io.vigil.core.role;
 
+import java.util.List;
 import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.View;
@@ -74,6 +75,11 @@ record SyncPolicy(Replication node) implements ReplicaGroup {
   @Override
   public long acknowledgement() {
     return consensus().handshakes().acknowledgement();
+  }
+
+  @Override
+  public List<String> diskReport() {
+    return node.fitness.report();
   }
 
   @Override

@@ -67,12 +67,12 @@ final class FailoverTest {
   @Test
   void aPrimaryThatEndsGivesItsPlaceToTheReplicaWithMostData() {
     formWithTwoReplicas();
-    assertThat(member(1).cluster.offerPlace()).as("without a replica").isFalse();
+    assertThat(member(1).cluster.offerPlace(id -> true)).as("without a replica").isFalse();
     member(0).offset = 100;
     member(3).offset = 50;
     member(4).offset = 99;
     net.passMs(2000);
-    assertThat(member(0).cluster.offerPlace()).isTrue();
+    assertThat(member(0).cluster.offerPlace(id -> true)).isTrue();
     net.passMs(100);
     assertThat(member(0).writesPaused).isTrue();
     assertThat(member(0).cluster.awaitsSuccessor()).isTrue();
@@ -87,7 +87,7 @@ final class FailoverTest {
   void aPrimaryThatEndsDoesNotWaitLongForAReplicaThatIsSilent() {
     net.form(3, 1);
     member(3).occupied = true;
-    assertThat(member(0).cluster.offerPlace()).isTrue();
+    assertThat(member(0).cluster.offerPlace(id -> true)).isTrue();
     net.passMs(999);
     assertThat(member(0).cluster.awaitsSuccessor()).isTrue();
     net.passMs(1);

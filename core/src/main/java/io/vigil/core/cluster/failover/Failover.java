@@ -1,5 +1,6 @@
 package io.vigil.core.cluster.failover;
 
+import java.util.function.Predicate;
 import io.vigil.core.base.Rng;
 import io.vigil.core.cluster.bus.Bus;
 import io.vigil.core.cluster.bus.BusLink;
@@ -130,8 +131,8 @@ public final class Failover implements MembershipListener {
   }
 
   /** Asks the best replica to take over; false if there is none. */
-  public boolean offerHandover() {
-    return handover.offer();
+  public boolean offerHandover(Predicate<String> acceptsNodeId) {
+    return handover.offer(acceptsNodeId);
   }
 
   /** True while a handover is offered or running. */
@@ -168,7 +169,7 @@ public final class Failover implements MembershipListener {
     } else if (message.type() == Type.HANDOVER && sender.primary() == context.myself()) {
       context.whenFree(() -> handover.asked(sender, link));
     } else if (message.type() == Type.HANDOVER && sender == context.myself().primary()) {
-      context.log().warning("Our master is shutting down and asks this replica to take over.");
+      context.log().warning("Our master is shutting down or unfit, and asks this replica to take over.");
       context.whenFree(() -> handover.begin(false));
     }
   }

@@ -1,5 +1,6 @@
 package io.vigil.core.cluster.failover;
 
+import java.util.function.Predicate;
 import io.vigil.core.cluster.bus.BusLink;
 import io.vigil.core.cluster.bus.BusMessage;
 import io.vigil.core.cluster.local.ClusterContext;
@@ -22,7 +23,7 @@ import io.vigil.core.session.ClientPause.Purpose;
  * With a longer {@code cluster-manual-failover-timeout}, a replica that has not caught up tries
  * again.
  *
- * <p>A primary that is about to end sends HANDOVER to its best replica, and all goes as above.
+ * <p>A primary that is unfit or about to end sends HANDOVER to its best replica, and all goes as above.
  * Redis passes over such a message from a primary.
  */
 final class Handover {
@@ -187,8 +188,8 @@ final class Handover {
   }
 
   /** Offers this node's place to the replica with the most data; false where there is none. */
-  boolean offer() {
-    ClusterNode best = failover.ranking.successor();
+  boolean offer(Predicate<String> acceptsNodeId) {
+    ClusterNode best = failover.ranking.successor(acceptsNodeId);
     if (best == null) {
       return false;
     }

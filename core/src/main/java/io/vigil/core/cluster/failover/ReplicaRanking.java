@@ -81,9 +81,10 @@ final class ReplicaRanking {
    * The replica that this primary should hand over to, or null. Gossip lags, so one last seen
    * unsynced is still a candidate; it checks for itself.
    */
-  ClusterNode successor() {
+  ClusterNode successor(Predicate<String> acceptsNodeId) {
     return context.myself().replicas().stream()
         .filter(replica -> Health.answers(replica) && !replica.is(NodeFlag.NO_FAILOVER))
+        .filter(replica -> acceptsNodeId.test(replica.id()))
         .reduce(
             BinaryOperator.maxBy(
                 Comparator.comparing(ClusterNode::mayBeSynced)

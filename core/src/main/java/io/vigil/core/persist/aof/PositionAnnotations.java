@@ -1,5 +1,8 @@
 package io.vigil.core.persist.aof;
 
+import io.vigil.core.env.Disk.DiskFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import io.vigil.core.propagation.Position;
 
 /**
@@ -26,6 +29,9 @@ public final class PositionAnnotations {
 
   /** Redis cannot load a line of 1,024 bytes. */
   private static final int VIEW_LINE_CHARS = 900;
+
+  /** Room for an annotation and the checksum after it. */
+  private static final int TAIL_BYTES = 4096;
 
   private Position last;
 
@@ -100,6 +106,25 @@ public final class PositionAnnotations {
         commandsFollow = false;
       }
     }
+  }
+
+  /** The offset in the last annotation, without loading the file; -1 unless it is near the end. */
+  public static long lastOffset(DiskFile file) throws IOException {
+    byte[] bytes = new byte[(int) Math.min(file.size(), TAIL_BYTES)];
+    file.seek(file.size() - bytes.length);
+    int length = file.readFully(bytes, 0, bytes.length);
+    String[] lines = new String(bytes, 0, length, StandardCharsets.ISO_8859_1).split("\r\n", -1);
+    // The last element is an unfinished line. Only annotations may follow the one that counts.
+    for (int i = lines.length - 2; i >= 0 && lines[i].startsWith("#"); i--) {
+      if (lines[i].startsWith(OFFSET)) {
+        return Position.number(lines[i].substring(OFFSET.length()));
+      }
+      if (lines[i].startsWith(FULL)) {
+        Position position = Position.parse(lines[i].substring(FULL.length()));
+        return position == null ? -1 : position.offset();
+      }
+    }
+    return -1;
   }
 
   /** The position of all that was read, or null if the files name none. */

@@ -1,5 +1,6 @@
 package io.vigil.core.persist.load;
 
+import io.vigil.core.persist.aof.PositionAnnotations;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
@@ -53,6 +54,9 @@ public final class AofLoad {
   private List<Segment> segments;
   private int index;
   private boolean resumes;
+
+  /** No incremental AOF has any content. */
+  private boolean endsWithBase = true;
 
   // The file that is being read.
   private Segment segment;
@@ -144,9 +148,14 @@ public final class AofLoad {
       return;
     }
     long totalBytes = 0;
+    long endOffset = -1;
     for (Segment each : segments) {
       try (DiskFile file = env.disk().open(files.path(each.name()))) {
         totalBytes += file.size();
+        if (each.kind() != Manifest.Kind.BASE && file.size() > 0) {
+          endsWithBase = false;
+          endOffset = PositionAnnotations.lastOffset(file);
+        }
       } catch (IOException e) {
         fail(
             "Unable to obtain the AOF file " + each.name() + " length. stat: " + reason(each, e),
@@ -155,6 +164,7 @@ public final class AofLoad {
       }
     }
     state.begin(totalBytes, false);
+    state.endOffset(endOffset);
     // What was there goes, and nothing takes its place yet.
     data.loadBeside().commit();
     open();
@@ -273,6 +283,9 @@ public final class AofLoad {
       return commands.run(array, offset, length);
     }
     long keys = base.take(array, offset, length);
+    if (endsWithBase) {
+      state.endsAt(base.facts().position());
+    }
     if (!base.reader.isDone()) {
       return keys;
     }

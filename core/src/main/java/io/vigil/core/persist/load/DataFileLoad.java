@@ -96,6 +96,7 @@ final class DataFileLoad extends DataFileVisitor {
   private void step() {
     try {
       if (steps.step((array, offset, length) -> feed(reader, array, offset, length))) {
+        state.endsAt(facts().position());
         env.timers().schedule(steps.delayMs(), this::step);
         return;
       }

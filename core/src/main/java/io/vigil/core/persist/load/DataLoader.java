@@ -89,6 +89,7 @@ public final class DataLoader {
     BiConsumer<Position, Origin> done =
         (position, origin) -> {
           record.started();
+          loading.ownFiles(false);
           if (damaged.awaitRepair()) {
             owner.repair(damaged::repaired);
           }
@@ -98,6 +99,7 @@ public final class DataLoader {
           }
         };
     if (settings.preloadFile.get().isEmpty()) {
+      loading.ownFiles(true);
       loadOwnFiles(isReplica, owner, position -> done.accept(position, Origin.OWN_FILES));
     } else {
       new Restore(env, settings, persistence, aof, loading, this).start(isReplica, owner, done);

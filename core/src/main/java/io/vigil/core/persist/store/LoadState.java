@@ -1,5 +1,6 @@
 package io.vigil.core.persist.store;
 
+import io.vigil.core.propagation.Position;
 import io.vigil.core.base.Pace;
 import io.vigil.core.env.Clock;
 import io.vigil.core.env.Timers;
@@ -28,6 +29,8 @@ public final class LoadState {
   private long startedSeconds;
   private long totalBytes;
   private long loadedBytes;
+  private boolean ownFiles;
+  private long endOffset = -1;
   private final Pace pace = new Pace(2 * 1024, 64 * 1024);
   private LongConsumer stepTimes = nanos -> {};
   private Runnable grown = () -> {};
@@ -112,6 +115,30 @@ public final class LoadState {
     growing = timers.schedule(YOUNG_MS, this::checkAge);
     totalBytes = bytes;
     loadedBytes = 0;
+    endOffset = -1;
+  }
+
+  /** Says whether the node is starting from the files of its last run, and not from a backup. */
+  public void ownFiles(boolean value) {
+    ownFiles = value;
+  }
+
+  public boolean isLoadingOwnFiles() {
+    return active && ownFiles;
+  }
+
+  /** The files that are being loaded end at this replication offset; -1 if that is unknown. */
+  public void endOffset(long offset) {
+    endOffset = offset;
+  }
+
+  /** The same from the head of an RDB file, which may name no position. */
+  public void endsAt(Position position) {
+    endOffset = position == null ? -1 : position.offset();
+  }
+
+  public long endOffset() {
+    return endOffset;
   }
 
   /** So many bytes have been loaded by now. */

@@ -513,16 +513,21 @@ final class PrimaryLink extends Link implements SyncSource {
   }
 
   void sendAcknowledgement() {
+    sendAcknowledgement(List.of());
+  }
+
+  private void sendAcknowledgement(List<String> more) {
     if (isOldPrimary) {
       return;
     }
     String offset = Long.toString(side.group.acknowledgement());
     long saved = side.savedOffset();
-    if (saved < 0) {
-      send("REPLCONF", "ACK", offset);
-    } else {
-      send("REPLCONF", "ACK", offset, "FACK", Long.toString(saved));
+    List<String> command = new ArrayList<>(List.of("REPLCONF", "ACK", offset));
+    if (saved >= 0) {
+      command.addAll(List.of("FACK", Long.toString(saved)));
     }
+    command.addAll(more);
+    send(command.toArray(String[]::new));
   }
 
   /** Bytes received of the stream, applied or not. */
@@ -533,7 +538,7 @@ final class PrimaryLink extends Link implements SyncSource {
   /** Once a second. */
   void tick() {
     if (phase == Phase.STREAM) {
-      sendAcknowledgement();
+      sendAcknowledgement(getsKeepalives ? side.group.diskReport() : List.of());
     } else if (phase == Phase.PAYLOAD || phase == Phase.LOADING) {
       // An empty line: a sign of life that cannot be cut in two.
       write("\n");

@@ -1,5 +1,6 @@
 package io.vigil.core.replication.replica;
 
+import java.util.List;
 import io.vigil.core.replication.SyncOffer;
 
 /** The decisions that a replica's link leaves to the owner of the node's role. */
@@ -35,6 +36,9 @@ public interface ReplicaGroup {
 
   /** The offset for an acknowledgement that is sent now. */
   long acknowledgement();
+
+  /** Arguments that tell a Vigil primary, with an acknowledgement, how this node's disk is. */
+  List<String> diskReport();
 
   /** True if each batch is acknowledged after its AOF write, whether or not the primary asks. */
   boolean acknowledgesBatches();

@@ -55,6 +55,12 @@ public final class InfoReport {
   private boolean hasKeys;
   private String restartCheck = "";
 
+  /** It has restarted and loads the files of its last run. */
+  boolean loadsOwnFiles;
+
+  /** The offset at which those files end; -1 if unknown. */
+  long loadingOffset = -1;
+
   /** A backup was restored on it that its group's primary lacks. */
   boolean holdsNewRestore;
 
@@ -172,6 +178,10 @@ public final class InfoReport {
       case "vigil_synced" -> synced = value.equals("1");
       case "vigil_restore_takeover" -> holdsNewRestore = value.equals("1");
       case "vigil_restart_check" -> restartCheck = value;
+      case "vigil_loading_offset" -> {
+        loadsOwnFiles = true;
+        loadingOffset = number(value, -1);
+      }
       case "replica_announced" -> announced = !value.equals("0");
       default -> takeReplica(field, value);
     }

@@ -1,5 +1,6 @@
 package io.vigil.core.sentinel.monitor;
 
+import io.vigil.core.sentinel.net.UnfitMessage;
 import io.vigil.core.link.Link;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
@@ -313,9 +314,13 @@ public final class InstanceLink {
         sentinel.receivedHello(payload, opener instanceof DataNode node && node.guardsHellos());
       } else if (channel.equals(LeavingMessage.CHANNEL)
           && opener instanceof MonitoredPrimary primary
-          && primary.report.knowsPositions() // Redis lets any application publish there.
-          && payload.equals(primary.report.runId)) {
-        primary.leaves();
+          && primary.report.knowsPositions()) { // Redis lets any application publish there.
+        UnfitMessage unfit = UnfitMessage.parse(payload);
+        if (payload.equals(primary.report.runId)) {
+          primary.leaves();
+        } else if (unfit != null && unfit.runId().equals(primary.report.runId)) {
+          primary.unfit().requested(unfit);
+        }
       }
     }
 

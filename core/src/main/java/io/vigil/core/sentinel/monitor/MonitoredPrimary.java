@@ -45,6 +45,7 @@ public final class MonitoredPrimary extends DataNode {
   String groupId;
 
   final FormerPrimaries formerPrimaries = new FormerPrimaries(this);
+  private final UnfitPrimary unfit = new UnfitPrimary(this);
   FailoverControl failover;
   GroupObserver observer;
   Function<DataNode, DataNode.LeaseRenewal> leaseRenewals;
@@ -83,6 +84,10 @@ public final class MonitoredPrimary extends DataNode {
 
   public FormerPrimaries formerPrimaries() {
     return formerPrimaries;
+  }
+
+  public UnfitPrimary unfit() {
+    return unfit;
   }
 
   public FailoverControl failover() {
@@ -268,6 +273,7 @@ public final class MonitoredPrimary extends DataNode {
 
   @Override
   void rebooted(long nowMs) {
+    replicas.values().forEach(DataNode::requestInfo); // Their offsets decide about a long load.
     if (options.rebootDownAfterMs() != 0) {
       rebooting = true;
       rebootSinceMs = nowMs;
@@ -276,6 +282,7 @@ public final class MonitoredPrimary extends DataNode {
 
   @Override
   void answeredReady() {
+    unfit.ready();
     rebooting = false;
   }
 
@@ -387,6 +394,7 @@ public final class MonitoredPrimary extends DataNode {
     }
     return wrongRole
         || rebootedTooLong
+        || unfit.loadsTooLong(nowMs, deadline)
         || report.isStuck(options.downAfterMs())
         || report.isBehind()
         || super.isWrong(nowMs, deadline);
@@ -486,6 +494,7 @@ public final class MonitoredPrimary extends DataNode {
     objectivelyDown = false;
     objectivelyDownSinceMs = 0;
     rebooting = false;
+    unfit.ready();
 
     info = null;
     infoRefreshMs = 0;

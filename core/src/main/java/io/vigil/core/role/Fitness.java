@@ -1,0 +1,232 @@
+package io.vigil.core.role;
+
+import io.vigil.core.base.ObservedDelay;
+import io.vigil.core.env.Timers.Timer;
+import io.vigil.core.persist.aof.FsyncLatency;
+import io.vigil.core.propagation.Position;
+import io.vigil.core.replication.primary.Replica;
+import io.vigil.core.session.Session;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The verdict that this primary's disk keeps it from its job, and which replicas would do better.
+ * Replicas report on their disks once a second, with an acknowledgement. Where all nodes have the
+ * same trouble there is no successor, and nothing happens.
+ *
+ * <p>The group's {@link Manager} decides how long is too long, and starts an ordinary hand-over.
+ */
+public final class Fitness {
+  /** Reports that are not the duration of an fsync in milliseconds. */
+  private static final String FAILING = "failing";
+
+  private static final String WORKING = "working";
+
+  private static final long SLOW_MS = 100;
+
+  /** A snapshot competes for the disk, as it would on the successor. */
+  private static final long SLOW_IN_SNAPSHOT_MS = 1_000;
+
+  /** A successor's fsyncs must be this many times faster. */
+  private static final long SLOW_FACTOR = 10;
+
+  /** Just under the report interval: replicas have had the time to meet the same trouble. */
+  private static final long MIN_TROUBLE_MS = 900;
+
+  private static final long REPORT_VALID_MS = 1_500;
+  private static final long SAMPLES_VALID_MS = 10_000;
+
+  /** If it is the role that slows a disk, the role must not go round and round. */
+  private static final long QUARANTINE_MS = 600_000;
+
+  private static final long LAG_CHECK_MS = 20;
+  private static final long NEVER = Long.MIN_VALUE / 2;
+
+  /** Why a primary is unfit. */
+  public enum Trouble {
+    /** It refuses writes because it cannot persist them. */
+    FAILING_DISK("its disk is full or failing"),
+    /** Every write waits for an fsync that is far slower than a replica's. */
+    SLOW_DISK("its disk is far slower than a replica's");
+
+    private final String text;
+
+    Trouble(String text) {
+      this.text = text;
+    }
+
+    public String text() {
+      return text;
+    }
+  }
+
+  /**
+   * An unfit primary.
+   *
+   * @param forMs how long the trouble has lasted
+   * @param successors the {@linkplain Manager#nodeName names} of the fit replicas; at least one
+   */
+  public record Verdict(Trouble trouble, long forMs, List<String> successors) {}
+
+  /** Whoever can have a replica take over. */
+  public interface Manager {
+    /** The name by which the manager knows this node. */
+    String nodeName();
+
+    /** Called about once a second for each replica, for as long as the verdict holds. */
+    void unfit(Verdict verdict);
+  }
+
+  private record Report(String disk, String name, long receivedMs) {}
+
+  private final Replication node;
+  private final Map<Replica, Report> reports = new LinkedHashMap<>();
+  private Manager manager;
+  private Trouble trouble;
+  private long troubleSinceMs;
+  private boolean logged;
+  private long slowAsPrimaryMs = NEVER;
+  private ObservedDelay loopLag = new ObservedDelay();
+  private Timer lagTimer;
+
+  Fitness(Replication node) {
+    this.node = node;
+  }
+
+  /** Once, before the node starts. */
+  public void bind(Manager value) {
+    manager = value;
+  }
+
+  // ---- on a replica
+
+  /** The arguments to append to REPLCONF ACK. */
+  List<String> report() {
+    return List.of("DISK", diskState(), "NODE", manager.nodeName());
+  }
+
+  private String diskState() {
+    if (node.service.diskError() != null) {
+      return FAILING;
+    }
+    if (!node.aof.syncsAlways()
+        || !node.aof.isComplete()
+        || node.nowMs() - slowAsPrimaryMs < QUARANTINE_MS) {
+      return WORKING;
+    }
+    FsyncLatency fsyncs = node.aof.fsyncLatency();
+    return Long.toString(Math.max(fsyncs.typicalMs(), latestMs(fsyncs)));
+  }
+
+  private static long latestMs(FsyncLatency fsyncs) {
+    return Math.max(fsyncs.lastMs(), fsyncs.runningMs());
+  }
+
+  // ---- on a primary
+
+  /** A replica's {@link #report} has arrived. */
+  void reported(Session session, String disk, String name) {
+    if (node.role.isReplica() || !node.primary.isReplica(session)) {
+      return;
+    }
+    long nowMs = node.nowMs();
+    reports.values().removeIf(report -> nowMs - report.receivedMs > REPORT_VALID_MS);
+    reports.put(node.primary.of(session), new Report(disk, name, nowMs));
+    enter(currentTrouble());
+    if (trouble != null && nowMs - troubleSinceMs >= MIN_TROUBLE_MS) {
+      node.env.timers().schedule(0, this::seekSuccessor);
+    }
+  }
+
+  private Trouble currentTrouble() {
+    if (node.service.diskError() != null) {
+      return Trouble.FAILING_DISK;
+    }
+    // In strong mode a write commits without the primary's disk.
+    FsyncLatency fsyncs = node.aof.fsyncLatency();
+    boolean slow =
+        node.aof.syncsAlways()
+            && !node.consensus().isMember()
+            && fsyncs.idleMs() < SAMPLES_VALID_MS
+            && Math.max(fsyncs.typicalMs(), latestMs(fsyncs)) >= slowMs();
+    return slow ? Trouble.SLOW_DISK : null;
+  }
+
+  private long slowMs() {
+    return node.persistence.isRunning() ? SLOW_IN_SNAPSHOT_MS : SLOW_MS;
+  }
+
+  private void enter(Trouble next) {
+    if (next == trouble) {
+      return;
+    }
+    trouble = next;
+    troubleSinceMs = node.nowMs();
+    logged = false;
+    loopLag = new ObservedDelay();
+    if (lagTimer != null) {
+      lagTimer.cancel();
+      lagTimer = null;
+    }
+    if (next == Trouble.SLOW_DISK && node.settings.minReplicasToAnswer > 0) {
+      measureLag();
+    }
+  }
+
+  /** An fsync in the background seems slow when the event loop is late to see it end. */
+  private void measureLag() {
+    long dueMs = node.nowMs() + LAG_CHECK_MS;
+    lagTimer =
+        node.env
+            .timers()
+            .schedule(
+                LAG_CHECK_MS,
+                () -> {
+                  loopLag.record(node.nowMs(), node.nowMs() - dueMs);
+                  measureLag();
+                });
+  }
+
+  private void seekSuccessor() {
+    if (trouble == null || node.handOver.isActive()) {
+      return;
+    }
+    List<String> successors =
+        reports.entrySet().stream()
+            .filter(each -> each.getKey().isOnline() && isFit(each.getValue()))
+            .map(each -> each.getValue().name)
+            .toList();
+    if (successors.isEmpty()) {
+      return;
+    }
+    if (!logged) {
+      logged = true;
+      node.log().warning("This primary should be replaced: " + trouble.text + ".");
+    }
+    manager.unfit(new Verdict(trouble, node.nowMs() - troubleSinceMs, successors));
+  }
+
+  private boolean isFit(Report report) {
+    if (report.receivedMs - troubleSinceMs < MIN_TROUBLE_MS / 2 || report.disk.equals(FAILING)) {
+      return false;
+    }
+    if (trouble == Trouble.FAILING_DISK) {
+      return true;
+    }
+    FsyncLatency fsyncs = node.aof.fsyncLatency();
+    long runningMs = fsyncs.runningMs() < MIN_TROUBLE_MS ? 0 : fsyncs.runningMs();
+    long ownMs = Math.max(fsyncs.typicalMs(), runningMs) - 2 * loopLag.ms();
+    long theirMs = Position.number(report.disk);
+    return ownMs >= slowMs() && theirMs >= 0 && theirMs <= ownMs / SLOW_FACTOR;
+  }
+
+  /** The node is a primary no longer, or stops. */
+  void reset() {
+    if (trouble == Trouble.SLOW_DISK && logged) {
+      slowAsPrimaryMs = node.nowMs();
+    }
+    enter(null);
+    reports.clear();
+  }
+}
