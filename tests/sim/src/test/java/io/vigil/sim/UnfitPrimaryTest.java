@@ -137,7 +137,9 @@ final class UnfitPrimaryTest {
 
   /** The load of what {@link #fill} wrote then takes over ten seconds. */
   private static void restartSlowly(SimMachine node) {
-    node.kill().config(node.config() + "\nkey-load-delay 600000\n").start();
+    // Otherwise PING would wait for the first three seconds, which alone causes a failover.
+    String slow = "\nkey-load-delay 600000\nloading-process-events-interval-bytes 1024\n";
+    node.kill().config(node.config() + slow).start();
   }
 
   @ParameterizedTest
