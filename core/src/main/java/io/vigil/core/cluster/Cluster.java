@@ -1,6 +1,5 @@
 package io.vigil.core.cluster;
 
-import java.util.function.Predicate;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.Rng;
@@ -35,6 +34,7 @@ import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.keyspace.Keyspace;
 import java.io.IOException;
 import java.util.BitSet;
+import java.util.function.Predicate;
 
 /**
  * This node's part in a cluster that shares 16,384 slots of keys among its primaries, heals itself

@@ -2,12 +2,12 @@ package io.vigil.core.lifecycle;
 
 import io.vigil.core.base.ByteString;
 import io.vigil.core.cluster.Cluster;
+import io.vigil.core.command.common.Services;
 import io.vigil.core.config.Settings;
 import io.vigil.core.link.Backoff;
 import io.vigil.core.role.Fitness;
 import io.vigil.core.sentinel.net.LeavingMessage;
 import io.vigil.core.sentinel.net.UnfitMessage;
-import io.vigil.core.command.common.Services;
 import java.nio.charset.StandardCharsets;
 
 /**

@@ -1,8 +1,8 @@
 package io.vigil.core.link;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.base.PlantedBug;
 import io.vigil.core.env.Clock;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;

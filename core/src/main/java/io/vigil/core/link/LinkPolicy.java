@@ -56,7 +56,11 @@ public record LinkPolicy(
 
   public static LinkPolicy clusterBus(long nodeTimeoutMs, int nodes) {
     return new LinkPolicy(
-        Math.max(nodeTimeoutMs, MIN_BUS_TIMEOUT_MS), nodeTimeoutMs / 2, nodeTimeoutMs, 0, Math.max(PROBE_MS, nodes * PROBE_MS_PER_NODE));
+        Math.max(nodeTimeoutMs, MIN_BUS_TIMEOUT_MS),
+        nodeTimeoutMs / 2,
+        nodeTimeoutMs,
+        0,
+        Math.max(PROBE_MS, nodes * PROBE_MS_PER_NODE));
   }
 
   public static LinkPolicy sentinelCommands(long downAfterMs, long graceMs, long pingPeriodMs) {

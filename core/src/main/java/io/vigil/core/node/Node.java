@@ -1,6 +1,5 @@
 package io.vigil.core.node;
 
-import io.vigil.core.lifecycle.Relief;
 import io.vigil.core.acl.AccessControl;
 import io.vigil.core.cluster.Cluster;
 import io.vigil.core.command.common.Invocation;
@@ -36,6 +35,7 @@ import io.vigil.core.lifecycle.Lifecycle;
 import io.vigil.core.lifecycle.NodeEnd;
 import io.vigil.core.lifecycle.OutOfMemoryScore;
 import io.vigil.core.lifecycle.PeriodicTasks;
+import io.vigil.core.lifecycle.Relief;
 import io.vigil.core.lifecycle.RoleEffects;
 import io.vigil.core.lifecycle.ShutdownEnd;
 import io.vigil.core.lifecycle.ShutdownSequence;

@@ -307,7 +307,8 @@ public final class RequestParser {
         return Outcome.COMMAND;
       }
       // An empty line or an empty array is skipped; on the link of a primary it counts as part of
-      // the next command, whose bytes are passed on. A null array is a keepalive outside the stream.
+      // the next command, whose bytes are passed on. A null array is a keepalive outside the
+      // stream.
       if (!fromPrimary || (position - rawStart == 5 && buffer[rawStart + 1] == '-')) {
         rawStart = position;
       }

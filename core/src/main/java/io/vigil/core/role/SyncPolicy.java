@@ -1,11 +1,11 @@
 package io.vigil.core.role;
 
-import java.util.List;
 import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.View;
 import io.vigil.core.replication.SyncOffer;
 import io.vigil.core.replication.replica.ReplicaGroup;
+import java.util.List;
 
 /** What the role's owner decides for the replication link. */
 record SyncPolicy(Replication node) implements ReplicaGroup {

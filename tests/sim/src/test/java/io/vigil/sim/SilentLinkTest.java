@@ -98,8 +98,6 @@ final class SilentLinkTest {
         new ClusterDeployment(scenario, 2, StrongGroupTest.STRONG, "cluster-node-timeout 30000");
     SimMachine primary = cluster.primary();
     scenario.await("voters", 20_000, () -> StrongGroupTest.hasVoters(primary, 3));
-    SimClient subscriber = cluster.voters().getFirst().connect();
-    subscriber.call("SUBSCRIBE", "news");
 
     partition(primary, cluster.except(primary), 13_000);
 
@@ -107,7 +105,10 @@ final class SilentLinkTest {
     assertThat(tookMs).isLessThan(900);
     scenario.run(900 - tookMs);
     primary.call("PUBLISH", "news", "healed");
-    assertThat(SimClient.text(subscriber.read(100))).contains("healed");
+    scenario.run(10);
+    for (SimMachine other : cluster.except(primary)) {
+      assertThat(other.call("CLUSTER", "INFO")).contains("messages_publish_received:1");
+    }
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.vigil.core.cluster.failover;
 
-import java.util.function.Predicate;
 import io.vigil.core.base.Rng;
 import io.vigil.core.cluster.bus.Bus;
 import io.vigil.core.cluster.bus.BusLink;
@@ -15,6 +14,7 @@ import io.vigil.core.cluster.gossip.Outbox;
 import io.vigil.core.cluster.local.ClusterContext;
 import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.observe.FailoverHistory;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -169,7 +169,9 @@ public final class Failover implements MembershipListener {
     } else if (message.type() == Type.HANDOVER && sender.primary() == context.myself()) {
       context.whenFree(() -> handover.asked(sender, link));
     } else if (message.type() == Type.HANDOVER && sender == context.myself().primary()) {
-      context.log().warning("Our master is shutting down or unfit, and asks this replica to take over.");
+      context
+          .log()
+          .warning("Our master is shutting down or unfit, and asks this replica to take over.");
       context.whenFree(() -> handover.begin(false));
     }
   }

@@ -1,11 +1,11 @@
 package io.vigil.core.cluster.failover;
 
-import java.util.function.Predicate;
 import io.vigil.core.cluster.bus.BusLink;
 import io.vigil.core.cluster.bus.BusMessage;
 import io.vigil.core.cluster.local.ClusterContext;
 import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.session.ClientPause.Purpose;
+import java.util.function.Predicate;
 
 /**
  * CLUSTER FAILOVER: a replica takes the place of a primary that works, and no write is lost.
@@ -23,8 +23,8 @@ import io.vigil.core.session.ClientPause.Purpose;
  * With a longer {@code cluster-manual-failover-timeout}, a replica that has not caught up tries
  * again.
  *
- * <p>A primary that is unfit or about to end sends HANDOVER to its best replica, and all goes as above.
- * Redis passes over such a message from a primary.
+ * <p>A primary that is unfit or about to end sends HANDOVER to its best replica, and all goes as
+ * above. Redis passes over such a message from a primary.
  */
 final class Handover {
   static final int LIMIT_MS = 5000;

@@ -131,9 +131,7 @@ public final class Heartbeat {
     long halfMs = context.timeoutMs() / 2;
     boolean waits = node.pingSentMs() != ClusterNode.NEVER;
     long silentMs = Math.min(nowMs - node.pingSentMs(), nowMs - node.dataReceivedMs());
-    if (node.hasLink()
-        && waits
-        && bus.outbound(node).isStale(bus.linkPolicy(), silentMs)) {
+    if (node.hasLink() && waits && bus.outbound(node).isStale(bus.linkPolicy(), silentMs)) {
       // Perhaps it is the connection: the next one is made at the next tick.
       bus.drop(bus.outbound(node), "no answer");
     }

@@ -1,9 +1,9 @@
 package io.vigil.core.persist.aof;
 
 import io.vigil.core.env.Disk.DiskFile;
+import io.vigil.core.propagation.Position;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import io.vigil.core.propagation.Position;
 
 /**
  * Records the replication position in an incremental AOF, as annotations that Redis skips.

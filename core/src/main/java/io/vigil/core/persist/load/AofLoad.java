@@ -1,6 +1,5 @@
 package io.vigil.core.persist.load;
 
-import io.vigil.core.persist.aof.PositionAnnotations;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
@@ -8,6 +7,7 @@ import io.vigil.core.persist.aof.AofFiles;
 import io.vigil.core.persist.aof.AofScan;
 import io.vigil.core.persist.aof.Manifest;
 import io.vigil.core.persist.aof.Manifest.Segment;
+import io.vigil.core.persist.aof.PositionAnnotations;
 import io.vigil.core.persist.store.DataFileVisitor;
 import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.persist.store.LoadState;

@@ -1,9 +1,9 @@
 package io.vigil.core.persist.store;
 
-import io.vigil.core.propagation.Position;
 import io.vigil.core.base.Pace;
 import io.vigil.core.env.Clock;
 import io.vigil.core.env.Timers;
+import io.vigil.core.propagation.Position;
 import java.util.function.LongConsumer;
 
 /**

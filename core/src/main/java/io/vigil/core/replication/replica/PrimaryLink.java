@@ -623,7 +623,10 @@ final class PrimaryLink extends Link implements SyncSource {
       return;
     }
     boolean retry =
-        phase == Phase.PAYLOAD_HEADER || phase == Phase.PAYLOAD || phase == Phase.LOADING || (phase == Phase.CONNECTING && side.nowMs() - createdMs() >= REDIAL_MS);
+        phase == Phase.PAYLOAD_HEADER
+            || phase == Phase.PAYLOAD
+            || phase == Phase.LOADING
+            || (phase == Phase.CONNECTING && side.nowMs() - createdMs() >= REDIAL_MS);
     end(reason);
     side.lost(this, retry);
   }

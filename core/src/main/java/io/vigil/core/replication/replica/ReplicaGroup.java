@@ -1,7 +1,7 @@
 package io.vigil.core.replication.replica;
 
-import java.util.List;
 import io.vigil.core.replication.SyncOffer;
+import java.util.List;
 
 /** The decisions that a replica's link leaves to the owner of the node's role. */
 public interface ReplicaGroup {

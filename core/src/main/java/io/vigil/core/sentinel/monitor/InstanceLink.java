@@ -1,6 +1,5 @@
 package io.vigil.core.sentinel.monitor;
 
-import io.vigil.core.sentinel.net.UnfitMessage;
 import io.vigil.core.link.Link;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
@@ -8,6 +7,7 @@ import io.vigil.core.resp.Reply;
 import io.vigil.core.sentinel.config.Timings;
 import io.vigil.core.sentinel.net.HelloMessage;
 import io.vigil.core.sentinel.net.LeavingMessage;
+import io.vigil.core.sentinel.net.UnfitMessage;
 import java.util.ArrayList;
 import java.util.List;
 

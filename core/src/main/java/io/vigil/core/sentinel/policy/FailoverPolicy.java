@@ -32,7 +32,10 @@ public abstract sealed class FailoverPolicy permits AsyncPolicy, StrongPolicy {
 
   /** The first of the candidates, or null. */
   public final MonitoredReplica best(long nowMs) {
-    return candidates(nowMs).stream().filter(each -> group.unfit().accepts(each, nowMs)).findFirst().orElse(null);
+    return candidates(nowMs).stream()
+        .filter(each -> group.unfit().accepts(each, nowMs))
+        .findFirst()
+        .orElse(null);
   }
 
   /** Takes the selection step of the failover that began at {@code startedMs}. */
