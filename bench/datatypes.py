@@ -20,6 +20,7 @@ from servers import Client, Server, parse_targets
 
 DEPTH = 2000
 BATCHES = 25
+SERIES = 10_000
 Command = tuple[Any, ...]
 
 
@@ -83,6 +84,9 @@ def comparisons(client: Client, family: str) -> Iterator[Comparison]:
     elif family == "timeseries":
         yield Comparison("appending", lambda n: ("TS.ADD", "series", 1000 * (n + 1), f"{n % 1000}.5"), plain_set,
                          (("DEL", "series"),))
+        names = [f"series:{i}" for i in range(SERIES)]
+        client.pipeline([("TS.CREATE", name, "DUPLICATE_POLICY", "LAST", "LABELS", "name", name) for name in names])
+        yield Comparison(f"{SERIES} series", lambda n: ("TS.ADD", random.choice(names), "*", f"{n % 1000}.5"), plain_set)
     else:
         raise SystemExit(f"unknown family {family!r}")
 

@@ -166,28 +166,37 @@ final class BloomFilter {
 
   boolean contains(Arguments words, int index) {
     long first = hash(words, index, SEED);
-    return contains(first, hash(words, index, first));
+    return contains(newest(), first, hash(words, index, first));
   }
 
   /** Adds an argument. {@code owner} holds this filter's bytes and may grow. */
   Outcome add(Sketch owner, Arguments words, int index) {
     long first = hash(words, index, SEED);
     long step = hash(words, index, first);
-    if (contains(first, step)) {
+    long at = newest();
+    boolean full = vacancies() == 0;
+    if (contains(full ? at : bytes.getLong(at + PREVIOUS), first, step)) {
       return Outcome.PRESENT;
     }
-    if (vacancies() == 0 && !grow(owner)) {
-      return Outcome.FULL;
+    if (full) {
+      if (!grow(owner)) {
+        return Outcome.FULL;
+      }
+      at = newest();
     }
-    long at = newest();
-    bytes.putLong(at + LAYER_ITEMS, bytes.getLong(at + LAYER_ITEMS) + 1);
-    bytes.putLong(ITEMS, items() + 1);
+    // Setting the bits also tests them. Without a branch on each, their cache misses overlap.
     long modulus = modulus(at);
     long reciprocal = bytes.getLong(at + RECIPROCAL);
     long probe = first;
+    int changed = 0;
     for (int left = bytes.getInt(at + HASHES); left > 0; left--, probe += step) {
-      bytes.setBit(at + LAYER_BYTES, remainder(probe, modulus, reciprocal));
+      changed |= bytes.setBit(at + LAYER_BYTES, remainder(probe, modulus, reciprocal));
     }
+    if (changed == 0) {
+      return Outcome.PRESENT;
+    }
+    bytes.putLong(at + LAYER_ITEMS, bytes.getLong(at + LAYER_ITEMS) + 1);
+    bytes.putLong(ITEMS, items() + 1);
     return Outcome.ADDED;
   }
 
@@ -200,8 +209,9 @@ final class BloomFilter {
     return next != null;
   }
 
-  private boolean contains(long first, long step) {
-    for (long at = newest(); at != 0; at = bytes.getLong(at + PREVIOUS)) {
+  /** Tests the sub-filter at {@code from} and the older ones. */
+  private boolean contains(long from, long first, long step) {
+    for (long at = from; at != 0; at = bytes.getLong(at + PREVIOUS)) {
       if (layerContains(at, first, step)) {
         return true;
       }

@@ -100,9 +100,22 @@ final class SketchBytes {
     array[index] = (byte) value;
   }
 
-  void setBit(long at, long bit) {
-    int index = forWriting(at + (bit >>> 3));
-    array[index] |= (byte) (1 << (bit & 7));
+  /** Sets a bit of the bitmap at {@code at}, and returns 1 if it was clear, else 0. */
+  int setBit(long at, long bit) {
+    long position = at + (bit >>> 3);
+    if (records == null || records.allocator.sharedBytes() > 0) {
+      int index = forWriting(position);
+      return setBit(array, index, (int) bit & 7);
+    }
+    // Bits lie far apart, so the window stays where it is.
+    long address = records.big.address(root, position);
+    return setBit(records.pages.array(address), Pages.index(address), (int) bit & 7);
+  }
+
+  private static int setBit(byte[] bytes, int index, int bit) {
+    int old = bytes[index];
+    bytes[index] = (byte) (old | 1 << bit);
+    return ~old >>> bit & 1;
   }
 
   int getInt(long at) {
