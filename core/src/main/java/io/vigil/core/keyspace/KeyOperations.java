@@ -16,6 +16,8 @@ public final class KeyOperations {
 
   /** Renames a key with its TTL, replacing a different key {@code to}; false if it is missing. */
   public boolean rename(byte[] from, byte[] to) {
+    long old = database.findLive(to, 0, to.length);
+    Structure replaced = old == 0 ? null : structureOf(database.records(), old);
     long source = prepare(from, database, to);
     if (source == 0) {
       return false;
@@ -34,7 +36,7 @@ public final class KeyOperations {
     Structure structure = structureOf(records, record);
     store.add(records.keyHash(to, 0, to.length), record, records.deadlineMs(record));
     if (structure != null) {
-      structure.renamed(database, to);
+      structure.renamed(database, to, replaced);
     }
     return true;
   }

@@ -43,7 +43,12 @@ public final class KeyUsage {
    */
   public long memoryUsageBytes(long record) {
     long tableShare = tableBytes() / Math.max(1, database.table().count());
-    return database.records().totalBytes(record) + tableShare;
+    Records records = database.records();
+    long objects =
+        records.hasStructure(record)
+            ? CollectionHandler.structure(records, record).reportedObjectBytes()
+            : 0;
+    return records.totalBytes(record) + objects + tableShare;
   }
 
   /** Bytes that the table takes, filled or not: without a walk. */

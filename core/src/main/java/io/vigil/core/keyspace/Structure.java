@@ -68,6 +68,11 @@ public abstract class Structure {
   /** About what it takes outside the pages, however few its elements. */
   public abstract long fixedObjectBytes();
 
+  /** What MEMORY USAGE adds to its blocks, if Java objects hold part of the value. */
+  public long reportedObjectBytes() {
+    return 0;
+  }
+
   /** A copy in other contents. */
   public abstract Structure copyTo(Contents other);
 
@@ -110,8 +115,12 @@ public abstract class Structure {
   /** Checks the whole shape and fails where something is wrong. */
   public abstract void verify();
 
-  /** RENAME has moved it to a key. The array is the receiver's to keep. */
-  protected void renamed(Database database, byte[] key) {}
+  /**
+   * RENAME has moved it to a key. The array is the receiver's to keep.
+   *
+   * @param replaced what the key held, whose blocks may be gone; null unless it was a structure
+   */
+  protected void renamed(Database database, byte[] key, Structure replaced) {}
 
   /**
    * It was made by {@link #copyTo} and has been stored at a key.

@@ -233,11 +233,50 @@ class TimeSeriesTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "PING, a",
+    "TS.ALTER a RETENTION 5, a",
+    "COPY a b, a",
+    "MOVE a 1;SELECT 1, a",
+    "TS.CREATE b;RENAME b a, a",
+    "RENAME a b, ''",
+    "TS.ALTER a LABELS, ''",
+    "TS.ALTER a LABELS k w, ''",
+    "DEL a;TS.CREATE a, ''"
+  })
+  void labelsThatRenameOverwroteSelectAnUnlabelledSeries(String commands, String found) {
+    for (String preamble : List.of("yes", "no")) {
+      String options = OPTIONS + "appendonly yes\naof-use-rdb-preamble " + preamble;
+      node = new CommandTester(options);
+      run("TS.CREATE a LABELS k v;TS.ADD new 1 1;RENAME new a;BGREWRITEAOF");
+      node.world().advanceMs(1000);
+      assertThat(run(commands + ";TS.QUERYINDEX k=v")).isEqualTo(found);
+      node.node().keyspace().verify();
+      TestClient restarted = new CommandTester(options, node.disk().copy()).client();
+      assertThat(run(restarted, "DEBUG DIGEST")).isEqualTo(run("DEBUG DIGEST"));
+    }
+  }
+
+  @Test
+  void anExpiredSeriesLeavesNoLabels() {
+    run("DEBUG SET-ACTIVE-EXPIRE 0;TS.CREATE a LABELS k v;PEXPIRE a 1;TS.CREATE b");
+    node.world().advanceMs(5);
+    assertThat(run("RENAME b a;TS.QUERYINDEX k=v")).isEmpty();
+  }
+
+  @Test
+  void memoryUsageCountsLabels() {
+    long bare = Long.parseLong(run("TS.CREATE a;MEMORY USAGE a"));
+    assertThat(Long.parseLong(run("TS.ALTER a LABELS k " + "v".repeat(5000) + ";MEMORY USAGE a")))
+        .isGreaterThan(bare + 5000);
+  }
+
   @Test
   void theIndexFollowsTheKeyspace() {
     String query = ";TS.QUERYINDEX k=v";
     assertThat(run("TS.CREATE a LABELS k v;COPY a b;RENAME a c" + query)).isEqualTo("b c");
-    assertThat(run("TS.CREATE bare;RENAME bare b" + query)).isEqualTo("c");
+    assertThat(run("TS.CREATE other LABELS k w;RENAME other b" + query)).isEqualTo("c");
     node.run("RESTORE", "r", "0", node.run("DUMP", "c").asText());
     assertThat(run("SET c v" + query)).isEqualTo("r");
     assertThat(run("SELECT 1;TS.CREATE one LABELS k v" + query)).isEqualTo("one");

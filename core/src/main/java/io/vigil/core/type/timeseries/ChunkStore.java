@@ -58,7 +58,17 @@ final class ChunkStore {
   /** A copy of a whole chunk. */
   Chunk load(long block) {
     Chunk chunk = header(block);
-    chunk.data = new byte[chunk.bytes() + Chunk.PADDING];
+    return withStream(block, chunk, chunk.bytes());
+  }
+
+  /** The same with zeros up to the chunk's size, as files have it. */
+  Chunk loadPadded(long block) {
+    Chunk chunk = header(block);
+    return withStream(block, chunk, chunk.size);
+  }
+
+  private Chunk withStream(long block, Chunk chunk, int bytes) {
+    chunk.data = new byte[bytes + Chunk.PADDING];
     read(block, Chunk.HEADER_BYTES, chunk.data, chunk.bytes());
     return chunk;
   }

@@ -115,7 +115,7 @@ final class LabelFilter {
     Set<Series> found = new TreeSet<>(Comparator.comparing(Series::key));
     for (Set<Series> members : narrowest.members(index)) {
       for (Series series : members) {
-        if (matches(series.options().labels()) && isVisible(database, series)) {
+        if (matches(series.indexedLabels()) && isVisible(database, series)) {
           call.useBuffer(0);
           found.add(series);
         }

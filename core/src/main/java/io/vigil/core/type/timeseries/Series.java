@@ -30,6 +30,7 @@ final class Series extends Structure {
   private final ChunkStore chunks;
   private ByteString key = ByteString.EMPTY;
   private SeriesOptions options;
+  private List<Label> inheritedLabels = List.of();
   private ByteString source;
   private List<Rule> rules = List.of();
   private long sampleCount;
@@ -40,6 +41,7 @@ final class Series extends Structure {
 
   // What a snapshot has yet to read, or null.
   private SeriesHeader frozenHeader;
+  private boolean headerRead;
   private IdRow.Shared frozenChunks;
 
   Series(Contents contents, SeriesOptions options) {
@@ -55,6 +57,18 @@ final class Series extends Structure {
 
   SeriesOptions options() {
     return options;
+  }
+
+  /**
+   * The labels by which filters select the series. In Redis, the index keeps those of a series that
+   * RENAME overwrites. Here they stand in only while the new series has none.
+   */
+  List<Label> indexedLabels() {
+    return inheritedLabels.isEmpty() ? options.labels() : inheritedLabels;
+  }
+
+  List<Label> inheritedLabels() {
+    return inheritedLabels;
   }
 
   /** The key whose rule feeds this series, or null; see {@link Links}. */
@@ -116,7 +130,7 @@ final class Series extends Structure {
   void forEachChunk(boolean whole, Consumer<Chunk> visitor) {
     IdRow row = chunks.row;
     for (long place = row.first(); place != IdRow.NONE; place = row.next(place)) {
-      visitor.accept(whole ? chunks.load(row.block(place)) : chunks.header(row.block(place)));
+      visitor.accept(whole ? chunks.loadPadded(row.block(place)) : chunks.header(row.block(place)));
     }
     if (isEmpty()) {
       visitor.accept(options.newChunk());
@@ -124,7 +138,12 @@ final class Series extends Structure {
   }
 
   long memoryBytes() {
-    return OBJECT_BYTES + variableBytes + blockBytes();
+    return reportedObjectBytes() + blockBytes();
+  }
+
+  @Override
+  public long reportedObjectBytes() {
+    return OBJECT_BYTES + variableBytes;
   }
 
   /** The most that one sample can add: a chunk is copied when it grows or splits. */
@@ -144,16 +163,28 @@ final class Series extends Structure {
     key = newKey;
     if (!indexed) {
       indexed = true;
-      index.add(this, options.labels());
+      index.add(this, indexedLabels());
     }
     recharge();
   }
 
   void setOptions(SeriesOptions newOptions) {
+    relabel(newOptions, inheritedLabels);
+  }
+
+  /** Sets the labels that stand in if the series has none; see {@link #indexedLabels}. */
+  void inherit(List<Label> labels) {
+    relabel(options, labels);
+  }
+
+  private void relabel(SeriesOptions newOptions, List<Label> inherited) {
     preserves();
-    index.remove(this, options.labels());
+    index.remove(this, indexedLabels());
     options = newOptions;
-    index.add(this, options.labels());
+    inheritedLabels = options.labels().isEmpty() ? inherited : List.of();
+    if (indexed) {
+      index.add(this, indexedLabels());
+    }
     recharge();
   }
 
@@ -166,6 +197,9 @@ final class Series extends Structure {
 
   private void recharge() {
     long bytes = options.heapBytes() + key.length() + (source == null ? 0 : source.length());
+    for (Label label : inheritedLabels) {
+      bytes += label.heapBytes();
+    }
     for (Rule rule : rules) {
       bytes += rule.heapBytes();
     }
@@ -174,14 +208,18 @@ final class Series extends Structure {
   }
 
   @Override
-  protected void renamed(Database database, byte[] newKey) {
+  protected void renamed(Database database, byte[] newKey, Structure replaced) {
     Links.stored(database).rename(this, ByteString.wrap(newKey));
+    if (options.labels().isEmpty()) {
+      inherit(replaced instanceof Series old ? old.indexedLabels() : List.of());
+    }
   }
 
   @Override
   protected void copied(byte[] newKey, boolean isClone) {
     if (isClone) {
       setLinks(null, List.of());
+      inherit(List.of());
     }
     setKey(ByteString.wrap(newKey));
   }
@@ -323,6 +361,7 @@ final class Series extends Structure {
     return new SeriesHeader(
         key,
         options,
+        inheritedLabels,
         lastTimestamp,
         lastValue,
         sampleCount,
@@ -338,6 +377,7 @@ final class Series extends Structure {
   @Override
   public void freeze() {
     frozenHeader = header(true);
+    headerRead = false;
     frozenChunks = chunks.row.share();
   }
 
@@ -349,18 +389,19 @@ final class Series extends Structure {
   @Override
   public boolean read(ItemStream items) {
     ModuleWriter out = new ModuleWriter(items);
-    if (frozenHeader != null) {
+    if (!headerRead) {
       SeriesWriter.header(out, frozenHeader);
       if (!frozenChunks.hasNext()) {
         SeriesWriter.chunk(out, frozenHeader.options().newChunk());
       }
-      frozenHeader = null;
+      headerRead = true;
     } else {
-      SeriesWriter.chunk(out, chunks.load(frozenChunks.peek()));
+      SeriesWriter.chunk(out, chunks.loadPadded(frozenChunks.peek()));
       frozenChunks.read();
     }
     if (!frozenChunks.hasNext()) {
       out.end();
+      SeriesWriter.supplement(out, frozenHeader.inheritedLabels());
     }
     return frozenChunks.hasNext();
   }
@@ -404,6 +445,7 @@ final class Series extends Structure {
     copy.sampleCount = sampleCount;
     copy.lastTimestamp = lastTimestamp;
     copy.lastValue = lastValue;
+    copy.inheritedLabels = inheritedLabels;
     copy.setLinks(source, copyOfRules());
     return copy;
   }
@@ -423,7 +465,7 @@ final class Series extends Structure {
     thaw();
     if (indexed) {
       indexed = false;
-      index.remove(this, options.labels());
+      index.remove(this, indexedLabels());
     }
     return chunks.row.reclaim(workUnits);
   }
@@ -448,7 +490,7 @@ final class Series extends Structure {
     Invariant.check(
         samples.timestamp == lastTimestamp && Double.compare(samples.value, lastValue) == 0,
         "the last sample is not the one stored");
-    for (Label label : options.labels()) {
+    for (Label label : indexedLabels()) {
       Invariant.check(index.with(label).contains(this) == indexed, "label missing from the index");
     }
   }

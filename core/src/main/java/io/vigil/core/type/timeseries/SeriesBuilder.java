@@ -5,6 +5,7 @@ import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.type.ModuleBuilder;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -271,6 +272,25 @@ final class SeriesBuilder extends ModuleBuilder {
       series.load(chunk);
     }
     nextChunk();
+  }
+
+  @Override
+  protected void supplement(byte[] data) throws RdbException {
+    require(expected.isEmpty());
+    List<Label> inherited = new ArrayList<>();
+    for (ByteBuffer in = ByteBuffer.wrap(data); in.hasRemaining(); ) {
+      inherited.add(new Label(sized(in), sized(in)));
+      reserve(inherited.getLast().heapBytes());
+    }
+    series.inherit(List.copyOf(inherited));
+  }
+
+  private static ByteString sized(ByteBuffer in) throws RdbException {
+    int length = in.remaining() < Integer.BYTES ? -1 : in.getInt();
+    require(length >= 0 && length <= in.remaining());
+    byte[] bytes = new byte[length];
+    in.get(bytes);
+    return ByteString.wrap(bytes);
   }
 
   @Override

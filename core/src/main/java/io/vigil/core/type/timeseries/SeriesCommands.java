@@ -65,6 +65,9 @@ final class SeriesCommands {
     SeriesOptions options = series.options().with(call, 2, false);
     call.requireRoom(Math.max(0, options.heapBytes() - series.options().heapBytes()));
     series.setOptions(options);
+    if (SeriesOptions.find(call, 2, "LABELS") >= 0) {
+      series.inherit(List.of());
+    }
     call.dirty(1);
     call.modified(1);
     call.event(NotifyClass.MODULE, "ts.alter", 1);

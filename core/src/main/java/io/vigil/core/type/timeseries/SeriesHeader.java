@@ -7,6 +7,7 @@ import java.util.List;
 record SeriesHeader(
     ByteString key,
     SeriesOptions options,
+    List<Label> inheritedLabels,
     long lastTimestamp,
     double lastValue,
     long sampleCount,

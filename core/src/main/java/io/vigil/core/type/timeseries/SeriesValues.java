@@ -87,6 +87,10 @@ final class SeriesValues extends CollectionValues {
   /** Covers the stored form, open buckets included, but not the name: a copy has another. */
   @Override
   protected void digest(long record, Digest digest) {
+    for (Label label : series(record).inheritedLabels()) {
+      digest.mix(item.text(label.name().array(), 0, label.name().length()));
+      digest.mix(item.text(label.value().array(), 0, label.value().length()));
+    }
     write(
         series(record),
         true,

@@ -1,6 +1,8 @@
 package io.vigil.core.type.timeseries;
 
 import io.vigil.core.type.ModuleWriter;
+import java.nio.ByteBuffer;
+import java.util.List;
 
 /** Writes a series in version 9 of the {@code TSDB-TYPE} encoding. */
 final class SeriesWriter {
@@ -84,6 +86,7 @@ final class SeriesWriter {
     }
   }
 
+  /** The chunk is empty, or from {@link ChunkStore#loadPadded}. */
   static void chunk(ModuleWriter out, Chunk chunk) {
     if (chunk.compressed) {
       out.integer(chunk.size);
@@ -101,8 +104,23 @@ final class SeriesWriter {
       out.integer(chunk.count);
       out.integer(chunk.size);
     }
-    byte[] padded = new byte[chunk.size];
-    System.arraycopy(chunk.data, 0, padded, 0, chunk.bytes());
-    out.string(padded);
+    out.string(chunk.count == 0 ? new byte[chunk.size] : chunk.data, 0, chunk.size);
+  }
+
+  /** Inherited labels, which have no field: each name and value after its 4-byte length. */
+  static void supplement(ModuleWriter out, List<Label> labels) {
+    if (labels.isEmpty()) {
+      return;
+    }
+    int bytes = 0;
+    for (Label label : labels) {
+      bytes += 2 * Integer.BYTES + label.name().length() + label.value().length();
+    }
+    ByteBuffer data = ByteBuffer.allocate(bytes);
+    for (Label label : labels) {
+      data.putInt(label.name().length()).put(label.name().array());
+      data.putInt(label.value().length()).put(label.value().array());
+    }
+    out.supplement(data.array());
   }
 }

@@ -11,10 +11,7 @@ class TimeSeriesRecordingTest {
   @Test
   void commands() {
     Recording.of("timeseries/commands.jsonl")
-        .except(
-            "labels: other databases",
-            "labels: the index follows the keyspace",
-            "keyspace: key permissions")
+        .except("labels: other databases", "keyspace: key permissions")
         .replay();
   }
 
