@@ -4,6 +4,7 @@ import io.vigil.core.base.Address;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.KeySlot;
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.cluster.Cluster;
 import io.vigil.core.cluster.local.LocalServer;
 import io.vigil.core.cluster.ownership.Routing;
@@ -271,6 +272,11 @@ final class ClusterServer implements LocalServer {
   @Override
   public long mostUnsentBytes() {
     return transfer.mostUnsentBytes();
+  }
+
+  @Override
+  public MemoryBudget budget() {
+    return transfer.budget();
   }
 
   // ---- clients

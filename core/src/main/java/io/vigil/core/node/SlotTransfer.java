@@ -1,6 +1,7 @@
 package io.vigil.core.node;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.cluster.local.LocalServer;
 import io.vigil.core.cluster.ownership.Routing;
 import io.vigil.core.keyspace.Keyspace;
@@ -16,7 +17,9 @@ import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandTable;
-import java.io.ByteArrayOutputStream;
+import io.vigil.core.type.DataTypes;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 
@@ -84,7 +87,7 @@ final class SlotTransfer {
     }
     persistence.startSlots(
         KeyspaceSnapshot.ofSlots(keyspace, slots),
-        new CommandsTarget(persistence.settings().types, new Pieces(receiver), NOTHING),
+        new Pieces(persistence.settings().types, receiver).translator,
         (failure, cancelled) ->
             receiver.ended(
                 cancelled ? "it was cancelled" : failure == null ? null : failure.getMessage()));
@@ -97,18 +100,20 @@ final class SlotTransfer {
     }
   }
 
-  /** Hands a copy on, a piece for each job. */
+  /** Hands a copy on, in pieces at the end of each job. */
   private static final class Pieces implements SnapshotTarget {
     private final LocalServer.Copy receiver;
-    private final ByteArrayOutputStream piece = new ByteArrayOutputStream();
+    private final CommandsTarget translator;
+    private List<byte[]> pieces = new ArrayList<>();
 
-    Pieces(LocalServer.Copy receiver) {
+    Pieces(DataTypes types, LocalServer.Copy receiver) {
       this.receiver = receiver;
+      this.translator = new CommandsTarget(types, this, NOTHING);
     }
 
     @Override
     public void write(byte[] source, int offset, int length) {
-      piece.write(source, offset, length);
+      pieces.add(Arrays.copyOfRange(source, offset, offset + length));
     }
 
     @Override
@@ -122,15 +127,11 @@ final class SlotTransfer {
     }
 
     @Override
-    public byte[] endJob() {
-      byte[] bytes = piece.toByteArray();
-      piece.reset();
-      return bytes;
-    }
-
-    @Override
-    public boolean jobEnded(byte[] bytes, Runnable resume) {
-      return receiver.take(bytes, resume);
+    public Delivery endJob() {
+      List<byte[]> commands = pieces;
+      long heldBytes = translator.heldBytes();
+      pieces = new ArrayList<>();
+      return resume -> receiver.take(commands, heldBytes, resume);
     }
   }
 
@@ -144,6 +145,10 @@ final class SlotTransfer {
 
   long fullSynchronisations() {
     return counters.fullSyncs;
+  }
+
+  MemoryBudget budget() {
+    return sessions.budget();
   }
 
   long mostUnsentBytes() {

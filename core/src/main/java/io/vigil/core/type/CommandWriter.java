@@ -14,6 +14,7 @@ public final class CommandWriter {
   private long batchStart;
   private int batchArguments;
   private int batchElements;
+  private long heldBytes;
 
   public CommandWriter(ReplyWriter out) {
     this.out = out;
@@ -61,6 +62,15 @@ public final class CommandWriter {
       out.setArray(batch, batchArguments);
       batch = null;
     }
+  }
+
+  /** Reports how much a rewriter keeps for a command that it cannot write yet. */
+  public void holding(long bytes) {
+    heldBytes = bytes;
+  }
+
+  public long heldBytes() {
+    return heldBytes;
   }
 
   public boolean isBetweenCommands() {

@@ -107,6 +107,12 @@ public abstract class ModuleType implements DataType {
     encoder.octet(RdbFormat.TYPE_MODULE_2);
     return new ModuleConverter(encoder) {
       @Override
+      public void element(byte[] array, int offset, int length) {
+        super.element(array, offset, length);
+        commands.holding(payload.pendingBytes());
+      }
+
+      @Override
       public void end() {
         super.end();
         DumpPayload.finish(encoder, RdbFormat.WRITTEN_VERSION);
@@ -115,6 +121,7 @@ public abstract class ModuleType implements DataType {
         arguments.bulkHeader(payload.pendingBytes());
         payload.moveTo(arguments.output());
         arguments.crlf();
+        commands.holding(0);
       }
     };
   }

@@ -1,6 +1,7 @@
 package io.vigil.core.cluster;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.cluster.local.LocalServer;
 import io.vigil.core.cluster.topology.ClusterNode;
@@ -448,6 +449,11 @@ final class TestNet {
     @Override
     public long fullSynchronisations() {
       return 0;
+    }
+
+    @Override
+    public MemoryBudget budget() {
+      return new MemoryBudget();
     }
 
     @Override

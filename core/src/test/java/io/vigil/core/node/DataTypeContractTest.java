@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Ascii;
-import io.vigil.core.cluster.Heard;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.persist.store.RdbConverter;
@@ -50,6 +49,27 @@ class DataTypeContractTest {
           module("TDIS-TYPE", "TDIGEST.CREATE @ COMPRESSION 105", "TDIGEST.ADD @ #.5"),
           module("TSDB-TYPE", null, "TS.ADD @ ### #.#7 ON_DUPLICATE SUM CHUNK_SIZE 48 LABELS a b"),
           sample("bag", "BAG.ADD @ element-number-# 1"));
+
+  private static final Map<String, String> READS =
+      Map.ofEntries(
+          Map.entry("list", "LLEN @"),
+          Map.entry("set", "SCARD @"),
+          Map.entry("ReJSON-RL", "JSON.GET @ $[0]"),
+          Map.entry("hash", "HLEN @"),
+          Map.entry("zset", "ZCARD @"),
+          Map.entry("stream", "XLEN @"),
+          Map.entry("array", "ARGET @ 0"),
+          Map.entry("MBbloom--", "BF.EXISTS @ a"),
+          Map.entry("MBbloomCF", "CF.EXISTS @ a"),
+          Map.entry("CMSk-TYPE", "CMS.QUERY @ a"),
+          Map.entry("TopK-TYPE", "TOPK.LIST @"),
+          Map.entry("TDIS-TYPE", "TDIGEST.QUANTILE @ 0.5"),
+          Map.entry("TSDB-TYPE", "TS.GET @"),
+          Map.entry("bag", "TYPE @"));
+
+  /** As in Redis, the probabilistic commands send no events of their own. */
+  private static final List<String> SILENT =
+      List.of("MBbloom--", "MBbloomCF", "CMSk-TYPE", "TopK-TYPE", "TDIS-TYPE", "bag");
 
   private static final String SMALL = "{b}small";
   private static final String BIG = "{b}big";
@@ -177,25 +197,63 @@ class DataTypeContractTest {
 
   @ParameterizedTest
   @MethodSource("types")
-  void migratesWithItsSlot(String type) {
-    String from = "a".repeat(40);
-    String to = "b".repeat(40);
-    String map =
-        from
-            + " 10.0.0.1:6379@16379 %smaster - 0 0 1 connected 0-9999\n"
-            + to
-            + " 10.0.0.2:6379@16379 %smaster - 0 0 2 connected 10000-16383\n"
-            + "vars currentEpoch 2 lastVoteEpoch 0\n";
-    CommandTester source = filled(type, clusterNode(map.formatted("myself,", ""), to));
-    CommandTester target = clusterNode(map.formatted("", "myself,"), from);
-    String before = digest(source);
-    assertThat(source.text("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "3300", "3300", "NODE", to))
-        .isEqualTo(OK);
-    TestClient link = source.world().outgoing().getLast();
-    link.accept();
-    relay(link, target.connect());
-    assertThat(target.text("TYPE", BIG)).isEqualTo("+" + type + "\r\n");
-    assertThat(digest(target)).isEqualTo(before);
+  void migratesWithItsSlotUnderWrites(String type) {
+    TwoShards shards = new TwoShards(TestTypes::node, TestTypes::node);
+    nodes.addAll(List.of(filled(type, shards.source), shards.target));
+    shards.startMigration();
+    TestClient writer = shards.source.client();
+    writer.arrives(writes(type, SMALL, 2) + writes(type, BIG, 50));
+    assertThat(shards.source.node().keyspace().preImages()).isEqualTo(2);
+    write(shards.source, type, BIG, ELEMENTS + 50);
+    String before = digest(shards.source);
+    assertThat(shards.finishMigration()).contains("success");
+    assertThat(shards.target.text("TYPE", BIG)).isEqualTo("+" + type + "\r\n");
+    assertThat(digest(shards.target)).isEqualTo(before);
+  }
+
+  @ParameterizedTest
+  @MethodSource("types")
+  void aWriteInvalidatesWatchersAndCaches(String type) {
+    CommandTester node = filled(type, node(""));
+    for (String key : List.of(SMALL, BIG)) {
+      TestClient reader = node.connect();
+      reader.call("HELLO", "3");
+      reader.call("CLIENT", "TRACKING", "ON");
+      reader.call("WATCH", key);
+      assertThat(reader.raw(READS.get(type).replace("@", key).split(" "))).doesNotStartWith("-");
+      assertThat(node.text(command(type, key, ELEMENTS + 1))).doesNotStartWith("-");
+      assertThat(reader.takeText()).contains("invalidate", key);
+      reader.call("MULTI");
+      assertThat(reader.raw("EXEC")).isEqualTo("_\r\n");
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("types")
+  void sendsKeyspaceEvents(String type) {
+    CommandTester node = filled(type, node("notify-keyspace-events KA"));
+    TestClient subscriber = node.connect();
+    subscriber.call("SUBSCRIBE", "__keyspace@0__:" + BIG);
+    node.run(command(type, BIG, ELEMENTS + 1));
+    assertThat(subscriber.takeText().isEmpty()).isEqualTo(SILENT.contains(type));
+    node.run("PEXPIRE", BIG, "1");
+    node.world().advanceMs(1000);
+    assertThat(subscriber.takeText()).endsWith("expired\r\n");
+  }
+
+  @ParameterizedTest
+  @MethodSource("types")
+  void aScriptsWritesReachTheAof(String type) {
+    CommandTester node = filled(type, node("appendonly yes"));
+    String before = digest(node);
+    List<String> call = new ArrayList<>(List.of("EVAL_RO", "redis.call(unpack(ARGV))", "0"));
+    call.addAll(List.of(command(type, BIG, ELEMENTS + 1)));
+    assertThat(node.text(call.toArray(String[]::new))).contains("not allowed from read-only");
+    call.set(0, "EVAL");
+    assertThat(node.text(call.toArray(String[]::new))).isEqualTo("$-1\r\n");
+    assertThat(digest(node))
+        .isNotEqualTo(before)
+        .isEqualTo(digest(node("appendonly yes", node.disk().copy())));
   }
 
   @Test
@@ -223,15 +281,6 @@ class DataTypeContractTest {
   private CommandTester node(String options, MemoryDisk disk) {
     nodes.add(TestTypes.node("enable-debug-command yes\n" + options, disk));
     return nodes.getLast();
-  }
-
-  private CommandTester clusterNode(String map, String peer) {
-    MemoryDisk disk = new MemoryDisk();
-    disk.put("nodes.conf", Ascii.bytes(map));
-    CommandTester node = node("cluster-enabled yes", disk);
-    Heard.from(node.node().cluster(), peer);
-    node.world().advanceMs(3000);
-    return node;
   }
 
   /** Carries bytes between the two ends of a connection for a simulated second. */
@@ -274,11 +323,13 @@ class DataTypeContractTest {
   private static String writes(String type, String key, int count) {
     StringBuilder commands = new StringBuilder();
     for (int i = 1; i <= count; i++) {
-      commands
-          .append(SAMPLES.get(type).write.replace("@", key).replace("#", "" + i))
-          .append("\r\n");
+      commands.append(TestClient.encode(command(type, key, i)));
     }
     return commands.toString();
+  }
+
+  private static String[] command(String type, String key, int number) {
+    return SAMPLES.get(type).write.replace("@", key).replace("#", "" + number).split(" ");
   }
 
   private static String digest(CommandTester node) {

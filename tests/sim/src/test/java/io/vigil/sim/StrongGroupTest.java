@@ -55,7 +55,15 @@ final class StrongGroupTest {
     "COPY key other, GET other",
     "XGROUP CREATE stream g $ MKSTREAM, XINFO GROUPS stream",
     "SET other 1, SORT_RO list BY *",
-    "FUNCTION FLUSH, FUNCTION LIST"
+    "FUNCTION FLUSH, FUNCTION LIST",
+    "JSON.SET doc $ {}, JSON.GET doc",
+    "JSON.MSET a $ 1 b $ 2, JSON.MGET missing b $",
+    "JSON.SET doc $ {}, JSON.DEBUG MEMORY doc",
+    "BF.ADD filter a, BF.EXISTS filter a",
+    "CF.ADD filter a, CF.COUNT filter a",
+    "CMS.INITBYDIM sketch 9 3, CMS.QUERY sketch a",
+    "TOPK.RESERVE top 3, TOPK.LIST top",
+    "TDIGEST.CREATE digest, TDIGEST.QUANTILE digest 0.5"
   })
   void aReadWaitsForTheWriteThatItShows(String write, String read) {
     SimMachine primary = start(3, STRONG);

@@ -5,6 +5,7 @@ import static io.vigil.sim.StrongGroupTest.hasVoters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.cluster.NewCluster;
+import io.vigil.core.type.builtin.BuiltinTypes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,6 +103,36 @@ final class StrongShardTest {
 
     assertThat(primary.call("CLUSTER", "GETSLOTMIGRATIONS")).contains("same vigil-consistency");
     assertThat(primary.call("GET", KEY)).isEqualTo("value");
+  }
+
+  @Test
+  void everyTypeOutlastsAFailoverAndAMigration() {
+    List<Operation> written = new ArrayList<>();
+    writeEveryType(primary, written);
+    primary.powerOff();
+    SimMachine successor = awaitVoters(3);
+    primary.start();
+    scenario.run(6_000);
+    writeEveryType(successor, written);
+    byte[] digest = successor.node().keyspace().digest();
+    assertThat(primary.node().keyspace().digest()).isEqualTo(digest);
+
+    migrate(successor, other);
+    scenario.run(2_000);
+
+    assertThat(other.node().keyspace().digest()).isEqualTo(digest);
+    assertThat(written)
+        .allMatch(operation -> operation.isApplied(probe -> other.connect().send(probe).read()));
+  }
+
+  private static void writeEveryType(SimMachine node, List<Operation> written) {
+    SimClient client = node.connect();
+    for (Operation.Type type : Operation.Type.workload(BuiltinTypes.ALL)) {
+      if (!type.name().endsWith("TTL") && type != Operation.Type.BLOCKING_POP) {
+        written.add(new Operation(type, "b", written.size() + 1));
+        written.getLast().commands().forEach(client::call);
+      }
+    }
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.vigil.core.cluster.local;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.session.ClientPause.Purpose;
 import io.vigil.core.session.Session;
 import java.util.BitSet;
@@ -74,11 +75,12 @@ public interface LocalServer extends LocalReplication {
   /** Takes the keys of some slots, as commands that make them. */
   interface Copy {
     /**
-     * Takes bytes, which never change.
+     * Takes whole commands, in arrays that never change.
      *
+     * @param heldBytes the heap that the copy holds for a value whose command is yet to come
      * @return true when more may follow now; false when {@code resume} will be run once it may
      */
-    boolean take(byte[] commands, Runnable resume);
+    boolean take(List<byte[]> commands, long heldBytes, Runnable resume);
 
     /** {@code failure} is null when the copy is whole. Nothing follows. */
     void ended(String failure);
@@ -117,6 +119,8 @@ public interface LocalServer extends LocalReplication {
 
   /** Most bytes that may wait for another node before it is given up; 0 for any number. */
   long mostUnsentBytes();
+
+  MemoryBudget budget();
 
   // ---- clients
 

@@ -48,6 +48,11 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
   /** Answers that the target still owes: to AUTH, and to the announcement of the slots. */
   private int awaitedAnswers;
 
+  /** Where the last command of the copy ends in the link's output. */
+  private long copyEnd;
+
+  private long heldBytes;
+  private long chargedBytes;
   private Runnable resumeCopy;
   private boolean copying;
   private boolean pauseWanted;
@@ -163,19 +168,41 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
   }
 
   @Override
-  public boolean take(byte[] commands, Runnable resume) {
+  public boolean take(List<byte[]> commands, long held, Runnable resume) {
     if (record.isOver()) {
       return true;
     }
-    record.copiedBytes += commands.length;
-    link.output().writeShared(commands, 0, commands.length);
+    for (byte[] piece : commands) {
+      record.copiedBytes += piece.length;
+      link.output().writeShared(piece, 0, piece.length);
+      copyEnd = link.output().writtenBytes();
+    }
     link.flush();
+    heldBytes = held;
+    chargeCopy();
+    if (held > COPY_AHEAD_BYTES && context.server().budget().availableBytes() < 0) {
+      end(State.FAILED, "A value does not fit in the source's free vigil_memory_budget");
+    }
+    if (record.isOver()) {
+      return true;
+    }
     resumeCopy = link.pendingBytes() > COPY_AHEAD_BYTES ? resume : null;
     return resumeCopy == null;
   }
 
+  private long unsentCopyBytes() {
+    return Math.max(0, link.pendingBytes() - (link.output().writtenBytes() - copyEnd));
+  }
+
+  private void chargeCopy() {
+    long bytes = record.isOver() ? 0 : heldBytes + unsentCopyBytes();
+    context.server().budget().charge(bytes - chargedBytes);
+    chargedBytes = bytes;
+  }
+
   @Override
   public void drained() {
+    chargeCopy();
     if (resumeCopy != null) {
       Runnable resume = resumeCopy;
       resumeCopy = null;
@@ -214,7 +241,7 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
       changeWriter.bulk(words.array(i), words.offset(i), words.length(i));
     }
     long most = context.server().mostUnsentBytes();
-    if (most > 0 && changes.pendingBytes() + link.pendingBytes() > most) {
+    if (most > 0 && changes.pendingBytes() + link.pendingBytes() - unsentCopyBytes() > most) {
       end(State.FAILED, "The target cannot keep up with the write rate");
     } else if (state == State.REPLICATING) {
       changes.moveTo(link.output());
@@ -309,6 +336,7 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
     }
     link.close("the slot migration has ended");
     changes.clear();
+    chargeCopy();
     migrations.ended(this);
   }
 }

@@ -16,7 +16,7 @@ import java.io.IOException;
  * </pre>
  *
  * <p>The snapshot need neither pack its strings nor sum its bytes. Memory is taken for one element
- * of a collection at a time, as when the file is loaded.
+ * of a collection at a time, as when the file is loaded, and for {@link #heldBytes}.
  */
 public final class CommandsTarget implements SnapshotTarget {
   private final SnapshotTarget file;
@@ -72,7 +72,12 @@ public final class CommandsTarget implements SnapshotTarget {
       chain.update(commands, 0);
       commands.write(chain.seal(0)); // A base is fsynced before it is used.
     }
-    commands.writeTo(file::write);
+    // Block by block, so that a target that keeps the bytes does not double them.
+    while (!commands.isEmpty()) {
+      int length = commands.headLength();
+      file.write(commands.headArray(), commands.headOffset(), length);
+      commands.consume(length);
+    }
     commands.clear();
   }
 
@@ -99,12 +104,12 @@ public final class CommandsTarget implements SnapshotTarget {
   }
 
   @Override
-  public byte[] endJob() {
+  public Delivery endJob() {
     return file.endJob();
   }
 
-  @Override
-  public boolean jobEnded(byte[] piece, Runnable resume) {
-    return file.jobEnded(piece, resume);
+  /** The bytes of a value that cannot be written until more of it has been read. */
+  public long heldBytes() {
+    return translation.heldBytes();
   }
 }

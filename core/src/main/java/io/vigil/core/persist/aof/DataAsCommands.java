@@ -78,6 +78,10 @@ final class DataAsCommands implements RdbVisitor {
     }
   }
 
+  long heldBytes() {
+    return commands.heldBytes();
+  }
+
   /** True between two commands: only then may what has been written go out. */
   boolean isBetweenCommands() {
     return commands.isBetweenCommands();

@@ -157,10 +157,10 @@ public final class SnapshotRun {
               job.run();
               return target.endJob();
             },
-            (piece, problem) -> jobDone(image, piece, problem));
+            (delivery, problem) -> jobDone(image, delivery, problem));
   }
 
-  private void jobDone(ImageBuffer image, byte[] piece, Exception problem) {
+  private void jobDone(ImageBuffer image, SnapshotTarget.Delivery delivery, Exception problem) {
     jobs--;
     if (image != null) {
       image.clear();
@@ -179,7 +179,7 @@ public final class SnapshotRun {
       stop();
       return;
     }
-    waiting = !target.jobEnded(piece, this::resume);
+    waiting = !delivery.deliver(this::resume);
     if (finishing && jobs == 0) {
       end();
     } else if (!waiting) {

@@ -50,14 +50,13 @@ final class StreamTarget implements SnapshotTarget {
   }
 
   @Override
-  public byte[] endJob() {
+  public Delivery endJob() {
     byte[] piece = encoded.toByteArray();
     encoded.reset();
-    return piece;
+    return whenReady -> send(piece, whenReady);
   }
 
-  @Override
-  public boolean jobEnded(byte[] piece, Runnable whenReady) {
+  private boolean send(byte[] piece, Runnable whenReady) {
     for (Replica replica : replicas) {
       replica.session().connection().output().writeShared(piece, 0, piece.length);
       replica.session().flush();

@@ -74,6 +74,7 @@ abstract class FilterRewriter implements ValueVisitor {
       } else {
         heldChunks.add(chunk);
         heldCursors.add(dataBytes + 1);
+        out.holding(out.heldBytes() + size);
       }
     }
   }
@@ -84,6 +85,7 @@ abstract class FilterRewriter implements ValueVisitor {
     for (int i = 0; i < heldChunks.size(); i++) {
       write(heldCursors.get(i), heldChunks.set(i, null));
     }
+    out.holding(0);
   }
 
   private void write(long cursor, byte[] chunk) {
