@@ -48,18 +48,16 @@ class LargeValueMigrationTest {
 
   @ParameterizedTest
   @EnumSource
-  void aFullSourceKeepsTheValue(Value value) {
+  void aSourceWithoutTheMemoryKeepsTheValue(Value value) {
     TwoShards shards = shards(value, 32 * MIB);
-    String filler = "x".repeat(8000);
-    for (int i = 0; shards.source.text("SET", "{c}" + i, filler).startsWith("+"); i++) {
-      assertThat(i).isLessThan(5000);
-    }
-    long idle = shards.source.node().sessions().budget().bufferBytes();
+    MemoryBudget budget = shards.source.node().sessions().budget();
+    budget.charge(budget.availableBytes() - VALUE_BYTES / 2);
+    long idle = budget.bufferBytes();
     shards.startMigration();
 
     assertThat(shards.finishMigration()).contains("failed", "vigil_memory_budget");
     assertThat(shards.source.text("EXISTS", KEY)).isEqualTo(":1\r\n");
-    assertThat(shards.source.node().sessions().budget().bufferBytes()).isLessThan(idle + MIB / 8);
+    assertThat(budget.bufferBytes()).isLessThan(idle + MIB / 8);
   }
 
   @Tag("slow")
@@ -78,7 +76,7 @@ class LargeValueMigrationTest {
   private TwoShards shards(Value value, long targetLimitBytes) {
     TwoShards shards =
         new TwoShards(
-            (options, disk) -> new CommandTester(options, disk, 29 * MIB),
+            (options, disk) -> new CommandTester(options, disk, 32 * MIB),
             (options, disk) -> new CommandTester(options, disk, targetLimitBytes));
     switch (value) {
       case DOCUMENT -> document(shards.source);
