@@ -1,10 +1,13 @@
 /*
  * The protocol of `vigil-consistency strong` (docs/adr/0010-strong-consistency.md) for three data nodes:
- * commit, fencing, election, catch-up, restart and membership change. Run it with ./check.
+ * fsync, commit, fencing, election, catch-up, restart and membership change. Run it with ./check.
  *
  * Any node may run for election at any time, which covers every mistake of the Sentinels or the cluster.
  * Any step may be put off forever, which covers pauses and partitions. A vote or an acknowledgement
  * counts from when it is sent, however long the rest of its majority takes, which covers delayed messages.
+ *
+ * A node sends its entries, and reports them in votes, before it has fsynced them. An fsync shows only in
+ * the acknowledgement that follows it, so the two are one step, and a restart may lose all that came later.
  *
  * Reads, leases, group formation and slot transfers are left to the simulator.
  *
@@ -24,13 +27,17 @@
 #define SINGLE_CHANGE    12  /* a change adds or removes one voter */
 #define SERIAL_CHANGE    13  /* a change waits for the commit of the previous one */
 #define CHANGE_IN_EPOCH  14  /* a change waits for the commit of the marker */
+#define OWN_FSYNC        15  /* a primary counts towards a majority only with what it has fsynced */
 
 #ifndef WITHOUT
 #define WITHOUT 0
 #endif
 #define RULE(name) (WITHOUT != name)
 
-/* Bounds: elections, log entries, and whether the voters change and a node may lose its state. */
+/*
+ * Bounds: elections, log entries, and whether the voters change, a node may lose its state, and
+ * entries may be in use before their fsync.
+ */
 #ifndef EPOCHS
 #define EPOCHS 3
 #endif
@@ -42,6 +49,9 @@
 #endif
 #ifndef LOSS
 #define LOSS 1
+#endif
+#ifndef UNSYNCED
+#define UNSYNCED 1
 #endif
 #ifndef FIRST_VOTERS
 #define FIRST_VOTERS 7
@@ -69,6 +79,7 @@
 byte log[NODES * ENTRIES], length[NODES], promised[NODES], role[NODES];
 byte heard[NODES * 4];  /* candidate: 1 + each voter's position; primary: each acknowledged length */
 byte commit[NODES];
+byte synced[NODES];     /* the length that a restart keeps */
 byte lost;
 
 /* History, for the assertions only. */
@@ -83,7 +94,9 @@ inline resign(n) {
   skip
 }
 
-#define HOLDER(n, id)  ((FROM(n, id) > commit[n] || (id) == ID(n)) << (id))
+#define FSYNC(n)       synced[n] = UNSYNCED * length[n]
+#define AWAITS_FSYNC   (UNSYNCED && RULE(OWN_FSYNC))
+#define HOLDER(n, id)  ((FROM(n, id) > commit[n] || ((id) == ID(n) && !AWAITS_FSYNC)) << (id))
 #define HOLDERS(n)     (HOLDER(n, 0) | HOLDER(n, 1) | HOLDER(n, 2) | HOLDER(n, 3))
 #define COMMITS(n)     (commit[n] < length[n] && (MAJORITY(HOLDERS(n), VOTERS(n)) || !RULE(COMMIT_MAJORITY)))
 
@@ -157,7 +170,8 @@ inline fullSync(n, source) {
   :: LAST(source) >> 4 >= promised[n] -> resign(n)
   :: else
   fi;
-  copy(n, source, length[source])
+  copy(n, source, length[source]);
+  FSYNC(n)
 }
 
 #define IS_PREFIX(n, source) (length[n] <= length[source] && (length[n] == 0 || LAST(n) == AT(source, length[n] - 1)))
@@ -172,11 +186,15 @@ inline streamOne(n, source) {
   copy(n, source, k)
 }
 
-/* Acknowledgements that the commit rule ignores are left out, which only saves states. */
+/*
+ * The primary acknowledges to itself like any other voter.
+ * Acknowledgements that the commit rule ignores are left out, which only saves states.
+ */
 inline acknowledge(n, primary) {
   role[primary] == PRIMARY && IS_PREFIX(n, primary) && length[n] > FROM(primary, ID(n)) &&
       (promised[n] <= promised[primary] || !RULE(FENCE)) &&
       (LAST(n) >> 4 == promised[primary] || !RULE(MARKER)) ->
+  FSYNC(n);
   FROM(primary, ID(n)) = length[n];
   advance(primary)
 }
@@ -195,11 +213,16 @@ inline change(n, ids) {
 
 inline restart(n) {
   resign(n);
-  if
-  :: !RULE(DURABLE_VOTE) -> promised[n] = LAST(n) >> 4
-  :: !RULE(DURABLE_LOG) && length[n] > 0 -> length[n]--; AT(n, length[n]) = 0
-  :: else
-  fi
+  promised[n] = (RULE(DURABLE_VOTE) -> promised[n] : LAST(n) >> 4)
+}
+
+/* A restart that loses the last entry; repeated, it loses more. */
+inline powerCut(n) {
+  (RULE(DURABLE_LOG) -> UNSYNCED && length[n] > synced[n] : length[n] > 0) ->
+  resign(n);
+  length[n]--;
+  AT(n, length[n]) = 0;
+  synced[n] = (synced[n] > length[n] -> length[n] : synced[n])
 }
 
 /* The node comes back empty; `streamOne` then stands for an old snapshot. */
@@ -208,6 +231,7 @@ inline loseState(n) {
   lost = n + 1;
   resign(n);
   promised[n] = 0;
+  synced[n] = 0;
   copy(n, n, 0)
 }
 
@@ -226,6 +250,9 @@ active [NODES] proctype node() {
   :: d_step { streamOne(ME, OTHER) }
   :: d_step { fullSync(ME, NEXT) }
   :: d_step { fullSync(ME, OTHER) }
+#if UNSYNCED
+  :: d_step { acknowledge(ME, ME) }
+#endif
   :: d_step { acknowledge(ME, NEXT) }
   :: d_step { acknowledge(ME, OTHER) }
   :: d_step { change(ME, 1) }
@@ -234,6 +261,7 @@ active [NODES] proctype node() {
   :: d_step { change(ME, 8) }
   :: d_step { change(ME, (1 << NEXT | 1 << OTHER)) }
   :: d_step { restart(ME) }
+  :: d_step { powerCut(ME) }
   :: d_step { loseState(ME) }
   od
 }
