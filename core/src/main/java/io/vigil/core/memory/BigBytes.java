@@ -281,6 +281,14 @@ public final class BigBytes {
     return writableChunk(root, (int) (position / CHUNK_BYTES)) + position % CHUNK_BYTES;
   }
 
+  /**
+   * The address of the chunks' addresses, 8 bytes each, for callers that visit many chunks; 0 if
+   * the string is too long to have them in one block.
+   */
+  public long chunkTable(long root) {
+    return level(root) == 1 ? slot(root, 0) : 0;
+  }
+
   public int getByte(long root, long position) {
     return pages.getByte(address(root, position));
   }

@@ -184,15 +184,9 @@ final class BloomFilter {
       }
       at = newest();
     }
-    // Setting the bits also tests them. Without a branch on each, their cache misses overlap.
-    long modulus = modulus(at);
+    int hashes = bytes.getInt(at + HASHES);
     long reciprocal = bytes.getLong(at + RECIPROCAL);
-    long probe = first;
-    int changed = 0;
-    for (int left = bytes.getInt(at + HASHES); left > 0; left--, probe += step) {
-      changed |= bytes.setBit(at + LAYER_BYTES, remainder(probe, modulus, reciprocal));
-    }
-    if (changed == 0) {
+    if (!bytes.setBits(at + LAYER_BYTES, hashes, first, step, modulus(at), reciprocal)) {
       return Outcome.PRESENT;
     }
     bytes.putLong(at + LAYER_ITEMS, bytes.getLong(at + LAYER_ITEMS) + 1);
@@ -224,18 +218,12 @@ final class BloomFilter {
     long reciprocal = bytes.getLong(at + RECIPROCAL);
     long probe = first;
     for (int left = bytes.getInt(at + HASHES); left > 0; left--, probe += step) {
-      long bit = remainder(probe, modulus, reciprocal);
+      long bit = SketchBytes.remainder(probe, modulus, reciprocal);
       if ((bytes.getByte(at + LAYER_BYTES + (bit >>> 3)) & 1 << (bit & 7)) == 0) {
         return false;
       }
     }
     return true;
-  }
-
-  /** Barrett reduction, which avoids a division. The estimated quotient is at most 1 too small. */
-  private static long remainder(long unsigned, long modulus, long reciprocal) {
-    long rest = unsigned - Math.unsignedMultiplyHigh(unsigned, reciprocal) * modulus;
-    return rest >= modulus ? rest - modulus : rest;
   }
 
   private long modulus(long at) {

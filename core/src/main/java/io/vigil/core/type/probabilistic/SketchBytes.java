@@ -100,16 +100,44 @@ final class SketchBytes {
     array[index] = (byte) value;
   }
 
-  /** Sets a bit of the bitmap at {@code at}, and returns 1 if it was clear, else 0. */
-  int setBit(long at, long bit) {
-    long position = at + (bit >>> 3);
-    if (records == null || records.allocator.sharedBytes() > 0) {
-      int index = forWriting(position);
-      return setBit(array, index, (int) bit & 7);
+  /**
+   * Sets the bits {@code (first + i * step) mod modulus} of the bitmap at {@code at}, for each
+   * {@code i} below {@code count}. No branch depends on a bit, so that their cache misses overlap.
+   *
+   * @return true if any was clear
+   */
+  boolean setBits(long at, int count, long first, long step, long modulus, long reciprocal) {
+    boolean direct = records != null && records.allocator.sharedBytes() == 0;
+    long table = direct ? records.big.chunkTable(root) : 0;
+    long probe = first;
+    int changed = 0;
+    if (table == 0) {
+      for (int i = 0; i < count; i++, probe += step) {
+        long bit = remainder(probe, modulus, reciprocal);
+        int index = forWriting(at + (bit >>> 3));
+        changed |= setBit(array, index, (int) bit & 7);
+      }
+      return changed != 0;
     }
-    // Bits lie far apart, so the window stays where it is.
-    long address = records.big.address(root, position);
-    return setBit(records.pages.array(address), Pages.index(address), (int) bit & 7);
+    // Bits lie far apart, so this bypasses the window.
+    Pages pages = records.pages;
+    byte[] chunks = pages.array(table);
+    int chunksAt = Pages.index(table);
+    for (int i = 0; i < count; i++, probe += step) {
+      long bit = remainder(probe, modulus, reciprocal);
+      int position = (int) (at + (bit >>> 3));
+      int chunk = position / BigBytes.CHUNK_BYTES;
+      long address = (long) LONG.get(chunks, chunksAt + chunk * Long.BYTES);
+      int index = Pages.index(address) + position - chunk * BigBytes.CHUNK_BYTES;
+      changed |= setBit(pages.array(address), index, (int) bit & 7);
+    }
+    return changed != 0;
+  }
+
+  /** Barrett reduction, which avoids a division. The estimated quotient is at most 1 too small. */
+  static long remainder(long unsigned, long modulus, long reciprocal) {
+    long rest = unsigned - Math.unsignedMultiplyHigh(unsigned, reciprocal) * modulus - modulus;
+    return rest + (rest >> 63 & modulus);
   }
 
   private static int setBit(byte[] bytes, int index, int bit) {
