@@ -80,6 +80,21 @@ class SentinelVoteTest {
   }
 
   @Test
+  void theEpochsOfOtherGroupsOutdateNoRequest() throws Refused {
+    client = life(List.of("sentinel monitor mymaster 10.0.0.1 6379 2", "sentinel current-epoch 9"));
+    assertThat(ask(3, FIRST)).isEqualTo(vote(FIRST, 3));
+  }
+
+  @Test
+  void aRequestOlderThanTheConfigurationIsRefused() throws Refused {
+    client =
+        life(
+            List.of(
+                "sentinel monitor mymaster 10.0.0.1 6379 2", "sentinel config-epoch mymaster 5"));
+    assertThat(ask(5, FIRST)).isEqualTo(NO_VOTE);
+  }
+
+  @Test
   void theNextLifeGivesNoSecondVoteInAnEpoch() throws Refused {
     ask(1, FIRST);
     client = life(List.of(saved().split("\n")));

@@ -51,6 +51,7 @@ public final class SentinelCommands {
 
   private final LocalSentinel sentinel;
   private final Groups groups;
+  private final VoteReplies voteReplies = new VoteReplies();
 
   public SentinelCommands(LocalSentinel sentinel, Groups groups) {
     this.groups = groups;
@@ -504,18 +505,10 @@ public final class SentinelCommands {
     boolean down = group != null && isDown(group.primary(), asked) && !sentinel.isTilted();
     String candidate = words.text(5);
     if (group == null || candidate.equals("*")) {
-      writeVote(call.reply(), down, null, 0);
+      writeNoVote(call.reply(), down);
       return;
     }
-    Deferred later = call.defer();
-    group
-        .failover()
-        .voter()
-        .vote(
-            epoch,
-            candidate,
-            (leader, leaderEpoch) ->
-                later.complete(reply -> writeVote(reply, down, leader, leaderEpoch)));
+    group.failover().voter().vote(epoch, candidate, voteReplies.begin(call.session(), down));
   }
 
   /** The group whose primary is at this address, or will be when its failover has ended. */
@@ -536,11 +529,11 @@ public final class SentinelCommands {
         : primary.failover().promoted().subjectivelyDown();
   }
 
-  private static void writeVote(ReplyWriter reply, boolean down, String leader, long epoch) {
+  private static void writeNoVote(ReplyWriter reply, boolean down) {
     reply.array(3);
     reply.integer(down ? 1 : 0);
-    reply.bulk(leader == null ? "*" : leader);
-    reply.integer(epoch);
+    reply.bulk("*");
+    reply.integer(0);
   }
 
   // ---- orders about this Sentinel

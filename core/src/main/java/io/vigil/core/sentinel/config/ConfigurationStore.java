@@ -1,6 +1,7 @@
 package io.vigil.core.sentinel.config;
 
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Keeps the state of a Sentinel in its configuration file. */
 public interface ConfigurationStore {
@@ -18,22 +19,8 @@ public interface ConfigurationStore {
 
   /**
    * Writes {@code lines} (each the words that follow {@code sentinel}) in place of those that the
-   * file has. Saves asked for while one is under way are joined into the next; the outcome comes in
-   * the core.
+   * file has. Saves asked for while one is under way are joined into the next, which gets the lines
+   * once, when it starts. The outcome comes in the core.
    */
-  void save(List<List<String>> lines, Outcome outcome);
-
-  /**
-   * As {@link #save(List, Outcome)}; {@code durable} runs on success only, a failure is logged by
-   * the store.
-   */
-  default void save(List<List<String>> lines, Runnable durable) {
-    save(
-        lines,
-        error -> {
-          if (error == null) {
-            durable.run();
-          }
-        });
-  }
+  void save(Supplier<List<List<String>>> lines, Outcome outcome);
 }

@@ -29,11 +29,11 @@ import io.vigil.core.sentinel.policy.FailoverPolicy;
  *
  * <p>Exact deadlines would make all Sentinels stand at once and split the vote. So each waits its
  * rank among the reachable ones times {@value #RANK_DELAY_MS} ms, and a little chance, and
- * meanwhile votes for whoever asks first. An election lost to a split vote, or won while no replica
+ * meanwhile votes for whoever asks first. An election that had no winner, or was won while no replica
  * was fit, is tried again in a new epoch after a growing pause; one that another Sentinel won is
  * not tried again for twice the failover timeout, the time that winner has for its work, unless it
  * stands again: then others get their turn. A primary that answers again before a replica was
- * chosen keeps its place.
+ * chosen keeps its place. Timeouts and pauses grow with the delays that this Sentinel observes.
  *
  * <p>The leader {@linkplain Fencing fences} the replicas before it chooses one. A fence that its
  * leader left unresolved starts another election, which may name the old primary again.
@@ -49,6 +49,14 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
 
   /** How long a Sentinel that was elected in vain may go on trying before another tries. */
   private static final int TURN_MS = 5_000;
+
+  /** How long a candidate that got a vote, or won, is protected from its rivals. */
+  private static final int UNDISTURBED_MS = 1_000;
+
+  /** The pause after an election without a winner; it doubles up to {@link #MAX_DOUBLINGS} times. */
+  private static final int BACKOFF_MS = 100;
+
+  private static final int MAX_DOUBLINGS = 4;
 
   /** What Redis and we answer to FAILOVER while another one is under way. */
   private static final String HANDS_OVER_ALREADY = "ERR FAILOVER already in progress";
@@ -117,7 +125,10 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
    */
   private long retryMs;
 
-  private int splitVotes;
+  /** Elections in a row that had no winner. */
+  private int failedElections;
+
+  private long electedMs;
 
   /** Elections won in a row without a replica to promote. */
   private int vainElections;
@@ -130,7 +141,7 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
     this.primary = primary;
     this.members = members;
     this.mode = mode;
-    this.voter = new Voter(primary, () -> votedForAnother(sentinel.nowMs()));
+    this.voter = new Voter(primary, this::wouldDisrupt, () -> votedForAnother(sentinel.nowMs()));
     this.primarySwitch = new PrimarySwitch(primary, this);
   }
 
@@ -191,7 +202,7 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
     voteDurable = false;
     standMs = 0;
     retryMs = 0;
-    splitVotes = 0;
+    failedElections = 0;
     vainElections = 0;
     lastAttemptMs = Long.MIN_VALUE / 2;
     lastVoteMs = Long.MIN_VALUE / 2;
@@ -229,6 +240,24 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
   }
 
   /**
+   * True if a vote for {@code candidate} could make it a second leader beside one who is at work. A
+   * stock Sentinel is never refused for that, as it would not ask again for minutes.
+   */
+  private boolean wouldDisrupt(String candidate) {
+    if (primary.findSentinel(candidate) == null || members.isStock(candidate)) {
+      return false;
+    }
+    long sinceMs = sentinel.nowMs() - UNDISTURBED_MS - allowanceMs();
+    boolean leads = state.compareTo(FailoverState.WAIT_START) > 0 && electedMs > sinceMs;
+    return leads || (lastVoteMs > sinceMs && !candidate.equals(voter.leader()));
+  }
+
+  /** What slow disks and CPUs add to a step: it may wait for a save, need one, and reply late. */
+  private long allowanceMs() {
+    return 3 * sentinel.delayMs();
+  }
+
+  /**
    * This Sentinel voted for another one, which now has the time of a failover to itself. A second
    * vote within that time tells that it came to nothing, perhaps for want of a replica which that
    * Sentinel can reach and this one can: then it is soon this one's turn.
@@ -240,9 +269,9 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
       lastAttemptMs = nowMs;
       retryMs = 0;
     } else if (retryMs < nowMs) {
-      retryMs = nowMs + Math.min(TURN_MS, primary.options().failoverTimeoutMs() * 2);
+      retryMs = nowMs + Math.min(TURN_MS, primary.options().failoverTimeoutMs() * 2) + allowanceMs();
     }
-    splitVotes = 0;
+    failedElections = 0;
     if (state == FailoverState.WAIT_START && !forced) {
       abort("-failover-abort-not-elected", nowMs);
     }
@@ -261,7 +290,7 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
   private void startWhenDue(long nowMs, Deadline deadline) {
     boolean abandoned =
         primary.hasUnresolvedFence(ABANDONED_FENCE_MS, nowMs)
-            && nowMs - Math.max(lastAttemptMs, lastVoteMs) >= ABANDONED_FENCE_MS;
+            && nowMs - Math.max(lastAttemptMs, lastVoteMs) >= ABANDONED_FENCE_MS + allowanceMs();
     if (inProgress()
         || (!abandoned && (!primary.objectivelyDown() || waitsForOthers(nowMs, deadline)))) {
       return;
@@ -278,7 +307,7 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
 
   private boolean waitsForOthers(long nowMs, Deadline deadline) {
     long dueMs = retryMs != 0 ? retryMs : lastAttemptMs + primary.options().failoverTimeoutMs() * 2;
-    dueMs = mode.policy().nextAttemptMs(dueMs, Math.max(lastAttemptMs, lastVoteMs));
+    dueMs = mode.policy().nextAttemptMs(dueMs, Math.max(lastAttemptMs, lastVoteMs) + allowanceMs());
     if (nowMs >= dueMs) {
       return false;
     }
@@ -342,8 +371,8 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
     sentinel.announceEpoch(primary);
     sentinel.events().warning("+try-failover", primary, "");
     long standingIn = epoch;
-    voter.vote(
-        epoch, sentinel.myId(), (leader, unused) -> ownVoteSaved(standingIn, leader != null));
+    voter.voteForSelf(
+        epoch, !byOrder, (leader, unused) -> ownVoteSaved(standingIn, leader != null));
   }
 
   /**
@@ -367,7 +396,18 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
   }
 
   private long electionTimeoutMs() {
-    return Math.min(sentinel.timings().electionTimeoutMs(), mode.policy().stepTimeoutMs());
+    return Math.min(sentinel.timings().electionTimeoutMs(), mode.policy().stepTimeoutMs())
+        + voteTimeoutMs();
+  }
+
+  /** It grows with each failure, since a voter's disk may be slower than any seen so far. */
+  private long voteTimeoutMs() {
+    return allowanceMs() + (failedElections == 0 ? 0 : backoffMs());
+  }
+
+  private long backoffMs() {
+    long firstMs = BACKOFF_MS + sentinel.delayMs() / 4;
+    return firstMs << Math.min(failedElections - 1, MAX_DOUBLINGS);
   }
 
   private void enter(FailoverState next, long nowMs) {
@@ -403,24 +443,19 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
     if (!voteDurable) {
       return;
     }
-    Tally tally = Tally.of(primary, voter, epoch, sentinel.myId());
+    Tally tally = Tally.of(primary, voter, epoch, voteTimeoutMs());
     if (forced || (tally.mine() >= primary.votesNeeded() && isAuthorized())) {
       elected(nowMs);
     } else if (tally.isWonByAnother(primary.votesNeeded())) {
       abort("-failover-abort-not-elected", nowMs);
-    } else if (tally.isSplit(primary.votesNeeded())) {
-      splitVotes++;
+    } else if (tally.isSplit(primary.votesNeeded()) || nowMs - stateSinceMs > electionTimeoutMs()) {
+      failedElections++;
       abort("-failover-abort-not-elected", nowMs);
-      long pauseMs = Math.min(100L << Math.min(splitVotes - 1, 4), 1_600);
-      retryMs = nowMs + pauseMs + sentinel.rng().nextInt(200);
+      long pauseMs = backoffMs();
+      retryMs = nowMs + pauseMs + sentinel.rng().nextLong(Math.max(2 * BACKOFF_MS, pauseMs));
       deadline.at(retryMs);
     } else {
-      long timeoutMs = electionTimeoutMs();
-      if (nowMs - stateSinceMs > timeoutMs) {
-        abort("-failover-abort-not-elected", nowMs);
-      } else {
-        deadline.at(stateSinceMs + timeoutMs + 1);
-      }
+      deadline.at(stateSinceMs + electionTimeoutMs() + 1);
     }
   }
 
@@ -429,7 +464,8 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
   }
 
   private void elected(long nowMs) {
-    splitVotes = 0;
+    failedElections = 0;
+    electedMs = nowMs;
     sentinel.events().warning("+elected-leader", primary, "");
     sentinel.crashIfAsked(LocalSentinel.CRASH_AFTER_ELECTION);
     enter(FailoverState.SELECT_REPLICA, nowMs);

@@ -49,7 +49,8 @@ final class Fencing {
       missing |= !replica.subjectivelyDown() && !reported.contains(replica);
       acknowledges |= replica.report().holdsReplies();
     }
-    long endsMs = startedMs + (acknowledges ? ACKNOWLEDGED_WAIT_MS : WAIT_MS);
+    long waitMs = acknowledges ? ACKNOWLEDGED_WAIT_MS : WAIT_MS;
+    long endsMs = startedMs + Math.max(waitMs, 2 * group.sentinel().delayMs());
     if (missing && nowMs < endsMs) {
       deadline.at(endsMs);
       return false;

@@ -21,23 +21,27 @@ final class Tally {
     this.myId = myId;
   }
 
-  static Tally of(MonitoredPrimary primary, Voter voter, long epoch, String myId) {
+  /** A voter that looks down still counts as undecided for {@code voteTimeoutMs}. */
+  static Tally of(MonitoredPrimary primary, Voter voter, long epoch, long voteTimeoutMs) {
+    String myId = primary.sentinel().myId();
     Tally tally = new Tally(myId);
     if (voter.leaderIn(epoch) != null) {
       tally.votes.merge(voter.leaderIn(epoch), 1, Integer::sum);
     }
     for (OtherSentinel other : primary.sentinels()) {
-      tally.count(other, epoch);
+      tally.count(other, epoch, voteTimeoutMs);
     }
     return tally;
   }
 
-  private void count(OtherSentinel other, long epoch) {
+  private void count(OtherSentinel other, long epoch, long voteTimeoutMs) {
     if (Long.compareUnsigned(other.votedEpoch(), epoch) >= 0) {
       boolean here = other.votedEpoch() == epoch && other.votedLeader() != null;
       votes.merge(here ? other.votedLeader() : ELSEWHERE, 1, Integer::sum);
       decided++;
-    } else if (other.isReachable()) {
+    } else if (other.hasRefused(epoch)) {
+      decided++;
+    } else if (other.isReachable() || other.maySaveVote(epoch, voteTimeoutMs)) {
       silent++;
     }
   }

@@ -2,11 +2,18 @@ package io.vigil.core.sentinel.failover;
 
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.env.Log.Level;
-import io.vigil.core.sentinel.config.ConfigurationStore;
 import io.vigil.core.sentinel.monitor.LocalSentinel;
 import io.vigil.core.sentinel.monitor.MonitoredPrimary;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
 
-/** This Sentinel's vote in a group: at most one per epoch, fsynced before anyone is told. */
+/**
+ * This Sentinel's vote in a group: at most one per epoch, fsynced before anyone is told.
+ *
+ * <p>Only the group's own epochs decide whether a request is outdated. The current epoch is shared
+ * by all groups, so when many fail together it overtakes every request in flight.
+ */
 public final class Voter {
   /** Receives the vote that stands; null and 0 if it could not be saved. */
   @FunctionalInterface
@@ -14,37 +21,73 @@ public final class Voter {
     void voted(String leader, long epoch);
   }
 
+  private static final class Vote {
+    final long epoch;
+
+    /** Those who wait for the save in progress. */
+    final List<Outcome> waiting = new ArrayList<>();
+
+    String leader;
+    boolean durable;
+
+    Vote(String leader, long epoch) {
+      this.leader = leader;
+      this.epoch = epoch;
+    }
+  }
+
   private final LocalSentinel sentinel;
   private final MonitoredPrimary primary;
+  private final Predicate<String> wouldDisrupt;
   private final Runnable votedForAnother;
-  private String leader;
-  private long epoch;
-  private long savedEpoch;
+  private Vote vote;
 
-  Voter(MonitoredPrimary primary, Runnable votedForAnother) {
+  /** The vote that this Sentinel's own candidacy can be withdrawn to; null once it cannot. */
+  private Vote beforeCandidacy;
+
+  /** {@code wouldDisrupt} is true for a candidate that must let another one finish first. */
+  Voter(MonitoredPrimary primary, Predicate<String> wouldDisrupt, Runnable votedForAnother) {
     this.sentinel = primary.sentinel();
     this.primary = primary;
+    this.wouldDisrupt = wouldDisrupt;
     this.votedForAnother = votedForAnother;
+    restore(0);
   }
 
   /** The epoch of the last vote. */
   public long epoch() {
-    return epoch;
+    return vote.epoch;
+  }
+
+  /** The candidate of the last vote; null if it is not known. */
+  String leader() {
+    return vote.leader;
   }
 
   /** The candidate voted for in {@code asked}; null if there is none or it is no longer known. */
   String leaderIn(long asked) {
-    return epoch == asked ? leader : null;
+    return vote.epoch == asked ? vote.leader : null;
   }
 
   /** Takes the epoch from the configuration file, which does not name the candidate. */
   public void restore(long saved) {
-    epoch = saved;
-    savedEpoch = saved;
+    vote = new Vote(null, saved);
+    vote.durable = true;
   }
 
   void forgetLeader() {
-    leader = null;
+    vote.leader = null;
+    beforeCandidacy = null;
+  }
+
+  /**
+   * Votes for this Sentinel. Until the vote is saved nobody knows of it, so if {@code yields}, it
+   * goes instead to a candidate that asks meanwhile: slow disks then cause no split votes.
+   */
+  void voteForSelf(long epoch, boolean yields, Outcome outcome) {
+    beforeCandidacy = yields ? vote : null;
+    vote = new Vote(sentinel.myId(), epoch);
+    whenDurable(outcome);
   }
 
   /**
@@ -52,37 +95,69 @@ public final class Voter {
    * once the vote that stands is on disk, immediately if it already was.
    */
   public void vote(long requested, String candidate, Outcome outcome) {
-    sentinel.adoptEpoch(requested, primary);
-    if (Long.compareUnsigned(epoch, requested) < 0
-        && Long.compareUnsigned(sentinel.currentEpoch(), requested) <= 0) {
-      leader = candidate;
-      epoch = requested;
-      if (!candidate.equals(sentinel.myId())) {
-        votedForAnother.run();
+    boolean yields = beforeCandidacy != null;
+    long lastEpoch = (yields ? beforeCandidacy : vote).epoch;
+    beforeCandidacy = null;
+    boolean granted =
+        Long.compareUnsigned(requested, lastEpoch) > 0
+            && Long.compareUnsigned(requested, primary.configEpoch()) > 0
+            && !wouldDisrupt.test(candidate);
+    if (granted) {
+      if (yields) {
+        vote.leader = null;
       }
-    } else if (!candidate.equals(leader)) {
-      sentinel
-          .env()
-          .log()
-          .verbose(
-              "Vote for " + candidate + " refused in epoch " + Long.toUnsignedString(requested));
-    }
-    String votedLeader = leader;
-    long votedEpoch = epoch;
-    ConfigurationStore.Outcome saved =
-        error -> {
-          if (error == null && savedEpoch != votedEpoch) {
-            savedEpoch = votedEpoch;
-            primary.observer().voted(primary, votedLeader);
-            String text = votedLeader + " " + Long.toUnsignedString(votedEpoch);
-            sentinel.events().plain(Level.WARNING, "+vote-for-leader", primary, text);
-          }
-          outcome.voted(error == null ? votedLeader : null, error == null ? votedEpoch : 0);
-        };
-    if (savedEpoch == epoch || sentinel.hasBug(PlantedBug.VOTE_NOT_PERSISTED)) {
-      saved.saved(null);
+      grant(requested, candidate);
     } else {
-      sentinel.saveConfiguration(saved);
+      sentinel.adoptEpoch(requested, primary);
+      if (!candidate.equals(vote.leader)) {
+        String epoch = Long.toUnsignedString(requested);
+        sentinel.env().log().verbose("Vote for " + candidate + " refused in epoch " + epoch);
+      }
     }
+    whenDurable(outcome);
+  }
+
+  private void grant(long requested, String candidate) {
+    if (sentinel.raiseEpoch(requested)) { // It is saved with the vote.
+      sentinel.announceEpoch(primary);
+    }
+    // The file names only the epoch, so the save of a withdrawn candidacy can serve this vote.
+    if (vote.epoch != requested) {
+      vote = new Vote(candidate, requested);
+    }
+    vote.leader = candidate;
+    if (!candidate.equals(sentinel.myId())) {
+      votedForAnother.run();
+    }
+  }
+
+  private void whenDurable(Outcome outcome) {
+    Vote current = vote;
+    if (current.durable) {
+      outcome.voted(current.leader, current.epoch);
+      return;
+    }
+    current.waiting.add(outcome);
+    if (sentinel.hasBug(PlantedBug.VOTE_NOT_PERSISTED)) {
+      saved(current, true);
+    } else if (current.waiting.size() == 1) {
+      sentinel.saveConfiguration(error -> saved(current, error == null));
+    }
+  }
+
+  private void saved(Vote saved, boolean durable) {
+    saved.durable = durable;
+    if (saved == vote) {
+      beforeCandidacy = null;
+    }
+    String leader = durable ? saved.leader : null;
+    if (leader != null) {
+      primary.observer().voted(primary, leader);
+      String text = leader + " " + Long.toUnsignedString(saved.epoch);
+      sentinel.events().plain(Level.WARNING, "+vote-for-leader", primary, text);
+    }
+    List<Outcome> waiting = List.copyOf(saved.waiting);
+    saved.waiting.clear();
+    waiting.forEach(outcome -> outcome.voted(leader, durable ? saved.epoch : 0));
   }
 }

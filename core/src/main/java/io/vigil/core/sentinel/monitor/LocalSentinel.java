@@ -2,6 +2,7 @@ package io.vigil.core.sentinel.monitor;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.NumericAddress;
+import io.vigil.core.base.ObservedDelay;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.core.env.Env;
@@ -34,10 +35,13 @@ public final class LocalSentinel {
   public static final int CRASH_AFTER_ELECTION = 1;
   public static final int CRASH_AFTER_PROMOTION = 2;
 
+  private static final long HEARTBEAT_MS = 500;
+
   private final Env env;
   private final Supplier<Dialer> dialer;
   private final Rng rng;
   private final Timings timings = new Timings();
+  private final ObservedDelay delay = new ObservedDelay();
   private final ScriptRunner scripts;
   private final SentinelEvents events;
   private final SentinelSettings settings;
@@ -119,10 +123,13 @@ public final class LocalSentinel {
     return currentEpoch;
   }
 
-  public void raiseEpoch(long epoch) {
-    if (Long.compareUnsigned(epoch, currentEpoch) > 0) {
+  /** True if {@code epoch} is new. The caller saves it. */
+  public boolean raiseEpoch(long epoch) {
+    boolean higher = Long.compareUnsigned(epoch, currentEpoch) > 0;
+    if (higher) {
       currentEpoch = epoch;
     }
+    return higher;
   }
 
   public boolean isRunning() {
@@ -147,8 +154,24 @@ public final class LocalSentinel {
 
   /** Time passes also for a Sentinel that watches nothing: a stall must be noticed. */
   private void heartbeat() {
-    observeTime();
-    env.timers().schedule(500, this::heartbeat);
+    long dueMs = observeTime() + HEARTBEAT_MS;
+    env.timers()
+        .schedule(
+            HEARTBEAT_MS,
+            () -> {
+              observeDelaySince(dueMs);
+              heartbeat();
+            });
+  }
+
+  /** The recent peak of event-loop lag and of the time that a save or a peer's vote takes. */
+  public long delayMs() {
+    return delay.ms();
+  }
+
+  void observeDelaySince(long startedMs) {
+    long nowMs = nowMs();
+    delay.record(nowMs, Math.max(0, nowMs - startedMs));
   }
 
   public long nowMs() {
@@ -218,8 +241,7 @@ public final class LocalSentinel {
 
   /** Takes and saves another Sentinel's epoch if it is higher. */
   public void adoptEpoch(long epoch, Instance about) {
-    if (Long.compareUnsigned(epoch, currentEpoch) > 0) {
-      currentEpoch = epoch;
+    if (raiseEpoch(epoch)) {
       saveConfiguration();
       announceEpoch(about);
     }
@@ -301,11 +323,17 @@ public final class LocalSentinel {
   }
 
   public void saveConfiguration() {
-    store.save(configuration.get(), () -> {});
+    store.save(configuration, error -> {});
   }
 
   /** Saves, and answers by {@code outcome} whether that worked. */
   public void saveConfiguration(ConfigurationStore.Outcome outcome) {
-    store.save(configuration.get(), outcome);
+    long startedMs = nowMs();
+    store.save(
+        configuration,
+        error -> {
+          observeDelaySince(startedMs);
+          outcome.saved(error);
+        });
   }
 }

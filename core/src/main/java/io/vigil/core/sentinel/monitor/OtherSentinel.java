@@ -34,6 +34,15 @@ public final class OtherSentinel extends Instance {
 
   long votedEpoch;
 
+  /** The last epoch in which it was asked for a vote and gave none. */
+  private long refusedEpoch;
+
+  /** The last question, while it is unanswered. */
+  private Question open;
+
+  /** {@code epoch} is the one in which a vote is requested, or 0. */
+  private record Question(Address primary, long epoch, long connection, long askedMs) {}
+
   OtherSentinel(
       LocalSentinel sentinel,
       MonitoredPrimary primary,
@@ -54,6 +63,18 @@ public final class OtherSentinel extends Instance {
 
   public long votedEpoch() {
     return votedEpoch;
+  }
+
+  public boolean hasRefused(long epoch) {
+    return refusedEpoch == epoch;
+  }
+
+  /**
+   * True if its vote in {@code epoch} was requested less than {@code timeoutMs} ago. While it saves
+   * the vote it replies to no PING either, and may look down.
+   */
+  public boolean maySaveVote(long epoch, long timeoutMs) {
+    return open != null && open.epoch == epoch && sentinel.nowMs() - open.askedMs < timeoutMs;
   }
 
   public SentinelIdentity identity() {
@@ -150,21 +171,33 @@ public final class OtherSentinel extends Instance {
       return;
     }
     lastAskMs = nowMs;
+    long epoch = standing ? primary.failover.epoch() : 0;
+    if (open != null
+        && open.connection == link.connectionCount
+        && open.primary.equals(primary.address)
+        && (open.epoch == epoch || !standing)) {
+      return; // Repeating it would only add to the backlog of a busy peer.
+    }
+    Question question = new Question(primary.address, epoch, link.connectionCount, nowMs);
+    open = question;
     if (standing) {
       // Replies come in order, so the voter's member list is known before its vote counts.
       exchange.sendNow();
     }
     link.send(
-        this::answered,
+        reply -> answered(question, reply),
         command("SENTINEL"),
         "is-master-down-by-addr",
         primary.address.host(),
         Integer.toString(primary.address.port()),
-        Long.toUnsignedString(standing ? primary.failover.epoch() : sentinel.currentEpoch()),
+        Long.toUnsignedString(standing ? epoch : sentinel.currentEpoch()),
         standing ? sentinel.myId() : "*");
   }
 
-  private void answered(Reply reply) {
+  private void answered(Question question, Reply reply) {
+    if (question.equals(open)) {
+      open = null;
+    }
     if (!(reply instanceof Reply.Array array) || array.elements().size() != 3) {
       return;
     }
@@ -173,7 +206,13 @@ public final class OtherSentinel extends Instance {
       return;
     }
     lastAnswerMs = sentinel.nowMs();
-    saysPrimaryDown = down.value() == 1;
+    saysPrimaryDown = down.value() == 1 && question.primary.equals(primary.address);
+    if (question.epoch != 0) {
+      sentinel.observeDelaySince(question.askedMs);
+      if (Long.compareUnsigned(epoch.value(), question.epoch) < 0) {
+        refusedEpoch = question.epoch;
+      }
+    }
     String leader = Replies.text(parts.get(1));
     boolean asked = leader != null && !leader.equals("*");
     // A Sentinel that was started anew knows that it voted in an epoch, and no longer for whom.
