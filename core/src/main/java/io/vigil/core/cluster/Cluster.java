@@ -255,7 +255,12 @@ public final class Cluster {
     return health.isOk();
   }
 
-  /** True where that is so, and all nodes answer this one. */
+  /** True if this node has slots but cannot reach a majority of the primaries. */
+  public boolean isInMinority() {
+    return !health.isOk() && ownsSlots() && !health.hasMajority();
+  }
+
+  /** True where the cluster is up, and all nodes answer this one. */
   public boolean isWhole() {
     return health.isOk() && map.nodes().stream().allMatch(Health::answers);
   }

@@ -13,6 +13,7 @@ import io.vigil.core.persist.backup.Backup;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.role.Replication;
+import io.vigil.core.role.ServiceState;
 
 /** The work that {@link Housekeeper} schedules: active expiry, saves, rewrites and sampling. */
 public record PeriodicTasks(
@@ -79,6 +80,8 @@ public record PeriodicTasks(
       backup.tick();
     }
     services.tracking().limit();
+    ServiceState service = replication.service;
+    services.tracking().review(service.hasLostMajority(), () -> service.forReads() == null);
     expireLocal();
     if (!loading.isLoading()) {
       core.serveDue();

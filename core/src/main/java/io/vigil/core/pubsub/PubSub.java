@@ -36,6 +36,9 @@ public final class PubSub {
   private Function<Session, ReplyWriter> lateWriters = receiver -> null;
   private Consumer<Session> beforeMessage = receiver -> {};
 
+  private ByteString inspectedChannel;
+  private Consumer<String> inspector;
+
   /** Null where this node is in no cluster. */
   private Relay relay;
 
@@ -71,6 +74,17 @@ public final class PubSub {
   /** Sets the listener that is called before each message is written to a subscriber. */
   public void beforeMessage(Consumer<Session> listener) {
     beforeMessage = listener;
+  }
+
+  /** Sets who sees, and may refuse, what clients publish to {@code channel}; once. */
+  public void inspect(ByteString channel, Consumer<String> value) {
+    inspectedChannel = channel;
+    inspector = value;
+  }
+
+  /** Who must see a client's message to {@code channel} first, or null. */
+  public Consumer<String> inspectorOf(ByteString channel) {
+    return channel.equals(inspectedChannel) ? inspector : null;
   }
 
   /** Says who carries messages to other nodes; once. */

@@ -1,5 +1,6 @@
 package io.vigil.core.reply;
 
+import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers;
@@ -254,6 +255,19 @@ public final class ReplyGate {
   private void holdDeliveries() {
     for (int i = 0; i < deliveries.size(); i++) {
       held.open(deliveries.get(i).receiver(), deliveries.get(i).position());
+    }
+  }
+
+  /** Holds the output of {@code session} that has not left yet, whatever produced it. */
+  public void holdUnsent(Session session) {
+    OutputBuffer output = session.connection().written();
+    if (output.isEmpty() || output.isHeld() || session.isClosing()) {
+      return;
+    }
+    boolean sealedByUnit = held.hasOpen();
+    held.open(session, output.consumedBytes());
+    if (!sealedByUnit) {
+      held.seal(CommitRule.NO_OFFSET, CommitRule.NO_MARK, true, env.clock().monotonicMs());
     }
   }
 

@@ -63,7 +63,8 @@ final class CommitPolicy implements ReplyGate.Policy, PrimarySide.Group {
   public boolean isCommitted(long offset) {
     Leadership current = leadership();
     return (current == null || offset <= current.committedOffset())
-        && acknowledged.isCommitted(offset);
+        && acknowledged.isCommitted(offset)
+        && !node.stall.isChecking();
   }
 
   @Override
@@ -87,6 +88,7 @@ final class CommitPolicy implements ReplyGate.Policy, PrimarySide.Group {
     writeAof();
     node.consensus().beforeOutput();
     node.primary.beforeOutput();
+    node.stall.beforeOutput();
     if (syncedSinceFlush) {
       syncedSinceFlush = false;
       if (node.handOver.isActive()) {

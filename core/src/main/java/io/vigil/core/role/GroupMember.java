@@ -147,6 +147,7 @@ public final class GroupMember {
   public void stop() {
     node.primary.stop();
     node.restart.stop();
+    node.stall.stop();
     node.fence.stop();
     node.fitness.reset();
     node.consensus().stop();

@@ -162,6 +162,7 @@ public final class NodeRole implements Role {
   private void announce() {
     node.lease.roleChanged();
     node.gate.abandon("the role changed before its writes were acknowledged");
+    node.stall.end();
     listener.run();
     node.consensus().roleChanged();
   }

@@ -32,6 +32,7 @@ public final class Replication {
   public final ServiceState service = new ServiceState(this);
   public final GroupMember member = new GroupMember(this);
   public final Fitness fitness = new Fitness(this);
+  public final StallCheck stall = new StallCheck(this);
   public final ReplicaSide replica;
   public final PrimarySide primary;
   public final Lineage lineage;

@@ -173,8 +173,15 @@ public final class RestartCheck {
     serveAfter(timeoutMs, "Not all replicas were checked for newer data in time");
   }
 
-  private void pauseClients(long forMs) {
+  void pauseClients(long forMs) {
     node.sessions.pause().pause(ClientPause.Purpose.RESTART, ClientPause.Mode.WRITE, forMs);
+  }
+
+  /** Ends the pause, unless this check or the {@link StallCheck} still needs it. */
+  void resumeClients() {
+    if (state != State.WAITING && !node.stall.isChecking()) {
+      node.sessions.pause().resume(ClientPause.Purpose.RESTART);
+    }
   }
 
   private void serveAfter(long delayMs, String reason) {
@@ -203,7 +210,7 @@ public final class RestartCheck {
     state = next;
     ahead.clear();
     node.sessions.pause().resume(ClientPause.Purpose.STALE);
-    node.sessions.pause().resume(ClientPause.Purpose.RESTART);
+    resumeClients();
   }
 
   /** A role change settles the question: the manager or the operator has decided. */

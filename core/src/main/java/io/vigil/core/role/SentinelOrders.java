@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  *
  * <pre>
  *   REPLCONF GROUP id|? [REPLICAS n]        the group, and how many replicas to expect after a restart
+ *   REPLCONF GROUP id DOWN-AFTER ms         the group, and how long a stall may get the primary replaced
  *   REPLCONF FENCE epoch LEADER id          stop following; -FENCED epoch if another leader came first
  *   REPLCONF CATCHUP epoch HOST h PORT p    fetch what another fenced replica has
  *   REPLCONF PROMOTE epoch                  become the primary, if that fence still stands
@@ -79,7 +80,9 @@ final class SentinelOrders {
   private void group(Invocation in) {
     String group = in.text(2);
     boolean unknown = group.equals("?");
-    long replicas = in.count() == 3 ? -1 : number(option(in, 3, "REPLICAS"));
+    boolean timed = in.count() > 3 && in.is(3, "DOWN-AFTER");
+    long downAfterMs = timed ? number(option(in, 3, "DOWN-AFTER")) : -1;
+    long replicas = in.count() == 3 || timed ? -1 : number(option(in, 3, "REPLICAS"));
     if (!unknown && !Position.isId(group)) {
       throw CommandError.SYNTAX;
     }
@@ -96,6 +99,9 @@ final class SentinelOrders {
         && restart.uptimeMs() >= NEW_GROUP_AFTER_MS) {
       // In strong mode the first election does this, which a primary that lost its disk never wins.
       node.lineage.establish();
+    }
+    if (downAfterMs >= 0) {
+      node.stall.downAfter(downAfterMs);
     }
     if (replicas >= 0) {
       restart.expect((int) Math.min(replicas, Integer.MAX_VALUE));

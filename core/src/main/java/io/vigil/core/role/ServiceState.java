@@ -1,5 +1,6 @@
 package io.vigil.core.role;
 
+import io.vigil.core.session.ClientPause;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.Refusal;
 import java.util.Locale;
@@ -29,9 +30,13 @@ public final class ServiceState {
     STALE(ServiceState::isStale),
     READ_ONLY(ServiceState::isReadOnly),
     NO_LEASE(ServiceState::lacksLease),
+    /** Writes wait rather than fail. */
+    UNCONFIRMED(service -> service.node.stall.isChecking()),
     TOO_FEW_REPLICAS(ServiceState::lacksReplicas),
     CLUSTER_DOWN(service -> !service.clusterIsUp.getAsBoolean()),
-    DISK_ERROR(service -> service.diskError() != null);
+    DISK_ERROR(service -> service.diskError() != null),
+    BUSY(service -> service.node.sessions.exclusive().busyError() != null),
+    PAUSED(ServiceState::isPaused);
 
     private final Predicate<ServiceState> applies;
 
@@ -48,12 +53,15 @@ public final class ServiceState {
   private final Replication node;
   private BooleanSupplier clusterIsUp = () -> true;
   private BooleanSupplier clusterServesReads = () -> true;
+  private BooleanSupplier inClusterMinority = () -> false;
 
   ServiceState(Replication node) {
     this.node = node;
   }
 
-  public void bindCluster(BooleanSupplier isUp, BooleanSupplier servesReads) {
+  public void bindCluster(
+      BooleanSupplier isUp, BooleanSupplier servesReads, BooleanSupplier inMinority) {
+    inClusterMinority = inMinority;
     clusterServesReads = servesReads;
     clusterIsUp = isUp;
   }
@@ -106,8 +114,11 @@ public final class ServiceState {
       case STALE -> linkProblem();
       case READ_ONLY -> "it is a read-only replica";
       case NO_LEASE -> "no write lease from enough Sentinels";
+      case UNCONFIRMED -> "it was stalled and waits for its Sentinels to confirm it";
       case TOO_FEW_REPLICAS -> "too few replicas are connected";
       case CLUSTER_DOWN -> "the cluster is down";
+      case BUSY -> "a script has run for longer than busy-reply-threshold";
+      case PAUSED -> "clients are paused";
       case DISK_ERROR -> "it cannot persist writes";
     };
   }
@@ -122,6 +133,12 @@ public final class ServiceState {
   /** True for the one primary that the Sentinels' leases or the voters allow to write. */
   public boolean isAuthorized() {
     return !node.role.isReplica() && !lacksLease() && !lacksQuorum();
+  }
+
+  /** True for a primary that a majority may have replaced without its knowledge. */
+  public boolean hasLostMajority() {
+    return !node.role.isReplica()
+        && (!isAuthorized() || node.stall.isReplaced() || inClusterMinority.getAsBoolean());
   }
 
   /** True while a primary waits for other nodes, as it does for a moment after its promotion. */
@@ -166,6 +183,13 @@ public final class ServiceState {
 
   public boolean lacksReplicas() {
     return !node.primary.hasEnoughReplicas();
+  }
+
+  /** The brief pauses of a role change or a slot migration do not count. */
+  private boolean isPaused() {
+    ClientPause pause = node.sessions.pause();
+    return pause.isActive(ClientPause.Purpose.CLIENT_COMMAND)
+        || pause.isActive(ClientPause.Purpose.RESTART);
   }
 
   /** The error for writes while the disk fails, or null. */

@@ -21,7 +21,7 @@ public final class ClientPause {
     MIGRATION,
     /** A slot changes hands. */
     SLOTS,
-    /** A restarted primary waits to learn whether a replica has newer data. Reads wait too. */
+    /** A restarted or stalled primary waits to learn whether it is outdated. Reads wait too. */
     RESTART,
     /** A primary with less data than a replica waits to be replaced. */
     STALE,

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /**
  * Tells clients which of their copies of values are out of date (CLIENT TRACKING).
@@ -69,6 +70,7 @@ public final class Tracking {
   private Session latest;
 
   private boolean running;
+  private boolean isolated;
 
   /** A command goes on later: its client has read a part of the answer. */
   private boolean suspended;
@@ -125,6 +127,25 @@ public final class Tracking {
       clients.remove(session.id());
       session.cacheMode(null);
     }
+  }
+
+  /**
+   * Call periodically. A primary that may have been replaced cannot send the invalidations of its
+   * successor's writes, so it closes the tracking clients, which makes them drop their caches. It
+   * goes on doing so while it serves the reads that fill new ones.
+   */
+  public void review(boolean lostMajority, BooleanSupplier servesReads) {
+    if (lostMajority && !clients.isEmpty() && (!isolated || servesReads.getAsBoolean())) {
+      String reason = "this primary has lost its majority and cannot send invalidations";
+      for (Session client : List.copyOf(clients.values())) {
+        Session target = client.cacheMode() == null ? null : client.cacheMode().redirect();
+        client.close(reason);
+        if (target != null) {
+          target.close(reason);
+        }
+      }
+    }
+    isolated = lostMajority;
   }
 
   /** Clients that are told. */

@@ -3,6 +3,7 @@ package io.vigil.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,6 +52,21 @@ class ControlRightsTest {
     try (SimClient client = login(node, user)) {
       return client.call(command.split(" "));
     }
+  }
+
+  @Test
+  void ckquorumFailsWhileTheSentinelsMayNotNominate() {
+    start("sentinel", "appendonly yes\nappendfsync always\nvigil-consistency strong", "");
+    Supplier<String> quorum = () -> group.sentinel(0).call("SENTINEL", "CKQUORUM", "mymaster");
+    assertThat(quorum.get()).startsWith("OK");
+
+    group.servers().forEach(each -> each.require("ACL", "SETUSER", "sentinel", "-replconf"));
+    scenario.run(11_000);
+    assertThat(quorum.get()).startsWith("NOGOODSLAVE No replica accepts REPLCONF NOMINATE");
+
+    group.servers().forEach(each -> each.require("ACL", "SETUSER", "sentinel", "+replconf"));
+    scenario.run(11_000);
+    assertThat(quorum.get()).startsWith("OK");
   }
 
   private static List<String> allowedUsers(SimMachine node, String command) {

@@ -23,7 +23,9 @@ import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.ChannelUse;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Origin;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Publish and subscribe: channels, patterns, shard channels, and PUBSUB that looks at them. */
 public final class PubSubCommands {
@@ -146,6 +148,10 @@ public final class PubSubCommands {
   private static void publish(Invocation in) {
     Arguments words = in.arguments();
     ByteString channel = ByteString.copyOf(words, 1);
+    Consumer<String> inspector = in.services().pubSub().inspectorOf(channel);
+    if (inspector != null && in.origin() == Origin.CLIENT && in.mayBlock()) {
+      inspector.accept(words.text(2));
+    }
     long receivers =
         in.services().pubSub().publish(channel, words.array(2), words.offset(2), words.length(2));
     passOn(in, channel, false);

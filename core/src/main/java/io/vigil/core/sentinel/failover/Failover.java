@@ -29,11 +29,11 @@ import io.vigil.core.sentinel.policy.FailoverPolicy;
  *
  * <p>Exact deadlines would make all Sentinels stand at once and split the vote. So each waits its
  * rank among the reachable ones times {@value #RANK_DELAY_MS} ms, and a little chance, and
- * meanwhile votes for whoever asks first. An election that had no winner, or was won while no replica
- * was fit, is tried again in a new epoch after a growing pause; one that another Sentinel won is
- * not tried again for twice the failover timeout, the time that winner has for its work, unless it
- * stands again: then others get their turn. A primary that answers again before a replica was
- * chosen keeps its place. Timeouts and pauses grow with the delays that this Sentinel observes.
+ * meanwhile votes for whoever asks first. An election that had no winner, or was won while no
+ * replica was fit, is tried again in a new epoch after a growing pause; one that another Sentinel
+ * won is not tried again for twice the failover timeout, the time that winner has for its work,
+ * unless it stands again: then others get their turn. A primary that answers again before a replica
+ * was chosen keeps its place. Timeouts and pauses grow with the delays that this Sentinel observes.
  *
  * <p>The leader {@linkplain Fencing fences} the replicas before it chooses one. A fence that its
  * leader left unresolved starts another election, which may name the old primary again.
@@ -53,7 +53,9 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
   /** How long a candidate that got a vote, or won, is protected from its rivals. */
   private static final int UNDISTURBED_MS = 1_000;
 
-  /** The pause after an election without a winner; it doubles up to {@link #MAX_DOUBLINGS} times. */
+  /**
+   * The pause after an election without a winner; it doubles up to {@link #MAX_DOUBLINGS} times.
+   */
   private static final int BACKOFF_MS = 100;
 
   private static final int MAX_DOUBLINGS = 4;
@@ -269,7 +271,8 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
       lastAttemptMs = nowMs;
       retryMs = 0;
     } else if (retryMs < nowMs) {
-      retryMs = nowMs + Math.min(TURN_MS, primary.options().failoverTimeoutMs() * 2) + allowanceMs();
+      retryMs =
+          nowMs + Math.min(TURN_MS, primary.options().failoverTimeoutMs() * 2) + allowanceMs();
     }
     failedElections = 0;
     if (state == FailoverState.WAIT_START && !forced) {

@@ -54,8 +54,9 @@ public final class QuorumCheck {
     List<String> sentences = obstacles(usable);
     String refusal = refusalByAllReplicas();
     if (sentences.isEmpty() && refusal != null) {
+      String command = mode.policy().promotionCommand();
       return new Result(
-          false, "NOGOODSLAVE No replica accepts REPLICAOF from this Sentinel: " + refusal);
+          false, "NOGOODSLAVE No replica accepts " + command + " from this Sentinel: " + refusal);
     }
     if (lacksCandidate()) {
       notes.add(
@@ -80,7 +81,7 @@ public final class QuorumCheck {
     List<String> refusals =
         group.replicas().stream()
             .filter(each -> !each.subjectivelyDown() && each.priority() != 0)
-            .map(each -> each.identity().orderRefusal())
+            .map(mode.policy()::refusal)
             .toList();
     return refusals.isEmpty() || refusals.contains(null) ? null : refusals.getFirst();
   }

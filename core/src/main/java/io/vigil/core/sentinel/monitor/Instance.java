@@ -21,6 +21,8 @@ public abstract sealed class Instance implements SentinelEvents.Subject
   /** No instance sleeps longer than this, so that a stall of the whole process is noticed. */
   private static final long LONGEST_SLEEP_MS = 1_000;
 
+  private static final long HELLO_RETRY_MS = 100;
+
   final LocalSentinel sentinel;
   String name;
   Address address;
@@ -181,6 +183,9 @@ public abstract sealed class Instance implements SentinelEvents.Subject
         || text.startsWith("LOADING")
         || text.startsWith("NOQUORUM")
         || text.startsWith("MASTERDOWN")) {
+      if (this instanceof DataNode && nowMs - link.lastAvailableMs > downAfterMs() / 2) {
+        publishAgainSoon();
+      }
       link.lastAvailableMs = nowMs;
       link.hasAnswered = true;
       link.activePingMs = 0;
@@ -221,10 +226,24 @@ public abstract sealed class Instance implements SentinelEvents.Subject
     if (nowMs >= dueMs && link.canSend()) {
       lastPublishMs = nowMs;
       HelloMessage hello = sentinel.helloFor(primary(), link.localHost());
-      link.send(ignored -> {}, command("PUBLISH"), HelloMessage.CHANNEL, hello.encode());
+      link.send(this::published, command("PUBLISH"), HelloMessage.CHANNEL, hello.encode());
       dueMs = nowMs + sentinel.timings().publishPeriodMs();
     }
     deadline.at(dueMs);
+  }
+
+  /** A primary that was stalled holds its clients until it gets a new hello. */
+  private void published(Reply reply) {
+    if (reply instanceof Reply.Failure failure
+        && (failure.code().equals("TRYAGAIN") || failure.code().equals("BUSY"))) {
+      publishAgainSoon();
+    }
+  }
+
+  private void publishAgainSoon() {
+    long dueMs = sentinel.nowMs() + HELLO_RETRY_MS;
+    lastPublishMs = Math.min(lastPublishMs, dueMs - sentinel.timings().publishPeriodMs());
+    sentinel.env().timers().schedule(HELLO_RETRY_MS, this::step);
   }
 
   /**

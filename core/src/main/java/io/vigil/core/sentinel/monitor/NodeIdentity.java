@@ -12,10 +12,15 @@ public final class NodeIdentity {
   /** Replicas that restarted together with their primary are still marked down for a moment. */
   private static final long DOWN_REPLICAS_COUNT_MS = 2_000;
 
+  private static final long REPEAT_MS = 9_000;
+
   private final DataNode node;
   private boolean checked;
   private boolean introduced;
   private boolean introductionRefused;
+  private boolean downAfterRefused;
+  private long toldDownAfterMs;
+  private long toldAtMs;
 
   /** A Sentinel that is new to the group does not know yet how many replicas there are. */
   private boolean knewGroup;
@@ -24,6 +29,7 @@ public final class NodeIdentity {
   private String probedRunId;
   private String loggedStranger;
   private String orderRefusal;
+  private String nominationRefusal;
 
   NodeIdentity(DataNode node) {
     this.node = node;
@@ -36,6 +42,8 @@ public final class NodeIdentity {
     checked = false;
     introduced = false;
     introductionRefused = false;
+    downAfterRefused = false;
+    toldDownAfterMs = 0;
     knewGroup = node.primary().groupId != null;
   }
 
@@ -81,6 +89,16 @@ public final class NodeIdentity {
     return orderRefusal;
   }
 
+  /** Why the node would refuse REPLCONF NOMINATE from this Sentinel, or null. */
+  public String nominationRefusal() {
+    return nominationRefusal;
+  }
+
+  /** Takes the reply to REPLCONF PEERS, which needs the same rights as a nomination. */
+  public void peersReplied(Reply reply) {
+    nominationRefusal = denial(reply);
+  }
+
   /** The node may not be asked who it is. */
   void infoDenied() {
     checked = true;
@@ -102,6 +120,7 @@ public final class NodeIdentity {
     } else if (checked) {
       memberRunId = report.runId;
       introduce(report);
+      tellDownAfter(report);
       probe(report);
     }
   }
@@ -131,6 +150,32 @@ public final class NodeIdentity {
       node.link.send(this::introduced, command, "GROUP", group.groupId, "REPLICAS", replicas);
     } else if (group.groupId != null) {
       node.link.send(this::introduced, command, "GROUP", group.groupId);
+    }
+  }
+
+  /**
+   * For the node's check after a stall. Releases up to 0.2.0 refuse it, and are not asked again.
+   */
+  private void tellDownAfter(InfoReport report) {
+    String groupId = node.primary().groupId;
+    long nowMs = node.sentinel.nowMs();
+    boolean due = toldDownAfterMs != node.downAfterMs() || nowMs - toldAtMs >= REPEAT_MS;
+    if (due
+        && report.knowsPositions()
+        && groupId != null
+        && !downAfterRefused
+        && !introductionRefused) {
+      toldDownAfterMs = node.downAfterMs();
+      toldAtMs = nowMs;
+      node.link.send(
+          reply ->
+              downAfterRefused =
+                  reply instanceof Reply.Failure failure && failure.code().equals("ERR"),
+          node.command("REPLCONF"),
+          "GROUP",
+          groupId,
+          "DOWN-AFTER",
+          Long.toString(toldDownAfterMs));
     }
   }
 
@@ -167,7 +212,12 @@ public final class NodeIdentity {
   }
 
   private void probed(Reply reply) {
+    orderRefusal = denial(reply);
+  }
+
+  /** The error in {@code reply} if an ACL rule or a rename caused it; otherwise null. */
+  private static String denial(Reply reply) {
     String text = Replies.statusOrError(reply);
-    orderRefusal = text.startsWith("NOPERM") || text.startsWith("ERR unknown") ? text : null;
+    return text.startsWith("NOPERM") || text.startsWith("ERR unknown") ? text : null;
   }
 }

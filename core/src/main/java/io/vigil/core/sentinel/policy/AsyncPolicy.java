@@ -23,6 +23,16 @@ final class AsyncPolicy extends FailoverPolicy {
   }
 
   @Override
+  public String promotionCommand() {
+    return "REPLICAOF";
+  }
+
+  @Override
+  public String refusal(MonitoredReplica replica) {
+    return replica.identity().orderRefusal();
+  }
+
+  @Override
   public boolean needsMemberMajority() {
     return true;
   }

@@ -76,10 +76,9 @@ public final class FailoverMode {
             .filter(each -> each != node && !each.identity().isStranger())
             .map(each -> each.address().joined())
             .collect(Collectors.joining(","));
-    // A refusal of REPLCONF is logged when the Sentinel introduces itself.
     node.link()
         .send(
-            reply -> {},
+            node.identity()::peersReplied,
             node.command("REPLCONF"),
             "PEERS",
             peers,

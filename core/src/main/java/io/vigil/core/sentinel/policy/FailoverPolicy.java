@@ -41,6 +41,12 @@ public abstract sealed class FailoverPolicy permits AsyncPolicy, StrongPolicy {
   /** Takes the selection step of the failover that began at {@code startedMs}. */
   public abstract void selectReplica(Leader leader, long startedMs, long nowMs, Deadline deadline);
 
+  /** The command that promotes a replica. */
+  public abstract String promotionCommand();
+
+  /** The error that {@code replica} would reply to that command from this Sentinel, or null. */
+  public abstract String refusal(MonitoredReplica replica);
+
   /** True if a leader also needs a majority of the member list, so that there is only one. */
   public abstract boolean needsMemberMajority();
 

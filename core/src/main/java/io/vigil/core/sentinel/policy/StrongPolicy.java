@@ -31,6 +31,7 @@ final class StrongPolicy extends FailoverPolicy {
                 each.answers(nowMs)
                     && !each.isSameProcess(group)
                     && each.report().takesPartInElections())
+        .filter(each -> refusal(each) == null)
         .filter(each -> each.priority() != 0 || each.report().isElected())
         .sorted(
             Comparator.comparingLong(
@@ -56,6 +57,16 @@ final class StrongPolicy extends FailoverPolicy {
       mode.nominate(group, () -> true, won -> group.requestInfo());
     }
     leader.selectNominee(tried ? null : best, nowMs);
+  }
+
+  @Override
+  public String promotionCommand() {
+    return "REPLCONF NOMINATE";
+  }
+
+  @Override
+  public String refusal(MonitoredReplica replica) {
+    return replica.identity().nominationRefusal();
   }
 
   @Override
