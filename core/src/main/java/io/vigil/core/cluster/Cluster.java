@@ -4,6 +4,7 @@ import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.Rng;
 import io.vigil.core.cluster.bus.Bus;
+import io.vigil.core.cluster.bus.BusMessage;
 import io.vigil.core.cluster.commands.ClusterCommands;
 import io.vigil.core.cluster.commands.SlotUsage;
 import io.vigil.core.cluster.failover.Failover;
@@ -268,6 +269,11 @@ public final class Cluster {
   /** Has a replica take this primary's place, if there is one that can; false where not. */
   public boolean offerPlace(Predicate<String> acceptsNodeId) {
     return ownsSlots() && failover.offerHandover(acceptsNodeId);
+  }
+
+  /** Has the replicas elect a successor as if this primary were unreachable. */
+  public void declareFailed() {
+    membership.outbox().broadcast(BusMessage.Type.FAIL, 0, new BusMessage.Failure(nodeId()));
   }
 
   public String nodeId() {

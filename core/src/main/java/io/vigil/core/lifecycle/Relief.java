@@ -12,7 +12,8 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * Has a fit replica take over from an unfit primary, by the hand-over that {@link Succession} uses
- * at shutdown. It starts after half of the node timeout or of {@code down-after-milliseconds}.
+ * at shutdown. It starts after half of the node timeout or of {@code down-after-milliseconds}. A
+ * primary whose disk hangs for all of it counts as down instead.
  */
 public final class Relief implements Fitness.Manager {
   private static final ByteString CHANNEL = ByteString.of(LeavingMessage.CHANNEL);
@@ -41,7 +42,8 @@ public final class Relief implements Fitness.Manager {
     } else if (verdict.trouble() != Fitness.Trouble.FAILING_DISK) {
       // A failing disk needs no message: Sentinels get MISCONF for PING, and fail over.
       UnfitMessage message =
-          new UnfitMessage(services.runId(), verdict.forMs(), verdict.successors());
+          new UnfitMessage(
+              services.runId(), verdict.forMs(), verdict.hungMs(), verdict.successors());
       byte[] payload = message.encode().getBytes(StandardCharsets.ISO_8859_1);
       services.pubSub().publish(CHANNEL, payload, 0, payload.length);
     }
@@ -49,7 +51,11 @@ public final class Relief implements Fitness.Manager {
 
   private void offerSlots(Fitness.Verdict verdict) {
     long nowMs = services.clock().monotonicMs();
-    if (verdict.forMs() >= settings.clusterNodeTimeoutMs.get() / 2
+    long timeoutMs = settings.clusterNodeTimeoutMs.get();
+    if (verdict.hungMs() >= timeoutMs) {
+      cluster.declareFailed();
+    } else if (verdict.hungMs() == 0
+        && verdict.forMs() >= timeoutMs / 2
         && !cluster.awaitsSuccessor()
         && attempts.mayTry(nowMs)
         && cluster.offerPlace(verdict.successors()::contains)) {

@@ -34,6 +34,9 @@ public final class Fitness {
   /** Just under the report interval: replicas have had the time to meet the same trouble. */
   private static final long MIN_TROUBLE_MS = 900;
 
+  /** No hand-over waits longer. */
+  private static final long HUNG_MS = 5_000;
+
   private static final long REPORT_VALID_MS = 1_500;
   private static final long SAMPLES_VALID_MS = 10_000;
 
@@ -65,9 +68,11 @@ public final class Fitness {
    * An unfit primary.
    *
    * @param forMs how long the trouble has lasted
+   * @param hungMs the age of an fsync that seems to hang, else 0. A hand-over would wait for it, so
+   *     only a failover helps.
    * @param successors the {@linkplain Manager#nodeName names} of the fit replicas; at least one
    */
-  public record Verdict(Trouble trouble, long forMs, List<String> successors) {}
+  public record Verdict(Trouble trouble, long forMs, long hungMs, List<String> successors) {}
 
   /** Whoever can have a replica take over. */
   public interface Manager {
@@ -204,7 +209,11 @@ public final class Fitness {
       logged = true;
       node.log().warning("This primary should be replaced: " + trouble.text + ".");
     }
-    manager.unfit(new Verdict(trouble, node.nowMs() - troubleSinceMs, successors));
+    long forMs = node.nowMs() - troubleSinceMs;
+    long runningMs = trouble == Trouble.SLOW_DISK ? node.aof.fsyncLatency().runningMs() : 0;
+    // A disk that was slow before it began to hang counts too.
+    boolean hung = runningMs >= Math.min(forMs, HUNG_MS);
+    manager.unfit(new Verdict(trouble, forMs, hung ? runningMs : 0, successors));
   }
 
   private boolean isFit(Report report) {

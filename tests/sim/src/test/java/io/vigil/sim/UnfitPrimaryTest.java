@@ -115,6 +115,23 @@ final class UnfitPrimaryTest {
     assertThat(write(group.server(2), 5_000, anyLeads(group.servers().subList(0, 2)))).isFalse();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPrimaryWhoseBackgroundFsyncHangsIsReplaced(boolean clustered) {
+    List<SimMachine> nodes =
+        clustered
+            ? cluster(ALWAYS + "\nvigil-min-replicas-to-answer 1").shard()
+            : group(GUARDED).servers();
+    List<SimMachine> replicas = nodes.subList(1, 3);
+    nodes.getFirst().slowFsync(600_000);
+    nodes.getFirst().connect().send("INCR", COUNTER);
+
+    scenario.await("the failover", clustered ? 4_000 : 5_000, anyLeads(replicas));
+    SimMachine successor = replicas.stream().filter(SimMachine::isPrimary).findAny().orElseThrow();
+    scenario.run(3_000); // The old primary's lease runs out.
+    assertHasAllAndWrites(successor);
+  }
+
   @Test
   void nobodyTakesOverWhenAllDisksAreSlow() {
     SentinelGroup group = group(ALWAYS);

@@ -344,6 +344,11 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
   }
 
   @Override
+  public boolean isLossless() {
+    return mode.policy().isLossless();
+  }
+
+  @Override
   public void relieve(long nowMs) {
     if (!inProgress() && primary.canHandOver() && mode.policy().best(nowMs) != null) {
       order(true, nowMs);

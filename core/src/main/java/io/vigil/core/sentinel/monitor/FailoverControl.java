@@ -40,7 +40,10 @@ public interface FailoverControl {
   /** The primary has just become ODOWN. */
   void resetStandDelay();
 
-  /** The primary is shutting down and asks to be replaced. */
+  /** True if a failover keeps acknowledged writes that the chosen replica lacks so far. */
+  boolean isLossless();
+
+  /** The primary is unfit or shutting down, and asks to be replaced. */
   void relieve(long nowMs);
 
   /** The primary has handed its role to {@code successor}, and no Sentinel has announced that. */

@@ -394,7 +394,7 @@ public final class MonitoredPrimary extends DataNode {
     }
     return wrongRole
         || rebootedTooLong
-        || unfit.loadsTooLong(nowMs, deadline)
+        || unfit.isDown(nowMs, deadline)
         || report.isStuck(options.downAfterMs())
         || report.isBehind()
         || super.isWrong(nowMs, deadline);
@@ -494,7 +494,7 @@ public final class MonitoredPrimary extends DataNode {
     objectivelyDown = false;
     objectivelyDownSinceMs = 0;
     rebooting = false;
-    unfit.ready();
+    unfit.reset();
 
     info = null;
     infoRefreshMs = 0;

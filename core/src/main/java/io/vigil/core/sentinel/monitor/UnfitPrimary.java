@@ -9,10 +9,14 @@ public final class UnfitPrimary {
   /** Covers the step from an order to the selection of a replica. */
   private static final long SUCCESSORS_VALID_MS = 5_000;
 
+  /** The primary repeats its request every second. */
+  private static final long REQUEST_VALID_MS = 2_500;
+
   private final MonitoredPrimary primary;
   private final Backoff attempts = new Backoff();
   private List<String> successors = List.of();
   private long successorsEndMs = Long.MIN_VALUE;
+  private long hungUntilMs = Long.MIN_VALUE;
   private long lastReadyMs;
 
   UnfitPrimary(MonitoredPrimary primary) {
@@ -24,6 +28,14 @@ public final class UnfitPrimary {
   void requested(UnfitMessage message) {
     LocalSentinel sentinel = primary.sentinel;
     long nowMs = sentinel.nowMs();
+    if (message.hungMs() > 0) {
+      // A hand-over would wait for the fsync too.
+      if (message.hungMs() >= primary.downAfterMs()) {
+        hungUntilMs = nowMs + REQUEST_VALID_MS;
+        primary.step();
+      }
+      return;
+    }
     if (message.forMs() < primary.downAfterMs() / 2 + 4 * primary.failover.turnMs()
         || primary.failover.inProgress()
         || sentinel.isTilted()
@@ -47,7 +59,19 @@ public final class UnfitPrimary {
         || (replica.runId != null && successors.contains(replica.runId));
   }
 
-  /** The primary has replied with PONG, or is a new one. */
+  /** The group has another primary. */
+  void reset() {
+    hungUntilMs = Long.MIN_VALUE;
+    successorsEndMs = Long.MIN_VALUE;
+    ready();
+  }
+
+  /** True if the primary is to count as down although it replies. */
+  boolean isDown(long nowMs, Deadline deadline) {
+    return nowMs < hungUntilMs || loadsTooLong(nowMs, deadline);
+  }
+
+  /** The primary has replied with PONG. */
   void ready() {
     lastReadyMs = primary.sentinel.nowMs();
   }
@@ -56,7 +80,7 @@ public final class UnfitPrimary {
    * True if the primary has been gone or loading for down-after, and a replica has all that it
    * loads. Otherwise the load is worth waiting for.
    */
-  boolean loadsTooLong(long nowMs, Deadline deadline) {
+  private boolean loadsTooLong(long nowMs, Deadline deadline) {
     if (!primary.report.loadsOwnFiles) {
       return false;
     }
@@ -71,9 +95,9 @@ public final class UnfitPrimary {
   private boolean makesLoadNeedless(MonitoredReplica replica, long nowMs) {
     InfoReport report = replica.report;
     long loadingOffset = primary.report.loadingOffset;
-    // In strong mode an election loses nothing.
     boolean hasAll =
-        report.isStrongMember() || (loadingOffset >= 0 && report.dataOffset() >= loadingOffset);
+        primary.failover.isLossless()
+            || (loadingOffset >= 0 && report.dataOffset() >= loadingOffset);
     return hasAll && replica.answers(nowMs) && replica.priority() != 0 && report.isSynced();
   }
 }

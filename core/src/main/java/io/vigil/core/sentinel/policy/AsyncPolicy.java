@@ -33,6 +33,11 @@ final class AsyncPolicy extends FailoverPolicy {
   }
 
   @Override
+  public boolean isLossless() {
+    return false;
+  }
+
+  @Override
   public boolean needsMemberMajority() {
     return true;
   }

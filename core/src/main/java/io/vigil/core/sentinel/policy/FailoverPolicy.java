@@ -50,6 +50,9 @@ public abstract sealed class FailoverPolicy permits AsyncPolicy, StrongPolicy {
   /** True if a leader also needs a majority of the member list, so that there is only one. */
   public abstract boolean needsMemberMajority();
 
+  /** True if no failover can lose an acknowledged write, however far the replicas are behind. */
+  public abstract boolean isLossless();
+
   /** How long an election, or the reconfiguration of the replicas, may take. */
   public abstract long stepTimeoutMs();
 

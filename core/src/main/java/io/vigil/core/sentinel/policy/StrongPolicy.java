@@ -70,6 +70,11 @@ final class StrongPolicy extends FailoverPolicy {
   }
 
   @Override
+  public boolean isLossless() {
+    return true;
+  }
+
+  @Override
   public boolean needsMemberMajority() {
     return false;
   }
