@@ -43,6 +43,8 @@ public enum PlantedBug {
   CLUSTER_BLOCKED_CLIENTS_NOT_REDIRECTED,
   /** A cluster replica runs for election without fencing the other replicas of its shard. */
   CLUSTER_REPLICAS_NOT_FENCED,
+  /** A promoted cluster replica forgets which slots its shard migrates or imports. */
+  CLUSTER_OPEN_SLOTS_FORGOTTEN,
   /** A node of a cluster sends its vote before that is on disk. */
   CLUSTER_VOTE_NOT_SAVED,
   /** An AOF is loaded although its checksums fail. */

@@ -13,6 +13,7 @@ import io.vigil.core.cluster.gossip.Health;
 import io.vigil.core.cluster.gossip.Membership;
 import io.vigil.core.cluster.local.ClusterContext;
 import io.vigil.core.cluster.local.LocalServer;
+import io.vigil.core.cluster.migration.OpenSlotReplication;
 import io.vigil.core.cluster.migration.SlotMigrations;
 import io.vigil.core.cluster.ownership.OwnershipPolicy;
 import io.vigil.core.cluster.ownership.RoleChanges;
@@ -92,6 +93,9 @@ public final class Cluster {
   /** Slots that this node's shard has lost in this turn of the loop. */
   private final BitSet released = new BitSet(KeySlot.COUNT);
 
+  /** The slots whose shard channels could be subscribed to here at the last review. */
+  private BitSet carried = new BitSet();
+
   /**
    * A node that is yet to read its configuration: see {@link #open}.
    *
@@ -155,6 +159,10 @@ public final class Cluster {
 
   public ClusterCommands commands() {
     return commands;
+  }
+
+  public OpenSlotReplication marks() {
+    return migrations.marks();
   }
 
   public Routing newRouting(Keyspace keyspace) {
@@ -224,10 +232,12 @@ public final class Cluster {
     context.afterChanges(this::review);
     lookedMs = context.nowMs();
     membership.start();
-    failover.checkRestart();
+    roles.start();
+    failover.start();
     claims.adoptKeys();
     migrations.cleaner().resume();
     policy.slotsChanged();
+    reviewShardChannels();
     timer = env.timers().schedule(ClusterContext.TICK_MS, this::tick);
     context.running(true);
   }
@@ -348,11 +358,13 @@ public final class Cluster {
     lookedMs = context.nowMs();
     failover.expireTimelines();
     boolean suspicion = membership.heartbeat().tick();
+    bus.limitStalledLinks();
     if (server.isOccupied()) {
       return;
     }
     membership.probe();
     claims.leaveReplica();
+    roles.tick();
     failover.tick();
     migrations.tick();
     if (suspicion || !health.isOk()) {
@@ -423,6 +435,20 @@ public final class Cluster {
   private void review() {
     health.update();
     migrations.review();
+    reviewShardChannels();
+  }
+
+  /**
+   * Unsubscribes clients from slots that have left this node's shard, or whose shard it has left.
+   */
+  private void reviewShardChannels() {
+    BitSet now = map.shardSlots();
+    if (map.myself().isPrimary()) {
+      now.or(map.openSlots()); // SSUBSCRIBE may follow ASKING.
+    }
+    carried.andNot(now);
+    released.or(carried);
+    carried = now;
     if (!released.isEmpty()) {
       server.endShardChannels(released);
       released.clear();
@@ -439,7 +465,7 @@ public final class Cluster {
 
   /** True if this node's shard has every slot and all their keys. */
   public boolean holdsAllKeys() {
-    return map.isOnlyShard();
+    return map.isOnlyShard() && (map.myself().isPrimary() || server.hasSynced());
   }
 
   /** True while a slot is marked as migrating or importing. */

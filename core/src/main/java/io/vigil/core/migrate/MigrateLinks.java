@@ -7,7 +7,9 @@ import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -21,7 +23,11 @@ final class MigrateLinks {
 
   private final Env env;
   private final BooleanSupplier encrypted;
-  private final Map<Address, Kept> links = new LinkedHashMap<>();
+
+  /** Connections that no migration uses, the oldest first. Only these are ever closed unasked. */
+  private final Map<Address, Kept> idle = new LinkedHashMap<>();
+
+  private final Set<Kept> busy = new LinkedHashSet<>();
   private boolean looking;
 
   /** One connection; in use by one migration at a time. */
@@ -35,7 +41,7 @@ final class MigrateLinks {
     long database = -1;
 
     /** Whose migration uses it; null while it waits for the next one. */
-    RespLink.Events user;
+    private RespLink.Events user;
 
     private Kept(MigrateLinks owner, Address address) {
       this.owner = owner;
@@ -55,7 +61,7 @@ final class MigrateLinks {
 
     @Override
     public void closed(String reason) {
-      owner.links.remove(address, this);
+      owner.forget(this);
       if (user != null) {
         user.closed(reason);
       }
@@ -70,19 +76,23 @@ final class MigrateLinks {
 
   /** Number of connections: INFO's {@code migrate_cached_sockets}. */
   int count() {
-    return links.size();
+    return idle.size() + busy.size();
   }
 
-  /** A connection kept from before, or null. */
-  Kept kept(Address address) {
-    Kept kept = links.get(address);
-    return kept != null && kept.user == null && kept.link.isOpen() ? kept : null;
+  /** Gives {@code user} a connection kept from before; null if there is none. */
+  Kept reuse(Address address, RespLink.Events user) {
+    Kept kept = idle.remove(address);
+    if (kept != null) {
+      kept.user = user;
+      busy.add(kept);
+    }
+    return kept;
   }
 
   /** Starts a connection for {@code user}. */
   Kept connect(Address address, long timeoutMs, RespLink.Events user) {
-    if (links.size() == MOST_LINKS) {
-      close(links.values().iterator().next());
+    if (count() >= MOST_LINKS && !idle.isEmpty()) {
+      close(idle.values().iterator().next());
     }
     Kept kept = new Kept(this, address);
     kept.user = user;
@@ -92,15 +102,17 @@ final class MigrateLinks {
             address,
             LinkPolicy.timeout(timeoutMs),
             kept);
-    Kept old = links.put(kept.address, kept);
-    if (old != null) {
-      old.link.close();
-    }
+    busy.add(kept);
     return kept;
   }
 
   /** The migration is over: the connection is kept for a while. */
   void release(Kept kept) {
+    if (!kept.link.isOpen() || idle.putIfAbsent(kept.address, kept) != null) {
+      close(kept);
+      return;
+    }
+    busy.remove(kept);
     kept.user = null;
     kept.lastUseMs = env.clock().monotonicMs();
     if (!looking) {
@@ -111,20 +123,25 @@ final class MigrateLinks {
 
   void close(Kept kept) {
     kept.user = null;
-    links.remove(kept.address, kept);
+    forget(kept);
     kept.link.close();
+  }
+
+  private void forget(Kept kept) {
+    idle.remove(kept.address, kept);
+    busy.remove(kept);
   }
 
   private void closeUnused() {
     long nowMs = env.clock().monotonicMs();
-    for (Iterator<Kept> each = links.values().iterator(); each.hasNext(); ) {
+    for (Iterator<Kept> each = idle.values().iterator(); each.hasNext(); ) {
       Kept kept = each.next();
-      if (kept.user == null && nowMs - kept.lastUseMs > KEEP_MS) {
+      if (nowMs - kept.lastUseMs > KEEP_MS) {
         each.remove();
         kept.link.close();
       }
     }
-    looking = !links.isEmpty();
+    looking = !idle.isEmpty();
     if (looking) {
       env.timers().schedule(LOOK_MS, this::closeUnused);
     }

@@ -68,10 +68,9 @@ final class Migration implements RespLink.Events {
   void start() {
     command.pause.pause(ClientPause.Purpose.MIGRATION, ClientPause.Mode.WRITE, Long.MAX_VALUE);
     timer = command.env.timers().schedule(request.timeoutMs(), this::timedOut);
-    kept = command.links.kept(request.target());
+    kept = command.links.reuse(request.target(), this);
     if (kept != null) {
       mayRetry = true;
-      kept.user = this;
       opened();
     } else {
       connect();

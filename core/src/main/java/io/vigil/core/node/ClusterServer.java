@@ -18,7 +18,11 @@ import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.pubsub.PubSub;
+import io.vigil.core.replication.ReplicaFormats;
+import io.vigil.core.replication.primary.PrimarySide;
+import io.vigil.core.replication.primary.Replica;
 import io.vigil.core.replication.replica.ReplicaSide;
+import io.vigil.core.reply.ReplyGate;
 import io.vigil.core.role.Cause;
 import io.vigil.core.role.NodeRole;
 import io.vigil.core.role.Replication;
@@ -40,6 +44,8 @@ final class ClusterServer implements LocalServer {
   private final ClientPause pause;
   private final PubSub pubSub;
   private final CommandCore core;
+  private final PrimarySide primary;
+  private final ReplyGate gate;
   private final SlotTransfer transfer;
   private final Cluster cluster;
   private final Routing routing;
@@ -55,11 +61,14 @@ final class ClusterServer implements LocalServer {
     this.pause = node.sessions.pause();
     this.pubSub = node.services.pubSub();
     this.core = node.core;
+    this.primary = node.primary();
+    this.gate = replication.gate;
     this.transfer = new SlotTransfer(node);
     this.cluster = new Cluster(node.env, node.settings, this);
     this.routing = cluster.newRouting(keyspace);
     keyspace.unservedSlots(cluster.unservedSlots());
     replica.syncPermit(cluster::verifySyncSource);
+    replica.onFullSync(facts -> cluster.marks().allReceived(facts.openSlots()));
     pubSub.relay(cluster::publish);
     core.watchTime(cluster::noticeTime);
     node.conditions.routing(routing);
@@ -135,6 +144,11 @@ final class ClusterServer implements LocalServer {
   @Override
   public Position position() {
     return replica.lineage().stored();
+  }
+
+  @Override
+  public boolean hasSynced() {
+    return replica.lineage().isSynced();
   }
 
   @Override
@@ -262,6 +276,39 @@ final class ClusterServer implements LocalServer {
   @Override
   public boolean awaitsFsync(long offset) {
     return replication.awaitsFsync(offset);
+  }
+
+  @Override
+  public boolean isAcknowledged(long offset) {
+    return primary.replicas().stream()
+        .allMatch(each -> !each.isOnline() || each.acknowledgedOffset() >= offset);
+  }
+
+  @Override
+  public void askForAcknowledgements() {
+    primary.wantAcknowledgements();
+  }
+
+  @Override
+  public boolean replicasExpectSetSlot() {
+    List<ReplicaFormats> others =
+        primary.replicas().stream().map(Replica::formats).filter(each -> !each.isVigil()).toList();
+    return !others.isEmpty() && others.stream().allMatch(ReplicaFormats::takesSetSlot);
+  }
+
+  @Override
+  public boolean isHandingOver() {
+    return pause.isActive(ClientPause.Purpose.FAILOVER);
+  }
+
+  @Override
+  public void holdReplyLikeWrite() {
+    gate.confirm();
+  }
+
+  @Override
+  public long partialSynchronisations() {
+    return replication.counters.partialSyncs;
   }
 
   @Override

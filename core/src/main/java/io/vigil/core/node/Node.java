@@ -224,7 +224,7 @@ public final class Node implements ServerRole {
         new SaveState(),
         () -> new KeyspaceSnapshot(keyspace, scripting.functions().current().sources()),
         () -> scripting.functions().current().sources(),
-        purpose -> new DataFileHead(env, keyspace, stream, replica()).facts(purpose),
+        purpose -> new DataFileHead(env, keyspace, stream, replica(), openSlots()).facts(purpose),
         keyspace);
   }
 
@@ -454,6 +454,17 @@ public final class Node implements ServerRole {
   @Override
   public boolean isInTransit(int slot) {
     return cluster != null && cluster.isInTransit(slot);
+  }
+
+  private String openSlots() {
+    return cluster == null ? "" : cluster.marks().encode();
+  }
+
+  @Override
+  public void primaryNoted(String note) {
+    if (cluster != null) {
+      cluster.marks().noteReceived(note);
+    }
   }
 
   @Override

@@ -44,6 +44,11 @@ public final class ReplicaFormats {
     return vigil;
   }
 
+  /** Valkey 8 and later accept CLUSTER SETSLOT in the replication stream. */
+  public boolean takesSetSlot() {
+    return valkeyMajor >= 8;
+  }
+
   public void addModuleType(String moduleType) {
     moduleTypes += "," + moduleType;
   }

@@ -373,13 +373,14 @@ final class FailoverTest {
   }
 
   @Test
-  void aSlotThatKeysComeIntoIsClosedByHand() {
+  void aSlotThatKeysComeIntoFollowsItsOwnerAndStaysOpen() {
     net.form(3, 0);
     member(2).cluster.map.importingFrom(FIRST_SLOT, member(2).view(member(0)));
     member(1).cluster.context.bumpEpoch();
     member(1).assign(FIRST_SLOT, FIRST_SLOT);
     net.passMs(2000);
-    assertThat(member(2).cluster.map.owner(FIRST_SLOT)).isSameAs(member(2).view(member(0)));
+    assertThat(member(2).cluster.map.owner(FIRST_SLOT)).isSameAs(member(2).view(member(1)));
+    assertThat(member(2).cluster.map.importingFrom(FIRST_SLOT)).isNotNull();
     assertThat(member(0).cluster.map.owner(FIRST_SLOT)).isSameAs(member(0).view(member(1)));
   }
 }

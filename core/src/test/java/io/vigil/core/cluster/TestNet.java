@@ -114,6 +114,10 @@ final class TestNet {
     boolean occupied;
     boolean movingKeys;
     boolean stopped;
+
+    /** Its socket buffers are full: what others send stays in their queues. */
+    boolean readsNothing;
+
     private boolean suspended;
 
     /** Timers and network events that wait for {@link #resume}; null unless paused. */
@@ -442,6 +446,37 @@ final class TestNet {
     public void tellReplicas(String... words) {}
 
     @Override
+    public boolean isAcknowledged(long upTo) {
+      return true;
+    }
+
+    @Override
+    public void askForAcknowledgements() {}
+
+    @Override
+    public boolean replicasExpectSetSlot() {
+      return false;
+    }
+
+    @Override
+    public boolean isHandingOver() {
+      return false;
+    }
+
+    @Override
+    public void holdReplyLikeWrite() {}
+
+    @Override
+    public long partialSynchronisations() {
+      return 0;
+    }
+
+    @Override
+    public boolean hasSynced() {
+      return !holdsOtherData;
+    }
+
+    @Override
     public boolean isSafe(long upTo) {
       return true;
     }
@@ -531,6 +566,9 @@ final class TestNet {
     private void deliver() {
       if (other == null && !closed) {
         return; // Kept until the connection is up.
+      }
+      if (!closed && other.owner.readsNothing) {
+        return;
       }
       byte[] bytes = new byte[(int) output.pendingBytes()];
       output.peek(bytes, 0, bytes.length);

@@ -81,21 +81,42 @@ final class ClusterAdmin {
   /** Moves a slot; {@code then} hears whether that was done to the end. */
   void move(Move move, Consumer<Boolean> then) {
     String slot = Integer.toString(move.slot());
-    List<Order> open =
-        List.of(
-            new Order(move.target(), "CLUSTER", "SETSLOT", slot, "IMPORTING", move.sourceId()),
-            new Order(move.source(), "CLUSTER", "SETSLOT", slot, "MIGRATING", move.targetId()));
     List<Order> close =
         List.of(
             new Order(move.target(), "CLUSTER", "SETSLOT", slot, "NODE", move.targetId()),
             new Order(move.source(), "CLUSTER", "SETSLOT", slot, "NODE", move.targetId()));
     sendAll(
-        open,
+        opening(move),
         opened -> {
           if (opened) {
             moveKeys(move, emptied -> closeWhen(emptied, close, then));
           } else {
             then.accept(false);
+          }
+        });
+  }
+
+  private static List<Order> opening(Move move) {
+    String slot = Integer.toString(move.slot());
+    return List.of(
+        new Order(move.target(), "CLUSTER", "SETSLOT", slot, "IMPORTING", move.sourceId()),
+        new Order(move.source(), "CLUSTER", "SETSLOT", slot, "MIGRATING", move.targetId()));
+  }
+
+  /** Opens a slot and moves its first few keys; {@code then} runs if all went well. */
+  void beginMove(Move move, Runnable then) {
+    sendAll(
+        opening(move),
+        opened -> {
+          if (opened) {
+            moveKeys(
+                move,
+                1,
+                moved -> {
+                  if (moved) {
+                    then.run();
+                  }
+                });
           }
         });
   }
@@ -110,15 +131,19 @@ final class ClusterAdmin {
 
   /** Sends all keys of a slot from one node to another, some at a time. */
   void moveKeys(Move move, Consumer<Boolean> then) {
+    moveKeys(move, Integer.MAX_VALUE, then);
+  }
+
+  private void moveKeys(Move move, int batches, Consumer<Boolean> then) {
     send(
         move.source(),
         reply -> {
           if (!(reply instanceof Reply.Array keys)) {
             then.accept(false);
-          } else if (keys.elements().isEmpty()) {
+          } else if (keys.elements().isEmpty() || batches == 0) {
             then.accept(true);
           } else {
-            migrate(move, keys.elements(), then);
+            migrate(move, keys.elements(), batches, then);
           }
         },
         "CLUSTER",
@@ -127,7 +152,7 @@ final class ClusterAdmin {
         Integer.toString(KEYS_AT_ONCE));
   }
 
-  private void migrate(Move move, List<Reply> keys, Consumer<Boolean> then) {
+  private void migrate(Move move, List<Reply> keys, int batches, Consumer<Boolean> then) {
     List<String> words = new ArrayList<>();
     words.addAll(List.of("MIGRATE", move.target(), Integer.toString(ClusterWorld.PORT), "", "0"));
     words.addAll(List.of("1000", "REPLACE", "KEYS"));
@@ -136,7 +161,7 @@ final class ClusterAdmin {
         move.source(),
         reply -> {
           if (reply instanceof Reply.Simple) {
-            moveKeys(move, then);
+            moveKeys(move, batches - 1, then);
           } else {
             then.accept(false);
           }

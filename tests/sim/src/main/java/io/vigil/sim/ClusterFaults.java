@@ -13,7 +13,13 @@ import java.util.List;
 final class ClusterFaults {
   private static final List<Kind> GENTLE =
       List.of(
-          Kind.HANDOVER, Kind.HANDOVER, Kind.MOVE_SLOT, Kind.MOVE_SLOT, Kind.MIGRATE, Kind.MIGRATE);
+          Kind.HANDOVER,
+          Kind.HANDOVER,
+          Kind.MOVE_SLOT,
+          Kind.MOVE_SLOT,
+          Kind.MIGRATE,
+          Kind.MIGRATE,
+          Kind.HANDOVER_IN_MOVE);
 
   private final List<Fault> faults = new ArrayList<>();
   private final boolean gentle;
@@ -51,7 +57,9 @@ final class ClusterFaults {
     /** Many slots are moved by CLUSTER MIGRATESLOTS. */
     MIGRATE,
     /** The same, and one of both sides dies meanwhile, or does not hear the other. */
-    DIE_IN_MIGRATION
+    DIE_IN_MIGRATION,
+    /** Some keys of a slot have moved when one of both sides hands over to a replica. */
+    HANDOVER_IN_MOVE
   }
 
   /** One fault, by time since the faults begin: {@code pick} decides whom it hits. */

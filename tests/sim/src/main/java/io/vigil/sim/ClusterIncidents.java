@@ -37,7 +37,9 @@ final class ClusterIncidents {
     /** All nodes restart, at each other's addresses. */
     SWAP_ALL,
     /** A node of another cluster takes the address of the dead primary. */
-    REUSE_ADDRESS
+    REUSE_ADDRESS,
+    /** The shard fails over while it is the source or the target of a key-by-key migration. */
+    FAILOVER_IN_RESHARD
   }
 
   private final Scenario scenario;
@@ -93,7 +95,37 @@ final class ClusterIncidents {
         restartAll(addresses);
       }
       case REUSE_ADDRESS -> reuseAddress(primary);
+      case FAILOVER_IN_RESHARD -> failOverInReshard(primary, replica);
     }
+  }
+
+  private void failOverInReshard(SimMachine primary, SimMachine replica) {
+    ClusterReshard reshard = new ClusterReshard(scenario, cluster, rng.nextInt(2) == 0).begin();
+    if (rng.nextInt(3) == 0) {
+      reshard.moveRest();
+    }
+    if (rng.nextInt(2) == 0) {
+      replica.kill();
+      (rng.nextInt(2) == 0 ? restoreData(replica, new SimDisk()) : replica).start();
+      scenario.run(500);
+      cluster.awaitHealthy();
+    }
+    switch (rng.nextInt(3)) {
+      case 0 -> expectOk(replica, "CLUSTER", "FAILOVER");
+      case 1 -> primary.kill();
+      default -> partition(primary, cluster.except(primary));
+    }
+    if (!primary.isAlive()) {
+      awaitReplacement(primary);
+      scenario.run(500);
+      reshard.verify();
+      primary.start();
+    }
+    scenario.run(NODE_TIMEOUT_MS);
+    cluster.awaitHealthy();
+    reshard.verify();
+    reshard.finish();
+    reshard.undo();
   }
 
   private SimMachine damage(SimMachine node) {

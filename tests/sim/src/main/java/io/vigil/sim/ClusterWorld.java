@@ -356,8 +356,7 @@ final class ClusterWorld {
       case HANDOVER -> failOver(replica);
       case FORCED_FAILOVER -> failOver(replica, "FORCE");
       case TAKEOVER -> failOver(replica, "TAKEOVER");
-      case MOVE_SLOT -> moveSlot(fault, false);
-      case DIE_IN_MOVE -> moveSlot(fault, true);
+      case MOVE_SLOT, DIE_IN_MOVE, HANDOVER_IN_MOVE -> moveSlot(fault);
       case MIGRATE -> migrateSlots(fault, primary, false);
       case DIE_IN_MIGRATION -> migrateSlots(fault, primary, true);
     }
@@ -488,7 +487,7 @@ final class ClusterWorld {
         "ROLE");
   }
 
-  private void moveSlot(ClusterFaults.Fault fault, boolean dies) {
+  private void moveSlot(ClusterFaults.Fault fault) {
     int slot = ClusterClient.slotOf((int) (fault.pick() % ClusterClient.TAGS));
     String source = null;
     List<String> targets = new ArrayList<>();
@@ -505,6 +504,11 @@ final class ClusterWorld {
     }
     String target = targets.get((int) (fault.pick() / 7 % targets.size()));
     ledger.moves(slot);
+    if (fault.kind() == ClusterFaults.Kind.HANDOVER_IN_MOVE) {
+      String side = idOf(faultRng.nextInt(2) == 0 ? source : target);
+      admin.beginMove(move(slot, source, target), () -> handOver(side));
+      return;
+    }
     admin.move(
         move(slot, source, target),
         done -> {
@@ -515,10 +519,17 @@ final class ClusterWorld {
             ledger.moved(slot);
           }
         });
-    if (dies) {
+    if (fault.kind() == ClusterFaults.Kind.DIE_IN_MOVE) {
       String victim = faultRng.nextInt(2) == 0 ? source : target;
       scheduler.after(faultRng.nextLong(60 * MS), () -> kill(victim, fault.durationMs()));
     }
+  }
+
+  private void handOver(String primaryId) {
+    views().entrySet().stream()
+        .filter(entry -> primaryId.equals(entry.getValue().self().primary()))
+        .findFirst()
+        .ifPresent(entry -> failOver(entry.getKey()));
   }
 
   /** Half of the slots of a primary go to another one. */
@@ -591,13 +602,37 @@ final class ClusterWorld {
     watcher.onVote((machine, candidate) -> {});
     machines.forEach(this::restart);
     scheduler.runUntil(scheduler.nowNanos() + SETTLE_MS * MS);
+    if (plan.isGentle()) {
+      openSlots.forEach(this::checkReachable);
+    }
     openSlots.forEach(this::close);
     totals.longestHealingMs =
         SETTLE_MS + await("healed, the cluster agrees", HEAL_MS, this::disagreement);
     clients.forEach(ClusterClient::stop);
   }
 
-  /** A slot whose move was broken off stays open; the importing side believes nobody about it. */
+  /** The owner redirects to the primary that has the moved keys, and that one takes ASKING. */
+  private void checkReachable(int slot) {
+    String owner = ownerOf(slot);
+    for (String machine : primaries()) {
+      if (!machine.equals(owner)
+          && nodes.get(machine).keyspace().database(0).slotKeys().count(slot) > 0) {
+        requireMark(owner, "[" + slot + "->-" + idOf(machine) + "]");
+        requireMark(machine, "[" + slot + "-<-" + idOf(owner) + "]");
+      }
+    }
+  }
+
+  private void requireMark(String machine, String mark) {
+    Reply[] lines = new Reply[1];
+    admin.send(machine, reply -> lines[0] = reply, "CLUSTER", "NODES");
+    await("CLUSTER NODES is answered", MEND_MS, () -> lines[0] == null ? "no answer" : null);
+    if (!lines[0].asText().contains(mark)) {
+      throw new Violation("Keys are hidden: " + machine + " lacks " + mark);
+    }
+  }
+
+  /** A slot whose move was broken off stays open. */
   private void close(int slot) {
     for (String machine : primaries()) {
       order(

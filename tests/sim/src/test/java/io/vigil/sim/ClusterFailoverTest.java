@@ -103,6 +103,31 @@ final class ClusterFailoverTest {
   }
 
   @Test
+  void aFenceOutlivesARestartAndEndsWithTheElection() {
+    form(2, "appendonly yes", "vigil-min-replicas-to-answer 1");
+    SimMachine sibling = cluster.replicas().getLast();
+    scenario.run(2_000);
+    scenario.partition(List.of(replica), cluster.voters(), 1_500);
+    expectOk(replica, "CLUSTER", "FAILOVER", "FORCE");
+    scenario.awaitLog("Starting a failover election", 1_000);
+    replica.pause(3_000);
+    sibling.powerOff().start();
+    scenario.run(1_500);
+    assertThat(sibling.info("master_link_status")).isEqualTo("down");
+    scenario.run(10_000);
+    cluster.awaitHealthy();
+    assertThat(sibling.disk().contentOf("nodes.conf")).asString().doesNotContain("fences");
+  }
+
+  @Test
+  void aReplicaThatCannotSaveItsFenceDoesNotDelayTheElection() {
+    form(2, "vigil-min-replicas-to-answer 1");
+    cluster.replicas().getLast().disk().bar("nodes.conf");
+    expectOk(replica, "CLUSTER", "FAILOVER", "FORCE");
+    scenario.await("the promotion", 500, replica::isPrimary);
+  }
+
+  @Test
   void aBackupCanBeRestoredOnPurpose() {
     form(1);
     expectOk(primary, "SAVE");

@@ -11,6 +11,7 @@ import io.vigil.core.env.Env;
 import io.vigil.core.link.Dialer;
 import io.vigil.core.link.LinkPolicy;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,11 @@ import java.util.function.Supplier;
 public final class Bus implements BusLink.Events {
 
   private static final int NO_TYPE = -1;
+
+  /** A link is stalled once its peer has taken nothing for this many ticks. */
+  private static final int STALLED_TICKS = 3;
+
+  private static final long MAX_STALLED_BYTES = 64 << 20;
 
   private final ClusterContext context;
   private final Env env;
@@ -140,9 +146,34 @@ public final class Bus implements BusLink.Events {
 
   private void limit(BusLink link) {
     long limit = settings.clusterLinkSendbufLimitBytes.get();
-    if (link == null || limit == 0 || link.pendingBytes() <= limit) {
-      return;
+    if (link != null && limit != 0 && link.pendingBytes() > limit) {
+      overflow(link);
     }
+  }
+
+  /**
+   * Called each tick. Without {@code cluster-link-sendbuf-limit}, stalled links share a quarter of
+   * the memory for buffers, and the longest queues go first.
+   */
+  public void limitStalledLinks() {
+    List<BusLink> stalled = new ArrayList<>();
+    for (BusLink link : outbound.values()) { // Inbound links carry only replies.
+      link.checkProgress();
+      if (link.idleChecks() >= STALLED_TICKS && settings.clusterLinkSendbufLimitBytes.get() == 0) {
+        stalled.add(link);
+      }
+    }
+    stalled.sort(Comparator.comparingLong(BusLink::backlogBytes));
+    long leftBytes = Math.min(budget.capacityBytes() / 4, MAX_STALLED_BYTES);
+    for (BusLink link : stalled) {
+      leftBytes -= link.backlogBytes();
+      if (leftBytes < 0) {
+        overflow(link);
+      }
+    }
+  }
+
+  private void overflow(BusLink link) {
     overflown++;
     env.log()
         .warning(
@@ -175,7 +206,13 @@ public final class Bus implements BusLink.Events {
     byte[] bytes = BusCodec.encode(message);
     for (ClusterNode node : nodes) {
       if (node.hasLink() && node.isPeer()) {
-        send(outbound(node), message.type(), bytes);
+        BusLink link = outbound(node);
+        // Between ticks, and for a peer that is only slow: well before clients are throttled.
+        if (link.backlogBytes() > 0 && link.backlogBytes() > budget.capacityBytes() / 2) {
+          overflow(link);
+        } else {
+          send(link, message.type(), bytes);
+        }
       }
     }
   }

@@ -36,6 +36,17 @@ public final class BusLink extends Link {
   private long messagesReceived;
   private boolean awaitsPong;
 
+  /** The longest message in the send queue, which may be an overestimate until that is empty. */
+  private int longestQueuedBytes;
+
+  /** Bytes that had left the send queue at the last check, and for how many checks none has. */
+  private long sentBytes;
+
+  private int idleChecks;
+
+  /** For how many checks the send queue has not been empty. */
+  private int backloggedChecks;
+
   /** Whose link it is; null while the other side has not said who it is. */
   ClusterNode node;
 
@@ -83,6 +94,9 @@ public final class BusLink extends Link {
   /** Sends a message, which must never change: many links may hold it. */
   void send(byte[] message) {
     if (!isClosed()) {
+      boolean empty = pendingBytes() == 0;
+      longestQueuedBytes = Math.max(empty ? 0 : longestQueuedBytes, message.length);
+      backloggedChecks = empty ? 0 : backloggedChecks;
       connection().output().writeShared(message, 0, message.length);
       connection().flush();
     }
@@ -98,6 +112,24 @@ public final class BusLink extends Link {
   @Override
   protected long toleratedSilenceMs() {
     return awaitsPong ? REPLY_OVERDUE_MS : UNLIMITED;
+  }
+
+  /** Notes how the send queue has moved; called at regular intervals. */
+  void checkProgress() {
+    long sent = connection().written().writtenBytes() - pendingBytes();
+    idleChecks = sent == sentBytes && pendingBytes() > 0 ? idleChecks + 1 : 0;
+    backloggedChecks = pendingBytes() > 0 ? backloggedChecks + 1 : 0;
+    sentBytes = sent;
+  }
+
+  /** What waits beyond one message, of any size, unless the queue was empty at the last check. */
+  long backlogBytes() {
+    return backloggedChecks == 0 ? 0 : Math.max(0, pendingBytes() - longestQueuedBytes);
+  }
+
+  /** The number of checks since the peer last took any of the queue. */
+  int idleChecks() {
+    return idleChecks;
   }
 
   @Override

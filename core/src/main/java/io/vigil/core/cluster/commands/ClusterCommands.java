@@ -184,18 +184,14 @@ public final class ClusterCommands {
       return;
     }
     Deferred reply = in.defer();
-    context
-        .file()
-        .save(
-            error ->
-                reply.complete(
-                    writer -> {
-                      if (error == null) {
-                        answer.accept(writer);
-                      } else {
-                        writer.error("ERR error saving the cluster node config: " + error);
-                      }
-                    }));
+    context.file().save(error -> reply.complete(unlessUnsaved(error, answer)));
+  }
+
+  /** {@code answer}, or the error of saving nodes.conf if there is one. */
+  static Consumer<ReplyWriter> unlessUnsaved(String error, Consumer<ReplyWriter> answer) {
+    return error == null
+        ? answer
+        : writer -> writer.error("ERR error saving the cluster node config: " + error);
   }
 
   /** The node whose id is the word at {@code index}, or an error. */

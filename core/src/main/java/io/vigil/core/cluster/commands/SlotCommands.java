@@ -14,11 +14,16 @@ import io.vigil.core.cluster.migration.SlotMigrations;
 import io.vigil.core.cluster.ownership.RoleChanges;
 import io.vigil.core.cluster.topology.ClusterMap;
 import io.vigil.core.cluster.topology.ClusterNode;
+import io.vigil.core.cluster.topology.NodesFile;
+import io.vigil.core.command.common.Deferred;
 import io.vigil.core.command.common.Invocation;
+import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Origin;
 import java.util.BitSet;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** The subcommands of CLUSTER about slots: who has them, and which keys are in them. */
 final class SlotCommands {
@@ -26,6 +31,8 @@ final class SlotCommands {
       new CommandError("ERR Invalid or out of range slot");
   private static final CommandError NOT_PRIMARY =
       new CommandError("ERR Target node is not a master");
+
+  private static final long REPLICA_TIMEOUT_MS = 2000;
 
   private final ClusterContext context;
   private final RoleChanges roles;
@@ -180,15 +187,21 @@ final class SlotCommands {
 
   private void setSlot(Invocation in) {
     if (in.origin().mustObey()) {
-      return; // Valkey replicates SETSLOT. Here, as in Redis, replicas learn of slots by gossip.
+      if (in.origin() == Origin.PRIMARY_LINK) {
+        migrations
+            .marks()
+            .changeReceived(IntStream.range(2, in.count()).mapToObj(in::text).toList());
+      }
+      return;
     }
     if (context.myself().isReplica()) {
       throw new CommandError("ERR Please use SETSLOT only with masters.");
     }
     int slot = slot(in, 2);
-    int count = countWithoutTimeout(in);
+    boolean timed = in.count() >= 6 && in.is(in.count() - 2, "TIMEOUT");
+    long timeoutMs = timed ? timeoutMs(in) : REPLICA_TIMEOUT_MS;
+    int count = timed ? in.count() - 2 : in.count();
     boolean named = count == 5;
-    boolean waitsForDisk = false;
     if (migrations.gives(slot)) {
       throw new CommandError("ERR Slot export in progress.");
     }
@@ -198,38 +211,65 @@ final class SlotCommands {
     if (named && !(in.is(3, "NODE") && keepsOwnSlots(in, slot))) {
       policy.checkKeyByKeyMigration();
     }
+    boolean opens = named && (in.is(3, "MIGRATING") || in.is(3, "IMPORTING"));
+    boolean replicated = opens || context.map().isInTransit(slot);
+    if (replicated && context.server().isHandingOver()) {
+      throw new CommandError("TRYAGAIN A failover of this node is in progress");
+    }
+    boolean gained = false;
     if (named && in.is(3, "MIGRATING")) {
       migrate(in, slot);
     } else if (named && in.is(3, "IMPORTING")) {
       importSlot(in, slot);
     } else if (named && in.is(3, "NODE")) {
-      waitsForDisk = give(in, slot);
+      gained = give(in, slot);
     } else if (count == 4 && in.is(3, "STABLE")) {
-      context.map().importingFrom(slot, null);
-      context.map().migratingTo(slot, null);
+      migrations.marks().close(slot);
     } else {
       throw new CommandError(
           "ERR Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER HELP");
     }
-    if (waitsForDisk) {
+    context.changed();
+    if (replicated && in.mayBlock()) {
+      okOnceSafe(in, timeoutMs, gained);
+    } else if (gained) {
       common.okOnceSaved(in);
     } else {
-      // After a crash the tool sets its marks again, and the new owner claims its slot.
-      context.changed();
       in.reply().ok();
     }
   }
 
-  /** Valkey's TIMEOUT limits a wait for replicas. There is no such wait here. */
-  private static int countWithoutTimeout(Invocation in) {
-    int at = in.count() - 2;
-    if (at < 4 || !in.is(at, "TIMEOUT")) {
-      return in.count();
-    }
-    if (in.integer(at + 1, new CommandError("ERR timeout is not an integer or out of range")) < 0) {
+  private static long timeoutMs(Invocation in) {
+    long timeoutMs =
+        in.integer(
+            in.count() - 1, new CommandError("ERR timeout is not an integer or out of range"));
+    if (timeoutMs < 0) {
       throw new CommandError("ERR timeout is negative");
     }
-    return at;
+    return timeoutMs == 0 ? Long.MAX_VALUE : timeoutMs;
+  }
+
+  /**
+   * Replies once the replicas have the change. A source that forgot its mark in a crash would
+   * report the moved keys as missing, so that is saved first too; but a full disk must not prevent
+   * moving slots away from it.
+   */
+  private void okOnceSafe(Invocation in, long timeoutMs, boolean gained) {
+    Deferred reply = in.defer();
+    NodesFile.Outcome saved =
+        error ->
+            migrations
+                .marks()
+                .whenReplicated(
+                    timeoutMs,
+                    () ->
+                        reply.complete(
+                            ClusterCommands.unlessUnsaved(gained ? error : null, ReplyWriter::ok)));
+    if (gained || in.is(3, "MIGRATING")) {
+      context.file().save(saved);
+    } else {
+      context.schedule(0, () -> saved.saved(null));
+    }
   }
 
   private boolean keepsOwnSlots(Invocation in, int slot) {
@@ -241,14 +281,14 @@ final class SlotCommands {
     if (context.map().owner(slot) != context.myself()) {
       throw new CommandError("ERR I'm not the owner of hash slot " + slot);
     }
-    context.map().migratingTo(slot, primary(in, "I don't know about node"));
+    migrations.marks().open(slot, false, primary(in, "I don't know about node"));
   }
 
   private void importSlot(Invocation in, int slot) {
     if (context.map().owner(slot) == context.myself()) {
       throw new CommandError("ERR I'm already the owner of hash slot " + slot);
     }
-    context.map().importingFrom(slot, primary(in, "I don't know about node"));
+    migrations.marks().open(slot, true, primary(in, "I don't know about node"));
   }
 
   private ClusterNode primary(Invocation in, String otherwise) {
@@ -277,8 +317,8 @@ final class SlotCommands {
               + slot
               + " to a different node while I still hold keys for this hash slot.");
     }
-    if (keys == 0) {
-      map.migratingTo(slot, null);
+    if (keys == 0 && map.migratingTo(slot) != null) {
+      migrations.marks().finish(slot, node);
     }
     map.reassign(slot, node);
     if (node == self) {

@@ -75,6 +75,15 @@ public final class Failover implements MembershipListener {
     this.migration = new ReplicaMigration(context, this);
   }
 
+  /** Call once the data are loaded, before the bus permits a sync. */
+  public void start() {
+    fence.load();
+    if (fence.isActive()) {
+      upstream.update();
+    }
+    checkRestart();
+  }
+
   public void tick() {
     recovery.tick();
     elections.tick();

@@ -6,14 +6,17 @@ import io.vigil.core.cluster.local.ClusterContext;
 import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.cluster.topology.NodeFlag;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * This replica's promise to the candidates of its shard: it stops replicating, so that its position
  * is final and the old primary gets no more acknowledgements. {@link Fencing} is the other side.
  *
  * <p>A candidate that falls silent may have won. Its fence therefore stands until the primary has
- * taken a higher epoch (see {@link PendingElections}), or until a timeout restores availability.
+ * taken a higher epoch (see {@link PendingElections}), or until a timeout restores availability. It
+ * is kept in nodes.conf, and a restart begins its timeout again.
  */
 final class ReplicaFence {
   /** Long enough to detect a candidate's failure and for the primary to react. */
@@ -23,11 +26,25 @@ final class ReplicaFence {
   private final Failover failover;
   private final Map<ClusterNode, Grant> grants = new LinkedHashMap<>();
 
+  /** Candidates whose grant is being written. */
+  private final Set<ClusterNode> unsaved = new LinkedHashSet<>();
+
   private record Grant(long renewedMs, long primaryEpoch) {}
 
   ReplicaFence(ClusterContext context, Failover failover) {
     this.context = context;
     this.failover = failover;
+  }
+
+  /** Takes up the grants of before a restart. */
+  void load() {
+    Map<String, Long> saved = context.map().fences();
+    saved.keySet().removeIf(id -> context.map().find(id) == null || context.myself().isPrimary());
+    saved.forEach(
+        (id, epoch) -> {
+          grants.put(context.map().find(id), new Grant(context.nowMs(), epoch));
+          context.log().notice("Replication stays suspended for the election of replica " + id);
+        });
   }
 
   boolean isActive() {
@@ -37,7 +54,16 @@ final class ReplicaFence {
   /** True if {@code candidate} may rely on the position that this replica reports now. */
   boolean holdsFor(ClusterNode candidate) {
     return grants.containsKey(candidate)
+        && !(unsaved.contains(candidate) && isPromised(candidate))
         && (context.server().isSuspended() || failover.fencing.catchUpSource() != null);
+  }
+
+  /** Otherwise the candidate waits only briefly, and a slow disk would hide this replica's data. */
+  private boolean isPromised(ClusterNode candidate) {
+    ClusterNode primary = context.myself().primary();
+    return context.waitsForReplicas()
+        || candidate.has(BusMessage.WAITS_FOR_REPLICAS)
+        || (primary != null && primary.has(BusMessage.WAITS_FOR_REPLICAS));
   }
 
   /** Requests and withdrawals are both PINGs, which arrive in order. */
@@ -55,18 +81,49 @@ final class ReplicaFence {
     } else if (justified || grants.containsKey(sender)) {
       if (grants.put(sender, new Grant(context.nowMs(), primary.configEpoch())) == null) {
         context.log().notice("Replication suspended for the election of replica " + sender);
+        save(sender);
       }
     }
+    record();
     failover.upstream.update();
+  }
+
+  /** A full or read-only disk must not prevent a failover, so a failed write counts too. */
+  private void save(ClusterNode candidate) {
+    unsaved.add(candidate);
+    record();
+    context
+        .file()
+        .save(
+            error -> {
+              unsaved.remove(candidate);
+              if (holdsFor(candidate) && isPromised(candidate)) {
+                failover.gossip.greet(failover.bus.inbound(candidate), BusMessage.Type.PONG);
+              }
+            });
+  }
+
+  /** Brings nodes.conf up to date with the grants. */
+  private void record() {
+    Map<String, Long> current = new LinkedHashMap<>();
+    grants.forEach((candidate, grant) -> current.put(candidate.id(), grant.primaryEpoch()));
+    Map<String, Long> saved = context.map().fences();
+    if (!saved.equals(current)) {
+      saved.clear();
+      saved.putAll(current);
+      context.file().saveSoon();
+    }
   }
 
   /** This node has a new role or a new primary. */
   void clear() {
     grants.clear();
+    record();
   }
 
   void tick() {
     grants.entrySet().removeIf(entry -> isOver(entry.getKey(), entry.getValue()));
+    record();
   }
 
   private boolean isOver(ClusterNode candidate, Grant grant) {

@@ -7,6 +7,9 @@ public interface LocalReplication {
   /** Which data this node holds, and whether they come from a completed sync. */
   Position position();
 
+  /** The {@link Position#SYNCED} flag alone, cheap enough for every command. */
+  boolean hasSynced();
+
   /** True while this replica's link is up and applying the stream. */
   boolean isLinked();
 

@@ -114,6 +114,23 @@ public interface LocalServer extends LocalReplication {
   /** True while {@code appendfsync always} has yet to fsync the stream up to an offset. */
   boolean awaitsFsync(long offset);
 
+  /** True when every online replica has acknowledged the stream up to an offset. */
+  boolean isAcknowledged(long offset);
+
+  void askForAcknowledgements();
+
+  /** True if a replica is Valkey, which understands CLUSTER SETSLOT, and none would reject it. */
+  boolean replicasExpectSetSlot();
+
+  /** True while a successor waits for this primary's final offset, which must not move. */
+  boolean isHandingOver();
+
+  /** Makes the running command's reply wait for replicas if that of a write would. */
+  void holdReplyLikeWrite();
+
+  /** How many replicas have resumed the stream so far. */
+  long partialSynchronisations();
+
   /** How many replicas have been sent all data so far. */
   long fullSynchronisations();
 

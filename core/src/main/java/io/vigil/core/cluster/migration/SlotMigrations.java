@@ -48,6 +48,8 @@ public final class SlotMigrations implements LocalServer.Changes {
   private final MigrationPolicy policy;
   private final Handoff standard;
   private final SlotCleaner cleaner;
+  private final OpenSlots openSlots;
+  private final OpenSlotReplication marks;
   private final List<SlotExport> exports = new ArrayList<>();
   private final List<SlotImport> imports = new ArrayList<>();
 
@@ -61,6 +63,17 @@ public final class SlotMigrations implements LocalServer.Changes {
     this.policy = policy;
     this.standard = new EpochHandoff(context, membership);
     this.cleaner = new SlotCleaner(context, this, policy);
+    this.openSlots = new OpenSlots(context);
+    this.marks = new OpenSlotReplication(context, openSlots, policy);
+  }
+
+  /** The slots that move key by key instead. */
+  public OpenSlots openSlots() {
+    return openSlots;
+  }
+
+  public OpenSlotReplication marks() {
+    return marks;
   }
 
   /** The newest first. */
@@ -93,6 +106,7 @@ public final class SlotMigrations implements LocalServer.Changes {
     SlotExport export =
         new SlotExport(context, this, policy.exportHandoff(standard), record, target);
     exports.add(export);
+    openSlots.exporting(slots);
     listen();
     export.start();
   }
@@ -221,12 +235,15 @@ public final class SlotMigrations implements LocalServer.Changes {
     acknowledgedMs = acknowledge ? context.nowMs() : acknowledgedMs;
     List.copyOf(exports).forEach(export -> export.tick(acknowledge));
     List.copyOf(imports).forEach(taken -> taken.tick(acknowledge));
+    openSlots.tick();
+    marks.tick();
   }
 
   /** Slots may have changed hands. */
   public void review() {
     List.copyOf(exports).forEach(SlotExport::review);
     List.copyOf(imports).forEach(SlotImport::review);
+    openSlots.review();
   }
 
   // ---- what is under way

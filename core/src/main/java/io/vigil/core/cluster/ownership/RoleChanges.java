@@ -51,8 +51,35 @@ public final class RoleChanges implements Roles {
     follow(primary);
     if (wasEmptyPrimary && !policy.pinsShard()) {
       // After CLUSTER RESET it may still have the shard's id, but none of its data.
+      disownData();
+    }
+  }
+
+  /** The files still say that the old data are synced, so nodes.conf notes whose they are. */
+  private void disownData() {
+    context.server().disownData();
+    migrations.openSlots().clear();
+    map.formerGroup(context.server().position().group());
+  }
+
+  /** A replica that restarts between a move to another shard and its first sync is not synced. */
+  public void start() {
+    if (map.myself().isReplica() && hasFormerGroup()) {
       context.server().disownData();
     }
+  }
+
+  public void tick() {
+    // Data with the same group id are wanted again. Others replace the files only later.
+    if (hasFormerGroup() && (map.myself().isPrimary() || context.server().isLinked())) {
+      map.formerGroup("");
+      context.changed();
+    }
+  }
+
+  private boolean hasFormerGroup() {
+    return !map.formerGroup().isEmpty()
+        && map.formerGroup().equals(context.server().position().group());
   }
 
   @Override
@@ -60,7 +87,6 @@ public final class RoleChanges implements Roles {
     ClusterNode self = map.myself();
     boolean demoted = self.isPrimary();
     if (demoted) {
-      map.closeSlots();
       migrations.failAll("This node has become a replica");
     }
     map.follow(self, primary);
@@ -75,13 +101,14 @@ public final class RoleChanges implements Roles {
     boolean sameShard = policy.pinsShard() || self.shardId().equals(primary.shardId());
     self.shardId(sameShard || primary.shardId().isEmpty() ? self.shardId() : primary.shardId());
     failover.primaryChanged();
+    migrations.marks().primaryChanged();
     if (demoted) {
       // A pause that prepared the failover would now hold up redirections and replication.
       context.server().resumeWrites(Purpose.CLIENT_COMMAND);
     }
     if (!sameShard) {
       policy.leave();
-      context.server().disownData();
+      disownData();
       map.unserved().clear();
     }
     failover.endHandover();
@@ -104,6 +131,7 @@ public final class RoleChanges implements Roles {
     ClusterNode self = map.myself();
     becomePrimary();
     slots.stream().forEach(slot -> map.reassign(slot, self));
+    migrations.openSlots().promoted();
     policy.slotsChanged();
     membership.health().update();
     failover.endHandover();
@@ -132,7 +160,7 @@ public final class RoleChanges implements Roles {
       becomePrimary();
       context.server().deleteAllKeys();
     }
-    map.closeSlots();
+    migrations.openSlots().clear();
     migrations.failAll("This node has been reset");
     failover.endHandover();
     for (ClusterNode node : map.nodes()) {
@@ -159,7 +187,7 @@ public final class RoleChanges implements Roles {
     policy.leave();
     becomePrimary();
     context.server().deleteAllKeys();
-    map.closeSlots();
+    migrations.openSlots().clear();
     failover.endHandover();
     policy.slotsChanged();
     context.changed();
@@ -168,7 +196,9 @@ public final class RoleChanges implements Roles {
   /** Handles CLUSTER ADDSLOTS and DELSLOTS. */
   public void assign(BitSet slots, boolean owned) {
     for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
-      map.importingFrom(slot, null);
+      if (map.importingFrom(slot) != null) {
+        migrations.marks().close(slot);
+      }
       map.release(slot);
       if (owned) {
         map.assign(slot, map.myself());
@@ -185,7 +215,7 @@ public final class RoleChanges implements Roles {
     if (context.bumpEpoch()) {
       context.log().warning("configEpoch updated after importing slot " + slot);
     }
-    map.importingFrom(slot, null);
+    migrations.marks().finish(slot, map.myself());
     membership.gossip().saveAndAnnounce();
   }
 }

@@ -219,8 +219,13 @@ public final class Routing {
     }
     ClusterNode self = map.myself();
     ClusterNode owner = map.owner(slot);
-    ClusterNode target = owner == self ? map.migratingTo(slot) : null;
-    boolean importing = target == null && map.importingFrom(slot) != null;
+    // Before its first sync a replica would report every key as missing.
+    boolean readsCopy =
+        self.primary() == owner
+            && !writes
+            && (channel || (session.isReadOnly() && context.server().hasSynced()));
+    ClusterNode target = owner == self || readsCopy ? map.migratingTo(slot) : null;
+    boolean importing = target == null && map.importingFrom(slot) != null && self.isPrimary();
     if (target != null || importing) {
       if (command.spec().name().equals("migrate")) {
         return null;
@@ -228,12 +233,16 @@ public final class Routing {
       countKeys(session, command, words, channel);
     }
     if (target != null && missingKeys > 0) {
+      if (owner == self) {
+        // A successor that lacked the key's deletion would serve it after writes at the target.
+        context.server().holdReplyLikeWrite();
+      }
       return presentKeys > 0 ? TRY_AGAIN : sendTo("ASK", target, session);
     }
     if (importing && (session.isAsking() || CommandSpec.has(flags, CommandFlag.ASKING))) {
       return severalKeys && missingKeys > 0 ? TRY_AGAIN : null;
     }
-    if ((session.isReadOnly() || channel) && !writes && self.primary() == owner) {
+    if (readsCopy) {
       return null;
     }
     if (owner == self && !channel && policy.withholds(slot)) {
@@ -306,8 +315,9 @@ public final class Routing {
         session.isReadOnly()
             && !command.spec().has(CommandFlag.WRITE)
             && owner != null
-            && self.primary() == owner;
-    if (owner == self || reads || map.importingFrom(slot) != null) {
+            && self.primary() == owner
+            && context.server().hasSynced();
+    if (owner == self || reads || (self.isPrimary() && map.importingFrom(slot) != null)) {
       return null;
     }
     return owner == null ? NOT_SERVED.text() : sendTo("MOVED", owner, session).text();

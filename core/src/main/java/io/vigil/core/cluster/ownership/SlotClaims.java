@@ -10,10 +10,8 @@ import io.vigil.core.cluster.local.ClusterContext;
 import io.vigil.core.cluster.migration.SlotMigrations;
 import io.vigil.core.cluster.topology.ClusterMap;
 import io.vigil.core.cluster.topology.ClusterNode;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
 
 /**
@@ -56,28 +54,27 @@ public final class SlotClaims {
   public void claim(ClusterNode claimant, long epoch, BitSet slots) {
     ClusterNode self = map.myself();
     ClusterNode shard = self.shardPrimary();
-    List<Integer> lostWithKeys = new ArrayList<>();
-    int taken = 0;
+    BitSet lost = new BitSet();
     for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
       ClusterNode owner = map.owner(slot);
       if (owner == claimant) {
         map.claimed(slot, true);
         continue;
       }
-      // A slot that keys come into is closed by hand, whatever its source says meanwhile.
       boolean newer = map.isFree(slot) || owner.configEpoch() < epoch;
-      if (!newer || map.importingFrom(slot) != null || policy.rejectsClaim(claimant, slot)) {
+      if (!newer || policy.rejectsClaim(claimant, slot)) {
         continue;
       }
-      if (owner != null && owner == shard && context.server().keysIn(slot) > 0) {
-        lostWithKeys.add(slot);
-      }
-      taken += owner != null && owner == shard ? 1 : 0;
-      map.migratingTo(slot, null);
       map.reassign(slot, claimant);
       context.changed();
+      if (claimant == shard) {
+        migrations.openSlots().gained(slot);
+      } else if (owner != null && owner == shard && !reopenImport(claimant, slot)) {
+        lost.set(slot);
+      }
     }
     forsake(claimant, slots);
+    int taken = lost.cardinality();
     if (taken > 0) {
       migrations.review();
     }
@@ -85,11 +82,38 @@ public final class SlotClaims {
     if (policy.mayFollow(claimant) && isReplaced(shard, taken, slots.cardinality())) {
       roles.reconfigureAsReplicaOf(claimant);
     } else {
-      lostWithKeys.forEach(migrations.cleaner()::add);
+      lost.stream().forEach(slot -> giveUp(slot, claimant));
       leaveReplica();
     }
     if (taken > 0) {
       context.server().reviewWaitingClients();
+    }
+  }
+
+  /** The keys stay if the slot's source takes it back by accident: it still redirects here. */
+  private boolean reopenImport(ClusterNode claimant, int slot) {
+    if (!map.myself().isPrimary() || !migrations.openSlots().undoesImport(claimant, slot)) {
+      return false;
+    }
+    context
+        .log()
+        .warning(
+            "Slot "
+                + slot
+                + " was claimed again by its source "
+                + claimant
+                + ". Setting it to importing state.");
+    migrations.marks().open(slot, true, claimant);
+    return true;
+  }
+
+  private void giveUp(int slot, ClusterNode owner) {
+    if (map.migratingTo(slot) != null) {
+      // On a replica this only closes the slot: it appends nothing to the stream.
+      migrations.marks().finish(slot, owner);
+    }
+    if (map.importingFrom(slot) == null && context.server().keysIn(slot) > 0) {
+      migrations.cleaner().add(slot);
     }
   }
 
@@ -235,6 +259,9 @@ public final class SlotClaims {
 
   /** Takes over whom a node follows, or that it follows nobody. */
   public void learnRole(ClusterNode sender, Header header) {
+    if (sender == map.myself().primary()) {
+      migrations.marks().primaryFlags(header.flags());
+    }
     if (header.primary() == null) {
       if (!sender.isPrimary()) {
         map.lead(sender);

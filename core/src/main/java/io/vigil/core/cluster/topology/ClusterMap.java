@@ -28,6 +28,9 @@ public final class ClusterMap {
   private final ClusterNode[] migratingTo = new ClusterNode[KeySlot.COUNT];
   private final ClusterNode[] importingFrom = new ClusterNode[KeySlot.COUNT];
 
+  /** The slots that have an entry in either array. */
+  private final BitSet open = new BitSet();
+
   /** Slots that their owner no longer claims, while nobody else does yet. */
   private final BitSet unclaimed = new BitSet(KeySlot.COUNT);
 
@@ -36,6 +39,12 @@ public final class ClusterMap {
    * unless this node's shard gets the slot.
    */
   final BitSet unserved = new BitSet(KeySlot.COUNT);
+
+  /** The ids of the candidates that have fenced this replica, and its primary's epoch then. */
+  final Map<String, Long> fences = new LinkedHashMap<>();
+
+  /** The group whose data this replica had when it moved to another shard; empty if none. */
+  String formerGroup = "";
 
   private IntConsumer releasing = slot -> {};
   private ClusterNode myself;
@@ -77,6 +86,18 @@ public final class ClusterMap {
     myself.configEpoch = 0;
   }
 
+  public Map<String, Long> fences() {
+    return fences;
+  }
+
+  public String formerGroup() {
+    return formerGroup;
+  }
+
+  public void formerGroup(String value) {
+    formerGroup = value;
+  }
+
   /** Says who is told of a slot right before its owner loses it. */
   public void onRelease(IntConsumer listener) {
     releasing = listener;
@@ -114,7 +135,7 @@ public final class ClusterMap {
     if (nodes.values().stream().noneMatch(node -> node != primary && node.isPrimary())) {
       return true;
     }
-    // A replica does not know which slots its primary is migrating.
+    // Not every primary tells its replicas which slots it is migrating.
     return primary == myself && Arrays.stream(migratingTo).allMatch(Objects::isNull);
   }
 
@@ -141,12 +162,13 @@ public final class ClusterMap {
   /** Forgets a node and everything that hangs on it. */
   public void remove(ClusterNode node) {
     for (int slot = 0; slot < KeySlot.COUNT; slot++) {
-      importingFrom[slot] = importingFrom[slot] == node ? null : importingFrom[slot];
-      migratingTo[slot] = migratingTo[slot] == node ? null : migratingTo[slot];
+      importingFrom(slot, importingFrom[slot] == node ? null : importingFrom[slot]);
+      migratingTo(slot, migratingTo[slot] == node ? null : migratingTo[slot]);
     }
     releaseAll(node);
     for (ClusterNode other : nodes.values()) {
       other.withdrawn(node);
+      other.formerPrimary = other.formerPrimary == node ? null : other.formerPrimary;
     }
     for (ClusterNode replica : node.replicas) {
       replica.primary = null;
@@ -181,6 +203,7 @@ public final class ClusterMap {
   /** {@code node} says that it is a replica, of somebody unknown here. */
   public void becomeReplica(ClusterNode node) {
     node.votedMs = ClusterNode.NEVER;
+    node.formerPrimary = null;
     node.set(NodeFlag.PRIMARY, false);
     node.set(NodeFlag.WANTS_REPLICAS, false);
     node.set(NodeFlag.REPLICA, true);
@@ -189,6 +212,7 @@ public final class ClusterMap {
   /** {@code node} is a primary from now on. */
   public void lead(ClusterNode node) {
     if (node.primary != null) {
+      node.formerPrimary = node.primary;
       leavePrimary(node);
       node.set(NodeFlag.WANTS_REPLICAS, node != myself || node.is(NodeFlag.WANTS_REPLICAS));
     }
@@ -295,6 +319,7 @@ public final class ClusterMap {
 
   public void migratingTo(int slot, ClusterNode target) {
     migratingTo[slot] = target;
+    open.set(slot, isInTransit(slot));
   }
 
   /** Where keys of a slot come from that this node is to have; null for nowhere. */
@@ -304,15 +329,15 @@ public final class ClusterMap {
 
   public void importingFrom(int slot, ClusterNode source) {
     importingFrom[slot] = source;
+    open.set(slot, isInTransit(slot));
   }
 
   public boolean isInTransit(int slot) {
     return migratingTo[slot] != null || importingFrom[slot] != null;
   }
 
-  /** No keys are on their way any more. */
-  public void closeSlots() {
-    Arrays.fill(migratingTo, null);
-    Arrays.fill(importingFrom, null);
+  /** The slots that are in transit; a copy. */
+  public BitSet openSlots() {
+    return (BitSet) open.clone();
   }
 }

@@ -31,6 +31,10 @@ public final class ClusterNode {
 
   int flags;
   ClusterNode primary;
+
+  /** The primary that it followed until its promotion, if this node saw that; otherwise null. */
+  ClusterNode formerPrimary;
+
   int slotCount;
   long configEpoch;
 
@@ -203,6 +207,10 @@ public final class ClusterNode {
 
   public ClusterNode primary() {
     return primary;
+  }
+
+  public ClusterNode formerPrimary() {
+    return formerPrimary;
   }
 
   public int slotCount() {

@@ -7,6 +7,7 @@ import io.vigil.core.base.SlotRanges;
 import io.vigil.core.base.SplitArguments;
 import java.util.BitSet;
 import java.util.List;
+import java.util.StringJoiner;
 
 /**
  * The cluster as text, a line per node: what CLUSTER NODES answers and what {@code nodes.conf}
@@ -20,7 +21,8 @@ import java.util.List;
  * <p>Slots are numbers and ranges; this node's line also has {@code [slot->-id]} for those whose
  * keys leave, and {@code [slot-<-id]} for those whose keys come. In the file further names follow
  * the hostname: {@code ,shard-id=...}; and slots may follow the epochs whose keys are yet to be
- * deleted here, as others serve them: {@code leftovers 12-15,20-20}.
+ * deleted here, as others serve them: {@code leftovers 12-15,20-20}. A replica may add {@code
+ * fences id:epoch,...} and {@code formerGroup id}. Redis skips variables that it lacks.
  */
 public final class NodesText {
   private static final String SHARD_ID = "shard-id=";
@@ -28,6 +30,8 @@ public final class NodesText {
   private static final String TCP_PORT = "tcp-port=";
   private static final String TLS_PORT = "tls-port=";
   private static final String LEFTOVERS = "leftovers";
+  private static final String FENCES = "fences";
+  private static final String FORMER_GROUP = "formerGroup";
 
   private final ClusterMap map;
   private final long nowMs;
@@ -79,6 +83,8 @@ public final class NodesText {
         .append(" lastVoteEpoch ")
         .append(Long.toUnsignedString(map.lastVoteEpoch))
         .append(leftovers())
+        .append(fences())
+        .append(map.formerGroup.isEmpty() ? "" : " " + FORMER_GROUP + " " + map.formerGroup)
         .append('\n')
         .toString();
   }
@@ -89,6 +95,12 @@ public final class NodesText {
         map.unserved,
         (first, last) -> text.append(text.isEmpty() ? "" : ",").append(first + "-" + last));
     return text.isEmpty() ? "" : " " + LEFTOVERS + " " + text;
+  }
+
+  private String fences() {
+    StringJoiner text = new StringJoiner(",", " " + FENCES + " ", "").setEmptyValue("");
+    map.fences.forEach((id, epoch) -> text.add(id + ":" + Long.toUnsignedString(epoch)));
+    return text.toString();
   }
 
   /** A node's line, for a client. */
@@ -212,8 +224,29 @@ public final class NodesText {
         map.lastVoteEpoch = epoch(value);
       } else if (words.get(i).equals(LEFTOVERS)) {
         readLeftovers(value);
+      } else if (words.get(i).equals(FENCES)) {
+        readFences(value);
+      } else if (words.get(i).equals(FORMER_GROUP)) {
+        map.formerGroup = id(value);
       }
     }
+  }
+
+  private void readFences(String fences) throws Damaged {
+    for (String fence : fences.split(",", -1)) {
+      String[] fields = fence.split(":", -1);
+      if (fields.length != 2) {
+        throw new Damaged("not a fence: " + fence);
+      }
+      map.fences.put(id(fields[0]), epoch(fields[1]));
+    }
+  }
+
+  private static String id(String word) throws Damaged {
+    if (!ClusterNode.isId(word)) {
+      throw new Damaged("not a node id: " + word);
+    }
+    return word;
   }
 
   private void readLeftovers(String ranges) throws Damaged {
@@ -267,10 +300,7 @@ public final class NodesText {
   }
 
   private ClusterNode named(String id) throws Damaged {
-    if (!ClusterNode.isId(id)) {
-      throw new Damaged("not a node id: " + id);
-    }
-    ClusterNode node = map.find(id);
+    ClusterNode node = map.find(id(id));
     if (node == null) {
       node = new ClusterNode(id, 0, nowMs);
       map.add(node);

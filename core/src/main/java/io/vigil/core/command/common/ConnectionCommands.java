@@ -27,6 +27,7 @@ import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Origin;
 import java.util.List;
 
 /**
@@ -224,6 +225,9 @@ public final class ConnectionCommands {
     ReplyWriter reply = in.reply();
     if (in.count() > 2) {
       throw new CommandError("ERR wrong number of arguments for 'ping' command");
+    }
+    if (in.count() == 2 && in.origin() == Origin.PRIMARY_LINK) {
+      in.services().role().primaryNoted(in.text(1));
     }
     boolean inArray = in.session().isSubscribed() && in.session().protocol() == 2;
     if (inArray) {

@@ -23,6 +23,9 @@ public interface ServerRole {
     return false;
   }
 
+  /** The primary has sent a PING with an argument, which other servers ignore. */
+  default void primaryNoted(String note) {}
+
   /**
    * True while data are imported: what has expired is deleted by who writes, and by nobody else.
    */

@@ -8,6 +8,9 @@ import java.util.Locale;
  * What a data file says of itself: logged as it is read, and kept where a replica goes on from it.
  */
 public final class FileFacts {
+  /** Valkey's field for the slots that are moving key by key. */
+  public static final String OPEN_SLOTS = "cluster-slot-states";
+
   private final Log log;
   private final long nowMs;
   private String replicationId;
@@ -17,6 +20,7 @@ public final class FileFacts {
   private long usedBytes;
   private Position position;
   private String view = "";
+  private String openSlots = "";
 
   public FileFacts(Log log, long nowMs) {
     this.log = log;
@@ -28,6 +32,7 @@ public final class FileFacts {
     switch (name) {
       case Position.RDB_FIELD -> position = Position.parse(value);
       case Position.RDB_VIEW_FIELD -> view = value;
+      case OPEN_SLOTS -> openSlots = value;
       case "repl-stream-db" -> streamDatabase = (int) number(value, -1);
       case "repl-id" -> replicationId = value.length() == 40 ? value : null;
       case "repl-offset" -> replicationOffset = number(value, -1);
@@ -97,6 +102,10 @@ public final class FileFacts {
   /** The voters of strong mode, or the empty string. */
   public String view() {
     return view;
+  }
+
+  public String openSlots() {
+    return openSlots;
   }
 
   /** The database selected in the stream; -1 when the file does not say. */

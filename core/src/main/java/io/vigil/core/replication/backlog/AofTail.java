@@ -110,6 +110,7 @@ public final class AofTail {
   private static boolean isWrite(Arguments words) {
     return !words.is(0, "PING")
         && !words.is(0, "REPLCONF")
+        && !words.is(0, "CLUSTER")
         && !words.is(0, "PUBLISH")
         && !words.is(0, "SPUBLISH");
   }

@@ -29,7 +29,10 @@ final class TailCommands {
       if (words.is(0, "SELECT")) {
         selected = Integer.parseInt(words.text(1));
       }
-      if (at < skipped || words.is(0, "PING") || words.is(0, "REPLCONF")) {
+      if (at < skipped
+          || words.is(0, "PING")
+          || words.is(0, "REPLCONF")
+          || words.is(0, "CLUSTER")) {
         continue;
       }
       if (commands.size() == 0 && selected >= 0 && !words.is(0, "SELECT")) {

@@ -129,6 +129,10 @@ public final class Replica implements Peer {
     return acknowledgedOffset;
   }
 
+  public ReplicaFormats formats() {
+    return formats;
+  }
+
   public Position position() {
     return position;
   }

@@ -3,6 +3,7 @@ package io.vigil.core.replication.replica;
 import io.vigil.core.base.Version;
 import io.vigil.core.env.Env;
 import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.persist.store.FileFacts;
 import io.vigil.core.persist.store.Persistence.Purpose;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.ReplicationStream;
@@ -11,7 +12,7 @@ import java.util.Map;
 
 /** The facts at the head of a data file: who wrote it, and where in the replication stream. */
 public record DataFileHead(
-    Env env, Keyspace keyspace, ReplicationStream stream, ReplicaSide replica) {
+    Env env, Keyspace keyspace, ReplicationStream stream, ReplicaSide replica, String openSlots) {
   /** The facts of a file that is written now. */
   public Map<String, String> facts(Purpose purpose) {
     Map<String, String> facts = new LinkedHashMap<>();
@@ -29,6 +30,11 @@ public record DataFileHead(
     facts.put(Position.RDB_FIELD, position.encode());
     if (position.has(Position.HAS_VIEW)) {
       facts.put(Position.RDB_VIEW_FIELD, position.view());
+    }
+    // Only for a full sync: Valkey would apply the field wherever the file is restored.
+    boolean syncs = replica.primarySide().replicas().stream().anyMatch(each -> !each.isOnline());
+    if (!isBase && syncs && !openSlots.isEmpty()) {
+      facts.put(FileFacts.OPEN_SLOTS, openSlots);
     }
     facts.put("aof-base", isBase ? "1" : "0");
     return facts;

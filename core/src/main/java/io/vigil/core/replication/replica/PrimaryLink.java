@@ -443,6 +443,7 @@ final class PrimaryLink extends Link implements SyncSource {
     database = Math.max(0, facts.streamDatabase());
     side.lineage().follows(offer == null ? null : offer.start(), true);
     side.group.viewReceived(facts.view());
+    side.fullSyncLoaded.accept(facts);
     if (phase == Phase.LOADING_UNCONNECTED) {
       goOnElsewhere();
       return;

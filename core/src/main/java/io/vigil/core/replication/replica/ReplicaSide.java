@@ -8,6 +8,7 @@ import io.vigil.core.link.Backoff;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.store.DataSet;
+import io.vigil.core.persist.store.FileFacts;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.propagation.Position;
@@ -28,6 +29,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * What a node does as a replica: keeps a link to its primary, whatever happens to it.
@@ -95,6 +97,7 @@ public final class ReplicaSide implements SyncTarget {
   private final LostTail tail;
   private final List<Runnable> afterScript = new ArrayList<>();
   private Runnable replacing = () -> {};
+  Consumer<FileFacts> fullSyncLoaded = facts -> {};
   private final Backoff backoff = new Backoff();
   private Timer timer;
   private Timer retryTimer;
@@ -269,6 +272,11 @@ public final class ReplicaSide implements SyncTarget {
   /** Calls {@code action} right before and right after other data take the place of all data. */
   public void onReplacement(Runnable action) {
     replacing = action;
+  }
+
+  /** Passes on the facts of each full sync's payload, before the stream is applied. */
+  public void onFullSync(Consumer<FileFacts> listener) {
+    fullSyncLoaded = listener;
   }
 
   /** Starts the clockwork, and connects when a primary is configured. */

@@ -45,6 +45,14 @@ final class NodesTextTest {
   }
 
   @Test
+  void aReplicasFencesAndFormerGroupAreVariables() throws Damaged {
+    String vars = "vars currentEpoch 3 lastVoteEpoch 0 fences " + B + ":2 formerGroup " + A + "\n";
+    read(MYSELF + vars);
+    assertThat(map.fences()).containsEntry(B, 2L);
+    assertThat(written()).endsWith(vars);
+  }
+
+  @Test
   void failedNodesStayFailed() throws Damaged {
     String failed = Resource.text("/cluster/nodes-failed.conf");
     read(failed);
