@@ -119,6 +119,7 @@ final class ClusterReshardTest {
   void aTargetThatCrashesAfterTheFinalSetslotLeavesTheSlotToItsReplica() {
     ClusterReshard reshard = form(false, "enable-debug-command yes").begin();
     reshard.moveRest();
+    byte[] unsaved = primary.disk().contentOf("nodes.conf");
     expectOk(replica, "DEBUG", "DROP-CLUSTER-PACKET-FILTER", "1"); // The PONG that announces it.
     reshard.setSlot(primary, "NODE", primary);
     primary.kill();
@@ -128,6 +129,9 @@ final class ClusterReshardTest {
     assertThat(view(replica).self().slots().get(Integer.parseInt(reshard.slot()))).isTrue();
     reshard.awaitClosed();
     reshard.verify();
+    primary.disk().install("nodes.conf", unsaved);
+    primary.start();
+    cluster.awaitHealthy();
   }
 
   @Test

@@ -54,6 +54,7 @@ public final class SlotClaims {
   public void claim(ClusterNode claimant, long epoch, BitSet slots) {
     ClusterNode self = map.myself();
     ClusterNode shard = self.shardPrimary();
+    boolean promoted = claimant.formerPrimary() == shard && claimant.slotCount() == 0;
     BitSet lost = new BitSet();
     for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
       ClusterNode owner = map.owner(slot);
@@ -71,6 +72,8 @@ public final class SlotClaims {
         migrations.openSlots().gained(slot);
       } else if (owner != null && owner == shard && !reopenImport(claimant, slot)) {
         lost.set(slot);
+      } else if (self.isPrimary() && map.migratingTo(slot) != null) {
+        migrations.marks().close(slot);
       }
     }
     forsake(claimant, slots);
@@ -79,7 +82,7 @@ public final class SlotClaims {
       migrations.review();
     }
 
-    if (policy.mayFollow(claimant) && isReplaced(shard, taken, slots.cardinality())) {
+    if (policy.mayFollow(claimant) && isReplaced(shard, promoted, taken, slots.cardinality())) {
       roles.reconfigureAsReplicaOf(claimant);
     } else {
       lost.stream().forEach(slot -> giveUp(slot, claimant));
@@ -126,11 +129,11 @@ public final class SlotClaims {
 
   /**
    * True when the last slots of this node's shard have gone to one that has claimed nothing else;
-   * or to anybody, where replicas may move.
+   * to its own replica, which may know of an import more; or to anybody, where replicas may move.
    */
-  private boolean isReplaced(ClusterNode shard, int taken, int claimed) {
+  private boolean isReplaced(ClusterNode shard, boolean promoted, int taken, int claimed) {
     boolean mayMove = context.settings().clusterAllowReplicaMigration.get();
-    return taken > 0 && shard.slotCount() == 0 && (mayMove || taken == claimed);
+    return taken > 0 && shard.slotCount() == 0 && (mayMove || promoted || taken == claimed);
   }
 
   /**
