@@ -25,6 +25,11 @@ public final class ObservedDelay {
     }
   }
 
+  /** Lets the peak decay without a sample, for an operation that is rare. */
+  public void age(long nowMs) {
+    record(nowMs, 0);
+  }
+
   /** The recent peak; 0 before the first sample. */
   public long ms() {
     return currentMs;

@@ -49,6 +49,10 @@ public enum PlantedBug {
   CLUSTER_VOTE_NOT_SAVED,
   /** An AOF is loaded although its checksums fail. */
   AOF_CHECKSUMS_IGNORED,
+  /** A voter that was set to async ends strong mode for its group when it is elected. */
+  LEAVING_VOTER_ENDS_STRONG_MODE,
+  /** Elections ignore the delays that a node observes, do not back off, and never yield. */
+  ELECTION_TIMEOUTS_FIXED,
   /** A voter does not notice that its log has become shorter. */
   STRONG_SHORT_LOG_IGNORED,
   /** A write commits with one acknowledgement less than a majority. */

@@ -14,7 +14,7 @@ import java.util.Set;
  * the primary again.
  */
 final class Availability {
-  private static final long GRACE_MS = 1_000;
+  private static final long LOG_EVERY_MS = 5_000;
 
   /** A new group needs its Sentinels' first contact, which is worth a longer wait. */
   private static final long FORMING_GRACE_MS = 3_000;
@@ -63,23 +63,13 @@ final class Availability {
     }
     if (!expired
         && (node.leadership() == null || !node.leadership().isTakingOffice())
-        && interruptedForMs() > (node.voter.group().isEmpty() ? FORMING_GRACE_MS : GRACE_MS)) {
+        && interruptedForMs() > graceMs()) {
       expire();
     }
     hold(ClientPause.Purpose.NO_QUORUM, interrupted && node.log.source() == null);
     hold(ClientPause.Purpose.ELECTION, interrupted && !expired);
-    if (expired
-        && (logged == null || nowMs - loggedMs > 5 * GRACE_MS)
-        && !node.problem().equals(logged)) {
-      logged = node.problem();
-      loggedMs = nowMs;
-      node.env
-          .log()
-          .warning(
-              "This primary serves no data: "
-                  + logged
-                  + ". If the missing nodes are gone for good, run CONSISTENCY ACCEPT-LOSS on the"
-                  + " node with the newest data.");
+    if (expired && (logged == null || nowMs - loggedMs > LOG_EVERY_MS)) {
+      logProblem(nowMs);
     }
     if (nowMs - disconnectedMs >= DISCONNECT_EVERY_MS || !interrupted) {
       disconnectedMs = nowMs;
@@ -87,6 +77,24 @@ final class Availability {
           .filter(session -> !node.isServing() && !session.isClosing())
           .forEach(session -> session.dismiss("this node serves no data"));
       refused.clear();
+    }
+  }
+
+  private long graceMs() {
+    return Math.max(node.timing.graceMs(), node.voter.group().isEmpty() ? FORMING_GRACE_MS : 0);
+  }
+
+  private void logProblem(long nowMs) {
+    String text = "This primary serves no data: " + node.problem() + ".";
+    if (node.lacksMajority()) {
+      text +=
+          " If the missing nodes are gone for good, run CONSISTENCY ACCEPT-LOSS on the node with"
+              + " the newest data.";
+    }
+    if (!text.equals(logged)) {
+      logged = text;
+      loggedMs = nowMs;
+      node.env.log().warning(text);
     }
   }
 

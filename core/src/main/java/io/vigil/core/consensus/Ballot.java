@@ -5,9 +5,6 @@ import io.vigil.core.base.PlantedBug;
 
 /** This node's vote: it grants each epoch to one candidate, which may be itself. */
 final class Ballot {
-  /** A candidate repeats its request more often than this while it is at work. */
-  private static final long PENDING_MS = 1_000;
-
   private final Consensus node;
   private String votedFor = "";
   private long votedMs = Long.MIN_VALUE / 2;
@@ -27,7 +24,9 @@ final class Ballot {
       node.log.reconnect();
       Invariant.check(!node.log.isLinked(), "a voter still replicates from before its vote");
     }
+    long startedMs = node.nowMs();
     boolean saved = node.voter.promise(epoch);
+    node.timing.synced(node.nowMs() - startedMs);
     votedFor = saved ? candidate : "";
     return saved;
   }
@@ -49,8 +48,19 @@ final class Ballot {
     return !candidate.isEmpty() && candidate.equals(votedFor);
   }
 
+  /** True if this node has voted in {@code epoch} so recently that its winner counts as new. */
+  boolean wasLatelyFor(long epoch) {
+    return node.voter.promised() == epoch && node.nowMs() - votedMs < node.timing.busyWinnerMs();
+  }
+
+  /** The same as {@link #isPending} if that vote went to another node. */
+  boolean isPendingForRival() {
+    return isPending() && !isFor(node.voter.id());
+  }
+
   /** True while the election that this node last voted in may still succeed. */
   boolean isPending() {
-    return node.nowMs() - votedMs < PENDING_MS && node.voter.promised() > node.view().epoch();
+    return node.nowMs() - votedMs < node.timing.votePendingMs()
+        && node.voter.promised() > node.view().epoch();
   }
 }

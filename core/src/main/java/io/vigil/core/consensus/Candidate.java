@@ -1,10 +1,14 @@
 package io.vigil.core.consensus;
 
+import static io.vigil.core.consensus.ElectionTiming.POLL_MS;
+
 import io.vigil.core.base.Address;
 import io.vigil.core.base.PlantedBug;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -17,17 +21,11 @@ import java.util.function.Predicate;
  * </pre>
  *
  * The poll changes nothing, so a node that cannot win disturbs nobody. Only a nominated node
- * catches up or competes with another candidate. Any other primary reports that it is behind.
+ * catches up or competes with another candidate. Any other primary reports that it is behind. A
+ * nominated replica yields to an election that is further along. {@link ElectionTiming} has all
+ * timeouts.
  */
 final class Candidate implements State {
-  private static final long POLL_MS = 100;
-
-  /** An attempt ends after this long without progress. */
-  private static final long PATIENCE_MS = 1_500;
-
-  /** A primary that is behind leaves its manager this long to replace it, then catches up. */
-  private static final long REPLACEMENT_MS = 5_000;
-
   /** A vote, with the time until which an earlier primary may still serve reads. */
   private record Vote(Status voter, long leaseEndsMs) {}
 
@@ -38,7 +36,15 @@ final class Candidate implements State {
   private final Address formerSource;
 
   private final Map<String, Vote> votes = new LinkedHashMap<>();
+
+  /** The nodes with smaller ids that have requested votes during this attempt. */
+  private final Set<String> rivalsAhead = new LinkedHashSet<>();
+
   private boolean nominated;
+
+  /** True once this nomination has led to a request for votes. */
+  private boolean hasStood;
+
   private long progressMs;
   private long lastOffset;
   private long notBeforeMs;
@@ -62,12 +68,17 @@ final class Candidate implements State {
 
   void nominate() {
     nominated = true;
+    hasStood = false;
     progressMs = node.nowMs();
     behindSinceMs = Long.MAX_VALUE;
   }
 
   boolean isRunning() {
     return nominated || epoch != 0;
+  }
+
+  boolean isRequesting() {
+    return epoch != 0;
   }
 
   boolean isCatchingUp() {
@@ -89,7 +100,7 @@ final class Candidate implements State {
     if (behindSinceMs != Long.MAX_VALUE) {
       return ConsensusState.BEHIND;
     }
-    if (isCatchingUp()) {
+    if (isCatchingUp() || (epoch != 0 && proposal == null)) {
       return ConsensusState.SYNCING;
     }
     return node.view().isActive() || obstacle.equals(Formation.LOST)
@@ -98,20 +109,27 @@ final class Candidate implements State {
   }
 
   @Override
+  public boolean lacksMajority() {
+    if (epoch != 0 || furthestAhead() != null || node.peers.any(peer -> peer.has(Status.LEADING))) {
+      return false;
+    }
+    return node.view().isActive()
+        ? !node.view().hasMajority(node::replies) || !node.status().has(Status.COMPLETE)
+        : obstacle.equals(Formation.LOST);
+  }
+
+  @Override
   public void step() {
     node.peers.poll(POLL_MS, this::request);
     noteProgress();
+    if (node.isHeldByRole() && !isRunning() && isGroupGone()) {
+      node.releaseFromGroup();
+      return;
+    }
     boolean groupDissolved = isCatchingUp() && node.log.isLinked() && !node.view().isActive();
-    if (isRunning() && (groupDissolved || node.nowMs() - progressMs > PATIENCE_MS)) {
-      nominated = false;
-      withdraw();
-      if (isCatchingUp()) {
-        catchUpSource = null;
-        node.changeSource(formerSource);
-      }
-      if (!actsAsPrimary()) {
-        node.notElected(obstacle);
-      }
+    boolean late = node.nowMs() - progressMs > node.timing.attemptMs();
+    if (isRunning() && (groupDissolved || late || yieldsToWinner())) {
+      giveUp();
       return;
     }
     if (epoch == 0 && mayStand()) {
@@ -120,6 +138,45 @@ final class Candidate implements State {
     if (epoch != 0) {
       countVotes();
     }
+  }
+
+  private void giveUp() {
+    nominated = false;
+    withdraw();
+    if (isCatchingUp()) {
+      catchUpSource = null;
+      node.changeSource(formerSource);
+    }
+    if (!actsAsPrimary()) {
+      node.notElected(obstacle);
+    }
+  }
+
+  /** A manager that has not heard of a winner yet nominates the next replica. */
+  private boolean yieldsToWinner() {
+    if (!mayYield() || epoch != 0) {
+      return false;
+    }
+    long latest = node.highestKnownEpoch();
+    boolean yields =
+        node.knowsNewWinner()
+            || node.peers.any(peer -> peer.has(Status.NEW) && peer.promised() == latest);
+    obstacle = yields ? "another node has just been elected" : obstacle;
+    return yields;
+  }
+
+  /** True if all peers reply, and each has been switched to {@code async} and lost its vote. */
+  private boolean isGroupGone() {
+    boolean knowsPeers =
+        node.view().isActive() || node.manager.knowsAllPeers() || node.manager.namesThisNode();
+    return knowsPeers
+        && node.nowMs() - startedMs >= Formation.DISCOVERY_MS
+        && node.peers.silent().isEmpty()
+        && !node.peers.any(
+            peer ->
+                peer.has(Status.STRONG)
+                    || peer.has(Status.LEADING)
+                    || node.view().contains(peer.id()));
   }
 
   private void noteProgress() {
@@ -179,7 +236,25 @@ final class Candidate implements State {
 
   private boolean hasTurn() {
     boolean contested = node.ballot.isPending() || node.peers.any(peer -> peer.has(Status.BUSY));
-    return node.nowMs() >= notBeforeMs && (nominated || !contested);
+    return node.nowMs() >= notBeforeMs && !(nominated ? awaitsRival() : contested);
+  }
+
+  /** A replica does not interrupt an election that may still succeed. */
+  private boolean awaitsRival() {
+    if (!mayYield()) {
+      return false;
+    }
+    long latest = node.highestKnownEpoch();
+    boolean awaits =
+        node.ballot.isPendingForRival()
+            || node.peers.any(peer -> peer.has(Status.REQUESTING) && peer.promised() == latest);
+    obstacle = awaits ? "another node is requesting votes" : obstacle;
+    return awaits;
+  }
+
+  /** A node that has been given the primary's role is the one that clients are sent to. */
+  private boolean mayYield() {
+    return !actsAsPrimary() && !node.hasBug(PlantedBug.ELECTION_TIMEOUTS_FIXED);
   }
 
   /** The peer with the latest log that this node lacks, or null. */
@@ -206,7 +281,8 @@ final class Candidate implements State {
     node.learnOfGroup(best.status);
     long waitedMs = node.nowMs() - behindSinceMs;
     boolean contested = node.peers.any(peer -> peer.has(Status.LEADING) || peer.has(Status.BUSY));
-    if (waitedMs > (contested ? 3 : 1) * REPLACEMENT_MS && node.manager.namesThisNode()) {
+    if (waitedMs > (contested ? 3 : 1) * node.timing.replacementMs()
+        && node.manager.namesThisNode()) {
       nominate();
     }
   }
@@ -234,7 +310,10 @@ final class Candidate implements State {
       withdraw();
       return;
     }
-    progressMs = nominated ? progressMs : node.nowMs();
+    // Split votes do not extend a nomination, but the time for the first fsync is not counted.
+    boolean counted = hasStood || node.hasBug(PlantedBug.ELECTION_TIMEOUTS_FIXED);
+    progressMs = nominated && counted ? progressMs : node.nowMs();
+    hasStood = true;
     epoch = next;
     proposal = node.view().isActive() ? null : node.formation.firstView();
     obstacle = "waiting for votes in epoch " + epoch;
@@ -242,12 +321,15 @@ final class Candidate implements State {
     node.peers.poll(POLL_MS, this::request);
   }
 
-  /** The random delay separates two candidates. */
   private void withdraw() {
+    if (epoch != 0) {
+      node.timing.attemptFailed();
+    }
     epoch = 0;
     proposal = null;
     votes.clear();
-    notBeforeMs = node.nowMs() + node.random().nextLong(3 * POLL_MS);
+    notBeforeMs = node.nowMs() + node.timing.backoffMs(node.random(), rivalsAhead.size());
+    rivalsAhead.clear();
   }
 
   private void countVotes() {
@@ -258,6 +340,9 @@ final class Candidate implements State {
             || (proposal != null && node.view().isActive());
     for (Peers.Peer peer : node.peers.members()) {
       Status status = peer.status;
+      if (status.has(Status.REQUESTING) && status.id().compareTo(own.id()) < 0) {
+        rivalsAhead.add(status.id());
+      }
       if (status.promised() == epoch && status.has(Status.GRANTED)) {
         votes.putIfAbsent(
             status.id(), new Vote(status, peer.repliedMs + ReadLease.waitFor(status.leaseMs())));

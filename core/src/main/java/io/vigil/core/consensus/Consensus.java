@@ -43,6 +43,7 @@ public final class Consensus {
   final Peers peers = new Peers(this);
   final Ballot ballot = new Ballot(this);
   final Formation formation = new Formation(this);
+  final ElectionTiming timing;
   final Availability availability;
   private final Storage storage;
   private final ClientPause pause;
@@ -61,6 +62,12 @@ public final class Consensus {
   /** The setting of {@code vigil-consistency}. */
   private boolean strong;
 
+  /**
+   * True if this node has had the primary's role ever since it took part in a formed group. Its
+   * setting alone must not make it serve asynchronously, even if it has lost its vote.
+   */
+  private boolean wasGroupPrimary;
+
   /** True between {@link #start} and {@link #stop}; a stopped leader still holds back output. */
   private boolean running;
 
@@ -69,6 +76,7 @@ public final class Consensus {
 
   private Rng random;
   private Timer timer;
+  private long tickDueMs;
   private boolean stepScheduled;
   private long steppedOffset;
   private Runnable afterStep = () -> {};
@@ -80,6 +88,7 @@ public final class Consensus {
     this.storage = storage;
     this.manager = manager;
     this.pause = sessions.pause();
+    this.timing = new ElectionTiming(env);
     this.availability = new Availability(this, sessions);
     this.handshakes = new Handshakes(this);
   }
@@ -101,6 +110,8 @@ public final class Consensus {
         loaded.group().isEmpty() ? LogPosition.START : new LogPosition(loaded.epoch(), offset),
         restored);
     install(loaded);
+    // The role is not known yet; refresh corrects this for a replica.
+    wasGroupPrimary = hasVoterFile() && knowsFormedGroup() && !(restored && stored.isEmpty());
     return isMember();
   }
 
@@ -132,6 +143,9 @@ public final class Consensus {
     boolean changed = strong != wanted;
     strong = wanted;
     if (running && changed) {
+      if (state instanceof Leader leader) {
+        leader.configured(wanted);
+      }
       formation.switchedOnLive(wanted && log.source() == null);
       warnIfVolatile();
       log.reconnect();
@@ -178,6 +192,7 @@ public final class Consensus {
       voter.renew(voter.id().isEmpty() ? "" : env.entropy().nextId());
       voter.enter("");
       voter.delete();
+      wasGroupPrimary = false;
       install(View.NONE);
       refresh();
     }
@@ -195,7 +210,22 @@ public final class Consensus {
 
   /** A voter that was switched to {@code async} keeps its duties until it has been removed. */
   public boolean takesPart() {
-    return strong || isVoter || state instanceof Leader;
+    return strong || isVoter || wasGroupPrimary || state instanceof Leader;
+  }
+
+  private boolean knowsFormedGroup() {
+    return view.isFormed() || (view.group().isEmpty() && !voter.group().isEmpty());
+  }
+
+  /** True if this node takes part only because it was its group's primary. */
+  boolean isHeldByRole() {
+    return wasGroupPrimary && !strong && !isVoter;
+  }
+
+  /** No node of the group is left that wants strong mode or has a vote. */
+  void releaseFromGroup() {
+    wasGroupPrimary = false;
+    refresh();
   }
 
   /** True if this node holds the log of a strong group and obeys its rules. */
@@ -263,6 +293,11 @@ public final class Consensus {
     return state.problem();
   }
 
+  /** True if only the return of other nodes, or CONSISTENCY ACCEPT-LOSS, can restore service. */
+  boolean lacksMajority() {
+    return state.lacksMajority() && !peers.anyRefuses();
+  }
+
   boolean isIn(State wanted) {
     return state == wanted;
   }
@@ -314,6 +349,8 @@ public final class Consensus {
             + flag(Status.FORMED, view.isFormed() || lostView)
             + flag(Status.COMPLETE, log.isIntact() && !voter.floor().isAfter(held))
             + flag(Status.LEADING, state instanceof Leader)
+            + flag(Status.NEW, knowsNewWinner())
+            + flag(Status.REQUESTING, state instanceof Candidate each && each.isRequesting())
             + flag(Status.BUSY, !granted && (ballot.isPending() || isElecting()))
             + flag(Status.GRANTED, granted);
     long promised = Math.max(voter.promised(), view.isActive() ? view.epoch() : 0);
@@ -326,6 +363,12 @@ public final class Consensus {
         held.max(voter.floor()),
         handshakes.leaseMs(),
         flags);
+  }
+
+  boolean knowsNewWinner() {
+    return state instanceof Leader leader
+        ? leader.isNew()
+        : handshakes.isVoting() && ballot.wasLatelyFor(handshakes.leaderEpoch());
   }
 
   /** A node draws an id only once it has to do with strong mode. */
@@ -352,7 +395,7 @@ public final class Consensus {
     }
     for (View.Voter each : view.voters()) {
       Address address = manager.addressOf(each.name());
-      if (isVoter && address != null && !each.id().equals(voter.id())) {
+      if ((isVoter || isHeldByRole()) && address != null && !each.id().equals(voter.id())) {
         addresses.add(address);
       }
     }
@@ -608,6 +651,7 @@ public final class Consensus {
   void dissolve() {
     env.log().warning("The group returns to asynchronous replication.");
     leadership().append(view.withVoters(List.of()));
+    wasGroupPrimary = false;
     become(follower);
   }
 
@@ -639,6 +683,11 @@ public final class Consensus {
   private void tick() {
     timer = null;
     if (takesPart()) {
+      timing.lagged(nowMs() - tickDueMs);
+      timing.synced(storage.fsyncMs());
+      if (isServing() || handshakes.isVoting()) {
+        timing.settled();
+      }
       voter.relocate();
       handshakes.tick();
       peers.closeIfIdle();
@@ -669,6 +718,7 @@ public final class Consensus {
     } else if (timer == null) {
       identify();
       voter.update(position());
+      tickDueMs = nowMs() + TICK_MS;
       timer = env.timers().schedule(TICK_MS, this::tick);
     }
   }
@@ -679,6 +729,8 @@ public final class Consensus {
       return;
     }
     boolean primary = log.source() == null;
+    wasGroupPrimary =
+        (primary || (wasGroupPrimary && isCatchingUp())) && takesPart() && knowsFormedGroup();
     if (primary && !takesPart() && view.isActive()) {
       env.log()
           .warning(

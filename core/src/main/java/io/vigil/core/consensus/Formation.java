@@ -14,7 +14,7 @@ final class Formation {
       "this node has lost the data of its group, and no node that has them has taken over";
 
   /** Replicas that no Sentinel knows have connected by then. */
-  private static final long DISCOVERY_MS = 1_200;
+  static final long DISCOVERY_MS = 1_200;
 
   private static final long SILENT_PEER_MS = 500;
 

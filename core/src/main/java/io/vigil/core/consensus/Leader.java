@@ -1,6 +1,7 @@
 package io.vigil.core.consensus;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.PlantedBug;
 import java.util.List;
 
 /**
@@ -9,15 +10,22 @@ import java.util.List;
  */
 final class Leader implements State {
   private static final long ANNOUNCE_MS = 250;
+  private static final long NEVER = Long.MAX_VALUE;
 
   final Leadership leadership;
   private final Consensus node;
   private final Membership membership;
+  private final long electedMs;
   private boolean serving;
+  private boolean warnedOfSetting;
+
+  /** Strong mode ends once this offset has committed, which proves that this node still leads. */
+  private long dissolveOffset = NEVER;
 
   Leader(Consensus node, View marker, long leaseEndsMs) {
     this.node = node;
     this.leadership = new Leadership(node, marker, leaseEndsMs);
+    this.electedMs = node.nowMs();
     this.membership = new Membership(node, leadership);
   }
 
@@ -27,6 +35,16 @@ final class Leader implements State {
 
   void refresh() {
     serving = leadership.isEstablished() && node.view().hasMajority(leadership::isOnline);
+  }
+
+  /** See {@link Status#NEW}. */
+  boolean isNew() {
+    return node.nowMs() - electedMs < node.timing.newWinnerMs();
+  }
+
+  /** {@code vigil-consistency} has changed. Only on a serving primary is that the group's. */
+  void configured(boolean strong) {
+    dissolveOffset = !strong && serving ? leadership.confirmation(node.log.offset()) : NEVER;
   }
 
   void tick() {
@@ -43,10 +61,37 @@ final class Leader implements State {
     View view = node.view();
     if (!view.isFormed()) {
       leadership.changeVoters(view.withVoters(view.voters()));
-    } else if (serving && !node.isStrong() && node.manager.mayDissolve()) {
+    } else if (serving && endsStrongMode() && node.manager.mayDissolve()) {
       node.dissolve();
     } else if (leadership.isEstablished()) {
+      warnIfSetToAsync();
       membership.next().ifPresent(leadership::changeVoters);
+    }
+  }
+
+  /** The operator has asked for it here, or has switched every node of the group. */
+  private boolean endsStrongMode() {
+    if (node.isStrong()) {
+      return false;
+    }
+    return leadership.committedOffset() >= dissolveOffset
+        || node.hasBug(PlantedBug.LEAVING_VOTER_ENDS_STRONG_MODE)
+        || (node.view().voters().size() == 1
+            && node.nowMs() - electedMs >= Formation.DISCOVERY_MS
+            && leadership.followers().stream()
+                .noneMatch(each -> each.link().isOpen() && each.wantsToVote())
+            && !node.peers.any(peer -> peer.has(Status.STRONG)));
+  }
+
+  private void warnIfSetToAsync() {
+    if (!node.isStrong() && dissolveOffset == NEVER && !warnedOfSetting) {
+      warnedOfSetting = true;
+      node.env
+          .log()
+          .warning(
+              "This primary is set to vigil-consistency async, but its group stays strong while"
+                  + " other nodes vote. To remove its vote, fail over. To end strong mode, set it"
+                  + " to strong and then to async.");
     }
   }
 
@@ -90,6 +135,12 @@ final class Leader implements State {
     return leadership.isTakingOffice() || node.view().hasMajority(leadership::isOnItsWay)
         ? ConsensusState.SYNCING
         : ConsensusState.NO_QUORUM;
+  }
+
+  @Override
+  public boolean lacksMajority() {
+    return !leadership.isTakingOffice()
+        && !node.view().hasMajority(id -> leadership.isOnline(id) || node.replies(id));
   }
 
   @Override

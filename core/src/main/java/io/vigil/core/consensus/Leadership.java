@@ -15,10 +15,6 @@ import java.util.Map;
  * the commit offset may be ahead of its own disk.
  */
 public final class Leadership {
-  /** Voters acknowledge several times a second, even when the stream is idle. */
-  private static final long SILENCE_MS = 2_000;
-
-  private static final long TAKE_OFFICE_MS = 500;
   private static final long MAX_ACKNOWLEDGEMENT_GAP_MS = 1_000;
 
   /** Heartbeats outlast a disk that hangs, so a voter must also let commits go on. */
@@ -199,7 +195,7 @@ public final class Leadership {
 
   /** True just after the election, while the voters reconnect. */
   boolean isTakingOffice() {
-    return !established && node.nowMs() - electedMs < TAKE_OFFICE_MS;
+    return !established && node.nowMs() - electedMs < node.timing.takeOfficeMs();
   }
 
   boolean isViewCommitted() {
@@ -256,7 +252,7 @@ public final class Leadership {
     }
     return isAttached(id)
         && keepsUp(followers.get(id).link().acknowledgedOffset())
-        && silentMs(id) < SILENCE_MS;
+        && silentMs(id) < node.timing.silenceMs();
   }
 
   private boolean keepsUp(long acknowledged) {

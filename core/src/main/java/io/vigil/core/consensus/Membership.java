@@ -12,9 +12,6 @@ import java.util.Set;
  * majorities overlap, and none starts unless it can commit.
  */
 final class Membership {
-  /** A spare voter is removed once it has been silent for this long. */
-  private static final long REPLACE_AFTER_MS = 2_000;
-
   private static final long FORGET_AFTER_MS = 3_600_000;
 
   /** Silence alone never shrinks a group below the size that tolerates a failure. */
@@ -61,7 +58,7 @@ final class Membership {
     for (View.Voter voter : view.voters()) {
       if (hasSpareVoter()
           && !leadership.isOnItsWay(voter.id())
-          && leadership.silentMs(voter.id()) > REPLACE_AFTER_MS) {
+          && leadership.silentMs(voter.id()) > node.timing.silenceMs()) {
         changes.add(view.without(voter));
       }
     }
@@ -91,7 +88,7 @@ final class Membership {
       return !leadership.follower(voter.id()).wantsToVote();
     }
     long silentMs = leadership.silentMs(voter.id());
-    return (silentMs > REPLACE_AFTER_MS && node.manager.hasLeft(voter.name()))
+    return (silentMs > node.timing.silenceMs() && node.manager.hasLeft(voter.name()))
         || (silentMs > FORGET_AFTER_MS && node.view().voters().size() > MIN_VOTERS);
   }
 

@@ -17,7 +17,6 @@ import java.util.function.Predicate;
  * Addresses are hints: a reply counts for the id that it carries.
  */
 final class Peers {
-  private static final long REPLY_VALID_MS = 1_500;
   private static final long IDLE_MS = 3_000;
 
   private final Consensus node;
@@ -33,9 +32,12 @@ final class Peers {
     /** It runs Redis, Valkey or an older Vigil. */
     private boolean unsupported;
 
+    /** Its last reply was an error: it is there, but loading or not letting this node in. */
+    private boolean refuses;
+
     private RespLink link;
     private long askedMs = Long.MIN_VALUE / 2;
-    private List<String> lastRequest;
+    private List<String> lastRequest = List.of();
     private String lastError;
 
     private Peer(Address address) {
@@ -44,7 +46,7 @@ final class Peers {
 
     private void poll(List<String> request, long periodMs) {
       long sinceMs = node.nowMs() - askedMs;
-      LinkPolicy policy = LinkPolicy.consensus(periodMs);
+      LinkPolicy policy = LinkPolicy.consensus(periodMs, node.timing.replyTimeoutMs(awaitsVote()));
       if (link == null) {
         if (sinceMs >= policy.redialMs()) {
           askedMs = node.nowMs();
@@ -57,6 +59,14 @@ final class Peers {
       } else if (sinceMs >= periodMs || !request.equals(lastRequest)) {
         send(request);
       }
+    }
+
+    private boolean awaitsVote() {
+      return link != null && link.pendingReplies() > 0 && isVoteRequest();
+    }
+
+    private boolean isVoteRequest() {
+      return lastRequest.contains("ELECT");
     }
 
     private void send(List<String> request) {
@@ -74,10 +84,12 @@ final class Peers {
 
     private void replied(Reply reply) {
       repliedMs = node.nowMs();
+      node.timing.replied(repliedMs - askedMs, isVoteRequest());
       status = reply instanceof Reply.Bulk bulk ? Status.parse(bulk.text()) : null;
       unsupported =
           reply instanceof Reply.Failure error && error.text().startsWith("ERR Unrecognized");
-      if (reply instanceof Reply.Failure error && !unsupported && !error.text().equals(lastError)) {
+      refuses = reply instanceof Reply.Failure && !unsupported;
+      if (refuses && reply instanceof Reply.Failure error && !error.text().equals(lastError)) {
         lastError = error.text();
         node.env
             .log()
@@ -90,6 +102,8 @@ final class Peers {
     public void closed(String reason) {
       link = null;
       status = null;
+      refuses = false;
+      lastRequest = List.of();
     }
 
     private void close() {
@@ -100,7 +114,8 @@ final class Peers {
     }
 
     private boolean hasReplied() {
-      return (status != null || unsupported) && node.nowMs() - repliedMs < REPLY_VALID_MS;
+      return (status != null || unsupported)
+          && node.nowMs() - repliedMs < node.timing.replyValidMs();
     }
   }
 
@@ -153,12 +168,18 @@ final class Peers {
         .toList();
   }
 
+  /** True if a peer replies with errors, so that it may be a voter with its data. */
+  boolean anyRefuses() {
+    return peers.values().stream().anyMatch(peer -> peer.refuses);
+  }
+
   int size() {
     return peers.size();
   }
 
   void closeIfIdle() {
-    if (node.nowMs() - polledMs > IDLE_MS) {
+    boolean awaitsVote = peers.values().stream().anyMatch(Peer::awaitsVote);
+    if (node.nowMs() - polledMs > Math.max(IDLE_MS, node.timing.replyTimeoutMs(awaitsVote))) {
       close();
     }
   }

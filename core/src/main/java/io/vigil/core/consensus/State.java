@@ -24,6 +24,11 @@ sealed interface State permits Follower, Candidate, Leader {
   /** Why this node may not serve as the primary; empty if it does. */
   String problem();
 
+  /** True if too few voters with their data reply for any node to be elected. */
+  default boolean lacksMajority() {
+    return false;
+  }
+
   /** True if clients may take this node for the primary. */
   boolean actsAsPrimary();
 }

@@ -38,6 +38,12 @@ public record Status(
   /** It was elected in its position's epoch and knows of no later one. */
   static final char LEADING = 'l';
 
+  /** It has just been elected, or follows a winner for whom it has just voted. */
+  static final char NEW = 'n';
+
+  /** It requests votes in the epoch that it has promised. */
+  static final char REQUESTING = 'r';
+
   /** It is a candidate, or has just voted for one other than the node that asks. */
   static final char BUSY = 'b';
 

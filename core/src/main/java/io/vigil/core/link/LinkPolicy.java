@@ -50,8 +50,8 @@ public record LinkPolicy(
   }
 
   /** Between the data nodes of a group in strong mode. */
-  public static LinkPolicy consensus(long pollPeriodMs) {
-    return new LinkPolicy(1_000, 2_000, NO_GRACE, pollPeriodMs);
+  public static LinkPolicy consensus(long pollPeriodMs, long replyTimeoutMs) {
+    return new LinkPolicy(1_000, replyTimeoutMs, NO_GRACE, pollPeriodMs);
   }
 
   public static LinkPolicy clusterBus(long nodeTimeoutMs, int nodes) {

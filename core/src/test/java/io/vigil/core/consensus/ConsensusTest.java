@@ -386,8 +386,11 @@ class ConsensusTest {
 
   @Test
   void aLeaderThatIsSetToAsyncDissolvesItsGroup() {
-    serve();
+    FakeReplica b = serve();
     a.node.configure(false);
+    a.expectLocally("append empty entry");
+    b.acknowledge(120);
+    a.pass(100);
     a.expectLocally("append view 2 []");
     a.expectState(OFF);
     assertThat(a.node.refusesClients()).isFalse();

@@ -20,6 +20,9 @@ import java.util.function.LongFunction;
  *
  * <p>{@code --strong} checks groups and clusters in strong mode for linearizability ({@link
  * StrongWorld}). Its controls, {@code --async} and {@code --bug NAME}, must make seeds fail.
+ *
+ * <p>{@code --liveness} checks that writes resume in time on slow machines and after partitions
+ * ({@link LivenessWorld}). It takes {@code --bug NAME} too.
  */
 public final class SimMain {
   private static final String CLUSTER = "--cluster";
@@ -34,7 +37,8 @@ public final class SimMain {
     long[] range = range(words);
     if (range == null) {
       System.err.println(
-          "usage: sim [--cluster | --cluster-incidents | --strong [--async] [--bug NAME]]"
+          "usage: sim [--cluster | --cluster-incidents | --strong [--async] [--bug NAME]"
+              + " | --liveness [--bug NAME]]"
               + " --seeds FIRST..LAST | --hashes FIRST..LAST"
               + " | --seed N [--loud]");
       System.exit(2);
@@ -42,14 +46,18 @@ public final class SimMain {
     }
     boolean loud = words.contains("--loud");
     boolean hashes = words.contains("--hashes");
-    Summary<?> summary =
-        words.contains("--strong")
-            ? strong(range[0], range[1], words)
-            : words.contains(CLUSTER_INCIDENTS)
-                ? clusterIncidents(range[0], range[1], loud, hashes)
-                : words.contains(CLUSTER)
-                    ? clusters(range[0], range[1], loud, hashes)
-                    : groups(range[0], range[1], loud, hashes);
+    Summary<?> summary;
+    if (words.contains("--strong")) {
+      summary = strong(range[0], range[1], words);
+    } else if (words.contains("--liveness")) {
+      summary = liveness(range[0], range[1], words);
+    } else if (words.contains(CLUSTER_INCIDENTS)) {
+      summary = clusterIncidents(range[0], range[1], loud, hashes);
+    } else if (words.contains(CLUSTER)) {
+      summary = clusters(range[0], range[1], loud, hashes);
+    } else {
+      summary = groups(range[0], range[1], loud, hashes);
+    }
     if (!hashes) {
       System.out.println(summary);
     }
@@ -125,8 +133,7 @@ public final class SimMain {
   /** Runs seeds of groups and clusters in strong mode. */
   static Summary<StrongTotals> strong(long first, long last, List<String> options) {
     boolean async = options.contains("--async");
-    int named = options.indexOf("--bug") + 1;
-    PlantedBug bug = named == 0 ? PlantedBug.NONE : PlantedBug.valueOf(options.get(named));
+    PlantedBug bug = bug(options);
     LongFunction<Outcome<StrongTotals>> world =
         seed -> {
           StrongPlan plan =
@@ -135,9 +142,32 @@ public final class SimMain {
         };
     StrongTotals totals = new StrongTotals();
     var failures = run(first, last, world, totals, options.contains("--hashes"));
-    String replay =
-        "--strong " + (async ? "--async " : "") + (named == 0 ? "" : "--bug " + bug + " ");
+    String replay = "--strong " + (async ? "--async " : "") + option(bug);
     return new Summary<>(replay, last - first + 1, totals, failures);
+  }
+
+  /** Runs seeds of outages on slow machines. */
+  static Summary<LivenessWorld.Counts> liveness(long first, long last, List<String> options) {
+    PlantedBug bug = bug(options);
+    boolean loud = options.contains("--loud");
+    LivenessWorld.Counts totals = new LivenessWorld.Counts();
+    var failures =
+        run(
+            first,
+            last,
+            seed -> new LivenessWorld(seed, LivenessPlan.draw(seed), bug, loud).run(),
+            totals,
+            options.contains("--hashes"));
+    return new Summary<>("--liveness " + option(bug), last - first + 1, totals, failures);
+  }
+
+  private static PlantedBug bug(List<String> options) {
+    int named = options.indexOf("--bug") + 1;
+    return named == 0 ? PlantedBug.NONE : PlantedBug.valueOf(options.get(named));
+  }
+
+  private static String option(PlantedBug bug) {
+    return bug == PlantedBug.NONE ? "" : "--bug " + bug + " ";
   }
 
   /** Runs seeds of a cluster. */

@@ -1,5 +1,7 @@
 package io.vigil.core.cluster.failover;
 
+import io.vigil.core.base.ObservedDelay;
+import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.core.cluster.bus.BusMessage;
 import io.vigil.core.cluster.local.ClusterContext;
@@ -26,6 +28,9 @@ import java.util.Set;
  * that has more, and a fifth of one for each that has as much and a smaller id. So one asks alone,
  * and two rarely share the votes of an epoch. Redis has them all wait half a second, so that
  * everybody knows by then that the primary has failed; here who does not know yet is asked again.
+ *
+ * <p>A request and a vote each wait for nodes.conf to be saved, so the delays between replicas and
+ * the time for an attempt grow with how long saves and votes have lately taken.
  */
 final class Candidacy {
   static final int FIXED_DELAY_MS = 100;
@@ -56,6 +61,16 @@ final class Candidacy {
 
   /** When this replica asks for votes, or did; {@link ClusterNode#NEVER} before the first time. */
   private long startMs = ClusterNode.NEVER;
+
+  /** How long after {@link #startMs} the current attempt expires. */
+  private long attemptMs;
+
+  /** How long primaries take to vote, including those whose votes came too late. */
+  private final ObservedDelay voteTime = new ObservedDelay();
+
+  // When the votes of this epoch, and of the attempt before, were requested.
+  private long askedMs = ClusterNode.NEVER;
+  private long askedBeforeMs = ClusterNode.NEVER;
 
   private int rank;
   private boolean asked;
@@ -126,7 +141,7 @@ final class Candidacy {
       return;
     }
     long ageMs = context.nowMs() - startMs;
-    if (ageMs > 2 * timeoutMs()) {
+    if (ageMs > attemptMs + timeoutMs()) {
       plan();
       return;
     }
@@ -135,7 +150,7 @@ final class Candidacy {
     }
     if (context.nowMs() < startMs) {
       hindered(Obstacle.DELAY);
-    } else if (ageMs > timeoutMs()) {
+    } else if (ageMs > attemptMs) {
       hindered(Obstacle.EXPIRED);
       withdraw();
     } else if (!asked && !asking && !failover.fencing.prepare()) {
@@ -192,13 +207,34 @@ final class Candidacy {
   /** Lifts the fences. Votes that were requested under them must not count afterwards. */
   private void withdraw() {
     failover.fencing.end();
-    if (context.nowMs() - startMs <= timeoutMs()) {
+    if (context.nowMs() - startMs <= attemptMs) {
       startAnew();
     }
   }
 
+  /** The time for an attempt on fast machines. */
   long timeoutMs() {
     return Math.max(2 * context.timeoutMs(), LEAST_TIMEOUT_MS);
+  }
+
+  /** How long a node takes to save nodes.conf and to reply. */
+  private long stepMs() {
+    return context.env().hasBug(PlantedBug.ELECTION_TIMEOUTS_FIXED)
+        ? 0
+        : Math.max(context.file().saveMs(), voteTime.ms());
+  }
+
+  /** Gives the attempt at least {@code moreMs} from now, but not beyond its siblings' fences. */
+  private void extendAttempt(long moreMs) {
+    if (!context.env().hasBug(PlantedBug.ELECTION_TIMEOUTS_FIXED)) {
+      long wantedMs = Math.min(context.nowMs() - startMs + moreMs, failover.fencing.maxAttemptMs());
+      attemptMs = Math.max(timeoutMs(), wantedMs);
+    }
+  }
+
+  /** A replica that is preferred gets the time to save and send its request first. */
+  private long delayMs(int ahead, int leastMs) {
+    return ahead * Math.max(leastMs, 3 * stepMs());
   }
 
   private boolean hasOldData() {
@@ -211,14 +247,16 @@ final class Candidacy {
 
   private void plan() {
     long nowMs = context.nowMs();
+    voteTime.age(nowMs);
     voters.clear();
     asked = false;
     rank = failover.handover.isActive() ? 0 : failover.ranking.rank();
     long delayMs =
         FIXED_DELAY_MS
             + rng.nextInt(RANDOM_DELAY_MS)
-            + (long) rank * RANK_DELAY_MS
-            + (long) failover.ranking.ties() * TIE_DELAY_MS;
+            + delayMs(rank, RANK_DELAY_MS)
+            + delayMs(failover.ranking.ties(), TIE_DELAY_MS);
+    attemptMs = timeoutMs();
     startMs = failover.handover.isActive() ? nowMs : nowMs + delayMs;
     context
         .log()
@@ -244,7 +282,7 @@ final class Candidacy {
   private void reconsiderRank() {
     int newRank = failover.ranking.rank();
     if (newRank > rank) {
-      long addedMs = (long) (newRank - rank) * RANK_DELAY_MS;
+      long addedMs = delayMs(newRank - rank, RANK_DELAY_MS);
       startMs += addedMs;
       rank = newRank;
       context
@@ -264,6 +302,9 @@ final class Candidacy {
     }
     epoch = map.nextEpoch();
     asking = true;
+    askedBeforeMs = askedMs;
+    askedMs = ClusterNode.NEVER;
+    extendAttempt(2 * ObservedDelay.MAX_MS); // Until the save tells how slow the disk is.
     failover.recorder.electionStarted(epoch);
     context.log().warning("Starting a failover election for epoch " + epoch + ".");
     int marks = failover.handover.isActive() ? BusMessage.FORCED : 0;
@@ -276,9 +317,13 @@ final class Candidacy {
               asking = false;
               if (error == null && startMs == plannedMs) {
                 asked = true;
+                askedMs = context.nowMs();
+                extendAttempt(3 * stepMs());
                 failover.bus.broadcast(map.nodes(), request);
                 patienceMs = ASK_AGAIN_MS;
                 waitForVotes();
+              } else if (startMs == plannedMs) {
+                extendAttempt(0);
               }
             });
   }
@@ -302,6 +347,10 @@ final class Candidacy {
 
   /** A primary has voted. */
   void voted(ClusterNode voter, long voterEpoch) {
+    long sinceMs = voterEpoch >= epoch ? askedMs : askedBeforeMs;
+    if (sinceMs != ClusterNode.NEVER) {
+      voteTime.record(context.nowMs(), context.nowMs() - sinceMs);
+    }
     if (asked && voter.isPrimary() && voter.slotCount() > 0 && voterEpoch >= epoch) {
       if (voters.add(voter)) {
         failover.recorder.voted(voter, map.myself());

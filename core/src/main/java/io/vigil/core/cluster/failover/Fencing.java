@@ -121,11 +121,22 @@ final class Fencing {
     return false;
   }
 
+  /** An election that relies on the fences must end before they can expire. */
+  long maxAttemptMs() {
+    return isActive() && repliesDependedOnReplicas()
+        ? failover.fence.expiryMs() - context.exchangeTimeoutMs()
+        : Long.MAX_VALUE;
+  }
+
+  private boolean repliesDependedOnReplicas() {
+    ClusterNode primary = context.myself().primary();
+    return context.waitsForReplicas()
+        || (primary != null && primary.has(BusMessage.WAITS_FOR_REPLICAS));
+  }
+
   /** A slow sibling is worth a long wait only if replies to clients depended on it. */
   private long replyTimeoutMs() {
-    boolean promised =
-        context.waitsForReplicas() || context.myself().primary().has(BusMessage.WAITS_FOR_REPLICAS);
-    if (!promised) {
+    if (!repliesDependedOnReplicas()) {
       return Candidacy.FIXED_DELAY_MS;
     }
     return failover.handover.isActive() ? FORCED_REPLY_TIMEOUT_MS : context.exchangeTimeoutMs();

@@ -1,5 +1,6 @@
 package io.vigil.core.cluster.topology;
 
+import io.vigil.core.base.ObservedDelay;
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.Env;
 import java.io.IOException;
@@ -21,6 +22,7 @@ public final class NodesFile {
   private final String path;
   private final Supplier<String> text;
   private final List<Outcome> waiting = new ArrayList<>();
+  private final ObservedDelay saveTime = new ObservedDelay();
   private boolean writing;
   private boolean scheduled;
 
@@ -101,7 +103,13 @@ public final class NodesFile {
     }
   }
 
+  /** How long writing the file has lately taken. */
+  public long saveMs() {
+    return saveTime.ms();
+  }
+
   private void write() {
+    long startedMs = env.clock().monotonicMs();
     writing = true;
     scheduled = false;
     List<Outcome> served = List.copyOf(waiting);
@@ -115,7 +123,11 @@ public final class NodesFile {
               disk.replace(path, path + ".new", content);
               return null;
             },
-            (result, failure) -> written(served, failure));
+            (result, failure) -> {
+              long nowMs = env.clock().monotonicMs();
+              saveTime.record(nowMs, nowMs - startedMs);
+              written(served, failure);
+            });
   }
 
   private void written(List<Outcome> served, Exception failure) {

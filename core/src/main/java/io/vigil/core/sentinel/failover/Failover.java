@@ -74,9 +74,6 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
   /** A fence this old has lost its leader. */
   private static final int ABANDONED_FENCE_MS = 5_000;
 
-  /** A nominee that is silent for this long is replaced by the next. */
-  private static final int NOMINEE_TIMEOUT_MS = 2_000;
-
   private final LocalSentinel sentinel;
   private final MonitoredPrimary primary;
   private final Membership members;
@@ -713,7 +710,10 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
 
   private void awaitPromotion(long nowMs, Deadline deadline) {
     if (nomineeHeardMs != 0) {
-      if (!promoted.answers(nowMs) || nowMs - nomineeHeardMs > NOMINEE_TIMEOUT_MS) {
+      long silentMs = nowMs - nomineeHeardMs;
+      if (!promoted.takesOrders()
+          || (!promoted.answers(nowMs) && !mode.excusesSilence(silentMs))
+          || silentMs > mode.nomineeTimeoutMs()) {
         tryNextNominee(nowMs);
       }
       deadline.at(nowMs + REPORT_WAIT_MS);

@@ -49,6 +49,7 @@ public final class InfoReport {
   private long viewVersion;
   private long unavailableMs;
   private boolean isVoter;
+  private boolean setToStrong;
 
   private long streamOffset;
   private boolean synced;
@@ -114,11 +115,16 @@ public final class InfoReport {
     return takesPartInElections() && !isVoter;
   }
 
+  /** It still has a vote, but the operator has set it to {@code async}. */
+  public boolean isLeavingVoter() {
+    return isVoter && !setToStrong;
+  }
+
   public boolean isElected() {
     return consensus == ConsensusState.SERVING;
   }
 
-  /** It runs for election and is fetching what it lacks. */
+  /** It is collecting votes, fetching what it lacks or taking office. */
   public boolean isCatchingUp() {
     return consensus == ConsensusState.SYNCING;
   }
@@ -174,6 +180,7 @@ public final class InfoReport {
       case "vigil_voters" -> voters = number(value, 0);
       case "vigil_view_version" -> viewVersion = number(value, 0);
       case "vigil_unavailable_ms" -> unavailableMs = number(value, 0);
+      case "vigil_consistency" -> setToStrong = value.equals("strong");
       case "vigil_is_voter" -> isVoter = value.equals("1");
       case "vigil_synced" -> synced = value.equals("1");
       case "vigil_restore_takeover" -> holdsNewRestore = value.equals("1");

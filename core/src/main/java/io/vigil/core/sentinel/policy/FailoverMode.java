@@ -1,5 +1,7 @@
 package io.vigil.core.sentinel.policy;
 
+import io.vigil.core.base.ObservedDelay;
+import io.vigil.core.base.PlantedBug;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.sentinel.config.StateFields;
 import io.vigil.core.sentinel.monitor.DataNode;
@@ -15,6 +17,11 @@ import java.util.stream.Stream;
  * FailoverPolicy} applies. In strong mode it also tells the data nodes where the others are.
  */
 public final class FailoverMode {
+
+  private static final long MIN_NOMINEE_TIMEOUT_MS = 2_000;
+
+  /** How long nominees take to reply, which they cannot while they fsync. */
+  private final ObservedDelay nomineeDelay = new ObservedDelay();
 
   private final MonitoredPrimary group;
   private final FailoverPolicy async;
@@ -98,15 +105,31 @@ public final class FailoverMode {
    * Has {@code node} run for election while {@code wanted}; {@code outcome} hears whether it won.
    */
   public void nominate(DataNode node, BooleanSupplier wanted, Consumer<Boolean> outcome) {
+    nomineeDelay.age(group.sentinel().nowMs());
     sendPeers(node);
     poll(node, group.sentinel().myId() + "-" + group.sentinel().nowMs(), wanted, outcome);
   }
 
+  /** A nominee that is silent for this long is replaced by the next. */
+  public long nomineeTimeoutMs() {
+    return nomineeDelay.timeoutMs(MIN_NOMINEE_TIMEOUT_MS, 4);
+  }
+
+  /** True while a nominee may be fsyncing, judging by how long it has taken to reply before. */
+  public boolean excusesSilence(long silentMs) {
+    return silentMs < nomineeDelay.timeoutMs(0, 4);
+  }
+
   private void poll(
       DataNode node, String token, BooleanSupplier wanted, Consumer<Boolean> outcome) {
+    long sentMs = group.sentinel().nowMs();
     node.link()
         .send(
             reply -> {
+              long nowMs = group.sentinel().nowMs();
+              if (!group.sentinel().env().hasBug(PlantedBug.ELECTION_TIMEOUTS_FIXED)) {
+                nomineeDelay.record(nowMs, nowMs - sentMs);
+              }
               if (!wanted.getAsBoolean()) {
                 return;
               }

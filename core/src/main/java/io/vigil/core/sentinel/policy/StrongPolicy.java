@@ -34,21 +34,31 @@ final class StrongPolicy extends FailoverPolicy {
         .filter(each -> refusal(each) == null)
         .filter(each -> each.priority() != 0 || each.report().isElected())
         .sorted(
-            Comparator.comparingLong(
-                    (MonitoredReplica each) -> Math.max(each.lostElectionMs(), nowMs - REFUSED_MS))
+            Comparator.comparingLong((MonitoredReplica each) -> lossMs(each, nowMs))
                 .thenComparing(each -> !each.report().isElected())
                 .thenComparing(each -> !each.report().isCatchingUp())
                 .thenComparing(each -> !each.report().isVoter())
+                .thenComparing(each -> each.report().isLeavingVoter())
                 .thenComparing(Candidates.BY_PRIORITY)
                 .thenComparingLong(each -> -each.report().epoch())
                 .thenComparing(Candidates.MOST_DATA))
         .toList();
   }
 
+  private static long lossMs(MonitoredReplica replica, long nowMs) {
+    return Math.max(
+        hasWonSince(replica) ? Long.MIN_VALUE : replica.lostElectionMs(), nowMs - REFUSED_MS);
+  }
+
+  /** A slow nominee that was given up on may have won after all. */
+  private static boolean hasWonSince(MonitoredReplica replica) {
+    return replica.report().isElected() && replica.infoRefreshMs() > replica.lostElectionMs();
+  }
+
   @Override
   public void selectReplica(Leader leader, long startedMs, long nowMs, Deadline deadline) {
     MonitoredReplica best = best(nowMs);
-    boolean tried = best == null || best.lostElectionMs() >= startedMs;
+    boolean tried = best == null || (best.lostElectionMs() >= startedMs && !hasWonSince(best));
     if (tried
         && !group.reportedPrimary()
         && group.report().priority() != 0
@@ -106,6 +116,9 @@ final class StrongPolicy extends FailoverPolicy {
 
   @Override
   String exclusion(MonitoredReplica replica, long nowMs) {
+    if (replica.report().isLeavingVoter()) {
+      return "is set to async";
+    }
     return replica.report().isVoter() ? null : "was not a voter";
   }
 

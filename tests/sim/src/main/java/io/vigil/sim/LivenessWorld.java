@@ -1,0 +1,189 @@
+package io.vigil.sim;
+
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.base.Rng;
+import io.vigil.sim.LivenessPlan.Outage;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Runs a {@link LivenessPlan} and checks that a connected, healthy majority serves:
+ *
+ * <ul>
+ *   <li>Writes resume within {@link LivenessPlan#boundMs}.
+ *   <li>The primary that serves then keeps its place.
+ *   <li>A strong group is still strong.
+ * </ul>
+ */
+final class LivenessWorld {
+  static final String TOO_LATE = "No write within the bound";
+  static final String ENDED_STRONG_MODE = "Strong mode has ended";
+
+  private static final long START_MS = 40_000;
+  private static final long POLL_MS = 100;
+  private static final long FOREVER_MS = 3_600_000;
+
+  /** How often each outage ran, and the largest share of the bound that one took. */
+  static final class Counts implements Totals<Counts> {
+    private final Map<Outage, Long> outages = new EnumMap<>(Outage.class);
+    private long worstPercent;
+
+    @Override
+    public void add(Counts other) {
+      other.outages.forEach((outage, count) -> outages.merge(outage, count, Long::sum));
+      worstPercent = Math.max(worstPercent, other.worstPercent);
+    }
+
+    @Override
+    public String missing() {
+      return Totals.zeros(
+          Stream.of(Outage.values())
+              .map(each -> new Count(each.name(), outages.getOrDefault(each, 0L)))
+              .toArray(Count[]::new));
+    }
+
+    @Override
+    public String toString() {
+      return outages + "; the slowest recovery took " + worstPercent + "% of its bound";
+    }
+  }
+
+  private final long seed;
+  private final LivenessPlan plan;
+  private final Scenario scenario;
+  private final Rng rng;
+  private final Counts counts = new Counts();
+  private final List<SimMachine> slowMachines = new ArrayList<>();
+  private StrongDeployment deployment;
+  private List<SimMachine> shard;
+  private WriteProbe probe;
+  private long recoveryMs;
+
+  LivenessWorld(long seed, LivenessPlan plan, PlantedBug bug, boolean loud) {
+    this.seed = seed;
+    this.plan = plan;
+    scenario = new Scenario(seed, bug, loud);
+    rng = scenario.rng("liveness world");
+    scenario.network.backOffRetransmissions();
+  }
+
+  Outcome<Counts> run() {
+    scenario.print("plan", plan);
+    String violation = Violation.foundBy(this::runPlan);
+    counts.outages.put(plan.outage(), 1L);
+    return new Outcome<>(
+        seed,
+        scenario.trace.hash(),
+        scenario.scheduler.executed(),
+        counts,
+        violation == null ? null : violation + "\n  " + plan);
+  }
+
+  /** How long writes took to resume. */
+  long recoveryMs() {
+    return recoveryMs;
+  }
+
+  private void runPlan() {
+    start();
+    slowDown();
+    scenario.run(rng.nextLong(2_000));
+    inject(deployment.primary(shard));
+    long sinceMs = scenario.nowMs();
+    if (!probe.awaitWrite(plan.boundMs())) {
+      throw new Violation(TOO_LATE + " of " + plan.boundMs() + " ms" + deployment.describe());
+    }
+    recoveryMs = scenario.nowMs() - sinceMs;
+    counts.worstPercent = 100 * recoveryMs / plan.boundMs();
+    scenario.print("--------", "writes after " + recoveryMs + " of " + plan.boundMs() + " ms");
+    checkAftermath(probe.lastServer());
+  }
+
+  private void start() {
+    StrongPlan machines = plan.deployment();
+    deployment =
+        plan.cluster()
+            ? new StrongCluster(scenario, machines)
+            : new StrongGroup(scenario, machines);
+    for (long waitedMs = 0; deployment.problem() != null; waitedMs += POLL_MS) {
+      Violation.check(waitedMs < START_MS, "Unhealthy at the start: " + deployment.problem());
+      deployment.reconcile();
+      scenario.run(POLL_MS);
+    }
+    deployment.awaitDiscovery();
+    for (SimMachine sentinel : deployment.sentinels()) {
+      sentinel.require("SENTINEL", "SET", SentinelGroup.NAME, "failover-timeout", "180000");
+    }
+    shard = deployment.activeShard();
+    probe = new WriteProbe(deployment);
+    Violation.check(probe.awaitWrite(START_MS), "No write at the start");
+  }
+
+  private void slowDown() {
+    for (SimMachine machine : deployment.machines()) {
+      boolean slow =
+          switch (plan.slow()) {
+            case ALL -> true;
+            case DATA_NODES -> deployment.shardOf(machine) != null;
+            case SOME -> rng.nextInt(2) == 0;
+          };
+      if (slow) {
+        slowMachines.add(machine);
+        machine.slowFsync(plan.fsyncMs());
+        machine.slowCpu(plan.lagMs());
+      }
+    }
+  }
+
+  private void inject(SimMachine primary) {
+    scenario.print("--------", plan.outage());
+    switch (plan.outage()) {
+      case CRASH -> primary.kill();
+      case FREEZE -> primary.pause(FOREVER_MS);
+      case HEALED_PARTITION -> partition();
+      case LEAVING_VOTERS -> {
+        primary.pause(FOREVER_MS);
+        shard.stream()
+            .filter(each -> each != primary)
+            .forEach(each -> deployment.send(each, "CONFIG", "SET", "vigil-consistency", "async"));
+      }
+      case EDITED_FILE -> {
+        primary.kill().config(primary.config() + "\nvigil-consistency async\n").start();
+        primary.slowCpu(slowMachines.contains(primary) ? plan.lagMs() : 0);
+      }
+    }
+  }
+
+  /** Ends just after a retransmission, so that the next one is far away. */
+  private void partition() {
+    List<SimMachine> servers = deployment.servers();
+    long durationMs = (rng.nextInt(2) == 0 ? 6_200 : 12_600) + rng.nextLong(2_000);
+    scenario.partition(servers, servers, durationMs);
+    scenario.run(durationMs);
+    scenario.print("--------", "healed");
+  }
+
+  private void checkAftermath(SimMachine winner) {
+    scenario.run(plan.timeoutMs() + 4 * plan.fsyncMs());
+    if (plan.strong()) {
+      Violation.check(
+          StrongDeployment.consensus(winner).view().isActive(),
+          ENDED_STRONG_MODE + deployment.describe());
+    }
+    Violation.check(
+        probe.awaitWrite(plan.boundMs()), "Writes stopped again" + deployment.describe());
+    // After a partition or a restart, a failover that had begun may still complete.
+    // An asynchronous primary hands over to a replica with a much faster disk.
+    boolean mayHandOver = !plan.strong() && plan.slow() == LivenessPlan.Slow.SOME;
+    boolean settled =
+        !mayHandOver
+            && plan.outage() != Outage.HEALED_PARTITION
+            && plan.outage() != Outage.EDITED_FILE;
+    Violation.check(
+        !settled || probe.lastServer() == winner,
+        "The new primary " + winner + " was replaced" + deployment.describe());
+  }
+}

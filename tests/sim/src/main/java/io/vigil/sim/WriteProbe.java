@@ -1,0 +1,58 @@
+package io.vigil.sim;
+
+import io.vigil.core.resp.Reply;
+
+/**
+ * Keeps trying to write, each time as a new client that looks the primary up. No attempt times out
+ * or waits for another, so the first success shows when the deployment could serve.
+ */
+final class WriteProbe {
+  private static final long EVERY_MS = 100;
+  private static final String KEY = "{" + StrongDeployment.TAG + "}probe";
+
+  private final StrongDeployment deployment;
+  private final Scenario scenario;
+  private long succeededStartMs = -1;
+  private SimMachine lastServer;
+
+  WriteProbe(StrongDeployment deployment) {
+    this.deployment = deployment;
+    this.scenario = deployment.scenario;
+    scenario.after(0, this::attempt);
+  }
+
+  /** True if a write that starts from now on is acknowledged in time. */
+  boolean awaitWrite(long timeoutMs) {
+    long fromMs = scenario.nowMs();
+    return scenario.runUntil(timeoutMs, () -> succeededStartMs >= fromMs);
+  }
+
+  /** The node that acknowledged the latest write. */
+  SimMachine lastServer() {
+    return lastServer;
+  }
+
+  private void attempt() {
+    long startMs = scenario.nowMs();
+    deployment.locate(host -> write(host, startMs, true));
+    scenario.after(EVERY_MS, this::attempt);
+  }
+
+  private void write(String host, long startMs, boolean mayFollow) {
+    ClientLink link = new ClientLink(scenario.clients, host, SimMachine.SERVER_PORT, () -> {});
+    link.send(
+        reply -> {
+          link.close();
+          String text = reply.asText();
+          if (mayFollow && text.startsWith("MOVED ")) {
+            write(text.substring(text.lastIndexOf(' ') + 1, text.lastIndexOf(':')), startMs, false);
+          } else if (!(reply instanceof Reply.Failure) && startMs > succeededStartMs) {
+            succeededStartMs = startMs;
+            lastServer = scenario.machineAt(host);
+          }
+        },
+        "SET",
+        KEY,
+        Long.toString(startMs));
+  }
+}

@@ -1,0 +1,72 @@
+package io.vigil.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.core.base.PlantedBug;
+import io.vigil.sim.LivenessPlan.Outage;
+import io.vigil.sim.LivenessPlan.Slow;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A connected, healthy majority serves in time, and does not with a safeguard switched off. */
+final class LivenessTest {
+  @Test
+  @Tag("slow")
+  void everySeedHoldsAndEveryOutageOccurs() {
+    var summary = SimMain.liveness(1, 500, List.of());
+    assertThat(summary.failures()).as(summary.toString()).isEmpty();
+    assertThat(summary.totals().missing()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, LEAVING_VOTERS", "true, LEAVING_VOTERS", "false, EDITED_FILE"})
+  void anElectedNodeThatIsSetToAsyncKeepsItsGroupStrong(boolean cluster, Outage outage) {
+    assertFailsOnlyWith(
+        PlantedBug.LEAVING_VOTER_ENDS_STRONG_MODE,
+        new LivenessPlan(cluster, true, 3, 1_000, Slow.ALL, 0, 0, outage),
+        LivenessWorld.ENDED_STRONG_MODE);
+  }
+
+  @Test
+  void dataNodesElectOnSlowDisks() {
+    assertFailsOnlyWith(
+        PlantedBug.ELECTION_TIMEOUTS_FIXED,
+        new LivenessPlan(false, true, 3, 5_000, Slow.DATA_NODES, 900, 0, Outage.CRASH),
+        LivenessWorld.TOO_LATE);
+  }
+
+  @Test
+  void aClusterElectsOnSlowDisks() {
+    assertFailsOnlyWith(
+        PlantedBug.ELECTION_TIMEOUTS_FIXED,
+        new LivenessPlan(true, false, 3, 1_000, Slow.ALL, 600, 0, Outage.CRASH),
+        LivenessWorld.TOO_LATE);
+  }
+
+  @Test
+  void silentLinksAreRedialed() {
+    assertFailsOnlyWith(
+        PlantedBug.SILENT_LINK_NOT_REDIALLED,
+        new LivenessPlan(
+            false, true, 3, LivenessPlan.LONG_TIMEOUT_MS, Slow.ALL, 0, 0, Outage.HEALED_PARTITION),
+        LivenessWorld.TOO_LATE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCleanFailoverEndsSoonAfterTheTimeout(boolean cluster) {
+    LivenessPlan plan = new LivenessPlan(cluster, true, 3, 1_000, Slow.ALL, 0, 0, Outage.CRASH);
+    LivenessWorld world = new LivenessWorld(1, plan, PlantedBug.NONE, false);
+    assertThat(world.run().violation()).isNull();
+    assertThat(world.recoveryMs()).isLessThan(plan.timeoutMs() + 1_000);
+  }
+
+  private static void assertFailsOnlyWith(PlantedBug bug, LivenessPlan plan, String violation) {
+    assertThat(new LivenessWorld(1, plan, PlantedBug.NONE, false).run().violation()).isNull();
+    assertThat(new LivenessWorld(1, plan, bug, false).run().violation()).contains(violation);
+  }
+}
