@@ -68,6 +68,18 @@ final class Train {
   private void run() throws Exception {
     // On all addresses, as servers are by default; protected mode lets only this machine in.
     Process server = startServer(jars, "server", "* -::*", serverPort);
+    try {
+      train(server);
+      failOver();
+    } catch (IOException e) {
+      // A cache from part of the training still makes every start several times faster.
+      System.err.println("vigil: the training of the AOT caches is incomplete: " + e.getMessage());
+    }
+    server.destroy();
+    end(server, "server");
+  }
+
+  private void train(Process server) throws Exception {
     try (Socket client = connect(server, serverPort)) {
       end(start(jars, "cli", "vigil-cli", List.of("-p", "" + serverPort, "PING")), "cli");
       exercise(client);
@@ -80,9 +92,6 @@ final class Train {
       growAndDelete(client);
       synchronise(client);
     }
-    failOver();
-    server.destroy();
-    end(server, "server");
   }
 
   private static void load(int port, int rounds) throws IOException {
@@ -273,28 +282,34 @@ final class Train {
       drain(server);
       awaitReplica(client);
     }
-    Process voter = startSentinel(data, "voter", freePort(), primaryPort, 60_000);
-    Process sentinel = startSentinel(jars, "sentinel", port, primaryPort, 500);
+    Process voter = startSentinel(data, "voter", freePort(), primaryPort);
+    Process sentinel = startSentinel(jars, "sentinel", port, primaryPort);
     try (Socket client = connect(sentinel, port)) {
       send(client, "INFO", "SENTINEL masters", "PING");
       drain(client);
       awaitReply(sentinel, client, "SENTINEL CKQUORUM mymaster", "+OK 2 usable");
+      // Only the primary can tell the Sentinel of its replica.
+      awaitReply(sentinel, client, "SENTINEL REPLICAS mymaster", "master-link-status\r\n$2\r\nok");
       primary.destroyForcibly();
+      awaitReply(sentinel, client, "SENTINEL SET mymaster down-after-milliseconds 500", "+OK");
       awaitReply(sentinel, client, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster", "" + serverPort);
+    } finally {
+      voter.destroyForcibly();
+      sentinel.destroy();
+      end(sentinel, "sentinel");
     }
-    voter.destroyForcibly();
-    sentinel.destroy();
-    end(sentinel, "sentinel");
   }
 
-  private Process startSentinel(
-      Path results, String program, int port, int primaryPort, int downAfterMs) throws IOException {
+  /** It suspects nobody while the programs start, and repeats a failed attempt soon. */
+  private Process startSentinel(Path results, String program, int port, int primaryPort)
+      throws IOException {
     String lines =
         """
         sentinel monitor mymaster 127.0.0.1 %d 1
-        sentinel down-after-milliseconds mymaster %d
+        sentinel down-after-milliseconds mymaster 60000
+        sentinel failover-timeout mymaster 5000
         """
-            .formatted(primaryPort, downAfterMs);
+            .formatted(primaryPort);
     return startConfigured(results, program, "vigil-sentinel", port, lines);
   }
 
@@ -373,7 +388,8 @@ final class Train {
   }
 
   private void end(Process process, String program) throws Exception {
-    if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+    // It assembles its cache before it exits.
+    if (!process.waitFor(5L * PATIENCE_SECONDS, TimeUnit.SECONDS)) {
       throw new IOException(program + " did not end; see " + jars.resolve(program + ".log"));
     }
     if (!Files.exists(jars.resolve(program + ".aot"))) {

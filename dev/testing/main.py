@@ -11,6 +11,7 @@ import tempfile
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager, nullcontext
+from pathlib import Path
 
 import plan
 import scheduler
@@ -110,6 +111,14 @@ def build_beside(jobs: list[Job]) -> bool:
         build.kill()
 
 
+def missing_caches() -> list[str]:
+    """The build only warns of these, but they can double the time of a run."""
+    built = Path("target/built")
+    folder = Path(built.read_text().partition("\n")[0] if built.exists() else "target")
+    caches = [folder / f"{program}.aot" for program in ("server", "sentinel", "cli")]
+    return [f"the build left no {cache}, so that program started slowly" for cache in caches if not cache.exists()]
+
+
 def has_memory_disk() -> bool:
     if not os.access(MEMORY_DISK, os.W_OK):
         return False
@@ -152,7 +161,7 @@ def main() -> int:
         # Chosen again, with the class paths of this build.
         tests = [job for job in choose_jobs(options, isolated) if job.kind != "static"]
         scheduler.run(tests, options.cores)
-        notes = retry_alone(tests)
+        notes = retry_alone(tests) + missing_caches()
     if not isolated:
         notes.append("dev/isolate cannot make a network namespace here, so tests that use ports ran one at a time")
     if options.without_peers:
