@@ -58,8 +58,9 @@ def junit_command(directory: Path, report: str, selector: str, excluded_tags: li
         libraries.read_text() if libraries.exists() else "",  # --list needs no build
         Path("target/junit-platform-console-standalone.jar").absolute(),
     ]
-    # Only these run long enough to pay for the optimising compiler.
-    compiler = [] if directory.name in ("core", "lua", "sim") else ["-XX:TieredStopAtLevel=1"]
+    # The optimising compiler doubles the CPU time of short tests. Lua's tests of CPU limits need it.
+    optimises = directory.name == "lua" or (directory.name in ("core", "sim") and "slow" not in excluded_tags)
+    compiler = [] if optimises else ["-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m"]
     return [
         os.environ["JAVA_HOME"] + "/bin/java",
         *["-ea", "-Xmx2g", "-XX:+UseCompactObjectHeaders", "--enable-native-access=ALL-UNNAMED", *compiler],

@@ -170,6 +170,7 @@ class BadInputIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"yes", "no"})
+  @Tag("slow")
   void aPrimaryKilledInTheMiddleOfASynchronisationLeavesTheReplicaItsData(String diskless)
       throws Exception {
     Path place;
@@ -205,6 +206,7 @@ class BadInputIT {
   }
 
   @Test
+  @Tag("slow")
   void aReplicaKilledInTheMiddleOfASynchronisationStartsAnew() throws Exception {
     try (DataNode primary = DataNode.ours(folder, "--save", "")) {
       fill(primary, "primary's ");

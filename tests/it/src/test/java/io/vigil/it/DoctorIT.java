@@ -101,6 +101,7 @@ class DoctorIT {
   }
 
   @Test
+  @Tag("slow")
   void missingAclRights() throws IOException {
     start(patient());
     onAll(group.servers(), "ACL SETUSER watcher on >w allchannels +@all");
@@ -112,6 +113,7 @@ class DoctorIT {
   }
 
   @Test
+  @Tag("slow")
   void unfitReplicas() throws IOException {
     start(patient());
     onAll(group.replicas(), "CONFIG SET replica-priority 0");

@@ -133,6 +133,7 @@ class OutOfMemoryIT {
   }
 
   @Test
+  @Tag("slow")
   void anEmbeddedNodeEndsAloneAndClosesItsConnections() throws Exception {
     assertThat(run("embedded", 0)).contains("failure: java.lang.OutOfMemoryError");
   }

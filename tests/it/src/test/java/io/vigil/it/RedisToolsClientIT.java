@@ -61,6 +61,7 @@ class RedisToolsClientIT {
   }
 
   @Test
+  @Tag("slow")
   void pipelinedBenchmarkRuns() throws Exception {
     String output = run("/usr/bin/redis-benchmark -p $port -n 20000 -P 16 -r 1000 -q -t set,get");
     assertThat(output).contains("SET: ").contains("GET: ");

@@ -41,7 +41,15 @@ class ReplicationIT {
 
   @Tag("peer")
   @ParameterizedTest
-  @CsvSource({"yes", "no"})
+  @CsvSource("no")
+  @Tag("slow")
+  void stockRedisIsOurReplicaByFile(String diskless) throws IOException {
+    stockRedisIsOurReplica(diskless);
+  }
+
+  @Tag("peer")
+  @ParameterizedTest
+  @CsvSource("yes")
   void stockRedisIsOurReplica(String diskless) throws IOException {
     try (DataNode ours =
             DataNode.ours(
@@ -65,7 +73,16 @@ class ReplicationIT {
 
   @Tag("peer")
   @ParameterizedTest
-  @CsvSource({"yes,disabled", "yes,swapdb", "no,disabled", "no,on-empty-db"})
+  @CsvSource({"yes,disabled", "yes,swapdb", "no,on-empty-db"})
+  @Tag("slow")
+  void stockRedisIsOurPrimaryInOtherModes(String disklessSync, String disklessLoad)
+      throws IOException {
+    stockRedisIsOurPrimary(disklessSync, disklessLoad);
+  }
+
+  @Tag("peer")
+  @ParameterizedTest
+  @CsvSource("no,disabled")
   void stockRedisIsOurPrimary(String disklessSync, String disklessLoad) throws IOException {
     try (DataNode stock =
             DataNode.stock(
@@ -119,6 +136,7 @@ class ReplicationIT {
 
   @Tag("peer")
   @Test
+  @Tag("slow")
   void aChainGoesOnThroughAChangeOfPrimaries() throws IOException {
     try (DataNode first = DataNode.stock(folder, options());
         DataNode second = DataNode.ours(folder, options());
@@ -228,6 +246,7 @@ class ReplicationIT {
 
   @Tag("peer")
   @Test
+  @Tag("slow")
   void aWrongPasswordKeepsTheLinkDownOnEitherSide() throws IOException {
     try (DataNode locked = DataNode.stock(folder, options("--requirepass", ""));
         DataNode ours = DataNode.ours(folder, options("--masterauth", "wrong"))) {
@@ -280,6 +299,7 @@ class ReplicationIT {
 
   @Tag("peer")
   @Test
+  @Tag("slow")
   void migrateToNobodyFailsAsStockDoes() throws IOException {
     try (DataNode ours = DataNode.ours(folder, options());
         DataNode stock = DataNode.stock(folder, options())) {

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * property {@code scripts} says how many.
  */
 @Tag("peer")
+@Tag("slow")
 class ScriptDifferentialIT {
   private static final int SCRIPTS = Integer.getInteger("scripts", 4000);
   private static final long SEED = Long.getLong("seed", 1);

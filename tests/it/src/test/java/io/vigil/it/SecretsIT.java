@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -129,6 +130,7 @@ class SecretsIT {
   }
 
   @Test
+  @Tag("slow")
   void aSentinelServesHttpsWithAPassword() throws Exception {
     int port = Ports.block(1);
     String file = certify("own");

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +75,7 @@ final class SentinelBadInputIT {
 
   @ParameterizedTest
   @CsvSource({"down-after-milliseconds,0", "down-after-milliseconds,-5", "failover-timeout,soon"})
+  @Tag("slow")
   void aTimeMustBeANumberAboveZero(String option, String value) throws Exception {
     SentinelProcess sentinel =
         closing(

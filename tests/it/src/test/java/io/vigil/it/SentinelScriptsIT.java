@@ -65,7 +65,10 @@ final class SentinelScriptsIT {
             "sentinel monitor mymaster 127.0.0.1 " + deadPort + " 2",
             "sentinel down-after-milliseconds mymaster 1000",
             "sentinel notification-script mymaster " + script);
-    assertThat(sentinel.call("SENTINEL", "DEBUG", "SCRIPT-RETRY-DELAY", "200")).isEqualTo("OK");
+    assertThat(
+            sentinel.call(
+                "SENTINEL", "DEBUG", "SCRIPT-MAX-RUNTIME", "8000", "SCRIPT-RETRY-DELAY", "200"))
+        .isEqualTo("OK");
   }
 
   @Test
@@ -125,8 +128,7 @@ final class SentinelScriptsIT {
       assertThat(TestGroup.value(job, "flags")).isEqualTo("running");
       assertThat(TestGroup.value(job, "pid")).isEqualTo(pid);
       assertThat(TestGroup.value(job, "retry-num")).isEqualTo("1");
-      assertThat(Long.parseLong(TestGroup.value(job, "run-time"))).isBetween(0L, 60_000L);
-      assertThat(sentinel.call("SENTINEL", "DEBUG", "SCRIPT-MAX-RUNTIME", "700")).isEqualTo("OK");
+      assertThat(Long.parseLong(TestGroup.value(job, "run-time"))).isBetween(0L, 10_000L);
 
       sentinel.awaitOutput("-script-timeout " + script + " " + pid);
       Await.until("it is killed", PATIENCE, () -> ProcessHandle.of(Long.parseLong(pid)).isEmpty());

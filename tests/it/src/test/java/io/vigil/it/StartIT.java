@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -127,6 +128,7 @@ class StartIT {
   }
 
   @Test
+  @Tag("slow")
   void daemonsAreDetachedAndWriteTheirFiles() throws Exception {
     List<Integer> ports = List.of(port, ServerProcess.freePort(), ServerProcess.freePort());
     for (int each : ports) {

@@ -204,6 +204,7 @@ class TlsIT {
   }
 
   @Test
+  @Tag("slow")
   void garbageIsCutOff() throws Exception {
     keep(startVigil(directory.resolve("a"), options(tlsPort, "node")));
     try (Socket socket = new Socket("127.0.0.1", tlsPort)) {
@@ -356,6 +357,7 @@ class TlsIT {
 
   /** Clients send the host they connect to, whatever it looks like; Docker likes underscores. */
   @Test
+  @Tag("slow")
   void anyNameThatAClientAsksForWillDo() throws Exception {
     keep(startVigil(directory.resolve("a"), options(tlsPort, "node")));
     for (String name :
@@ -366,6 +368,7 @@ class TlsIT {
 
   /** The command comes while the client's certificate is still being looked at. */
   @Test
+  @Tag("slow")
   void whoStopsSendingRightAwayIsAnswered() throws Exception {
     keep(startVigil(directory.resolve("a"), options(tlsPort, "node")));
     TlsOptions.KeyPair own = new TlsOptions.KeyPair(file("node.crt"), file("node.key"), null);
@@ -417,6 +420,7 @@ class TlsIT {
   }
 
   @Test
+  @Tag("slow")
   void repliesWaitForTheReplicaOnEveryIoThread() throws Exception {
     DataNode primary =
         keep(
@@ -492,6 +496,7 @@ class TlsIT {
   }
 
   @Test
+  @Tag("slow")
   void changedFilesAreReloadedOnceTheyMatch() throws Exception {
     DataNode node =
         keep(
