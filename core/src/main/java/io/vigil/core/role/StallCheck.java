@@ -41,7 +41,11 @@ public final class StallCheck {
   private static final long REPLACED_MS = 30_000;
 
   private static final long FORGET_MS = 10_000;
-  private static final long POLL_MS = 50;
+  private static final long POLL_MS = 10;
+
+  /** After so many event-loop iterations without a hello, a Sentinel's backlog has been read. */
+  private static final int QUIET_POLLS = 3;
+
   private static final int MAX_SENTINELS = 64;
 
   /**
@@ -64,6 +68,8 @@ public final class StallCheck {
     /** That hello has the configuration from before this node's promotion. */
     boolean namesPredecessor;
 
+    Hello newest;
+    int quietPolls;
     long heardMs;
     Verdict verdict = Verdict.NONE;
   }
@@ -125,15 +131,31 @@ public final class StallCheck {
       return;
     }
     Sentinel sender = sentinels.get(hello.sender);
-    if (sender != null && nowMs() - resumedMs >= DRAIN_MS) {
-      sender.heardMs = nowMs();
-      sender.verdict = verdict(sender, hello);
-      if (sender.verdict == Verdict.REPLACED) {
-        replacedBy(hello.primary);
-      }
+    if (sender != null) {
+      weigh(sender, hello);
     }
     if (!isReplaced()) {
       throw new CommandError("TRYAGAIN This primary was stalled and needs a newer hello message");
+    }
+  }
+
+  /** Even an old hello proves an election, but only a new one shows that there was none. */
+  private void weigh(Sentinel sender, Hello hello) {
+    boolean isNew = sender.quietPolls >= QUIET_POLLS && nowMs() - resumedMs >= DRAIN_MS;
+    sender.quietPolls = 0;
+    sender.heardMs = nowMs();
+    // A Sentinel that reconnected has several connections, which are read in any order.
+    if (Long.compareUnsigned(hello.currentEpoch, sender.newest.currentEpoch) < 0
+        || Long.compareUnsigned(hello.configEpoch, sender.newest.configEpoch) < 0) {
+      return;
+    }
+    sender.newest = hello;
+    Verdict verdict = verdict(sender, hello);
+    if (isNew || verdict != Verdict.UNCHANGED) {
+      sender.verdict = verdict;
+    }
+    if (verdict == Verdict.REPLACED) {
+      replacedBy(hello.primary);
     }
   }
 
@@ -150,6 +172,7 @@ public final class StallCheck {
         node.role.isReplica()
             || (sender.namesPredecessor && sender.before.configEpoch == hello.configEpoch);
     sender.before = hello;
+    sender.newest = hello;
     sender.heardMs = nowMs();
   }
 
@@ -253,6 +276,7 @@ public final class StallCheck {
     }
     resumedMs = nowMs;
     mustHoldOutput = true;
+    sentinels.values().forEach(each -> each.quietPolls = 0);
     if (!isReplaced()) {
       sentinels.values().forEach(each -> each.verdict = Verdict.NONE);
     }
@@ -266,6 +290,7 @@ public final class StallCheck {
     observe();
     if (!node.sessions.exclusive().isActive()) {
       if (checking) {
+        sentinels.values().forEach(each -> each.quietPolls++);
         decide(nowMs() - resumedMs);
       } else {
         replicasBefore = node.primary.replicaCount();

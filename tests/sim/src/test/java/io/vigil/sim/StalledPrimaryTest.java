@@ -68,6 +68,34 @@ class StalledPrimaryTest {
   }
 
   @Test
+  void aBacklogOfOldHellosConfirmsNothing() {
+    SimMachine primary = scenario.server("10.0.0.1", "repl-diskless-sync-delay 0");
+    scenario.server("10.0.0.2", "replicaof 10.0.0.1 6379");
+    scenario.run(1_000);
+    String from = "10.0.1.1,26379," + "a".repeat(40);
+    String[] old = {"PUBLISH", "__sentinel__:hello", from + ",0,mymaster,10.0.0.1,6379,0"};
+    SimClient sentinel = connect(primary);
+    sentinel.call("CLIENT", "SETNAME", "sentinel-aaaaaaaa-cmd");
+    sentinel.call(old);
+    SimClient client = connect(primary);
+
+    primary.pause(3_000);
+    client.send("SET", "key", "value");
+    scenario.run(3_000);
+    for (int i = 0; i < 100; i++) {
+      assertThat(sentinel.call(old)).startsWith("TRYAGAIN");
+      scenario.run(3);
+    }
+    sentinel.call("PUBLISH", "__sentinel__:hello", from + ",1,mymaster,10.0.0.2,6379,1");
+    scenario.run(200);
+    sentinel.call(old);
+
+    assertThat(client.read().asText()).isEqualTo(SimClient.CLOSED);
+    scenario.run(200);
+    assertThat(obstacle(primary)).isEqualTo(Obstacle.UNCONFIRMED);
+  }
+
+  @Test
   void itServesIfNoSentinelReplies() {
     SimMachine primary = start(2, "", "");
     SimClient client = connect(primary);
