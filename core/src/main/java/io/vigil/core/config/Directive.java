@@ -17,6 +17,7 @@ public abstract sealed class Directive
         ChoiceDirective,
         SavePoints,
         BindAddresses,
+        GroupList,
         OutputLimits,
         OomScores,
         NotifyEvents,

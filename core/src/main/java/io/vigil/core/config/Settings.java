@@ -489,6 +489,19 @@ public final class Settings {
       choice("vigil-consistency", "async", "async", "strong");
 
   /**
+   * The nodes of a self-managed group as host:port, this one included. They elect their primary
+   * without Sentinels.
+   */
+  public final GroupList vigilGroup = declare(new GroupList());
+
+  /** The name by which Sentinel clients ask a self-managed group for its primary. */
+  public final TextDirective vigilGroupName = text("vigil-group-name", "mymaster");
+
+  /** Milliseconds of silence after which a self-managed group replaces its primary. */
+  public final NumberDirective vigilGroupTimeoutMs =
+      number("vigil-group-timeout", 100, 3_600_000, 1000);
+
+  /**
    * Whose encoding of hash field TTLs is used in RDB files, the AOF base and DUMP payloads. Vigil
    * reads both.
    */

@@ -25,6 +25,7 @@ import io.vigil.core.execution.Guards;
 import io.vigil.core.execution.NodeEffects;
 import io.vigil.core.execution.ProtectedCommands;
 import io.vigil.core.execution.Statistics;
+import io.vigil.core.group.Group;
 import io.vigil.core.info.InfoSections;
 import io.vigil.core.info.MemorySection;
 import io.vigil.core.info.PersistenceSection;
@@ -117,6 +118,9 @@ public final class Node implements ServerRole {
   /** Null unless cluster mode is enabled. */
   final Cluster cluster;
 
+  /** Null unless {@code vigil-group} is set. */
+  final Group group;
+
   final MemoryUse memory;
   final SnapshotThrottle throttle;
   final Eviction eviction;
@@ -178,6 +182,7 @@ public final class Node implements ServerRole {
     replication =
         new Replication(services, propagation, stream, persistence, aof, data, loading, execution);
     cluster = settings.clusterEnabled.get() ? new ClusterServer(this).cluster() : null;
+    group = settings.vigilGroup.isSet() ? new Group(settings, replication) : null;
     replication.fitness.bind(new Relief(services, settings, cluster));
     migrate = newMigrate();
 
@@ -536,5 +541,10 @@ public final class Node implements ServerRole {
   /** Null unless cluster mode is enabled. */
   public Cluster cluster() {
     return cluster;
+  }
+
+  /** Null unless {@code vigil-group} is set. */
+  public Group group() {
+    return group;
   }
 }

@@ -64,6 +64,7 @@ final class Rules {
           "role",
           "sentinel",
           "cluster",
+          "group",
           "execution",
           "eviction",
           "info",
@@ -436,7 +437,11 @@ final class Rules {
         .resideInAPackage(core + ".")
         .and()
         .resideOutsideOfPackages(
-            core + "consensus", core + "role", core + "cluster.strong", core + "node")
+            core + "consensus",
+            core + "role",
+            core + "cluster.strong",
+            core + "group",
+            core + "node")
         .should()
         .dependOnClassesThat(
             resideInAPackage(core + "consensus").and(not(simpleName("ConsensusState"))));
