@@ -6,6 +6,7 @@ import io.vigil.core.base.PlantedBug;
 import io.vigil.sim.LivenessPlan.Outage;
 import io.vigil.sim.LivenessPlan.Slow;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +36,7 @@ final class LivenessTest {
   void dataNodesElectOnSlowDisks() {
     assertFailsOnlyWith(
         PlantedBug.ELECTION_TIMEOUTS_FIXED,
-        new LivenessPlan(false, true, 3, 5_000, Slow.DATA_NODES, 900, 0, Outage.CRASH),
+        new LivenessPlan(false, true, 3, 10_000, Slow.DATA_NODES, 2_000, 0, Outage.CRASH),
         LivenessWorld.TOO_LATE);
   }
 
@@ -67,6 +68,11 @@ final class LivenessTest {
 
   private static void assertFailsOnlyWith(PlantedBug bug, LivenessPlan plan, String violation) {
     assertThat(new LivenessWorld(1, plan, PlantedBug.NONE, false).run().violation()).isNull();
-    assertThat(new LivenessWorld(1, plan, bug, false).run().violation()).contains(violation);
+    // Without a safeguard, a run can still be lucky.
+    boolean rejected =
+        LongStream.rangeClosed(1, 10)
+            .mapToObj(seed -> new LivenessWorld(seed, plan, bug, false).run().violation())
+            .anyMatch(found -> found != null && found.contains(violation));
+    assertThat(rejected).as("%s with %s", violation, bug).isTrue();
   }
 }
