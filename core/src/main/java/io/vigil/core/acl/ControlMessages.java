@@ -2,6 +2,7 @@ package io.vigil.core.acl;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.spec.Command;
+import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.Denial;
 import io.vigil.core.spec.Identity;
 import java.util.List;
@@ -37,6 +38,7 @@ final class ControlMessages {
     return switch (command.fullName()) {
       case "replconf" -> checkReplconf(user, words, base + 1);
       case "publish" -> checkPublish(user, words, base + 1);
+      case "sentinel|failover" -> checkFailover(user, command);
       default -> null;
     };
   }
@@ -51,6 +53,12 @@ final class ControlMessages {
       }
     }
     return null;
+  }
+
+  /** In a group, {@code +sentinel} is what applications get in order to find the primary. */
+  private static Denial checkFailover(Identity user, Command command) {
+    boolean allowed = command.spec().has(CommandFlag.ONLY_SENTINEL) || user.mayRun("failover");
+    return allowed ? null : Denial.lacking("failover");
   }
 
   private static Denial checkPublish(Identity user, Arguments words, int index) {

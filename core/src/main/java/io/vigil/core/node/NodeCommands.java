@@ -15,6 +15,7 @@ import io.vigil.core.command.common.ShutdownCommand;
 import io.vigil.core.command.common.StatusCommands;
 import io.vigil.core.command.data.generic.MemoryCommands;
 import io.vigil.core.command.data.server.DebugCommands;
+import io.vigil.core.group.sentinel.SentinelFacade;
 import io.vigil.core.persist.aof.RewriteCommand;
 import io.vigil.core.persist.backup.BackupCommands;
 import io.vigil.core.persist.load.DataReload;
@@ -62,6 +63,10 @@ final class NodeCommands {
     specs.addAll(
         (node.cluster == null ? ClusterCommands.disabled() : node.cluster.commands()).all());
     specs.addAll(node.scripting.commands(node.functions));
+    if (node.group != null) {
+      specs.add(new SentinelFacade(node.group, node.settings, node.services).declaration());
+      node.replication.keepAcrossRoles(SentinelFacade::isDiscovery);
+    }
     return specs;
   }
 }

@@ -38,6 +38,7 @@ public final class PubSub {
 
   private ByteString inspectedChannel;
   private Consumer<String> inspector;
+  private ByteString reservedChannel;
 
   /** Null where this node is in no cluster. */
   private Relay relay;
@@ -85,6 +86,15 @@ public final class PubSub {
   /** Who must see a client's message to {@code channel} first, or null. */
   public Consumer<String> inspectorOf(ByteString channel) {
     return channel.equals(inspectedChannel) ? inspector : null;
+  }
+
+  /** Forbids clients to publish to {@code channel}; once. */
+  public void reserve(ByteString channel) {
+    reservedChannel = channel;
+  }
+
+  public boolean isReserved(ByteString channel) {
+    return reservedChannel != null && reservedChannel.equals(channel);
   }
 
   /** Says who carries messages to other nodes; once. */

@@ -20,8 +20,10 @@ import io.vigil.core.replication.replica.ReplicaSide;
 import io.vigil.core.replication.sync.SyncTarget;
 import io.vigil.core.reply.ReplyGate;
 import io.vigil.core.session.CommandRunner;
+import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Creates and connects the parts that keep a node's data replicated and decide on its role. */
@@ -45,6 +47,7 @@ public final class Replication {
   final Fence fence = new Fence(this);
   final RestoreTakeover takeover = new RestoreTakeover(this);
   final RoleSwitch roleSwitch;
+  Predicate<Session> outlivesRole = session -> false;
   final Repair repair;
 
   final Env env;
@@ -149,5 +152,10 @@ public final class Replication {
 
   Log log() {
     return env.log();
+  }
+
+  /** Names the clients that stay connected when this node's role changes. */
+  public void keepAcrossRoles(Predicate<Session> which) {
+    outlivesRole = which;
   }
 }

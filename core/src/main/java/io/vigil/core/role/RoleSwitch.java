@@ -150,6 +150,7 @@ final class RoleSwitch {
           boolean exempt =
               !session.type().isClient()
                   || session.peer() != null
+                  || node.outlivesRole.test(session)
                   || session.blockedReason() == BlockedReason.SHUTDOWN
                   || (handingOver && session.canBeRedirected());
           if (!exempt && which.test(session)) {

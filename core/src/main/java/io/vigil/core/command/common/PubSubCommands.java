@@ -21,6 +21,7 @@ import io.vigil.core.base.ByteString;
 import io.vigil.core.pubsub.PubSub;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.ChannelUse;
+import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Origin;
@@ -148,6 +149,9 @@ public final class PubSubCommands {
   private static void publish(Invocation in) {
     Arguments words = in.arguments();
     ByteString channel = ByteString.copyOf(words, 1);
+    if (in.services().pubSub().isReserved(channel) && !in.origin().mustObey()) {
+      throw new CommandError("ERR Only the server may publish to " + words.text(1));
+    }
     Consumer<String> inspector = in.services().pubSub().inspectorOf(channel);
     if (inspector != null && in.origin() == Origin.CLIENT && in.mayBlock()) {
       inspector.accept(words.text(2));

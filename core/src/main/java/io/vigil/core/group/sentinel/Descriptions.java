@@ -1,0 +1,129 @@
+package io.vigil.core.group.sentinel;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.config.Settings;
+import io.vigil.core.env.Clock;
+import io.vigil.core.group.Group;
+import io.vigil.core.group.Member;
+import io.vigil.core.group.Quorum;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The field lists of SENTINEL MASTER, REPLICAS and SENTINELS, with Redis's names and order. Every
+ * node appears twice: as a data node and as a Sentinel.
+ */
+final class Descriptions {
+  private final Group group;
+  private final Settings settings;
+  private final Clock clock;
+
+  /** As in Sentinel, a failed primary keeps its title until it is replaced. */
+  private Address lastPrimary;
+
+  private long changedMs;
+
+  Descriptions(Group group, Settings settings, Clock clock) {
+    this.group = group;
+    this.settings = settings;
+    this.clock = clock;
+    this.changedMs = clock.monotonicMs();
+  }
+
+  void primaryChanged(Address now) {
+    lastPrimary = now;
+    changedMs = clock.monotonicMs();
+  }
+
+  /** Null until this node has known a primary. */
+  Address lastPrimary() {
+    return lastPrimary;
+  }
+
+  List<Member> replicaMembers() {
+    return group.members().stream().filter(each -> !each.address().equals(lastPrimary)).toList();
+  }
+
+  /** Null until this node has known a primary, or if that one has left the group. */
+  Map<String, Object> primary() {
+    return group.members().stream()
+        .filter(each -> each.address().equals(lastPrimary))
+        .findFirst()
+        .map(this::primary)
+        .orElse(null);
+  }
+
+  List<Map<String, Object>> replicas() {
+    return replicaMembers().stream().map(this::replica).toList();
+  }
+
+  List<Map<String, Object>> sentinels() {
+    return group.members().stream().filter(each -> !each.isSelf()).map(this::sentinel).toList();
+  }
+
+  private Map<String, Object> primary(Member member) {
+    Map<String, Object> fields = common(member, group.name(), "master", group.primary() == null);
+    addDataNode(fields, member, "master");
+    int others = group.members().size() - 1;
+    fields.put("config-epoch", group.epoch());
+    fields.put("num-slaves", others);
+    fields.put("num-other-sentinels", others);
+    fields.put("quorum", Quorum.of(group).needed());
+    fields.put("failover-timeout", settings.vigilGroupTimeoutMs.get());
+    fields.put("parallel-syncs", others);
+    return fields;
+  }
+
+  private Map<String, Object> replica(Member member) {
+    Map<String, Object> fields =
+        common(member, member.address().joined(), "slave", !member.isReachable());
+    addDataNode(fields, member, "slave");
+    // A node gets its vote once it has caught up; until then, clients should not read from it.
+    boolean follows = member.isReachable() && member.isVoter() && group.primary() != null;
+    fields.put("master-link-down-time", follows ? 0 : member.silentMs());
+    fields.put("master-link-status", follows ? "ok" : "err");
+    fields.put("master-host", lastPrimary == null ? "?" : lastPrimary.host());
+    fields.put("master-port", lastPrimary == null ? 0 : lastPrimary.port());
+    fields.put("slave-priority", member.priority());
+    fields.put("slave-repl-offset", member.offset());
+    fields.put("replica-announced", 1);
+    return fields;
+  }
+
+  private Map<String, Object> sentinel(Member member) {
+    String name = member.runId().isEmpty() ? member.address().joined() : member.runId();
+    Map<String, Object> fields = common(member, name, "sentinel", !member.isReachable());
+    fields.put("last-hello-message", member.silentMs());
+    fields.put("voted-leader", "?");
+    fields.put("voted-leader-epoch", 0);
+    return fields;
+  }
+
+  private Map<String, Object> common(Member member, String name, String role, boolean down) {
+    long timeoutMs = settings.vigilGroupTimeoutMs.get();
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("name", name);
+    fields.put("ip", member.address().host());
+    fields.put("port", member.address().port());
+    fields.put("runid", member.runId());
+    fields.put(
+        "flags", (down ? "s_down," : "") + role + (member.isReachable() ? "" : ",disconnected"));
+    fields.put("link-pending-commands", 0);
+    fields.put("link-refcount", 1);
+    fields.put("last-ping-sent", member.isReachable() ? 0 : member.silentMs());
+    fields.put("last-ok-ping-reply", member.silentMs());
+    fields.put("last-ping-reply", member.silentMs());
+    if (down) {
+      fields.put("s-down-time", Math.max(0, member.silentMs() - timeoutMs));
+    }
+    fields.put("down-after-milliseconds", timeoutMs);
+    return fields;
+  }
+
+  private void addDataNode(Map<String, Object> fields, Member member, String role) {
+    fields.put("info-refresh", member.silentMs());
+    fields.put("role-reported", role);
+    fields.put("role-reported-time", clock.monotonicMs() - changedMs);
+  }
+}

@@ -1,0 +1,71 @@
+package io.vigil.core.group.sentinel;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.base.ByteString;
+import io.vigil.core.group.Group;
+import io.vigil.core.group.GroupEvent;
+import io.vigil.core.group.Member;
+import io.vigil.core.pubsub.PubSub;
+import io.vigil.core.session.Session;
+
+/**
+ * Publishes the Sentinel events on which clients act. Each node publishes to its own subscribers,
+ * never through the replication stream.
+ */
+final class SentinelEvents {
+  private static final ByteString SWITCH = ByteString.of("+switch-master");
+
+  /** node-redis and Lettuce ask for the topology again on these. */
+  private static final ByteString REPLICA = ByteString.of("+slave");
+
+  private static final ByteString DOWN = ByteString.of("+sdown");
+  private static final ByteString UP = ByteString.of("-sdown");
+
+  private final Group group;
+  private final Descriptions descriptions;
+  private final PubSub pubSub;
+
+  SentinelEvents(Group group, Descriptions descriptions, PubSub pubSub) {
+    this.group = group;
+    this.descriptions = descriptions;
+    this.pubSub = pubSub;
+    // Jedis dials, and sends its password to, whichever address this channel names.
+    pubSub.reserve(SWITCH);
+  }
+
+  static boolean isSubscriber(Session session) {
+    return session.isSubscribed() && session.subscriptions().channels().contains(SWITCH);
+  }
+
+  void primaryChanged(Address before, Address now) {
+    if (before == null || before.equals(now)) {
+      return;
+    }
+    publish(SWITCH, group.name() + " " + before.spaced() + " " + now.spaced());
+    for (Member replica : descriptions.replicaMembers()) {
+      publish(REPLICA, describe(replica.address()));
+    }
+  }
+
+  void happened(GroupEvent event) {
+    boolean down = event.kind() == GroupEvent.Kind.MEMBER_DOWN;
+    if ((down || event.kind() == GroupEvent.Kind.MEMBER_UP)
+        && event.node() != null
+        && descriptions.lastPrimary() != null) {
+      publish(down ? DOWN : UP, describe(event.node()));
+    }
+  }
+
+  private String describe(Address node) {
+    Address primary = descriptions.lastPrimary();
+    String named = group.name() + " " + primary.spaced();
+    return node.equals(primary)
+        ? "master " + named
+        : "slave " + node.joined() + " " + node.spaced() + " @ " + named;
+  }
+
+  private void publish(ByteString channel, String text) {
+    byte[] message = ByteString.of(text).array();
+    pubSub.publish(channel, message, 0, message.length);
+  }
+}
