@@ -30,6 +30,7 @@ final class FaultRound {
   /** How many more nodes of each shard may lose their state, by the shard's index. */
   private final int[] tolerance;
 
+  private final boolean replicated;
   private final Set<SimMachine> lost = new LinkedHashSet<>();
   private final Set<Runnable> networkRepairs = new LinkedHashSet<>();
   private final Map<SimMachine, Runnable> restarts = new LinkedHashMap<>();
@@ -38,12 +39,14 @@ final class FaultRound {
   /** Their processes may exit, as a primary does when it cannot persist a write. */
   private final Set<SimMachine> failingDisks = new LinkedHashSet<>();
 
+  private final boolean hasFormed;
   private boolean membershipChanged;
 
   SimMachine actor;
   SimMachine candidate;
 
-  FaultRound(StrongDeployment deployment, HistoryWorkload workload) {
+  /** {@code replicated} is false while only one node has the data, so that none may lose any. */
+  FaultRound(StrongDeployment deployment, HistoryWorkload workload, boolean replicated) {
     this.workload = workload;
     this.deployment = deployment;
     scenario = deployment.scenario;
@@ -54,6 +57,8 @@ final class FaultRound {
     replicas.remove(primary);
     managers = deployment.managers(shard);
     tolerance = deployment.shards.stream().mapToInt(each -> (each.size() - 1) / 2).toArray();
+    this.replicated = replicated;
+    hasFormed = deployment.problem() == null;
     actor = primary;
     candidate = replicas.getFirst();
   }
@@ -78,7 +83,7 @@ final class FaultRound {
       case ACTOR -> List.of(actor);
       case CANDIDATE -> List.of(candidate);
       case ANY_SERVER -> List.of(deployment.any(deployment.servers()));
-      case MANAGER -> List.of(deployment.any(managers));
+      case MANAGER -> List.of(deployment.any(managers.isEmpty() ? shard : managers));
     };
   }
 
@@ -95,6 +100,16 @@ final class FaultRound {
       case CUT_RANDOM_LINKS ->
           cut(oneWay(all, all).stream().filter(_ -> rng.nextInt(5) == 0).toList(), durationMs);
       case DELAY -> delay(Scenario.ways(one, all), durationMs);
+      case FLAP -> flap(Scenario.ways(one, all), 1 + rng.nextInt(6));
+      case FAIL_DNS -> {
+        scenario.network.failNames(machine.id());
+        repairAfter(durationMs, () -> scenario.network.knowNames(machine.id()));
+      }
+      case SLOW_CPU -> machine.slowCpu(1 + rng.nextInt(100));
+      case SLOW_FSYNC -> machine.slowFsync(1 + rng.nextInt(300));
+      case SET_PRIORITY ->
+          deployment.send(
+              machine, "CONFIG", "SET", "replica-priority", deployment.any(List.of("1", "200")));
       case HEAL_NETWORK -> healNetwork();
       case PAUSE -> machine.pause(durationMs);
       case SLOW_DISK -> machine.slowDisk(20 + rng.nextInt(200));
@@ -112,7 +127,7 @@ final class FaultRound {
 
   private boolean injectIfTolerated(Fault fault, SimMachine machine, long durationMs) {
     return switch (fault) {
-      case KILL, POWER_OFF, LOSE_DISK -> crash(fault, machine, durationMs);
+      case KILL, POWER_OFF, LOSE_DISK, NEW_ADDRESS -> crash(fault, machine, durationMs);
       case DAMAGE_FILES -> damage(Deployment.oneOf(rng, DiskDamage.values()), machine, durationMs);
       case FLIP_DIGIT -> damage(DiskDamage.FLIP_DIGIT, machine, durationMs);
       case TRUNCATE_LOG -> damage(DiskDamage.TRUNCATE, machine, durationMs);
@@ -139,7 +154,7 @@ final class FaultRound {
     if (shard.size() > 3 || rng.nextInt(3) == 0) {
       side.add(deployment.any(shard));
     }
-    if (!deployment.plan.cluster()) {
+    if (!deployment.sentinels().isEmpty()) {
       side.add(deployment.any(managers));
     }
     return side;
@@ -161,6 +176,14 @@ final class FaultRound {
   private void cut(List<Way> ways, long durationMs) {
     ways.forEach(scenario.network::cut);
     repairAfter(durationMs, () -> ways.forEach(scenario.network::mend));
+  }
+
+  private void flap(List<Way> ways, int times) {
+    long downMs = 1 + rng.nextLong(2 * deployment.plan.timeoutMs());
+    cut(ways, downMs);
+    if (times > 1) {
+      repairAfter(downMs + 1 + rng.nextInt(300), () -> flap(ways, times - 1));
+    }
   }
 
   private void delay(List<Way> ways, long durationMs) {
@@ -191,7 +214,7 @@ final class FaultRound {
   private boolean tryLose(SimMachine machine) {
     int index = deployment.shards.indexOf(deployment.shardOf(machine));
     if (index >= 0 && !lost.contains(machine)) {
-      if (tolerance[index] == 0) {
+      if (tolerance[index] == 0 || !replicated) {
         return false;
       }
       tolerance[index]--;
@@ -206,7 +229,7 @@ final class FaultRound {
       return false;
     }
     shuttingDown.remove(machine);
-    if (fault == Fault.KILL) {
+    if (fault == Fault.KILL || fault == Fault.NEW_ADDRESS) {
       machine.kill();
     } else {
       isolate(List.of(machine), durationMs); // A host without power resets no connection.
@@ -220,6 +243,8 @@ final class FaultRound {
     }
     if (fault == Fault.LOSE_DISK) {
       deployment.loseDisk(machine);
+    } else if (fault == Fault.NEW_ADDRESS) {
+      ((SelfManagedGroup) deployment).changeAddress(machine);
     }
     Runnable restart = machine::start;
     restarts.put(machine, restart);
@@ -291,6 +316,9 @@ final class FaultRound {
   // ---- the operator
 
   private boolean changeMembers(Fault fault, SimMachine machine) {
+    if (deployment.plan.group() && !hasFormed) {
+      return false; // Until then the lists must be the same.
+    }
     if (fault != Fault.ADD_REPLICA) {
       if (!replicas.contains(machine) || machine.isPrimary() || !tryLose(machine)) {
         return false;
@@ -321,7 +349,11 @@ final class FaultRound {
     scenario.print("--------", "repair");
     healNetwork();
     deployment.machines().stream().filter(SimMachine::isPaused).forEach(SimMachine::resume);
-    deployment.machines().forEach(machine -> machine.slowDisk(0));
+    for (SimMachine machine : deployment.machines()) {
+      machine.slowDisk(0);
+      machine.slowCpu(0);
+      machine.slowFsync(0);
+    }
     for (SimMachine machine : failingDisks) {
       machine.disk().full(false);
       machine.disk().failSyncs(0);
@@ -343,7 +375,7 @@ final class FaultRound {
     List<SimMachine> minority = new ArrayList<>(sentinels.stream().filter(lost::contains).toList());
     boolean otherShardLost =
         lost.stream().anyMatch(each -> !shard.contains(each) && !sentinels.contains(each));
-    if (membershipChanged || otherShardLost || minority.size() > 1) {
+    if (!hasFormed || membershipChanged || otherShardLost || minority.size() > 1) {
       return List.of();
     }
     if (minority.isEmpty() && !sentinels.isEmpty()) {

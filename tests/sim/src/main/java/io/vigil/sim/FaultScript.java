@@ -1,5 +1,6 @@
 package io.vigil.sim;
 
+import io.vigil.core.base.Rng;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -83,11 +84,36 @@ enum FaultScript {
   REJOIN("SOON LOSE_DISK LEFT 20"),
   /** The source of a slot does not hear that the target has claimed it. */
   UNHEARD_CLAIM("SOON MIGRATE_SLOT PRIMARY", "SLOT_MOVED CUT_FROM_MANAGERS PRIMARY"),
-  MIGRATION("SOON MIGRATE_SLOT PRIMARY");
+  MIGRATION("SOON MIGRATE_SLOT PRIMARY"),
+  // Only for a self-managed group.
+  /** The old primary has a fresh read lease, and misses the election that it asked for. */
+  INTERRUPTED_HANDOVER(
+      "SOON SUSPEND_WRITES PRIMARY", "NOW PLANNED_FAILOVER LEFT", "CANDIDACY ISOLATE PRIMARY"),
+  FAILED_SUCCESSOR("SOON PLANNED_FAILOVER LEFT", "CANDIDACY KILL CANDIDATE"),
+  /** The primary's name leads nowhere, and then perhaps to another node. */
+  MOVED_NODES("SOON NEW_ADDRESS PRIMARY 300", "ELECTION NEW_ADDRESS LEFT 20"),
+  /** An empty node starts where it reaches nobody. */
+  LONELY_NEWCOMER("SOON ISOLATE PRIMARY", "NOW LOSE_DISK PRIMARY 20", "LATER HEAL_NETWORK PRIMARY"),
+  /** The only node that an empty one reaches lacks committed writes. */
+  EMPTY_WITNESS("SOON CUT_FROM_PRIMARY LEFT", "SOON ISOLATE PRIMARY", "NOW LOSE_DISK RIGHT 20"),
+  FLAPPING_PRIMARY("SOON FLAP PRIMARY");
 
   final List<FaultStep> steps;
 
   FaultScript(String... steps) {
     this.steps = Stream.of(steps).map(FaultStep::parse).toList();
+  }
+
+  /** One for a self-managed group, or for the other topologies. */
+  static FaultScript draw(Rng rng, boolean group) {
+    List<FaultScript> scripts =
+        Stream.of(values())
+            .filter(each -> group ? !each.migrates() : each.compareTo(INTERRUPTED_HANDOVER) < 0)
+            .toList();
+    return scripts.get(rng.nextInt(scripts.size()));
+  }
+
+  private boolean migrates() {
+    return steps.getFirst().fault() == FaultStep.Fault.MIGRATE_SLOT;
   }
 }

@@ -1,7 +1,10 @@
 package io.vigil.sim;
 
 import io.vigil.core.base.Rng;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** One fault of a {@link StrongPlan}. It ends after its duration, or with its round. */
 record FaultStep(Moment moment, Fault fault, Target target, long durationMs) {
@@ -86,7 +89,24 @@ record FaultStep(Moment moment, Fault fault, Target target, long durationMs) {
     ADD_REPLICA,
     REPLACE_REPLICA,
     REMOVE_REPLICA,
-    MIGRATE_SLOT
+    MIGRATE_SLOT,
+    // Only for a self-managed group.
+    /** The node restarts at another IP address, under the same DNS name. */
+    NEW_ADDRESS,
+    /** The node's links go down and up again several times. */
+    FLAP,
+    SLOW_CPU,
+    SLOW_FSYNC,
+    FAIL_DNS,
+    SET_PRIORITY;
+
+    /** Those of a self-managed group, or those of the other topologies. */
+    static List<Fault> of(boolean group) {
+      Set<Fault> others = EnumSet.of(CUT_FROM_MANAGERS, LOSE_SENTINEL_FILES, MIGRATE_SLOT);
+      return Stream.of(values())
+          .filter(each -> group ? !others.contains(each) : each.compareTo(NEW_ADDRESS) < 0)
+          .toList();
+    }
   }
 
   /** Whom a fault hits. Roles are those at the start of the round. */
@@ -101,7 +121,7 @@ record FaultStep(Moment moment, Fault fault, Target target, long durationMs) {
     /** The node that last requested votes. */
     CANDIDATE,
     ANY_SERVER,
-    /** A Sentinel, or the primary of another shard. */
+    /** A Sentinel, the primary of another shard, or any node of a self-managed group. */
     MANAGER
   }
 
@@ -113,7 +133,7 @@ record FaultStep(Moment moment, Fault fault, Target target, long durationMs) {
         Moment.valueOf(fields[0]), Fault.valueOf(fields[1]), Target.valueOf(fields[2]), durationMs);
   }
 
-  static FaultStep draw(Rng rng) {
+  static FaultStep draw(Rng rng, boolean group) {
     Moment moment =
         rng.nextInt(3) == 0 ? Moment.NEXT_EVENT : Deployment.oneOf(rng, Moment.values());
     Target target = rng.nextInt(4) == 0 ? Target.ACTOR : Deployment.oneOf(rng, Target.values());
@@ -123,7 +143,24 @@ record FaultStep(Moment moment, Fault fault, Target target, long durationMs) {
           case 1 -> 100 + rng.nextInt(2_000);
           default -> WHOLE_ROUND_MS;
         };
-    return new FaultStep(moment, Deployment.oneOf(rng, Fault.values()), target, durationMs);
+    List<Fault> faults = Fault.of(group);
+    return new FaultStep(moment, faults.get(rng.nextInt(faults.size())), target, durationMs);
+  }
+
+  /** Stops or cuts off a node at a step of a group's first election. */
+  static FaultStep drawForFormation(Rng rng) {
+    Moment[] moments = {
+      Moment.NOW, Moment.CANDIDACY, Moment.VOTE, Moment.ELECTION, Moment.SYNC, Moment.NEW_VOTERS
+    };
+    Fault[] faults = {
+      Fault.KILL, Fault.POWER_OFF, Fault.POWER_OFF_ALL, Fault.LOSE_DISK, Fault.ISOLATE, Fault.PAUSE
+    };
+    Target[] targets = {Target.ACTOR, Target.CANDIDATE, Target.ANY_SERVER};
+    return new FaultStep(
+        Deployment.oneOf(rng, moments),
+        Deployment.oneOf(rng, faults),
+        Deployment.oneOf(rng, targets),
+        1 + rng.nextInt(rng.nextInt(2) == 0 ? 50 : 3_000));
   }
 
   @Override

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * Runs a {@link LivenessPlan} and checks that a connected, healthy majority serves:
@@ -16,11 +15,13 @@ import java.util.stream.Stream;
  *   <li>Writes resume within {@link LivenessPlan#boundMs}.
  *   <li>The primary that serves then keeps its place.
  *   <li>A strong group is still strong.
+ *   <li>In a self-managed group, no node that is cut off, flaps or returns deposes the primary.
  * </ul>
  */
 final class LivenessWorld {
   static final String TOO_LATE = "No write within the bound";
   static final String ENDED_STRONG_MODE = "Strong mode has ended";
+  static final String DEPOSED = "A healthy primary was deposed";
 
   private static final long START_MS = 40_000;
   private static final long POLL_MS = 100;
@@ -29,7 +30,13 @@ final class LivenessWorld {
   /** How often each outage ran, and the largest share of the bound that one took. */
   static final class Counts implements Totals<Counts> {
     private final Map<Outage, Long> outages = new EnumMap<>(Outage.class);
+    private final boolean group;
     private long worstPercent;
+
+    /** {@code group} if the runs are those of self-managed groups. */
+    Counts(boolean group) {
+      this.group = group;
+    }
 
     @Override
     public void add(Counts other) {
@@ -40,7 +47,7 @@ final class LivenessWorld {
     @Override
     public String missing() {
       return Totals.zeros(
-          Stream.of(Outage.values())
+          Outage.of(group).stream()
               .map(each -> new Count(each.name(), outages.getOrDefault(each, 0L)))
               .toArray(Count[]::new));
     }
@@ -55,18 +62,22 @@ final class LivenessWorld {
   private final LivenessPlan plan;
   private final Scenario scenario;
   private final Rng rng;
-  private final Counts counts = new Counts();
+  private final Counts counts;
   private final List<SimMachine> slowMachines = new ArrayList<>();
   private StrongDeployment deployment;
   private List<SimMachine> shard;
   private WriteProbe probe;
   private long recoveryMs;
 
+  /** Null unless the group is self-managed. */
+  private GroupOutages groupOutages;
+
   LivenessWorld(long seed, LivenessPlan plan, PlantedBug bug, boolean loud) {
     this.seed = seed;
     this.plan = plan;
     scenario = new Scenario(seed, bug, loud);
     rng = scenario.rng("liveness world");
+    counts = new Counts(plan.topology() == Topology.GROUP);
     scenario.network.backOffRetransmissions();
   }
 
@@ -90,29 +101,63 @@ final class LivenessWorld {
   private void runPlan() {
     start();
     slowDown();
-    scenario.run(rng.nextLong(2_000));
-    inject(deployment.primary(shard));
+    scenario.run(rng.nextLong(plan.outage().isPlanned() && rng.nextInt(2) == 0 ? 2 : 2_000));
+    SimMachine primary = deployment.primary(shard);
+    long epoch = epochOf(primary);
+    groupOutages = deployment instanceof SelfManagedGroup group ? new GroupOutages(group) : null;
+    inject(primary);
+    if (plan.outage().sparesPrimary()) {
+      requireUndisturbed(primary, epoch);
+    }
     long sinceMs = scenario.nowMs();
-    if (!probe.awaitWrite(plan.boundMs())) {
+    boolean resumed =
+        plan.outage().isPlanned()
+            ? probe.awaitSuccessor(primary, plan.boundMs())
+            : probe.awaitWrite(plan.boundMs());
+    if (!resumed) {
       throw new Violation(TOO_LATE + " of " + plan.boundMs() + " ms" + deployment.describe());
     }
     recoveryMs = scenario.nowMs() - sinceMs;
     counts.worstPercent = 100 * recoveryMs / plan.boundMs();
     scenario.print("--------", "writes after " + recoveryMs + " of " + plan.boundMs() + " ms");
     checkAftermath(probe.lastServer());
+    if (groupOutages != null) {
+      checkReturn(
+          probe.lastServer(), plan.outage().sparesPrimary() ? epoch : epochOf(probe.lastServer()));
+    }
   }
 
-  private void start() {
-    StrongPlan machines = plan.deployment();
-    deployment =
-        plan.cluster()
-            ? new StrongCluster(scenario, machines)
-            : new StrongGroup(scenario, machines);
+  private static long epochOf(SimMachine node) {
+    return StrongDeployment.consensus(node).view().epoch();
+  }
+
+  private void requireUndisturbed(SimMachine primary, long epoch) {
+    boolean leads = StrongDeployment.consensus(primary).leadership() != null;
+    Violation.check(leads && epochOf(primary) == epoch, DEPOSED + deployment.describe());
+  }
+
+  /** The other nodes come back and vote again, without an election. */
+  private void checkReturn(SimMachine primary, long epoch) {
+    groupOutages.repair();
+    awaitHealthy("after the repair");
+    requireUndisturbed(primary, epoch);
+  }
+
+  private void awaitHealthy(String when) {
     for (long waitedMs = 0; deployment.problem() != null; waitedMs += POLL_MS) {
-      Violation.check(waitedMs < START_MS, "Unhealthy at the start: " + deployment.problem());
+      if (waitedMs >= START_MS) {
+        throw new Violation(
+            "Unhealthy " + when + ": " + deployment.problem() + deployment.describe());
+      }
       deployment.reconcile();
       scenario.run(POLL_MS);
     }
+  }
+
+  private void start() {
+    deployment =
+        StrongDeployment.start(scenario, plan.deployment(), plan.outage() == Outage.NEW_ADDRESS);
+    awaitHealthy("at the start");
     deployment.awaitDiscovery();
     for (SimMachine sentinel : deployment.sentinels()) {
       sentinel.require("SENTINEL", "SET", SentinelGroup.NAME, "failover-timeout", "180000");
@@ -154,6 +199,7 @@ final class LivenessWorld {
         primary.kill().config(primary.config() + "\nvigil-consistency async\n").start();
         primary.slowCpu(slowMachines.contains(primary) ? plan.lagMs() : 0);
       }
+      default -> groupOutages.inject(plan.outage());
     }
   }
 

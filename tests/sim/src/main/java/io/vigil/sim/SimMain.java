@@ -23,6 +23,8 @@ import java.util.function.LongFunction;
  *
  * <p>{@code --liveness} checks that writes resume in time on slow machines and after partitions
  * ({@link LivenessWorld}). It takes {@code --bug NAME} too.
+ *
+ * <p>{@code --group} runs both of these on self-managed groups ({@link GroupSeeds}).
  */
 public final class SimMain {
   private static final String CLUSTER = "--cluster";
@@ -38,7 +40,7 @@ public final class SimMain {
     if (range == null) {
       System.err.println(
           "usage: sim [--cluster | --cluster-incidents | --strong [--async] [--bug NAME]"
-              + " | --liveness [--bug NAME]]"
+              + " | --liveness [--bug NAME] | --group [--bug NAME]]"
               + " --seeds FIRST..LAST | --hashes FIRST..LAST"
               + " | --seed N [--loud]");
       System.exit(2);
@@ -47,7 +49,9 @@ public final class SimMain {
     boolean loud = words.contains("--loud");
     boolean hashes = words.contains("--hashes");
     Summary<?> summary;
-    if (words.contains("--strong")) {
+    if (words.contains("--group")) {
+      summary = selfManaged(range[0], range[1], words);
+    } else if (words.contains("--strong")) {
       summary = strong(range[0], range[1], words);
     } else if (words.contains("--liveness")) {
       summary = liveness(range[0], range[1], words);
@@ -140,7 +144,7 @@ public final class SimMain {
               async ? StrongPlan.draw(seed).in(StrongPlan.Mode.ASYNC) : StrongPlan.draw(seed);
           return new StrongWorld(seed, plan, bug, options.contains("--loud")).run();
         };
-    StrongTotals totals = new StrongTotals();
+    StrongTotals totals = new StrongTotals(false);
     var failures = run(first, last, world, totals, options.contains("--hashes"));
     String replay = "--strong " + (async ? "--async " : "") + option(bug);
     return new Summary<>(replay, last - first + 1, totals, failures);
@@ -150,7 +154,7 @@ public final class SimMain {
   static Summary<LivenessWorld.Counts> liveness(long first, long last, List<String> options) {
     PlantedBug bug = bug(options);
     boolean loud = options.contains("--loud");
-    LivenessWorld.Counts totals = new LivenessWorld.Counts();
+    LivenessWorld.Counts totals = new LivenessWorld.Counts(false);
     var failures =
         run(
             first,
@@ -159,6 +163,21 @@ public final class SimMain {
             totals,
             options.contains("--hashes"));
     return new Summary<>("--liveness " + option(bug), last - first + 1, totals, failures);
+  }
+
+  /** Runs seeds of self-managed groups. */
+  static Summary<GroupSeeds> selfManaged(long first, long last, List<String> options) {
+    PlantedBug bug = bug(options);
+    boolean loud = options.contains("--loud");
+    GroupSeeds totals = new GroupSeeds();
+    var failures =
+        run(
+            first,
+            last,
+            seed -> GroupSeeds.run(seed, bug, loud),
+            totals,
+            options.contains("--hashes"));
+    return new Summary<>("--group " + option(bug), last - first + 1, totals, failures);
   }
 
   private static PlantedBug bug(List<String> options) {
@@ -188,7 +207,9 @@ public final class SimMain {
         System.out.printf("%d %016x %d%n", seed, outcome.traceHash(), outcome.events());
       }
       if (outcome.violation() != null) {
-        System.err.println("seed " + seed + " fails"); // A long run reports only at its end.
+        // A long run reports the details only at its end.
+        System.err.println(
+            "seed " + seed + " fails: " + outcome.violation().lines().findFirst().orElse(""));
         failures.add(outcome);
       }
     }

@@ -19,10 +19,7 @@ final class StrongCluster extends StrongDeployment {
 
   StrongCluster(Scenario scenario, StrongPlan plan) {
     super(scenario, plan);
-    boolean migrates =
-        plan.rounds().stream()
-            .flatMap(List::stream)
-            .anyMatch(step -> step.fault() == FaultStep.Fault.MIGRATE_SLOT);
+    boolean migrates = plan.has(FaultStep.Fault.MIGRATE_SLOT);
     for (int size : new int[] {plan.size(), migrates ? 3 : 1, 1}) {
       SimMachine primary = startNode();
       // Few slots keep gossip cheap.

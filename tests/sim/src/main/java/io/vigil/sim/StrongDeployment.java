@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The machines of a {@link StrongWorld} and their operator. A Sentinel group is one shard. */
+/** The machines of a {@link StrongWorld} and their operator. A group is one shard. */
 abstract class StrongDeployment {
   /** The hash tag of all keys. */
   static final String TAG = "b";
@@ -23,13 +23,22 @@ abstract class StrongDeployment {
   /** New nodes that the operator has yet to attach to their primary. */
   final List<SimMachine> joining = new ArrayList<>();
 
-  private boolean strong;
+  boolean strong;
 
   StrongDeployment(Scenario scenario, StrongPlan plan) {
     this.scenario = scenario;
     this.plan = plan;
     this.rng = scenario.rng("operator");
     this.strong = plan.mode().startsStrong();
+  }
+
+  /** Starts the machines; {@code changesAddresses} if a group must use DNS names. */
+  static StrongDeployment start(Scenario scenario, StrongPlan plan, boolean changesAddresses) {
+    return switch (plan.topology()) {
+      case SENTINEL -> new StrongGroup(scenario, plan);
+      case CLUSTER -> new StrongCluster(scenario, plan);
+      case GROUP -> new SelfManagedGroup(scenario, plan, changesAddresses);
+    };
   }
 
   /** The shard that has the keys. */

@@ -9,10 +9,10 @@ import java.util.List;
  * What a {@link StrongWorld} runs. The faults of a round overlap; then everything is repaired.
  *
  * @param size the data nodes of the group, or of the cluster's first shard
- * @param timeoutMs down-after, or the cluster's node timeout
+ * @param timeoutMs down-after, the cluster's node timeout or {@code vigil-group-timeout}
  */
 record StrongPlan(
-    boolean cluster,
+    Topology topology,
     int size,
     Storage storage,
     Mode mode,
@@ -20,14 +20,19 @@ record StrongPlan(
     List<List<FaultStep>> rounds) {
   enum Mode {
     STRONG,
-    /** Starts asynchronous and is switched under load. */
+    /** The first round does not wait for the group to form. */
+    FORMING,
+    /**
+     * Starts asynchronous and is switched under load. A self-managed group starts as one server,
+     * and its first round hits the formation.
+     */
     SWITCHED_ON,
     SWITCHED_OFF_AND_ON,
     /** The control, whose histories the checker must reject. */
     ASYNC;
 
     boolean startsStrong() {
-      return this == STRONG || this == SWITCHED_OFF_AND_ON;
+      return this == STRONG || this == FORMING || this == SWITCHED_OFF_AND_ON;
     }
   }
 
@@ -46,19 +51,55 @@ record StrongPlan(
     List<List<FaultStep>> rounds = new ArrayList<>();
     for (int left = rng.nextInt(4) == 0 ? 2 : 1; left > 0; left--) {
       boolean migrates = cluster && rng.nextInt(3) == 0;
-      FaultScript script =
-          migrates ? FaultScript.MIGRATION : Deployment.oneOf(rng, FaultScript.values());
+      FaultScript script = migrates ? FaultScript.MIGRATION : FaultScript.draw(rng, false);
       List<FaultStep> steps = new ArrayList<>(script.steps);
       for (int more = 1 + rng.nextInt(5); more > 0; more--) {
-        steps.add(FaultStep.draw(rng));
+        steps.add(FaultStep.draw(rng, false));
       }
       rounds.add(steps);
     }
-    return new StrongPlan(cluster, size, storage, mode, rng.nextInt(3) == 0 ? 1_000 : 500, rounds);
+    Topology topology = cluster ? Topology.CLUSTER : Topology.SENTINEL;
+    return new StrongPlan(topology, size, storage, mode, rng.nextInt(3) == 0 ? 1_000 : 500, rounds);
+  }
+
+  static StrongPlan drawGroup(long seed) {
+    Rng rng = Rng.stream(seed, "group plan");
+    int size = rng.nextInt(3) == 0 ? 5 : 3;
+    Mode mode =
+        switch (rng.nextInt(8)) {
+          case 0, 1 -> Mode.FORMING;
+          case 2 -> Mode.SWITCHED_ON;
+          default -> Mode.STRONG;
+        };
+    List<List<FaultStep>> rounds = new ArrayList<>();
+    for (int left = rng.nextInt(4) == 0 ? 2 : 1; left > 0; left--) {
+      boolean forms = mode != Mode.STRONG && rounds.isEmpty();
+      List<FaultStep> steps =
+          new ArrayList<>(
+              forms ? List.of(FaultStep.drawForFormation(rng)) : FaultScript.draw(rng, true).steps);
+      for (int more = 1 + rng.nextInt(5); more > 0; more--) {
+        steps.add(FaultStep.draw(rng, true));
+      }
+      rounds.add(steps);
+    }
+    long timeoutMs = rng.nextInt(3) == 0 ? 1_000 : 500;
+    return new StrongPlan(Topology.GROUP, size, Storage.AOF_ALWAYS, mode, timeoutMs, rounds);
+  }
+
+  boolean cluster() {
+    return topology == Topology.CLUSTER;
+  }
+
+  boolean group() {
+    return topology == Topology.GROUP;
+  }
+
+  boolean has(FaultStep.Fault fault) {
+    return rounds.stream().flatMap(List::stream).anyMatch(step -> step.fault() == fault);
   }
 
   StrongPlan in(Mode other) {
-    return new StrongPlan(cluster, size, storage, other, timeoutMs, rounds);
+    return new StrongPlan(topology, size, storage, other, timeoutMs, rounds);
   }
 
   /** True if a node keeps its state through a crash. */

@@ -24,6 +24,13 @@ final class StrongTotals implements Totals<StrongTotals> {
   private final Map<Counter, Long> counters = new EnumMap<>(Counter.class);
   private final Map<Fault, Long> faults = new EnumMap<>(Fault.class);
 
+  private final boolean group;
+
+  /** {@code group} if the runs are those of self-managed groups. */
+  StrongTotals(boolean group) {
+    this.group = group;
+  }
+
   void count(Counter counter, long amount) {
     counters.merge(counter, amount, Long::sum);
   }
@@ -43,8 +50,10 @@ final class StrongTotals implements Totals<StrongTotals> {
     return Totals.zeros(
         Stream.concat(
                 Stream.of(Counter.values())
+                    .filter(
+                        each -> !group || (each != Counter.CLUSTERS && each != Counter.MOVED_SLOTS))
                     .map(each -> new Count(each.name(), counters.getOrDefault(each, 0L))),
-                Stream.of(Fault.values())
+                Fault.of(group).stream()
                     .map(each -> new Count(each.name(), faults.getOrDefault(each, 0L))))
             .toArray(Count[]::new));
   }

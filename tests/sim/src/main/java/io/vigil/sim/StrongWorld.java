@@ -16,11 +16,15 @@ import java.util.List;
  *   <li>The clients' history, which ends with a read of every key, is linearizable.
  *   <li>Writes succeed while only a majority is connected.
  *   <li>After the repair every node votes again, and in the end all hold the same data.
+ *   <li>A self-managed group forms only once ({@link SingleGroupCheck}).
  * </ul>
  */
 final class StrongWorld {
   private static final long RECOVERY_MS = 40_000;
   private static final long POLL_MS = 100;
+
+  /** What a self-managed group may take beyond its timeout, whatever happened before. */
+  private static final long GROUP_RECOVERY_MS = 5_000;
 
   /** Shorter than a network hop, so that a fault can fall between two messages. */
   private static final long AIM_NANOS = 100_000;
@@ -31,11 +35,14 @@ final class StrongWorld {
   private final StrongPlan plan;
   private final Scenario scenario;
   private final Rng rng;
-  private final StrongTotals totals = new StrongTotals();
+  private final StrongTotals totals;
   private StrongDeployment deployment;
   private HistoryWorkload workload;
   private FaultRound round;
   private Moment awaited;
+
+  /** True if the next round begins before the group has formed. */
+  private boolean forming;
 
   StrongWorld(long seed, StrongPlan plan, PlantedBug bug, boolean loud) {
     this.seed = seed;
@@ -43,6 +50,10 @@ final class StrongWorld {
     scenario = new Scenario(seed, bug, loud);
     rng = scenario.rng("strong world");
     scenario.clockErrorPercent = rng.nextInt(3) == 0 ? MAX_CLOCK_ERROR_PERCENT : 0;
+    totals = new StrongTotals(plan.group());
+    if (plan.group() && rng.nextInt(3) == 0) {
+      scenario.network.backOffRetransmissions();
+    }
     scenario.onLog(this::logged);
   }
 
@@ -72,11 +83,11 @@ final class StrongWorld {
   }
 
   private void runPlan() {
-    deployment =
-        plan.cluster() ? new StrongCluster(scenario, plan) : new StrongGroup(scenario, plan);
+    deployment = StrongDeployment.start(scenario, plan, plan.has(FaultStep.Fault.NEW_ADDRESS));
     workload = new HistoryWorkload(scenario, deployment);
     scenario.after(POLL_MS, this::operate);
-    awaitHealthy("start");
+    forming = plan.mode() == Mode.FORMING;
+    awaitHealthyUnlessForming("start");
     if (plan.mode() == Mode.SWITCHED_OFF_AND_ON) {
       switchMode(false);
     }
@@ -108,15 +119,17 @@ final class StrongWorld {
   private void switchMode(boolean on) {
     workload.startAt(deployment.primary(deployment.activeShard()));
     deployment.switchMode(on);
-    awaitHealthy("switch");
+    forming = plan.group();
+    awaitHealthyUnlessForming("switch");
     totals.count(Counter.MODE_SWITCHES, 1);
   }
 
   private void runRound(List<FaultStep> steps) {
     deployment.awaitDiscovery();
-    awaitHealthy("discovery");
+    awaitHealthyUnlessForming("discovery");
     List<SimMachine> shard = deployment.activeShard();
-    round = new FaultRound(deployment, workload);
+    round = new FaultRound(deployment, workload, !forming || plan.mode() == Mode.FORMING);
+    forming = false;
     workload.startAt(deployment.primary(shard));
     for (FaultStep step : steps) {
       await(step.moment());
@@ -144,8 +157,14 @@ final class StrongWorld {
   }
 
   private void requireWrite(String situation) {
-    if (!workload.canWrite(RECOVERY_MS)) {
+    if (!workload.canWrite(plan.group() ? plan.timeoutMs() + GROUP_RECOVERY_MS : RECOVERY_MS)) {
       throw new Violation("Unavailable " + situation + deployment.describe());
+    }
+  }
+
+  private void awaitHealthyUnlessForming(String event) {
+    if (!forming) {
+      awaitHealthy(event);
     }
   }
 

@@ -19,12 +19,20 @@ final class WriteProbe {
     this.deployment = deployment;
     this.scenario = deployment.scenario;
     scenario.after(0, this::attempt);
+    if (deployment.plan.group()) {
+      scenario.onLog(this::tryWinner); // Its bounds are finer than the period of the attempts.
+    }
   }
 
   /** True if a write that starts from now on is acknowledged in time. */
   boolean awaitWrite(long timeoutMs) {
     long fromMs = scenario.nowMs();
     return scenario.runUntil(timeoutMs, () -> succeededStartMs >= fromMs);
+  }
+
+  /** True if a node other than {@code former} acknowledges a write in time. */
+  boolean awaitSuccessor(SimMachine former, long timeoutMs) {
+    return scenario.runUntil(timeoutMs, () -> lastServer != former);
   }
 
   /** The node that acknowledged the latest write. */
@@ -36,6 +44,12 @@ final class WriteProbe {
     long startMs = scenario.nowMs();
     deployment.locate(host -> write(host, startMs, true));
     scenario.after(EVERY_MS, this::attempt);
+  }
+
+  private void tryWinner(SimMachine machine, String line) {
+    if (FaultStep.Moment.of(line) == FaultStep.Moment.ELECTION) {
+      write(machine.address(), scenario.nowMs(), false);
+    }
   }
 
   private void write(String host, long startMs, boolean mayFollow) {

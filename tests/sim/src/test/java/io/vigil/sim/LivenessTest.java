@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A connected, healthy majority serves in time, and does not with a safeguard switched off. */
 final class LivenessTest {
@@ -24,11 +24,11 @@ final class LivenessTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"false, LEAVING_VOTERS", "true, LEAVING_VOTERS", "false, EDITED_FILE"})
-  void anElectedNodeThatIsSetToAsyncKeepsItsGroupStrong(boolean cluster, Outage outage) {
+  @CsvSource({"SENTINEL, LEAVING_VOTERS", "CLUSTER, LEAVING_VOTERS", "SENTINEL, EDITED_FILE"})
+  void anElectedNodeThatIsSetToAsyncKeepsItsGroupStrong(Topology topology, Outage outage) {
     assertFailsOnlyWith(
         PlantedBug.LEAVING_VOTER_ENDS_STRONG_MODE,
-        new LivenessPlan(cluster, true, 3, 1_000, Slow.ALL, 0, 0, outage),
+        new LivenessPlan(topology, true, 3, 1_000, Slow.ALL, 0, 0, outage),
         LivenessWorld.ENDED_STRONG_MODE);
   }
 
@@ -36,7 +36,8 @@ final class LivenessTest {
   void dataNodesElectOnSlowDisks() {
     assertFailsOnlyWith(
         PlantedBug.ELECTION_TIMEOUTS_FIXED,
-        new LivenessPlan(false, true, 3, 10_000, Slow.DATA_NODES, 2_000, 0, Outage.CRASH),
+        new LivenessPlan(
+            Topology.SENTINEL, true, 3, 10_000, Slow.DATA_NODES, 2_000, 0, Outage.CRASH),
         LivenessWorld.TOO_LATE);
   }
 
@@ -44,7 +45,7 @@ final class LivenessTest {
   void aClusterElectsOnSlowDisks() {
     assertFailsOnlyWith(
         PlantedBug.ELECTION_TIMEOUTS_FIXED,
-        new LivenessPlan(true, false, 3, 1_000, Slow.ALL, 600, 0, Outage.CRASH),
+        new LivenessPlan(Topology.CLUSTER, false, 3, 1_000, Slow.ALL, 600, 0, Outage.CRASH),
         LivenessWorld.TOO_LATE);
   }
 
@@ -53,14 +54,21 @@ final class LivenessTest {
     assertFailsOnlyWith(
         PlantedBug.SILENT_LINK_NOT_REDIALLED,
         new LivenessPlan(
-            false, true, 3, LivenessPlan.LONG_TIMEOUT_MS, Slow.ALL, 0, 0, Outage.HEALED_PARTITION),
+            Topology.SENTINEL,
+            true,
+            3,
+            LivenessPlan.LONG_TIMEOUT_MS,
+            Slow.ALL,
+            0,
+            0,
+            Outage.HEALED_PARTITION),
         LivenessWorld.TOO_LATE);
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aCleanFailoverEndsSoonAfterTheTimeout(boolean cluster) {
-    LivenessPlan plan = new LivenessPlan(cluster, true, 3, 1_000, Slow.ALL, 0, 0, Outage.CRASH);
+  @EnumSource(names = {"SENTINEL", "CLUSTER"})
+  void aCleanFailoverEndsSoonAfterTheTimeout(Topology topology) {
+    LivenessPlan plan = new LivenessPlan(topology, true, 3, 1_000, Slow.ALL, 0, 0, Outage.CRASH);
     LivenessWorld world = new LivenessWorld(1, plan, PlantedBug.NONE, false);
     assertThat(world.run().violation()).isNull();
     assertThat(world.recoveryMs()).isLessThan(plan.timeoutMs() + 1_000);

@@ -111,7 +111,8 @@ final class StrongSimulatorTest {
   }
 
   private static StrongPlan plan(boolean cluster, Storage storage, List<FaultStep> steps) {
-    return new StrongPlan(cluster, 3, storage, Mode.STRONG, 500, List.of(steps));
+    Topology topology = cluster ? Topology.CLUSTER : Topology.SENTINEL;
+    return new StrongPlan(topology, 3, storage, Mode.STRONG, 500, List.of(steps));
   }
 
   private static Outcome<StrongTotals> run(long seed, StrongPlan plan, PlantedBug bug) {

@@ -32,6 +32,12 @@ class ConsistencyIT {
 
   @Test
   @Tag("slow")
+  void aSelfManagedGroupIsLinearizableUnderEveryFault() throws IOException {
+    assertThat(failureOf("--group --failovers 8")).isNull();
+  }
+
+  @Test
+  @Tag("slow")
   void aClusterIsLinearizableUnderEveryFault() throws IOException {
     assertThat(failureOf("--cluster --failovers 8")).isNull();
   }
@@ -48,6 +54,7 @@ class ConsistencyIT {
         .hasMessage("--nodes requires a number from 3 to 9, not '2'");
     assertThatThrownBy(() -> Options.parse("--failovers"))
         .hasMessageContaining("--failovers requires");
+    assertThatThrownBy(() -> Options.parse("--group", "--async")).hasMessageContaining("neither");
     assertThatThrownBy(() -> Options.parse("--fast")).hasMessageContaining("'--fast'");
   }
 }

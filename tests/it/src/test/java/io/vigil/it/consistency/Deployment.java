@@ -1,6 +1,7 @@
 package io.vigil.it.consistency;
 
 import io.vigil.core.cluster.NewCluster;
+import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The processes under test: one replicated shard, and the managers that fail it over. */
@@ -23,7 +25,7 @@ final class Deployment implements AutoCloseable {
   final ProxyNetwork network = new ProxyNetwork();
   final List<Member> servers = new ArrayList<>();
 
-  /** Three Sentinels, or the single nodes of two more shards. */
+  /** Three Sentinels, or the single nodes of two more shards; none in a self-managed group. */
   final List<Member> managers = new ArrayList<>();
 
   private final Path programs;
@@ -46,13 +48,15 @@ final class Deployment implements AutoCloseable {
     for (int i = 0; i < options.nodes(); i++) {
       servers.add(newMember("vigil-server"));
     }
-    for (int i = 0; i < (options.cluster() ? 2 : 3); i++) {
+    for (int i = 0; i < (options.group() ? 0 : options.cluster() ? 2 : 3); i++) {
       managers.add(newMember(options.cluster() ? "vigil-server" : "vigil-sentinel"));
     }
     if (options.cluster()) {
       configureCluster();
-    } else {
+    } else if (options.group()) {
       configureGroup();
+    } else {
+      configureSentinels();
     }
     for (Member member : members()) {
       member.start();
@@ -91,6 +95,15 @@ final class Deployment implements AutoCloseable {
   }
 
   private void configureGroup() throws IOException {
+    String list =
+        servers.stream().map(each -> each.ip + ":" + each.port).collect(Collectors.joining(" "));
+    for (Member server : servers) {
+      server.configure(
+          "vigil-group %s\nvigil-group-timeout %d\n".formatted(list, options.downAfterMs()));
+    }
+  }
+
+  private void configureSentinels() throws IOException {
     Member primary = servers.getFirst();
     String address = primary.ip + " " + primary.port;
     for (Member server : servers) {
@@ -157,11 +170,16 @@ final class Deployment implements AutoCloseable {
     return Stream.concat(servers.stream(), managers.stream()).toList();
   }
 
+  /** Those that clients ask for the primary. */
+  List<Member> seeds() {
+    return options.group() ? servers : managers;
+  }
+
   static List<Member> except(List<Member> members, Member excluded) {
     return members.stream().filter(member -> member != excluded).toList();
   }
 
-  /** The primary according to a manager. */
+  /** The primary according to one of the {@link #seeds}. */
   Member primaryOf(Member manager) throws IOException {
     for (String line : namedPrimaries(manager)) {
       for (Member server : servers) {
@@ -182,9 +200,9 @@ final class Deployment implements AutoCloseable {
           .filter(line -> line.contains("connected 0-"))
           .toList();
     }
-    return List.of(
-        manager.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", NAME).elements().getFirst().utf8()
-            + ":");
+    return manager.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", NAME) instanceof Reply.Array address
+        ? List.of(address.elements().getFirst().utf8() + ":")
+        : List.of();
   }
 
   /** Returns the primary if all agree on it and every node votes; otherwise throws the reason. */
@@ -194,7 +212,7 @@ final class Deployment implements AutoCloseable {
         throw new IllegalStateException(member + " has exited");
       }
     }
-    Member primary = primaryOf(managers.getFirst());
+    Member primary = primaryOf(seeds().getFirst());
     Map<String, String> info = primary.info();
     expect(primary, info, "role", "master");
     if (options.strong()) {
@@ -207,7 +225,7 @@ final class Deployment implements AutoCloseable {
       expect(replica, info, "master_host", primary.ip);
       expect(replica, info, "master_link_status", "up");
     }
-    for (Member manager : managers) {
+    for (Member manager : seeds()) {
       if (primaryOf(manager) != primary) {
         throw new IOException(manager + " does not name " + primary);
       }

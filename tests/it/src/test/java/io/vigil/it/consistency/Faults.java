@@ -1,5 +1,6 @@
 package io.vigil.it.consistency;
 
+import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,11 +23,14 @@ final class Faults {
     /** SIGTERM. */
     SHUTDOWN,
     /** Kills all nodes of the shard; the primary returns last. */
-    KILL_ALL
+    KILL_ALL,
+    /** SENTINEL FAILOVER on a replica of a self-managed group. */
+    HAND_OVER
   }
 
   private static final List<Kind> QUICK =
-      List.of(Kind.STOP, Kind.PARTITION, Kind.PARTIAL_PARTITION, Kind.LAGGING_REPLICA);
+      List.of(
+          Kind.STOP, Kind.PARTITION, Kind.PARTIAL_PARTITION, Kind.LAGGING_REPLICA, Kind.HAND_OVER);
 
   private final Deployment deployment;
   private final Clients clients;
@@ -40,20 +44,29 @@ final class Faults {
 
   /** Each kind runs once, then chance takes over. It prefers those that start no process. */
   Kind choose(int round) {
-    List<Kind> kinds = List.of(Kind.values());
+    List<Kind> kinds = applicable(List.of(Kind.values()));
     if (round < kinds.size()) {
       return kinds.get(round);
     }
-    List<Kind> choices = random.nextBoolean() ? kinds : QUICK;
+    List<Kind> choices = random.nextBoolean() ? kinds : applicable(QUICK);
     return choices.get(random.nextInt(choices.size()));
   }
 
+  private List<Kind> applicable(List<Kind> kinds) {
+    Kind foreign = deployment.options.group() ? Kind.PARTIAL_PARTITION : Kind.HAND_OVER;
+    return kinds.stream().filter(kind -> kind != foreign).toList();
+  }
+
   void run(Kind kind, Member primary) throws IOException {
+    Member witness =
+        deployment.options.group()
+            ? Deployment.except(deployment.servers, primary).getLast()
+            : deployment.managers.getFirst();
     inject(kind, primary);
     if (kind != Kind.RESTART) {
       Poll.until(
           "a failover from " + primary + " after " + kind,
-          () -> deployment.primaryOf(deployment.managers.getFirst()) != primary);
+          () -> deployment.primaryOf(witness) != primary);
     }
     clients.awaitWrites();
     switch (kind) {
@@ -81,6 +94,12 @@ final class Faults {
         network.cut(List.of(primary), deployment.members());
       }
       case SHUTDOWN -> primary.shutDown();
+      case HAND_OVER ->
+          Poll.until(
+              "a hand-over to start",
+              () ->
+                  !(replicas.getFirst().call("SENTINEL", "FAILOVER", Deployment.NAME)
+                      instanceof Reply.Failure));
       case KILL_ALL -> {
         deployment.servers.forEach(Member::kill);
         for (Member replica : replicas) {
@@ -93,7 +112,7 @@ final class Faults {
   private List<Member> minority(Member primary, List<Member> replicas) {
     List<Member> side = new ArrayList<>(replicas.subList(0, replicas.size() / 2 - 1));
     side.add(primary);
-    if (!deployment.options.cluster()) {
+    if (!deployment.options.cluster() && !deployment.options.group()) {
       side.add(deployment.managers.getLast());
     }
     return side;

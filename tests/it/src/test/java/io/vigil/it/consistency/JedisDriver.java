@@ -25,7 +25,7 @@ final class JedisDriver implements Driver {
 
   JedisDriver(Deployment deployment) {
     Set<HostAndPort> seeds =
-        deployment.managers.stream()
+        deployment.seeds().stream()
             .map(each -> new HostAndPort(each.ip, each.port))
             .collect(Collectors.toSet());
     JedisClientConfig config =

@@ -42,7 +42,7 @@ final class LettuceDriver implements Driver {
     // After a reconnect, Lettuce would send the unanswered commands again.
     client.setOptions(ClientOptions.builder().autoReconnect(false).build());
     managers =
-        deployment.managers.stream()
+        deployment.seeds().stream()
             .map(
                 each ->
                     RedisURI.Builder.redis(each.ip, each.port).withTimeout(CONNECT_TIMEOUT).build())

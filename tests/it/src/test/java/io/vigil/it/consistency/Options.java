@@ -5,7 +5,13 @@ import java.util.List;
 
 /** The command line. */
 record Options(
-    boolean cluster, int nodes, int failovers, int downAfterMs, boolean strong, long seed) {
+    boolean cluster,
+    boolean group,
+    int nodes,
+    int failovers,
+    int downAfterMs,
+    boolean strong,
+    long seed) {
   static final String USAGE =
       """
       Usage: ./vigil check-consistency [OPTIONS]
@@ -14,8 +20,9 @@ record Options(
 
         --failovers N     end after the primary has changed N times (default 10)
         --cluster         use a cluster instead of Sentinels
+        --group           use a self-managed group (vigil-group) instead of Sentinels
         --nodes N         data nodes of the group, or of the tested shard (3 to 9, default 3)
-        --down-after MS   down-after-milliseconds or cluster-node-timeout (default 500)
+        --down-after MS   down-after-milliseconds, cluster-node-timeout or vigil-group-timeout (default 500)
         --async           run without strong consistency, to see the check fail
         --seed N          seed for the order of faults
 
@@ -24,6 +31,7 @@ record Options(
 
   static Options parse(String... arguments) {
     boolean cluster = false;
+    boolean group = false;
     boolean strong = true;
     int nodes = 3;
     int failovers = 10;
@@ -33,6 +41,7 @@ record Options(
       String name = rest.next();
       switch (name) {
         case "--cluster" -> cluster = true;
+        case "--group" -> group = true;
         case "--async" -> strong = false;
         case "--nodes" -> nodes = number(name, rest, 3, 9);
         case "--failovers" -> failovers = number(name, rest, 1, 10_000);
@@ -41,7 +50,10 @@ record Options(
         default -> throw new IllegalArgumentException("unknown option '" + name + "'; see --help");
       }
     }
-    return new Options(cluster, nodes, failovers, downAfterMs, strong, seed);
+    if (group && (cluster || !strong)) {
+      throw new IllegalArgumentException("--group goes with neither --cluster nor --async");
+    }
+    return new Options(cluster, group, nodes, failovers, downAfterMs, strong, seed);
   }
 
   private static int number(String name, Iterator<String> rest, int min, int max) {

@@ -1,0 +1,44 @@
+package io.vigil.sim;
+
+import io.vigil.core.base.PlantedBug;
+
+/**
+ * The seeds of a self-managed group, and their totals. Every third is a {@link LivenessWorld}, and
+ * the others are a {@link StrongWorld}.
+ */
+record GroupSeeds(StrongTotals faults, LivenessWorld.Counts outages) implements Totals<GroupSeeds> {
+  GroupSeeds() {
+    this(new StrongTotals(true), new LivenessWorld.Counts(true));
+  }
+
+  static Outcome<GroupSeeds> run(long seed, PlantedBug bug, boolean loud) {
+    GroupSeeds totals = new GroupSeeds();
+    Outcome<?> outcome;
+    if (seed % 3 == 0) {
+      var liveness = new LivenessWorld(seed, LivenessPlan.drawGroup(seed), bug, loud).run();
+      totals.outages.add(liveness.totals());
+      outcome = liveness;
+    } else {
+      var strong = new StrongWorld(seed, StrongPlan.drawGroup(seed), bug, loud).run();
+      totals.faults.add(strong.totals());
+      outcome = strong;
+    }
+    return new Outcome<>(seed, outcome.traceHash(), outcome.events(), totals, outcome.violation());
+  }
+
+  @Override
+  public void add(GroupSeeds other) {
+    faults.add(other.faults);
+    outages.add(other.outages);
+  }
+
+  @Override
+  public String missing() {
+    return (faults.missing() + " " + outages.missing()).strip();
+  }
+
+  @Override
+  public String toString() {
+    return faults + "\nOutages: " + outages;
+  }
+}

@@ -1,0 +1,192 @@
+package io.vigil.sim;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.consensus.View;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** Data nodes that have nothing but {@code vigil-group}, and their operator. */
+final class SelfManagedGroup extends StrongDeployment {
+  private static final String PORT = Integer.toString(SimMachine.SERVER_PORT);
+
+  private final List<SimMachine> nodes = new ArrayList<>();
+
+  /** The host by which the lists name each machine, by its id. */
+  private final Map<String, String> hosts = new LinkedHashMap<>();
+
+  private final List<String> removedVoters = new ArrayList<>();
+  private final List<String> vacatedAddresses = new ArrayList<>();
+  private final boolean usesNames;
+
+  /** Starts the group, or for {@link StrongPlan.Mode#SWITCHED_ON} the server that becomes one. */
+  SelfManagedGroup(Scenario scenario, StrongPlan plan, boolean needsNames) {
+    super(scenario, plan);
+    usesNames = needsNames || rng.nextInt(2) == 0;
+    shards.add(nodes);
+    SingleGroupCheck.watch(scenario);
+    for (int i = 0; i < plan.size(); i++) {
+      newHost();
+    }
+    if (plan.mode().startsStrong()) {
+      startInAnyOrder();
+    } else {
+      String id = any(List.copyOf(hosts.keySet()));
+      nodes.add(scenario.server(id, "databases 1", plan.storage().config));
+    }
+  }
+
+  private String newHost() {
+    String id = scenario.newAddress();
+    String name = "node" + id.substring(id.lastIndexOf('.') + 1) + ".sim";
+    scenario.network.name(name, id);
+    hosts.put(id, usesNames ? name : id);
+    return id;
+  }
+
+  private String config() {
+    String list =
+        hosts.values().stream().map(host -> host + ":" + PORT).collect(Collectors.joining(" "));
+    return "databases 1\nvigil-group %s\nvigil-group-timeout %d\n"
+        .formatted(list, plan.timeoutMs());
+  }
+
+  /** Returns as the last one starts, so that faults can still hit the formation. */
+  private void startInAnyOrder() {
+    int maxGapMs = any(List.of(1, 1, 50, 700));
+    for (String id : shuffled(List.copyOf(hosts.keySet()))) {
+      scenario.run(nodes.isEmpty() ? 0 : rng.nextInt(maxGapMs));
+      SimMachine single = scenario.machineAt(id);
+      if (single == null) {
+        nodes.add(scenario.server(id, config()));
+      } else {
+        single.kill().config(single.config() + config()).start();
+      }
+    }
+  }
+
+  /** The single server gets the group's line, and the others start empty. */
+  @Override
+  void switchMode(boolean on) {
+    if (!on) {
+      throw new IllegalArgumentException("A group is always strong");
+    }
+    scenario.run(200);
+    strong = true;
+    startInAnyOrder();
+  }
+
+  @Override
+  List<SimMachine> activeShard() {
+    return nodes;
+  }
+
+  @Override
+  List<SimMachine> managers(List<SimMachine> shard) {
+    return List.of();
+  }
+
+  @Override
+  List<SimMachine> sentinels() {
+    return List.of();
+  }
+
+  /** Reads what a node would reply to a Sentinel client, which saves a connection. */
+  @Override
+  void locate(Consumer<String> found) {
+    SimMachine asked = any(nodes);
+    if (!strong) {
+      found.accept(asked.address());
+    } else if (asked.isAlive() && !asked.isPaused() && asked.node().group().primary() != null) {
+      found.accept(asked.node().group().primary().host());
+    }
+  }
+
+  @Override
+  void addReplica(List<SimMachine> shard) {
+    String id = newHost();
+    nodes.add(scenario.server(id, config()));
+    joining.add(nodes.getLast());
+  }
+
+  @Override
+  void remove(SimMachine server, boolean replaced) {
+    nodes.remove(server);
+    joining.remove(server);
+    removedVoters.add(hosts.remove(server.id()) + ":" + PORT);
+  }
+
+  @Override
+  void loseDisk(SimMachine machine) {
+    machine.wipe();
+  }
+
+  /** Moves a stopped node, perhaps to an address that another node has had. */
+  void changeAddress(SimMachine machine) {
+    String former = machine.address();
+    boolean reuses = !vacatedAddresses.isEmpty() && rng.nextInt(2) == 0;
+    machine.moveTo(reuses ? vacatedAddresses.removeFirst() : scenario.newAddress());
+    vacatedAddresses.add(former);
+  }
+
+  @Override
+  void plannedFailover(SimMachine replica) {
+    SimMachine primary = primary(nodes);
+    switch (rng.nextInt(4)) {
+      case 0 -> send(primary, "FAILOVER", "TIMEOUT", "1000");
+      case 1 ->
+          send(primary, "FAILOVER", "TO", hosts.get(replica.id()), PORT, "TIMEOUT", "100", "FORCE");
+      default -> send(any(nodes), "SENTINEL", "FAILOVER", SentinelGroup.NAME);
+    }
+  }
+
+  @Override
+  void forcePromotion(SimMachine replica) {
+    if (rng.nextInt(2) == 0) {
+      send(replica, "REPLICAOF", "NO", "ONE");
+    } else {
+      send(replica, "REPLICAOF", any(nodes).address(), PORT);
+    }
+  }
+
+  @Override
+  void reconcile() {
+    SimMachine primary = primary(nodes);
+    for (View.Voter voter : consensus(primary).view().voters()) {
+      if (removedVoters.contains(voter.name())) {
+        send(primary, "CONSISTENCY", "REMOVE", voter.id());
+      }
+    }
+  }
+
+  @Override
+  String managerProblem() {
+    SimMachine primary = primary(nodes);
+    for (SimMachine node : strong ? nodes : List.<SimMachine>of()) {
+      Address named = node.node().group().primary();
+      if (named == null || scenario.machineAt(named.host()) != primary) {
+        return node + " names " + named + " instead of " + primary;
+      }
+    }
+    return null;
+  }
+
+  @Override
+  void awaitDiscovery() {
+    joining.clear();
+  }
+
+  @Override
+  String describe() {
+    StringBuilder text = new StringBuilder(super.describe());
+    for (SimMachine node : nodes) {
+      if (node.isAlive() && node.node().group() != null) {
+        text.append("\n    " + node + " waits for: " + node.node().group().waitingFor());
+      }
+    }
+    return text.toString();
+  }
+}
