@@ -63,6 +63,7 @@ public final class ConfigLoader {
   private final List<SentinelLine> sentinelLines = new ArrayList<>();
   private final Map<Directive, Place> lastSet = new LinkedHashMap<>();
   private String fileText = "";
+  private List<String> groupWarnings = List.of();
   private int depth;
   private boolean skipsInvalidLines;
 
@@ -137,6 +138,11 @@ public final class ConfigLoader {
   /** The decoded text of the file that was loaded, without what it includes. */
   public String fileText() {
     return fileText;
+  }
+
+  /** What is doubtful about a self-managed group's settings; for the log, once it is open. */
+  public List<String> groupWarnings() {
+    return groupWarnings;
   }
 
   public List<Renaming> renamings() {
@@ -375,6 +381,15 @@ public final class ConfigLoader {
   }
 
   private void checkWhole() throws ConfigError {
+    if (settings.vigilGroup.isSet()) {
+      if (sentinel) {
+        throw fatal(
+            lastSet.get(settings.vigilGroup),
+            "vigil-group is for data nodes, which then need no Sentinel. Start vigil-server with"
+                + " it, or remove the line.");
+      }
+      groupWarnings = new GroupSettings(settings, lastSet).apply();
+    }
     for (Directive directive : settings.all()) {
       String why = directive.unavailable();
       if (why != null) {

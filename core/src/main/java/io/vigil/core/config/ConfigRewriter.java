@@ -85,7 +85,7 @@ public final class ConfigRewriter {
         file.processed(directive.name());
       } else if (directive != registry.settings().preloadFile) {
         // A preload-file argument, once in the file, would restore the backup at every start.
-        directive.rewrite(file);
+        directive.rewriteUnlessImplied(file);
       }
     }
     for (Contributor contributor : contributors) {

@@ -1,6 +1,8 @@
 package io.vigil.core.config;
 
+import io.vigil.core.base.Invariant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -46,6 +48,8 @@ public abstract sealed class Directive
   private final java.util.EnumSet<Rule> rules = java.util.EnumSet.noneOf(Rule.class);
   private String alias;
   private Supplier<String> unavailable = () -> null;
+  private String implied;
+  private boolean hasOwnLine;
 
   Directive(String name) {
     this.name = name;
@@ -76,6 +80,41 @@ public abstract sealed class Directive
   /** Declares when the current value asks for what this version does not have. */
   void setUnavailable(Supplier<String> check) {
     unavailable = check;
+  }
+
+  /** As {@link #setUnavailable}, after the checks that the directive already has. */
+  void addUnavailable(Supplier<String> check) {
+    Supplier<String> earlier = unavailable;
+    unavailable = () -> Optional.ofNullable(earlier.get()).orElseGet(check);
+  }
+
+  /**
+   * Makes {@code word} the default, because another directive implies it.
+   *
+   * @param stated whether the configuration has a line for this one, which then stays in force
+   */
+  void imply(String word, boolean stated) {
+    implied = word;
+    hasOwnLine = stated;
+    if (!stated) {
+      Invariant.check(assign(List.of(word)) == null, "an implied value is invalid");
+    }
+  }
+
+  /** True if the value comes from another directive, and not from a line of its own. */
+  public boolean isImplied() {
+    return !hasOwnLine && text().equals(implied);
+  }
+
+  /** As {@link #rewrite}, but an implied value counts as the default. */
+  final void rewriteUnlessImplied(ConfigFile file) {
+    if (implied == null) {
+      rewrite(file);
+    } else if (isImplied()) {
+      file.processed(name);
+    } else {
+      file.put(name, name + " " + text(), !text().equals(implied));
+    }
   }
 
   /** Why the current value cannot be honoured by this version, or null when it can. */

@@ -6,10 +6,12 @@ import java.util.List;
 
 /** {@code vigil-group <host:port> ...}: the nodes of a self-managed group, this one included. */
 public final class GroupList extends Directive {
+  private static final String HOST_AND_PORT = "([\\w.-]+|\\[[\\w.%-]*:[\\w.:%-]+]):\\d+";
+
   private List<Address> addresses = List.of();
 
-  GroupList() {
-    super("vigil-group");
+  GroupList(String name) {
+    super(name);
     add(Rule.MULTIPLE);
     add(Rule.IMMUTABLE);
   }
@@ -23,6 +25,12 @@ public final class GroupList extends Directive {
     return !addresses.isEmpty();
   }
 
+  /** Tools pass all of CONFIG GET * to CONFIG SET, except the immutable names that they know. */
+  @Override
+  boolean has(Rule rule) {
+    return rule == Rule.HIDDEN ? !isSet() : super.has(rule);
+  }
+
   @Override
   public String text() {
     return String.join(" ", addresses.stream().map(Address::joined).toList());
@@ -30,22 +38,50 @@ public final class GroupList extends Directive {
 
   @Override
   String assign(List<String> words) {
+    if (words.isEmpty()) {
+      return "vigil-group needs the host:port of every node, this one included.";
+    }
     List<Address> parsed = new ArrayList<>();
     for (String word : String.join(" ", words).split(" ", -1)) {
       if (word.isEmpty()) {
         continue;
       }
-      Address address = Address.parse(word);
-      if (address == null || !address.host().matches("[A-Za-z0-9.:%_-]+")) {
-        return "'" + word + "' is not host:port. Separate the addresses with spaces only.";
+      String problem = problem(word, parsed);
+      if (problem != null) {
+        return "'" + word + "' " + problem;
       }
-      if (parsed.contains(address)) {
-        return "'" + word + "' is listed twice.";
-      }
-      parsed.add(address);
+      parsed.add(Address.parse(word));
     }
     addresses = List.copyOf(parsed);
     return null;
+  }
+
+  private static String problem(String word, List<Address> earlier) {
+    if (word.contains(",") || word.contains(";")) {
+      return "is not host:port. Separate the addresses with spaces only.";
+    }
+    Address address = Address.parse(word);
+    if (address == null || !word.matches(HOST_AND_PORT)) {
+      return "is not host:port. Write each node like db1:6379, 10.0.0.1:6379 or [fd00::1]:6379.";
+    }
+    if (address.host().matches("0\\.0\\.0\\.0|[0:]+")) {
+      return "names no machine. List the address at which the other nodes reach it.";
+    }
+    if (earlier.stream().anyMatch(each -> each.joined().equalsIgnoreCase(address.joined()))) {
+      return "is listed twice. Give each node its own host or port.";
+    }
+    if (!earlier.isEmpty() && isLoopback(earlier.getFirst().host()) != isLoopback(address.host())) {
+      return "and '"
+          + earlier.getFirst().joined()
+          + "' mix loopback with other addresses. All nodes share one list, so name each as the"
+          + " others reach it.";
+    }
+    return null;
+  }
+
+  /** Goes by the text alone: names may not resolve yet when the configuration is read. */
+  static boolean isLoopback(String host) {
+    return host.matches("(?i)127(\\.\\d+){3}|[0:]*:0*1|(.*\\.)?localhost");
   }
 
   @Override

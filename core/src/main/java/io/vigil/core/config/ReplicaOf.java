@@ -9,6 +9,7 @@ public final class ReplicaOf extends Directive {
   private final FlagDirective clusterEnabled;
   private String host;
   private int port;
+  private boolean keptOutOfFile;
 
   ReplicaOf(FlagDirective clusterEnabled) {
     super("replicaof");
@@ -31,6 +32,11 @@ public final class ReplicaOf extends Directive {
   public void adjust(String newHost, int newPort) {
     host = newHost;
     port = newPort;
+  }
+
+  /** The nodes of a self-managed group find their primary anew at each start. */
+  public void keepOutOfFile(boolean kept) {
+    keptOutOfFile = kept;
   }
 
   @Override
@@ -69,7 +75,7 @@ public final class ReplicaOf extends Directive {
   @Override
   void rewrite(ConfigFile file) {
     // Whom a node of a cluster follows stands in the file of the cluster.
-    if (host == null || clusterEnabled.get()) {
+    if (host == null || clusterEnabled.get() || keptOutOfFile) {
       file.processed(name());
     } else {
       file.put(name(), name() + " " + Quote.ifNeeded(host) + " " + port, true);

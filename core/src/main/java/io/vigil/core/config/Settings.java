@@ -492,10 +492,11 @@ public final class Settings {
    * The nodes of a self-managed group as host:port, this one included. They elect their primary
    * without Sentinels.
    */
-  public final GroupList vigilGroup = declare(new GroupList());
+  public final GroupList vigilGroup = declare(new GroupList("vigil-group"));
 
   /** The name by which Sentinel clients ask a self-managed group for its primary. */
-  public final TextDirective vigilGroupName = text("vigil-group-name", "mymaster");
+  public final TextDirective vigilGroupName =
+      text("vigil-group-name", "mymaster").check(TextRules::groupName);
 
   /** Milliseconds of silence after which a self-managed group replaces its primary. */
   public final NumberDirective vigilGroupTimeoutMs =

@@ -149,4 +149,11 @@ final class TextRules {
         ? null
         : "Invalid IPv6 address";
   }
+
+  /** The name is a field of events that are split at spaces. */
+  static String groupName(String name) {
+    return name.matches("[^\\x00-\\x20\\x7f]+")
+        ? null
+        : "the name must be one word, without spaces";
+  }
 }

@@ -124,6 +124,7 @@ final class NodeSettings {
 
   private void followSingleDirectives(ConfigRegistry registry) {
     registry.afterChange("requirepass", node.access()::applyRequiredPassword);
+    follow(registry, this::applyCredentials, new String[] {"requirepass"});
     registry.afterChange("import-mode", node.roleEffects::apply);
     registry.afterChange("aof-disable-auto-gc", node.aof::deleteHistory);
     registry.onChange("appendonly", this::applyAppendOnly);
@@ -282,8 +283,7 @@ final class NodeSettings {
     replication.minReplicasToWrite = settings.minReplicasToWrite.getInt();
     replication.minReplicasToAnswer = settings.vigilMinReplicasToAnswer.getInt();
     replication.minReplicasMaxLagSeconds = settings.minReplicasMaxLagSeconds.getInt();
-    replication.primaryCredentials =
-        new Credentials(settings.masterUser.orNull(), settings.masterAuth.orNull());
+    applyCredentials();
     replication.announcedAddress = settings.replicaAnnounceIp.get();
     replication.bindSourceAddress = settings.bindSourceAddr.orNull();
     replication.replicaPriority = settings.replicaPriority.getInt();
@@ -298,6 +298,13 @@ final class NodeSettings {
     clients.backlogBytes = settings.replBacklogBytes.get();
     node.stream.backlogBytes(settings.replBacklogBytes.get());
     applyPort();
+  }
+
+  /** The nodes of a self-managed group share {@code requirepass}. */
+  private void applyCredentials() {
+    Credentials own = new Credentials(settings.masterUser.orNull(), settings.masterAuth.orNull());
+    replication.primaryCredentials =
+        settings.vigilGroup.isSet() ? own.orPassword(settings.requirePass.orNull()) : own;
   }
 
   /**

@@ -31,6 +31,7 @@ public final class ServedNode implements Served {
    */
   public ServedNode(Env env, StartedFrom from) throws ConfigError {
     this.from = from;
+    from.loader().groupWarnings().forEach(env.log()::warning);
     long tableBytes =
         Math.max(0, from.registry().settings().databases.get() - FREE_DATABASES) * DATABASE_BYTES;
     if (tableBytes > env.host().dataLimitBytes() / 4 * 3) {

@@ -133,7 +133,9 @@ public final class DataLoader {
             done.accept(facts == null ? null : facts.position());
           }
         };
-    if (settings.appendOnly.get()) {
+    if (settings.vigilGroup.isSet()) {
+      new GroupFiles(env, settings, aof, this).load(!isReplica && !owner.isVoter(), rdbOwner, done);
+    } else if (settings.appendOnly.get()) {
       appendOnly().run(done, rdbOwner);
     } else if (appendOnly().findFiles(rdbOwner)) {
       loadRdb(persistence.settings().dataFileName, isReplica, rdbOwner);
@@ -178,7 +180,7 @@ public final class DataLoader {
         env, settings, aof, loading, unlisted(), (files, owner) -> aofLoad(files, false, owner));
   }
 
-  private UnlistedFiles unlisted() {
+  UnlistedFiles unlisted() {
     return new UnlistedFiles(env.disk(), persistence.settings().types);
   }
 

@@ -1,0 +1,184 @@
+package io.vigil.core.config;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.config.ConfigLoader.Place;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * What {@code vigil-group} means for the other directives. It fixes the values that the group's
+ * safety rests on, and changes the defaults of a few more. A contradiction is refused at the start
+ * and by CONFIG SET.
+ */
+final class GroupSettings {
+  private static final int NODES_TO_SURVIVE_A_FAILURE = 3;
+
+  private static final String FSYNCS = "fsyncs every write to an AOF before it replies";
+
+  private final Settings settings;
+  private final GroupList list;
+  private final Map<Directive, Place> stated;
+  private final List<String> warnings = new ArrayList<>();
+
+  /** {@code stated} has the last line of each directive that the configuration mentions. */
+  GroupSettings(Settings settings, Map<Directive, Place> stated) {
+    this.settings = settings;
+    this.list = settings.vigilGroup;
+    this.stated = stated;
+  }
+
+  /** Runs once the whole configuration is read. Returns the warnings for the log. */
+  List<String> apply() {
+    overruleRedisDefault(settings.appendOnly, "no", "yes");
+    overruleRedisDefault(settings.appendFsync, "everysec", "always");
+    require(settings.appendOnly, "yes", FSYNCS);
+    require(settings.appendFsync, "always", FSYNCS);
+    require(settings.noAppendfsyncOnRewrite, "no", FSYNCS);
+    require(settings.vigilConsistency, "strong", "is always strongly consistent");
+    require(settings.clusterEnabled, "no", "has no shards and elects its own primary");
+    require(settings.vigilMinSentinelsToWrite, "0", "has no Sentinels");
+    suggest(settings.vigilHandOverAtShutdown, "yes");
+    suggest(settings.vigilRedisVersion, "8");
+    settings.replicaOf.keepOutOfFile(settings.replicaOf.host() == null);
+    applyPorts();
+    checkReach();
+    if (list.get().size() < NODES_TO_SURVIVE_A_FAILURE) {
+      warnings.add(
+          "vigil-group lists only "
+              + list.text()
+              + ", and a group of fewer than three stops when a node fails. List all nodes on one"
+              + " line.");
+    }
+    return warnings;
+  }
+
+  /** A stock redis.conf spells these out, so in a file they need not be the user's choice. */
+  private void overruleRedisDefault(Directive directive, String redisDefault, String value) {
+    Place place = stated.get(directive);
+    if (place != null && place.file() != null && directive.text().equals(redisDefault)) {
+      stated.remove(directive);
+      warnings.add(
+          "Ignoring '"
+              + place.line()
+              + "' in line "
+              + place.number()
+              + " of "
+              + place.file()
+              + ": a vigil-group "
+              + FSYNCS
+              + ", so it uses '"
+              + directive.name()
+              + " "
+              + value
+              + "'. Remove the line.");
+    }
+  }
+
+  private void suggest(Directive directive, String value) {
+    directive.imply(value, stated.containsKey(directive));
+  }
+
+  private void require(Directive directive, String value, String because) {
+    suggest(directive, value);
+    refuse(
+        directive,
+        () -> !directive.text().equals(value),
+        () ->
+            "'"
+                + directive.name()
+                + " "
+                + directive.text()
+                + "' contradicts vigil-group, which "
+                + because
+                + ". Leave "
+                + directive.name()
+                + " unset.");
+  }
+
+  private static void refuse(Directive directive, BooleanSupplier wrong, Supplier<String> why) {
+    directive.addUnavailable(() -> wrong.getAsBoolean() ? why.get() : null);
+  }
+
+  /** The listed ports may be forwarded ones, so only a clear mismatch is an error. */
+  private void applyPorts() {
+    if (settings.tlsPort.get() == 0) {
+      int first = list.get().getFirst().port();
+      if (list.get().stream().allMatch(each -> each.port() == first)) {
+        suggest(settings.port, Integer.toString(first));
+      }
+    } else {
+      suggest(settings.tlsReplication, namesOnly(settings.port, settings.tlsPort) ? "no" : "yes");
+    }
+    refuse(
+        settings.port,
+        () -> settings.linkPort() == 0,
+        () ->
+            "The nodes of a vigil-group connect to each other's client port, but this node has none"
+                + " for them. Set port, or tls-port without 'tls-replication no'.");
+    refuse(
+        settings.tlsReplication,
+        () ->
+            settings.tlsReplication.get()
+                ? namesOnly(settings.port, settings.tlsPort)
+                : namesOnly(settings.tlsPort, settings.port),
+        () ->
+            "'tls-replication "
+                + settings.tlsReplication.text()
+                + "' contradicts vigil-group, which lists the port "
+                + (settings.tlsReplication.get() ? "without" : "with")
+                + " TLS. Leave tls-replication unset, and list tls-port to encrypt the links"
+                + " between the nodes.");
+  }
+
+  private boolean namesOnly(NumberDirective port, NumberDirective other) {
+    return isListed(port) && !isListed(other);
+  }
+
+  private boolean isListed(NumberDirective port) {
+    return list.get().stream().anyMatch(each -> each.port() == port.get());
+  }
+
+  private void checkReach() {
+    Address first = list.get().getFirst();
+    if (GroupList.isLoopback(first.host())) {
+      return;
+    }
+    String remedy =
+        " Set the same requirepass on all nodes, or with ACL users masteruser and masterauth.";
+    refuse(
+        list,
+        () -> isOpen() && settings.protectedMode.get(),
+        () ->
+            "vigil-group lists addresses beyond loopback, which needs a password: without one,"
+                + " protected mode refuses the other nodes."
+                + remedy);
+    if (!listensBeyondLoopback()) {
+      warnings.add(
+          "'bind "
+              + settings.bindAddresses.text()
+              + "' lets no other machine connect, but vigil-group lists "
+              + first.joined()
+              + ". Add this machine's address to bind, or remove the line.");
+    } else if (isOpen() && !settings.protectedMode.get()) {
+      warnings.add(
+          "WARNING: this vigil-group has no password and protected mode is off, so anyone who can"
+              + " reach a node controls the group."
+              + remedy);
+    }
+  }
+
+  private boolean isOpen() {
+    boolean hasUsers = settings.aclFile.isSet() || !settings.userLines.isEmpty();
+    return listensBeyondLoopback()
+        && !settings.requirePass.isSet()
+        && !(hasUsers && settings.masterAuth.isSet());
+  }
+
+  private boolean listensBeyondLoopback() {
+    return settings.bindAddresses.get().stream()
+        .anyMatch(each -> !GroupList.isLoopback(each.replaceFirst("^-", "")));
+  }
+}

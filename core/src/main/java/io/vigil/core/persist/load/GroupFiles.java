@@ -1,0 +1,91 @@
+package io.vigil.core.persist.load;
+
+import io.vigil.core.config.Settings;
+import io.vigil.core.env.Env;
+import io.vigil.core.persist.aof.AofScan;
+import io.vigil.core.persist.aof.AppendOnlyFile;
+import io.vigil.core.persist.aof.Manifest;
+import io.vigil.core.persist.store.FileFacts;
+import io.vigil.core.propagation.Position;
+import java.io.IOException;
+import java.util.function.Consumer;
+
+/**
+ * Loads the files of a node with {@code vigil-group}. That line turns the AOF on, so unlike {@code
+ * appendonly yes} it must not hide the RDB file of a server that has had no AOF.
+ */
+record GroupFiles(Env env, Settings settings, AppendOnlyFile aof, DataLoader loader) {
+
+  /**
+   * @param onlyCopy false if this node has been a voter, or gets its data from a primary anyway
+   */
+  void load(boolean onlyCopy, DataFileLoad.Owner owner, Consumer<Position> done) {
+    String rdb = settings.dbFilename.get();
+    try {
+      if (env.disk().exists(rdb) && !hasAof()) {
+        loader.loadRdb(rdb, true, converting(owner));
+        return;
+      }
+      boolean mayHideRdb =
+          onlyCopy
+              && settings.appendOnly.isImplied()
+              && env.disk().exists(rdb)
+              && loader.unlisted().holdsData(rdb);
+      loader.appendOnly().run(mayHideRdb ? unlessForeign(done) : done, owner);
+    } catch (IOException e) {
+      stop("Fatal error: can't read the data directory: " + e.getMessage());
+    }
+  }
+
+  private boolean hasAof() throws IOException {
+    return env.disk().exists(aof.files().manifestPath())
+        || env.disk().exists(settings.appendFilename.get())
+        || !aof.files().find().isEmpty();
+  }
+
+  private DataFileLoad.Owner converting(DataFileLoad.Owner owner) {
+    return new DataFileLoad.Owner() {
+      @Override
+      public boolean recoversFromDamage() {
+        return owner.recoversFromDamage();
+      }
+
+      @Override
+      public void loaded(FileFacts facts) {
+        env.log().notice("Writing the data of " + settings.dbFilename.get() + " to a new AOF.");
+        try {
+          aof.start(Manifest.EMPTY, 0, 0, AofScan.Verdict.unchecked(0));
+        } catch (IOException e) {
+          stop("Can't open or create the append-only file: " + e.getMessage());
+          return;
+        }
+        owner.loaded(facts);
+      }
+    };
+  }
+
+  /** An AOF that no group has written may be the leftover of a time long before the RDB file. */
+  private Consumer<Position> unlessForeign(Consumer<Position> done) {
+    return position -> {
+      if (position != null && !position.view().isEmpty()) {
+        done.accept(position);
+        return;
+      }
+      String rdb = settings.dbFilename.get();
+      stop(
+          "Fatal error: this server has both "
+              + rdb
+              + " and an AOF, and vigil-group cannot tell which is current. Set 'appendonly yes' to"
+              + " load the AOF, or move "
+              + aof.files().directory()
+              + " away to load "
+              + rdb
+              + ".");
+    };
+  }
+
+  private void stop(String reason) {
+    env.log().warning(reason);
+    env.host().exit(1);
+  }
+}
