@@ -503,6 +503,12 @@ public final class Settings {
       number("vigil-group-timeout", 100, 3_600_000, 1000);
 
   /**
+   * Whether the primary of a self-managed group hands over to a node with a better {@code
+   * replica-priority} once that has been in sync for 10 seconds.
+   */
+  public final FlagDirective vigilGroupFailback = flag("vigil-group-failback", false);
+
+  /**
    * Whose encoding of hash field TTLs is used in RDB files, the AOF base and DUMP payloads. Vigil
    * reads both.
    */

@@ -55,6 +55,9 @@ public final class Consensus {
   private Tail tail = Tail.INHERITED;
   private View view = View.NONE;
 
+  /** The last view of the latest epoch that this node has served and given up. */
+  private View resigned = View.NONE;
+
   // Derived from the view, and read on the command path.
   private String storedView = "";
   private boolean isVoter;
@@ -349,6 +352,7 @@ public final class Consensus {
             + flag(Status.FORMED, view.isFormed() || lostView)
             + flag(Status.COMPLETE, log.isIntact() && !voter.floor().isAfter(held))
             + flag(Status.LEADING, state instanceof Leader)
+            + flag(Status.RESIGNED, hasResigned(held.max(voter.floor()).epoch()))
             + flag(Status.NEW, knowsNewWinner())
             + flag(Status.REQUESTING, state instanceof Candidate each && each.isRequesting())
             + flag(Status.BUSY, !granted && (ballot.isPending() || isElecting()))
@@ -363,6 +367,12 @@ public final class Consensus {
         held.max(voter.floor()),
         handshakes.leaseMs(),
         flags);
+  }
+
+  private boolean hasResigned(long epoch) {
+    return resigned.isActive()
+        && resigned.epoch() == epoch
+        && resigned.group().equals(view.group());
   }
 
   boolean knowsNewWinner() {
@@ -639,7 +649,8 @@ public final class Consensus {
   }
 
   void stepDown(String reason) {
-    if (state instanceof Leader) {
+    if (state instanceof Leader leader) {
+      resigned = leader.leadership.isEstablished() ? view : resigned;
       env.log().notice("This node no longer leads epoch " + view.epoch() + ": " + reason + ".");
       log.abandonOutput("the epoch ended before its replies were committed");
       become(follower);

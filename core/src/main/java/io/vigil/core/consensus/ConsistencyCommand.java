@@ -10,6 +10,7 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import java.util.ArrayList;
 import java.util.List;
 
 /** CONSISTENCY: the two decisions that strong mode leaves to the operator. */
@@ -18,8 +19,9 @@ public final class ConsistencyCommand {
       List.of(
           "ACCEPT-LOSS",
           "    Make this node the primary and only voter. Writes that it lacks are lost.",
-          "REMOVE <voter>",
-          "    Remove a voter that is gone for good, by its id or name in INFO replication.");
+          "REMOVE <voter> [<voter> ...]",
+          "    Remove a voter that is gone for good, by its id or name in INFO replication.",
+          "    With vigil-group, remove any number of nodes, also running ones.");
 
   private final Consensus node;
 
@@ -38,9 +40,9 @@ public final class ConsistencyCommand {
                 .flags(CommandFlag.LOADING, CommandFlag.STALE)
                 .summary("Lists the subcommands.")
                 .handler((Invocation in) -> Help.reply(in, HELP)),
-            change("remove", 3)
-                .arguments(arg("voter", STRING))
-                .summary("Removes an offline voter.")
+            change("remove", -3)
+                .arguments(arg("voter", STRING).multiple())
+                .summary("Removes an offline voter, or any nodes of a self-managed group.")
                 .handler(this::remove));
   }
 
@@ -79,7 +81,19 @@ public final class ConsistencyCommand {
       throw new CommandError(
           "ERR Only the elected primary of a strongly consistent group can remove a voter");
     }
-    String wanted = in.text(2);
+    View next =
+        node.manager.keepsMembersInView()
+            ? withoutMembers(in, leadership)
+            : withoutOfflineVoter(in, leadership);
+    if (!leadership.isViewCommitted()) {
+      throw new CommandError("TRYAGAIN The previous change of voters has not committed yet");
+    }
+    leadership.changeVoters(next);
+    node.log.holdReplyUntilCommit();
+    in.reply().ok();
+  }
+
+  private List<View.Voter> named(String wanted) {
     List<View.Voter> named =
         node.view().voters().stream()
             .filter(each -> each.id().equals(wanted) || each.name().equals(wanted))
@@ -87,8 +101,28 @@ public final class ConsistencyCommand {
     if (named.isEmpty()) {
       throw new CommandError("ERR No such voter. INFO replication lists them");
     }
+    return named;
+  }
+
+  /** {@link Membership} then takes their votes; a primary among them hands over first. */
+  private View withoutMembers(Invocation in, Leadership leadership) {
+    List<String> ids = new ArrayList<>();
+    for (int i = 2; i < in.count(); i++) {
+      named(in.text(i)).forEach(voter -> ids.add(voter.id()));
+    }
+    View next = node.view().removing(ids);
+    requireMajority(
+        next.withVoters(next.voters().stream().filter(each -> !next.isRemoved(each.id())).toList()),
+        leadership);
+    return next;
+  }
+
+  private View withoutOfflineVoter(Invocation in, Leadership leadership) {
+    if (in.count() > 3) {
+      throw new CommandError("ERR Remove one voter at a time");
+    }
     View.Voter voter =
-        named.stream()
+        named(in.text(2)).stream()
             .filter(each -> !leadership.isOnItsWay(each.id()))
             .findFirst()
             .orElseThrow(
@@ -97,14 +131,13 @@ public final class ConsistencyCommand {
                         "ERR That voter is online. Set it to vigil-consistency async, or shut it"
                             + " down first"));
     View next = node.view().without(voter);
-    if (!next.hasMajority(leadership::isOnline)) {
+    requireMajority(next, leadership);
+    return next;
+  }
+
+  private static void requireMajority(View remaining, Leadership leadership) {
+    if (!remaining.hasMajority(leadership::isOnline)) {
       throw new CommandError("ERR No majority of the remaining voters is online");
     }
-    if (!leadership.isViewCommitted()) {
-      throw new CommandError("TRYAGAIN The previous change of voters has not committed yet");
-    }
-    leadership.changeVoters(next);
-    node.log.holdReplyUntilCommit();
-    in.reply().ok();
   }
 }

@@ -31,7 +31,10 @@ public final class Leadership {
   private final long electedMs;
 
   /** Until then an earlier primary may still serve reads. */
-  private final long leaseEndsMs;
+  private long leaseEndsMs;
+
+  /** The end of the log that this node was elected with. */
+  private final View inherited;
 
   private final long markerOffset;
   private long viewOffset;
@@ -60,6 +63,7 @@ public final class Leadership {
     this.epoch = marker.epoch();
     this.electedMs = node.nowMs();
     this.leaseEndsMs = node.hasBug(PlantedBug.STRONG_LEASE_NOT_AWAITED) ? electedMs : leaseEndsMs;
+    this.inherited = node.view();
     append(marker);
     markerOffset = viewOffset;
   }
@@ -233,7 +237,21 @@ public final class Leadership {
         .removeIf(each -> !each.link().isOpen() && !node.view().contains(each.status().id()));
     followers.put(id, follower);
     indexVoters();
+    if (isResignedPredecessor(follower.status())) {
+      leaseEndsMs = electedMs;
+    }
     return null;
+  }
+
+  /**
+   * Then no lease is left. That node has outlasted those of earlier epochs, and a later one would
+   * rest on a committed marker, which the inherited log would contain.
+   */
+  private boolean isResignedPredecessor(Status follower) {
+    return follower.has(Status.RESIGNED)
+        && inherited.isActive()
+        && follower.group().equals(inherited.group())
+        && follower.position().epoch() == inherited.epoch();
   }
 
   Collection<AttachedReplica> followers() {

@@ -63,6 +63,14 @@ public interface Manager {
   /** True if the operator has taken the voter of this name out of the group. */
   boolean hasLeft(String name);
 
+  /**
+   * True if the view is the only record of who belongs to the group. Silence then does not shrink
+   * it, and CONSISTENCY REMOVE also keeps a running node out.
+   */
+  default boolean keepsMembersInView() {
+    return false;
+  }
+
   /** {@link View#slots} for a group that is formed or forced now. */
   String initialSlots();
 

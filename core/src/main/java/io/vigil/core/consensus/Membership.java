@@ -57,6 +57,7 @@ final class Membership {
     }
     for (View.Voter voter : view.voters()) {
       if (hasSpareVoter()
+          && view.count(view::isRemoved) == 0
           && !leadership.isOnItsWay(voter.id())
           && leadership.silentMs(voter.id()) > node.timing.silenceMs()) {
         changes.add(view.without(voter));
@@ -77,6 +78,7 @@ final class Membership {
         members.add(follower.voter());
       }
     }
+    members.removeIf(member -> node.view().isRemoved(member.id()));
     return members;
   }
 
@@ -84,12 +86,17 @@ final class Membership {
     if (voter.id().equals(node.voter.id())) {
       return false;
     }
+    if (node.view().isRemoved(voter.id())) {
+      return true;
+    }
     if (leadership.isOnline(voter.id())) {
       return !leadership.follower(voter.id()).wantsToVote();
     }
     long silentMs = leadership.silentMs(voter.id());
     return (silentMs > node.timing.silenceMs() && node.manager.hasLeft(voter.name()))
-        || (silentMs > FORGET_AFTER_MS && node.view().voters().size() > MIN_VOTERS);
+        || (silentMs > FORGET_AFTER_MS
+            && !node.manager.keepsMembersInView()
+            && node.view().voters().size() > MIN_VOTERS);
   }
 
   /** An even number of voters tolerates no more failures than one voter less. */

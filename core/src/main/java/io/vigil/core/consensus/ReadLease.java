@@ -4,8 +4,9 @@ package io.vigil.core.consensus;
  * The time for which a primary may serve reads without asking its voters.
  *
  * <p>If an entry appended at time t commits, a majority acknowledged it after t. Any later election
- * includes one of them, which reports the rest of the lease, and the winner waits that out. The
- * lease is renewed only while reads need it, so an idle stream stays idle.
+ * includes one of them, which reports the rest of the lease, and the winner waits that out, unless
+ * its predecessor has {@link Status#RESIGNED}. The lease is renewed only while reads need it, so an
+ * idle stream stays idle.
  */
 final class ReadLease {
   static final long DURATION_MS = 200;

@@ -50,6 +50,9 @@ public record Status(
   /** It has promised its epoch to the node that asks. */
   static final char GRANTED = 'g';
 
+  /** It led its position's epoch, outlasted all earlier read leases, and has stepped down. */
+  static final char RESIGNED = 'x';
+
   private static final int FIELDS = 9;
 
   /** Returns null for malformed text. Fields that a later version appends are ignored. */

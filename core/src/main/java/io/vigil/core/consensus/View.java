@@ -16,11 +16,24 @@ import java.util.stream.Stream;
  * @param version 0 until the first entry has committed, then one more for each change
  * @param voters empty once the group has returned to asynchronous replication
  * @param slots in a cluster, which slots the shard owns; opaque here
+ * @param removed the ids that the operator has taken out of a self-managed group, oldest first.
+ *     They stop being voters one at a time, and are not added again.
  */
-public record View(String group, long epoch, long version, List<Voter> voters, String slots) {
+public record View(
+    String group,
+    long epoch,
+    long version,
+    List<Voter> voters,
+    String slots,
+    List<String> removed) {
   public static final View NONE = new View("", 0, 0, List.of(), "");
 
   private static final int FIELDS = 5;
+  private static final int MAX_REMOVED = 32;
+
+  public View(String group, long epoch, long version, List<Voter> voters, String slots) {
+    this(group, epoch, version, voters, slots, List.of());
+  }
 
   /**
    * A voting data node.
@@ -58,14 +71,19 @@ public record View(String group, long epoch, long version, List<Voter> voters, S
     }
     long epoch = Position.number(fields[1]);
     long version = Position.number(fields[2]);
+    List<String> removed =
+        fields.length == FIELDS
+            ? List.of()
+            : Stream.of(fields[FIELDS].split(",", -1)).filter(Position::isId).toList();
     return epoch < 0 || version < 0
         ? null
-        : new View(fields[0], epoch, version, List.copyOf(voters), fields[4]);
+        : new View(fields[0], epoch, version, List.copyOf(voters), fields[4], removed);
   }
 
   public String encode() {
     String list = voters.stream().map(Voter::encode).collect(Collectors.joining(","));
-    return group.isEmpty() ? "" : group + ";" + epoch + ";" + version + ";" + list + ";" + slots;
+    String end = removed.isEmpty() ? slots : slots + ";" + String.join(",", removed);
+    return group.isEmpty() ? "" : group + ";" + epoch + ";" + version + ";" + list + ";" + end;
   }
 
   /** True while the group runs in strong mode. */
@@ -117,6 +135,10 @@ public record View(String group, long epoch, long version, List<Voter> voters, S
     return count(id::equals) > 0;
   }
 
+  public boolean isRemoved(String id) {
+    return removed.contains(id);
+  }
+
   /** How many ids are voters in only one of the two views. */
   long votersChangedFrom(View other) {
     return Stream.concat(voters.stream(), other.voters.stream())
@@ -127,11 +149,11 @@ public record View(String group, long epoch, long version, List<Voter> voters, S
   }
 
   View inEpoch(long next) {
-    return new View(group, next, version, voters, slots);
+    return new View(group, next, version, voters, slots, removed);
   }
 
   View withVoters(List<Voter> next) {
-    return new View(group, epoch, version + 1, List.copyOf(next), slots);
+    return new View(group, epoch, version + 1, List.copyOf(next), slots, removed);
   }
 
   View without(Voter voter) {
@@ -139,6 +161,13 @@ public record View(String group, long epoch, long version, List<Voter> voters, S
   }
 
   View withSlots(String next) {
-    return new View(group, epoch, version == 0 ? 0 : version + 1, voters, next);
+    return new View(group, epoch, version == 0 ? 0 : version + 1, voters, next, removed);
+  }
+
+  /** Marks these ids as removed; the voters stay as they are. */
+  View removing(List<String> ids) {
+    List<String> all = Stream.concat(removed.stream(), ids.stream()).distinct().toList();
+    List<String> kept = all.subList(Math.max(0, all.size() - MAX_REMOVED), all.size());
+    return new View(group, epoch, version + 1, voters, slots, List.copyOf(kept));
   }
 }

@@ -144,6 +144,12 @@ public final class Fitness {
     }
   }
 
+  /** True if that replica has lately reported a full or failing disk. */
+  boolean isFailing(Replica replica) {
+    Report report = reports.get(replica);
+    return report != null && report.disk.equals(FAILING);
+  }
+
   private Trouble currentTrouble() {
     if (node.service.diskError() != null) {
       return Trouble.FAILING_DISK;

@@ -8,6 +8,9 @@ import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.replication.primary.Replica;
 import io.vigil.core.session.ClientPause;
 import io.vigil.core.spec.CommandError;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
 
 /**
  * FAILOVER: the role of primary changes hands with no acknowledged write lost.
@@ -17,13 +20,33 @@ import io.vigil.core.spec.CommandError;
  *                                        | time is up: abort, or by force hand over       | refused: abort
  * </pre>
  */
-final class HandOver {
+public final class HandOver {
   private static final int CHECK_MS = 100;
 
   /** A shorter TIMEOUT leaves no time to drain consumers. */
   private static final int DRAINS_FROM_MS = 1_000;
 
+  /** For how long a voter that is in sync waits for one with a better priority. */
+  private static final int PREFERENCE_MS = 200;
+
+  /** A voter acknowledges several times within this. */
+  private static final int RESPONSIVE_MS = 1_000;
+
+  /** Nobody watches a self-managed group, so its writes never pause without a limit. */
+  private static final int GROUP_TIMEOUT_MS = 5_000;
+
+  /**
+   * A voter of a self-managed group that may lead it.
+   *
+   * @param address under which the group knows it
+   * @param priority its {@code replica-priority}; the lowest is preferred
+   */
+  public record Successor(Address address, int priority) {}
+
   private final Replication node;
+
+  /** Null outside a self-managed group. */
+  private Function<String, Successor> successors;
 
   /** Writes are paused, or about to be, until a replica has everything. */
   private boolean waiting;
@@ -33,13 +56,19 @@ final class HandOver {
   private boolean force;
   private boolean bySentinel;
   private long deadlineMs;
+  private long pausedMs;
   private Timer timer;
 
   HandOver(Replication node) {
     this.node = node;
   }
 
-  boolean isActive() {
+  /** Once, in a self-managed group. Maps a voter id to null if that node must not lead. */
+  public void bind(Function<String, Successor> byVoterId) {
+    successors = byVoterId;
+  }
+
+  public boolean isActive() {
     return waiting || isHandingOver();
   }
 
@@ -54,6 +83,29 @@ final class HandOver {
   /** INFO's {@code master_failover_state}. */
   String stateName() {
     return waiting ? "waiting-for-sync" : isHandingOver() ? "failover-in-progress" : "no-failover";
+  }
+
+  /**
+   * Begins as FAILOVER does, or throws its error.
+   *
+   * @param target null for the best replica
+   * @param timeoutMs 0 for the default
+   */
+  public void request(Address target, long timeoutMs) {
+    if (target == null) {
+      request(null, 0, false, timeoutMs, false);
+    } else {
+      request(target.host(), target.port(), false, timeoutMs, false);
+    }
+  }
+
+  /** The nodes of a self-managed group that could take over and have reached {@code offset}. */
+  public List<Successor> successorsAt(long offset) {
+    return node.primary.replicas().stream()
+        .filter(each -> each.isOnline() && each.acknowledgedOffset() >= offset)
+        .filter(each -> node.nowMs() - each.lastHeardMs() < RESPONSIVE_MS && maySucceed(each))
+        .map(this::asSuccessor)
+        .toList();
   }
 
   /** Begins. {@code host} is null for any replica; {@code timeoutMs} 0 for no limit. */
@@ -83,11 +135,19 @@ final class HandOver {
       if (!target.isOnline()) {
         throw new CommandError("ERR FAILOVER target replica is not online.");
       }
-      if (!maySucceed(target)) {
+      if (!votes(target)) {
         throw new CommandError(
             "ERR FAILOVER target replica is no voter of this strongly consistent group.");
       }
+      if (!maySucceed(target)) {
+        throw new CommandError(
+            "ERR FAILOVER target replica has replica-priority 0 or a failing disk.");
+      }
       node.env.log().notice("FAILOVER requested to " + targetHost + ":" + targetPort + ".");
+    } else if (isInGroup() && successorsAt(0).isEmpty()) {
+      throw new CommandError(
+          "ERR FAILOVER requires a connected voter with a replica-priority above 0 and a working"
+              + " disk.");
     } else {
       node.env.log().notice("FAILOVER requested to any replica.");
     }
@@ -95,7 +155,8 @@ final class HandOver {
     port = targetPort;
     force = byForce;
     bySentinel = sentinel;
-    deadlineMs = timeoutMs == 0 ? Long.MAX_VALUE : node.env.clock().monotonicMs() + timeoutMs;
+    long limitMs = timeoutMs == 0 && isInGroup() ? GROUP_TIMEOUT_MS : timeoutMs;
+    deadlineMs = limitMs == 0 ? Long.MAX_VALUE : node.nowMs() + limitMs;
     waiting = true;
     if ((timeoutMs == 0 || timeoutMs >= DRAINS_FROM_MS) && node.sessions.hasConsumersToDrain()) {
       pause().drainConsumers(this::pauseWriters);
@@ -108,6 +169,7 @@ final class HandOver {
     if (!waiting) {
       return;
     }
+    pausedMs = node.nowMs();
     node.primary.askReplicasNow();
     pause().pause(ClientPause.Purpose.FAILOVER, ClientPause.Mode.WRITE, Long.MAX_VALUE);
     check();
@@ -116,6 +178,12 @@ final class HandOver {
   private Replica find(String wantedHost, int wantedPort) {
     for (Replica each : node.primary.replicas()) {
       if (each.address().equalsIgnoreCase(wantedHost) && each.listeningPort() == wantedPort) {
+        return each;
+      }
+      Address listed = votes(each) ? nameOf(each) : null;
+      if (listed != null
+          && listed.host().equalsIgnoreCase(wantedHost)
+          && listed.port() == wantedPort) {
         return each;
       }
     }
@@ -136,34 +204,66 @@ final class HandOver {
     Leadership leadership = node.consensus().leadership();
     // Replies that still wait for a majority would be lost with the role.
     boolean settled = leadership == null || leadership.committedOffset() == node.stream.offset();
-    Replica level = settled && !node.repliesAwaitFsync() ? levelReplica() : null;
+    boolean idle = !node.sessions.exclusive().isActive() && !node.repliesAwaitFsync();
+    Replica level = settled && idle ? levelReplica() : null;
     if (level == null) {
       timer = node.env.timers().schedule(CHECK_MS, this::check);
       return;
     }
-    host = level.address();
-    port = level.listeningPort();
+    aimAt(level);
     node.env.log().notice("Failover target " + host + ":" + port + " is synced, failing over.");
     handOver();
   }
 
+  /** False until the group has formed. */
+  private boolean isInGroup() {
+    return successors != null && node.consensus().view().isActive();
+  }
+
+  private Successor asSuccessor(Replica voter) {
+    return successors.apply(GroupMember.voterStatus(voter).id());
+  }
+
+  /** The voter's address in a self-managed group, or null. */
+  private Address nameOf(Replica voter) {
+    Successor successor = isInGroup() ? asSuccessor(voter) : null;
+    return successor == null ? null : successor.address();
+  }
+
+  private void aimAt(Replica target) {
+    Address listed = votes(target) ? nameOf(target) : null;
+    host = listed == null ? target.address() : listed.host();
+    port = listed == null ? target.listeningPort() : listed.port();
+  }
+
   private boolean maySucceed(Replica target) {
+    return votes(target)
+        && (!isInGroup() || (asSuccessor(target) != null && !node.fitness.isFailing(target)));
+  }
+
+  private boolean votes(Replica target) {
     Status voter = GroupMember.voterStatus(target);
     View view = node.consensus().view();
     return !view.isActive() || (voter != null && view.contains(voter.id()));
   }
 
   private Replica levelReplica() {
-    for (Replica each : node.primary.replicas()) {
-      boolean wanted = host == null || each == find(host, port);
-      if (wanted
-          && maySucceed(each)
-          && each.isOnline()
-          && each.acknowledgedOffset() == node.stream.offset()) {
-        return each;
-      }
-    }
-    return null;
+    Replica best =
+        node.primary.replicas().stream()
+            .filter(each -> host == null || each == find(host, port))
+            .filter(each -> each.isOnline() && each.acknowledgedOffset() == node.stream.offset())
+            .filter(this::maySucceed)
+            .min(Comparator.comparingInt(each -> isInGroup() ? asSuccessor(each).priority() : 0))
+            .orElse(null);
+    return best == null || awaitsBetterThan(best) ? null : best;
+  }
+
+  private boolean awaitsBetterThan(Replica level) {
+    return isInGroup()
+        && host == null
+        && node.nowMs() - pausedMs < PREFERENCE_MS
+        && successorsAt(0).stream()
+            .anyMatch(each -> each.priority() < asSuccessor(level).priority());
   }
 
   private void timeIsUp() {

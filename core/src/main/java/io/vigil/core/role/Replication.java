@@ -43,7 +43,7 @@ public final class Replication {
   public final ReplyGate gate;
   public final BacklogFile backlogFile;
 
-  final HandOver handOver = new HandOver(this);
+  public final HandOver handOver = new HandOver(this);
   final Fence fence = new Fence(this);
   final RestoreTakeover takeover = new RestoreTakeover(this);
   final RoleSwitch roleSwitch;
