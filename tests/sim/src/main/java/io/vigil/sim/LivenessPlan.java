@@ -147,10 +147,9 @@ record LivenessPlan(
     if (topology == Topology.GROUP) {
       return groupBoundMs() + slownessMs;
     }
-    long detectionMs = topology == Topology.CLUSTER ? timeoutMs * 3 / 2 : timeoutMs;
     // A partition that starts no failover leaves nothing to detect.
     boolean healed = outage == Outage.HEALED_PARTITION && timeoutMs >= LONG_TIMEOUT_MS;
-    return (healed ? 0 : detectionMs) + SLACK_MS + slownessMs;
+    return (healed ? 0 : timeoutMs) + SLACK_MS + slownessMs;
   }
 
   private long groupBoundMs() {

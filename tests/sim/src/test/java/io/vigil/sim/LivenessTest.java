@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A connected, healthy majority serves in time, and does not with a safeguard switched off. */
 final class LivenessTest {
@@ -72,6 +73,14 @@ final class LivenessTest {
     LivenessWorld world = new LivenessWorld(1, plan, PlantedBug.NONE, false);
     assertThat(world.run().violation()).isNull();
     assertThat(world.recoveryMs()).isLessThan(plan.timeoutMs() + 1_000);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void aFrozenClusterPrimaryIsReplacedSoonAfterALongNodeTimeout(long seed) {
+    LivenessPlan plan =
+        new LivenessPlan(Topology.CLUSTER, false, 3, 15_000, Slow.ALL, 0, 0, Outage.FREEZE);
+    assertThat(new LivenessWorld(seed, plan, PlantedBug.NONE, false).run().violation()).isNull();
   }
 
   private static void assertFailsOnlyWith(PlantedBug bug, LivenessPlan plan, String violation) {

@@ -24,6 +24,9 @@ public final class Heartbeat {
   /** Of so many nodes drawn by chance the one that was silent longest is pinged each second. */
   private static final int DRAWN = 5;
 
+  private static final int PRIMARY_PING_MS = 1000;
+  private static final int PING_SPACING_MS = 25;
+
   private final ClusterContext context;
   private final Bus bus;
   private final Gossip gossip;
@@ -125,17 +128,27 @@ public final class Heartbeat {
     }
   }
 
+  /**
+   * The node timeout starts with a ping, so the primaries that decide a failover ping each other
+   * sooner, whatever gossip says. Their interval grows with the cluster, which bounds the traffic.
+   */
+  private boolean isPingDue(ClusterNode node, long nowMs) {
+    boolean bothVote = node.slotCount() > 0 && context.myself().slotCount() > 0;
+    long intervalMs = Math.max(PRIMARY_PING_MS, (long) PING_SPACING_MS * context.map().count());
+    return nowMs - node.pongReceivedMs() > context.timeoutMs() / 2
+        || (bothVote && nowMs - node.dataReceivedMs() > intervalMs);
+  }
+
   /** Pings a node, or wonders why it does not answer; true when it is suspected now. */
   private boolean watch(ClusterNode node) {
     long nowMs = context.nowMs();
-    long halfMs = context.timeoutMs() / 2;
     boolean waits = node.pingSentMs() != ClusterNode.NEVER;
     long silentMs = Math.min(nowMs - node.pingSentMs(), nowMs - node.dataReceivedMs());
     if (node.hasLink() && waits && bus.outbound(node).isStale(bus.linkPolicy(), silentMs)) {
       // Perhaps it is the connection: the next one is made at the next tick.
       bus.drop(bus.outbound(node), "no answer");
     }
-    boolean old = !waits && (nowMs - node.pongReceivedMs() > halfMs || handshakes.isMeetDue(node));
+    boolean old = !waits && (isPingDue(node, nowMs) || handshakes.isMeetDue(node));
     if (node.hasLink() && (old || listener.get().awaitsOffset(node))) {
       gossip.greet(bus.outbound(node), Type.PING);
       return false;
