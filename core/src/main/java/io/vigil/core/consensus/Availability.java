@@ -68,7 +68,9 @@ final class Availability {
     }
     hold(ClientPause.Purpose.NO_QUORUM, interrupted && node.log.source() == null);
     hold(ClientPause.Purpose.ELECTION, interrupted && !expired);
-    if (expired && (logged == null || nowMs - loggedMs > LOG_EVERY_MS)) {
+    // A self-managed node without a primary logs what it waits for.
+    boolean explains = node.selfManager == null || node.leadership() != null;
+    if (expired && explains && (logged == null || nowMs - loggedMs > LOG_EVERY_MS)) {
       logProblem(nowMs);
     }
     if (nowMs - disconnectedMs >= DISCONNECT_EVERY_MS || !interrupted) {

@@ -9,6 +9,9 @@ final class Ballot {
   private String votedFor = "";
   private long votedMs = Long.MIN_VALUE / 2;
 
+  private long saveMs;
+  private long savedMs;
+
   Ballot(Consensus node) {
     this.node = node;
   }
@@ -26,14 +29,17 @@ final class Ballot {
     }
     long startedMs = node.nowMs();
     boolean saved = node.voter.promise(epoch);
-    node.timing.synced(node.nowMs() - startedMs);
+    savedMs = node.nowMs();
+    saveMs = savedMs - startedMs;
+    node.timing.synced(saveMs);
     votedFor = saved ? candidate : "";
     return saved;
   }
 
   /** Handles a candidate's request; the next status for it carries the result. */
   void requested(Status candidate, long epoch) {
-    if (epoch > node.status().promised() && promise(epoch, candidate.id())) {
+    Status own = node.status();
+    if (epoch > own.promised() && !own.has(Status.WITHHOLDS) && promise(epoch, candidate.id())) {
       node.env
           .log()
           .notice("Voted for the data node " + candidate.id() + " in epoch " + epoch + ".");
@@ -42,6 +48,15 @@ final class Ballot {
       votedMs = node.nowMs();
     }
     node.refresh();
+  }
+
+  String votedFor() {
+    return votedFor;
+  }
+
+  /** How long saving the last vote took, while the fsyncs that follow an election may still run. */
+  long recentSaveMs() {
+    return node.nowMs() - savedMs < node.timing.newWinnerMs() ? saveMs : 0;
   }
 
   boolean isFor(String candidate) {

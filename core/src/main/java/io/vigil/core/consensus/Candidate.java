@@ -45,6 +45,7 @@ final class Candidate implements State {
   /** True once this nomination has led to a request for votes. */
   private boolean hasStood;
 
+  private long nominatedMs;
   private long progressMs;
   private long lastOffset;
   private long notBeforeMs;
@@ -69,6 +70,7 @@ final class Candidate implements State {
   void nominate() {
     nominated = true;
     hasStood = false;
+    nominatedMs = node.nowMs();
     progressMs = node.nowMs();
     behindSinceMs = Long.MAX_VALUE;
   }
@@ -154,6 +156,9 @@ final class Candidate implements State {
 
   /** A manager that has not heard of a winner yet nominates the next replica. */
   private boolean yieldsToWinner() {
+    if (node.selfManager != null) {
+      return hearsPrimary();
+    }
     if (!mayYield() || epoch != 0) {
       return false;
     }
@@ -163,6 +168,19 @@ final class Candidate implements State {
             || node.peers.any(peer -> peer.has(Status.NEW) && peer.promised() == latest);
     obstacle = yields ? "another node has just been elected" : obstacle;
     return yields;
+  }
+
+  /** An older reply may be from the primary that has handed over to this node. */
+  private boolean hearsPrimary() {
+    for (Peers.Peer peer : node.peers.members()) {
+      if (peer.status.has(Status.LEADING)
+          && peer.status.position().epoch() >= node.status().promised()
+          && peer.statusAskedMs > nominatedMs) {
+        obstacle = "the primary is " + peer.address;
+        return true;
+      }
+    }
+    return false;
   }
 
   /** True if all peers reply, and each has been switched to {@code async} and lost its vote. */
@@ -198,7 +216,8 @@ final class Candidate implements State {
     return votes.values().stream().anyMatch(vote -> vote.voter().isAheadOf(own));
   }
 
-  private List<String> request(Status peer) {
+  @Override
+  public List<String> request(Status peer) {
     // A former primary that is no voter is asked too, so that it stops at once.
     boolean asked = epoch != 0 && (electorate().contains(peer.id()) || peer.has(Status.LEADING));
     return asked ? List.of("ELECT", peer.id(), "EPOCH", Long.toString(epoch)) : List.of();
@@ -235,8 +254,21 @@ final class Candidate implements State {
   }
 
   private boolean hasTurn() {
+    if (node.selfManager != null) {
+      return nominated && node.nowMs() >= notBeforeMs && passesPreVote();
+    }
     boolean contested = node.ballot.isPending() || node.peers.any(peer -> peer.has(Status.BUSY));
     return node.nowMs() >= notBeforeMs && !(nominated ? awaitsRival() : contested);
+  }
+
+  private boolean passesPreVote() {
+    long latest = node.highestKnownEpoch();
+    String objection =
+        node.peers.any(peer -> peer.has(Status.REQUESTING) && peer.promised() == latest)
+            ? "another node is requesting votes"
+            : node.selfManager.objectionToStanding();
+    obstacle = objection == null ? obstacle : objection;
+    return objection == null;
   }
 
   /** A replica does not interrupt an election that may still succeed. */

@@ -40,6 +40,10 @@ public final class Consensus {
   final Env env;
   final ReplicatedLog log;
   final Manager manager;
+
+  /** The same as {@link #manager} in a self-managed group, and otherwise null. */
+  final SelfManager selfManager;
+
   final Peers peers = new Peers(this);
   final Ballot ballot = new Ballot(this);
   final Formation formation = new Formation(this);
@@ -90,6 +94,7 @@ public final class Consensus {
     this.log = log;
     this.storage = storage;
     this.manager = manager;
+    this.selfManager = manager instanceof SelfManager own ? own : null;
     this.pause = sessions.pause();
     this.timing = new ElectionTiming(env);
     this.availability = new Availability(this, sessions);
@@ -126,7 +131,7 @@ public final class Consensus {
   /** Takes part from now on; the stream is at the loaded position. */
   public void start() {
     running = true;
-    if (strong && view.group().isEmpty() && !voter.group().isEmpty()) {
+    if (strong && (selfManager != null || (view.group().isEmpty() && !voter.group().isEmpty()))) {
       log.endRestartCheck();
     }
     warnIfVolatile();
@@ -179,6 +184,9 @@ public final class Consensus {
   public void stop() {
     running = false;
     peers.close();
+    if (selfManager != null) {
+      selfManager.stop();
+    }
     if (voter != null) {
       voter.close();
     }
@@ -205,6 +213,11 @@ public final class Consensus {
 
   public boolean isStrong() {
     return strong;
+  }
+
+  /** True in a group that elects its primary without Sentinels or a cluster. */
+  public boolean isSelfManaged() {
+    return selfManager != null;
   }
 
   boolean isRunning() {
@@ -356,6 +369,8 @@ public final class Consensus {
             + flag(Status.NEW, knowsNewWinner())
             + flag(Status.REQUESTING, state instanceof Candidate each && each.isRequesting())
             + flag(Status.BUSY, !granted && (ballot.isPending() || isElecting()))
+            + flag(Status.WITHHOLDS, selfManager != null && selfManager.withholdsVote())
+            + flag(Status.SERVING, selfManager != null && isServing())
             + flag(Status.GRANTED, granted);
     long promised = Math.max(voter.promised(), view.isActive() ? view.epoch() : 0);
     return new Status(
@@ -373,6 +388,11 @@ public final class Consensus {
     return resigned.isActive()
         && resigned.epoch() == epoch
         && resigned.group().equals(view.group());
+  }
+
+  /** {@code status} as it is sent to a peer. */
+  String heartbeat(Status status) {
+    return (selfManager == null ? status : status.withNote(selfManager.note())).encode();
   }
 
   boolean knowsNewWinner() {
@@ -626,6 +646,9 @@ public final class Consensus {
                 + marker.voters().size()
                 + " voters.");
     refresh();
+    if (selfManager != null) {
+      selfManager.elected();
+    }
     if (promoted) {
       log.finishPromotion();
     }
@@ -655,6 +678,9 @@ public final class Consensus {
       log.abandonOutput("the epoch ended before its replies were committed");
       become(follower);
       manager.review();
+      if (selfManager != null) {
+        stepSoon(); // Tells the peers.
+      }
     }
   }
 
@@ -715,12 +741,19 @@ public final class Consensus {
     }
     checkLeader();
     steppedOffset = log.offset();
+    boolean selfManaged = selfManager != null && takesPart();
+    if (selfManaged) {
+      selfManager.step(!log.isBusy());
+    }
     if (!log.isBusy()) {
       refresh();
       state.step();
       refresh();
       manager.review();
       afterStep.run();
+    }
+    if (selfManaged) {
+      peers.poll(TICK_MS, state::request);
     }
     if (!takesPart()) {
       peers.close();

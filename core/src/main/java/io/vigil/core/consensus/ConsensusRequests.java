@@ -67,6 +67,12 @@ public final class ConsensusRequests {
     }
     // Outside a strong group, a replica's user must have no say in this node's role.
     boolean obeys = node.takesPart() || node.view().isActive();
+    if (node.selfManager != null) {
+      obeys &= node.selfManager.accepts(sender);
+      in.session().markGroupPeer();
+      node.selfManager.askedBy(sender);
+      node.peers.askedBy(sender);
+    }
     if (obeys && in.count() == 7 && in.text(4).equals(own.id()) && sender.isRelatedTo(own)) {
       if (in.is(3, "ELECT")) {
         node.ballot.requested(sender, number(option(in, 5, "EPOCH")));
@@ -78,6 +84,6 @@ public final class ConsensusRequests {
         throw CommandError.SYNTAX;
       }
     }
-    in.reply().bulk(node.statusFor(sender.id()).encode());
+    in.reply().bulk(node.heartbeat(node.statusFor(sender.id())));
   }
 }

@@ -103,6 +103,12 @@ final class ElectionTiming {
         + random.nextLong(Math.max(3 * POLL_MS, stepMs()) << doublings());
   }
 
+  /** In a self-managed group, the time for {@code rank} better nodes to request votes first. */
+  long turnMs(Rng random, int rank) {
+    long oneMs = Math.max(2 * POLL_MS, 2 * stepMs());
+    return rank * oneMs + random.nextLong((oneMs / 4) << doublings());
+  }
+
   /** For how long a peer's reply shows that it is there. */
   long replyValidMs() {
     return Math.max(1_500, 4 * stepMs());

@@ -297,7 +297,8 @@ public final class Leadership {
     return node.nowMs() - (follower == null ? electedMs : follower.attachedMs());
   }
 
-  long silentMs(String id) {
+  /** Since that voter last sent anything on its replication link, or else since the election. */
+  public long silentMs(String id) {
     AttachedReplica follower = followers.get(id);
     return node.nowMs() - (follower == null ? electedMs : follower.link().lastHeardMs());
   }

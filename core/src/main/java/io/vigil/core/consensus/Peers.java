@@ -7,17 +7,24 @@ import io.vigil.core.resp.Reply;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Links to the other data nodes, open only while an election or a missing replica needs them.
- * Addresses are hints: a reply counts for the id that it carries.
+ * Links to the other data nodes, open only while an election or a missing replica needs them. In a
+ * self-managed group they stay open and carry the heartbeats. Addresses are hints: a reply counts
+ * for the id that it carries.
  */
 final class Peers {
   private static final long IDLE_MS = 3_000;
+
+  /** The port of a process that is being killed may accept one more connection. */
+  private static final int QUICK_REDIALS = 4;
+
+  private static final long QUICK_REDIAL_MS = 5;
 
   private final Consensus node;
   private final Map<Address, Peer> peers = new LinkedHashMap<>();
@@ -28,6 +35,25 @@ final class Peers {
     final Address address;
     Status status;
     long repliedMs;
+
+    /** When the last status was requested. */
+    long statusAskedMs;
+
+    // These outlast the link; see Contact.
+    private Status lastStatus;
+    private long heardMs = node.nowMs();
+    private boolean gone;
+    private String failure = "";
+
+    // Only in a self-managed group.
+    private boolean accepted = true;
+    private long patienceMs;
+    private int quickRedials;
+
+    /** The peer has news, so it is asked without waiting for the next heartbeat. */
+    private boolean prompted;
+
+    private Status sent;
 
     /** It runs Redis, Valkey or an older Vigil. */
     private boolean unsupported;
@@ -44,21 +70,32 @@ final class Peers {
       this.address = address;
     }
 
-    private void poll(List<String> request, long periodMs) {
+    private void poll(List<String> request, long periodMs, Status own) {
       long sinceMs = node.nowMs() - askedMs;
       LinkPolicy policy = LinkPolicy.consensus(periodMs, node.timing.replyTimeoutMs(awaitsVote()));
       if (link == null) {
-        if (sinceMs >= policy.redialMs()) {
+        if (prompted || sinceMs >= policy.redialMs()) {
+          prompted = false;
           askedMs = node.nowMs();
           link = node.log.connect(address, policy, this);
         }
       } else if (!link.isOpen() || link.pendingReplies() > 0) {
         if (link.isStale(policy, sinceMs)) {
           close();
+          failure = "no reply";
         }
-      } else if (sinceMs >= periodMs || !request.equals(lastRequest)) {
+      } else if (sinceMs >= periodMs || !request.equals(lastRequest) || hasNews(own)) {
         send(request);
       }
+    }
+
+    private boolean hasNews(Status own) {
+      return node.selfManager != null && (prompted || !own.tellsSameAs(sent));
+    }
+
+    private void prompt() {
+      prompted = true;
+      node.stepSoon();
     }
 
     private boolean awaitsVote() {
@@ -72,7 +109,9 @@ final class Peers {
     private void send(List<String> request) {
       askedMs = node.nowMs();
       lastRequest = request;
-      List<String> command = new ArrayList<>(List.of("REPLCONF", "VOTER", node.status().encode()));
+      prompted = false;
+      sent = node.status();
+      List<String> command = new ArrayList<>(List.of("REPLCONF", "VOTER", node.heartbeat(sent)));
       command.addAll(request);
       link.send(this::replied, command.toArray(String[]::new));
     }
@@ -95,11 +134,48 @@ final class Peers {
             .log()
             .warning("The data node at " + address + " cannot be asked for its vote: " + lastError);
       }
+      remember(reply);
       node.stepSoon();
+    }
+
+    private void remember(Reply reply) {
+      failure = reply instanceof Reply.Failure error ? error.text() : "";
+      gone = unsupported || failure.startsWith("LOADING");
+      if (status == null) {
+        return;
+      }
+      lastStatus = status;
+      statusAskedMs = askedMs;
+      heardMs = repliedMs;
+      if (node.selfManager != null) {
+        accepted = node.selfManager.accepts(status);
+        patienceMs = node.selfManager.patienceMs(status);
+        quickRedials = QUICK_REDIALS;
+      }
     }
 
     @Override
     public void closed(String reason) {
+      if (node.selfManager != null) {
+        redial(reason == null ? "connection closed" : reason);
+      }
+      forget();
+    }
+
+    private void redial(String reason) {
+      boolean refused = !link.wasOpened() && reason.toLowerCase(Locale.ROOT).contains("refused");
+      failure = refuses ? failure : reason;
+      if (refused) {
+        gone = true;
+        quickRedials = 0;
+        node.stepSoon();
+      } else if (quickRedials > 0) {
+        node.env.timers().schedule((QUICK_REDIALS - quickRedials) * QUICK_REDIAL_MS, this::prompt);
+        quickRedials--;
+      }
+    }
+
+    private void forget() {
       link = null;
       status = null;
       refuses = false;
@@ -110,12 +186,12 @@ final class Peers {
       if (link != null) {
         link.close();
       }
-      closed(null);
+      forget();
     }
 
     private boolean hasReplied() {
-      return (status != null || unsupported)
-          && node.nowMs() - repliedMs < node.timing.replyValidMs();
+      long validMs = node.selfManager == null ? node.timing.replyValidMs() : patienceMs;
+      return (status != null || unsupported) && node.nowMs() - repliedMs < validMs;
     }
   }
 
@@ -130,18 +206,54 @@ final class Peers {
    */
   void poll(long periodMs, Function<Status, List<String>> request) {
     polledMs = node.nowMs();
+    // A little less than the heartbeat, whose timer would otherwise often come just too early.
+    long everyMs = node.selfManager == null ? periodMs : node.selfManager.heartbeatMs() * 3 / 4;
     Set<Address> addresses = node.peerAddresses();
     peers.values().stream().filter(peer -> !addresses.contains(peer.address)).forEach(Peer::close);
     peers.keySet().retainAll(addresses);
     Status own = node.status();
     for (Address address : addresses) {
       Peer peer = peers.computeIfAbsent(address, Peer::new);
-      peer.poll(isMember(peer, own) ? request.apply(peer.status) : List.of(), periodMs);
+      peer.poll(isMember(peer, own) ? request.apply(peer.status) : List.of(), everyMs, own);
     }
+  }
+
+  /** Only a reply counts, so a sender with news or a new one is asked at once. */
+  void askedBy(Status sender) {
+    boolean known = false;
+    for (Peer peer : peers.values()) {
+      if (peer.status != null && peer.status.id().equals(sender.id())) {
+        known = true;
+        if (!peer.status.tellsSameAs(sender)) {
+          peer.prompt();
+        }
+      }
+    }
+    Peer named = known ? null : peers.get(Address.parse(sender.nodeId()));
+    if (named != null && named.link == null) {
+      named.prompt();
+    }
+  }
+
+  List<Contact> contacts() {
+    Status own = node.status();
+    return peers.values().stream()
+        .map(
+            peer ->
+                new Contact(
+                    peer.address,
+                    peer.lastStatus,
+                    peer.statusAskedMs,
+                    peer.heardMs,
+                    peer.gone,
+                    peer.hasReplied() && isMember(peer, own),
+                    peer.failure))
+        .toList();
   }
 
   private static boolean isMember(Peer peer, Status own) {
     return peer.status != null
+        && peer.accepted
         && !peer.status.id().equals(own.id())
         && peer.status.isRelatedTo(own);
   }

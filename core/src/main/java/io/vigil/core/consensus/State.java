@@ -1,5 +1,7 @@
 package io.vigil.core.consensus;
 
+import java.util.List;
+
 /**
  * The state of {@link Consensus}, which alone changes it.
  *
@@ -17,6 +19,11 @@ package io.vigil.core.consensus;
 sealed interface State permits Follower, Candidate, Leader {
   /** Does what is possible now. Runs after events and on each tick, never inside a command. */
   void step();
+
+  /** What this state asks of a peer along with its status. */
+  default List<String> request(Status peer) {
+    return List.of();
+  }
 
   /** The name of this state in INFO. */
   ConsensusState reported();

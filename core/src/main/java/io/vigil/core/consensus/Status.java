@@ -13,6 +13,7 @@ import java.util.Arrays;
  * @param position at least as far as anything it has acknowledged
  * @param leaseMs for how much longer a read lease can rest on its acknowledgements
  * @param flags one letter for each of the constants that applies
+ * @param note what a {@link SelfManager} adds to heartbeats, without commas; otherwise empty
  */
 public record Status(
     String id,
@@ -22,27 +23,28 @@ public record Status(
     long promised,
     LogPosition position,
     long leaseMs,
-    String flags) {
+    String flags,
+    String note) {
   /** It is configured with {@code vigil-consistency strong}. */
   static final char STRONG = 's';
 
   /** Its view has voters. */
-  static final char ACTIVE = 'a';
+  public static final char ACTIVE = 'a';
 
   /** It knows that its group has formed, even if it has lost the view. */
-  static final char FORMED = 'f';
+  public static final char FORMED = 'f';
 
   /** It holds all data up to its position. */
-  static final char COMPLETE = 'c';
+  public static final char COMPLETE = 'c';
 
   /** It was elected in its position's epoch and knows of no later one. */
-  static final char LEADING = 'l';
+  public static final char LEADING = 'l';
 
   /** It has just been elected, or follows a winner for whom it has just voted. */
   static final char NEW = 'n';
 
   /** It requests votes in the epoch that it has promised. */
-  static final char REQUESTING = 'r';
+  public static final char REQUESTING = 'r';
 
   /** It is a candidate, or has just voted for one other than the node that asks. */
   static final char BUSY = 'b';
@@ -53,7 +55,25 @@ public record Status(
   /** It led its position's epoch, outlasted all earlier read leases, and has stepped down. */
   static final char RESIGNED = 'x';
 
+  /** In a self-managed group: it grants no vote, because there is or may be a primary. */
+  public static final char WITHHOLDS = 'w';
+
+  /** In a self-managed group: it leads and serves clients. */
+  public static final char SERVING = 'v';
+
   private static final int FIELDS = 9;
+
+  public Status(
+      String id,
+      String nodeId,
+      String origin,
+      String group,
+      long promised,
+      LogPosition position,
+      long leaseMs,
+      String flags) {
+    this(id, nodeId, origin, group, promised, position, leaseMs, flags, "");
+  }
 
   /** Returns null for malformed text. Fields that a later version appends are ignored. */
   public static Status parse(String text) {
@@ -67,15 +87,39 @@ public record Status(
     }
     LogPosition position = new LogPosition(numbers[1], numbers[2]);
     return new Status(
-        fields[0], fields[1], fields[2], fields[3], numbers[0], position, numbers[3], fields[8]);
+        fields[0],
+        fields[1],
+        fields[2],
+        fields[3],
+        numbers[0],
+        position,
+        numbers[3],
+        fields[8],
+        fields.length > FIELDS ? fields[FIELDS] : "");
   }
 
   public String encode() {
     String numbers = promised + "," + position.epoch() + "," + position.offset() + "," + leaseMs;
-    return String.join(",", id, nodeId, origin, group, numbers, flags);
+    return String.join(",", id, nodeId, origin, group, numbers, flags)
+        + (note.isEmpty() ? "" : "," + note);
   }
 
-  boolean has(char flag) {
+  Status withNote(String text) {
+    return new Status(id, nodeId, origin, group, promised, position, leaseMs, flags, text);
+  }
+
+  /** True if the two differ in nothing that a peer should learn before the next heartbeat. */
+  public boolean tellsSameAs(Status other) {
+    return id.equals(other.id)
+        && nodeId.equals(other.nodeId)
+        && promised == other.promised
+        && has(LEADING) == other.has(LEADING)
+        && has(SERVING) == other.has(SERVING)
+        && has(REQUESTING) == other.has(REQUESTING)
+        && has(WITHHOLDS) == other.has(WITHHOLDS);
+  }
+
+  public boolean has(char flag) {
     return flags.indexOf(flag) >= 0;
   }
 
@@ -88,14 +132,14 @@ public record Status(
   }
 
   /** False if the two belong to different groups, as after the reuse of an address. */
-  boolean isRelatedTo(Status other) {
+  public boolean isRelatedTo(Status other) {
     boolean sameOrigin = origin.isEmpty() || other.origin.isEmpty() || origin.equals(other.origin);
     return sharesGroupWith(other)
         || (sameOrigin && !(holdsFormedView() && other.holdsFormedView()));
   }
 
   /** True if this log is later than {@code other}'s, and so has all that can commit of that one. */
-  boolean isAheadOf(Status other) {
+  public boolean isAheadOf(Status other) {
     if (sharesGroupWith(other)) {
       return position.isAfter(other.position);
     }

@@ -330,6 +330,9 @@ public final class Guards implements Guard {
     if (!pause.isActive() || isFed(in.session()) || isSentinelTraffic(in, flags)) {
       return null;
     }
+    if (in.session().isGroupPeer() && in.spec().name().equals("replconf")) {
+      return null; // A paused node is not a dead one.
+    }
     if (in.origin() == Origin.PRIMARY_LINK && !pause.freezesStream()) {
       // Writers are slowed for a replica of ours: our own primary is not one that would wait.
       return null;

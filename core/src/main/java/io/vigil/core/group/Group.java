@@ -1,24 +1,60 @@
 package io.vigil.core.group;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.command.common.Services;
 import io.vigil.core.config.Settings;
+import io.vigil.core.consensus.Consensus;
+import io.vigil.core.consensus.Controls;
+import io.vigil.core.consensus.Manager;
+import io.vigil.core.env.Env;
+import io.vigil.core.env.Log;
+import io.vigil.core.replication.InfoLines;
 import io.vigil.core.role.Replication;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /** This node's part in a self-managed group, and what it knows of the other nodes. */
 public final class Group {
   final Settings settings;
   final Replication replication;
+  final Env env;
+  final String runId;
+  final BooleanSupplier hasData;
+  final LongSupplier fsyncMs;
+  final GroupManager manager = new GroupManager(this);
+  final Roster roster = new Roster(this);
+  final PrimaryWatch watch = new PrimaryWatch(this);
+  final Nomination nomination = new Nomination(this);
+  final Founding founding;
   private final PlannedFailover planned = new PlannedFailover(this);
   private final List<BiConsumer<Address, Address>> primaryListeners = new ArrayList<>();
   private final List<Consumer<GroupEvent>> eventListeners = new ArrayList<>();
 
-  public Group(Settings settings, Replication replication) {
+  private Controls controls;
+
+  /** {@code fsyncMs} supplies the typical duration of the AOF's fsyncs. */
+  public Group(
+      Services services,
+      Settings settings,
+      Replication replication,
+      BooleanSupplier hasData,
+      LongSupplier fsyncMs) {
+    this.env = services.env();
+    this.runId = services.runId();
+    this.hasData = hasData;
+    this.fsyncMs = fsyncMs;
     this.settings = settings;
     this.replication = replication;
+    this.founding = new Founding(this);
+  }
+
+  /** For this node's {@link Consensus}. */
+  public Manager manager() {
+    return manager;
   }
 
   /** The name by which Sentinel clients ask for this group. */
@@ -28,27 +64,27 @@ public final class Group {
 
   /** The elected primary as clients should dial it, or null while this node knows of none. */
   public Address primary() {
-    return null;
+    return watch.primary();
   }
 
   /** The epoch of the latest primary that this node knows of; 0 before the group has formed. */
   public long epoch() {
-    return replication.consensus().view().epoch();
+    return Math.max(watch.epoch(), consensus().view().epoch());
   }
 
   /** This node's address in the group, or null until it has found itself. */
   public Address self() {
-    return null;
+    return roster.self();
   }
 
   /** All nodes, this one included. */
   public List<Member> members() {
-    return List.of();
+    return roster.members();
   }
 
   /** What this node waits for; empty while it is, or replicates from, a primary that serves. */
   public String waitingFor() {
-    return "";
+    return manager.waitingFor();
   }
 
   /**
@@ -75,6 +111,49 @@ public final class Group {
 
   void primaryChanged(Address before, Address now) {
     primaryListeners.forEach(listener -> listener.accept(before, now));
+  }
+
+  /** Adds this group's fields to INFO replication. */
+  public void writeInfo(InfoLines out) {
+    out.field("vigil_group_name", name());
+    out.field("vigil_group_self", self() == null ? "" : self().joined());
+    out.field("vigil_group_primary", primary() == null ? "" : primary().joined());
+    out.field("vigil_group_waiting_for", waitingFor());
+  }
+
+  Consensus consensus() {
+    return replication.consensus();
+  }
+
+  Controls controls() {
+    if (controls == null) {
+      controls = new Controls(consensus());
+    }
+    return controls;
+  }
+
+  long timeoutMs() {
+    return settings.vigilGroupTimeoutMs.get();
+  }
+
+  int priority() {
+    return replication.settings.replicaPriority;
+  }
+
+  long offset() {
+    return replication.primary.stream().offset();
+  }
+
+  long nowMs() {
+    return env.clock().monotonicMs();
+  }
+
+  Log log() {
+    return env.log();
+  }
+
+  void report(GroupEvent.Kind kind, Address node, String detail) {
+    report(new GroupEvent(kind, node, epoch(), detail));
   }
 
   void report(GroupEvent event) {

@@ -4,6 +4,7 @@ import io.vigil.core.cluster.Cluster;
 import io.vigil.core.config.ConfigRegistry;
 import io.vigil.core.config.Settings;
 import io.vigil.core.consensus.Consensus;
+import io.vigil.core.consensus.Manager;
 import io.vigil.core.consensus.Storage;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.propagation.Position;
@@ -23,7 +24,7 @@ final class ConsensusWiring {
             node.services().env(),
             log,
             new Files(settings, node.aof),
-            cluster == null ? log.sentinels() : cluster.shardManager(),
+            manager(node, log),
             node.sessions());
     node.replication.consensus(consensus);
     if (cluster != null) {
@@ -41,6 +42,13 @@ final class ConsensusWiring {
                 : null);
     config.afterChange("vigil-consistency", apply);
     apply.run();
+  }
+
+  private static Manager manager(Node node, ConsensusLog log) {
+    if (node.group() != null) {
+      return node.group().manager();
+    }
+    return node.cluster() == null ? log.sentinels() : node.cluster().shardManager();
   }
 
   private record Files(Settings settings, AppendOnlyFile aof) implements Storage {

@@ -182,7 +182,7 @@ public final class Node implements ServerRole {
     replication =
         new Replication(services, propagation, stream, persistence, aof, data, loading, execution);
     cluster = settings.clusterEnabled.get() ? new ClusterServer(this).cluster() : null;
-    group = settings.vigilGroup.isSet() ? new Group(settings, replication) : null;
+    group = settings.vigilGroup.isSet() ? newGroup(data) : null;
     replication.fitness.bind(new Relief(services, settings, cluster));
     migrate = newMigrate();
 
@@ -231,6 +231,15 @@ public final class Node implements ServerRole {
         () -> scripting.functions().current().sources(),
         purpose -> new DataFileHead(env, keyspace, stream, replica(), openSlots()).facts(purpose),
         keyspace);
+  }
+
+  private Group newGroup(DataSet data) {
+    return new Group(
+        services,
+        settings,
+        replication,
+        () -> !data.isEmpty(),
+        () -> aof.fsyncLatency().typicalMs());
   }
 
   private MigrateCommand newMigrate() {
@@ -285,6 +294,9 @@ public final class Node implements ServerRole {
             new PersistenceSection(env.clock(), sessions, keyspace, loading, persistence, aof),
             stats,
             new ReplicationInfo(replication));
+    if (group != null) {
+      observed.info.section("replication", out -> group.writeInfo(out::field));
+    }
     observed.onReset(keyspace.stats()::reset);
     observed.onReset(io::reset);
     observed.onReset(defragTime::reset);

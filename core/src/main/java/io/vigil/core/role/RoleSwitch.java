@@ -51,7 +51,7 @@ final class RoleSwitch {
       closeSentinels();
     }
     if (timer == null) {
-      releaseClientsAfter(MAX_PAUSE_MS);
+      releaseClientsAfter(node.consensus().isSelfManaged() ? 0 : MAX_PAUSE_MS);
     }
   }
 
@@ -150,6 +150,7 @@ final class RoleSwitch {
           boolean exempt =
               !session.type().isClient()
                   || session.peer() != null
+                  || session.isGroupPeer()
                   || node.outlivesRole.test(session)
                   || session.blockedReason() == BlockedReason.SHUTDOWN
                   || (handingOver && session.canBeRedirected());
@@ -163,7 +164,7 @@ final class RoleSwitch {
     // A pause that prepared the failover would now stall replication or the new primary.
     node.sessions.pause().resume(ClientPause.Purpose.CLIENT_COMMAND);
     ConfigRewriter file = rewriter.get();
-    if (file == null) {
+    if (file == null || node.consensus().isSelfManaged()) {
       return;
     }
     try {

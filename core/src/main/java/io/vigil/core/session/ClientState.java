@@ -34,6 +34,7 @@ public abstract class ClientState extends ClientMemory.Share {
   private int database;
   private boolean monitor;
   private boolean sentinel;
+  private boolean groupPeer;
   private boolean sentReplicaOf;
   private boolean noEvict;
   private boolean noTouch;
@@ -88,6 +89,15 @@ public abstract class ClientState extends ClientMemory.Share {
 
   public final void markSentinel() {
     sentinel = true;
+  }
+
+  /** True for the connection on which another node of a self-managed group sends heartbeats. */
+  public final boolean isGroupPeer() {
+    return groupPeer;
+  }
+
+  public final void markGroupPeer() {
+    groupPeer = true;
   }
 
   /** True once it has sent REPLICAOF or SLAVEOF, and so knows what they were renamed to. */

@@ -1,0 +1,84 @@
+package io.vigil.core.consensus;
+
+import io.vigil.core.base.Address;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** What a {@link SelfManager} may see and do of {@link Consensus}, beyond its public methods. */
+public final class Controls {
+  private final Consensus node;
+
+  public Controls(Consensus node) {
+    this.node = node;
+  }
+
+  /** False while the data are loading, and after the end. */
+  public boolean isRunning() {
+    return node.isRunning();
+  }
+
+  public Status status() {
+    return node.status();
+  }
+
+  public List<Contact> contacts() {
+    return node.peers.contacts();
+  }
+
+  public boolean hasMajority(Predicate<String> byId) {
+    return node.view().hasMajority(byId);
+  }
+
+  /** True if only the return of other nodes, or CONSISTENCY ACCEPT-LOSS, can restore service. */
+  public boolean lacksMajority() {
+    return node.view().isActive()
+        && !node.peers.anyRefuses()
+        && !node.view().hasMajority(node::replies);
+  }
+
+  /** Names the voters that are not {@code present}. */
+  public String describeMissing(Predicate<String> present) {
+    return node.view().describeMissing(present);
+  }
+
+  /** The group that this node is in, or was in before it lost its data; empty if none. */
+  public String rememberedGroup() {
+    return node.voter.group();
+  }
+
+  /** The id of the other node that has this node's vote and may still win; empty if none. */
+  public String pendingVote() {
+    return node.ballot.isPendingForRival() ? node.ballot.votedFor() : "";
+  }
+
+  /** True if this node is nominated or requests votes. */
+  public boolean isElecting() {
+    return node.isElecting();
+  }
+
+  /** For how long saving a vote has lately blocked this node. */
+  public long voteSaveMs() {
+    return node.ballot.recentSaveMs();
+  }
+
+  /** How long a candidate of this rank leaves to those before it. */
+  public long turnMs(int rank) {
+    return rank == 0 ? 0 : node.timing.turnMs(node.random(), rank);
+  }
+
+  /** Replicates from the primary that has sent this status, unless this node already does. */
+  public void follow(Status primary, Address address) {
+    node.learnOfGroup(primary);
+    node.winnerAnnounced(primary, address);
+  }
+
+  public void stepDown(String reason) {
+    node.stepDown(reason);
+    node.refresh();
+  }
+
+  /** Repeats the handshake with the primary, which learns this node's name from it. */
+  public void renamed() {
+    node.log.reconnect();
+  }
+}

@@ -1,0 +1,214 @@
+package io.vigil.core.group;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.consensus.Status;
+import io.vigil.core.propagation.ReplicationStream;
+import io.vigil.core.replication.replica.Lineage;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+
+/**
+ * Decides when a new group forms and which node leads it first. Every listed node must reply with
+ * the same list and remember no group, so a wiped or isolated node cannot form a second one. Data
+ * from before the group are never overwritten by unrelated data.
+ */
+final class Founding {
+  /** Enough of a random id to tell histories apart. */
+  private static final int HISTORY_CHARS = 16;
+
+  private static final Comparator<Founder> FIRST =
+      Comparator.comparing((Founder each) -> each.said().data() == null)
+          .thenComparingLong(each -> each.said().data() == null ? 0 : -each.said().data().epoch())
+          .thenComparingLong(each -> each.said().data() == null ? 0 : -each.said().offset())
+          .thenComparingLong(each -> Nomination.preference(each.said().priority()))
+          .thenComparing(each -> each.address().toString());
+
+  private record Founder(Address address, Heartbeat said) {}
+
+  private final Group group;
+  private final String listDigest;
+
+  Founding(Group group) {
+    this.group = group;
+    String sorted =
+        group.settings.vigilGroup.get().stream()
+            .map(each -> each.toString().toLowerCase(Locale.ROOT))
+            .sorted()
+            .collect(Collectors.joining(" "));
+    CRC32C crc = new CRC32C();
+    crc.update(sorted.getBytes(StandardCharsets.ISO_8859_1));
+    this.listDigest = Long.toHexString(crc.getValue());
+  }
+
+  String listDigest() {
+    return listDigest;
+  }
+
+  /** Null if this node is empty, or its data are a group's. */
+  Heartbeat.Data ownData() {
+    boolean inGroup = !group.controls().rememberedGroup().isEmpty();
+    return inGroup || !group.hasData.getAsBoolean() ? null : history();
+  }
+
+  /** What a primary tells, so that a latecomer with a copy of its first data can join. */
+  Heartbeat.Data history() {
+    ReplicationStream stream = group.replication.primary.stream();
+    Lineage lineage = group.replication.lineage;
+    List<String> ids =
+        Stream.of(stream.id(), stream.secondId(), lineage.announced().group())
+            .filter(id -> id.length() >= HISTORY_CHARS && !id.equals(ReplicationStream.NO_ID))
+            .map(id -> id.substring(0, HISTORY_CHARS))
+            .toList();
+    return new Heartbeat.Data(lineage.epoch(), ids);
+  }
+
+  /** False if joining that peer's group would destroy data that it does not descend from. */
+  boolean mayJoin(Status peer, Heartbeat said) {
+    Heartbeat.Data own = ownData();
+    return own == null
+        || peer.group().isEmpty()
+        || (said.data() != null && own.isRelatedTo(said.data().histories()));
+  }
+
+  /** A fault of the set-up that only the operator can correct, with its remedy; null if none. */
+  String conflict() {
+    Status own = group.controls().status();
+    String twice = names(peer -> peer.isReachable() && isSelf(peer) && isListed(peer));
+    if (group.self() != null && !twice.isEmpty() && !own.has(Status.ACTIVE)) {
+      return "vigil-group names this node twice, as "
+          + group.self()
+          + " and "
+          + twice
+          + ". List each node once";
+    }
+    String copies =
+        names(peer -> peer.isReachable() && !isSelf(peer) && peer.id().equals(own.id()));
+    if (!copies.isEmpty()) {
+      return copies + " has the same voter id as this node. Empty the copied data directory";
+    }
+    String others = names(peer -> peer.isReachable() && isOtherGroup(own, peer.status()));
+    if (!others.isEmpty()) {
+      return others
+          + " belongs to another group than this node. Correct vigil-group, or empty the"
+          + " data directory of the node that should join";
+    }
+    String groups = names(peer -> peer.isReachable() && !mayJoin(peer.status(), peer.heartbeat()));
+    if (!groups.isEmpty()) {
+      return "this node has data that are unrelated to those of the group at "
+          + groups
+          + ". Move them away and restart it with an empty data directory";
+    }
+    boolean exists =
+        !group.controls().rememberedGroup().isEmpty()
+            || !names(peer -> peer.isReachable() && peer.status().has(Status.FORMED)).isEmpty();
+    return exists ? null : conflictAtFormation();
+  }
+
+  private static boolean isOtherGroup(Status own, Status peer) {
+    return own.has(Status.ACTIVE) && !own.isRelatedTo(peer);
+  }
+
+  private String conflictAtFormation() {
+    String plain = names(peer -> peer.status() != null && peer.heartbeat() == null);
+    if (!plain.isEmpty()) {
+      return plain + " runs without vigil-group. Start it with the same line as this node";
+    }
+    String differing =
+        names(peer -> peer.isReachable() && !peer.heartbeat().listDigest().equals(listDigest));
+    if (!differing.isEmpty()) {
+      return "vigil-group differs on "
+          + differing
+          + " from this node's ("
+          + group.settings.vigilGroup.text()
+          + "). A new group needs the same addresses on every node";
+    }
+    List<Founder> holders =
+        founders().stream().filter(each -> each.said().data() != null).sorted(FIRST).toList();
+    for (Founder other : holders) {
+      if (!other.said().data().isRelatedTo(holders.getFirst().said().data().histories())) {
+        return holders.getFirst().address()
+            + " and "
+            + other.address()
+            + " have unrelated data. Keep those of one node, and restart the others with an empty"
+            + " data directory";
+      }
+    }
+    return null;
+  }
+
+  /** Why this node does not form the group now; null if it does. */
+  String obstacle() {
+    String conflict = conflict();
+    if (conflict != null) {
+      return conflict;
+    }
+    List<Peer> silent = group.roster.peers().stream().filter(peer -> !peer.isMember()).toList();
+    if (group.self() == null) {
+      return silent.isEmpty() && !group.roster.peers().isEmpty()
+          ? "no address in vigil-group leads to this node. Add it, or correct its port"
+          : "waiting to find this node in vigil-group; no reply from " + describe(silent);
+    }
+    if (!group.controls().rememberedGroup().isEmpty()
+        || !names(peer -> peer.isMember() && isInGroup(peer.status())).isEmpty()) {
+      return "waiting for the primary of the existing group, whose data this node lacks";
+    }
+    if (!silent.isEmpty()) {
+      return "waiting for " + describe(silent) + ". A new group forms once all its nodes reply";
+    }
+    if (!names(peer -> !peer.status().nodeId().equalsIgnoreCase(peer.address().toString()))
+        .isEmpty()) {
+      return "waiting for the other nodes to find themselves in vigil-group";
+    }
+    Address first = founders().stream().min(FIRST).orElseThrow().address();
+    return first.equals(group.self()) ? null : "waiting for " + first + " to form the group";
+  }
+
+  private static boolean isInGroup(Status peer) {
+    return peer.has(Status.ACTIVE) || peer.has(Status.FORMED);
+  }
+
+  private List<Founder> founders() {
+    List<Founder> founders = new ArrayList<>();
+    if (group.self() != null) {
+      founders.add(new Founder(group.self(), group.manager.heartbeat()));
+    }
+    for (Peer peer : group.roster.peers()) {
+      if (peer.isMember()) {
+        founders.add(new Founder(peer.address(), peer.heartbeat()));
+      }
+    }
+    return founders;
+  }
+
+  private boolean isSelf(Peer peer) {
+    return peer.heartbeat().runId().equals(group.runId);
+  }
+
+  private boolean isListed(Peer peer) {
+    return group.settings.vigilGroup.get().contains(peer.address());
+  }
+
+  private String names(Predicate<Peer> which) {
+    return group.roster.peers().stream()
+        .filter(which)
+        .map(peer -> peer.address().toString())
+        .collect(Collectors.joining(" and "));
+  }
+
+  private static String describe(List<Peer> silent) {
+    return silent.stream()
+        .map(
+            peer ->
+                peer.contact().failure().isEmpty()
+                    ? peer.address().toString()
+                    : peer.address() + " (" + peer.contact().failure() + ")")
+        .collect(Collectors.joining(" and "));
+  }
+}

@@ -1,0 +1,285 @@
+package io.vigil.core.group;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.command.common.Invocation;
+import io.vigil.core.consensus.Consensus;
+import io.vigil.core.consensus.SelfManager;
+import io.vigil.core.consensus.Status;
+import io.vigil.core.env.Timers.Timer;
+import io.vigil.core.spec.CommandError;
+import io.vigil.core.spec.Refusal;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Runs a group's parts on each step of {@link Consensus}, and answers its questions. */
+final class GroupManager implements SelfManager {
+  private static final long MAX_HEARTBEAT_MS = 100;
+
+  /** Ordinary elections and start-up races end before their state is worth a line. */
+  private static final long LOG_AFTER_MS = 500;
+
+  private static final long LOG_AGAIN_MS = 60_000;
+
+  private final Group group;
+  private Timer timer;
+  private long dueMs = Long.MAX_VALUE;
+
+  /** Until then, replies that arrived while this node did not run are still being read. */
+  private long stalledUntilMs = Long.MIN_VALUE;
+
+  private String waitingFor = "";
+  private long waitingSinceMs;
+  private String logged = "";
+  private long loggedMs;
+
+  GroupManager(Group group) {
+    this.group = group;
+  }
+
+  @Override
+  public void step(boolean mayAct) {
+    long nowMs = group.nowMs();
+    if (dueMs != Long.MAX_VALUE && nowMs - dueMs > group.timeoutMs() / 2) {
+      stalledUntilMs = nowMs + 2 * heartbeatMs();
+    }
+    boolean stalled = nowMs < stalledUntilMs;
+    group.roster.refresh();
+    if (!stalled) {
+      group.roster.reportChanges();
+      if (mayAct) {
+        group.watch.requireMajority();
+      }
+    }
+    group.watch.observe(stalled);
+    if (mayAct) {
+      group.watch.follow();
+      group.nomination.step();
+    }
+    logWaiting(nowMs);
+    long untilMs = Math.min(heartbeatMs(), group.watch.leftMs());
+    long wakeMs = Math.min(nowMs + untilMs, group.nomination.dueMs());
+    wakeAt(wakeMs > nowMs ? wakeMs : nowMs + heartbeatMs(), nowMs);
+  }
+
+  private void wakeAt(long wakeMs, long nowMs) {
+    if (wakeMs < dueMs || dueMs <= nowMs) {
+      stop();
+      dueMs = wakeMs;
+      timer =
+          group
+              .env
+              .timers()
+              .schedule(
+                  wakeMs - nowMs,
+                  () -> {
+                    dueMs = Math.min(dueMs, group.nowMs());
+                    group.consensus().stepSoon();
+                  });
+    }
+  }
+
+  @Override
+  public void stop() {
+    if (timer != null) {
+      timer.cancel();
+    }
+  }
+
+  @Override
+  public void elected() {
+    group.watch.observe(false);
+  }
+
+  @Override
+  public void review() {
+    // A primary stops naming itself the moment that it steps down.
+    if (group.consensus().leadership() != null || namesThisNode()) {
+      group.watch.observe(false);
+    }
+  }
+
+  /** See {@link Group#waitingFor}. */
+  String waitingFor() {
+    Consensus consensus = group.consensus();
+    if (!group.controls().isRunning()) {
+      return "loading the dataset";
+    }
+    if (consensus.leadership() != null || group.controls().isElecting()) {
+      return consensus.problem();
+    }
+    if (group.primary() != null && group.self() != null) {
+      return consensus.handshakes().isVoting() ? "" : "synchronizing with " + group.primary();
+    }
+    String reason = group.self() == null ? group.founding.obstacle() : group.founding.conflict();
+    reason = reason == null ? group.nomination.objection() : reason;
+    reason = reason == null ? group.nomination.abstention() : reason;
+    return reason == null ? "waiting for an election" : reason;
+  }
+
+  private void logWaiting(long nowMs) {
+    boolean settled = group.primary() != null && group.self() != null;
+    String reason = settled ? "" : waitingFor();
+    if (!reason.equals(waitingFor)) {
+      waitingFor = reason;
+      waitingSinceMs = nowMs;
+    }
+    if (settled) {
+      logged = "";
+    } else if (nowMs - waitingSinceMs >= LOG_AFTER_MS
+        && (!reason.equals(logged) || nowMs - loggedMs >= LOG_AGAIN_MS)) {
+      logged = reason;
+      loggedMs = nowMs;
+      String remedy =
+          group.controls().lacksMajority()
+              ? " If the missing nodes are gone for good, run CONSISTENCY ACCEPT-LOSS on the node"
+                  + " with the newest data."
+              : "";
+      group.log().warning("This node has no primary: " + reason + "." + remedy);
+    }
+  }
+
+  // ---- heartbeats
+
+  Heartbeat heartbeat() {
+    boolean inGroup = group.consensus().view().isActive();
+    return new Heartbeat(
+        group.runId,
+        group.priority(),
+        group.offset(),
+        Math.max(group.fsyncMs.getAsLong(), group.controls().voteSaveMs()),
+        group.founding.listDigest(),
+        group.primary(),
+        inGroup ? group.founding.history() : group.founding.ownData());
+  }
+
+  @Override
+  public String note() {
+    return heartbeat().encode();
+  }
+
+  @Override
+  public long heartbeatMs() {
+    return Math.min(MAX_HEARTBEAT_MS, group.timeoutMs() / 5);
+  }
+
+  @Override
+  public long patienceMs(Status peer) {
+    return group.roster.patienceMs(Heartbeat.of(peer));
+  }
+
+  @Override
+  public boolean accepts(Status peer) {
+    Heartbeat said = Heartbeat.of(peer);
+    return said != null && group.founding.mayJoin(peer, said);
+  }
+
+  @Override
+  public void askedBy(Status peer) {
+    group.roster.askedBy(peer);
+  }
+
+  // ---- elections
+
+  @Override
+  public boolean withholdsVote() {
+    return group.watch.withholdsVote();
+  }
+
+  @Override
+  public String objectionToStanding() {
+    return group.nomination.objection();
+  }
+
+  @Override
+  public String objectionToForming(boolean requested) {
+    return group.founding.obstacle();
+  }
+
+  @Override
+  public boolean namesThisNode() {
+    return group.self() != null && group.self().equals(group.primary());
+  }
+
+  @Override
+  public void takeOver() {
+    // The others follow whichever node leads the latest epoch.
+  }
+
+  // ---- members
+
+  @Override
+  public List<Address> peers() {
+    return group.roster.addressesToDial();
+  }
+
+  @Override
+  public boolean knowsAllPeers() {
+    return true;
+  }
+
+  @Override
+  public Address ownAddress() {
+    return group.self();
+  }
+
+  @Override
+  public String ownName() {
+    return group.self() == null ? "" : group.self().toString();
+  }
+
+  /** The listed address, so that the view keeps a DNS name rather than what it resolves to. */
+  @Override
+  public String nodeId() {
+    return ownName();
+  }
+
+  @Override
+  public Address addressOf(String name) {
+    return Address.parse(name);
+  }
+
+  @Override
+  public boolean needsAnnouncements() {
+    return false;
+  }
+
+  @Override
+  public String origin() {
+    return "";
+  }
+
+  @Override
+  public boolean needsGroup() {
+    return true;
+  }
+
+  @Override
+  public boolean mayDissolve() {
+    return false;
+  }
+
+  @Override
+  public boolean hasLeft(String name) {
+    return false;
+  }
+
+  @Override
+  public String initialSlots() {
+    return "";
+  }
+
+  // ---- clients
+
+  @Override
+  public Refusal refusal(String reason) {
+    String waiting = waitingFor();
+    return Refusal.error("MASTERDOWN " + (waiting.isEmpty() ? reason : "No primary: " + waiting));
+  }
+
+  @Override
+  public Consumer<Invocation> requestHandler(Consensus node) {
+    return in -> {
+      throw new CommandError("ERR This node has vigil-group and takes no orders from Sentinels");
+    };
+  }
+}

@@ -1,0 +1,67 @@
+package io.vigil.core.group;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.consensus.Status;
+import io.vigil.core.propagation.Position;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * What a node of a group tells its peers beyond its {@link Status}.
+ *
+ * @param runId identifies the process, so that a node knows itself and notices a restart
+ * @param diskMs how long its fsyncs take, some of which block it
+ * @param listDigest of its {@code vigil-group}
+ * @param primary the one that it hears, or null
+ * @param data null unless it holds data from before the group
+ */
+record Heartbeat(
+    String runId,
+    int priority,
+    long offset,
+    long diskMs,
+    String listDigest,
+    Address primary,
+    Data data) {
+  private static final int FIELDS = 8;
+
+  /**
+   * Data that belong to no group yet.
+   *
+   * @param epoch the number of failovers in their history
+   * @param histories the replication ids and group id under which they were written
+   */
+  record Data(long epoch, List<String> histories) {
+    boolean isRelatedTo(List<String> others) {
+      return !Collections.disjoint(histories, others);
+    }
+  }
+
+  /** Null if the sender is no node of a group. Fields that a later version appends are ignored. */
+  static Heartbeat of(Status status) {
+    String[] fields = status.note().split(";", -1);
+    if (fields.length < FIELDS) {
+      return null;
+    }
+    long priority = Position.number(fields[1]);
+    long offset = Position.number(fields[2]);
+    long diskMs = Position.number(fields[3]);
+    long epoch = Position.number(fields[6]);
+    if (priority < 0 || priority > Integer.MAX_VALUE || offset < 0 || diskMs < 0) {
+      return null;
+    }
+    Data data = epoch < 0 ? null : new Data(epoch, List.of(fields[7].split("/", -1)));
+    return new Heartbeat(
+        fields[0], (int) priority, offset, diskMs, fields[4], Address.parse(fields[5]), data);
+  }
+
+  String encode() {
+    return String.join(
+        ";",
+        runId,
+        priority + ";" + offset + ";" + diskMs,
+        listDigest,
+        primary == null ? "" : primary.toString(),
+        data == null ? "-;" : data.epoch() + ";" + String.join("/", data.histories()));
+  }
+}

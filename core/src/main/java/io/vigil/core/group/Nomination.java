@@ -1,0 +1,203 @@
+package io.vigil.core.group;
+
+import io.vigil.core.consensus.Controls;
+import io.vigil.core.consensus.LogPosition;
+import io.vigil.core.consensus.Status;
+import java.util.Comparator;
+
+/**
+ * Decides when this node stands for election. It first needs a pre-vote: fresh replies from a
+ * majority that hears no primary either. The voters then take turns in an order that each can work
+ * out for itself, so the best one stands at once and votes rarely split.
+ */
+final class Nomination {
+  /** A node with an outdated view waits this many turns before it fetches a newer one. */
+  private static final int CATCH_UP_RANK = 10;
+
+  private static final long NEVER = Long.MAX_VALUE;
+
+  private record Rival(boolean complete, int priority, LogPosition position, String name) {
+    static Rival of(Status status, int priority) {
+      return new Rival(status.has(Status.COMPLETE), priority, status.position(), status.nodeId());
+    }
+  }
+
+  private static final Comparator<Rival> ORDER =
+      Comparator.comparing((Rival each) -> !each.complete())
+          .thenComparingLong(each -> preference(each.priority()))
+          .thenComparingLong(each -> -each.position().epoch())
+          .thenComparingLong(each -> -each.position().offset())
+          .thenComparing(Rival::name);
+
+  private final Group group;
+  private long dueMs = NEVER;
+  private long readyMs;
+  private int rank;
+
+  /** True if this node has been nominated since it last heard a primary. */
+  private boolean hasTried;
+
+  private boolean reported;
+
+  Nomination(Group group) {
+    this.group = group;
+  }
+
+  /** As with Sentinel, the lowest {@code replica-priority} is the best, but 0 is the worst. */
+  static long preference(int priority) {
+    return priority == 0 ? Long.MAX_VALUE : priority;
+  }
+
+  /** When this node's turn comes, if it waits for that. */
+  long dueMs() {
+    return dueMs;
+  }
+
+  /** Why the pre-vote fails; null if it passes. */
+  String objection() {
+    Controls controls = group.controls();
+    if (group.watch.withholdsVote()) {
+      return group.primary() == null
+          ? "looking for the group's primary"
+          : "the primary is " + group.primary();
+    }
+    if (!group.consensus().view().isActive()) {
+      return group.founding.obstacle();
+    }
+    if (controls.hasMajority(this::wouldVote)) {
+      return null;
+    }
+    return controls.hasMajority(this::replies)
+        ? "other voters still hear a primary that this node cannot reach"
+        : controls.describeMissing(this::replies);
+  }
+
+  /** Why this node does not nominate itself although it could win; null if it does. */
+  String abstention() {
+    if (!group.consensus().view().isActive()) {
+      return null;
+    }
+    if (!group.consensus().isVoter()) {
+      return "this node has no vote, and waits for the voters to elect a primary";
+    }
+    return group.priority() == 0
+        ? "this node has replica-priority 0, and waits for another to become the primary"
+        : null;
+  }
+
+  private boolean replies(String id) {
+    return id.equals(group.controls().status().id())
+        || group.roster.peers().stream().anyMatch(peer -> peer.isMember() && peer.id().equals(id));
+  }
+
+  /** A reply that was requested before this node lost its primary may have been delayed. */
+  private boolean wouldVote(String id) {
+    return id.equals(group.controls().status().id())
+        || group.roster.peers().stream()
+            .anyMatch(
+                peer ->
+                    peer.isMember()
+                        && peer.id().equals(id)
+                        && !peer.status().has(Status.WITHHOLDS)
+                        && peer.contact().askedMs() >= group.watch.lostMs());
+  }
+
+  void step() {
+    if (group.watch.withholdsVote()) {
+      hasTried = false;
+      dueMs = NEVER;
+      reported = false;
+      return;
+    }
+    Status own = group.controls().status();
+    reportElection(own);
+    boolean passes = objection() == null;
+    if (group.controls().isElecting()
+        || abstention() != null
+        || isContested(own)
+        || !(passes || hasOutdatedView(own))) {
+      dueMs = NEVER;
+      return;
+    }
+    int current = passes ? rank(own) : CATCH_UP_RANK;
+    if (dueMs == NEVER || current != rank) {
+      readyMs = dueMs == NEVER ? group.nowMs() : readyMs;
+      rank = current;
+      dueMs = readyMs + group.controls().turnMs(rank);
+    }
+    if (group.nowMs() >= dueMs) {
+      dueMs = NEVER;
+      hasTried = true;
+      group.consensus().nominate();
+    }
+  }
+
+  private void reportElection(Status own) {
+    Peer candidate =
+        group.roster.peers().stream()
+            .filter(peer -> peer.isMember() && peer.status().has(Status.REQUESTING))
+            .findFirst()
+            .orElse(null);
+    boolean stands = own.has(Status.REQUESTING);
+    if (!reported && (stands || candidate != null)) {
+      reported = true;
+      long epoch = (stands ? own : candidate.status()).promised();
+      group.report(
+          new GroupEvent(
+              GroupEvent.Kind.ELECTION_STARTED,
+              stands ? group.self() : candidate.address(),
+              epoch,
+              ""));
+    }
+  }
+
+  /** The voters may have changed so much that this node's view has no majority left. */
+  private boolean hasOutdatedView(Status own) {
+    return own.has(Status.ACTIVE)
+        && group.roster.peers().stream()
+            .anyMatch(
+                peer ->
+                    peer.isMember()
+                        && !peer.status().has(Status.WITHHOLDS)
+                        && peer.status().isAheadOf(own));
+  }
+
+  /** True while another node's election may still succeed. */
+  private boolean isContested(Status own) {
+    String votedFor = group.controls().pendingVote();
+    for (Peer peer : group.roster.peers()) {
+      boolean requests =
+          peer.isMember()
+              && peer.status().has(Status.REQUESTING)
+              && peer.status().promised() >= own.promised();
+      if (requests || (!votedFor.isEmpty() && peer.id().equals(votedFor) && peer.isReachable())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** How many turns this node leaves to others. */
+  private int rank(Status own) {
+    int voters = group.consensus().view().voters().size();
+    int turns = hasTried ? Math.max(1, voters) : 0;
+    if (voters == 0) {
+      return turns;
+    }
+    Rival self = Rival.of(own, group.priority());
+    long better =
+        group.roster.peers().stream()
+            .filter(peer -> peer.isMember() && group.consensus().view().contains(peer.id()))
+            .filter(peer -> ORDER.compare(Rival.of(peer.status(), priority(peer)), self) < 0)
+            .filter(peer -> priority(peer) != 0)
+            .map(Peer::id)
+            .distinct()
+            .count();
+    // The successor in a hand-over has the first turn.
+    return turns + (int) better + (group.watch.hasSteppedDown() ? 1 : 0);
+  }
+
+  private static int priority(Peer peer) {
+    return peer.heartbeat().priority();
+  }
+}

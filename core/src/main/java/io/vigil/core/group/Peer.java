@@ -1,0 +1,36 @@
+package io.vigil.core.group;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.consensus.Contact;
+import io.vigil.core.consensus.Status;
+
+/**
+ * Another address of the group, as of this node's last step.
+ *
+ * @param heartbeat null unless a node of a group has replied from there
+ * @param silentMs since the last sign of life
+ * @param leftMs how much more silence makes it count as failed; 0 or less if it does
+ */
+record Peer(Contact contact, Heartbeat heartbeat, long silentMs, long leftMs) {
+  Address address() {
+    return contact.address();
+  }
+
+  Status status() {
+    return contact.status();
+  }
+
+  /** Its voter id, or empty. */
+  String id() {
+    return status() == null ? "" : status().id();
+  }
+
+  boolean isReachable() {
+    return heartbeat != null && !contact.isGone() && leftMs > 0;
+  }
+
+  /** True if it belongs to this node's group and its link is working. */
+  boolean isMember() {
+    return isReachable() && contact.isMember();
+  }
+}

@@ -1,0 +1,187 @@
+package io.vigil.core.group;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.consensus.Status;
+
+/**
+ * The failure detector: whether this node hears a primary, and whether a primary hears a majority.
+ * Only silence waits for the timeout. A primary whose process has ended, or that says it has
+ * stepped down, is lost at once.
+ */
+final class PrimaryWatch {
+  /** How often a replica that is not attached dials its primary again, beyond its own retries. */
+  private static final long FOLLOW_EVERY_MS = 500;
+
+  private final Group group;
+
+  /** The other node that this one hears leading, or null. */
+  private Peer leader;
+
+  private Address primary;
+  private Address lastPrimary;
+  private long epoch;
+  private boolean reportedServing;
+
+  /** True from the start until it is clear whether the group has a primary. */
+  private boolean looking = true;
+
+  private long lostMs;
+  private boolean steppedDown;
+  private long followedMs;
+
+  PrimaryWatch(Group group) {
+    this.group = group;
+  }
+
+  Address primary() {
+    return primary;
+  }
+
+  long epoch() {
+    return epoch;
+  }
+
+  boolean withholdsVote() {
+    return primary != null || looking;
+  }
+
+  /** Since when this node has been without a primary. */
+  long lostMs() {
+    return lostMs;
+  }
+
+  /** True if the last primary gave up its role, perhaps to a successor of its choice. */
+  boolean hasSteppedDown() {
+    return steppedDown;
+  }
+
+  /** The time until the primary's silence would count; unlimited if this node hears none. */
+  long leftMs() {
+    return leader == null ? Long.MAX_VALUE : leader.leftMs();
+  }
+
+  /**
+   * Updates the verdict.
+   *
+   * @param stalled whether this node has just not run, so that others' silence proves nothing
+   */
+  void observe(boolean stalled) {
+    if (group.consensus().leadership() != null) {
+      leader = null;
+      found(group.self(), group.consensus().view().epoch(), group.consensus().isServing());
+      return;
+    }
+    Status own = group.controls().status();
+    Peer best = null;
+    for (Peer peer : group.roster.peers()) {
+      boolean excused = stalled && isLeader(peer) && !peer.contact().isGone();
+      if ((peer.isReachable() || excused) && leads(peer, own) && isBetter(peer, best)) {
+        best = peer;
+      }
+    }
+    if (best != null) {
+      leader = best;
+      found(Roster.addressOf(best), epochOf(best), best.status().has(Status.SERVING));
+    } else if (primary != null) {
+      lost();
+    } else if (looking && hasLookedEverywhere()) {
+      looking = false;
+      lostMs = group.nowMs();
+    }
+  }
+
+  private boolean isLeader(Peer peer) {
+    return leader != null && leader.address().equals(peer.address());
+  }
+
+  private static long epochOf(Peer peer) {
+    return peer.status().position().epoch();
+  }
+
+  private static boolean isBetter(Peer peer, Peer best) {
+    return best == null
+        || epochOf(peer) > epochOf(best)
+        || (epochOf(peer) == epochOf(best) && !best.isMember());
+  }
+
+  /** A broken link to the primary is redialed before it means anything. */
+  private boolean leads(Peer peer, Status own) {
+    return peer.status().has(Status.LEADING)
+        && epochOf(peer) >= own.promised()
+        && (peer.isMember()
+            || (isLeader(peer) && leader.id().equals(peer.id()) && epochOf(peer) == epoch));
+  }
+
+  private boolean hasLookedEverywhere() {
+    boolean dialed = !group.roster.peers().isEmpty() || group.self() != null;
+    return dialed
+        && group.roster.peers().stream()
+            .allMatch(
+                peer ->
+                    peer.status() != null
+                        || peer.contact().isGone()
+                        || peer.leftMs() <= 0
+                        || peer.address().equals(group.self()));
+  }
+
+  private void found(Address address, long itsEpoch, boolean serving) {
+    looking = false;
+    if (address != null && (!address.equals(primary) || itsEpoch != epoch)) {
+      Address before = lastPrimary;
+      primary = address;
+      lastPrimary = address;
+      epoch = itsEpoch;
+      reportedServing = false;
+      followedMs = Long.MIN_VALUE / 2;
+      if (!address.equals(before)) {
+        group.primaryChanged(before, address);
+      }
+      group.report(GroupEvent.Kind.PRIMARY_ELECTED, address, "");
+    }
+    if (serving && !reportedServing) {
+      reportedServing = true;
+      group.report(GroupEvent.Kind.PRIMARY_SERVING, address, "");
+    }
+  }
+
+  private void lost() {
+    Peer last = group.roster.peers().stream().filter(this::isLeader).findFirst().orElse(null);
+    boolean replies = last != null && last.isReachable();
+    boolean restarted = replies && !last.heartbeat().runId().equals(leader.heartbeat().runId());
+    steppedDown = last == null || (replies && !restarted);
+    String cause =
+        steppedDown ? "its epoch has ended" : restarted ? "it has restarted" : Roster.cause(last);
+    Address address = primary;
+    if (leader != null) {
+      group.log().notice("The primary " + address + " is lost: " + cause + ".");
+    }
+    leader = null;
+    primary = null;
+    lostMs = group.nowMs();
+    group.report(GroupEvent.Kind.PRIMARY_LOST, address, cause);
+  }
+
+  /** Attaches this node to the primary that it hears, under the address that it has dialed. */
+  void follow() {
+    if (leader != null
+        && group.self() != null
+        && !group.controls().isElecting()
+        && group.nowMs() - followedMs >= FOLLOW_EVERY_MS) {
+      followedMs = group.nowMs();
+      group.controls().follow(leader.status(), leader.address());
+    }
+  }
+
+  /** A primary that no majority answers makes room for one that the others can reach. */
+  void requireMajority() {
+    if (group.consensus().leadership() != null && !group.controls().hasMajority(this::isHeard)) {
+      group.controls().stepDown(group.controls().describeMissing(this::isHeard));
+    }
+  }
+
+  private boolean isHeard(String id) {
+    return id.equals(group.controls().status().id())
+        || group.roster.peers().stream().anyMatch(peer -> peer.id().equals(id) && peer.leftMs() > 0)
+        || group.consensus().leadership().silentMs(id) < group.timeoutMs();
+  }
+}

@@ -1,0 +1,215 @@
+package io.vigil.core.group;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.consensus.Contact;
+import io.vigil.core.consensus.Status;
+import io.vigil.core.consensus.View;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Who is in the group: which address is this node's own, and which of the others are alive. */
+final class Roster {
+  /** A node may block on several fsyncs in a row, as when it saves a vote and a manifest. */
+  private static final int BLOCKING_FSYNCS = 6;
+
+  private static final long MAX_DISK_MS = 10_000;
+
+  private final Group group;
+
+  /** When each known node last sent a heartbeat of its own, by voter id. */
+  private final Map<String, Long> askedMs = new LinkedHashMap<>();
+
+  private final Set<Address> down = new LinkedHashSet<>();
+  private List<Peer> peers = List.of();
+
+  /** The listed address at which this process has answered itself. */
+  private Address found;
+
+  private Address self;
+
+  Roster(Group group) {
+    this.group = group;
+  }
+
+  /** Null until this node has found itself in the list or in its view. */
+  Address self() {
+    return self;
+  }
+
+  List<Peer> peers() {
+    return peers;
+  }
+
+  /** The list is a seed. A node that it does not name can be the primary, so peers point there. */
+  List<Address> addressesToDial() {
+    Set<Address> addresses = new LinkedHashSet<>(group.settings.vigilGroup.get());
+    for (Peer peer : peers) {
+      if (peer.isMember() && peer.heartbeat().primary() != null) {
+        addresses.add(peer.heartbeat().primary());
+      }
+    }
+    if (group.primary() != null) {
+      addresses.add(group.primary());
+    }
+    addresses.remove(found);
+    return List.copyOf(addresses);
+  }
+
+  long patienceMs(Heartbeat heartbeat) {
+    long diskMs = heartbeat == null ? 0 : Math.min(heartbeat.diskMs(), MAX_DISK_MS);
+    return Math.max(group.timeoutMs(), BLOCKING_FSYNCS * diskMs);
+  }
+
+  /**
+   * A peer's own heartbeats show that it lives while it turns this node's away, as at {@code
+   * maxclients}. That does not help a replica that cannot replicate from it.
+   */
+  void askedBy(Status sender) {
+    boolean counts = !sender.has(Status.LEADING) || group.consensus().handshakes().isVoting();
+    for (Peer peer : peers) {
+      if (counts && peer.id().equals(sender.id()) && peer.status().tellsSameAs(sender)) {
+        askedMs.put(sender.id(), group.nowMs());
+      }
+    }
+  }
+
+  void refresh() {
+    long nowMs = group.nowMs();
+    List<Peer> next = new ArrayList<>();
+    for (Contact contact : group.controls().contacts()) {
+      Status status = contact.status();
+      Heartbeat heartbeat = status == null ? null : Heartbeat.of(status);
+      boolean isSelf = heartbeat != null && heartbeat.runId().equals(group.runId);
+      if (isSelf && found == null && group.settings.vigilGroup.get().contains(contact.address())) {
+        found = contact.address();
+      }
+      if (!contact.address().equals(found)) {
+        long heardMs = contact.heardMs();
+        if (status != null) {
+          heardMs = Math.max(heardMs, askedMs.getOrDefault(status.id(), heardMs));
+        }
+        long silentMs = nowMs - heardMs;
+        next.add(new Peer(contact, heartbeat, silentMs, patienceMs(heartbeat) - silentMs));
+      }
+    }
+    peers = next;
+    askedMs.keySet().removeIf(id -> peers.stream().noneMatch(peer -> peer.id().equals(id)));
+    identify();
+  }
+
+  private void identify() {
+    Address known = found == null && self == null ? nameInView() : found;
+    if (known != null && !known.equals(self)) {
+      self = known;
+      group.log().notice("This node is " + self + " in the group " + group.name() + ".");
+      group.controls().renamed();
+    }
+  }
+
+  private Address nameInView() {
+    String id = group.controls().status().id();
+    for (View.Voter voter : group.consensus().view().voters()) {
+      if (voter.id().equals(id)) {
+        return Address.parse(voter.name());
+      }
+    }
+    return null;
+  }
+
+  void reportChanges() {
+    down.removeIf(address -> peers.stream().noneMatch(peer -> peer.address().equals(address)));
+    for (Peer peer : peers) {
+      if (peer.heartbeat() == null || peer.address().equals(self)) {
+        continue;
+      }
+      if (!peer.isReachable() && down.add(peer.address())) {
+        group.log().notice("The node " + peer.address() + " is down: " + cause(peer) + ".");
+        group.report(GroupEvent.Kind.MEMBER_DOWN, peer.address(), cause(peer));
+      } else if (peer.isReachable() && down.remove(peer.address())) {
+        group.log().notice("The node " + peer.address() + " replies again.");
+        group.report(GroupEvent.Kind.MEMBER_UP, peer.address(), "");
+      }
+    }
+  }
+
+  static String cause(Peer peer) {
+    return peer.contact().isGone()
+        ? "its process has ended"
+        : "no reply for " + peer.silentMs() + " ms";
+  }
+
+  /** The voters, or the listed nodes before there are any, and other nodes that take part. */
+  List<Member> members() {
+    View view = group.consensus().view();
+    Set<Address> addresses = new LinkedHashSet<>();
+    view.voters().forEach(voter -> addresses.add(Address.parse(voter.name())));
+    if (!view.isActive()) {
+      addresses.addAll(group.settings.vigilGroup.get());
+    }
+    addresses.add(self);
+    addresses.add(group.primary());
+    for (Peer peer : peers) {
+      if (peer.isMember() && !view.contains(peer.id())) {
+        addresses.add(addressOf(peer));
+      }
+    }
+    addresses.remove(null);
+    return addresses.stream().map(address -> member(address, view)).toList();
+  }
+
+  /** A node that is listed under another address than its own is still one member. */
+  static Address addressOf(Peer peer) {
+    Address own = Address.parse(peer.status().nodeId());
+    return own == null ? peer.address() : own;
+  }
+
+  private Member member(Address address, View view) {
+    boolean isPrimary = address.equals(group.primary());
+    if (address.equals(self)) {
+      String id = group.controls().status().id();
+      return new Member(
+          address,
+          id,
+          group.runId,
+          true,
+          view.contains(id),
+          isPrimary,
+          true,
+          0,
+          group.offset(),
+          group.priority());
+    }
+    Peer peer = at(address);
+    if (peer == null || peer.heartbeat() == null) {
+      boolean votes = view.voters().stream().anyMatch(v -> v.name().equals(address.toString()));
+      long silentMs = peer == null ? 0 : peer.silentMs();
+      return new Member(address, "", "", false, votes, isPrimary, false, silentMs, 0, 0);
+    }
+    Heartbeat heard = peer.heartbeat();
+    return new Member(
+        address,
+        peer.id(),
+        heard.runId(),
+        false,
+        view.contains(peer.id()),
+        isPrimary,
+        peer.isReachable(),
+        peer.silentMs(),
+        heard.offset(),
+        heard.priority());
+  }
+
+  private Peer at(Address address) {
+    Peer best = null;
+    for (Peer peer : peers) {
+      boolean matches =
+          peer.address().equals(address) || (peer.isMember() && addressOf(peer).equals(address));
+      best = matches && (best == null || !best.isReachable()) ? peer : best;
+    }
+    return best;
+  }
+}
