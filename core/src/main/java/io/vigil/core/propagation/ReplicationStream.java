@@ -19,8 +19,8 @@ import java.util.List;
  *
  * <p>The first byte ever has offset 1; {@link #offset} is that of the last one. All replicas send
  * the same blocks by reference. The backlog lets go of its oldest block once the rest is long
- * enough and nobody {@linkplain #keepFrom needs} it; a block lives on for as long as a {@link
- * Cursor} or an output still refers to it.
+ * enough and nobody {@linkplain #keepFrom needs} it. An output may refer to its bytes for longer,
+ * but a {@link Cursor} that falls out of the backlog ends early.
  *
  * <p>The oldest blocks may leave memory: {@link #oldestRun} hands out a row of full ones, and once
  * they lie in a file {@link #spilled} puts one block in their place that only names it. A cursor
@@ -59,6 +59,10 @@ public final class ReplicationStream {
   private long backlogBytes;
   private Block first;
   private Block tail;
+
+  /** The block before {@link #first}, at whose end a cursor may still be. */
+  private Block retired;
+
   private Runnable appended = () -> {};
   private FileDropper dropper = file -> {};
   private long neededFrom = Long.MAX_VALUE;
@@ -115,7 +119,7 @@ public final class ReplicationStream {
     }
   }
 
-  /** A place in the stream from which a replica is fed. It keeps alive what lies behind it. */
+  /** A place in the stream from which a replica is fed. */
   public static final class Cursor {
     private Block block;
     private int position;
@@ -245,6 +249,7 @@ public final class ReplicationStream {
   /** Stops to record and forgets the backlog; the offset stays. */
   public void deactivate() {
     dropFiles();
+    retired = null;
     first = null;
     tail = null;
   }
@@ -290,6 +295,11 @@ public final class ReplicationStream {
         spilledBytes -= first.used;
         dropper.drop(first.file);
       }
+      // A dead block in the old generation would otherwise get every later one promoted too.
+      if (retired != null) {
+        retired.next = null;
+      }
+      retired = first;
       first = first.next;
     }
   }
@@ -489,6 +499,7 @@ public final class ReplicationStream {
   /** Forgets all history; the next byte has offset {@code lastOffset} + 1. */
   public void restartAt(long lastOffset) {
     dropFiles();
+    retired = null;
     offset = lastOffset;
     first = new Block(blockBytes(LARGEST_BLOCK_BYTES), lastOffset + 1);
     tail = first;

@@ -78,17 +78,28 @@ class ReplicationStreamTest {
   }
 
   @Test
-  void aCursorKeepsWhatTheBacklogLetGo() {
+  void aCursorAtTheEndOfATrimmedBlockGetsTheRest() {
     ReplicationStream stream = new ReplicationStream(ID, 16_384);
     stream.activate();
     ReplicationStream.Cursor cursor = stream.cursorAt(1);
+    OutputBuffer output = new OutputBuffer();
+    stream.append(new byte[1024], 0, 1024);
+    cursor.drainTo(new OutputBuffer(), Long.MAX_VALUE);
+    stream.keepFrom(cursor.offset());
     byte[] bytes = random(new Rng(1), 500_000);
     stream.append(bytes, 0, bytes.length);
-    assertThat(stream.covers(1)).isFalse();
-    OutputBuffer output = new OutputBuffer();
+    assertThat(stream.firstOffset()).isEqualTo(cursor.offset());
     assertThat(cursor.drainTo(output, Long.MAX_VALUE)).isEqualTo(bytes.length);
     assertThat(all(output)).isEqualTo(bytes);
-    assertThat(cursor.offset()).isEqualTo(stream.offset() + 1);
+  }
+
+  @Test
+  void aTrimmedBlockDoesNotKeepLaterOnesAlive() {
+    ReplicationStream stream = new ReplicationStream(ID, 16_384);
+    stream.activate();
+    ReplicationStream.Cursor cursor = stream.cursorAt(1);
+    stream.append(new byte[500_000], 0, 500_000);
+    assertThat(cursor.drainTo(new OutputBuffer(), Long.MAX_VALUE)).isEqualTo(1024);
   }
 
   @Test

@@ -721,7 +721,7 @@ public final class PrimarySide {
     }
     log().notice(String.format(Locale.ROOT, "Connection with replica %s lost.", replica.name()));
     fullSync.lost(replica);
-    replica.cursor = null; // It would keep every later block of the stream alive.
+    replica.cursor = null;
     cursorsChanged();
     if (replicaCount() == 0) {
       noReplicasSinceMs = nowMs();
