@@ -146,6 +146,30 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'vigil_group_has_primary{instance="good", master_name="g"}', values: 1x30}
+      - {series: 'vigil_group_has_primary{instance="bad", master_name="g"}', values: 0+0x30}
+    alert_rule_test:
+      - alertname: VigilGroupHasNoPrimary
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: bad, master_name: g}
+            exp_annotations: {summary: "bad knows no primary of g. Its log says what it waits for."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'vigil_group_failover_possible{instance="good", master_name="g"}', values: 1x30}
+      - {series: 'vigil_group_failover_possible{instance="bad", master_name="g"}', values: 0+0x30}
+      - {series: 'vigil_group_has_primary{instance="good", master_name="g"}', values: 1x30}
+      - {series: 'vigil_group_has_primary{instance="bad", master_name="g"}', values: 1x30}
+    alert_rule_test:
+      - alertname: VigilGroupCannotFailOver
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: bad, master_name: g}
+            exp_annotations: {summary: "g would not survive the loss of its primary. Run vigil-cli --doctor."}
+
+  - interval: 1m
+    input_series:
       - {series: 'redis_cluster_state{instance="good"}', values: 1x30}
       - {series: 'redis_cluster_state{instance="bad"}', values: 1x30}
       - {series: 'redis_cluster_slots_ok{instance="good"}', values: 16384x30}

@@ -83,6 +83,20 @@ groups:
         annotations:
           summary: "A voter of {{ $labels.instance }} is offline."
 
+      - alert: VigilGroupHasNoPrimary
+        expr: vigil_group_has_primary == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} knows no primary of {{ $labels.master_name }}. Its log says what it waits for."
+
+      - alert: VigilGroupCannotFailOver
+        expr: vigil_group_failover_possible == 0 and vigil_group_has_primary == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.master_name }} would not survive the loss of its primary. Run vigil-cli --doctor."
+
       - alert: VigilClusterDown
         expr: redis_cluster_state == 0 or redis_cluster_slots_ok < 16384
         for: 1m

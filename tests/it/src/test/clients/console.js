@@ -103,6 +103,20 @@ async function strong(page) {
   await capture(page, "strong", "dark");
 }
 
+async function selfManaged(page) {
+  await see(page, ".badge", "Ready to fail over");
+  await see(page, ".node", "voter", 2);
+  const primary = Number(cli(first, "sentinel", "get-master-addr-by-name", "mymaster").split("\n")[1]);
+  const survivors = [first, first + 1, first + 2].filter((port) => port !== primary);
+  process.kill(pid(primary), "SIGKILL");
+  for (const port of survivors) {
+    await openNode(page, port);
+    await seeSteps(page, ["Primary lost", "Promoted"]);
+    await see(page, ".reason", "A majority voted");
+  }
+  await capture(page, "self-managed");
+}
+
 async function cluster(page) {
   await see(page, "#topology", "16384 of 16384 slots served");
   await openNode(page, first + 3);
@@ -145,7 +159,7 @@ async function main() {
   page.on("request", (request) => new URL(request.url()).hostname !== "127.0.0.1" && faults.push(request.url()));
   try {
     assert.match((await page.goto(url)).headers()["content-security-policy"], /^default-src 'none'/);
-    await { group, strong, cluster }[scenario](page);
+    await { group, strong, selfManaged, cluster }[scenario](page);
     for (const base of [url, `http://127.0.0.1:${first + 3101}/`]) {
       for (const path of ["console/status", "metrics"]) assert.doesNotMatch(await (await fetch(base + path)).text(), /secret/);
     }

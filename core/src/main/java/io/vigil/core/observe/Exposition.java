@@ -76,6 +76,7 @@ public final class Exposition {
   private void ownField(String name, String value) {
     switch (name) {
       case "vigil_group_id" -> {} // Hexadecimal, even if it has only digits.
+      case "vigil_group_name" -> {} // Text, even if it has only digits.
       case "vigil_unavailable_ms" ->
           out.gauge(
               "vigil_unavailable_seconds",

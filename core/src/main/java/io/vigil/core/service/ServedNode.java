@@ -7,6 +7,7 @@ import io.vigil.core.config.ConfigLoader;
 import io.vigil.core.config.ConfigRewriter;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Network.Acceptor;
+import io.vigil.core.group.status.GroupStatus;
 import io.vigil.core.lifecycle.ShutdownSequence;
 import io.vigil.core.node.Node;
 import io.vigil.core.persist.load.StaleFiles;
@@ -23,6 +24,9 @@ public final class ServedNode implements Served {
   private final StartedFrom from;
   private final Node node;
   private final StaleFiles staleFiles;
+
+  /** Null outside a group. */
+  final GroupStatus groupStatus;
 
   /**
    * Makes the node, with all that its configuration says.
@@ -43,6 +47,7 @@ public final class ServedNode implements Served {
     this.node = new Node(env, from.registry());
     node.keyspace().memory().setLimitBytes(node.keyspace().memory().limitBytes() - tableBytes);
     this.staleFiles = new StaleFiles(env, from.registry().settings());
+    this.groupStatus = node.group() == null ? null : new GroupStatus(node.group(), env.clock());
     rename();
     node.access().loadAtStart();
     if (node.cluster() != null) {

@@ -73,6 +73,8 @@ final class ServerTelemetry implements Telemetry {
             });
     if (node.cluster() != null) {
       new ClusterStatus(node.cluster()).addMetrics(out);
+    } else if (served.groupStatus != null) {
+      served.groupStatus.addMetrics(out);
     }
   }
 
@@ -92,6 +94,8 @@ final class ServerTelemetry implements Telemetry {
         .put("consensus", NodeStatus.consensus(info));
     if (node.cluster() != null) {
       new ClusterStatus(node.cluster()).write(out, info);
+    } else if (served.groupStatus != null) {
+      served.groupStatus.write(out, info);
     } else {
       out.put("nodes", neighbors(self, info));
     }

@@ -6,7 +6,7 @@ import { address, byId, clock, el, render } from "./view.js";
 
 const POLL_MS = 1000;
 const TIMEOUT_MS = 3000;
-const MODES = { sentinel: "Sentinel", cluster: "Cluster node", standalone: "Server" };
+const MODES = { sentinel: "Sentinel", cluster: "Cluster node", group: "Group node", standalone: "Server" };
 
 let latest;
 let answeredAt;

@@ -5,12 +5,15 @@ const TONES = {
   SDOWN: "warn",
   PFAIL: "warn",
   Timeout: "warn",
+  "Node down": "warn",
+  "Primary lost": "bad",
   ODOWN: "bad",
   FAIL: "bad",
   Aborted: "bad",
   Promoted: "good",
   Reconfigured: "good",
   Recovered: "good",
+  Serving: "good",
   Finished: "good",
 };
 

@@ -13,6 +13,7 @@ function linkText(node) {
   if (node.role !== "replica") return "";
   if (node.link === "down") return "link down";
   if (node.link === "syncing") return "full sync";
+  if (node.parent === undefined) return "";
   if (node.lagSeconds > 1) return `no ack for ${node.lagSeconds} s`;
   if (node.lagBytes !== undefined) return `lag ${bytes(node.lagBytes)}`;
   return node.estimatedLagBytes === undefined ? "link up" : `lag ≈ ${bytes(node.estimatedLagBytes)}`;
@@ -77,6 +78,10 @@ export function showTopology({ nodes, mode, quorum }) {
   const trees = primaries.map((node, index) =>
     el(fansOut ? "div.tree.fan" : "div.tree", cluster && shardTitle(node, index), tree(node, pending)),
   );
+  if (mode === "group" && primaries.length === 0) {
+    trees.push(el("div.sentinels", el("h3", "No primary"), el("div", [...pending].map(box))));
+    pending.clear();
+  }
   for (const stray of pending) {
     trees.push(el("div.tree", el("h3", `Replicates from ${stray.parent ?? "an unknown node"}`), tree(stray, pending)));
   }

@@ -22,20 +22,25 @@ class ConsoleIT {
 
   @Test
   void sentinelGroup() throws IOException {
-    browse("group", "--sentinels=3");
+    browse("group", "--sentinels=3", 6);
   }
 
   @Test
   void strongGroup() throws IOException {
-    browse("strong", "--consistency=strong");
+    browse("strong", "--consistency=strong", 6);
+  }
+
+  @Test
+  void selfManagedGroup() throws IOException {
+    browse("selfManaged", "--group", 3);
   }
 
   @Test
   void cluster() throws IOException {
-    browse("cluster", "--cluster=3");
+    browse("cluster", "--cluster=3", 6);
   }
 
-  private void browse(String scenario, String option) throws IOException {
+  private void browse(String scenario, String option, int processes) throws IOException {
     int port = Ports.block(8);
     try (RunningUp up =
         RunningUp.start(
@@ -45,7 +50,7 @@ class ConsoleIT {
             "--dir=" + folder + "/group",
             "--password=secret-password",
             option)) {
-      up.awaitTable(6);
+      up.awaitTable(processes);
       Matcher url = Pattern.compile("Console: (\\S+)").matcher(up.output());
       assertThat(url.find()).as(up.output()).isTrue();
       Tool.run(

@@ -55,9 +55,18 @@ class PrometheusIT {
   void everyQueryFindsDataAfterAFailover() throws IOException {
     int first = Ports.block(5);
     int web = first + 4;
+    GroupProcesses group = new GroupProcesses(folder);
+    int member = group.ports.getFirst();
     List<Integer> targets =
-        List.of(first + 3100, first + 3101, first + 3102, first + 3200, first + 3);
-    try (RunningUp up =
+        List.of(
+            GroupProcesses.httpPort(member),
+            first + 3100,
+            first + 3101,
+            first + 3102,
+            first + 3200,
+            first + 3);
+    try (group;
+        RunningUp up =
             RunningUp.start(
                 folder,
                 "up.txt",
@@ -72,6 +81,7 @@ class PrometheusIT {
         DataNode _ =
             DataNode.ours(
                 folder, "--cluster-enabled", "yes", "--vigil-http-port", "" + targets.getLast())) {
+      group.start(member);
       up.awaitTable(4);
       Process prometheus = startPrometheus(web, targets);
       try {

@@ -1,0 +1,143 @@
+package io.vigil.core.group.status;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.env.Clock;
+import io.vigil.core.group.GroupEvent;
+import io.vigil.core.group.Member;
+import io.vigil.core.observe.FailoverHistory;
+import io.vigil.core.observe.FailoverTimeline;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Builds failover timelines from what this node sees of its group. It influences no decision. */
+final class FailoverRecorder {
+  final FailoverHistory history = new FailoverHistory();
+  private final Supplier<List<Member>> members;
+  private final Clock clock;
+
+  /** Null while the group forms or this node joins it, neither of which is a failover. */
+  private Address primary;
+
+  private FailoverTimeline open;
+
+  /** The latest completed timeline, until its primary serves. */
+  private FailoverTimeline promoted;
+
+  /** Taken at the first step: by the promotion, the offsets have converged. */
+  private String candidates;
+
+  private boolean contested;
+  private boolean ownElection;
+
+  FailoverRecorder(Supplier<List<Member>> members, Clock clock) {
+    this.members = members;
+    this.clock = clock;
+  }
+
+  void happened(GroupEvent event) {
+    if (primary == null && event.kind() != GroupEvent.Kind.PRIMARY_ELECTED) {
+      return;
+    }
+    switch (event.kind()) {
+      case MEMBER_DOWN, MEMBER_UP -> memberChanged(event);
+      case PRIMARY_LOST -> add("Primary lost", withDetail(primary.joined(), event));
+      case ELECTION_STARTED -> electionStarted(event);
+      case PRIMARY_ELECTED -> elected(event.node());
+      case PRIMARY_SERVING -> serving();
+    }
+  }
+
+  private void memberChanged(GroupEvent event) {
+    if (open != null && !primary.equals(event.node())) {
+      boolean down = event.kind() == GroupEvent.Kind.MEMBER_DOWN;
+      add(down ? "Node down" : "Node up", withDetail(name(event.node()), event));
+    }
+  }
+
+  private void electionStarted(GroupEvent event) {
+    add(
+        "Election",
+        withDetail(name(event.node()) + " requests votes in epoch " + event.epoch(), event));
+    contested = true;
+    endOwnElection(null);
+    ownElection = isSelf(event.node());
+  }
+
+  private void elected(Address winner) {
+    if (primary != null && !primary.equals(winner)) {
+      FailoverTimeline timeline = open == null ? history.begin(primary.joined()) : open;
+      timeline.reason(open == null ? "" : reason());
+      history.promoted(timeline, name(winner), clock.monotonicMs());
+      promoted = timeline;
+    } else if (open != null) {
+      add("Recovered", "The primary keeps its role");
+      history.abandon(open, contested);
+    }
+    endOwnElection(winner);
+    primary = winner;
+    open = null;
+    contested = false;
+  }
+
+  private void endOwnElection(Address winner) {
+    if (ownElection && !isSelf(winner)) {
+      history.attemptAborted();
+    }
+    ownElection = false;
+  }
+
+  private void serving() {
+    if (promoted != null) {
+      promoted.add(clock.monotonicMs(), "Serving", promoted.to() + " accepts writes");
+      promoted = null;
+    }
+  }
+
+  private void add(String label, String detail) {
+    if (open == null) {
+      begin();
+    }
+    open.add(clock.monotonicMs(), label, detail);
+  }
+
+  private void begin() {
+    open = history.begin(primary.joined());
+    promoted = null;
+    List<Member> all = members.get();
+    for (Member member : all) {
+      if (member.address().equals(primary) && !member.isReachable()) {
+        open.add(clock.monotonicMs() - member.silentMs(), "Last reply", "from " + primary.joined());
+      }
+    }
+    candidates =
+        all.stream()
+            .filter(member -> !member.address().equals(primary))
+            .map(FailoverRecorder::describe)
+            .collect(Collectors.joining("; "));
+  }
+
+  private static String describe(Member member) {
+    String address = member.address().joined();
+    if (!member.isReachable() || !member.isVoter()) {
+      return address + (member.isReachable() ? " was not a voter" : " was down");
+    }
+    return address + " had priority " + member.priority() + " and offset " + member.offset();
+  }
+
+  private String reason() {
+    return "A majority voted for it. As this node last heard, " + candidates + ".";
+  }
+
+  private boolean isSelf(Address node) {
+    return members.get().stream().anyMatch(each -> each.isSelf() && each.address().equals(node));
+  }
+
+  private static String name(Address node) {
+    return node == null ? "A node" : node.joined();
+  }
+
+  private static String withDetail(String text, GroupEvent event) {
+    return event.detail().isEmpty() ? text : text + ": " + event.detail();
+  }
+}

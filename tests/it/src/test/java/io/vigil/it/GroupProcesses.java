@@ -1,0 +1,101 @@
+package io.vigil.it;
+
+import io.vigil.core.resp.Reply;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Three servers with the same {@code vigil-group} line, a password and an HTTP port each. */
+final class GroupProcesses implements AutoCloseable {
+  static final String NAME = "orders";
+  static final String PASSWORD = "secret-password";
+  private static final int NODES = 3;
+
+  final List<Integer> ports;
+  private final Path folder;
+  private final Map<Integer, ServerProcess> processes = new LinkedHashMap<>();
+
+  GroupProcesses(Path folder) throws IOException {
+    this.folder = folder;
+    int first = Ports.block(2 * NODES);
+    ports = List.of(first, first + 1, first + 2);
+  }
+
+  void start() throws IOException {
+    for (int port : ports) {
+      start(port);
+    }
+    awaitWhole();
+  }
+
+  void start(int port) throws IOException {
+    List<String> arguments = new ArrayList<>(List.of("--vigil-group"));
+    ports.forEach(each -> arguments.add("127.0.0.1:" + each));
+    arguments.addAll(List.of("--bind", "127.0.0.1", "--port", Integer.toString(port)));
+    arguments.addAll(List.of("--vigil-group-name", NAME, "--requirepass", PASSWORD));
+    arguments.addAll(List.of("--vigil-group-timeout", Integer.toString(TestGroup.DOWN_AFTER_MS)));
+    arguments.addAll(List.of("--vigil-http-port", Integer.toString(httpPort(port))));
+    Path directory = Files.createDirectories(folder.resolve(Integer.toString(port)));
+    processes.put(port, ServerProcess.start(directory, arguments.toArray(String[]::new)));
+  }
+
+  static int httpPort(int port) {
+    return port + NODES;
+  }
+
+  ServerProcess process(int port) {
+    return processes.get(port);
+  }
+
+  static Reply ask(int port, String... words) throws IOException {
+    return Resp.askWith(PASSWORD, port, words);
+  }
+
+  /** The port of the primary that a node names, or 0. */
+  static int primaryOf(int port) throws IOException {
+    List<Reply> address = ask(port, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", NAME).elements();
+    return address.isEmpty() ? 0 : Integer.parseInt(address.get(1).utf8());
+  }
+
+  /** Returns the primary's port once all nodes name it, and all vote. */
+  int awaitWhole() throws IOException {
+    Await.until("a whole group in " + folder, Await.PATIENCE, this::isWhole);
+    return primaryOf(ports.getFirst());
+  }
+
+  private boolean isWhole() throws IOException {
+    int primary = primaryOf(ports.getFirst());
+    for (int port : ports) {
+      String quorum = ask(port, "SENTINEL", "CKQUORUM", NAME).utf8();
+      if (primary == 0 || primaryOf(port) != primary || !quorum.startsWith("OK " + NODES)) {
+        return false;
+      }
+    }
+    return Resp.field(ask(primary, "INFO").utf8(), "vigil_voters_online").equals("" + NODES);
+  }
+
+  int otherThan(int port) {
+    return ports.get((ports.indexOf(port) + 1) % NODES);
+  }
+
+  /** Returns the port of the primary that has replaced {@code old}. */
+  int awaitSuccessor(int old) throws IOException {
+    int witness = otherThan(old);
+    Await.until(
+        "a successor of " + old + " in " + folder,
+        Await.PATIENCE,
+        () -> !List.of(0, old).contains(primaryOf(witness)));
+    return primaryOf(witness);
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (ServerProcess process : processes.values()) {
+      process.close();
+    }
+  }
+}
