@@ -1,6 +1,8 @@
 package io.vigil.core.consensus;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.link.LinkPolicy;
+import io.vigil.core.link.RespLink;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -70,6 +72,11 @@ public final class Controls {
   public void follow(Status primary, Address address) {
     node.learnOfGroup(primary);
     node.winnerAnnounced(primary, address);
+  }
+
+  /** Connects and authenticates to another node of the group. */
+  public RespLink connect(Address peer, LinkPolicy policy, RespLink.Events events) {
+    return node.log.connect(peer, policy, events);
   }
 
   public void stepDown(String reason) {

@@ -30,7 +30,7 @@ public final class Group {
   final PrimaryWatch watch = new PrimaryWatch(this);
   final Nomination nomination = new Nomination(this);
   final Founding founding;
-  private final PlannedFailover planned = new PlannedFailover(this);
+  final PlannedFailover planned;
   private final List<BiConsumer<Address, Address>> primaryListeners = new ArrayList<>();
   private final List<Consumer<GroupEvent>> eventListeners = new ArrayList<>();
 
@@ -50,6 +50,7 @@ public final class Group {
     this.settings = settings;
     this.replication = replication;
     this.founding = new Founding(this);
+    this.planned = new PlannedFailover(this);
   }
 
   /** For this node's {@link Consensus}. */
@@ -95,6 +96,11 @@ public final class Group {
    */
   public String handOver(Address successor) {
     return planned.request(successor);
+  }
+
+  /** For the hand-overs of a primary that shuts down or is unfit. */
+  public PlannedFailover plannedFailover() {
+    return planned;
   }
 
   /**

@@ -54,6 +54,7 @@ final class GroupManager implements SelfManager {
     if (mayAct) {
       group.watch.follow();
       group.nomination.step();
+      group.planned.step();
     }
     logWaiting(nowMs);
     long untilMs = Math.min(heartbeatMs(), group.watch.leftMs());
@@ -261,6 +262,11 @@ final class GroupManager implements SelfManager {
   @Override
   public boolean hasLeft(String name) {
     return false;
+  }
+
+  @Override
+  public boolean keepsMembersInView() {
+    return true;
   }
 
   @Override

@@ -1,19 +1,243 @@
 package io.vigil.core.group;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.link.Backoff;
+import io.vigil.core.link.LinkPolicy;
+import io.vigil.core.link.RespLink;
+import io.vigil.core.resp.Reply;
+import io.vigil.core.role.Fitness;
+import io.vigil.core.role.HandOver;
+import io.vigil.core.role.HandOver.Successor;
+import io.vigil.core.spec.CommandError;
+import java.util.Comparator;
+import java.util.List;
 
-/** Hands the primary's role to another node of the group on request. */
-final class PlannedFailover {
+/**
+ * Hands the primary's role to another node: on request, or because this node should not have it.
+ * Every case ends in the {@link HandOver} of the FAILOVER command.
+ */
+public final class PlannedFailover {
+  private static final String NO_SUCCESSOR = "NOGOODSLAVE No suitable replica to promote";
+  private static final String IN_PROGRESS = "INPROG Failover already in progress";
+
+  /** Writes pause no longer for a hand-over that nobody has asked for. */
+  private static final long AUTOMATIC_TIMEOUT_MS = 1_000;
+
+  /** A replica is in sync if it has what was committed this long ago. */
+  private static final long LAG_MS = 1_000;
+
+  /** For how long a former primary's clients wait for a node that has not heard the news. */
+  private static final long SPREAD_MS = 25;
+
+  private static final long RELAY_TIMEOUT_MS = 2_000;
+
   private final Group group;
+  private final HandOver handOver;
+  private final Failback failback = new Failback();
+  private final Backoff attempts = new Backoff();
+  private long inSyncOffset;
+  private long sampledOffset;
+  private long sampledMs;
+  private Relay relay;
+  private boolean loggedRemoval;
 
   PlannedFailover(Group group) {
     this.group = group;
+    this.handOver = group.replication.handOver;
+    handOver.bind(this::successor);
   }
+
+  private boolean mayLead(Member member) {
+    return member.isVoter() && member.priority() > 0 && !isRemoved(member);
+  }
+
+  private boolean isRemoved(Member member) {
+    return group.consensus().view().isRemoved(member.voterId());
+  }
+
+  private Successor successor(String voterId) {
+    return group.members().stream()
+        .filter(each -> each.voterId().equals(voterId))
+        .map(each -> new Successor(each.address(), mayLead(each) ? each.priority() : 0))
+        .findFirst()
+        .orElse(null);
+  }
+
+  // ---- on request
 
   /** See {@link Group#handOver}. */
   String request(Address successor) {
-    return successor == null || group.primary() == null
-        ? "NOGOODSLAVE No suitable replica to promote"
-        : "ERR " + successor + " cannot take over";
+    if (handOver.isActive() || relay != null) {
+      return IN_PROGRESS;
+    }
+    Address primary = group.primary();
+    boolean possible =
+        group.members().stream()
+            .filter(each -> !each.isPrimary() && each.isReachable() && mayLead(each))
+            .anyMatch(each -> successor == null || successor.equals(each.address()));
+    if (primary == null || !possible) {
+      return NO_SUCCESSOR;
+    }
+    if (group.consensus().leadership() != null) {
+      return begin(successor, 0);
+    }
+    relay = new Relay(primary, successor);
+    return null;
+  }
+
+  private String begin(Address successor, long timeoutMs) {
+    try {
+      handOver.request(successor, timeoutMs);
+      return null;
+    } catch (CommandError e) {
+      return e.text();
+    }
+  }
+
+  /** Sends FAILOVER to the primary. */
+  private final class Relay implements RespLink.Events {
+    private final Address primary;
+    private final Address successor;
+    private final long startedMs = group.nowMs();
+    private final RespLink link;
+
+    Relay(Address primary, Address successor) {
+      this.primary = primary;
+      this.successor = successor;
+      this.link = group.controls().connect(primary, LinkPolicy.timeout(RELAY_TIMEOUT_MS), this);
+    }
+
+    @Override
+    public void opened() {
+      if (successor == null) {
+        link.send(this::replied, "FAILOVER");
+      } else {
+        link.send(
+            this::replied, "FAILOVER", "TO", successor.host(), String.valueOf(successor.port()));
+      }
+    }
+
+    private void replied(Reply reply) {
+      end(reply instanceof Reply.Failure error ? error.text() : null);
+    }
+
+    @Override
+    public void closed(String reason) {
+      end(reason);
+    }
+
+    void end(String failure) {
+      relay = null;
+      link.close();
+      if (failure != null) {
+        group.log().warning("Could not ask " + primary + " to hand over: " + failure);
+      }
+    }
+  }
+
+  // ---- by itself
+
+  /** Runs on each step of the group. */
+  void step() {
+    long nowMs = group.nowMs();
+    sendClientsOn();
+    if (relay != null && nowMs - relay.startedMs > RELAY_TIMEOUT_MS) {
+      relay.end("no reply");
+    }
+    Member self = group.members().stream().filter(Member::isSelf).findFirst().orElse(null);
+    if (self != null) {
+      logRemoval(isRemoved(self));
+    }
+    if (self == null || !group.consensus().isServing() || handOver.isActive()) {
+      failback.interrupt();
+      return;
+    }
+    sampleOffset(nowMs);
+    if (isRemoved(self)) {
+      giveWay(best(handOver.successorsAt(inSyncOffset)), "it has been removed from the group");
+    } else if (self.priority() == 0) {
+      giveWay(best(handOver.successorsAt(inSyncOffset)), "its replica-priority is 0");
+    } else if (group.settings.vigilGroupFailback.get()) {
+      List<Successor> better =
+          handOver.successorsAt(inSyncOffset).stream()
+              .filter(each -> each.priority() < self.priority())
+              .toList();
+      giveWay(failback.due(better, nowMs), "that node has a better replica-priority");
+    } else {
+      failback.interrupt();
+    }
+  }
+
+  /** Some clients never check ROLE, and would stay here if any node still named this one. */
+  private void sendClientsOn() {
+    Address primary = group.primary();
+    if (primary != null) {
+      boolean spread =
+          group.roster.peers().stream()
+              .filter(peer -> peer.isMember() && peer.isReachable())
+              .allMatch(peer -> primary.equals(peer.heartbeat().primary()));
+      handOver.releaseClientsWithin(spread ? 0 : SPREAD_MS);
+    }
+  }
+
+  private void sampleOffset(long nowMs) {
+    if (nowMs - sampledMs >= LAG_MS) {
+      inSyncOffset = sampledOffset;
+      sampledOffset = group.consensus().leadership().committedOffset();
+      sampledMs = nowMs;
+    }
+  }
+
+  /** This primary's disk keeps it from its job. */
+  public void unfit(Fitness.Verdict verdict) {
+    if (group.consensus().isServing()
+        && verdict.forMs() >= group.settings.vigilGroupTimeoutMs.get()) {
+      giveWay(best(handOver.successorsAt(inSyncOffset)), verdict.trouble().text());
+    }
+  }
+
+  private static Address best(List<Successor> successors) {
+    return successors.stream()
+        .min(Comparator.comparingInt(Successor::priority))
+        .map(Successor::address)
+        .orElse(null);
+  }
+
+  private void giveWay(Address successor, String reason) {
+    long nowMs = group.nowMs();
+    if (successor == null || !attempts.mayTry(nowMs)) {
+      return;
+    }
+    attempts.failed(nowMs); // If it succeeds, this node has nothing to hand over.
+    group.log().notice("This primary hands over to " + successor + ": " + reason + ".");
+    String error = begin(successor, AUTOMATIC_TIMEOUT_MS);
+    if (error != null) {
+      group.log().warning("The hand-over has not begun: " + error);
+    }
+  }
+
+  private void logRemoval(boolean removed) {
+    if (removed && !loggedRemoval) {
+      group
+          .log()
+          .warning(
+              "This node has been removed from its group, and only replicates from now on. Stop"
+                  + " it. To add it again, start it with an empty directory.");
+    }
+    loggedRemoval = removed;
+  }
+
+  // ---- at shutdown
+
+  /** Begins a hand-over unless one is under way; false if there is none to wait for. */
+  public boolean leave() {
+    return handOver.isActive() || (group.consensus().isServing() && request(null) == null);
+  }
+
+  /** True until the successor serves and has this node's vote, or the hand-over has failed. */
+  public boolean awaitsSuccessor() {
+    return handOver.isActive()
+        || (group.replication.role.isReplica()
+            && !(group.consensus().handshakes().isVoting() && group.waitingFor().isEmpty()));
   }
 }

@@ -4,6 +4,7 @@ import io.vigil.core.base.ByteString;
 import io.vigil.core.cluster.Cluster;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.config.Settings;
+import io.vigil.core.group.Group;
 import io.vigil.core.link.Backoff;
 import io.vigil.core.role.Fitness;
 import io.vigil.core.sentinel.net.LeavingMessage;
@@ -21,10 +22,14 @@ public final class Relief implements Fitness.Manager {
   private final Services services;
   private final Settings settings;
   private final Cluster cluster;
+  private final Group group;
   private final Backoff attempts = new Backoff();
 
-  /** {@code cluster} is null outside cluster mode. */
-  public Relief(Services services, Settings settings, Cluster cluster) {
+  /**
+   * {@code cluster} is null outside cluster mode, and {@code group} outside a self-managed group.
+   */
+  public Relief(Services services, Settings settings, Cluster cluster, Group group) {
+    this.group = group;
     this.services = services;
     this.settings = settings;
     this.cluster = cluster;
@@ -39,6 +44,8 @@ public final class Relief implements Fitness.Manager {
   public void unfit(Fitness.Verdict verdict) {
     if (cluster != null) {
       offerSlots(verdict);
+    } else if (group != null) {
+      group.plannedFailover().unfit(verdict);
     } else if (verdict.trouble() != Fitness.Trouble.FAILING_DISK) {
       // A failing disk needs no message: Sentinels get MISCONF for PING, and fail over.
       UnfitMessage message =

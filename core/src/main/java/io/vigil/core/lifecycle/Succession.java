@@ -5,6 +5,7 @@ import io.vigil.core.cluster.Cluster;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.config.ConfigRewriter;
 import io.vigil.core.config.FlagDirective;
+import io.vigil.core.group.Group;
 import io.vigil.core.persist.load.RestoreRecord;
 import io.vigil.core.replication.Role;
 import io.vigil.core.replication.primary.PrimarySide;
@@ -23,6 +24,7 @@ import java.util.function.Supplier;
  * <pre>
  *   SHUTDOWN -> "leaving" to the Sentinels -> one orders a failover -> FAILOVER -> this node is a replica -> it ends
  *         `-> in a cluster: to the best replica -> it asks for the votes --------------^
+ *         `-> in a self-managed group: FAILOVER at once -------------------------------^
  * </pre>
  */
 public final class Succession {
@@ -34,19 +36,21 @@ public final class Succession {
   private final ReplicaSide replica;
   private final Role role;
   private final Cluster cluster;
+  private final Group group;
   private final Supplier<ConfigRewriter> rewriter;
   private final RestoreRecord restores;
   private boolean asked;
 
   /**
-   * {@code cluster} is null for a node of none; {@code rewriter} gives null where there is no
-   * configuration file.
+   * {@code cluster} and {@code group} are null for a node of none; {@code rewriter} gives null
+   * where there is no configuration file.
    */
   public Succession(
       Services services,
       FlagDirective wanted,
       Replication replication,
       Cluster cluster,
+      Group group,
       Supplier<ConfigRewriter> rewriter,
       RestoreRecord restores) {
     this.services = services;
@@ -55,13 +59,21 @@ public final class Succession {
     this.replica = replication.replica;
     this.role = replication.role;
     this.cluster = cluster;
+    this.group = group;
     this.rewriter = rewriter;
     this.restores = restores;
   }
 
   /** Asks for a successor; false when there is none, or nobody who would see to it. */
   boolean ask(boolean requested) {
-    if (!(requested || wanted.get()) || role.isReplica() || primary.replicaCount() == 0) {
+    if (!requested && !wanted.get()) {
+      return false;
+    }
+    if (group != null) {
+      asked = group.plannedFailover().leave();
+      return asked;
+    }
+    if (role.isReplica() || primary.replicaCount() == 0) {
       return false;
     }
     if (cluster != null) {
@@ -79,6 +91,9 @@ public final class Succession {
 
   /** True until it serves in this node's place, or cannot come any more. */
   boolean isAwaited() {
+    if (group != null) {
+      return group.plannedFailover().awaitsSuccessor();
+    }
     if (role.isReplica()) {
       return !replica.isConnected();
     }
@@ -92,7 +107,7 @@ public final class Succession {
     }
     restores.handedOver();
     ConfigRewriter file = rewriter.get();
-    if (cluster != null || file == null) {
+    if (cluster != null || group != null || file == null) {
       return;
     }
     try {

@@ -183,7 +183,7 @@ public final class Node implements ServerRole {
         new Replication(services, propagation, stream, persistence, aof, data, loading, execution);
     cluster = settings.clusterEnabled.get() ? new ClusterServer(this).cluster() : null;
     group = settings.vigilGroup.isSet() ? newGroup(data) : null;
-    replication.fitness.bind(new Relief(services, settings, cluster));
+    replication.fitness.bind(new Relief(services, settings, cluster, group));
     migrate = newMigrate();
 
     memory = newMemoryUse();
@@ -429,6 +429,7 @@ public final class Node implements ServerRole {
             settings.vigilHandOverAtShutdown,
             replication,
             cluster,
+            group,
             observed::rewriter,
             new RestoreRecord(env, settings)),
         pidFile,

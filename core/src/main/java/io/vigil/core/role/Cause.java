@@ -88,7 +88,7 @@ public enum Cause {
     // Modifiers.
     /** The same primary counts as a change. */
     REDIAL,
-    /** Clients are paused or released only if a Sentinel can direct them. */
+    /** Clients are paused or released only if a Sentinel or their group can direct them. */
     ONLY_IF_WATCHED
   }
 

@@ -36,10 +36,10 @@ public final class HandOver {
   private static final int GROUP_TIMEOUT_MS = 5_000;
 
   /**
-   * A voter of a self-managed group that may lead it.
+   * A voter of a self-managed group.
    *
    * @param address under which the group knows it
-   * @param priority its {@code replica-priority}; the lowest is preferred
+   * @param priority the lowest is preferred, but with 0 it must not lead
    */
   public record Successor(Address address, int priority) {}
 
@@ -63,7 +63,7 @@ public final class HandOver {
     this.node = node;
   }
 
-  /** Once, in a self-managed group. Maps a voter id to null if that node must not lead. */
+  /** Once, in a self-managed group. Maps a voter id to null if that node has not replied yet. */
   public void bind(Function<String, Successor> byVoterId) {
     successors = byVoterId;
   }
@@ -106,6 +106,11 @@ public final class HandOver {
         .filter(each -> node.nowMs() - each.lastHeardMs() < RESPONSIVE_MS && maySucceed(each))
         .map(this::asSuccessor)
         .toList();
+  }
+
+  /** If this former primary still holds its clients, disconnects them within {@code delayMs}. */
+  public void releaseClientsWithin(long delayMs) {
+    node.roleSwitch.releaseClientsWithin(delayMs);
   }
 
   /** Begins. {@code host} is null for any replica; {@code timeoutMs} 0 for no limit. */
@@ -237,8 +242,11 @@ public final class HandOver {
   }
 
   private boolean maySucceed(Replica target) {
-    return votes(target)
-        && (!isInGroup() || (asSuccessor(target) != null && !node.fitness.isFailing(target)));
+    if (!votes(target) || !isInGroup()) {
+      return votes(target);
+    }
+    Successor known = asSuccessor(target);
+    return known != null && known.priority() > 0 && !node.fitness.isFailing(target);
   }
 
   private boolean votes(Replica target) {

@@ -27,6 +27,7 @@ final class RoleSwitch {
   private final Supplier<ConfigRewriter> rewriter;
   private boolean handingOver;
   private Timer timer;
+  private long releaseMs;
 
   /** {@code rewriter} supplies null where there is no configuration file. */
   RoleSwitch(Replication node, Supplier<ConfigRewriter> rewriter) {
@@ -51,7 +52,7 @@ final class RoleSwitch {
       closeSentinels();
     }
     if (timer == null) {
-      releaseClientsAfter(node.consensus().isSelfManaged() ? 0 : MAX_PAUSE_MS);
+      releaseClientsAfter(MAX_PAUSE_MS);
     }
   }
 
@@ -96,8 +97,21 @@ final class RoleSwitch {
     }
   }
 
+  /** True while a former primary holds its clients until they can find its successor. */
+  private boolean holdsClients() {
+    return handingOver && timer != null && node.role.isReplica();
+  }
+
+  /** Shortens that wait. */
+  void releaseClientsWithin(long delayMs) {
+    if (holdsClients() && node.nowMs() + delayMs < releaseMs) {
+      releaseClientsAfter(delayMs);
+    }
+  }
+
   private void releaseClientsAfter(long delayMs) {
     stop();
+    releaseMs = node.nowMs() + delayMs;
     timer =
         node.env
             .timers()

@@ -385,6 +385,30 @@ class ConsensusTest {
   }
 
   @Test
+  void anHourOfSilenceCostsNoVoteWhereTheViewIsTheOnlyRecord() {
+    a.manager.keepsMembersInView = true;
+    FakeReplica b = serve();
+    FakeReplica c = a.attach(status("c", 2, 2, 110));
+    FakeReplica d = a.attach(status("d", 0, 2, 110));
+    List<FakeReplica> all = List.of(b, c, d, a.attach(status("e", 0, 2, 110)));
+    for (long offset = 110; offset <= 130; offset += 10) {
+      for (FakeReplica each : all) {
+        each.acknowledge(offset);
+      }
+    }
+    a.expectLocally("append view 2 [a b c d]", "append view 3 [a b c d e]");
+
+    a.pass(3_700_000);
+    List.of(b, c, d).forEach(each -> each.acknowledge(130));
+    a.pass(100);
+    assertThat(a.node.view().voters()).hasSize(5);
+
+    a.manager.keepsMembersInView = false;
+    a.pass(100);
+    assertThat(a.node.view().voters()).hasSize(4);
+  }
+
+  @Test
   void aLeaderThatIsSetToAsyncDissolvesItsGroup() {
     FakeReplica b = serve();
     a.node.configure(false);

@@ -396,6 +396,7 @@ final class Trace {
   /** Neither Sentinels nor a cluster: a fixed list of nodes. */
   static final class FakeManager implements Manager {
     boolean needsAnnouncements;
+    boolean keepsMembersInView;
     String objectionToForming;
 
     @Override
@@ -471,6 +472,11 @@ final class Trace {
     @Override
     public boolean hasLeft(String name) {
       return false;
+    }
+
+    @Override
+    public boolean keepsMembersInView() {
+      return keepsMembersInView;
     }
 
     @Override
