@@ -601,6 +601,9 @@ public final class Consensus {
     }
     if (state instanceof Candidate candidate) {
       candidate.nominate();
+      if (selfManager != null) {
+        peers.promptAll(); // A successor may not have heard yet that its primary has stepped down.
+      }
       stepSoon();
     }
   }

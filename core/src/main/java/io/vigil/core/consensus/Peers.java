@@ -231,8 +231,14 @@ final class Peers {
     }
     Peer named = known ? null : peers.get(Address.parse(sender.nodeId()));
     if (named != null && named.link == null) {
+      named.quickRedials = QUICK_REDIALS; // A node that has just started may drop one connection.
       named.prompt();
     }
+  }
+
+  /** Asks all peers without waiting for the next heartbeat. */
+  void promptAll() {
+    peers.values().forEach(Peer::prompt);
   }
 
   List<Contact> contacts() {
