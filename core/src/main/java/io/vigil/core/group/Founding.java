@@ -23,6 +23,11 @@ final class Founding {
   /** Enough of a random id to tell histories apart. */
   private static final int HISTORY_CHARS = 16;
 
+  /** Members of an existing group redial several times within this. */
+  private static final long DISCOVERY_MS = 250;
+
+  private static final long SOUGHT_MS = 5_000;
+
   private static final Comparator<Founder> FIRST =
       Comparator.comparing((Founder each) -> each.said().data() == null)
           .thenComparingLong(each -> each.said().data() == null ? 0 : -each.said().data().epoch())
@@ -34,9 +39,16 @@ final class Founding {
 
   private final Group group;
   private final String listDigest;
+  private final long startedMs;
+
+  /** A member of an existing group that has lately dialed this node, which need not list it. */
+  private String seeker = "";
+
+  private long soughtMs = Long.MIN_VALUE / 2;
 
   Founding(Group group) {
     this.group = group;
+    this.startedMs = group.nowMs();
     String sorted =
         group.settings.vigilGroup.get().stream()
             .map(each -> each.toString().toLowerCase(Locale.ROOT))
@@ -49,6 +61,13 @@ final class Founding {
 
   String listDigest() {
     return listDigest;
+  }
+
+  void askedBy(Status sender) {
+    if (sender.has(Status.ACTIVE) && sender.has(Status.FORMED)) {
+      seeker = sender.nodeId().replaceAll("[^ -~]", "?");
+      soughtMs = group.nowMs();
+    }
   }
 
   /** Null if this node is empty, or its data are a group's. */
@@ -146,18 +165,24 @@ final class Founding {
   /** Why this node does not form the group now; null if it does. */
   String obstacle() {
     String conflict = conflict();
+    List<Peer> silent = group.roster.peers().stream().filter(peer -> !peer.isMember()).toList();
+    if (group.self() == null && silent.isEmpty() && !group.roster.peers().isEmpty()) {
+      return "no address in vigil-group leads to this node. Add it, or correct its port";
+    }
     if (conflict != null) {
       return conflict;
     }
-    List<Peer> silent = group.roster.peers().stream().filter(peer -> !peer.isMember()).toList();
     if (group.self() == null) {
-      return silent.isEmpty() && !group.roster.peers().isEmpty()
-          ? "no address in vigil-group leads to this node. Add it, or correct its port"
-          : "waiting to find this node in vigil-group; no reply from " + describe(silent);
+      return "waiting to find this node in vigil-group; no reply from " + describe(silent);
     }
     if (!group.controls().rememberedGroup().isEmpty()
         || !names(peer -> peer.isMember() && isInGroup(peer.status())).isEmpty()) {
       return "waiting for the primary of the existing group, whose data this node lacks";
+    }
+    if (group.nowMs() - soughtMs < SOUGHT_MS) {
+      return seeker
+          + " expects this node in an existing group. Add it to vigil-group to rejoin, or"
+          + " stop it to start afresh";
     }
     if (!silent.isEmpty()) {
       return "waiting for " + describe(silent) + ". A new group forms once all its nodes reply";
@@ -165,6 +190,9 @@ final class Founding {
     if (!names(peer -> !peer.status().nodeId().equalsIgnoreCase(peer.address().toString()))
         .isEmpty()) {
       return "waiting for the other nodes to find themselves in vigil-group";
+    }
+    if (group.nowMs() - startedMs < DISCOVERY_MS) {
+      return "listening for members of an existing group";
     }
     Address first = founders().stream().min(FIRST).orElseThrow().address();
     return first.equals(group.self()) ? null : "waiting for " + first + " to form the group";

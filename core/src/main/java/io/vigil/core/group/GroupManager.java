@@ -126,7 +126,8 @@ final class GroupManager implements SelfManager {
     }
     if (settled) {
       logged = "";
-    } else if (nowMs - waitingSinceMs >= LOG_AFTER_MS
+    } else if (!group.watch.isLooking()
+        && nowMs - waitingSinceMs >= LOG_AFTER_MS
         && (!reason.equals(logged) || nowMs - loggedMs >= LOG_AGAIN_MS)) {
       logged = reason;
       loggedMs = nowMs;
@@ -177,6 +178,7 @@ final class GroupManager implements SelfManager {
   @Override
   public void askedBy(Status peer) {
     group.roster.askedBy(peer);
+    group.founding.askedBy(peer);
   }
 
   // ---- elections

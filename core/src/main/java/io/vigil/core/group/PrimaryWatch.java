@@ -41,6 +41,10 @@ final class PrimaryWatch {
     return epoch;
   }
 
+  boolean isLooking() {
+    return looking;
+  }
+
   boolean withholdsVote() {
     return primary != null || looking;
   }

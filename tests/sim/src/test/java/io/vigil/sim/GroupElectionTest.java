@@ -74,6 +74,75 @@ class GroupElectionTest {
   }
 
   @Test
+  void aBusyPrimaryKeepsItsRole() {
+    OneLineGroup group = OneLineGroup.start(scenario, 3, "enable-debug-command yes");
+    SimMachine primary = group.primary();
+    long before = epoch(primary);
+
+    group.nodes().forEach(node -> node.require("CLIENT", "PAUSE", "3000", "ALL"));
+    scenario.run(3_100);
+
+    primary.require("DEBUG", "RELOAD");
+    try (SimClient admin = primary.connect()) {
+      assertThat(admin.call("CONFIG", "SET", "maxclients", "1")).isEqualTo("OK");
+      admin.call("CLIENT", "KILL", "TYPE", "NORMAL");
+      scenario.run(3_000);
+      assertThat(admin.call("CONFIG", "SET", "maxclients", "100")).isEqualTo("OK");
+    }
+
+    primary.slowFsync(3_000);
+    for (int i = 0; i < 10; i++) {
+      primary.require("SET", "key", "v" + i);
+      scenario.run(1_000);
+    }
+    assertThat(group.awaitWhole().primary()).isSameAs(primary);
+    assertThat(epoch(primary)).isEqualTo(before);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {150, 700, 2_000})
+  void electionsEndAndTheWinnerStaysWhenEveryDiskIsSlow(int fsyncMs) {
+    OneLineGroup group = OneLineGroup.start(scenario, 3);
+    group.nodes().forEach(node -> node.slowFsync(fsyncMs));
+    SimMachine next = group.awaitSuccessor(group.primary().kill(), 1_000 + 15 * fsyncMs);
+    long won = epoch(next);
+    scenario.run(20_000);
+    assertThat(group.primary()).isSameAs(next);
+    assertThat(epoch(next)).isEqualTo(won);
+  }
+
+  @Test
+  void theBestPriorityWinsAndZeroNeverDoes() {
+    OneLineGroup group = OneLineGroup.start(scenario, 3);
+    group.node(1).require("CONFIG", "SET", "replica-priority", "0");
+    group.node(2).require("CONFIG", "SET", "replica-priority", "200");
+    scenario.partition(List.of(group.node(2)), List.of(group.node(0)), 5_000);
+    group.node(0).require("SET", "key", "value");
+    assertThat(group.awaitSuccessor(group.node(0).kill(), 1_400)).isSameAs(group.node(2));
+    assertThat(group.node(2).call("GET", "key")).isEqualTo("value");
+  }
+
+  @Test
+  void aUserWithoutPsyncCannotRequestVotes() {
+    OneLineGroup group = OneLineGroup.start(scenario, 3, "user app on >pw ~* &* +@all -psync");
+    SimMachine primary = group.primary();
+    long before = epoch(primary);
+    String status = OneLineGroup.consensus(group.others(primary).getFirst()).handshakes().offer();
+    for (SimMachine node : group.nodes()) {
+      try (SimClient app = node.connect()) {
+        assertThat(app.call("AUTH", "app", "pw")).isEqualTo("OK");
+        assertThat(app.call("REPLCONF", "VOTER", status)).contains("NOPERM");
+      }
+      // Even a voter's request changes nothing while the primary is heard.
+      String id = OneLineGroup.consensus(node).handshakes().offer().substring(0, 40);
+      node.call("REPLCONF", "VOTER", status + ",run;1;0;0;0;;-;", "ELECT", id, "EPOCH", "99");
+      assertThat(node.call("REPLCONF", "NOMINATE", "token")).contains("vigil-group");
+    }
+    scenario.run(3_000);
+    assertThat(epoch(group.primary())).isEqualTo(before);
+  }
+
+  @Test
   void aFailoverCommandMakesItsTargetThePrimary() {
     OneLineGroup group = OneLineGroup.start(scenario, 3);
     SimMachine old = group.primary();
