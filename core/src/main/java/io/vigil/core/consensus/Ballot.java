@@ -10,7 +10,7 @@ final class Ballot {
   private long votedMs = Long.MIN_VALUE / 2;
 
   private long saveMs;
-  private long savedMs;
+  private long savedMs = Long.MIN_VALUE / 2;
 
   Ballot(Consensus node) {
     this.node = node;
@@ -48,6 +48,11 @@ final class Ballot {
       votedMs = node.nowMs();
     }
     node.refresh();
+  }
+
+  /** When this node last finished saving a vote. */
+  long savedMs() {
+    return savedMs;
   }
 
   String votedFor() {

@@ -262,11 +262,7 @@ final class Candidate implements State {
   }
 
   private boolean passesPreVote() {
-    long latest = node.highestKnownEpoch();
-    String objection =
-        node.peers.any(peer -> peer.has(Status.REQUESTING) && peer.promised() == latest)
-            ? "another node is requesting votes"
-            : node.selfManager.objectionToStanding();
+    String objection = node.selfManager.objectionToStanding();
     obstacle = objection == null ? obstacle : objection;
     return objection == null;
   }
@@ -343,7 +339,9 @@ final class Candidate implements State {
       return;
     }
     // Split votes do not extend a nomination, but the time for the first fsync is not counted.
-    boolean counted = hasStood || node.hasBug(PlantedBug.ELECTION_TIMEOUTS_FIXED);
+    // Nobody else ends a self-managed node's nomination, so each attempt gets its full time.
+    boolean counted =
+        (hasStood && node.selfManager == null) || node.hasBug(PlantedBug.ELECTION_TIMEOUTS_FIXED);
     progressMs = nominated && counted ? progressMs : node.nowMs();
     hasStood = true;
     epoch = next;

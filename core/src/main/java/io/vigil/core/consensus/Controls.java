@@ -53,6 +53,11 @@ public final class Controls {
     return node.ballot.isPendingForRival() ? node.ballot.votedFor() : "";
   }
 
+  /** When this node last voted, for itself or another. */
+  public long votedMs() {
+    return node.ballot.savedMs();
+  }
+
   /** True if this node is nominated or requests votes. */
   public boolean isElecting() {
     return node.isElecting();

@@ -190,7 +190,9 @@ final class GroupManager implements SelfManager {
 
   @Override
   public String objectionToStanding() {
-    return group.nomination.objection();
+    return group.nomination.isContested()
+        ? "another node is requesting votes"
+        : group.nomination.objection();
   }
 
   @Override

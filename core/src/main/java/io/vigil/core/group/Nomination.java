@@ -90,8 +90,9 @@ final class Nomination {
         || group.roster.peers().stream().anyMatch(peer -> peer.isMember() && peer.id().equals(id));
   }
 
-  /** A reply that was requested before this node lost its primary may have been delayed. */
+  /** A reply that was requested before this node lost its primary, or voted, may be outdated. */
   private boolean wouldVote(String id) {
+    long sinceMs = Math.max(group.watch.lostMs(), group.controls().votedMs());
     return id.equals(group.controls().status().id())
         || group.roster.peers().stream()
             .anyMatch(
@@ -99,7 +100,7 @@ final class Nomination {
                     peer.isMember()
                         && peer.id().equals(id)
                         && !peer.status().has(Status.WITHHOLDS)
-                        && peer.contact().askedMs() >= group.watch.lostMs());
+                        && peer.contact().askedMs() >= sinceMs);
   }
 
   void step() {
@@ -114,7 +115,7 @@ final class Nomination {
     boolean passes = objection() == null;
     if (group.controls().isElecting()
         || abstention() != null
-        || isContested(own)
+        || isContested()
         || !(passes || hasOutdatedView(own))) {
       dueMs = NEVER;
       return;
@@ -125,11 +126,18 @@ final class Nomination {
       rank = current;
       dueMs = readyMs + group.controls().turnMs(rank);
     }
-    if (group.nowMs() >= dueMs) {
+    if (group.nowMs() >= dueMs && (rank == 0 || !anyFellSilent())) {
       dueMs = NEVER;
       hasTried = true;
       group.consensus().nominate();
     }
+  }
+
+  /** A node whose turn came earlier may be blocked in saving its own vote. */
+  private boolean anyFellSilent() {
+    long sinceMs = dueMs - group.manager.heartbeatMs();
+    return group.roster.peers().stream()
+        .anyMatch(peer -> peer.isMember() && peer.contact().askedMs() < sinceMs);
   }
 
   private void reportElection(Status own) {
@@ -163,7 +171,8 @@ final class Nomination {
   }
 
   /** True while another node's election may still succeed. */
-  private boolean isContested(Status own) {
+  boolean isContested() {
+    Status own = group.controls().status();
     String votedFor = group.controls().pendingVote();
     for (Peer peer : group.roster.peers()) {
       boolean requests =
