@@ -40,6 +40,7 @@ public final class ConsensusRequests {
       throw new CommandError("ERR Command not allowed inside a transaction");
     }
     if (!node.isRunning()) {
+      overhear(in);
       throw new CommandError("LOADING Redis is loading the dataset in memory");
     }
     if (in.arguments().totalBytes() > MAX_ARGUMENT_BYTES) {
@@ -51,6 +52,15 @@ public final class ConsensusRequests {
       managerRequests.accept(in);
     }
     return true;
+  }
+
+  private void overhear(Invocation in) {
+    boolean isHeartbeat =
+        in.is(1, "VOTER") && in.count() == 3 && in.arguments().totalBytes() <= MAX_ARGUMENT_BYTES;
+    Status sender = node.selfManager != null && isHeartbeat ? Status.parse(in.text(2)) : null;
+    if (sender != null) {
+      node.selfManager.askedWhileLoading(sender);
+    }
   }
 
   private void voter(Invocation in) {

@@ -26,6 +26,9 @@ public interface SelfManager extends Manager {
   /** A peer has sent a heartbeat of its own. */
   void askedBy(Status peer);
 
+  /** A peer has sent a heartbeat that this node cannot answer yet. */
+  void askedWhileLoading(Status peer);
+
   /**
    * Runs before each step of {@link Consensus}.
    *

@@ -29,6 +29,7 @@ public final class Group {
   final Roster roster = new Roster(this);
   final PrimaryWatch watch = new PrimaryWatch(this);
   final Nomination nomination = new Nomination(this);
+  final Hearsay hearsay = new Hearsay(this);
   final Founding founding;
   final PlannedFailover planned;
   private final List<BiConsumer<Address, Address>> primaryListeners = new ArrayList<>();
@@ -65,7 +66,7 @@ public final class Group {
 
   /** The elected primary as clients should dial it, or null while this node knows of none. */
   public Address primary() {
-    return watch.primary();
+    return controls().isRunning() ? watch.primary() : hearsay.primary();
   }
 
   /** The epoch of the latest primary that this node knows of; 0 before the group has formed. */
@@ -80,7 +81,7 @@ public final class Group {
 
   /** All nodes, this one included. */
   public List<Member> members() {
-    return roster.members();
+    return controls().isRunning() ? roster.members() : hearsay.members();
   }
 
   /** What this node waits for; empty while it is, or replicates from, a primary that serves. */

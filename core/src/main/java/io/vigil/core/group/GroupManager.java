@@ -181,6 +181,11 @@ final class GroupManager implements SelfManager {
     group.founding.askedBy(peer);
   }
 
+  @Override
+  public void askedWhileLoading(Status peer) {
+    group.hearsay.received(peer);
+  }
+
   // ---- elections
 
   @Override

@@ -38,17 +38,18 @@ final class Descriptions {
 
   /** Null until this node has known a primary. */
   Address lastPrimary() {
-    return lastPrimary;
+    Address current = group.primary();
+    return current == null ? lastPrimary : current;
   }
 
   List<Member> replicaMembers() {
-    return group.members().stream().filter(each -> !each.address().equals(lastPrimary)).toList();
+    return group.members().stream().filter(each -> !each.address().equals(lastPrimary())).toList();
   }
 
   /** Null until this node has known a primary, or if that one has left the group. */
   Map<String, Object> primary() {
     return group.members().stream()
-        .filter(each -> each.address().equals(lastPrimary))
+        .filter(each -> each.address().equals(lastPrimary()))
         .findFirst()
         .map(this::primary)
         .orElse(null);
@@ -83,8 +84,9 @@ final class Descriptions {
     boolean follows = member.isReachable() && member.isVoter() && group.primary() != null;
     fields.put("master-link-down-time", follows ? 0 : member.silentMs());
     fields.put("master-link-status", follows ? "ok" : "err");
-    fields.put("master-host", lastPrimary == null ? "?" : lastPrimary.host());
-    fields.put("master-port", lastPrimary == null ? 0 : lastPrimary.port());
+    Address primary = lastPrimary();
+    fields.put("master-host", primary == null ? "?" : primary.host());
+    fields.put("master-port", primary == null ? 0 : primary.port());
     fields.put("slave-priority", member.priority());
     fields.put("slave-repl-offset", member.offset());
     fields.put("replica-announced", 1);

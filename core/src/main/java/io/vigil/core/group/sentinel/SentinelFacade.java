@@ -137,7 +137,7 @@ public final class SentinelFacade {
         .group(CommandGroup.SENTINEL)
         .since("2.8.4")
         .arity(arity)
-        .flags(NOSCRIPT, LOADING, STALE)
+        .flags(NOSCRIPT, STALE)
         .summary(summary)
         .complexity("O(N) for N nodes");
   }
@@ -145,7 +145,7 @@ public final class SentinelFacade {
   private static CommandSpec lookup(
       String name, int arity, String summary, Handler<Invocation> handler) {
     return subcommand(name, arity, summary)
-        .flags(ALLOW_BUSY)
+        .flags(LOADING, ALLOW_BUSY)
         .categories(AclCategory.CONNECTION)
         .arguments(arity == 3 ? new ArgumentSpec[] {groupName()} : new ArgumentSpec[0])
         .handler(handler);

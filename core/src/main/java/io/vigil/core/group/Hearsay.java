@@ -1,0 +1,70 @@
+package io.vigil.core.group;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.consensus.Status;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The group as a node knows it while it loads its files: it dials nobody yet, but receives the
+ * others' heartbeats. This serves only clients, of which Lettuce asks no node but the first.
+ */
+final class Hearsay {
+  private record Heard(Address address, Status status, Heartbeat heartbeat, long atMs) {}
+
+  private final Group group;
+  private final Map<Address, Heard> heard = new LinkedHashMap<>();
+
+  Hearsay(Group group) {
+    this.group = group;
+  }
+
+  void received(Status status) {
+    Address address = Address.parse(status.nodeId());
+    Heartbeat heartbeat = Heartbeat.of(status);
+    if (address != null && heartbeat != null && listed().contains(address)) {
+      heard.put(address, new Heard(address, status, heartbeat, group.nowMs()));
+    }
+  }
+
+  Address primary() {
+    return heard.values().stream()
+        .filter(each -> isRecent(each) && each.status.has(Status.LEADING))
+        .max(Comparator.comparingLong(each -> each.status.position().epoch()))
+        .map(Heard::address)
+        .orElse(null);
+  }
+
+  /** This node has yet to find itself in the list, so it appears as one that does not reply. */
+  List<Member> members() {
+    return listed().stream().map(this::member).toList();
+  }
+
+  private Member member(Address address) {
+    Heard last = heard.get(address);
+    if (last == null) {
+      return new Member(address, "", "", false, true, false, false, 0, 0, 0);
+    }
+    return new Member(
+        address,
+        last.status.id(),
+        last.heartbeat.runId(),
+        false,
+        true,
+        address.equals(primary()),
+        isRecent(last),
+        group.nowMs() - last.atMs,
+        last.heartbeat.offset(),
+        last.heartbeat.priority());
+  }
+
+  private boolean isRecent(Heard each) {
+    return group.nowMs() - each.atMs < group.timeoutMs();
+  }
+
+  private List<Address> listed() {
+    return group.settings.vigilGroup.get();
+  }
+}
