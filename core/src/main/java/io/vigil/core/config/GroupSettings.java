@@ -42,7 +42,7 @@ final class GroupSettings {
     require(settings.vigilMinSentinelsToWrite, "0", "has no Sentinels");
     suggest(settings.vigilHandOverAtShutdown, "yes");
     suggest(settings.vigilRedisVersion, "8");
-    settings.replicaOf.keepOutOfFile(settings.replicaOf.host() == null);
+    applyReplicaOf();
     applyPorts();
     checkReach();
     if (list.get().size() < NODES_TO_SURVIVE_A_FAILURE) {
@@ -100,6 +100,19 @@ final class GroupSettings {
 
   private static void refuse(Directive directive, BooleanSupplier wrong, Supplier<String> why) {
     directive.addUnavailable(() -> wrong.getAsBoolean() ? why.get() : null);
+  }
+
+  /** Only a primary outside the list has a meaning: the group will take its place. */
+  private void applyReplicaOf() {
+    ReplicaOf source = settings.replicaOf;
+    if (source.host() != null && list.get().contains(new Address(source.host(), source.port()))) {
+      warnings.add(
+          "Ignoring 'replicaof "
+              + source.text()
+              + "': a vigil-group elects its primary. Remove the line.");
+      source.adjust(null, 0);
+    }
+    source.keepOutOfFile(source.host() == null);
   }
 
   /** The listed ports may be forwarded ones, so only a clear mismatch is an error. */

@@ -45,7 +45,9 @@ public final class Controls {
 
   /** The group that this node is in, or was in before it lost its data; empty if none. */
   public String rememberedGroup() {
-    return node.voter.group();
+    // Data keep the empty view of a strong group that has returned to asynchronous replication.
+    boolean ended = !node.view().isActive() && !node.view().group().isEmpty();
+    return ended ? "" : node.voter.group();
   }
 
   /** The id of the other node that has this node's vote and may still win; empty if none. */

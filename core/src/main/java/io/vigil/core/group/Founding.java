@@ -29,7 +29,8 @@ final class Founding {
   private static final long SOUGHT_MS = 5_000;
 
   private static final Comparator<Founder> FIRST =
-      Comparator.comparing((Founder each) -> each.said().data() == null)
+      Comparator.comparing((Founder each) -> each.said().outsidePrimary() != null)
+          .thenComparing(each -> each.said().data() == null)
           .thenComparingLong(each -> each.said().data() == null ? 0 : -each.said().data().epoch())
           .thenComparingLong(each -> each.said().data() == null ? 0 : -each.said().offset())
           .thenComparingLong(each -> Nomination.preference(each.said().priority()))
@@ -164,6 +165,25 @@ final class Founding {
 
   /** Why this node does not form the group now; null if it does. */
   String obstacle() {
+    String missing = missingFounders();
+    if (missing != null) {
+      return missing;
+    }
+    for (Founder each : founders()) {
+      if (each.said().outsidePrimary() != null && !group.outside.wasPromoted()) {
+        return each.address()
+            + " is a replica of "
+            + each.said().outsidePrimary()
+            + ". The group forms when that primary runs FAILOVER TO one of its nodes, or once"
+            + " replicaof is removed";
+      }
+    }
+    Address first = founders().stream().min(FIRST).orElseThrow().address();
+    return first.equals(group.self()) ? null : "waiting for " + first + " to form the group";
+  }
+
+  /** Why no node could form the group now; null if all are ready. */
+  String missingFounders() {
     String conflict = conflict();
     List<Peer> silent = group.roster.peers().stream().filter(peer -> !peer.isMember()).toList();
     if (group.self() == null && silent.isEmpty() && !group.roster.peers().isEmpty()) {
@@ -194,8 +214,7 @@ final class Founding {
     if (group.nowMs() - startedMs < DISCOVERY_MS) {
       return "listening for members of an existing group";
     }
-    Address first = founders().stream().min(FIRST).orElseThrow().address();
-    return first.equals(group.self()) ? null : "waiting for " + first + " to form the group";
+    return null;
   }
 
   private static boolean isInGroup(Status peer) {

@@ -32,6 +32,7 @@ public final class Group {
   final Hearsay hearsay = new Hearsay(this);
   final Founding founding;
   final PlannedFailover planned;
+  final OutsidePrimary outside;
   private final List<BiConsumer<Address, Address>> primaryListeners = new ArrayList<>();
   private final List<Consumer<GroupEvent>> eventListeners = new ArrayList<>();
 
@@ -52,6 +53,8 @@ public final class Group {
     this.replication = replication;
     this.founding = new Founding(this);
     this.planned = new PlannedFailover(this);
+    this.outside = new OutsidePrimary(this);
+    replication.entry(outside);
   }
 
   /** For this node's {@link Consensus}. */
@@ -67,6 +70,16 @@ public final class Group {
   /** The elected primary as clients should dial it, or null while this node knows of none. */
   public Address primary() {
     return controls().isRunning() ? watch.primary() : hearsay.primary();
+  }
+
+  /** As {@link #primary}, or until the group has formed the outside primary that it follows. */
+  public Address primaryForClients() {
+    return primary() != null ? primary() : outside.address();
+  }
+
+  /** The primary that this group will succeed; null unless this node follows one. */
+  public Member outsidePrimary() {
+    return outside.member();
   }
 
   /** The epoch of the latest primary that this node knows of; 0 before the group has formed. */

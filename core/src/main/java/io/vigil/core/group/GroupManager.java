@@ -51,6 +51,7 @@ final class GroupManager implements SelfManager {
       }
     }
     group.watch.observe(stalled);
+    group.outside.step();
     if (mayAct) {
       group.watch.follow();
       group.nomination.step();
@@ -151,7 +152,8 @@ final class GroupManager implements SelfManager {
         Math.max(group.fsyncMs.getAsLong(), group.controls().voteSaveMs()),
         group.founding.listDigest(),
         group.primary(),
-        inGroup ? group.founding.history() : group.founding.ownData());
+        inGroup ? group.founding.history() : group.founding.ownData(),
+        group.outside.address());
   }
 
   @Override

@@ -14,6 +14,7 @@ import java.util.List;
  * @param listDigest of its {@code vigil-group}
  * @param primary the one that it hears, or null
  * @param data null unless it holds data from before the group
+ * @param outsidePrimary see {@link OutsidePrimary#address}
  */
 record Heartbeat(
     String runId,
@@ -22,8 +23,9 @@ record Heartbeat(
     long diskMs,
     String listDigest,
     Address primary,
-    Data data) {
-  private static final int FIELDS = 8;
+    Data data,
+    Address outsidePrimary) {
+  private static final int FIELDS = 9;
 
   /**
    * Data that belong to no group yet.
@@ -52,7 +54,14 @@ record Heartbeat(
     }
     Data data = epoch < 0 ? null : new Data(epoch, List.of(fields[7].split("/", -1)));
     return new Heartbeat(
-        fields[0], (int) priority, offset, diskMs, fields[4], Address.parse(fields[5]), data);
+        fields[0],
+        (int) priority,
+        offset,
+        diskMs,
+        fields[4],
+        Address.parse(fields[5]),
+        data,
+        Address.parse(fields[8]));
   }
 
   String encode() {
@@ -62,6 +71,7 @@ record Heartbeat(
         priority + ";" + offset + ";" + diskMs,
         listDigest,
         primary == null ? "" : primary.toString(),
-        data == null ? "-;" : data.epoch() + ";" + String.join("/", data.histories()));
+        data == null ? "-;" : data.epoch() + ";" + String.join("/", data.histories()),
+        outsidePrimary == null ? "" : outsidePrimary.toString());
   }
 }

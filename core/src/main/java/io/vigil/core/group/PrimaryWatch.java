@@ -148,6 +148,13 @@ final class PrimaryWatch {
     }
   }
 
+  /** Tells the listeners of a primary outside the group, which has no part in elections. */
+  void nameOutsider(Address address) {
+    Address before = lastPrimary;
+    lastPrimary = address;
+    group.primaryChanged(before, address);
+  }
+
   private void lost() {
     Peer last = group.roster.peers().stream().filter(this::isLeader).findFirst().orElse(null);
     boolean replies = last != null && last.isReachable();

@@ -48,6 +48,7 @@ public final class Replication {
   final RestoreTakeover takeover = new RestoreTakeover(this);
   final RoleSwitch roleSwitch;
   Predicate<Session> outlivesRole = session -> false;
+  GroupEntry entry = GroupEntry.NONE;
   final Repair repair;
 
   final Env env;
@@ -128,6 +129,15 @@ public final class Replication {
   /** Binds strong mode; once, before the data are loaded. */
   public void consensus(Consensus value) {
     consensus = value;
+  }
+
+  public void entry(GroupEntry bound) {
+    entry = bound;
+  }
+
+  /** True if only the other nodes of its group have a say in this node's role. */
+  boolean isSelfDirected() {
+    return consensus.isSelfManaged() && !entry.followsOutsider();
   }
 
   public Consensus consensus() {

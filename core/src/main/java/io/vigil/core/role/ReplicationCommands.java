@@ -140,6 +140,11 @@ public final class ReplicationCommands {
     if (node.fence.isActive()) {
       throw new CommandError("ERR PSYNC FAILOVER refused: a Sentinel is choosing a primary.");
     }
+    String objection = node.entry.objectionToPromotion();
+    if (objection != null) {
+      env.log().warning("The failover request is refused: " + objection + ".");
+      throw new CommandError("ERR PSYNC FAILOVER refused: " + objection + ".");
+    }
     role.lead(Cause.TAKE_OVER, 0);
     env.log().notice("MASTER MODE enabled (failover request from '" + lineOf(in.session()) + "')");
   }
@@ -328,6 +333,12 @@ public final class ReplicationCommands {
 
   private void replicaof(Invocation in) {
     in.refuseInCluster("ERR REPLICAOF not allowed in cluster mode.");
+    if (node.isSelfDirected()) {
+      throw new CommandError(
+          "ERR REPLICAOF not allowed in a vigil-group, which elects its primary. Use SENTINEL"
+              + " FAILOVER to change it, or CONSISTENCY ACCEPT-LOSS if a majority is gone for"
+              + " good");
+    }
     in.session().markSentReplicaOf();
     boolean bySentinel = in.session().isSentinel();
     if (failover.isActive() && !bySentinel) {

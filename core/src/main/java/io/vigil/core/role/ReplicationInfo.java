@@ -30,7 +30,9 @@ public final class ReplicationInfo {
     out.field("role", node.role.isReplica() ? "slave" : "master");
     if (node.role.isReplica()) {
       // Stock Sentinels do not know that a replica without its damaged files has nothing to offer.
-      int priority = node.repair.isPending() ? 0 : settings.replicaPriority;
+      // Nor must they promote a node that would then form a group of its own.
+      int priority =
+          node.repair.isPending() || node.entry.followsOutsider() ? 0 : settings.replicaPriority;
       new LinkInfo(node.replica).write(out, priority);
     }
     List<Replica> replicas = primary.replicas();

@@ -51,7 +51,7 @@ final class SentinelOrders {
     if (node.restart.isLoading()) {
       throw new CommandError("LOADING Redis is loading the dataset in memory");
     }
-    if (node.consensus().isMember() && !in.is(1, "GROUP")) {
+    if ((node.consensus().isMember() || node.isSelfDirected()) && !in.is(1, "GROUP")) {
       throw new CommandError("ERR Under strong consistency the data nodes elect their primary");
     }
     if (!in.is(1, "GROUP") && !couldSendReplicaOf(in)) {

@@ -65,6 +65,14 @@ record SyncPolicy(Replication node) implements ReplicaGroup {
       return false;
     }
     Status source = offer == null || offer.voter() == null ? null : Status.parse(offer.voter());
+    if (source != null && source.has(Status.ACTIVE) && node.entry.followsOutsider()) {
+      node.log()
+          .warning(
+              "Synchronization refused: replicaof names a node of another strong group, in which"
+                  + " this one would get a vote. Set vigil-consistency async there, or remove"
+                  + " replicaof here.");
+      return false;
+    }
     String objection = consensus().handshakes().accept(source, fullSync);
     if (objection != null) {
       node.log().warning("Synchronization refused under strong consistency: " + objection + ".");

@@ -48,6 +48,9 @@ final class Descriptions {
 
   /** Null until this node has known a primary, or if that one has left the group. */
   Map<String, Object> primary() {
+    if (group.outsidePrimary() != null) {
+      return primary(group.outsidePrimary());
+    }
     return group.members().stream()
         .filter(each -> each.address().equals(lastPrimary()))
         .findFirst()
@@ -64,7 +67,8 @@ final class Descriptions {
   }
 
   private Map<String, Object> primary(Member member) {
-    Map<String, Object> fields = common(member, group.name(), "master", group.primary() == null);
+    Map<String, Object> fields =
+        common(member, group.name(), "master", group.primaryForClients() == null);
     addDataNode(fields, member, "master");
     int others = group.members().size() - 1;
     fields.put("config-epoch", group.epoch());
@@ -81,7 +85,7 @@ final class Descriptions {
         common(member, member.address().joined(), "slave", !member.isReachable());
     addDataNode(fields, member, "slave");
     // A node gets its vote once it has caught up; until then, clients should not read from it.
-    boolean follows = member.isReachable() && member.isVoter() && group.primary() != null;
+    boolean follows = member.isReachable() && member.isVoter() && group.primaryForClients() != null;
     fields.put("master-link-down-time", follows ? 0 : member.silentMs());
     fields.put("master-link-status", follows ? "ok" : "err");
     Address primary = lastPrimary();

@@ -174,7 +174,7 @@ public final class SentinelFacade {
 
   /** Clients do not check a primary's role, so nil is safer than the last known address. */
   private void address(Invocation in) {
-    Address primary = group.primary();
+    Address primary = group.primaryForClients();
     if (primary == null || !in.text(2).equals(group.name())) {
       in.reply().nullArray();
       return;
@@ -188,7 +188,7 @@ public final class SentinelFacade {
   private void primary(Invocation in) {
     checkName(in);
     Map<String, Object> fields = descriptions.primary();
-    if (fields == null || (group.primary() == null && !Quorum.of(group).isReached())) {
+    if (fields == null || (group.primaryForClients() == null && !Quorum.of(group).isReached())) {
       throw new CommandError("NOQUORUM This node knows of no primary: ask another one");
     }
     write(fields, in.reply());
