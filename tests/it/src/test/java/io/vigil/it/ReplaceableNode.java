@@ -7,6 +7,7 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,8 +57,7 @@ final class ReplaceableNode implements AutoCloseable {
         await("its end", () -> info("aof_rewrite_in_progress").equals("0"));
       }
     }
-    process.destroy();
-    await("the exit", () -> !process.isAlive());
+    stop();
     if (!program.equals(Programs.server())) {
       Files.write(
           configuration,
@@ -66,6 +66,17 @@ final class ReplaceableNode implements AutoCloseable {
               .toList());
     }
     start(program);
+  }
+
+  /** Appends to the configuration file, for the next start. */
+  void configure(String directives) throws IOException {
+    Files.writeString(configuration, directives + "\n", StandardOpenOption.APPEND);
+  }
+
+  /** Sends SIGTERM and waits for the exit. */
+  void stop() {
+    process.destroy();
+    await("the exit", () -> !process.isAlive());
   }
 
   String call(String... command) throws IOException {

@@ -112,13 +112,13 @@ final class GroupEntryTest {
     writer.awaitProgress();
     sentinel.kill();
     awaitLinks(group.nodes());
-    SimClient subscriber = group.node(2).connect();
-    subscriber.call("SUBSCRIBE", "+switch-master");
+    List<String> switches = new ArrayList<>();
+    group.node(2).node().group().onPrimaryChange((from, to) -> switches.add(from + " " + to));
     SimMachine first = group.node(1);
     spare.require("FAILOVER", "TO", first.address(), "6379");
 
     scenario.await("the group's primary", 1_000, () -> allName(OneLineGroup.host(1)));
-    assertThat(SimClient.text(subscriber.read())).contains("mymaster 10.0.2.2 6379 node2.sim 6379");
+    assertThat(switches).containsExactly("10.0.2.2:6379 node2.sim:6379");
     writer.awaitProgress();
     assertThat(first.info("sync_full")).isEqualTo("0");
     first.require("CONFIG", "REWRITE");
