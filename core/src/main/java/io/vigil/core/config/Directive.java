@@ -40,6 +40,8 @@ public abstract sealed class Directive
     PROTECTED,
     /** Names a file, so that setting it to what it is makes it be read again. */
     VOLATILE,
+    /** Replicated where nodes share state. Every other directive is node-local. */
+    GROUP_WIDE,
     /** Takes several words. */
     MULTIPLE
   }
@@ -63,6 +65,10 @@ public abstract sealed class Directive
   /** The older name, or null. */
   public String alias() {
     return alias;
+  }
+
+  public boolean isGroupWide() {
+    return has(Rule.GROUP_WIDE);
   }
 
   void setAlias(String older) {

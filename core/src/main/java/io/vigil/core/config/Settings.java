@@ -1,6 +1,7 @@
 package io.vigil.core.config;
 
 import static io.vigil.core.config.Directive.Rule.DENY_LOADING;
+import static io.vigil.core.config.Directive.Rule.GROUP_WIDE;
 import static io.vigil.core.config.Directive.Rule.HIDDEN;
 import static io.vigil.core.config.Directive.Rule.IMMUTABLE;
 import static io.vigil.core.config.Directive.Rule.MULTIPLE;
@@ -44,15 +45,18 @@ public final class Settings {
   public final FlagDirective protectedMode = flag("protected-mode", true);
   public final FlagDirective rdbCompression = flag("rdbcompression", true);
   public final FlagDirective rdbDelSyncFiles = flag("rdb-del-sync-files", false);
-  public final FlagDirective activeRehashing = flag("activerehashing", true);
+  public final FlagDirective activeRehashing = groupWide(flag("activerehashing", true));
   public final FlagDirective stopWritesOnBgsaveError = flag("stop-writes-on-bgsave-error", true);
   public final FlagDirective setProcTitle = with(flag("set-proc-title", true), IMMUTABLE);
-  public final FlagDirective dynamicHz = flag("dynamic-hz", true);
-  public final FlagDirective lazyfreeLazyEviction = flag("lazyfree-lazy-eviction", false);
-  public final FlagDirective lazyfreeLazyExpire = flag("lazyfree-lazy-expire", false);
-  public final FlagDirective lazyfreeLazyServerDel = flag("lazyfree-lazy-server-del", false);
-  public final FlagDirective lazyfreeLazyUserDel = flag("lazyfree-lazy-user-del", false);
-  public final FlagDirective lazyfreeLazyUserFlush = flag("lazyfree-lazy-user-flush", false);
+  public final FlagDirective dynamicHz = groupWide(flag("dynamic-hz", true));
+  public final FlagDirective lazyfreeLazyEviction =
+      groupWide(flag("lazyfree-lazy-eviction", false));
+  public final FlagDirective lazyfreeLazyExpire = groupWide(flag("lazyfree-lazy-expire", false));
+  public final FlagDirective lazyfreeLazyServerDel =
+      groupWide(flag("lazyfree-lazy-server-del", false));
+  public final FlagDirective lazyfreeLazyUserDel = groupWide(flag("lazyfree-lazy-user-del", false));
+  public final FlagDirective lazyfreeLazyUserFlush =
+      groupWide(flag("lazyfree-lazy-user-flush", false));
   public final FlagDirective replDisableTcpNodelay = flag("repl-disable-tcp-nodelay", false);
   public final FlagDirective replDisklessSync = flag("repl-diskless-sync", true);
   public final FlagDirective aofRewriteIncrementalFsync =
@@ -93,7 +97,7 @@ public final class Settings {
   public final FlagDirective clusterAllowReplicaMigration =
       flag("cluster-allow-replica-migration", true);
   public final FlagDirective replicaAnnounced = flag("replica-announced", true);
-  public final FlagDirective latencyTracking = flag("latency-tracking", true);
+  public final FlagDirective latencyTracking = groupWide(flag("latency-tracking", true));
   public final FlagDirective aofDisableAutoGc = flag("aof-disable-auto-gc", false);
   public final FlagDirective replicaIgnoreDiskWriteErrors =
       flag("replica-ignore-disk-write-errors", false);
@@ -146,7 +150,7 @@ public final class Settings {
 
   public final TextDirective masterAuth =
       alias(with(text("masterauth", null), SENSITIVE), "primaryauth");
-  public final TextDirective requirePass = with(text("requirepass", null), SENSITIVE);
+  public final TextDirective requirePass = groupWide(with(text("requirepass", null), SENSITIVE));
 
   // ---- one of a few words
 
@@ -175,26 +179,27 @@ public final class Settings {
   public final ChoiceDirective logLevel =
       choice("loglevel", "notice", "debug", "verbose", "notice", "warning", "nothing");
   public final ChoiceDirective maxMemoryPolicy =
-      choice(
-              "maxmemory-policy",
-              "noeviction",
-              "volatile-lru",
-              "volatile-lfu",
-              "volatile-random",
-              "volatile-ttl",
-              "allkeys-lru",
-              "allkeys-lfu",
-              "allkeys-random",
-              "noeviction")
-          .withNewer("volatile-lrm", "allkeys-lrm");
+      groupWide(
+          choice(
+                  "maxmemory-policy",
+                  "noeviction",
+                  "volatile-lru",
+                  "volatile-lfu",
+                  "volatile-random",
+                  "volatile-ttl",
+                  "allkeys-lru",
+                  "allkeys-lfu",
+                  "allkeys-random",
+                  "noeviction")
+              .withNewer("volatile-lrm", "allkeys-lrm"));
   public final ChoiceDirective appendFsync =
       choice("appendfsync", "everysec", "everysec", "always", "no");
   public final ChoiceDirective oomScoreAdj =
       choice("oom-score-adj", "no", "no", "yes", "relative", "absolute").synonym("relative", "yes");
   public final ChoiceDirective aclPubsubDefault =
-      choice("acl-pubsub-default", "resetchannels", "allchannels", "resetchannels");
+      groupWide(choice("acl-pubsub-default", "resetchannels", "allchannels", "resetchannels"));
   public final ChoiceDirective sanitizeDumpPayload =
-      choice("sanitize-dump-payload", "no", "no", "yes", "clients");
+      groupWide(choice("sanitize-dump-payload", "no", "no", "yes", "clients"));
   public final ChoiceDirective enableProtectedConfigs =
       with(choice("enable-protected-configs", "no", "no", "yes", "local"), IMMUTABLE);
   public final ChoiceDirective enableDebugCommand =
@@ -231,10 +236,12 @@ public final class Settings {
           number("cluster-replica-validity-factor", 0, INT_MAX, 10),
           "cluster-slave-validity-factor");
   public final NumberDirective listMaxListpackSize =
-      alias(
-          number("list-max-listpack-size", Integer.MIN_VALUE, INT_MAX, -2),
-          "list-max-ziplist-size");
-  public final NumberDirective tcpKeepaliveSeconds = number("tcp-keepalive", 0, INT_MAX, 300);
+      groupWide(
+          alias(
+              number("list-max-listpack-size", Integer.MIN_VALUE, INT_MAX, -2),
+              "list-max-ziplist-size"));
+  public final NumberDirective tcpKeepaliveSeconds =
+      groupWide(number("tcp-keepalive", 0, INT_MAX, 300));
   public final NumberDirective clusterMigrationBarrier =
       number("cluster-migration-barrier", 0, INT_MAX, 1);
   public final NumberDirective clusterSlotMigrationLogMaxLen =
@@ -247,16 +254,17 @@ public final class Settings {
       number("active-defrag-threshold-lower", 0, 1000, 10);
   public final NumberDirective activeDefragThresholdUpper =
       number("active-defrag-threshold-upper", 0, 1000, 100);
-  public final NumberDirective lfuLogFactor = number("lfu-log-factor", 0, INT_MAX, 10);
-  public final NumberDirective lfuDecayMinutes = number("lfu-decay-time", 0, INT_MAX, 1);
+  public final NumberDirective lfuLogFactor = groupWide(number("lfu-log-factor", 0, INT_MAX, 10));
+  public final NumberDirective lfuDecayMinutes = groupWide(number("lfu-decay-time", 0, INT_MAX, 1));
   public final NumberDirective replicaPriority =
       alias(number("replica-priority", 0, INT_MAX, 100), "slave-priority");
   public final NumberDirective replDisklessSyncDelaySeconds =
       number("repl-diskless-sync-delay", 0, INT_MAX, 5);
-  public final NumberDirective maxMemorySamples = number("maxmemory-samples", 1, INT_MAX, 5);
+  public final NumberDirective maxMemorySamples =
+      groupWide(number("maxmemory-samples", 1, INT_MAX, 5));
   public final NumberDirective maxMemoryEvictionTenacity =
-      number("maxmemory-eviction-tenacity", 0, 100, 10);
-  public final NumberDirective timeoutSeconds = number("timeout", 0, INT_MAX, 0);
+      groupWide(number("maxmemory-eviction-tenacity", 0, 100, 10));
+  public final NumberDirective timeoutSeconds = groupWide(number("timeout", 0, INT_MAX, 0));
   public final NumberDirective replicaAnnouncePort =
       alias(number("replica-announce-port", 0, 65535, 0), "slave-announce-port");
   public final NumberDirective tcpBacklog = with(number("tcp-backlog", 0, INT_MAX, 511), IMMUTABLE);
@@ -269,13 +277,15 @@ public final class Settings {
   public final NumberDirective replTimeoutSeconds = number("repl-timeout", 1, INT_MAX, 60);
   public final NumberDirective replPingReplicaPeriodSeconds =
       alias(number("repl-ping-replica-period", 1, INT_MAX, 10), "repl-ping-slave-period");
-  public final NumberDirective listCompressDepth = number("list-compress-depth", 0, INT_MAX, 0);
+  public final NumberDirective listCompressDepth =
+      groupWide(number("list-compress-depth", 0, INT_MAX, 0));
   public final NumberDirective rdbKeySaveDelayMicros =
       with(number("rdb-key-save-delay", Integer.MIN_VALUE, INT_MAX, 0), HIDDEN);
   public final NumberDirective keyLoadDelayMicros =
       with(number("key-load-delay", Integer.MIN_VALUE, INT_MAX, 0), HIDDEN);
-  public final NumberDirective activeExpireEffort = number("active-expire-effort", 1, 10, 1);
-  public final NumberDirective hz = number("hz", 0, INT_MAX, 10).clamped(1, 500);
+  public final NumberDirective activeExpireEffort =
+      groupWide(number("active-expire-effort", 1, 10, 1));
+  public final NumberDirective hz = groupWide(number("hz", 0, INT_MAX, 10).clamped(1, 500));
   public final NumberDirective minReplicasToWrite =
       alias(number("min-replicas-to-write", 0, INT_MAX, 0), "min-slaves-to-write");
   public final NumberDirective minReplicasMaxLagSeconds =
@@ -296,60 +306,74 @@ public final class Settings {
   public final NumberDirective activeDefragMaxScanFields =
       number("active-defrag-max-scan-fields", 1, LONG_MAX, 1000);
   public final NumberDirective slowlogMaxLen =
-      alias(number("slowlog-max-len", 0, LONG_MAX, 128), "commandlog-slow-execution-max-len");
+      groupWide(
+          alias(number("slowlog-max-len", 0, LONG_MAX, 128), "commandlog-slow-execution-max-len"));
   public final NumberDirective largeRequestMaxLen =
-      number("commandlog-large-request-max-len", 0, LONG_MAX, 128);
+      groupWide(number("commandlog-large-request-max-len", 0, LONG_MAX, 128));
   public final NumberDirective largeReplyMaxLen =
-      number("commandlog-large-reply-max-len", 0, LONG_MAX, 128);
-  public final NumberDirective aclLogMaxLen = number("acllog-max-len", 0, LONG_MAX, 128);
+      groupWide(number("commandlog-large-reply-max-len", 0, LONG_MAX, 128));
+  public final NumberDirective aclLogMaxLen = groupWide(number("acllog-max-len", 0, LONG_MAX, 128));
   public final NumberDirective busyReplyThresholdMs =
-      alias(number("busy-reply-threshold", 0, LONG_MAX, 5000), "lua-time-limit");
+      groupWide(alias(number("busy-reply-threshold", 0, LONG_MAX, 5000), "lua-time-limit"));
   public final NumberDirective clusterNodeTimeoutMs =
       number("cluster-node-timeout", 0, LONG_MAX, 15000);
   public final NumberDirective slowlogLogSlowerThanMicros =
-      alias(
-          number("slowlog-log-slower-than", -1, LONG_MAX, 10000),
-          "commandlog-execution-slower-than");
+      groupWide(
+          alias(
+              number("slowlog-log-slower-than", -1, LONG_MAX, 10000),
+              "commandlog-execution-slower-than"));
   public final NumberDirective largeRequestBytes =
-      number("commandlog-request-larger-than", -1, LONG_MAX, 1L << 20);
+      groupWide(number("commandlog-request-larger-than", -1, LONG_MAX, 1L << 20));
   public final NumberDirective largeReplyBytes =
-      number("commandlog-reply-larger-than", -1, LONG_MAX, 1L << 20);
+      groupWide(number("commandlog-reply-larger-than", -1, LONG_MAX, 1L << 20));
   public final NumberDirective latencyMonitorThresholdMs =
-      number("latency-monitor-threshold", 0, LONG_MAX, 0);
+      groupWide(number("latency-monitor-threshold", 0, LONG_MAX, 0));
   public final NumberDirective protoMaxBulkBytes =
-      bytes("proto-max-bulk-len", 1L << 20, LONG_MAX, 512L << 20);
+      groupWide(bytes("proto-max-bulk-len", 1L << 20, LONG_MAX, 512L << 20));
   public final NumberDirective streamNodeMaxEntries =
-      number("stream-node-max-entries", 0, LONG_MAX, 100);
-  public final NumberDirective streamIdmpSeconds = number("stream-idmp-duration", 1, 86_400, 100);
-  public final NumberDirective streamIdmpMost = number("stream-idmp-maxsize", 1, 10_000, 100);
-  public final NumberDirective arraySliceSize = number("array-slice-size", 256, 65_536, 4096);
-  public final NumberDirective arraySparseMost = number("array-sparse-kmax", 0, 256, 10);
-  public final NumberDirective arraySparseLeast = number("array-sparse-kmin", 0, 256, 5);
+      groupWide(number("stream-node-max-entries", 0, LONG_MAX, 100));
+  public final NumberDirective streamIdmpSeconds =
+      groupWide(number("stream-idmp-duration", 1, 86_400, 100));
+  public final NumberDirective streamIdmpMost =
+      groupWide(number("stream-idmp-maxsize", 1, 10_000, 100));
+  public final NumberDirective arraySliceSize =
+      groupWide(number("array-slice-size", 256, 65_536, 4096));
+  public final NumberDirective arraySparseMost = groupWide(number("array-sparse-kmax", 0, 256, 10));
+  public final NumberDirective arraySparseLeast = groupWide(number("array-sparse-kmin", 0, 256, 5));
   public final TextDirective bfErrorRate =
-      text("bf-error-rate", "0.01").check(TextRules::errorRate);
-  public final NumberDirective bfInitialSize = moduleNumber("bf-initial-size", 1, 1 << 30, 100);
+      groupWide(text("bf-error-rate", "0.01").check(TextRules::errorRate));
+  public final NumberDirective bfInitialSize =
+      groupWide(moduleNumber("bf-initial-size", 1, 1 << 30, 100));
   public final NumberDirective bfExpansionFactor =
-      moduleNumber("bf-expansion-factor", 0, 32_768, 2);
-  public final NumberDirective cfInitialSize = moduleNumber("cf-initial-size", 2, 1 << 30, 1024);
-  public final NumberDirective cfBucketSize = moduleNumber("cf-bucket-size", 1, 255, 2);
-  public final NumberDirective cfMaxIterations = moduleNumber("cf-max-iterations", 1, 65_535, 20);
+      groupWide(moduleNumber("bf-expansion-factor", 0, 32_768, 2));
+  public final NumberDirective cfInitialSize =
+      groupWide(moduleNumber("cf-initial-size", 2, 1 << 30, 1024));
+  public final NumberDirective cfBucketSize = groupWide(moduleNumber("cf-bucket-size", 1, 255, 2));
+  public final NumberDirective cfMaxIterations =
+      groupWide(moduleNumber("cf-max-iterations", 1, 65_535, 20));
   public final NumberDirective cfExpansionFactor =
-      moduleNumber("cf-expansion-factor", 0, 32_768, 1);
-  public final NumberDirective cfMaxExpansions = moduleNumber("cf-max-expansions", 1, 65_536, 32);
+      groupWide(moduleNumber("cf-expansion-factor", 0, 32_768, 1));
+  public final NumberDirective cfMaxExpansions =
+      groupWide(moduleNumber("cf-max-expansions", 1, 65_536, 32));
   public final TextDirective tsCompactionPolicy =
-      text("ts-compaction-policy", "").check(TimeSeriesDefaults::checkCompactions);
-  public final NumberDirective tsRetentionMs = number("ts-retention-policy", 0, LONG_MAX, 0);
+      groupWide(text("ts-compaction-policy", "").check(TimeSeriesDefaults::checkCompactions));
+  public final NumberDirective tsRetentionMs =
+      groupWide(number("ts-retention-policy", 0, LONG_MAX, 0));
   public final TextDirective tsDuplicatePolicy =
-      text("ts-duplicate-policy", "block")
-          .lowerCase()
-          .check(TimeSeriesDefaults::checkDuplicatePolicy);
+      groupWide(
+          text("ts-duplicate-policy", "block")
+              .lowerCase()
+              .check(TimeSeriesDefaults::checkDuplicatePolicy));
   public final TextDirective tsChunkBytes =
-      text("ts-chunk-size-bytes", "4096").check(TimeSeriesDefaults::checkChunkText);
+      groupWide(text("ts-chunk-size-bytes", "4096").check(TimeSeriesDefaults::checkChunkText));
   public final TextDirective tsEncoding =
-      text("ts-encoding", "compressed").lowerCase().check(TimeSeriesDefaults::checkEncoding);
-  public final NumberDirective tsIgnoreTimeMs = number("ts-ignore-max-time-diff", 0, LONG_MAX, 0);
+      groupWide(
+          text("ts-encoding", "compressed").lowerCase().check(TimeSeriesDefaults::checkEncoding));
+  public final NumberDirective tsIgnoreTimeMs =
+      groupWide(number("ts-ignore-max-time-diff", 0, LONG_MAX, 0));
   public final TextDirective tsIgnoreValue =
-      text("ts-ignore-max-val-diff", "0.000000").check(TimeSeriesDefaults::checkIgnoreValue);
+      groupWide(
+          text("ts-ignore-max-val-diff", "0.000000").check(TimeSeriesDefaults::checkIgnoreValue));
   public final NumberDirective tsThreads = with(number("ts-num-threads", 1, 16, 3), IMMUTABLE);
   public final NumberDirective replBacklogBytes =
       bytes("repl-backlog-size", 1, LONG_MAX, 1L << 20).clamped(16 << 10, LONG_MAX);
@@ -357,33 +381,39 @@ public final class Settings {
   public final NumberDirective clusterLinkSendbufLimitBytes =
       unsignedBytes("cluster-link-sendbuf-limit", 0, -1, 0);
   public final NumberDirective hashMaxListpackEntries =
-      alias(
-          unsignedNumber("hash-max-listpack-entries", 0, LONG_MAX, 512),
-          "hash-max-ziplist-entries");
+      groupWide(
+          alias(
+              unsignedNumber("hash-max-listpack-entries", 0, LONG_MAX, 512),
+              "hash-max-ziplist-entries"));
   public final NumberDirective setMaxIntsetEntries =
-      unsignedNumber("set-max-intset-entries", 0, LONG_MAX, 512);
+      groupWide(unsignedNumber("set-max-intset-entries", 0, LONG_MAX, 512));
   public final NumberDirective setMaxListpackEntries =
-      unsignedNumber("set-max-listpack-entries", 0, LONG_MAX, 0);
+      groupWide(unsignedNumber("set-max-listpack-entries", 0, LONG_MAX, 0));
   public final NumberDirective setMaxListpackValue =
-      unsignedNumber("set-max-listpack-value", 0, LONG_MAX, 64);
+      groupWide(unsignedNumber("set-max-listpack-value", 0, LONG_MAX, 64));
   public final NumberDirective zsetMaxListpackEntries =
-      alias(
-          unsignedNumber("zset-max-listpack-entries", 0, LONG_MAX, 128),
-          "zset-max-ziplist-entries");
+      groupWide(
+          alias(
+              unsignedNumber("zset-max-listpack-entries", 0, LONG_MAX, 128),
+              "zset-max-ziplist-entries"));
   public final NumberDirective activeDefragIgnoreBytes =
       unsignedBytes("active-defrag-ignore-bytes", 1, LONG_MAX, 100L << 20);
   public final NumberDirective hashMaxListpackValue =
-      alias(unsignedBytes("hash-max-listpack-value", 0, LONG_MAX, 64), "hash-max-ziplist-value");
+      groupWide(
+          alias(
+              unsignedBytes("hash-max-listpack-value", 0, LONG_MAX, 64), "hash-max-ziplist-value"));
   public final NumberDirective streamNodeMaxBytes =
-      unsignedBytes("stream-node-max-bytes", 0, LONG_MAX, 4096);
+      groupWide(unsignedBytes("stream-node-max-bytes", 0, LONG_MAX, 4096));
   public final NumberDirective zsetMaxListpackValue =
-      alias(unsignedBytes("zset-max-listpack-value", 0, LONG_MAX, 64), "zset-max-ziplist-value");
+      groupWide(
+          alias(
+              unsignedBytes("zset-max-listpack-value", 0, LONG_MAX, 64), "zset-max-ziplist-value"));
   public final NumberDirective hllSparseMaxBytes =
-      unsignedBytes("hll-sparse-max-bytes", 0, LONG_MAX, 3000);
+      groupWide(unsignedBytes("hll-sparse-max-bytes", 0, LONG_MAX, 3000));
   public final NumberDirective trackingTableMaxKeys =
-      unsignedNumber("tracking-table-max-keys", 0, LONG_MAX, 1_000_000);
+      groupWide(unsignedNumber("tracking-table-max-keys", 0, LONG_MAX, 1_000_000));
   public final NumberDirective clientQueryBufferLimitBytes =
-      unsignedBytes("client-query-buffer-limit", 1L << 20, LONG_MAX, 1L << 30);
+      groupWide(unsignedBytes("client-query-buffer-limit", 1L << 20, LONG_MAX, 1L << 30));
   public final NumberDirective maxMemoryClients =
       bytesOrPercent("maxmemory-clients", -100, LONG_MAX, 0);
   public final NumberDirective replBacklogTtlSeconds =
@@ -449,9 +479,9 @@ public final class Settings {
   public final NumberDirective clusterManualFailoverTimeoutMs =
       number("cluster-manual-failover-timeout", 1, INT_MAX, 5000);
   public final NumberDirective slowlogEntryMaxArgc =
-      number("slowlog-entry-max-argc", 2, INT_MAX, 32);
+      groupWide(number("slowlog-entry-max-argc", 2, INT_MAX, 32));
   public final NumberDirective slowlogEntryMaxStringLen =
-      number("slowlog-entry-max-string-len", 1, LONG_MAX, 128).clamped(1, INT_MAX);
+      groupWide(number("slowlog-entry-max-string-len", 1, LONG_MAX, 128).clamped(1, INT_MAX));
 
   // ---- Vigil's own; each field's Javadoc is its description in docs/configuration.md
 
@@ -509,6 +539,13 @@ public final class Settings {
   public final FlagDirective vigilGroupFailback = flag("vigil-group-failback", false);
 
   /**
+   * Replicates ACL users, loaded scripts and group-wide settings, so that they survive a failover.
+   * Always on with {@code vigil-group}.
+   */
+  public final FlagDirective vigilSharedState =
+      with(flag("vigil-shared-state", false), IMMUTABLE, HIDDEN);
+
+  /**
    * Whose encoding of hash field TTLs is used in RDB files, the AOF base and DUMP payloads. Vigil
    * reads both.
    */
@@ -532,7 +569,8 @@ public final class Settings {
    * The Redis version to report: 7.2 or 8.8. It also selects the spelling of doubles, encoding
    * names, ACL rules and errors.
    */
-  public final ChoiceDirective vigilRedisVersion = choice("vigil-redis-version", "7", "7", "8");
+  public final ChoiceDirective vigilRedisVersion =
+      groupWide(choice("vigil-redis-version", "7", "7", "8"));
 
   /**
    * Sentinels that must grant a primary a lease before it accepts writes. A majority prevents split
@@ -575,10 +613,10 @@ public final class Settings {
   public final SavePoints savePoints = declare(new SavePoints());
   public final OutputLimits outputLimits = declare(new OutputLimits());
   public final OomScores oomScores = declare(new OomScores());
-  public final NotifyEvents notifyEvents = declare(new NotifyEvents());
+  public final NotifyEvents notifyEvents = groupWide(declare(new NotifyEvents()));
   public final BindAddresses bindAddresses = declare(new BindAddresses());
   public final ReplicaOf replicaOf = declare(new ReplicaOf(clusterEnabled));
-  public final Percentiles latencyPercentiles = declare(new Percentiles());
+  public final Percentiles latencyPercentiles = groupWide(declare(new Percentiles()));
 
   /** The {@code user} lines of the configuration, for access control lists to read. */
   public final List<ConfigLoader.UserLine> userLines = new ArrayList<>();
@@ -599,6 +637,11 @@ public final class Settings {
   /** The value of {@code vigil-redis-version}. */
   public RedisVersion redisVersion() {
     return vigilRedisVersion.is("8") ? RedisVersion.V8 : RedisVersion.V7;
+  }
+
+  /** True if users, loaded scripts and group-wide settings are replicated. */
+  public boolean sharesState() {
+    return vigilSharedState.get() || vigilGroup.isSet();
   }
 
   /** The port that clients may be told of: that without TLS if there is one. */
@@ -770,6 +813,10 @@ public final class Settings {
 
   private NumberDirective octal(String name, long low, long high, long initial) {
     return declare(new NumberDirective(name, NumberDirective.Form.OCTAL, true, low, high, initial));
+  }
+
+  private static <D extends Directive> D groupWide(D directive) {
+    return with(directive, GROUP_WIDE);
   }
 
   private static <D extends Directive> D alias(D directive, String older) {

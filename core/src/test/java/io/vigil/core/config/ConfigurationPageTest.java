@@ -25,8 +25,8 @@ class ConfigurationPageTest {
 
       ## Vigil directives
 
-      | Directive | Default | Range | CONFIG SET | Meaning |
-      |---|---|---|---|---|
+      | Directive | Default | Range | CONFIG SET | [Scope](shared-state.md) | Meaning |
+      |---|---|---|---|---|---|
       """;
   private static final String REDIS_HEADING =
       """
@@ -36,8 +36,8 @@ class ConfigurationPageTest {
       These mean what they do in `redis.conf` or `valkey.conf`, apart from the exceptions above.
       Changing a protected directive at runtime requires `enable-protected-configs`.
 
-      | Directive | Default | Range | CONFIG SET |
-      |---|---|---|---|
+      | Directive | Default | Range | CONFIG SET | [Scope](shared-state.md) |
+      |---|---|---|---|---|
       """;
 
   @Test
@@ -76,8 +76,12 @@ class ConfigurationPageTest {
             ? "no"
             : directive.has(Directive.Rule.PROTECTED) ? "protected" : "yes";
     return String.format(
-        "| `%s` | `%s` | %s | %s |",
-        names, defaultValue(directive), directive.allowedValues(), settable);
+        "| `%s` | `%s` | %s | %s | %s |",
+        names,
+        defaultValue(directive),
+        directive.allowedValues(),
+        settable,
+        directive.isGroupWide() ? "group" : "node");
   }
 
   private static String defaultValue(Directive directive) {
