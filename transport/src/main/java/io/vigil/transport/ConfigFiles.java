@@ -51,6 +51,16 @@ final class ConfigFiles {
     DirectorySync.sync(file.getParent());
   }
 
+  static void replacePrivate(Path path, Path temporary, byte[] content) throws IOException {
+    Files.deleteIfExists(temporary);
+    try (FileChannel channel =
+        isUnix(path) ? createPrivate(temporary) : FileChannel.open(temporary, CREATE_NEW, WRITE)) {
+      writeAndSync(channel, 0, content);
+    }
+    Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
+    DirectorySync.sync(path.toAbsolutePath().getParent());
+  }
+
   /** A prediction from permissions and free space; writes nothing. */
   static boolean looksReplaceable(Path file) {
     // The file itself decides where there is one: it may be a mount of its own.

@@ -110,6 +110,15 @@ public final class SystemDisk implements Disk, Closeable {
   }
 
   @Override
+  public void replacePrivate(String path, String temporary, byte[] content) throws IOException {
+    try {
+      ConfigFiles.replacePrivate(path(path), path(temporary), content);
+    } catch (IOException e) {
+      throw SystemErrors.plain(e);
+    }
+  }
+
+  @Override
   public String readText(String path) throws IOException {
     FileChannel held = locked.get(path(path));
     return InPlaceJournal.recover(

@@ -40,7 +40,7 @@ import java.util.stream.Collectors;
  *
  * <p>A session holds its user, so a check is one flag for who may do everything, and a look at bits
  * and patterns for others. Rules are tried on a copy: a user changes as a whole or not at all.
- * Nothing of it is replicated. Passwords are kept as hashes only.
+ * Passwords are kept as hashes only.
  */
 public final class AccessControl {
   private static final String REDACTED = "(redacted)";
@@ -51,6 +51,7 @@ public final class AccessControl {
   private final RuleText text;
   private final Users users;
   private final AclLog log;
+  private final PortableUsers portable;
   private boolean loaded;
 
   /** One per node; {@code table} may still be empty. */
@@ -68,6 +69,7 @@ public final class AccessControl {
     User initial = rules.newUser(Users.DEFAULT);
     initial.become(rules.newDefaultUser());
     this.users = new Users(sessions, initial);
+    this.portable = new PortableUsers(rules, text, users, env.log());
     sessions.defaultIdentity(initial);
     applyRequiredPassword();
   }
@@ -157,13 +159,42 @@ public final class AccessControl {
 
   /** Gives the default user the password that {@code requirepass} says, or none. */
   public void applyRequiredPassword() {
-    User changed = users.defaultUser().copy();
     String password = settings.requirePass.get();
-    changed.noPasswords(password.isEmpty());
-    if (!password.isEmpty()) {
-      changed.addPassword(Passwords.hash(password));
+    portable.requirePassword(password.isEmpty() ? "" : Passwords.hash(password));
+  }
+
+  public PortableUsers portable() {
+    return portable;
+  }
+
+  /** What {@link #setUser} would leave of a user, without changing it; null if nothing. */
+  public User preview(String name, List<String> words) {
+    User user = users.named(name);
+    List<String> joined = Rules.joinSelectors(words, new StringBuilder());
+    if (joined == null) {
+      return user;
     }
-    users.defaultUser().become(changed);
+    User changed = user == null ? rules.newUser(name) : user.copy();
+    try {
+      for (String rule : joined) {
+        rules.apply(changed, rule);
+      }
+      return changed;
+    } catch (RuleException refused) {
+      return user;
+    }
+  }
+
+  /** The same for {@link #loadFile}. */
+  public User previewFile(String name) {
+    AclFile file = new AclFile(rules, settings.aclFile.get(), env.log());
+    if (file.read(env.disk()) != null) {
+      return users.named(name);
+    }
+    return file.users().stream()
+        .filter(user -> user.name().equals(name))
+        .findFirst()
+        .orElse(name.equals(Users.DEFAULT) ? rules.newDefaultUser() : null);
   }
 
   // ---- questions

@@ -24,6 +24,9 @@ final class ControlMessages {
           "sentinel|is-master-down-by-addr",
           "sentinel|is-primary-down-by-addr");
 
+  private static final List<String> SHARED_STATE_RIGHTS =
+      List.of("acl|setuser", "acl|deluser", "config|set");
+
   private ControlMessages() {}
 
   static boolean mayActAsSentinel(Identity user) {
@@ -46,6 +49,16 @@ final class ControlMessages {
   private static Denial checkReplconf(Identity user, Arguments words, int index) {
     if (words.is(index, "VOTER") || words.is(index, "REDIAL")) {
       return user.mayRun("psync") ? null : Denial.lacking("psync");
+    }
+    if (words.is(index, "SHARED-CHECK")) {
+      return user.mayRun("psync") ? null : Denial.lacking("psync");
+    }
+    if (words.is(index, "SHARED")) {
+      return SHARED_STATE_RIGHTS.stream()
+          .filter(right -> !user.mayRun(right))
+          .findFirst()
+          .map(Denial::lacking)
+          .orElse(null);
     }
     for (String message : FROM_SENTINELS) {
       if (words.is(index, message)) {

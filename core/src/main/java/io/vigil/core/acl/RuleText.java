@@ -39,7 +39,16 @@ final class RuleText {
 
   /** All rules of a user, without its name. */
   String user(User user) {
-    List<String> words = new ArrayList<>(user.flags(version()));
+    return describe(user, user.flags(version()));
+  }
+
+  /** The same whatever version is reported, with the flags and command rules as they were given. */
+  String portable(User user) {
+    return new RuleText(table, () -> RedisVersion.V8).describe(user, user.flags(RedisVersion.V7));
+  }
+
+  private String describe(User user, List<String> flags) {
+    List<String> words = new ArrayList<>(flags);
     user.passwords().forEach(hash -> words.add("#" + hash));
     for (Selector selector : user.selectors()) {
       String text = selector(selector);

@@ -103,10 +103,10 @@ final class Users {
   }
 
   /** {@code self} is answered before it is closed. */
-  private void closeClients(List<User> users, Session self) {
+  void closeClients(List<User> users, Session self) {
     sessions.forEach(
         session -> {
-          if (users.contains(session.identity())) {
+          if (users.contains(session.identity()) && !session.origin().mustObey()) {
             session.disown();
             end(session, self, "user deleted");
           }

@@ -63,6 +63,7 @@ public final class ConfigLoader {
   private final List<SentinelLine> sentinelLines = new ArrayList<>();
   private final Map<Directive, Place> lastSet = new LinkedHashMap<>();
   private String fileText = "";
+  private String mainFile;
   private List<String> groupWarnings = List.of();
   private int depth;
   private boolean skipsInvalidLines;
@@ -102,6 +103,7 @@ public final class ConfigLoader {
       }
     }
     fileText = text.toString();
+    mainFile = file;
     long linesOfFile = text.chars().filter(c -> c == '\n').count() + 1;
     if (standardInput != null) {
       log.warning("Reading config from stdin");
@@ -128,6 +130,12 @@ public final class ConfigLoader {
     } catch (ConfigError impossible) {
       throw new AssertionError(impossible);
     }
+  }
+
+  /** True if an argument, the standard input or an included file gave a directive its value. */
+  public boolean isSetOutsideFile(String name) {
+    Place place = lastSet.get(registry.directive(name));
+    return place != null && (place.file() == null || !place.file().equals(mainFile));
   }
 
   /** True if a line gave this directive its value, even the default. */

@@ -60,6 +60,20 @@ public final class ConfigRegistry {
     return entry == null ? null : entry.directive();
   }
 
+  public List<Directive> groupWide() {
+    return settings.all().stream().filter(Directive::isGroupWide).toList();
+  }
+
+  /** False if {@code value} is the directive's current one, in any spelling, or invalid. */
+  public boolean wouldChange(Directive directive, String value) {
+    Object memento = directive.memento();
+    String before = directive.text();
+    boolean changes =
+        directive.assign(split(directive, value)) == null && !directive.text().equals(before);
+    directive.restore(memento);
+    return changes;
+  }
+
   /** True when the value of the directive must not be shown in logs. */
   public boolean isSensitive(String name) {
     Directive directive = directive(name);

@@ -31,6 +31,8 @@ public final class ConfigRewriter {
   private final String path;
   private final boolean sentinel;
   private final List<Contributor> contributors = new ArrayList<>();
+  private Runnable beforeWrite = () -> {};
+  private Runnable afterWrite = () -> {};
 
   /**
    * A rewriter of the file at {@code path}, an absolute path; {@code sentinel} for a Sentinel's.
@@ -46,6 +48,12 @@ public final class ConfigRewriter {
 
   public void add(Contributor contributor) {
     contributors.add(contributor);
+  }
+
+  /** Sets what runs before each write, and after one that has succeeded. */
+  public void around(Runnable before, Runnable after) {
+    beforeWrite = before;
+    afterWrite = after;
   }
 
   /** Path of the file. */
@@ -69,7 +77,9 @@ public final class ConfigRewriter {
 
   private void rewrite(boolean everything) throws IOException {
     byte[] content = content(everything).getBytes(StandardCharsets.ISO_8859_1);
+    beforeWrite.run();
     disk.replace(path, path + "." + randomLetters(), content);
+    afterWrite.run();
   }
 
   /** The text that {@link #rewrite()} would write. */

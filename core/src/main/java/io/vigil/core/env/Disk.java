@@ -50,6 +50,11 @@ public interface Disk {
     syncDirectory(slash < 0 ? "." : slash == 0 ? "/" : path.substring(0, slash));
   }
 
+  /** As {@link #replace}, for a file that only its owner may read. */
+  default void replacePrivate(String path, String temporary, byte[] content) throws IOException {
+    replace(path, temporary, content);
+  }
+
   /** Reads a file that {@link #replace} may have written, one character per byte. */
   default String readText(String path) throws IOException {
     ByteArrayOutputStream text = new ByteArrayOutputStream();

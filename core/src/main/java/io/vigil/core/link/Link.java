@@ -173,6 +173,14 @@ public abstract class Link implements ConnectionEvents {
     return connection.written().pendingBytes();
   }
 
+  /** Sends the node key if there is one; true if so, and then a reply follows. */
+  public final boolean sendNodeKey(Credentials credentials) {
+    if (credentials.nodeKey() != null) {
+      sendCommand(credentials.command(), Credentials.NODE_USER, credentials.nodeKey());
+    }
+    return credentials.nodeKey() != null;
+  }
+
   /** Sends AUTH if there is a password; true if so, and then a reply follows. */
   public final boolean sendAuth(Credentials credentials) {
     if (credentials.password() == null) {

@@ -69,6 +69,9 @@ public final class RespLink extends Link {
 
   /** Sends AUTH if there is a password. */
   public void authenticate(Credentials login, ReplyHandler handler) {
+    if (sendNodeKey(login)) {
+      expect(reply -> {});
+    }
     if (sendAuth(login)) {
       expect(handler);
     }
@@ -149,7 +152,18 @@ public final class RespLink extends Link {
     } else if (expected.isEmpty()) {
       abort("Protocol error: unexpected reply");
     } else {
-      expected.poll().reply(reply);
+      ReplyHandler handler = expected.poll();
+      if (reply instanceof Reply.Failure error && error.text().startsWith("NOAUTH")) {
+        retryNodeKey();
+      }
+      handler.reply(reply);
+    }
+  }
+
+  /** The peer may have learned this node's key since, from its files or its primary. */
+  private void retryNodeKey() {
+    if (sendNodeKey(credentials.get())) {
+      expect(reply -> {});
     }
   }
 

@@ -67,8 +67,10 @@ import io.vigil.core.replication.replica.ReplicaSide;
 import io.vigil.core.role.NodeRole;
 import io.vigil.core.role.Replication;
 import io.vigil.core.role.ReplicationInfo;
+import io.vigil.core.script.LoadedScripts;
 import io.vigil.core.script.Scripting;
 import io.vigil.core.session.Sessions;
+import io.vigil.core.shared.SharedState;
 import io.vigil.core.spec.CommandClock;
 import io.vigil.core.spec.CommandTable;
 import io.vigil.core.spec.Dispatcher;
@@ -76,6 +78,7 @@ import io.vigil.core.tracking.Tracking;
 import io.vigil.core.type.DataTypes;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import java.util.List;
+import java.util.Map;
 
 /**
  * One server: the place where its parts are made and bound to each other. It has no thread of its
@@ -120,6 +123,9 @@ public final class Node implements ServerRole {
 
   /** Null unless {@code vigil-group} is set. */
   final Group group;
+
+  /** Null unless users, scripts and settings are replicated. */
+  final SharedState shared;
 
   final MemoryUse memory;
   final SnapshotThrottle throttle;
@@ -185,6 +191,7 @@ public final class Node implements ServerRole {
     group = settings.vigilGroup.isSet() ? newGroup(data) : null;
     replication.fitness.bind(new Relief(services, settings, cluster, group));
     migrate = newMigrate();
+    shared = settings.sharesState() ? newSharedState(data) : null;
 
     memory = newMemoryUse();
     throttle = new SnapshotThrottle(settings, sessions, keyspace, persistence, memory);
@@ -229,7 +236,7 @@ public final class Node implements ServerRole {
         new SaveState(),
         () -> new KeyspaceSnapshot(keyspace, scripting.functions().current().sources()),
         () -> scripting.functions().current().sources(),
-        purpose -> new DataFileHead(env, keyspace, stream, replica(), openSlots()).facts(purpose),
+        this::fileFacts,
         keyspace);
   }
 
@@ -240,6 +247,27 @@ public final class Node implements ServerRole {
         replication,
         () -> !data.isEmpty(),
         () -> aof.fsyncLatency().typicalMs());
+  }
+
+  private Map<String, String> fileFacts(Persistence.Purpose purpose) {
+    Map<String, String> facts =
+        new DataFileHead(env, keyspace, stream, replica(), openSlots()).facts(purpose);
+    if (shared != null && purpose != Persistence.Purpose.SLOTS) {
+      shared.addTo(facts);
+    }
+    return facts;
+  }
+
+  private SharedState newSharedState(DataSet data) {
+    SharedState state =
+        new SharedState(
+            services,
+            observed.config,
+            new LoadedScripts(scripting),
+            replication,
+            new SharedState.Data(propagation, stream, loading, persistence.state()));
+    data.share(state);
+    return state;
   }
 
   private MigrateCommand newMigrate() {
@@ -406,11 +434,17 @@ public final class Node implements ServerRole {
 
   /** Loads the data and starts replication and periodic tasks, then runs {@code ready}. */
   public void start(Runnable ready) {
+    if (shared != null) {
+      shared.start();
+    }
     lifecycle.start(ready);
   }
 
   /** Stops timers and replication and closes the AOF, for a node whose process keeps running. */
   public void stop() {
+    if (shared != null) {
+      shared.stop();
+    }
     lifecycle.stop();
   }
 
@@ -559,5 +593,10 @@ public final class Node implements ServerRole {
   /** Null unless {@code vigil-group} is set. */
   public Group group() {
     return group;
+  }
+
+  /** Null unless users, scripts and settings are replicated. */
+  public SharedState shared() {
+    return shared;
   }
 }

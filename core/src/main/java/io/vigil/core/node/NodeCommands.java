@@ -67,6 +67,6 @@ final class NodeCommands {
       specs.add(new SentinelFacade(node.group, node.settings, node.services).declaration());
       node.replication.keepAcrossRoles(SentinelFacade::isDiscovery);
     }
-    return specs;
+    return node.shared == null ? specs : node.shared.adapt(specs);
   }
 }

@@ -302,7 +302,9 @@ final class NodeSettings {
 
   /** The nodes of a self-managed group share {@code requirepass}. */
   private void applyCredentials() {
-    Credentials own = new Credentials(settings.masterUser.orNull(), settings.masterAuth.orNull());
+    Credentials own =
+        new Credentials(settings.masterUser.orNull(), settings.masterAuth.orNull())
+            .withNodeKey(node.shared == null ? null : node.shared.nodeKey());
     replication.primaryCredentials =
         settings.vigilGroup.isSet() ? own.orPassword(settings.requirePass.orNull()) : own;
   }

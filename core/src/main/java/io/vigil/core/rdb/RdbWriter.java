@@ -43,6 +43,7 @@ public final class RdbWriter {
       encoder.octet(RdbFormat.AUX);
       encoder.string(fact.getKey());
       encoder.string(fact.getValue());
+      entryDone();
     }
     flush();
   }

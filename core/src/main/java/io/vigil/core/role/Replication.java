@@ -42,6 +42,7 @@ public final class Replication {
   public final WriteLease lease;
   public final ReplyGate gate;
   public final BacklogFile backlogFile;
+  private final CommitPolicy commits;
 
   public final HandOver handOver = new HandOver(this);
   final Fence fence = new Fence(this);
@@ -91,7 +92,7 @@ public final class Replication {
     this.aof = aof;
     this.data = data;
     this.loading = loading;
-    CommitPolicy commits = new CommitPolicy(this);
+    commits = new CommitPolicy(this);
     primary =
         new PrimarySide(
             env,
@@ -167,5 +168,10 @@ public final class Replication {
   /** Names the clients that stay connected when this node's role changes. */
   public void keepAcrossRoles(Predicate<Session> which) {
     outlivesRole = which;
+  }
+
+  /** True if a reply that depends on this primary's stream up to {@code offset} could leave. */
+  public boolean isCommitted(long offset) {
+    return commits.isCommitted(offset);
   }
 }

@@ -4,6 +4,7 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.Sha1;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -28,6 +29,10 @@ final class ScriptCache {
 
   int size() {
     return kept.size() + passing.size();
+  }
+
+  Collection<Script> kept() {
+    return kept.values();
   }
 
   /** Bytes of the sources and of their digests. */

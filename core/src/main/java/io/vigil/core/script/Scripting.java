@@ -215,7 +215,10 @@ public final class Scripting {
             > Math.max(MemoryBudget.SMALL_BYTES, budget.freeBytes() / COMPILER_BYTES_PER_BYTE)) {
       throw new CommandError(budget.refusal());
     }
-    byte[] body = words.copy(index);
+    return add(words.copy(index), keep);
+  }
+
+  Script add(byte[] body, boolean keep) {
     Script script = compile(body, keep, code -> machine.lua().load(code, USER_SCRIPT));
     cache.add(script);
     recharge();

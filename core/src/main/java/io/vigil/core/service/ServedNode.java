@@ -62,6 +62,9 @@ public final class ServedNode implements Served {
           .rewriter(
               new ConfigRewriter(from.registry(), env.disk(), env.entropy(), from.file(), false));
       node.observed().rewriter().add(node.access()::rewrite);
+      if (node.shared() != null) {
+        node.shared().watch(node.observed().rewriter(), from.loader()::isSetOutsideFile);
+      }
     }
   }
 

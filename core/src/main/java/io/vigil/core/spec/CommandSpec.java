@@ -5,6 +5,7 @@ import io.vigil.core.keyspace.Database;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * Everything there is to say about one command, said once, right above its handler. COMMAND and its
@@ -98,6 +99,51 @@ public final class CommandSpec {
     replacedBy = builder.replacedBy;
     systemCommand = builder.systemCommand;
     handler = builder.handler;
+  }
+
+  private CommandSpec(
+      CommandSpec original,
+      FlagFinder flagFinder,
+      List<CommandSpec> subcommands,
+      Handler<CommandContext> handler) {
+    name = original.name;
+    group = original.group;
+    module = original.module;
+    since = original.since;
+    arity = original.arity;
+    flags = original.flags;
+    categories = original.categories;
+    keys = original.keys;
+    keyFinder = original.keyFinder;
+    actualKeys = original.actualKeys;
+    growth = original.growth;
+    growingKey = original.growingKey;
+    keyRange = original.keyRange;
+    channels = original.channels;
+    namesKeys = original.namesKeys;
+    this.flagFinder = flagFinder;
+    arguments = original.arguments;
+    tips = original.tips;
+    history = original.history;
+    this.subcommands = subcommands;
+    summary = original.summary;
+    complexity = original.complexity;
+    deprecatedSince = original.deprecatedSince;
+    replacedBy = original.replacedBy;
+    systemCommand = original.systemCommand;
+    this.handler = handler;
+  }
+
+  public CommandSpec withHandler(Handler<CommandContext> body) {
+    return new CommandSpec(this, flagFinder, subcommands, body);
+  }
+
+  public CommandSpec withFlagFinder(FlagFinder finder) {
+    return new CommandSpec(this, finder, subcommands, handler);
+  }
+
+  public CommandSpec withSubcommands(UnaryOperator<CommandSpec> change) {
+    return new CommandSpec(this, flagFinder, subcommands.stream().map(change).toList(), handler);
   }
 
   /** Starts the declaration of the command (or subcommand) {@code name}, in lower case. */

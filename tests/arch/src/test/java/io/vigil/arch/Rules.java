@@ -62,6 +62,7 @@ final class Rules {
           "replication",
           "consensus",
           "role",
+          "shared",
           "sentinel",
           "cluster",
           "group",

@@ -1,6 +1,7 @@
 package io.vigil.core.persist.aof;
 
 import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.propagation.SharedRecord;
 import io.vigil.core.rdb.RdbEntry;
 import io.vigil.core.rdb.RdbValue;
 import io.vigil.core.rdb.RdbVisitor;
@@ -21,6 +22,16 @@ final class DataAsCommands implements RdbVisitor {
     this.types = types;
     this.out = new ReplyWriter(output);
     this.commands = new CommandWriter(out);
+  }
+
+  @Override
+  public void aux(String name, String value) {
+    SharedRecord record = SharedRecord.ofField(name, value);
+    if (record != null) {
+      out.array(2);
+      out.bulk("PING");
+      out.bulk(record.command().array(1));
+    }
   }
 
   @Override

@@ -28,6 +28,7 @@ public abstract class DataFileVisitor implements RdbVisitor {
   @Override
   public final void aux(String name, String value) {
     facts.aux(name, value);
+    data.aux(name, value);
   }
 
   @Override

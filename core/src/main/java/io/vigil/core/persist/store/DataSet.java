@@ -6,6 +6,7 @@ import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.keyspace.StringValues;
 import io.vigil.core.memory.MemoryAccount;
 import io.vigil.core.memory.Pages;
+import io.vigil.core.propagation.SharedRecord;
 import io.vigil.core.rdb.RdbEntry;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbValue;
@@ -13,6 +14,8 @@ import io.vigil.core.rdb.RdbVisitor;
 import io.vigil.core.rdb.ValueVisitor;
 import io.vigil.core.type.DataTypes;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Loads new data beside the keyspace, which they then replace in one step. */
 public final class DataSet {
@@ -27,11 +30,19 @@ public final class DataSet {
   private final LibraryStore libraries;
   private final Log log;
 
+  /** Null unless this node shares state. */
+  private SharedStore shared;
+
   public DataSet(Keyspace keyspace, DataTypes types, LibraryStore libraries, Log log) {
     this.types = types;
     this.libraries = libraries;
     this.keyspace = keyspace;
     this.log = log;
+  }
+
+  /** Once, before anything is loaded. */
+  public void share(SharedStore store) {
+    shared = store;
   }
 
   /** True when no database has a key. */
@@ -94,6 +105,7 @@ public final class DataSet {
   public final class Loading implements RdbVisitor, ValueVisitor {
     private final Keyspace beside = keyspace.beside();
     private final LibraryStore.Loading newLibraries = libraries.loadBeside();
+    private final List<SharedRecord> records = new ArrayList<>();
     private final ValueLoader value = new ValueLoader(types, this::hasRoom);
 
     /** With no old data to serve, the load may compact and use the overdraft. */
@@ -103,6 +115,14 @@ public final class DataSet {
 
     /** The entry whose elements are being told, or null. */
     private RdbEntry open;
+
+    @Override
+    public void aux(String name, String text) {
+      SharedRecord record = shared == null ? null : SharedRecord.ofField(name, text);
+      if (record != null) {
+        records.add(record);
+      }
+    }
 
     @Override
     public void library(byte[] source) throws RdbException {
@@ -202,6 +222,9 @@ public final class DataSet {
     public void commit() {
       keyspace.takeOver(beside);
       newLibraries.commit();
+      if (shared != null) {
+        shared.replace(records);
+      }
       if (emptyKeys > 0) {
         log.notice("empty keys skipped: " + emptyKeys);
       }

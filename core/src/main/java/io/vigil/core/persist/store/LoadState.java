@@ -34,12 +34,18 @@ public final class LoadState {
   private final Pace pace = new Pace(2 * 1024, 64 * 1024);
   private LongConsumer stepTimes = nanos -> {};
   private Runnable grown = () -> {};
+  private Runnable ended = () -> {};
   private long startedMs;
   private Timers.Timer growing;
 
   public LoadState(Clock clock, Timers timers) {
     this.clock = clock;
     this.timers = timers;
+  }
+
+  /** Runs {@code action} when a load has ended, before any client continues. */
+  public void onEnd(Runnable action) {
+    ended = action;
   }
 
   /** Runs {@code action} when a load has ended, or is no longer young. */
@@ -154,6 +160,7 @@ public final class LoadState {
     active = false;
     besideServedData = false;
     growing.cancel();
+    ended.run();
     grown.run();
   }
 

@@ -4,6 +4,7 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.persist.aof.PositionAnnotations;
 import io.vigil.core.propagation.Position;
+import io.vigil.core.propagation.SharedRecord;
 import io.vigil.core.resp.RequestParser;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -108,7 +109,7 @@ public final class AofTail {
   }
 
   private static boolean isWrite(Arguments words) {
-    return !words.is(0, "PING")
+    return (!words.is(0, "PING") || SharedRecord.isCarriedBy(words))
         && !words.is(0, "REPLCONF")
         && !words.is(0, "CLUSTER")
         && !words.is(0, "PUBLISH")

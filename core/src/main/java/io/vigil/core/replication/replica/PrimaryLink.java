@@ -81,6 +81,7 @@ final class PrimaryLink extends Link implements SyncSource {
   /** What a reply line of the handshake answers. */
   private enum Step {
     PING,
+    NODE_KEY,
     AUTH,
     LISTENING_PORT,
     IP_ADDRESS,
@@ -216,6 +217,7 @@ final class PrimaryLink extends Link implements SyncSource {
     boolean error = text.startsWith("-");
     switch (step) {
       case PING -> pinged(text);
+      case NODE_KEY -> {} // If the primary does not know the key, the password decides.
       case AUTH -> {
         if (error) {
           log().warning("Unable to AUTH to MASTER: " + text);
@@ -249,6 +251,9 @@ final class PrimaryLink extends Link implements SyncSource {
     }
     log().notice("Master replied to PING, replication can continue...");
     ReplicationSettings settings = side.settings;
+    if (sendNodeKey(settings.primaryCredentials)) {
+      expected.add(Step.NODE_KEY);
+    }
     if (sendAuth(settings.primaryCredentials)) {
       expected.add(Step.AUTH);
     }
