@@ -10,6 +10,7 @@ import java.util.Map;
  * The configuration of all nodes of a group. Each Sentinel is told of all others and of the
  * replicas, which it would otherwise learn in the course of some seconds.
  *
+ * @param sentinels 0 for a self-managed group
  * @param ports of the servers, the first of which is the primary, then of the Sentinels
  */
 record GroupPlan(
@@ -20,6 +21,20 @@ record GroupPlan(
     MemberOptions members,
     List<Integer> ports) {
   private static final int FAILOVER_TIMEOUT_MS = 10_000;
+
+  boolean isSelfManaged() {
+    return sentinels == 0;
+  }
+
+  List<Blueprint> selfManagedServers() {
+    Object[] addresses = ports.stream().map(port -> Blueprint.LOOPBACK + ":" + port).toArray();
+    List<String> group =
+        List.of(
+            Blueprint.line("vigil-group", addresses),
+            Blueprint.line("vigil-group-name", name),
+            Blueprint.line("vigil-group-timeout", downAfterMs));
+    return ports.stream().map(port -> members.server(port, ports.size(), group)).toList();
+  }
 
   Blueprint server(int index) {
     String follow = Blueprint.line("replicaof", Blueprint.LOOPBACK, ports.getFirst());

@@ -34,7 +34,9 @@ final class MemberOptions {
     lines.add("repl-diskless-sync-delay 0");
     if (password != null) {
       lines.add(Blueprint.line("requirepass", password));
-      lines.add(Blueprint.line("masterauth", password));
+      if (role.stream().noneMatch(line -> line.startsWith("vigil-group "))) {
+        lines.add(Blueprint.line("masterauth", password));
+      }
     }
     lines.addAll(role);
     lines.addAll(directives.lines());

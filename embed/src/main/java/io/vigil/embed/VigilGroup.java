@@ -1,22 +1,18 @@
 package io.vigil.embed;
 
-import io.vigil.core.sentinel.SentinelService.GroupView;
 import io.vigil.embed.Waiting.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * An in-process, in-memory replication group: a primary, its replicas, and Sentinels for automatic
- * failover.
+ * failover. A {@linkplain Builder#selfManaged self-managed} group fails over without Sentinels.
  *
  * <pre>{@code
  * try (VigilGroup group = VigilGroup.start()) {
@@ -32,20 +28,20 @@ import java.util.function.Predicate;
 public final class VigilGroup implements AutoCloseable {
   private static final Duration LONGEST_START = Duration.ofSeconds(30);
 
-  /** An election may change the primary, so it is looked up again after this long. */
-  private static final Duration RECHECK = Duration.ofMillis(500);
-
   private final String name;
-  private final boolean strong;
   private final Faults faults = new Faults();
   private final List<VigilServer> servers = new ArrayList<>();
   private final List<VigilSentinel> sentinels = new ArrayList<>();
+  private final GroupManager manager;
 
   private VigilGroup(GroupPlan plan) {
     name = plan.name();
-    strong = plan.members().directives.areStrong();
+    manager =
+        plan.isSelfManaged()
+            ? new SelfManager(plan, faults, servers)
+            : new SentinelManager(plan, faults, servers, sentinels);
     try {
-      start(plan);
+      manager.start(new Deadline(LONGEST_START));
     } catch (VigilException e) {
       close();
       throw e;
@@ -62,44 +58,6 @@ public final class VigilGroup implements AutoCloseable {
     return new Builder();
   }
 
-  private void start(GroupPlan plan) {
-    Deadline deadline = new Deadline(LONGEST_START);
-    for (int i = 0; i <= plan.replicas(); i++) {
-      Blueprint blueprint = plan.server(i);
-      servers.add(new VigilServer(blueprint, Life.begin(blueprint, faults)));
-      if (i == 0) {
-        servers.getFirst().life().awaitReady(); // Else the replicas would look for it in vain.
-      }
-    }
-    servers.forEach(server -> server.life().awaitReady());
-    servers.getFirst().awaitReplicas(servers.subList(1, servers.size()), deadline);
-    for (Blueprint blueprint : plan.sentinelNodes()) {
-      sentinels.add(new VigilSentinel(blueprint, Life.begin(blueprint, faults), name));
-    }
-    sentinels.forEach(sentinel -> sentinel.life().awaitReady());
-    if (strong) {
-      awaitVoters(deadline);
-    } else {
-      awaitSentinels(view -> isWhole(view, servers.getFirst()), deadline);
-    }
-  }
-
-  /** In strong mode the servers find their primary by themselves, and take no orders. */
-  private void awaitVoters(Deadline deadline) {
-    while (!deadline.left().isZero()) {
-      VigilServer primary = primary();
-      List<CompletableFuture<Void>> ready = new ArrayList<>(primary.whenAllVote(others(primary)));
-      for (VigilSentinel sentinel : sentinels) {
-        sentinel.tell(node -> node.sentinel().lookNow(name));
-        ready.add(sentinel.when(view -> isWhole(view, primary)));
-      }
-      if (Waiting.allWithin(ready, RECHECK)) {
-        return;
-      }
-    }
-    throw new VigilException("timed out waiting for all servers of " + name + " to vote");
-  }
-
   // ---- who is there
 
   /** The master name that Sentinel clients use. */
@@ -107,10 +65,13 @@ public final class VigilGroup implements AutoCloseable {
     return name;
   }
 
-  /** The {@code host:port} of each Sentinel, for configuring a client. */
+  /**
+   * The {@code host:port} of each Sentinel, for configuring a client. In a self-managed group, the
+   * servers reply to Sentinel clients, and these are their addresses.
+   */
   public Set<String> sentinelAddresses() {
     Set<String> addresses = new LinkedHashSet<>();
-    sentinels.forEach(sentinel -> addresses.add(sentinel.address()));
+    (sentinels.isEmpty() ? servers : sentinels).forEach(node -> addresses.add(node.address()));
     return addresses;
   }
 
@@ -119,70 +80,35 @@ public final class VigilGroup implements AutoCloseable {
     return List.copyOf(servers);
   }
 
-  /** All Sentinels. */
+  /** All Sentinels; none in a self-managed group. */
   public List<VigilSentinel> sentinels() {
     return List.copyOf(sentinels);
   }
 
   /**
-   * The primary according to most Sentinels. A failed primary is returned until the failover
-   * completes.
+   * The primary according to most Sentinels, or the last one that a self-managed group elected. A
+   * failed primary is returned until the failover completes.
    */
   public VigilServer primary() {
-    Map<String, Integer> votes = new HashMap<>();
-    String most = null;
-    for (VigilSentinel sentinel : responsive()) {
-      String named = Waiting.answer(sentinel.ask(node -> node.sentinel().primaryAddress(name)));
-      if (votes.merge(named, 1, Integer::sum) > votes.getOrDefault(most, 0)) {
-        most = named;
-      }
-    }
-    for (VigilServer server : servers) {
-      if (server.address().equals(most)) {
-        return server;
-      }
-    }
-    throw new VigilException("the Sentinels of " + name + " report an unknown primary: " + most);
+    return manager.primary();
   }
 
   /** All servers but {@link #primary}. */
   public List<VigilServer> replicas() {
-    return others(primary());
-  }
-
-  private List<VigilServer> others(VigilServer primary) {
-    return servers.stream().filter(server -> server != primary).toList();
-  }
-
-  private List<VigilSentinel> responsive() {
-    List<VigilSentinel> found =
-        sentinels.stream().filter(each -> each.isRunning() && !each.life().isSuspended()).toList();
-    if (found.isEmpty()) {
-      throw new VigilException("no Sentinel of " + name + " is running");
-    }
-    return faults.largestSide(found);
+    return primary().othersIn(servers);
   }
 
   // ---- what happens to it
 
   /**
-   * Waits until {@code former} has been replaced: all running Sentinels report the new primary, and
-   * it accepts writes. Returns immediately if that has already happened.
+   * Waits until {@code former} has been replaced: all running Sentinels, or servers of a
+   * self-managed group, report the new primary, and it accepts writes. Returns immediately if that
+   * has already happened.
    *
    * @throws VigilException on timeout
    */
   public VigilServer awaitFailover(VigilServer former, Duration atMost) {
-    Deadline deadline = new Deadline(atMost);
-    String old = former.address();
-    String what = "a failover of " + name + " from " + old;
-    List<CompletableFuture<Void>> switched = new ArrayList<>();
-    for (VigilSentinel sentinel : responsive()) {
-      switched.add(sentinel.when(view -> !view.primary().equals(old)));
-    }
-    Waiting.all(switched, deadline, what);
-    VigilServer next = primary();
-    Waiting.all(List.of(next.whenPrimary()), deadline, what);
-    return next;
+    return manager.awaitFailover(former, new Deadline(atMost));
   }
 
   /**
@@ -192,13 +118,8 @@ public final class VigilGroup implements AutoCloseable {
   public VigilServer failover() {
     Deadline deadline = new Deadline(LONGEST_START);
     VigilServer former = primary();
-    VigilSentinel leader = responsive().getFirst();
-    Waiting.all(
-        List.of(leader.when(view -> view.fitReplicas() > 0 && !view.changing())),
-        deadline,
-        "a replica that can take over");
-    leader.tell(node -> Calls.run(node, "SENTINEL", "FAILOVER", name));
-    return awaitFailover(former, deadline.left());
+    manager.requestFailover(former, deadline);
+    return manager.awaitFailover(former, deadline);
   }
 
   /**
@@ -236,50 +157,13 @@ public final class VigilGroup implements AutoCloseable {
    */
   public void heal(Duration atMost) {
     faults.healNetwork();
-    Deadline deadline = new Deadline(atMost);
-    VigilNode.revive(sentinels);
-    if (strong) {
-      VigilNode.revive(servers);
-      awaitVoters(deadline);
-      return;
-    }
-    servers.forEach(VigilNode::resume);
-    VigilServer last = primary();
-    if (!last.isRunning() && servers.stream().anyMatch(VigilNode::isRunning)) {
-      awaitFailover(last, deadline.left());
-    }
-    VigilNode.revive(servers);
-    awaitSentinels(view -> view.primaryAnswers() && !view.changing(), deadline);
-    VigilServer primary = primary();
-    for (VigilServer server : others(primary)) {
-      // The Sentinels would tell them whom to follow, in the course of ten seconds.
-      server.tell(primary::takeIn);
-    }
-    primary.awaitReplicas(others(primary), deadline);
-    awaitSentinels(view -> isWhole(view, primary), deadline);
-  }
-
-  private void awaitSentinels(Predicate<GroupView> condition, Deadline deadline) {
-    List<CompletableFuture<Void>> agreed = new ArrayList<>();
-    for (VigilSentinel sentinel : sentinels) {
-      sentinel.tell(node -> node.sentinel().lookNow(name));
-      agreed.add(sentinel.when(condition));
-    }
-    Waiting.all(agreed, deadline, "the Sentinels of " + name);
-  }
-
-  private boolean isWhole(GroupView view, VigilServer primary) {
-    return view.primary().equals(primary.address())
-        && view.primaryAnswers()
-        && view.fitReplicas() == servers.size() - 1
-        && view.reachableSentinels() == sentinels.size() - 1
-        && !view.changing();
+    manager.heal(new Deadline(atMost));
   }
 
   /** Deletes all keys, functions and scripts, and waits for the replicas to catch up. */
   public void clear() {
     VigilServer primary = primary();
-    primary.clear(others(primary));
+    primary.clear(primary.othersIn(servers));
   }
 
   /** Stops all nodes and discards their data. Idempotent. */
@@ -305,7 +189,9 @@ public final class VigilGroup implements AutoCloseable {
             "masterauth", "use password(...)",
             "replicaof", "use replicas(...)",
             "slaveof", "use replicas(...)",
-            "cluster-enabled", "use VigilCluster");
+            "cluster-enabled", "use VigilCluster",
+            "vigil-group", "use selfManaged()",
+            "vigil-group-name", "use name(...)");
 
     private final MemberOptions members = new MemberOptions();
     private String name = "mymaster";
@@ -333,7 +219,20 @@ public final class VigilGroup implements AutoCloseable {
       return this;
     }
 
-    /** Sets {@code down-after-milliseconds}; default 1000. */
+    /**
+     * Runs the servers as a self-managed group ({@code vigil-group}): they elect their primary
+     * without Sentinels, with strong consistency and an in-memory AOF. A failover needs at least
+     * two replicas. A later call of {@link #sentinels} undoes this.
+     */
+    public Builder selfManaged() {
+      sentinels = 0;
+      return this;
+    }
+
+    /**
+     * Sets {@code down-after-milliseconds}, or {@code vigil-group-timeout} in a self-managed group;
+     * default 1000.
+     */
     public Builder downAfterMs(int value) {
       downAfterMs = MemberOptions.atLeast(1, "downAfterMs", value);
       return this;
@@ -348,7 +247,10 @@ public final class VigilGroup implements AutoCloseable {
       return this;
     }
 
-    /** Sets the password that the servers require. The Sentinels themselves require none. */
+    /**
+     * Sets the password that the servers require. Sentinels require none. In a self-managed group,
+     * clients also need it as their Sentinel password.
+     */
     public Builder password(String value) {
       members.password = Objects.requireNonNull(value);
       return this;
@@ -375,8 +277,8 @@ public final class VigilGroup implements AutoCloseable {
     }
 
     /**
-     * Starts the group and waits until it can fail over: the replicas are in sync and the Sentinels
-     * have discovered every node.
+     * Starts the group and waits until it can fail over: the replicas are in sync and the
+     * Sentinels, if any, have discovered every node.
      *
      * @throws VigilException if startup fails; all resources are released
      */

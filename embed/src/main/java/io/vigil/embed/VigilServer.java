@@ -94,14 +94,22 @@ public final class VigilServer extends VigilNode {
   List<CompletableFuture<Void>> whenAllVote(List<VigilServer> replicas) {
     List<CompletableFuture<Void>> voting = new ArrayList<>();
     voting.add(when(node -> node.replication().consensus().servesWithAllOf(1 + replicas.size())));
-    replicas.forEach(replica -> voting.add(replica.when(this::isFollowedBy)));
+    voting.addAll(whenFollowedBy(replicas));
     return voting;
+  }
+
+  List<CompletableFuture<Void>> whenFollowedBy(List<VigilServer> replicas) {
+    return replicas.stream().map(replica -> replica.when(this::isFollowedBy)).toList();
   }
 
   /** Completes once this node is a primary, and in strong mode an elected one. */
   CompletableFuture<Void> whenPrimary() {
     return when(
         node -> !node.role().isReplica() && !node.replication().consensus().refusesClients());
+  }
+
+  List<VigilServer> othersIn(List<VigilServer> servers) {
+    return servers.stream().filter(server -> server != this).toList();
   }
 
   private boolean isFollowedBy(Node node) {

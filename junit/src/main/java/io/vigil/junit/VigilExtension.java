@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A JUnit extension that starts a server, Sentinel group or cluster for a test class.
+ * A JUnit extension that starts a server, group or cluster for a test class.
  *
  * <pre>{@code
  * @RegisterExtension static final VigilExtension<VigilServer> vigil = VigilExtension.server();
@@ -64,6 +64,14 @@ public final class VigilExtension<T extends AutoCloseable>
   /** Provides a group configured by {@code builder}. */
   public static VigilExtension<VigilGroup> group(VigilGroup.Builder builder) {
     return new VigilExtension<>(builder::start, VigilExtension::renew);
+  }
+
+  /**
+   * Provides three servers that fail over without Sentinels; see {@link
+   * VigilGroup.Builder#selfManaged}.
+   */
+  public static VigilExtension<VigilGroup> selfManagedGroup() {
+    return group(VigilGroup.builder().selfManaged());
   }
 
   /** Provides a cluster with the defaults of {@link VigilCluster#start()}. */

@@ -1,0 +1,139 @@
+package io.vigil.embed;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.node.Node;
+import io.vigil.embed.Waiting.Deadline;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Runs a group whose servers elect their primary without Sentinels. */
+final class SelfManager implements GroupManager {
+  private record Elected(long epoch, VigilServer primary) {}
+
+  private final GroupPlan plan;
+  private final Faults faults;
+  private final List<VigilServer> servers;
+
+  /** The latest election seen. Servers name no primary during the next one. */
+  private Elected latest;
+
+  SelfManager(GroupPlan plan, Faults faults, List<VigilServer> servers) {
+    this.plan = plan;
+    this.faults = faults;
+    this.servers = servers;
+  }
+
+  @Override
+  public void start(Deadline deadline) {
+    for (Blueprint blueprint : plan.selfManagedServers()) {
+      servers.add(new VigilServer(blueprint, Life.begin(blueprint, faults)));
+    }
+    servers.forEach(server -> server.life().awaitReady());
+    Waiting.all(
+        List.of(servers.getFirst().when(node -> node.group().primary() != null)),
+        deadline,
+        "the first election in " + plan.name());
+    heal(deadline);
+  }
+
+  @Override
+  public VigilServer primary() {
+    for (VigilServer server : responsive()) {
+      note(Waiting.answer(server.ask(this::elected)));
+    }
+    return note(null);
+  }
+
+  private Elected elected(Node node) {
+    return servers.stream()
+        .filter(server -> names(node, server))
+        .map(server -> new Elected(node.group().epoch(), server))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Takes an election, or null, and returns the primary of the latest one. */
+  private synchronized VigilServer note(Elected seen) {
+    if (seen != null && (latest == null || seen.epoch >= latest.epoch)) {
+      latest = seen;
+    }
+    return latest == null ? servers.getFirst() : latest.primary;
+  }
+
+  private static boolean names(Node node, VigilServer server) {
+    Address primary = node.group().primary();
+    return primary != null && primary.port() == server.port();
+  }
+
+  private List<VigilServer> responsive() {
+    return faults.largestSide(
+        servers.stream().filter(each -> each.isRunning() && !each.life().isSuspended()).toList());
+  }
+
+  @Override
+  public VigilServer awaitFailover(VigilServer former, Deadline deadline) {
+    return awaitPrimary(
+        primary -> {
+          List<CompletableFuture<Void>> replaced =
+              new ArrayList<>(whenAllNameAnother(responsive(), former));
+          replaced.add(primary.whenPrimary());
+          return replaced;
+        },
+        former,
+        deadline,
+        "a failover of " + plan.name() + " from " + former);
+  }
+
+  @Override
+  public void requestFailover(VigilServer primary, Deadline deadline) {
+    List<VigilServer> others = primary.othersIn(responsive());
+    if (!responsive().contains(primary) || others.isEmpty()) {
+      throw new VigilException("a planned failover needs a reachable primary and replica");
+    }
+    Waiting.all(primary.whenFollowedBy(others), deadline, "a replica that can take over");
+    String refusal = Waiting.answer(primary.ask(node -> node.group().handOver(null)));
+    if (refusal != null) {
+      throw new VigilException("the failover of " + plan.name() + " was refused: " + refusal);
+    }
+  }
+
+  @Override
+  public void heal(Deadline deadline) {
+    VigilNode.revive(servers);
+    awaitPrimary(
+        primary -> primary.whenAllVote(primary.othersIn(servers)),
+        null,
+        deadline,
+        "all servers of " + plan.name() + " to vote");
+  }
+
+  /** Waits for a reachable primary other than {@code excluded} that meets its conditions. */
+  private VigilServer awaitPrimary(
+      Function<VigilServer, List<CompletableFuture<Void>>> conditions,
+      VigilServer excluded,
+      Deadline deadline,
+      String what) {
+    do {
+      VigilServer primary = primary();
+      List<VigilServer> reachable = responsive();
+      if (reachable.isEmpty()) {
+        throw new VigilException("no server of " + plan.name() + " is running");
+      }
+      if (primary == excluded || !reachable.contains(primary)) {
+        Waiting.allWithin(whenAllNameAnother(reachable, primary), RECHECK);
+      } else if (Waiting.allWithin(conditions.apply(primary), RECHECK)) {
+        return primary;
+      }
+    } while (!deadline.left().isZero());
+    throw new VigilException("timed out waiting for " + what);
+  }
+
+  private static List<CompletableFuture<Void>> whenAllNameAnother(
+      List<VigilServer> nodes, VigilServer former) {
+    return nodes.stream()
+        .map(each -> each.when(node -> node.group().primary() != null && !names(node, former)))
+        .toList();
+  }
+}
