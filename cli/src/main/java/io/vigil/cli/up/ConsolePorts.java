@@ -33,11 +33,12 @@ final class ConsolePorts {
   }
 
   /**
-   * Prefers a Sentinel, which sees the whole group. In a cluster, the last node outlives a killed
-   * first one.
+   * Prefers a Sentinel, which sees the whole group. Where the nodes do, the last one outlives a
+   * killed first one.
    */
-  Optional<String> url(GroupLayout layout) {
-    List<Member> nodes = layout.isCluster() ? layout.nodes().reversed() : layout.nodes();
+  Optional<String> url(GroupLayout layout, boolean selfManaged) {
+    List<Member> nodes =
+        layout.isCluster() || selfManaged ? layout.nodes().reversed() : layout.nodes();
     return Stream.concat(layout.sentinels().stream(), nodes.stream())
         .map(member -> ports.getOrDefault(member, 0))
         .filter(port -> port != 0)

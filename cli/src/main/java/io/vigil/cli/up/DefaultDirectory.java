@@ -14,7 +14,10 @@ final class DefaultDirectory {
    *
    * @param cluster the number of primaries, or -1 without {@code --cluster}
    */
-  static Path choose(Path base, int port, int cluster) {
+  static Path choose(Path base, int port, int cluster, boolean selfManaged) {
+    if (selfManaged) {
+      return base.resolve(port + "-group");
+    }
     Path byPort = base.resolve(Integer.toString(port));
     // Version 0.1.0 stored clusters by port alone, and their data must still be found.
     return cluster < 0 || holdsCluster(byPort, cluster)

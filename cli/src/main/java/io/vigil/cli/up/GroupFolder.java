@@ -29,7 +29,7 @@ import java.util.TreeMap;
  *
  * <pre>
  *   lock               held by the running `up`; its pid inside, empty after an orderly stop
- *   group.properties   ports, numbers, consistency and password, as first asked for
+ *   group.properties   kind, ports, numbers, consistency and password, as first asked for
  *   node-PORT/         vigil.conf (rewritten by the node itself when its role changes), dump.rdb, server.log;
  *                      nodes.conf in a cluster
  *   sentinel-PORT/     sentinel.conf (rewritten by the Sentinel as it learns), sentinel.log
@@ -57,6 +57,7 @@ final class GroupFolder implements Closeable {
   private final boolean wasKilled;
   private final GroupLayout layout;
   private final String password;
+  private final boolean selfManaged;
   private final boolean strong;
   private final boolean isNew;
 
@@ -67,7 +68,8 @@ final class GroupFolder implements Closeable {
     Path file = directory.resolve("group.properties");
     this.isNew = !Files.exists(file);
     if (isNew) {
-      this.strong = "strong".equals(options.consistency());
+      this.selfManaged = options.selfManaged();
+      this.strong = selfManaged || "strong".equals(options.consistency());
       this.layout = newLayout(options, strong);
       this.password = options.password();
     } else {
@@ -77,6 +79,7 @@ final class GroupFolder implements Closeable {
       }
       stored.putIfAbsent("cluster", "1");
       stored.putIfAbsent("consistency", "async");
+      this.selfManaged = "yes".equals(stored.getProperty("self-managed"));
       this.strong =
           UpOptions.consistency(file + ": 'consistency'", stored.getProperty("consistency"))
               .equals("strong");
@@ -97,11 +100,11 @@ final class GroupFolder implements Closeable {
     if (cluster && options.sentinels() > 0) {
       throw new UpException("A cluster does not use Sentinels: omit --sentinels.");
     }
-    if (strong && !cluster && options.sentinels() == 0) {
-      throw new UpException("--consistency strong needs Sentinels, or --cluster.");
+    if (strong && !cluster && !options.selfManaged() && options.sentinels() == 0) {
+      throw new UpException("--consistency strong needs Sentinels, --group or --cluster.");
     }
     int usualReplicas = cluster && !strong ? 1 : 2;
-    int usualSentinels = cluster ? 0 : 3;
+    int usualSentinels = cluster || options.selfManaged() ? 0 : 3;
     return new GroupLayout(
         options.directory(),
         options.port() < 0 ? UpOptions.DEFAULT_PORT : options.port(),
@@ -143,6 +146,11 @@ final class GroupFolder implements Closeable {
 
   private void checkSame(UpOptions options, Properties stored) {
     check("port", options.port(), stored);
+    if (options.selfManaged() && !selfManaged) {
+      throw new UpException(
+          directory
+              + " was created without --group. Omit it, or choose another directory with --dir.");
+    }
     if (options.cluster() > 0 && number(stored, "cluster") == 1) {
       throw new UpException(
           directory
@@ -189,6 +197,11 @@ final class GroupFolder implements Closeable {
     return layout;
   }
 
+  /** True if the nodes elect their primary without Sentinels or a cluster. */
+  boolean isSelfManaged() {
+    return selfManaged;
+  }
+
   boolean isStrong() {
     return strong;
   }
@@ -217,6 +230,8 @@ final class GroupFolder implements Closeable {
     }
     if (layout.isCluster()) {
       prepareCluster();
+    } else if (selfManaged) {
+      configureNewNodes();
     } else {
       prepareGroup();
     }
@@ -227,10 +242,16 @@ final class GroupFolder implements Closeable {
 
   private void prepareCluster() throws IOException {
     ClusterFiles files = new ClusterFiles(layout.nodes(), layout.primaries());
-    for (Member node : layout.nodes()) {
-      if (isNew) {
+    if (isNew) {
+      for (Member node : layout.nodes()) {
         write(ClusterFiles.file(node), files.textFor(node));
       }
+    }
+    configureNewNodes();
+  }
+
+  private void configureNewNodes() throws IOException {
+    for (Member node : layout.nodes()) {
       if (!Files.exists(node.configuration())) {
         write(node.configuration(), nodeConfiguration(node));
       }
@@ -263,6 +284,9 @@ final class GroupFolder implements Closeable {
     text.append("cluster=").append(layout.primaries()).append('\n');
     text.append("replicas=").append(layout.replicas()).append('\n');
     text.append("sentinels=").append(layout.sentinels().size()).append('\n');
+    if (selfManaged) {
+      text.append("self-managed=yes\n");
+    }
     if (strong) {
       text.append("consistency=strong\n");
     }
@@ -348,7 +372,11 @@ final class GroupFolder implements Closeable {
     text.append("dir ").append(quoted(node.directory().toString())).append('\n');
     text.append("repl-diskless-sync-delay 0\n");
     text.append("vigil-redis-version 8\n");
-    if (strong) {
+    if (selfManaged) {
+      text.append("vigil-group");
+      layout.nodes().forEach(each -> text.append(' ').append(each.address()));
+      text.append("\nvigil-group-name ").append(MASTER_NAME).append('\n');
+    } else if (strong) {
       text.append("vigil-consistency strong\nappendonly yes\nappendfsync always\n");
     }
     if (layout.isCluster()) {
@@ -357,6 +385,8 @@ final class GroupFolder implements Closeable {
     }
     if (password != null) {
       text.append("requirepass ").append(quoted(password)).append('\n');
+    }
+    if (password != null && !selfManaged) {
       text.append("masterauth ").append(quoted(password)).append('\n');
     }
     return text.toString();

@@ -29,7 +29,7 @@ record Readiness(boolean serves, String problem) {
   static Readiness of(
       Map<Member, Map<String, String>> reports, Set<Integer> primaryPorts, int shardSize) {
     if (primaryPorts.isEmpty()) {
-      return new Readiness(false, "no primary replies");
+      return new Readiness(false, whyNoPrimary(reports));
     }
     Readiness result = new Readiness(true, null);
     for (var report : reports.entrySet()) {
@@ -44,6 +44,16 @@ record Readiness(boolean serves, String problem) {
       }
     }
     return result;
+  }
+
+  private static String whyNoPrimary(Map<Member, Map<String, String>> reports) {
+    for (var report : reports.entrySet()) {
+      String awaited = report.getValue().getOrDefault("vigil_group_waiting_for", "");
+      if (!awaited.isEmpty()) {
+        return report.getKey() + " has no primary: " + awaited;
+      }
+    }
+    return "no primary replies";
   }
 
   private static String outage(Map<String, String> info, boolean primary) {

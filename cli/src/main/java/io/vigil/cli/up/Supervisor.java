@@ -51,6 +51,7 @@ final class Supervisor {
   private final Announcer announcer;
   private final Admin admin;
   private final SentinelEvents sentinelEvents = new SentinelEvents();
+  private final GroupEvents groupEvents = new GroupEvents();
   private final ConsolePorts consoles = new ConsolePorts();
   private final ResyncReport resyncs;
   private final ClusterEvents clusterEvents;
@@ -239,7 +240,9 @@ final class Supervisor {
     }
     Set<Integer> primaries = primaryPorts();
     announcer.plain("Vigil %s: %s; Ctrl-C stops them all".formatted(Version.VIGIL, contents()));
-    consoles.url(layout).ifPresent(url -> announcer.plain("Console: " + url));
+    consoles
+        .url(layout, folder.isSelfManaged())
+        .ifPresent(url -> announcer.plain("Console: " + url));
     announcer.plain("%-9s %-16s %8s  %s".formatted("role", "address", "pid", "folder"));
     for (Member member : layout.all()) {
       String role =
@@ -252,6 +255,9 @@ final class Supervisor {
   }
 
   private String contents() {
+    if (folder.isSelfManaged()) {
+      return "a self-managed group of " + layout.nodes().size() + " nodes, strong consistency";
+    }
     String replicas = counted(layout.replicas(), "replica");
     String members =
         layout.isCluster()
@@ -268,8 +274,21 @@ final class Supervisor {
     if (layout.isCluster()) {
       return clusterPrimaries();
     }
+    if (folder.isSelfManaged()) {
+      return electedPrimary();
+    }
     int named = admin.primaryPort(layout.sentinels());
     return Set.of(named != 0 ? named : folder.primaryPort());
+  }
+
+  /** None during an election, when several nodes may have the role without serving. */
+  private Set<Integer> electedPrimary() {
+    for (Member node : layout.nodes()) {
+      if ("serving".equals(admin.info(node).get("vigil_consensus_state"))) {
+        return Set.of(node.port());
+      }
+    }
+    return Set.of();
   }
 
   /** Those that say so. */
@@ -307,7 +326,10 @@ final class Supervisor {
     if (finished != null) {
       announcer.say(nodeAt(finished.replicaPort(), node), finished.text());
     }
-    String event = layout.isCluster() ? clusterEvents.describe(line) : null;
+    String event =
+        layout.isCluster()
+            ? clusterEvents.describe(line)
+            : folder.isSelfManaged() ? groupEvents.describe(line) : null;
     if (event != null) {
       announcer.say(node, event);
     }
@@ -405,7 +427,7 @@ final class Supervisor {
     String role = "";
     if (!member.isNode()) {
       watch(process);
-    } else if (!layout.isCluster()) {
+    } else if (!layout.isCluster() && !folder.isSelfManaged()) {
       int primary = folder.replicaOf(member);
       role = primary == 0 ? " as primary" : " as replica of " + primary;
     }
@@ -419,19 +441,23 @@ final class Supervisor {
 
   /**
    * Sentinels first, so that nobody takes the end of a primary for its death; then the primaries,
-   * which wait for their replicas. Those of a cluster end together, too many to be replaced.
+   * which wait for their replicas. Those of a cluster end together, too many to be replaced. A
+   * self-managed primary ends last, or it would hand over to a node that is about to stop.
    */
   private void stopAll() throws IOException, InterruptedException {
     watches.values().forEach(SentinelWatch::stop);
     stop(layout.sentinels());
-    Set<Integer> ports = layout.isCluster() ? clusterPrimaries() : Set.of(folder.primaryPort());
+    Set<Integer> ports =
+        layout.isCluster() || folder.isSelfManaged()
+            ? primaryPorts()
+            : Set.of(folder.primaryPort());
     List<Member> primaries = new ArrayList<>();
     List<Member> replicas = new ArrayList<>();
     for (Member node : layout.nodes()) {
       (ports.contains(node.port()) ? primaries : replicas).add(node);
     }
-    stop(primaries);
-    stop(replicas);
+    stop(folder.isSelfManaged() ? replicas : primaries);
+    stop(folder.isSelfManaged() ? primaries : replicas);
   }
 
   private void stop(List<Member> members) throws InterruptedException {

@@ -8,6 +8,7 @@ import java.util.Set;
 /**
  * What {@code vigil up} was asked for.
  *
+ * @param selfManaged whether {@code --group} was given
  * @param cluster number of primaries of a cluster, or -1 if not said
  * @param replicas number of replicas of each primary, or -1 if not said
  * @param sentinels number of Sentinels, or -1 if not said
@@ -19,6 +20,7 @@ import java.util.Set;
  * @param sentinelCommand words that start a Sentinel; its configuration file is added
  */
 record UpOptions(
+    boolean selfManaged,
     int cluster,
     int replicas,
     int sentinels,
@@ -39,17 +41,34 @@ record UpOptions(
         Starts a primary, its replicas and Sentinels on this machine, as separate processes. Reports failover events
         and restarts processes that die. Ctrl-C stops everything.
 
+        --group         start a self-managed group: three nodes with strong consistency, and no Sentinels
         --cluster N     start a cluster of N primaries (3 to 33) with their replicas, and no Sentinels
         --replicas N    replicas of each primary (0 to 99, default 2, in a cluster 1)
         --sentinels N   Sentinels (0 to 99, default 3); at least 3 are needed to tolerate the loss of one
         --port P        nodes listen on P, P+1, ..., Sentinels on P+20000, ... (default 6379)
         --dir PATH      directory for data, configuration and logs; an existing group is resumed
-                        (default: P or P-cluster-N under ~/.local/state/vigil, or under .vigil of a clone)
+                        (default: P, P-group or P-cluster-N under ~/.local/state/vigil, or a clone's .vigil)
         --password X    password of every node and Sentinel
         --consistency M async (default) or strong: linearizable, with an AOF that is fsynced before each reply;
                         a strong cluster has 2 replicas per primary by default
         --help          this help
       """;
+
+  UpOptions {
+    if (selfManaged && cluster > 0) {
+      throw new UpException("--group and --cluster exclude each other: omit one.");
+    }
+    if (selfManaged && sentinels > 0) {
+      throw new UpException("A self-managed group does not use Sentinels: omit --sentinels.");
+    }
+    if (selfManaged && "async".equals(consistency)) {
+      throw new UpException("A self-managed group is always strong: omit --consistency.");
+    }
+    if (selfManaged && replicas >= 0 && replicas < 2) {
+      throw new UpException(
+          "--group needs at least 2 replicas to fail over, not " + replicas + ".");
+    }
+  }
 
   private static final Set<String> NAMES =
       Set.of(
@@ -74,6 +93,7 @@ record UpOptions(
    * @throws UpException naming the option, the value and what is allowed
    */
   static UpOptions parse(String[] arguments) {
+    boolean selfManaged = false;
     int cluster = -1;
     int replicas = -1;
     int sentinels = -1;
@@ -84,14 +104,14 @@ record UpOptions(
     String serverCommand = null;
     String sentinelCommand = null;
     for (int i = 0; i < arguments.length; i++) {
+      if (arguments[i].equals("--group")) {
+        selfManaged = true;
+        continue;
+      }
       int equals = arguments[i].indexOf('=');
       String name = equals > 0 ? arguments[i].substring(0, equals) : arguments[i];
       if (!NAMES.contains(name)) {
-        throw new UpException(
-            "Unknown option '"
-                + arguments[i]
-                + "' of vigil up. Options are --cluster, --replicas, --sentinels, --port, --dir,"
-                + " --password, --consistency and --help.");
+        throw unknown(arguments, i);
       }
       if (equals < 0 && i + 1 == arguments.length) {
         throw new UpException("The option " + name + " needs a value.");
@@ -110,6 +130,7 @@ record UpOptions(
       }
     }
     return new UpOptions(
+        selfManaged,
         cluster,
         replicas,
         sentinels,
@@ -117,11 +138,27 @@ record UpOptions(
         directory != null
             ? absolute(directory)
             : DefaultDirectory.choose(
-                Installation.stateDirectory(), port < 0 ? DEFAULT_PORT : port, cluster),
+                Installation.stateDirectory(),
+                port < 0 ? DEFAULT_PORT : port,
+                cluster,
+                selfManaged),
         password,
         consistency,
         words(serverCommand, "server"),
         words(sentinelCommand, "sentinel"));
+  }
+
+  private static UpException unknown(String[] arguments, int index) {
+    String argument = arguments[index];
+    if (argument.startsWith("--group=")
+        || (index > 0 && arguments[index - 1].equals("--group") && !argument.startsWith("-"))) {
+      return new UpException("--group takes no value. For five nodes, add --replicas 4.");
+    }
+    return new UpException(
+        "Unknown option '"
+            + argument
+            + "' of vigil up. Options are --cluster, --group, --replicas, --sentinels, --port,"
+            + " --dir, --password, --consistency and --help.");
   }
 
   private static int number(String name, String value, int min, int max) {

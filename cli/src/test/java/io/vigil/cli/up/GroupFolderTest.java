@@ -13,6 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class GroupFolderTest {
@@ -33,6 +34,49 @@ class GroupFolderTest {
 
   private Path sentinel(int port) {
     return directory.resolve("sentinel-" + port).resolve("sentinel.conf");
+  }
+
+  @Test
+  void aSelfManagedGroupIsResumedWithoutRoles() throws IOException {
+    try (GroupFolder folder = open("--group", "--port", "7000", "--password", "secret")) {
+      folder.prepare();
+    }
+    Files.delete(node(7001));
+    try (GroupFolder folder = open()) {
+      folder.prepare();
+      assertThat(folder.isSelfManaged()).isTrue();
+      assertThat(folder.layout().all()).hasSize(3);
+    }
+    for (int port = 7000; port <= 7002; port++) {
+      assertThat(node(port))
+          .content()
+          .contains("vigil-group 127.0.0.1:7000 127.0.0.1:7001 127.0.0.1:7002\n", "requirepass")
+          .doesNotContain("replicaof", "masterauth");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--cluster 3, exclude each other",
+    "--sentinels 3, omit --sentinels",
+    "--consistency async, always strong",
+    "--replicas 1, at least 2 replicas",
+    "5, add --replicas 4"
+  })
+  void whatContradictsASelfManagedGroupIsRefused(String options, String message) {
+    assertThatThrownBy(() -> open(("--group " + options).split(" ", -1)))
+        .hasMessageContaining(message);
+  }
+
+  @Test
+  void theFolderOfAnEarlierReleaseStaysASentinelGroup() throws IOException {
+    Files.writeString(
+        directory.resolve("group.properties"), "port=6379\nreplicas=2\nsentinels=3\n");
+    assertThatThrownBy(() -> open("--group")).hasMessageContaining("created without --group");
+    try (GroupFolder folder = open()) {
+      assertThat(folder.isSelfManaged()).isFalse();
+      assertThat(folder.layout().sentinels()).hasSize(3);
+    }
   }
 
   @Test

@@ -105,6 +105,28 @@ class UpIT {
   }
 
   @Test
+  void aSelfManagedGroupReportsAFailoverAndResumes() throws Exception {
+    try (RunningUp up = up("up.log", "--group", "--port", Integer.toString(Ports.block(3)))) {
+      RunningUp.Row primary = primaryOf(up.awaitTable(3));
+      assertThat(Resp.text(primary.port(), "SET", "name", "vigil")).isEqualTo("OK");
+      ProcessHandle.of(primary.pid()).orElseThrow().destroyForcibly();
+      up.awaitLine("(?s)" + primary.port() + " +died.*is the primary now");
+      up.awaitLine("(?s)restarted.*node " + primary.port() + " is reachable again");
+      up.signal("INT");
+      up.awaitEnd();
+      assertThat(up.output()).endsWith("stopping\nstopped\n");
+    }
+    try (RunningUp up = up("again.log")) {
+      assertThat(Resp.text(primaryOf(up.awaitTable(3)).port(), "GET", "name")).isEqualTo("vigil");
+      assertThat(up.output()).contains("a self-managed group of 3 nodes");
+    }
+  }
+
+  private static RunningUp.Row primaryOf(List<RunningUp.Row> rows) {
+    return rows.stream().filter(row -> row.role().equals("primary")).findFirst().orElseThrow();
+  }
+
+  @Test
   void aStrongGroupFormsAndResumes() throws Exception {
     int port = Ports.block(3);
     try (RunningUp up = up("up.log", "--port", Integer.toString(port), "--consistency", "strong")) {
