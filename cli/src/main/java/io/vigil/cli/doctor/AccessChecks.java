@@ -52,7 +52,8 @@ record AccessChecks(Group group, Report report) {
   }
 
   private void replicationLogin(Member node, Member source) {
-    String password = node.config.text("masterauth");
+    boolean implied = node.isSelfManaged() && node.config.is("masterauth", "");
+    String password = node.config.text(implied ? "requirepass" : "masterauth");
     boolean named = !password.isEmpty() && !node.config.is("masteruser", "");
     String user = named ? node.config.text("masteruser") : "default";
     Reply reply = source.ask("ACL", "GETUSER", user);

@@ -38,7 +38,7 @@ enum Check {
           + " all of them accept. Then run CONFIG REWRITE."),
   ACL_RIGHTS(
       "Grant them with ACL SETUSER on every data node, and save the ACL. Users are not"
-          + " replicated."),
+          + " replicated by default, except in a vigil-group."),
   NO_PROMOTABLE_REPLICA(
       "Add or repair a replica: it must be in sync, with a replica-priority above 0 or, in a"
           + " cluster, cluster-replica-no-failover no."),
@@ -54,9 +54,15 @@ enum Check {
   WRITES_WOULD_STOP("Add replicas or Vigil Sentinels, or lower that setting."),
   SETTINGS_DIFFER("Set it to the same value on every data node, and run CONFIG REWRITE."),
   NO_VOTER_MAJORITY(
-      "Run at least three data nodes with vigil-consistency strong. Restore dead voters, or replace"
-          + " them."),
+      "Run at least three data nodes with vigil-consistency strong or vigil-group. Restore dead"
+          + " voters, or replace them."),
   VOTER_NOT_DURABLE("Set appendonly yes, appendfsync always and no-appendfsync-on-rewrite no."),
+  GROUP_WAITING("Start the missing nodes, with the same vigil-group and password. See its log."),
+  GROUP_LINK_DOWN(
+      "Check that it resolves and reaches that address, and that both have the same password and"
+          + " TLS settings."),
+  STALE_GROUP_LIST("List the current nodes in its configuration file, for its next start."),
+  NEEDLESS_SENTINEL("Give clients the data nodes as their Sentinel addresses, then stop it."),
   STOCK_SENTINEL("Replace it with vigil-sentinel."),
   UNCOVERED_SLOTS("Restore their primary, or assign them with vigil-cli --cluster fix."),
   OPEN_SLOTS("Let the resharding finish, or run vigil-cli --cluster fix."),

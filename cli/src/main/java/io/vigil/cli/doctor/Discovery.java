@@ -71,7 +71,9 @@ final class Discovery implements AutoCloseable {
   }
 
   private void findSentinels() {
-    inParallel(dataNodes().stream().filter(each -> !each.isClustered()).toList(), this::listen);
+    inParallel(
+        dataNodes().stream().filter(each -> !each.isClustered() && !each.isSelfManaged()).toList(),
+        this::listen);
     dataNodes().forEach(node -> node.hellos.values().forEach(groupNames::addAll));
   }
 
@@ -107,6 +109,11 @@ final class Discovery implements AutoCloseable {
     for (Member member : members()) {
       sentinelAddresses.addAll(member.hellos.keySet());
       member.clusterView.forEach(entry -> found.add(entry.address()));
+      // Once a group has formed, its list may name nodes that have left.
+      member.peers.forEach(peer -> found.add(Member.address(peer)));
+      if (member.peers.isEmpty()) {
+        found.addAll(member.listed());
+      }
       if (!member.isClustered()) {
         // Port 0 is a tool such as redis-cli --rdb.
         member.info.replicas().stream()

@@ -63,6 +63,10 @@ public final class Doctor {
     if (!seed.clusterView.isEmpty()) {
       return new ClusterChecks(found, report).run();
     }
+    SelfManagedChecks selfManaged = new SelfManagedChecks(found, report);
+    if (!selfManaged.nodes().isEmpty()) {
+      return selfManaged.run();
+    }
     if (!found.watches().isEmpty()) {
       return found.watches().stream()
           .collect(Collectors.groupingBy(Watch::name, TreeMap::new, Collectors.toList()))

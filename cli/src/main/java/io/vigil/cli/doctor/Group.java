@@ -3,7 +3,9 @@ package io.vigil.cli.doctor;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A primary and the replicas that could replace it: a Sentinel group, a shard, or neither. */
+/**
+ * A primary and the replicas that could replace it: a group of either kind, a shard, or neither.
+ */
 record Group(String name, Member primary, List<Member> replicas, List<Watch> watches) {
   /** The data nodes that could be examined. */
   List<Member> nodes() {

@@ -10,8 +10,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** One process, and what it has reported. Used by one thread at a time. */
 final class Member implements AutoCloseable {
@@ -22,6 +24,9 @@ final class Member implements AutoCloseable {
   InfoFields config = NONE;
   List<Watch> watches = List.of();
   List<ClusterEntry> clusterView = List.of();
+
+  /** The other nodes of its self-managed group, as SENTINEL SENTINELS describes them. */
+  List<InfoFields> peers = List.of();
 
   /** The Sentinels that publish on this node, with the names of their groups. */
   final Map<Address, Set<String>> hellos = new LinkedHashMap<>();
@@ -59,6 +64,11 @@ final class Member implements AutoCloseable {
       config = fields(ask("CONFIG", "GET", "*"));
       if (isClustered()) {
         clusterView = ClusterEntry.parse(askText("CLUSTER", "NODES"), address);
+      } else if (isSelfManaged()) {
+        peers =
+            ask("SENTINEL", "SENTINELS", groupName()).elements().stream()
+                .map(Member::fields)
+                .toList();
       }
     }
   }
@@ -174,6 +184,23 @@ final class Member implements AutoCloseable {
 
   boolean isClustered() {
     return info.is("cluster_enabled", "1");
+  }
+
+  boolean isSelfManaged() {
+    return info.has("vigil_group_name");
+  }
+
+  String groupName() {
+    return info.text("vigil_group_name");
+  }
+
+  /** The addresses in its {@code vigil-group}. */
+  List<Address> listed() {
+    return Stream.of(config.text("vigil-group").split(" ", -1))
+        .map(io.vigil.core.base.Address::parse)
+        .filter(Objects::nonNull)
+        .map(each -> address(each.host(), each.port()))
+        .toList();
   }
 
   boolean isVigil() {

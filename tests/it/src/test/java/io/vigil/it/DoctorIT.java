@@ -211,6 +211,52 @@ class DoctorIT {
   }
 
   @Test
+  @Tag("slow")
+  void aSelfManagedGroupIsFoundFromAnyNode() throws IOException {
+    group = VigilGroup.builder().selfManaged().password("secret").start();
+    for (VigilServer node : group.servers()) {
+      assertThat(expectWith("secret", node.port()))
+          .contains(group.sentinelAddresses())
+          .contains("Guarantee for mymaster:", "linearizable", "loses nothing more");
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aSelfManagedGroupThatLosesItsNodes() {
+    group = VigilGroup.builder().selfManaged().start();
+    VigilServer first = group.primary();
+    List<VigilServer> others = group.replicas();
+    group.partition(others.getFirst());
+    expect(
+        first.port(),
+        "WARNING group-link-down",
+        "WARNING group-waiting",
+        "CRITICAL no-voter-majority");
+    group.heal(Diagnosis.PATIENCE);
+    others.getFirst().kill();
+    expect(first.port(), "WARNING unreachable", "CRITICAL no-voter-majority");
+    others.getLast().kill();
+    expect(first.port(), "WARNING unreachable", "WARNING group-waiting", "CRITICAL no-primary");
+  }
+
+  @Test
+  @Tag("slow")
+  void aSelfManagedGroupThatHasNotFormed() throws IOException {
+    int port = Ports.block(3);
+    String[] list = {"127.0.0.1:" + port, "127.0.0.1:" + (port + 1), "127.0.0.1:" + (port + 2)};
+    try (VigilServer alone = VigilServer.builder().port(port).set("vigil-group", list).start()) {
+      assertThat(
+              expect(
+                  alone.port(),
+                  "WARNING unreachable",
+                  "WARNING group-waiting",
+                  "CRITICAL no-primary"))
+          .contains(list);
+    }
+  }
+
+  @Test
   void cluster() throws IOException {
     try (VigilCluster cluster =
         VigilCluster.builder()
