@@ -54,6 +54,17 @@ class ComposeTest(InstallTest):
         sentinels = redis.Sentinel([("127.0.0.1", port) for port in ports], sentinel_kwargs=AUTH, **AUTH)
         self.survive_kill(containers, "server-1", 6380, lambda: sentinels.master_for("mymaster"))
 
+    def test_a_client_follows_a_group_failover(self) -> None:
+        ports = [6380, 6381, 6382]
+        containers = self.up("group", ports)
+        (primary,) = eventually(
+            "three voters", lambda: [port for port in ports if node(port).info().get("vigil_voters_online") == 3]
+        )
+        sentinels = redis.Sentinel([("127.0.0.1", port) for port in ports], sentinel_kwargs=AUTH, **AUTH)
+        self.survive_kill(
+            containers, f"server-{ports.index(primary) + 1}", primary, lambda: sentinels.master_for("mymaster")
+        )
+
     def test_a_client_follows_a_cluster_failover(self):
         containers = self.up("cluster", range(7001, 7007))
         await_replicas(7002, 7004, 7006)

@@ -54,6 +54,17 @@ class DebianTest(InstallTest):
             dpkg-deb -Znone -b /tmp/next && dpkg -i /tmp/next.deb""",
         )
 
+    def test_the_sample_starts_a_group_node_that_waits_for_its_peers(self) -> None:
+        self.admin.run("dpkg", "-i", self.package)
+        sample = self.root / "etc/vigil/vigil.conf"
+        text = sample.read_text().replace("# vigil-group 1", "vigil-group 1").replace("192.0.2.", "127.0.0.")
+        sample.write_text(text)
+        server = self.start_unit("vigil-server")
+        self.assertEqual(connect(6379).config_get("appendfsync"), {"appendfsync": "always"})
+        self.assertTrue(connect(6379).info()["vigil_group_waiting_for"])
+        self.assertEqual(server.stop(), 0)
+        self.assertNotIn("Ignoring", (self.root / "var/log/vigil/vigil.log").read_text())
+
     def test_data_and_configuration_survive_upgrade_and_removal(self):
         self.admin.run("dpkg", "-i", self.package)
         self.assertIn("Valkey contributors", (self.root / "usr/share/doc/vigil/copyright").read_text())

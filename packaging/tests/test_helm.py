@@ -61,6 +61,7 @@ class ManifestTest(InstallTest):
         env = self.start_api_server()
         for name, values in (
             ("group", "mode=sentinel"),
+            ("three", f"mode=group,{TLS}"),
             ("shards", f"mode=cluster,antiAffinity=hard,serviceMonitor.enabled=true,{TLS}"),
         ):
             run("helm", "lint", "--strict", CHART, "--set", values)
@@ -90,6 +91,27 @@ class ManifestTest(InstallTest):
                     strong = "vigil-consistency strong\nappendfsync always\n" in item["data"]["vigil.conf"]
                     self.assertEqual(strong, item["metadata"]["name"].endswith("server"))
 
+    def test_a_group_has_only_servers_that_start_together(self) -> None:
+        values = f"mode=group,group.name=orders,group.timeoutMilliseconds=2000,auth.existingSecret=login,{TLS}"
+        rendered = run("helm", "template", "vigil", CHART, "--namespace=apps", "--set", values)
+        self.assertNotIn("sentinel", rendered)
+        items = {(item["kind"], item["metadata"]["name"]): item for item in yaml.safe_load_all(rendered) if item}
+        pods = items["StatefulSet", "vigil-server"]["spec"]
+        (container,) = pods["template"]["spec"]["containers"]
+        hosts = ",".join(f"vigil-server-{n}.vigil-server.apps.svc.cluster.local:6379" for n in range(3))
+        self.assertEqual(container["args"][:3], ["group", "--name=orders", f"--servers={hosts}"])
+        secret = {"secretKeyRef": {"name": "login", "key": "password"}}
+        self.assertIn({"name": "VIGIL_PASSWORD", "valueFrom": secret}, container["env"])
+        # No pod is ready before the group forms, so neither the start nor the DNS name of a pod may wait for that.
+        self.assertEqual(pods["podManagementPolicy"], "Parallel")
+        self.assertTrue(items["Service", "vigil-server"]["spec"]["publishNotReadyAddresses"])
+        self.assertIn("tcpSocket", container["startupProbe"])
+        self.assertEqual(container["livenessProbe"]["httpGet"]["path"], "/metrics")
+        self.assertEqual(items["Service", "vigil"]["spec"]["ports"], [{"name": "redis", "port": 6379}])
+        self.assertEqual(items["PodDisruptionBudget", "vigil-server"]["spec"]["maxUnavailable"], 1)
+        config = items["ConfigMap", "vigil-server"]["data"]["vigil.conf"].splitlines()
+        self.assertLessEqual({"vigil-group-timeout 2000", "tls-replication yes", "port 0"}, set(config))
+
     def test_a_guarded_http_port_is_probed_and_scraped(self):
         values = f"{TLS},http.tls=true,http.existingSecret=scrape,serviceMonitor.enabled=true"
         items = {
@@ -109,6 +131,8 @@ class ManifestTest(InstallTest):
             ("consistency=eventual", "consistency"),
             ("consistency=strong,server.count=2", "server.count >= 3"),
             ("consistency=strong,mode=cluster", "replicasPerShard >= 2"),
+            ("mode=group,server.count=2", "server.count >= 3"),
+            ("mode=group,group.name=a b", "name"),
             ("sentinel.count=2", "count"),
             ("tls.enabled=true", "existingSecret"),
             ("http.tls=true", "tls.enabled"),
@@ -140,6 +164,7 @@ class PodTest(InstallTest):
 
     def sentinel_client(self):
         addresses = [(pod.host, 26379) for pod in self.release.pods if pod not in self.servers]
+        addresses = addresses or [(pod.host, 6379) for pod in self.servers]
         return redis.Sentinel(addresses, sentinel_kwargs=self.options, **self.options).master_for("mymaster")
 
     def cluster_client(self):
@@ -199,6 +224,15 @@ class PodTest(InstallTest):
         primary.start()
         self.settle()
         self.assertEqual(self.sentinel_client().get("unreplicated"), b"1")
+
+    def test_group_restarts(self) -> None:
+        self.install("group")
+        self.survive_restarts()
+
+    def test_group_with_tls_and_a_lost_volume(self) -> None:
+        self.install("group", tls=True)
+        self.survive_a_lost_volume()
+        self.replace_primary(signal.SIGTERM)
 
     def test_cluster_restarts(self):
         self.install("cluster")

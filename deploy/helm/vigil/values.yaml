@@ -1,7 +1,9 @@
-# sentinel: one primary, its replicas and Sentinels. cluster: sharded. Fixed after installation.
+# sentinel: one primary, its replicas and Sentinels. group: data nodes that elect their primary without Sentinels.
+# cluster: sharded. Fixed after installation.
 mode: sentinel
 
 # async: as Redis. strong: linearizable, with appendfsync always. It needs three data nodes per group or shard.
+# The mode group is always strong.
 consistency: async
 
 image:
@@ -33,7 +35,7 @@ http:
   tls: false
 
 server:
-  # Data nodes in sentinel mode, including the primary.
+  # Data nodes in the modes sentinel and group, including the primary.
   count: 3
   # Lines in redis.conf syntax, added after the chart's own.
   config: ""
@@ -53,6 +55,12 @@ sentinel:
   resources:
     requests: {cpu: 50m, memory: 256Mi}
     limits: {memory: 256Mi}
+
+group:
+  # The master name for Sentinel clients.
+  name: mymaster
+  # How long a silent primary is waited for.
+  timeoutMilliseconds: 1000
 
 cluster:
   shards: 3

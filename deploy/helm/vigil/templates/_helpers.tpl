@@ -20,6 +20,8 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- $counts := dict "server" .Values.server.count "sentinel" .Values.sentinel.count }}
 {{- if eq .Values.mode "cluster" }}
 {{- $counts = dict "server" (mul .Values.cluster.shards (add1 .Values.cluster.replicasPerShard)) }}
+{{- else if eq .Values.mode "group" }}
+{{- $counts = dict "server" .Values.server.count }}
 {{- end }}
 {{- range $component, $count := $counts }}
 {{- $name := printf "%s-%s" (include "vigil.name" $) $component }}
@@ -64,7 +66,10 @@ appendonly yes
 repl-diskless-sync-delay 0
 vigil-hand-over-at-shutdown yes
 shutdown-timeout 30
-{{- if eq .Values.consistency "strong" }}
+{{- if eq .Values.mode "group" }}
+{{- if lt (int .Values.server.count) 3 }}{{ fail "mode=group needs server.count >= 3" }}{{ end }}
+vigil-group-timeout {{ int .Values.group.timeoutMilliseconds }}
+{{- else if eq .Values.consistency "strong" }}
 {{- if lt (ternary (add1 .Values.cluster.replicasPerShard) .Values.server.count (eq .Values.mode "cluster") | int) 3 }}
 {{- fail "consistency=strong needs server.count >= 3, or in cluster mode cluster.replicasPerShard >= 2" }}
 {{- end }}

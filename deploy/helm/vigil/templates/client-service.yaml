@@ -1,5 +1,5 @@
-{{- $set := get (include "vigil.components" . | fromYaml) (ternary "server" "sentinel" (eq .Values.mode "cluster")) -}}
-# Where clients discover the topology: any ready Sentinel or cluster node.
+{{- $set := get (include "vigil.components" . | fromYaml) (ternary "sentinel" "server" (eq .Values.mode "sentinel")) -}}
+# Where clients discover the topology: any ready Sentinel, or node of a group or cluster.
 apiVersion: v1
 kind: Service
 metadata:

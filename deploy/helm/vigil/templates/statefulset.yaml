@@ -51,6 +51,9 @@ spec:
             {{- if eq $.Values.mode "cluster" }}
             - cluster
             - --replicas={{ $.Values.cluster.replicasPerShard }}
+            {{- else if eq $.Values.mode "group" }}
+            - group
+            - --name={{ $.Values.group.name }}
             {{- else }}
             - {{ $component }}
             - --name={{ $.Values.sentinel.masterName }}

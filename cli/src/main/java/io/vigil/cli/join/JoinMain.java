@@ -82,6 +82,8 @@ public final class JoinMain {
           .daemon()
           .name("vigil-join")
           .start(() -> joinCluster(options, peers, httpPort));
+    } else if (options.mode() == JoinOptions.Mode.GROUP) {
+      configuration.write(options.self());
     } else {
       Tcp saved = configuration.savedPrimary();
       boolean strong = configuration.settings().vigilConsistency.get().equals("strong");

@@ -28,16 +28,17 @@ record JoinOptions(
   enum Mode {
     SERVER,
     SENTINEL,
-    CLUSTER
+    CLUSTER,
+    GROUP
   }
 
   static final String USAGE =
       """
-      Usage: vigil join server|sentinel|cluster --self HOST:PORT --servers LIST [OPTIONS]
+      Usage: vigil join server|sentinel|cluster|group --self HOST:PORT --servers LIST [OPTIONS]
         Starts one node, which learns its role from its peers. Data and state go to the current directory.
         --self HOST:PORT   this node, as it appears in one of the lists
         --servers LIST     all data nodes: HOST:PORT,HOST:PORT,... in the same order everywhere
-        --sentinels LIST   all Sentinels (not for a cluster)
+        --sentinels LIST   all Sentinels (not for a cluster or a self-managed group)
         --name NAME        the group's master name (default mymaster)
         --replicas N       replicas per shard (default 1); consecutive servers form a shard
         --config FILE      further configuration; it is only read
@@ -63,8 +64,8 @@ record JoinOptions(
   /** Throws {@link IllegalArgumentException} with a message for the user. */
   static JoinOptions parse(String... arguments) {
     require(
-        arguments.length > 0 && arguments[0].matches("server|sentinel|cluster"),
-        "the first argument must be server, sentinel or cluster");
+        arguments.length > 0 && arguments[0].matches("server|sentinel|cluster|group"),
+        "the first argument must be server, sentinel, cluster or group");
     Mode mode = Mode.valueOf(arguments[0].toUpperCase(Locale.ROOT));
     Map<String, String> values = new HashMap<>();
     for (int i = 1; i < arguments.length; i++) {
@@ -73,8 +74,10 @@ record JoinOptions(
       require(option.length == 2 || i + 1 < arguments.length, option[0] + " needs a value");
       values.put(option[0], option.length == 2 ? option[1] : arguments[++i]);
     }
-    String foreign = mode == Mode.CLUSTER ? "--sentinels" : "--replicas";
-    require(!values.containsKey(foreign), foreign + " does not apply to a " + arguments[0]);
+    boolean hasSentinels = mode == Mode.SERVER || mode == Mode.SENTINEL;
+    String foreign = " does not apply to a " + arguments[0];
+    require(hasSentinels || !values.containsKey("--sentinels"), "--sentinels" + foreign);
+    require(mode == Mode.CLUSTER || !values.containsKey("--replicas"), "--replicas" + foreign);
     require(values.containsKey("--self"), "--self is required");
     String replicas = values.getOrDefault("--replicas", "1");
     require(replicas.matches("\\d{1,2}"), "--replicas must be a number from 0 to 99");
@@ -82,7 +85,7 @@ record JoinOptions(
         mode,
         address(values.get("--self")),
         addresses(values, "--servers"),
-        mode == Mode.CLUSTER ? List.of() : addresses(values, "--sentinels"),
+        hasSentinels ? addresses(values, "--sentinels") : List.of(),
         values.getOrDefault("--name", "mymaster"),
         Integer.parseInt(replicas),
         values.get("--config"));

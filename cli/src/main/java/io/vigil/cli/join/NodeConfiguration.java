@@ -1,6 +1,7 @@
 package io.vigil.cli.join;
 
 import io.vigil.cli.client.Address.Tcp;
+import io.vigil.core.base.Address;
 import io.vigil.core.base.Quote;
 import io.vigil.core.config.ConfigError;
 import io.vigil.core.config.ConfigLoader;
@@ -125,11 +126,16 @@ final class NodeConfiguration {
     return settings.vigilHttpPort.getInt();
   }
 
-  /** Writes the file. A cluster node has its role in nodes.conf, and passes itself. */
+  /**
+   * Writes the file. A node of a cluster or self-managed group finds its role later, and passes
+   * itself.
+   */
   void write(Tcp primary) throws IOException {
     add(usesTls(settings) ? "tls-port" : "port", options.self().port());
     if (options.mode() == JoinOptions.Mode.SENTINEL) {
       addSentinel(primary);
+    } else if (options.mode() == JoinOptions.Mode.GROUP) {
+      addGroup();
     } else {
       addServer(primary);
     }
@@ -163,6 +169,16 @@ final class NodeConfiguration {
     if (!primary.equals(options.self())) {
       add("replicaof", primary.host(), primary.port());
     }
+  }
+
+  private void addGroup() {
+    add(
+        "vigil-group",
+        options.servers().stream()
+            .map(each -> new Address(each.host(), each.port()).joined())
+            .toArray());
+    add("vigil-group-name", options.name());
+    add("replica-announce-ip", options.self().host());
   }
 
   private void addSentinel(Tcp primary) {

@@ -9,6 +9,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +29,20 @@ class NodeConfigurationTest {
       };
 
   @TempDir Path folder;
+
+  @Test
+  void aGroupNodeGetsTheListAndNoRole() throws Exception {
+    SystemHost host = new SystemHost(status -> {});
+    host.changeDirectory(folder.toString());
+    JoinOptions options =
+        JoinOptions.parse(
+            "group", "--self=b:7001", "--servers=a:7000,b:7001,[::1]:7002", "--name=g");
+    new NodeConfiguration(options, "secret", host, NO_WARNINGS).write(options.self());
+    assertThat(Files.readAllLines(folder.resolve("join-group.conf")))
+        .contains("port 7001", "requirepass secret", "vigil-group-name g")
+        .contains("vigil-group a:7000 b:7001 [::1]:7002")
+        .noneMatch(line -> line.matches("(replicaof|masterauth) .*"));
+  }
 
   @ParameterizedTest
   @CsvSource({"UTF-16LE, my.conf", "UTF-8, my.conf", "UTF-8, m*.conf"})

@@ -1,0 +1,45 @@
+# Three servers (6380-6382) that elect their primary without Sentinels, and reply to Sentinel clients as "mymaster".
+# All nodes share the network of one idle container, so 127.0.0.1:PORT is the same node to them and to clients on the host.
+name: vigil-group
+
+x-node: &node
+  image: &image ${VIGIL_IMAGE:-vigil:0.3.0}
+  pull_policy: never
+  network_mode: service:network
+  restart: unless-stopped
+  stop_grace_period: 1m
+  environment:
+    VIGIL_PASSWORD: ${VIGIL_PASSWORD:-foobared}
+    REDISCLI_AUTH: ${VIGIL_PASSWORD:-foobared}
+# `vigil join group` starts the server with these addresses as its vigil-group, and VIGIL_PASSWORD as requirepass.
+x-servers: &servers --servers=127.0.0.1:6380,127.0.0.1:6381,127.0.0.1:6382
+
+services:
+  network:
+    image: *image
+    pull_policy: never
+    command: [sleep, infinity]
+    user: redis
+    init: true
+    restart: unless-stopped
+    healthcheck:
+      disable: true
+    ports:
+      - 127.0.0.1:6380-6382:6380-6382
+  server-1:
+    <<: *node
+    command: [vigil, join, group, "--self=127.0.0.1:6380", *servers, --config=/etc/vigil.conf]
+    volumes: ["server-1:/data", "./server.conf:/etc/vigil.conf:ro"]
+  server-2:
+    <<: *node
+    command: [vigil, join, group, "--self=127.0.0.1:6381", *servers, --config=/etc/vigil.conf]
+    volumes: ["server-2:/data", "./server.conf:/etc/vigil.conf:ro"]
+  server-3:
+    <<: *node
+    command: [vigil, join, group, "--self=127.0.0.1:6382", *servers, --config=/etc/vigil.conf]
+    volumes: ["server-3:/data", "./server.conf:/etc/vigil.conf:ro"]
+
+volumes:
+  server-1:
+  server-2:
+  server-3:
