@@ -21,6 +21,7 @@ final class SelfManagedGroup extends StrongDeployment {
   private final List<String> removedVoters = new ArrayList<>();
   private final List<String> vacatedAddresses = new ArrayList<>();
   private final boolean usesNames;
+  private boolean needsRemoval;
 
   /** Starts the group, or for {@link StrongPlan.Mode#SWITCHED_ON} the server that becomes one. */
   SelfManagedGroup(Scenario scenario, StrongPlan plan, boolean needsNames) {
@@ -117,6 +118,7 @@ final class SelfManagedGroup extends StrongDeployment {
     nodes.remove(server);
     joining.remove(server);
     removedVoters.add(hosts.remove(server.id()) + ":" + PORT);
+    needsRemoval |= !replaced;
   }
 
   @Override
@@ -155,8 +157,10 @@ final class SelfManagedGroup extends StrongDeployment {
   @Override
   void reconcile() {
     SimMachine primary = primary(nodes);
+    // A single replacement in a group of three or five must need no command.
+    boolean manual = needsRemoval || joining.size() > 1 || nodes.size() % 2 == 0;
     for (View.Voter voter : consensus(primary).view().voters()) {
-      if (removedVoters.contains(voter.name())) {
+      if (manual && removedVoters.contains(voter.name())) {
         send(primary, "CONSISTENCY", "REMOVE", voter.id());
       }
     }
@@ -177,6 +181,7 @@ final class SelfManagedGroup extends StrongDeployment {
   @Override
   void awaitDiscovery() {
     joining.clear();
+    needsRemoval = false;
   }
 
   @Override
