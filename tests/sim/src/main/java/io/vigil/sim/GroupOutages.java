@@ -39,7 +39,7 @@ final class GroupOutages {
       case PRIMARY_IN_MINORITY ->
           cut(primary, replicas.subList(0, replicas.size() / 2 + 1), true, true);
       case ONE_HUB -> {
-        List<SimMachine> spokes = group.servers();
+        List<SimMachine> spokes = group.shuffled(group.servers());
         spokes.remove(replicas.getFirst());
         Scenario.ways(spokes, spokes).forEach(scenario.network::cut);
       }
