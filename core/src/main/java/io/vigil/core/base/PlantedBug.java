@@ -53,6 +53,14 @@ public enum PlantedBug {
   LEAVING_VOTER_ENDS_STRONG_MODE,
   /** Elections ignore the delays that a node observes, do not back off, and never yield. */
   ELECTION_TIMEOUTS_FIXED,
+  /** A node of a self-managed group runs for election without a pre-vote. */
+  PRE_VOTE_SKIPPED,
+  /** A voter that hears its primary votes for another node. */
+  VOTE_NOT_WITHHELD,
+  /** The primary of a self-managed group keeps its role without a majority. */
+  PRIMARY_NEVER_STEPS_DOWN,
+  /** A self-managed group forms although some listed nodes are silent. */
+  SILENT_FOUNDERS_IGNORED,
   /** A voter does not notice that its log has become shorter. */
   STRONG_SHORT_LOG_IGNORED,
   /** A write commits with one acknowledgement less than a majority. */

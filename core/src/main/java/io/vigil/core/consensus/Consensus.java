@@ -554,7 +554,12 @@ public final class Consensus {
     boolean attached =
         handshakes.leaderEpoch() == winner.position().epoch()
             && (log.isLinked() || log.isTransferring());
-    boolean chained = !isVoter && log.isLinked() && view.epoch() == winner.position().epoch();
+    // A self-managed node is never chained by choice, and gets its vote only at the primary.
+    boolean chained =
+        selfManager == null
+            && !isVoter
+            && log.isLinked()
+            && view.epoch() == winner.position().epoch();
     if (attached
         || chained
         || isElecting()

@@ -1,6 +1,7 @@
 package io.vigil.core.consensus;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.PlantedBug;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +72,7 @@ final class Formation {
     }
     List<Address> silent = node.peers.silent();
     if (!silent.isEmpty()
+        && !node.hasBug(PlantedBug.SILENT_FOUNDERS_IGNORED)
         && (waitedMs < SILENT_PEER_MS || !(switchedOnLive || hasIntactMajority(own)))) {
       return "no reply from " + silent + ", which may hold the data of an earlier group";
     }

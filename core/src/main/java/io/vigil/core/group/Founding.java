@@ -1,6 +1,7 @@
 package io.vigil.core.group;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.replication.replica.Lineage;
@@ -204,10 +205,13 @@ final class Founding {
           + " expects this node in an existing group. Add it to vigil-group to rejoin, or"
           + " stop it to start afresh";
     }
-    if (!silent.isEmpty()) {
+    if (!silent.isEmpty() && !group.env.hasBug(PlantedBug.SILENT_FOUNDERS_IGNORED)) {
       return "waiting for " + describe(silent) + ". A new group forms once all its nodes reply";
     }
-    if (!names(peer -> !peer.status().nodeId().equalsIgnoreCase(peer.address().toString()))
+    if (!names(
+            peer ->
+                peer.isMember()
+                    && !peer.status().nodeId().equalsIgnoreCase(peer.address().toString()))
         .isEmpty()) {
       return "waiting for the other nodes to find themselves in vigil-group";
     }

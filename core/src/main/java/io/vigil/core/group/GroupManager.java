@@ -1,6 +1,7 @@
 package io.vigil.core.group;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.PlantedBug;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.SelfManager;
@@ -192,7 +193,7 @@ final class GroupManager implements SelfManager {
 
   @Override
   public boolean withholdsVote() {
-    return group.watch.withholdsVote();
+    return group.watch.withholdsVote() && !group.env.hasBug(PlantedBug.VOTE_NOT_WITHHELD);
   }
 
   @Override

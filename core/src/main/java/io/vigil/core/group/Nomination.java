@@ -1,5 +1,6 @@
 package io.vigil.core.group;
 
+import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.Controls;
 import io.vigil.core.consensus.LogPosition;
 import io.vigil.core.consensus.Status;
@@ -64,7 +65,7 @@ final class Nomination {
     if (!group.consensus().view().isActive()) {
       return group.founding.obstacle();
     }
-    if (controls.hasMajority(this::wouldVote)) {
+    if (controls.hasMajority(this::wouldVote) || group.env.hasBug(PlantedBug.PRE_VOTE_SKIPPED)) {
       return null;
     }
     return controls.hasMajority(this::replies)

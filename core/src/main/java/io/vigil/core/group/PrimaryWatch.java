@@ -1,6 +1,7 @@
 package io.vigil.core.group;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.Status;
 
 /**
@@ -185,7 +186,9 @@ final class PrimaryWatch {
 
   /** A primary that no majority answers makes room for one that the others can reach. */
   void requireMajority() {
-    if (group.consensus().leadership() != null && !group.controls().hasMajority(this::isHeard)) {
+    if (group.consensus().leadership() != null
+        && !group.controls().hasMajority(this::isHeard)
+        && !group.env.hasBug(PlantedBug.PRIMARY_NEVER_STEPS_DOWN)) {
       group.controls().stepDown(group.controls().describeMissing(this::isHeard));
     }
   }

@@ -108,12 +108,18 @@ enum FaultScript {
   static FaultScript draw(Rng rng, boolean group) {
     List<FaultScript> scripts =
         Stream.of(values())
-            .filter(each -> group ? !each.migrates() : each.compareTo(INTERRUPTED_HANDOVER) < 0)
+            .filter(each -> group ? each.suitsGroup() : each.compareTo(INTERRUPTED_HANDOVER) < 0)
             .toList();
     return scripts.get(rng.nextInt(scripts.size()));
   }
 
-  private boolean migrates() {
-    return steps.getFirst().fault() == FaultStep.Fault.MIGRATE_SLOT;
+  /** A group has no slots, and no managers from which its primary could be hidden. */
+  private boolean suitsGroup() {
+    return steps.stream()
+        .noneMatch(
+            step ->
+                step.fault() == FaultStep.Fault.MIGRATE_SLOT
+                    || (step.fault() == FaultStep.Fault.CUT_FROM_MANAGERS
+                        && step.target() == FaultStep.Target.PRIMARY));
   }
 }

@@ -1,0 +1,104 @@
+package io.vigil.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.core.base.PlantedBug;
+import io.vigil.sim.Deployment.Storage;
+import io.vigil.sim.LivenessPlan.Outage;
+import io.vigil.sim.LivenessPlan.Slow;
+import io.vigil.sim.StrongPlan.Mode;
+import io.vigil.sim.history.History;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Self-managed groups pass the simulator's checks, and each control fails them. */
+final class GroupSimulatorTest {
+  private static final int SEARCHED_SEEDS = 100;
+
+  @Test
+  void theFirstSeedsHold() {
+    var summary = SimMain.selfManaged(1, 6, List.of());
+    assertThat(summary.failures()).as(summary.toString()).isEmpty();
+  }
+
+  @Test
+  @Tag("slow")
+  void everySeedHoldsAndEveryFaultOccurs() {
+    var summary = SimMain.selfManaged(1, 600, List.of());
+    assertThat(summary.failures()).as(summary.toString()).isEmpty();
+    assertThat(summary.totals().missing()).isEmpty();
+  }
+
+  @Test
+  void aSeedReplaysIdentically() {
+    StrongPlan plan = plan(3, Mode.STRONG, FaultScript.MOVED_NODES.steps);
+    assertThat(new StrongWorld(1, plan, PlantedBug.NONE, false).run().traceHash())
+        .isEqualTo(new StrongWorld(1, plan, PlantedBug.NONE, false).run().traceHash());
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({
+    "PRE_VOTE_SKIPPED, 3, CUT_OFF_REPLICA, " + LivenessWorld.DEPOSED,
+    "VOTE_NOT_WITHHELD, 3, FLAPPING_REPLICA, " + LivenessWorld.DEPOSED,
+    "PRIMARY_NEVER_STEPS_DOWN, 5, ONE_HUB, " + LivenessWorld.TOO_LATE,
+    "SILENT_FOUNDERS_IGNORED, 3, LOST_MAJORITY, " + SingleGroupCheck.SECOND_GROUP
+  })
+  void eachRuleOfTheGroupIsNeeded(PlantedBug bug, int size, Outage outage, String violation) {
+    LivenessPlan plan = new LivenessPlan(Topology.GROUP, true, size, 1_000, Slow.ALL, 0, 0, outage);
+    assertFailsOnlyWith(
+        bug, violation, (seed, planted) -> new LivenessWorld(seed, plan, planted, false).run());
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({
+    "STRONG_MINORITY_COMMITS, ISOLATED_PRIMARY",
+    "STRONG_DIRTY_READ, ISOLATED_PRIMARY",
+    "STRONG_SHORT_LOG_IGNORED, SHORTENED_LOG"
+  })
+  void aHistoryThatIsNotLinearizableIsRejected(PlantedBug bug, FaultScript script) {
+    StrongPlan plan = plan(3, Mode.STRONG, script.steps);
+    assertFailsOnlyWith(
+        bug,
+        History.NOT_LINEARIZABLE,
+        (seed, planted) -> new StrongWorld(seed, plan, planted, false).run());
+  }
+
+  @Tag("slow")
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          a newcomer's primary becomes a replica | 3 | STRONG | SOON CUT_FROM_PRIMARY LEFT, LATER ADD_REPLICA LEFT, SYNC LOSE_DISK RIGHT 50, LATER HEAL_NETWORK LEFT
+          """)
+  void aSequenceThatOnceFailedHolds(String name, int size, Mode mode, String steps) {
+    StrongPlan plan = plan(size, mode, Stream.of(steps.split(", ")).map(FaultStep::parse).toList());
+    for (long seed = 1; seed <= 10; seed++) {
+      assertThat(new StrongWorld(seed, plan, PlantedBug.NONE, false).run().violation())
+          .as("seed %d", seed)
+          .isNull();
+    }
+  }
+
+  private static void assertFailsOnlyWith(
+      PlantedBug bug, String violation, BiFunction<Long, PlantedBug, Outcome<?>> world) {
+    long seed =
+        LongStream.rangeClosed(1, SEARCHED_SEEDS)
+            .filter(each -> String.valueOf(world.apply(each, bug).violation()).contains(violation))
+            .findFirst()
+            .orElseThrow(() -> new AssertionError("No seed shows " + bug));
+    assertThat(world.apply(seed, PlantedBug.NONE).violation()).isNull();
+  }
+
+  private static StrongPlan plan(int size, Mode mode, List<FaultStep> steps) {
+    return new StrongPlan(Topology.GROUP, size, Storage.AOF_ALWAYS, mode, 500, List.of(steps));
+  }
+}
