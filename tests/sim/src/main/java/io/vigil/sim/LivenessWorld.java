@@ -220,7 +220,8 @@ final class LivenessWorld {
           ENDED_STRONG_MODE + deployment.describe());
     }
     Violation.check(
-        probe.awaitWrite(plan.boundMs()), "Writes stopped again" + deployment.describe());
+        probe.awaitWrite(WriteProbe.EVERY_MS + plan.boundMs()),
+        "Writes stopped again" + deployment.describe());
     // After a partition or a restart, a failover that had begun may still complete.
     // An asynchronous primary hands over to a replica with a much faster disk.
     boolean mayHandOver = !plan.strong() && plan.slow() == LivenessPlan.Slow.SOME;
