@@ -9,6 +9,7 @@ import io.vigil.core.group.Quorum;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.observe.Metrics;
 import io.vigil.core.observe.NodeStatus;
+import java.util.ArrayList;
 import java.util.List;
 
 /** This node's view of its group, for the web console and metrics. */
@@ -27,8 +28,8 @@ public final class GroupStatus {
     String[] name = {"master_name", group.name()};
     out.gauge(
         "vigil_group_has_primary",
-        "1 if this node knows an elected primary.",
-        group.primary() == null ? 0 : 1,
+        "1 if this node knows a primary.",
+        group.primaryForClients() == null ? 0 : 1,
         name);
     out.gauge(
         "vigil_group_reachable_voters",
@@ -46,7 +47,10 @@ public final class GroupStatus {
   /** {@code info} is this node's INFO. */
   public void write(JsonObject out, InfoFields info) {
     Quorum quorum = Quorum.of(group);
-    List<Member> members = group.members();
+    List<Member> members = new ArrayList<>(group.members());
+    if (group.outsidePrimary() != null) {
+      members.add(group.outsidePrimary());
+    }
     Member primary = members.stream().filter(Member::isPrimary).findFirst().orElse(null);
     out.put("mode", "group")
         .putBytes("group", group.name())
