@@ -45,6 +45,7 @@ final class Train {
   private final Path jars;
   private final Path data;
   private final int serverPort = freePort();
+  private final List<Integer> groupPorts = List.of(freePort(), freePort(), freePort());
   private final List<Process> started = new ArrayList<>();
 
   private Train(Path jars) throws IOException {
@@ -69,6 +70,7 @@ final class Train {
     // On all addresses, as servers are by default; protected mode lets only this machine in.
     Process server = startServer(jars, "server", "* -::*", serverPort);
     try {
+      trainGroup(server);
       train(server);
       failOver();
     } catch (IOException e) {
@@ -91,6 +93,56 @@ final class Train {
       drain(client);
       growAndDelete(client);
       synchronise(client);
+    }
+  }
+
+  /**
+   * The server also runs the three nodes of a self-managed group. They form it, hand over, and
+   * replace a primary that has ended. A failure here must not cost the rest of the training.
+   */
+  private void trainGroup(Process server) throws Exception {
+    connect(server, serverPort).close();
+    try {
+      int first = awaitGroupPrimary(server, 0, 3);
+      int replica = groupPorts.get((groupPorts.indexOf(first) + 1) % 3);
+      int second;
+      try (Socket subscriber = connect(server, first)) {
+        send(subscriber, "SUBSCRIBE +switch-master");
+        ask(replica, "SENTINEL FAILOVER mymaster");
+        second = awaitGroupPrimary(server, first, 3);
+      }
+      ask(second, "SHUTDOWN NOW NOSAVE");
+      ask(awaitGroupPrimary(server, second, 2), "SHUTDOWN NOSAVE");
+    } catch (IOException e) {
+      System.err.println("vigil: the AOT cache lacks a group's failover: " + e.getMessage());
+    } finally {
+      groupPorts.forEach(port -> ask(port, "SHUTDOWN NOW NOSAVE"));
+    }
+  }
+
+  /** The port of a node other than {@code former} that writes with {@code online} voters. */
+  private int awaitGroupPrimary(Process server, int former, int online) throws Exception {
+    for (int i = 0; i < PATIENCE_SECONDS * 10 && server.isAlive(); i++) {
+      int port = groupPorts.get(i % 3);
+      if (port != former
+          && ask(port, "INFO replication").contains("vigil_voters_online:" + online)
+          && ask(port, "SET key value", "GET key", "ROLE").startsWith("+OK")) {
+        ask(port, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster", "SENTINEL REPLICAS mymaster");
+        return port;
+      }
+      server.waitFor(30, TimeUnit.MILLISECONDS);
+    }
+    throw new IOException("the group has no primary");
+  }
+
+  /** The replies on a new connection; empty if the node is down or closes it, as in a failover. */
+  private static String ask(int port, String... commands) {
+    try (Socket client = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      client.setSoTimeout(PATIENCE_SECONDS * 1000);
+      send(client, String.join("\r\n", commands), "PING");
+      return drain(client);
+    } catch (IOException gone) {
+      return "";
     }
   }
 
@@ -333,6 +385,10 @@ final class Train {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.redirectOutput(folder.resolve(program + ".log").toFile());
     builder.environment().put("VIGIL_TRAIN", folder.resolve(program + ".aot").toString());
+    if (program.equals("server")) {
+      List<String> group = groupPorts.stream().map(port -> "127.0.0.1:" + port).toList();
+      builder.environment().put("VIGIL_TRAIN_GROUP", String.join(" ", group));
+    }
     Process process = builder.start();
     started.add(process);
     return process;

@@ -179,6 +179,7 @@ final class ServerProcess {
       new WarmUp(
               log, scratchDirectory(), allowsIoUring, () -> IdleCpu.isAvailable(System::nanoTime))
           .scheduleFor(env.timers(), () -> served.role() == 'S');
+      TrainingGroup.startIfAsked(log, SystemHost.resolve(host, "."), allowsIoUring);
     }
     served.start(shutdown, this::ready);
     transport.run();

@@ -2,20 +2,9 @@ package io.vigil.server;
 
 import io.vigil.core.base.Quote;
 import io.vigil.core.config.ConfigError;
-import io.vigil.core.config.ConfigLoader;
-import io.vigil.core.config.ConfigRegistry;
-import io.vigil.core.config.Settings;
-import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Timers;
-import io.vigil.core.lifecycle.ShutdownSequence;
-import io.vigil.core.service.Doors;
-import io.vigil.core.service.Served;
-import io.vigil.core.service.ServedNode;
-import io.vigil.core.service.StartedFrom;
-import io.vigil.transport.GuestHost;
 import io.vigil.transport.SystemText;
-import io.vigil.transport.Transport;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;
@@ -40,10 +29,8 @@ final class WarmUp {
   /** About 30,000 commands. More cost CPU and gain nothing measurable. */
   private static final int ROUNDS = 300;
 
-  private static final long SCRATCH_BYTES = 32L << 20;
-
   /** The scratch node is outside the memory budget, so the heap must have plenty to spare. */
-  private static final long MIN_FREE_HEAP_BYTES = 8 * SCRATCH_BYTES;
+  private static final long MIN_FREE_HEAP_BYTES = 8 * ScratchNode.MAX_MEMORY_BYTES;
 
   private final Log log;
   private final Path temporaryDirectory;
@@ -119,11 +106,10 @@ final class WarmUp {
     log.notice("Skipped the warm-up, so a promotion will start slower: " + failure);
   }
 
-  /** The scratch node and its only client. It logs nothing. */
-  private final class Scratch implements Log {
+  /** The scratch node and its only client. */
+  private final class Scratch {
     private final Path socket;
-    private final GuestHost host = new GuestHost(status -> fail(new IOException("it exited")));
-    private final Transport transport = new Transport(host, this, 1, this::fail);
+    private final ScratchNode node = new ScratchNode(WarmUp.this::report);
     private volatile boolean completed;
 
     Scratch(Path socket) {
@@ -133,34 +119,16 @@ final class WarmUp {
     boolean serve() throws IOException, ConfigError {
       boolean started = false;
       try {
-        open();
+        String path = Quote.ifNeeded(SystemText.encoded(socket.toString()));
+        node.open(socket.getParent(), "port 0\nsave \"\"\nunixsocket " + path, allowsIoUring);
         started = start("vigil-warm-up-client", this::sendLoad);
       } finally {
         if (!started) {
-          transport.stop();
+          node.stop();
         }
-        transport.run(); // Once stopped, it only cleans up.
+        node.run();
       }
       return completed;
-    }
-
-    private void open() throws IOException, ConfigError {
-      host.maxMemory(SCRATCH_BYTES);
-      host.changeDirectory(SystemText.encoded(socket.getParent().toString()));
-      if (allowsIoUring) {
-        transport.allowIoUring();
-      }
-      Env env = transport.env();
-      ConfigRegistry registry = new ConfigRegistry(new Settings(host));
-      ConfigLoader loader = new ConfigLoader(registry, env.disk(), host, this, false);
-      String path = Quote.ifNeeded(SystemText.encoded(socket.toString()));
-      loader.load(null, null, "port 0\nsave \"\"\nunixsocket " + path);
-      Served served = new ServedNode(env, new StartedFrom(registry, loader, null, "", null));
-      Doors doors = new Doors(registry, env, served);
-      if (!doors.open()) {
-        throw new IOException("cannot listen on " + socket);
-      }
-      served.start(new ShutdownSequence(env, served.owner(doors::close)), () -> {});
     }
 
     private void sendLoad() {
@@ -170,20 +138,7 @@ final class WarmUp {
       } catch (IOException | RuntimeException e) {
         report(e);
       }
-      transport.stop();
+      node.stop();
     }
-
-    private void fail(Throwable failure) {
-      report(failure);
-      transport.stop();
-    }
-
-    @Override
-    public boolean isEnabled(Level level) {
-      return false;
-    }
-
-    @Override
-    public void log(Level level, String message) {}
   }
 }
