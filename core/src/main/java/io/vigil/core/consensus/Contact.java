@@ -8,8 +8,8 @@ import io.vigil.core.base.Address;
  * @param status the last that came from there, however old; null before the first
  * @param askedMs when that status was requested, so it is no older than this
  * @param heardMs when it arrived, or else when the address was first dialed
- * @param isGone true if the process that sent it has ended: its port is closed, or another process
- *     is loading there
+ * @param isGone true if the process that sent it has ended: it has closed the link and takes no new
+ *     one, or another process is loading there
  * @param isMember true if that status is current and comes from another node of this group
  * @param failure why the last attempt brought no status; empty if it did
  */

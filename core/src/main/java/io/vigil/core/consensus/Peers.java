@@ -1,6 +1,7 @@
 package io.vigil.core.consensus;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.link.Link;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
 import io.vigil.core.resp.Reply;
@@ -25,6 +26,9 @@ final class Peers {
   private static final int QUICK_REDIALS = 4;
 
   private static final long QUICK_REDIAL_MS = 5;
+
+  /** A peer that has closed its link and lives is connected again by then. */
+  private static final long RECONNECT_MS = 100;
 
   private final Consensus node;
   private final Map<Address, Peer> peers = new LinkedHashMap<>();
@@ -165,6 +169,11 @@ final class Peers {
     private void redial(String reason) {
       boolean refused = !link.wasOpened() && reason.toLowerCase(Locale.ROOT).contains("refused");
       failure = refuses ? failure : reason;
+      if (status != null && !reason.equals(Link.AFTER_OUTAGE)) {
+        long lastMs = repliedMs;
+        long waitMs = RECONNECT_MS + 4 * (repliedMs - statusAskedMs);
+        node.env.timers().schedule(waitMs, () -> goneUnlessBack(lastMs));
+      }
       if (refused) {
         gone = true;
         quickRedials = 0;
@@ -172,6 +181,15 @@ final class Peers {
       } else if (quickRedials > 0) {
         node.env.timers().schedule((QUICK_REDIALS - quickRedials) * QUICK_REDIAL_MS, this::prompt);
         quickRedials--;
+      }
+    }
+
+    /** A killed container takes its address or name with it, so nothing refuses the redial. */
+    private void goneUnlessBack(long lastRepliedMs) {
+      boolean streams = address.equals(node.log.source()) && node.log.isLinked();
+      if (repliedMs == lastRepliedMs && !streams && (link == null || !link.isOpen())) {
+        gone = true;
+        node.stepSoon();
       }
     }
 

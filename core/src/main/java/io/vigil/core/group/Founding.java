@@ -41,7 +41,6 @@ final class Founding {
 
   private final Group group;
   private final String listDigest;
-  private final long startedMs;
 
   /** A member of an existing group that has lately dialed this node, which need not list it. */
   private String seeker = "";
@@ -50,7 +49,6 @@ final class Founding {
 
   Founding(Group group) {
     this.group = group;
-    this.startedMs = group.nowMs();
     String sorted =
         group.settings.vigilGroup.get().stream()
             .map(each -> each.toString().toLowerCase(Locale.ROOT))
@@ -93,7 +91,11 @@ final class Founding {
   /** False if joining that peer's group would destroy data that it does not descend from. */
   boolean mayJoin(Status peer, Heartbeat said) {
     Heartbeat.Data own = ownData();
+    // A founder has compared the data before it asked for votes, and may have renamed them since.
+    boolean voted =
+        group.controls().status().promised() > 0 && listDigest.equals(said.listDigest());
     return own == null
+        || voted
         || peer.group().isEmpty()
         || (said.data() != null && own.isRelatedTo(said.data().histories()));
   }
@@ -215,7 +217,7 @@ final class Founding {
         .isEmpty()) {
       return "waiting for the other nodes to find themselves in vigil-group";
     }
-    if (group.nowMs() - startedMs < DISCOVERY_MS) {
+    if (group.nowMs() - group.watch.lostMs() < DISCOVERY_MS) {
       return "listening for members of an existing group";
     }
     return null;

@@ -21,12 +21,16 @@ final class GroupManager implements SelfManager {
 
   private static final long LOG_AGAIN_MS = 60_000;
 
+  private static final int MAX_EXCUSED_STALLS = 4;
+
   private final Group group;
   private Timer timer;
   private long dueMs = Long.MAX_VALUE;
 
   /** Until then, replies that arrived while this node did not run are still being read. */
   private long stalledUntilMs = Long.MIN_VALUE;
+
+  private int stallsInARow;
 
   private String waitingFor = "";
   private long waitingSinceMs;
@@ -40,10 +44,7 @@ final class GroupManager implements SelfManager {
   @Override
   public void step(boolean mayAct) {
     long nowMs = group.nowMs();
-    if (dueMs != Long.MAX_VALUE && nowMs - dueMs > group.timeoutMs() / 2) {
-      stalledUntilMs = nowMs + 2 * heartbeatMs();
-    }
-    boolean stalled = nowMs < stalledUntilMs;
+    boolean stalled = hasJustStalled(nowMs);
     group.roster.refresh();
     if (!stalled) {
       group.roster.reportChanges();
@@ -62,6 +63,17 @@ final class GroupManager implements SelfManager {
     long untilMs = Math.min(heartbeatMs(), group.watch.leftMs());
     long wakeMs = Math.min(nowMs + untilMs, group.nomination.dueMs());
     wakeAt(wakeMs > nowMs ? wakeMs : nowMs + heartbeatMs(), nowMs);
+  }
+
+  /** A node that is always this slow must judge its peers all the same. */
+  private boolean hasJustStalled(long nowMs) {
+    if (dueMs != Long.MAX_VALUE && nowMs - dueMs > group.timeoutMs() / 2) {
+      stalledUntilMs = nowMs + 2 * heartbeatMs();
+      stallsInARow++;
+    } else if (nowMs >= stalledUntilMs + group.timeoutMs()) {
+      stallsInARow = 0;
+    }
+    return nowMs < stalledUntilMs && stallsInARow <= MAX_EXCUSED_STALLS;
   }
 
   private void wakeAt(long wakeMs, long nowMs) {

@@ -245,7 +245,7 @@ public final class Node implements ServerRole {
         services,
         settings,
         replication,
-        () -> !data.isEmpty(),
+        () -> !data.isEmpty() || !scripting.functions().current().sources().isEmpty(),
         () -> aof.fsyncLatency().typicalMs());
   }
 

@@ -150,7 +150,9 @@ public final class Backpressure {
 
   private static void sortForClosing(List<Session> candidates) {
     candidates.sort(
-        Comparator.comparing((Session session) -> session.isNoEvict() || session.isSentinel())
+        Comparator.comparing(
+                (Session session) ->
+                    session.isNoEvict() || session.isSentinel() || session.isGroupPeer())
             .thenComparingLong(session -> -session.footprintBytes()));
   }
 

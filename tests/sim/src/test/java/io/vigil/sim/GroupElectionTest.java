@@ -54,6 +54,38 @@ class GroupElectionTest {
   }
 
   @Test
+  void aKilledPrimaryWhoseNameVanishesIsReplacedAsFast() {
+    OneLineGroup group = OneLineGroup.start(scenario, 3);
+    group.primary().require("SET", "key", "value");
+    scenario.network.removeName(OneLineGroup.host(0));
+    assertThat(group.awaitSuccessor(group.node(0).kill(), 400).call("GET", "key"))
+        .isEqualTo("value");
+  }
+
+  @Test
+  void aTenSecondScriptDeposesNobody() {
+    OneLineGroup group = OneLineGroup.start(scenario, 3);
+    SimMachine primary = group.primary();
+    primary.slowCpu(300); // Simulated time passes only between a script's turns.
+    try (SimClient client = primary.connect()) {
+      client.send("EVAL", "while true do end", "0");
+      scenario.run(10_000);
+      assertThat(primary.call("GET", "key")).contains("BUSY");
+      primary.require("SCRIPT", "KILL");
+      primary.slowCpu(0);
+    }
+    assertThat(epoch(group.awaitWhole().primary())).isEqualTo(1);
+  }
+
+  @Test
+  void aPauseOfAllNodesStartsNoElection() {
+    OneLineGroup group = OneLineGroup.start(scenario, 3);
+    group.nodes().forEach(node -> node.pause(5_000));
+    scenario.run(7_000);
+    assertThat(epoch(group.awaitWhole().primary())).isEqualTo(1);
+  }
+
+  @Test
   void aCutOffOrFlappingNodeDeposesNobody() {
     OneLineGroup group = OneLineGroup.start(scenario, 3);
     SimMachine primary = group.primary();

@@ -60,6 +60,36 @@ class GroupFormationTest {
   }
 
   @Test
+  void functionsCountAsData() {
+    group.add(LINE);
+    group.add(LINE);
+    SimMachine server = group.add("appendonly yes", "appendfsync always");
+    server.call(
+        "FUNCTION",
+        "LOAD",
+        "#!lua name=lib\nredis.register_function('f', function() return 7 end)");
+    server.kill().config(server.config() + LINE + "\n").start();
+    assertThat(group.awaitWhole().primary().call("FCALL", "f", "0")).isEqualTo("7");
+  }
+
+  @Test
+  void ofNodesWithACommonHistoryTheFurthestLeads() {
+    String durable = "appendonly yes\nappendfsync always\nrepl-diskless-sync-delay 0";
+    SimMachine behind = group.add(durable, "replicaof node2.sim 6379");
+    SimMachine source = group.add(durable);
+    group.add(LINE);
+    source.require("SET", "key", "old");
+    scenario.await("the copy", 5_000, () -> behind.call("GET", "key").equals("old"));
+    behind.kill();
+    source.require("SET", "key", "new");
+    for (SimMachine node : List.of(behind, source)) {
+      node.kill().config("protected-mode no\n" + LINE + "\n").start();
+    }
+    assertThat(group.awaitWhole().primary()).isSameAs(source);
+    assertThat(behind.call("GET", "key")).isEqualTo("new");
+  }
+
+  @Test
   void unrelatedDataAreRefusedUntilOneNodeIsEmptied() {
     formerServer("one").start();
     group.add(LINE);
