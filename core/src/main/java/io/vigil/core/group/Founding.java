@@ -139,7 +139,8 @@ final class Founding {
   }
 
   private String conflictAtFormation() {
-    String plain = names(peer -> peer.status() != null && peer.heartbeat() == null);
+    String plain =
+        names(peer -> peer.status() != null && peer.heartbeat() == null && peer.isAlive());
     if (!plain.isEmpty()) {
       return plain + " runs without vigil-group. Start it with the same line as this node";
     }

@@ -19,6 +19,9 @@ final class GroupManager implements SelfManager {
   /** Ordinary elections and start-up races end before their state is worth a line. */
   private static final long LOG_AFTER_MS = 500;
 
+  /** Advice that can lose data waits until the peers are not merely restarting. */
+  private static final long ADVISE_AFTER_MS = 10_000;
+
   private static final long LOG_AGAIN_MS = 60_000;
 
   private static final int MAX_EXCUSED_STALLS = 4;
@@ -140,17 +143,21 @@ final class GroupManager implements SelfManager {
     }
     if (settled) {
       logged = "";
-    } else if (!group.watch.isLooking()
-        && nowMs - waitingSinceMs >= LOG_AFTER_MS
-        && (!reason.equals(logged) || nowMs - loggedMs >= LOG_AGAIN_MS)) {
-      logged = reason;
+      return;
+    }
+    if (group.watch.isLooking() || nowMs - waitingSinceMs < LOG_AFTER_MS) {
+      return;
+    }
+    String line = "This node has no primary: " + reason + ".";
+    if (nowMs - waitingSinceMs >= ADVISE_AFTER_MS && group.controls().lacksMajority()) {
+      line +=
+          " If the missing nodes are gone for good, run CONSISTENCY ACCEPT-LOSS on the node with"
+              + " the newest data.";
+    }
+    if (!line.equals(logged) || nowMs - loggedMs >= LOG_AGAIN_MS) {
+      logged = line;
       loggedMs = nowMs;
-      String remedy =
-          group.controls().lacksMajority()
-              ? " If the missing nodes are gone for good, run CONSISTENCY ACCEPT-LOSS on the node"
-                  + " with the newest data."
-              : "";
-      group.log().warning("This node has no primary: " + reason + "." + remedy);
+      group.log().warning(line);
     }
   }
 

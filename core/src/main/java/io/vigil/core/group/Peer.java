@@ -26,7 +26,11 @@ record Peer(Contact contact, Heartbeat heartbeat, long silentMs, long leftMs) {
   }
 
   boolean isReachable() {
-    return heartbeat != null && !contact.isGone() && leftMs > 0;
+    return heartbeat != null && isAlive();
+  }
+
+  boolean isAlive() {
+    return !contact.isGone() && leftMs > 0;
   }
 
   /** True if it belongs to this node's group and its link is working. */

@@ -80,13 +80,25 @@ class GroupFormationTest {
     group.add(LINE);
     source.require("SET", "key", "old");
     scenario.await("the copy", 5_000, () -> behind.call("GET", "key").equals("old"));
+    scenario.run(1_000); // Its AOF is rewritten after the full sync.
     behind.kill();
     source.require("SET", "key", "new");
     for (SimMachine node : List.of(behind, source)) {
-      node.kill().config("protected-mode no\n" + LINE + "\n").start();
+      node.kill().config(String.join("\n", "protected-mode no", durable, LINE, "")).start();
     }
     assertThat(group.awaitWhole().primary()).isSameAs(source);
     assertThat(behind.call("GET", "key")).isEqualTo("new");
+  }
+
+  @Test
+  void aNodeKilledRightAfterItsFirstFullSyncRejoins() {
+    OneLineGroup formed = OneLineGroup.start(scenario, 3);
+    formed.primary().require("SET", "key", "value");
+    SimMachine node = formed.node(2).kill().wipe().start();
+    scenario.awaitLog("MASTER <-> REPLICA sync: Finished with success", 10_000);
+    node.kill().start();
+    formed.awaitWhole();
+    assertThat(node.call("GET", "key")).isEqualTo("value");
   }
 
   @Test
@@ -150,7 +162,7 @@ class GroupFormationTest {
     scenario.partition(List.of(survivor), formed.others(survivor), 5_000);
     formed.others(survivor).forEach(SimMachine::kill);
     formed.others(survivor).forEach(node -> node.wipe().start());
-    assertThat(scenario.runUntil(15_000, () -> formed.primary() != null)).isFalse();
+    assertThat(scenario.runUntil(20_000, () -> formed.primary() != null)).isFalse();
     assertThat(linesWith(survivor, "CONSISTENCY ACCEPT-LOSS")).isNotEmpty();
 
     survivor.require("CONSISTENCY", "ACCEPT-LOSS");
