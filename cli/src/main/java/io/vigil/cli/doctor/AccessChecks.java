@@ -73,6 +73,12 @@ record AccessChecks(Group group, Report report) {
             : account.text("passwords").contains(sha256(password));
     if (flags.contains("on") && matches) {
       rights(source, user, REPLICATION, group.isStrong(), "Replicas");
+    } else if (node.isSelfManaged() && flags.contains("on") && reaches(node, source)) {
+      report.warning(
+          Check.STALE_PASSWORD,
+          node,
+          "Its own password is no longer the group's. It logs in with its node key, which it would"
+              + " lose with its disk.");
     } else {
       report.add(
           group.isStrong(),
@@ -86,6 +92,11 @@ record AccessChecks(Group group, Report report) {
                   + user
                   + ", so it could not replicate from there.");
     }
+  }
+
+  private static boolean reaches(Member node, Member other) {
+    return node.peers.stream()
+        .anyMatch(peer -> peer.is("runid", other.info.text("run_id")) && !Watch.isDown(peer));
   }
 
   private static String sha256(String password) {

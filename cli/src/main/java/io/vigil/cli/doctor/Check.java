@@ -62,6 +62,8 @@ enum Check {
       "Check that it resolves and reaches that address, and that both have the same password and"
           + " TLS settings."),
   STALE_GROUP_LIST("List the current nodes in its configuration file, for its next start."),
+  STALE_PASSWORD(
+      "Put the current requirepass or masterauth into its configuration, and restart it."),
   NEEDLESS_SENTINEL("Give clients the data nodes as their Sentinel addresses, then stop it."),
   STOCK_SENTINEL("Replace it with vigil-sentinel."),
   UNCOVERED_SLOTS("Restore their primary, or assign them with vigil-cli --cluster fix."),

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import redis.clients.jedis.Jedis;
 
 /** The doctor's findings on embedded groups that are really misconfigured. */
 class DoctorIT {
@@ -219,6 +220,18 @@ class DoctorIT {
           .contains(group.sentinelAddresses())
           .contains("Guarantee for mymaster:", "linearizable", "loses nothing more");
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void aSelfManagedGroupWhosePasswordHasChanged() {
+    group = VigilGroup.builder().selfManaged().password("old").start();
+    VigilServer first = group.primary();
+    try (Jedis client = new Jedis(first.host(), first.port(), 60_000)) {
+      client.auth("old");
+      client.configSet("requirepass", "new");
+    }
+    assertThat(expectWith("new", first.port(), "WARNING stale-password")).contains("node key");
   }
 
   @Test
