@@ -18,7 +18,12 @@ final class StrongTotals implements Totals<StrongTotals> {
     ELECTIONS,
     MOVED_SLOTS,
     MODE_SWITCHES,
-    MAJORITY_CHECKS
+    MAJORITY_CHECKS,
+    SHARED_CHANGES;
+
+    boolean appliesTo(boolean group) {
+      return group ? this != CLUSTERS && this != MOVED_SLOTS : this != SHARED_CHANGES;
+    }
   }
 
   private final Map<Counter, Long> counters = new EnumMap<>(Counter.class);
@@ -50,8 +55,7 @@ final class StrongTotals implements Totals<StrongTotals> {
     return Totals.zeros(
         Stream.concat(
                 Stream.of(Counter.values())
-                    .filter(
-                        each -> !group || (each != Counter.CLUSTERS && each != Counter.MOVED_SLOTS))
+                    .filter(each -> each.appliesTo(group))
                     .map(each -> new Count(each.name(), counters.getOrDefault(each, 0L))),
                 Fault.of(group).stream()
                     .map(each -> new Count(each.name(), faults.getOrDefault(each, 0L))))

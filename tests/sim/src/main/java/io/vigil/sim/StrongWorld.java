@@ -16,7 +16,8 @@ import java.util.List;
  *   <li>The clients' history, which ends with a read of every key, is linearizable.
  *   <li>Writes succeed while only a majority is connected.
  *   <li>After the repair every node votes again, and in the end all hold the same data.
- *   <li>A self-managed group forms only once ({@link SingleGroupCheck}).
+ *   <li>A self-managed group forms only once ({@link SingleGroupCheck}), and keeps its users,
+ *       scripts and settings ({@link SharedStateCheck}).
  * </ul>
  */
 final class StrongWorld {
@@ -36,6 +37,7 @@ final class StrongWorld {
   private final Scenario scenario;
   private final Rng rng;
   private final StrongTotals totals;
+  private final SharedStateCheck shared;
   private StrongDeployment deployment;
   private HistoryWorkload workload;
   private FaultRound round;
@@ -51,6 +53,7 @@ final class StrongWorld {
     rng = scenario.rng("strong world");
     scenario.clockErrorPercent = rng.nextInt(3) == 0 ? MAX_CLOCK_ERROR_PERCENT : 0;
     totals = new StrongTotals(plan.group());
+    shared = new SharedStateCheck(scenario);
     if (plan.group() && rng.nextInt(3) == 0) {
       scenario.network.backOffRetransmissions();
     }
@@ -99,6 +102,10 @@ final class StrongWorld {
     for (List<SimMachine> shard : deployment.shards) {
       scenario.await("equal data on " + shard, RECOVERY_MS, () -> hasEqualData(shard));
     }
+    if (plan.group()) {
+      scenario.awaitNoProblem(GROUP_RECOVERY_MS, () -> shared.problem(deployment.servers()));
+      totals.count(Counter.SHARED_CHANGES, shared.acknowledged());
+    }
   }
 
   private static boolean hasEqualData(List<SimMachine> shard) {
@@ -132,6 +139,9 @@ final class StrongWorld {
     forming = false;
     workload.startAt(deployment.primary(shard));
     for (FaultStep step : steps) {
+      if (plan.group() && rng.nextInt(2) == 0) {
+        shared.change(rng.nextInt(3) == 0 ? deployment.any(shard) : deployment.primary(shard));
+      }
       await(step.moment());
       totals.count(step.fault(), round.inject(step) ? 1 : 0);
     }
@@ -185,7 +195,7 @@ final class StrongWorld {
         workload.burst();
         scenario.run(5 + rng.nextInt(30));
       }
-      case LATER -> scenario.run(rng.nextLong(3 * plan.timeoutMs()));
+      case LATER -> scenario.run(rng.nextLong((plan.group() ? 2 : 3) * plan.timeoutMs()));
       default -> awaitLog(moment);
     }
   }
@@ -193,7 +203,7 @@ final class StrongWorld {
   /** Gives up after the time that a failover takes. */
   private void awaitLog(Moment moment) {
     Scheduler scheduler = scenario.scheduler;
-    long deadlineMs = scenario.nowMs() + 2 * plan.timeoutMs() + 300;
+    long deadlineMs = scenario.nowMs() + (plan.group() ? 1 : 2) * plan.timeoutMs() + 300;
     awaited = moment;
     while (awaited != null && scenario.nowMs() < deadlineMs) {
       scheduler.runUntil(scheduler.nowNanos() + AIM_NANOS);

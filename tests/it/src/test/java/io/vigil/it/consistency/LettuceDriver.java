@@ -27,10 +27,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 
 /** Lettuce over RESP3, with its Sentinel lookup or its cluster topology. */
 final class LettuceDriver implements Driver {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
+
+  /** Held here so that its level lasts. */
+  private static final Logger LIBRARY_LOG = Logger.getLogger("io.lettuce");
 
   private final RedisClient client = RedisClient.create();
   private final List<RedisURI> managers;
@@ -39,6 +44,7 @@ final class LettuceDriver implements Driver {
   private final RedisClusterClient cluster;
 
   LettuceDriver(Deployment deployment) {
+    LIBRARY_LOG.setLevel(Level.SEVERE); // It warns of every lookup at a node that is down.
     // After a reconnect, Lettuce would send the unanswered commands again.
     client.setOptions(ClientOptions.builder().autoReconnect(false).build());
     managers =
