@@ -49,7 +49,8 @@ proc skip_aof_annotations {tree} {
 # A tree to run in: the suite's own files, and the programs under test where it looks for them.
 proc make_tree {name} {
     global trees source_folder here options
-    set tree [file join $trees $name]
+    # Short, because the path of a Unix socket in the tree may have only 106 bytes.
+    set tree [file join $trees [string range $name end-9 end]-[format %08x [zlib crc32 $name]]]
     file delete -force $tree
     file mkdir [file join $tree src]
     exec cp -r [file join $source_folder tests] $tree
