@@ -77,7 +77,8 @@ final class GroupSimulatorTest {
       delimiter = '|',
       textBlock =
           """
-          a newcomer's primary becomes a replica | 3 | STRONG | SOON CUT_FROM_PRIMARY LEFT, LATER ADD_REPLICA LEFT, SYNC LOSE_DISK RIGHT 50, LATER HEAL_NETWORK LEFT
+          a newcomer's primary hands over | 3 | STRONG | SOON ADD_REPLICA LEFT, SYNCED PLANNED_FAILOVER LEFT
+          a newcomer's primary steps down | 3 | STRONG | SOON CUT_FROM_PRIMARY LEFT, NEXT_EVENT ADD_REPLICA ACTOR, NEXT_EVENT LOSE_DISK RIGHT 47, NEXT_EVENT SPLIT RIGHT 894
           """)
   void aSequenceThatOnceFailedHolds(String name, int size, Mode mode, String steps) {
     StrongPlan plan = plan(size, mode, Stream.of(steps.split(", ")).map(FaultStep::parse).toList());
