@@ -25,6 +25,10 @@ final class LivenessWorld {
 
   private static final long START_MS = 40_000;
   private static final long POLL_MS = 100;
+
+  /** Enough for the probe to ask a node that is not the failed one. */
+  private static final long LOOKUPS_MS = 2_000;
+
   private static final long FOREVER_MS = 3_600_000;
 
   /** How often each outage ran, and the largest share of the bound that one took. */
@@ -220,7 +224,7 @@ final class LivenessWorld {
           ENDED_STRONG_MODE + deployment.describe());
     }
     Violation.check(
-        probe.awaitWrite(WriteProbe.EVERY_MS + plan.boundMs()),
+        probe.awaitWrite(Math.max(LOOKUPS_MS, plan.boundMs())),
         "Writes stopped again" + deployment.describe());
     // After a partition or a restart, a failover that had begun may still complete.
     // An asynchronous primary hands over to a replica with a much faster disk.

@@ -7,7 +7,7 @@ import io.vigil.core.resp.Reply;
  * or waits for another, so the first success shows when the deployment could serve.
  */
 final class WriteProbe {
-  static final long EVERY_MS = 100;
+  private static final long EVERY_MS = 100;
   private static final String KEY = "{" + StrongDeployment.TAG + "}probe";
 
   private final StrongDeployment deployment;
