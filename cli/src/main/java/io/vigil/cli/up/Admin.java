@@ -45,6 +45,17 @@ final class Admin {
     }
   }
 
+  /** True if the member runs, but with another password than this one. */
+  boolean refusesPassword(Member member) {
+    try (RedisConnection connection = RedisConnection.open(member.address(), TIMEOUT_MS)) {
+      Reply reply = password == null ? connection.call("PING") : connection.call("AUTH", password);
+      return reply instanceof Reply.Failure failure
+          && failure.utf8().matches("(NOAUTH|WRONGPASS|ERR AUTH) .*");
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   /** The fields of all sections of a node's INFO; empty if it does not answer. */
   Map<String, String> info(Member node) {
     return fields(node, "INFO");

@@ -17,6 +17,11 @@ record Readiness(boolean serves, String problem) {
     Map<Member, Map<String, String>> reports = new LinkedHashMap<>();
     for (Member node : layout.nodes()) {
       Map<String, String> fields = new LinkedHashMap<>(admin.info(node));
+      if (!fields.containsKey("role") && admin.refusesPassword(node)) {
+        return new Readiness(
+            false,
+            node + " has another password. Set it as 'password' in group.properties and restart.");
+      }
       if (layout.isCluster()) {
         fields.putAll(admin.clusterInfo(node));
       }
