@@ -70,7 +70,7 @@ final class NodeConfiguration {
       throw new IOException("remove replicaof, daemonize and dir from " + options.config());
     }
     previous = disk.exists(fileName()) ? split(ConfigText.read(disk, fileName())) : List.of();
-    lines.add("# Written by `vigil join` at every start. Edits are lost.");
+    lines.add(ConfigLoader.REGENERATED_MARK);
     lines.addAll(split(loader.fileText()));
     lines.add(passwordLine);
   }

@@ -19,6 +19,10 @@ import java.util.Map;
  * to others is collected for them: renamed commands and the lines of a Sentinel.
  */
 public final class ConfigLoader {
+  /** The first line of a file that {@code vigil join} replaces before each start. */
+  public static final String REGENERATED_MARK =
+      "# Written by `vigil join` at every start. Edits are lost.";
+
   /** {@code rename-command <from> <to>}; an empty {@code to} removes the command. */
   public record Renaming(String from, String to, Place place) {}
 
@@ -136,6 +140,11 @@ public final class ConfigLoader {
   public boolean isSetOutsideFile(String name) {
     Place place = lastSet.get(registry.directive(name));
     return place != null && (place.file() == null || !place.file().equals(mainFile));
+  }
+
+  /** True if the next start will not see what is written to the file. */
+  public boolean isFileRegenerated() {
+    return fileText.startsWith(REGENERATED_MARK);
   }
 
   /** True if a line gave this directive its value, even the default. */

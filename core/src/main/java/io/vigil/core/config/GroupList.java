@@ -103,4 +103,9 @@ public final class GroupList extends Directive {
       file.processed(name());
     }
   }
+
+  /** True if there is a group, and its nodes reach each other over the network. */
+  public boolean isBeyondLoopback() {
+    return isSet() && !isLoopback(get().getFirst().host());
+  }
 }

@@ -19,6 +19,7 @@ import static io.vigil.core.spec.CommandSpec.command;
 
 import io.vigil.core.acl.AccessControl;
 import io.vigil.core.base.ByteString;
+import io.vigil.core.base.SharedRecord;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.session.ClientOutput;
 import io.vigil.core.session.ClientType;
@@ -228,6 +229,9 @@ public final class ConnectionCommands {
     }
     if (in.count() == 2 && in.origin() == Origin.PRIMARY_LINK) {
       in.services().role().primaryNoted(in.text(1));
+      if (SharedRecord.isCarriedBy(in.arguments())) {
+        in.redact(1); // It may hold password hashes.
+      }
     }
     boolean inArray = in.session().isSubscribed() && in.session().protocol() == 2;
     if (inArray) {

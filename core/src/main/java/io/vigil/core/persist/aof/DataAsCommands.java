@@ -1,7 +1,7 @@
 package io.vigil.core.persist.aof;
 
 import io.vigil.core.base.OutputBuffer;
-import io.vigil.core.propagation.SharedRecord;
+import io.vigil.core.base.SharedRecord;
 import io.vigil.core.rdb.RdbEntry;
 import io.vigil.core.rdb.RdbValue;
 import io.vigil.core.rdb.RdbVisitor;

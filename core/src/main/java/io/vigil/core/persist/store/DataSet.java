@@ -1,12 +1,12 @@
 package io.vigil.core.persist.store;
 
+import io.vigil.core.base.SharedRecord;
 import io.vigil.core.env.Log;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.keyspace.StringValues;
 import io.vigil.core.memory.MemoryAccount;
 import io.vigil.core.memory.Pages;
-import io.vigil.core.propagation.SharedRecord;
 import io.vigil.core.rdb.RdbEntry;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbValue;

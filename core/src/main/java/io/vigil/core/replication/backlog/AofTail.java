@@ -1,10 +1,10 @@
 package io.vigil.core.replication.backlog;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.SharedRecord;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.persist.aof.PositionAnnotations;
 import io.vigil.core.propagation.Position;
-import io.vigil.core.propagation.SharedRecord;
 import io.vigil.core.resp.RequestParser;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,6 +1,4 @@
-package io.vigil.core.propagation;
-
-import io.vigil.core.base.Arguments;
+package io.vigil.core.base;
 
 /**
  * A change to the users, scripts and settings that nodes share, in forms that other servers ignore.
