@@ -70,6 +70,10 @@ public final class ConsistencyCommand {
     if (node.handshakes().isVoting() && node.log.isSourceResponsive()) {
       throw new CommandError("ERR This replica is connected to its primary. Run the command there");
     }
+    // A node that is still synchronizing may be empty, and would erase a group that works.
+    if (node.isSelfManaged() && node.peers.any(peer -> peer.has(Status.LEADING))) {
+      throw new CommandError("ERR This node hears an elected primary. Run the command there");
+    }
     in.reply().ok(); // First, because a promotion disconnects the clients.
     node.manager.takeOver();
     node.acceptLoss();
