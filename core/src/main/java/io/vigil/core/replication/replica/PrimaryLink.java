@@ -616,7 +616,7 @@ final class PrimaryLink extends Link implements SyncSource {
       return;
     }
     switch (phase) {
-      case CONNECTING -> log().warning("Error condition on socket for SYNC: " + reason);
+      case CONNECTING -> side.dialFailed(reason);
       case LINES -> log().warning("Master did not respond to command during SYNC handshake");
       case PAYLOAD_HEADER -> log().warning("I/O error reading bulk count from MASTER: " + reason);
       case PAYLOAD, LOADING -> payload.reportLoss(reason == null ? "connection lost" : reason);

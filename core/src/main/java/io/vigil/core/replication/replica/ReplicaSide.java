@@ -1,5 +1,6 @@
 package io.vigil.core.replication.replica;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
@@ -52,6 +53,9 @@ public final class ReplicaSide implements SyncTarget {
 
   private static final int QUICK_RETRIES_FOR_MS = 5_000;
 
+  /** A little less than the tick, so that only quick retries go unlogged. */
+  private static final int LOG_DIALS_EVERY_MS = 900;
+
   final Env env;
   final ReplicationStream stream;
   final ReplicationSettings settings;
@@ -101,6 +105,10 @@ public final class ReplicaSide implements SyncTarget {
   private final Backoff backoff = new Backoff();
   private Timer timer;
   private Timer retryTimer;
+
+  // The primary whose failed dial was last logged, and when.
+  private Address undialable;
+  private long undialableMs;
 
   private final Lineage lineage;
   private final DivergedData diverged = new DivergedData(this);
@@ -586,10 +594,26 @@ public final class ReplicaSide implements SyncTarget {
       return;
     }
     Invariant.check(role.isReplica() && holds.isEmpty(), "a primary or a fenced node replicates");
-    env.log().notice("MASTER <-> REPLICA sync started");
+    if (!hasJustLoggedFailedDial()) {
+      env.log().notice("MASTER <-> REPLICA sync started");
+    }
     link = new PrimaryLink(this, database);
     state = LinkState.CONNECTING;
     link.dial(settings.dialer(env), role.primary(), linkPolicy());
+  }
+
+  void dialFailed(String reason) {
+    if (!hasJustLoggedFailedDial()) {
+      undialable = role.primary();
+      undialableMs = nowMs();
+      env.log().warning("Error condition on socket for SYNC: " + reason);
+    }
+  }
+
+  private boolean hasJustLoggedFailedDial() {
+    return undialable != null
+        && undialable.equals(role.primary())
+        && nowMs() - undialableMs < LOG_DIALS_EVERY_MS;
   }
 
   /** Lets a primary recognize the links of this process. */
