@@ -29,13 +29,16 @@ final class Founding {
 
   private static final long SOUGHT_MS = 5_000;
 
-  private static final Comparator<Founder> FIRST =
+  private static final Comparator<Founder> BY_DATA =
       Comparator.comparing((Founder each) -> each.said().outsidePrimary() != null)
           .thenComparing(each -> each.said().data() == null)
           .thenComparingLong(each -> each.said().data() == null ? 0 : -each.said().data().epoch())
-          .thenComparingLong(each -> each.said().data() == null ? 0 : -each.said().offset())
+          .thenComparingLong(each -> each.said().data() == null ? 0 : -each.said().offset());
+
+  private static final Comparator<Founder> FIRST =
+      BY_DATA
           .thenComparingLong(each -> Nomination.preference(each.said().priority()))
-          .thenComparing(each -> each.address().toString());
+          .thenComparing(each -> each.address().toString(), String.CASE_INSENSITIVE_ORDER);
 
   private record Founder(Address address, Heartbeat said) {}
 
@@ -182,8 +185,18 @@ final class Founding {
             + " replicaof is removed";
       }
     }
-    Address first = founders().stream().min(FIRST).orElseThrow().address();
-    return first.equals(group.self()) ? null : "waiting for " + first + " to form the group";
+    Founder first = founders().stream().min(FIRST).orElseThrow();
+    if (!first.address().equals(group.self()) && !succeedsOutsiderBefore(first)) {
+      return "waiting for " + first.address() + " to form the group";
+    }
+    return null;
+  }
+
+  /** While any node follows the outside primary, only its successor may form the group. */
+  private boolean succeedsOutsiderBefore(Founder first) {
+    Founder self = new Founder(group.self(), group.manager.heartbeat());
+    return BY_DATA.compare(self, first) == 0
+        && founders().stream().anyMatch(each -> each.said().outsidePrimary() != null);
   }
 
   /** Why no node could form the group now; null if all are ready. */

@@ -1,0 +1,86 @@
+package io.vigil.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+/** Ill-timed commands, crashes and uneven configurations cost a self-managed group no data. */
+final class GroupMishapTest {
+  private static final String LINE = OneLineGroup.line(3) + "\n";
+  private static final String OLD = "10.0.2.1";
+  private static final String FOLLOWS_OLD = "replicaof " + OLD + " 6379";
+  private static final String NO_DELAY = "repl-diskless-sync-delay 0";
+
+  private final Scenario scenario = new Scenario(1);
+  private final OneLineGroup group = new OneLineGroup(scenario);
+
+  @Test
+  void anEmptyNodeThatHearsThePrimaryRefusesAcceptLoss() {
+    OneLineGroup formed = OneLineGroup.start(scenario, 3);
+    formed.primary().require("SET", "key", "value");
+    formed.primary().slowDisk(500);
+    SimMachine empty = formed.node(2).kill().wipe().start();
+    scenario.await("a heartbeat", 2_000, () -> empty.node().group().primary() != null);
+
+    assertThat(empty.call("CONSISTENCY", "ACCEPT-LOSS")).contains("hears an elected primary");
+
+    formed.node(0).slowDisk(0);
+    assertThat(formed.awaitWhole().primary().call("GET", "key")).isEqualTo("value");
+  }
+
+  @Test
+  void listsMayDifferInCase() {
+    scenario.network.name("NODE2.sim", "10.0.0.2");
+    group.add(LINE.replace("node2", "NODE2"));
+    group.add(LINE);
+    group.add(LINE);
+    assertThat(group.awaitWhole().primary()).isSameAs(group.node(0));
+  }
+
+  @Test
+  void theSuccessorOfAnEmptyOutsidePrimaryFormsTheGroup() {
+    SimMachine old = scenario.server(OLD, NO_DELAY);
+    group.add(LINE);
+    SimMachine successor = group.add(LINE, FOLLOWS_OLD);
+    group.add(LINE, FOLLOWS_OLD);
+    scenario.run(2_000);
+
+    old.require("FAILOVER", "TO", successor.address(), "6379");
+
+    assertThat(group.awaitWhole().primary()).isSameAs(successor);
+  }
+
+  @Test
+  void aMoveIsRepeatedIfItsTargetRestarts() {
+    SimMachine old = scenario.server(OLD, NO_DELAY);
+    old.require("SET", "key", "value");
+    for (int i = 0; i < 3; i++) {
+      group.add(LINE, FOLLOWS_OLD);
+    }
+    scenario.run(2_000);
+    SimMachine target = group.node(1);
+    old.require("FAILOVER", "TO", target.address(), "6379");
+    scenario.run(4);
+    target.powerOff().start();
+    scenario.run(2_000);
+    assertThat(group.primary()).isNull();
+
+    old.require("REPLICAOF", "NO", "ONE");
+    scenario.run(3_000);
+    old.require("FAILOVER", "TO", target.address(), "6379");
+
+    assertThat(group.awaitWhole().primary().call("GET", "key")).isEqualTo("value");
+  }
+
+  @Test
+  void aDeadPrimaryIsLoggedOnceASecond() {
+    OneLineGroup formed = OneLineGroup.start(scenario, 3);
+    SimMachine survivor = formed.node(2);
+    int before = survivor.log().size();
+    formed.others(survivor).forEach(SimMachine::kill);
+    scenario.run(3_000);
+    assertThat(survivor.log().stream().skip(before))
+        .filteredOn(line -> line.contains("socket for SYNC") || line.contains("sync started"))
+        .hasSizeBetween(2, 10);
+  }
+}
