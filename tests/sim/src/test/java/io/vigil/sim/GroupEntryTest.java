@@ -222,7 +222,12 @@ final class GroupEntryTest {
       group.add(LINE, FOLLOWS_OLD);
     }
     awaitLinks(group.nodes());
-    scenario.run(500);
+    for (SimMachine node : group.nodes()) {
+      scenario.await(
+          "a node that would take over",
+          TIMEOUT_MS,
+          () -> node.info("vigil_group_waiting_for").contains("FAILOVER TO"));
+    }
   }
 
   private void awaitLinks(List<SimMachine> replicas) {
