@@ -66,6 +66,15 @@ final class LivenessTest {
         LivenessWorld.TOO_LATE);
   }
 
+  /** All nodes suspect each other by then, which must not add up to a failure. */
+  @Test
+  void aHealedClusterDeclaresNoHealthyPrimaryFailed() {
+    LivenessPlan plan =
+        new LivenessPlan(
+            Topology.CLUSTER, false, 3, 2_000, Slow.ALL, 0, 0, Outage.HEALED_PARTITION);
+    assertThat(new LivenessWorld(781, plan, PlantedBug.NONE, false).run().violation()).isNull();
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"SENTINEL", "CLUSTER"})
   void aCleanFailoverEndsSoonAfterTheTimeout(Topology topology) {

@@ -16,6 +16,9 @@ import java.util.function.Supplier;
  *     ^                                               |                                              |
  *     '-------------------- answers ------------------'      '-- answers, and nobody took its slots --'
  * </pre>
+ *
+ * <p>A node that was cut off from most primaries suspects healthy nodes, and so do others after the
+ * same outage. It declares no failure until its links have had time to come back.
  */
 final class FailureDetector {
   /** What a primary said of another node holds for so many times the node timeout. */
@@ -28,6 +31,9 @@ final class FailureDetector {
   private final Health health;
   private final Outbox outbox;
   private final Supplier<MembershipListener> listener;
+
+  /** When most primaries were last silent; NEVER once the rejoin delay has passed since. */
+  private long cutOffMs = ClusterNode.NEVER;
 
   FailureDetector(
       ClusterContext context, Health health, Outbox outbox, Supplier<MembershipListener> listener) {
@@ -44,6 +50,35 @@ final class FailureDetector {
 
   private Set<ClusterNode> reporters(ClusterNode node) {
     return node.reportersSince(context.nowMs() - REPORT_TIMEOUTS * context.timeoutMs());
+  }
+
+  /** Called each tick, before any node is suspected. */
+  void tick() {
+    if (isCutOff()) {
+      cutOffMs = context.nowMs();
+    } else if (cutOffMs != ClusterNode.NEVER
+        && context.nowMs() - cutOffMs >= health.rejoinDelayMs()) {
+      cutOffMs = ClusterNode.NEVER;
+      context.map().nodes().forEach(this::judge);
+    }
+  }
+
+  /** Half the timeout counts, as the pings that one outage swallows are up to that far apart. */
+  private boolean isCutOff() {
+    int answering = 0;
+    for (ClusterNode node : context.map().nodes()) {
+      if (isVoter(node) && silentMs(node) <= context.timeoutMs() / 2) {
+        answering++;
+      }
+    }
+    return health.size() > 0 && answering < health.quorum();
+  }
+
+  /** How long nothing has come from a node that owes a reply; 0 if it owes none. */
+  long silentMs(ClusterNode node) {
+    return node.pingSentMs() == ClusterNode.NEVER
+        ? 0
+        : context.nowMs() - Math.max(node.pingSentMs(), node.dataReceivedMs());
   }
 
   /** Suspects a node that has been silent for too long; true when that is new. */
@@ -70,7 +105,7 @@ final class FailureDetector {
 
   /** A suspect has failed once most primaries say so. */
   void judge(ClusterNode node) {
-    if (!node.is(NodeFlag.SUSPECTED) || node.is(NodeFlag.FAILED)) {
+    if (!node.is(NodeFlag.SUSPECTED) || node.is(NodeFlag.FAILED) || cutOffMs != ClusterNode.NEVER) {
       return;
     }
     long voices =

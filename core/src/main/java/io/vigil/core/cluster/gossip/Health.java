@@ -92,7 +92,7 @@ public final class Health {
     context.server().reviewWaitingClients();
   }
 
-  private long rejoinDelayMs() {
+  long rejoinDelayMs() {
     return Math.clamp(context.timeoutMs(), LEAST_REJOIN_MS, MOST_REJOIN_MS);
   }
 

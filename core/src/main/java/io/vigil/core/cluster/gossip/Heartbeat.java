@@ -72,6 +72,7 @@ public final class Heartbeat {
     ticks++;
     handshakes.tick();
     keepLinks();
+    failures.tick();
     if (ticks % TICKS_PER_SECOND == 0) {
       pingTheMostSilent();
     }
@@ -143,7 +144,7 @@ public final class Heartbeat {
   private boolean watch(ClusterNode node) {
     long nowMs = context.nowMs();
     boolean waits = node.pingSentMs() != ClusterNode.NEVER;
-    long silentMs = Math.min(nowMs - node.pingSentMs(), nowMs - node.dataReceivedMs());
+    long silentMs = failures.silentMs(node);
     if (node.hasLink() && waits && bus.outbound(node).isStale(bus.linkPolicy(), silentMs)) {
       // Perhaps it is the connection: the next one is made at the next tick.
       bus.drop(bus.outbound(node), "no answer");
