@@ -73,6 +73,11 @@ final class Candidacy {
   private long askedBeforeMs = ClusterNode.NEVER;
 
   private int rank;
+  private int ties;
+
+  /** The part of the delay before {@link #startMs} that is left to preferred replicas. */
+  private long yieldedMs;
+
   private boolean asked;
   private boolean asking;
   private long epoch;
@@ -146,7 +151,7 @@ final class Candidacy {
       return;
     }
     if (!asked && !asking && !failover.handover.isActive()) {
-      reconsiderRank();
+      reconsiderDelay();
     }
     if (context.nowMs() < startMs) {
       hindered(Obstacle.DELAY);
@@ -233,8 +238,9 @@ final class Candidacy {
   }
 
   /** A replica that is preferred gets the time to save and send its request first. */
-  private long delayMs(int ahead, int leastMs) {
-    return ahead * Math.max(leastMs, 3 * stepMs());
+  private long yieldMs() {
+    long turnMs = 3 * stepMs();
+    return rank * Math.max(RANK_DELAY_MS, turnMs) + ties * Math.max(TIE_DELAY_MS, turnMs);
   }
 
   private boolean hasOldData() {
@@ -251,11 +257,9 @@ final class Candidacy {
     voters.clear();
     asked = false;
     rank = failover.handover.isActive() ? 0 : failover.ranking.rank();
-    long delayMs =
-        FIXED_DELAY_MS
-            + rng.nextInt(RANDOM_DELAY_MS)
-            + delayMs(rank, RANK_DELAY_MS)
-            + delayMs(failover.ranking.ties(), TIE_DELAY_MS);
+    ties = failover.ranking.ties();
+    yieldedMs = yieldMs();
+    long delayMs = FIXED_DELAY_MS + rng.nextInt(RANDOM_DELAY_MS) + yieldedMs;
     attemptMs = timeoutMs();
     startMs = failover.handover.isActive() ? nowMs : nowMs + delayMs;
     context
@@ -279,12 +283,15 @@ final class Candidacy {
     context.schedule(startMs - nowMs, this::step);
   }
 
-  private void reconsiderRank() {
+  /** Saves are rare, so the one that records the failure may be the first to show a slow disk. */
+  private void reconsiderDelay() {
     int newRank = failover.ranking.rank();
-    if (newRank > rank) {
-      long addedMs = delayMs(newRank - rank, RANK_DELAY_MS);
-      startMs += addedMs;
-      rank = newRank;
+    boolean outranked = newRank > rank;
+    rank = Math.max(rank, newRank);
+    long addedMs = Math.max(0, yieldMs() - yieldedMs);
+    yieldedMs += addedMs;
+    startMs += addedMs;
+    if (outranked) {
       context
           .log()
           .warning(

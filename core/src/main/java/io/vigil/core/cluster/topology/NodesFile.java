@@ -24,6 +24,7 @@ public final class NodesFile {
   private final List<Outcome> waiting = new ArrayList<>();
   private final ObservedDelay saveTime = new ObservedDelay();
   private boolean writing;
+  private long startedMs;
   private boolean scheduled;
 
   /** Hears how saving ended; {@code error} is null when everything up to the call is on disk. */
@@ -103,13 +104,14 @@ public final class NodesFile {
     }
   }
 
-  /** How long writing the file has lately taken. */
+  /** How long writing the file has lately taken. The write in progress counts with its age. */
   public long saveMs() {
-    return saveTime.ms();
+    long runningMs = writing ? env.clock().monotonicMs() - startedMs : 0;
+    return Math.max(saveTime.ms(), Math.min(runningMs, ObservedDelay.MAX_MS));
   }
 
   private void write() {
-    long startedMs = env.clock().monotonicMs();
+    startedMs = env.clock().monotonicMs();
     writing = true;
     scheduled = false;
     List<Outcome> served = List.copyOf(waiting);
