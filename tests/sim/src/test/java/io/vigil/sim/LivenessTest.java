@@ -51,6 +51,21 @@ final class LivenessTest {
   }
 
   @Test
+  void clusterReplicasTakeTurnsOnDisksThatHaveJustBecomeSlow() {
+    LivenessPlan plan =
+        new LivenessPlan(Topology.CLUSTER, true, 3, 5_000, Slow.ALL, 242, 0, Outage.CRASH);
+    assertThat(new LivenessWorld(255, plan, PlantedBug.NONE, false).run().violation()).isNull();
+  }
+
+  @Test
+  void aNewPrimaryOnASlowDiskRepliesToSentinelsThatReconnect() {
+    LivenessPlan plan =
+        new LivenessPlan(
+            Topology.SENTINEL, false, 3, 2_000, Slow.DATA_NODES, 358, 0, Outage.FREEZE);
+    assertThat(new LivenessWorld(426, plan, PlantedBug.NONE, false).run().violation()).isNull();
+  }
+
+  @Test
   void silentLinksAreRedialed() {
     assertFailsOnlyWith(
         PlantedBug.SILENT_LINK_NOT_REDIALLED,

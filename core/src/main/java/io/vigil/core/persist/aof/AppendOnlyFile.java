@@ -316,7 +316,10 @@ public final class AppendOnlyFile {
 
   /** Looks at what is scheduled, and at the length of the file; called ten times a second or so. */
   public void tick() {
-    writer.write(false);
+    // The iteration ends with beforeOutput, and must not block for a second fsync.
+    if (!syncsAlways()) {
+      writer.write(false);
+    }
     if (!persistence.mayStart()) {
       return;
     }
