@@ -127,7 +127,6 @@ final class Peers {
 
     private void replied(Reply reply) {
       repliedMs = node.nowMs();
-      node.timing.replied(repliedMs - askedMs, isVoteRequest());
       status = reply instanceof Reply.Bulk bulk ? Status.parse(bulk.text()) : null;
       unsupported =
           reply instanceof Reply.Failure error && error.text().startsWith("ERR Unrecognized");
@@ -139,7 +138,16 @@ final class Peers {
             .warning("The data node at " + address + " cannot be asked for its vote: " + lastError);
       }
       remember(reply);
+      recordRoundTrip();
       node.stepSoon();
+    }
+
+    /** A group's peer reports how slow it is, so a later reply was held up by an outage. */
+    private void recordRoundTrip() {
+      long afterMs = repliedMs - askedMs;
+      if (node.selfManager == null || afterMs <= patienceMs) {
+        node.timing.replied(afterMs, isVoteRequest());
+      }
     }
 
     private void remember(Reply reply) {

@@ -77,6 +77,7 @@ final class GroupSimulatorTest {
       delimiter = '|',
       textBlock =
           """
+          a partition delays a vote | 5 | FORMING | SYNC POWER_OFF_ALL ANY_SERVER 47, VOTE SPLIT RIGHT
           a newcomer's primary hands over | 3 | STRONG | SOON ADD_REPLICA LEFT, SYNCED PLANNED_FAILOVER LEFT
           a newcomer's primary steps down | 3 | STRONG | SOON CUT_FROM_PRIMARY LEFT, NEXT_EVENT ADD_REPLICA ACTOR, NEXT_EVENT LOSE_DISK RIGHT 47, NEXT_EVENT SPLIT RIGHT 894
           """)
