@@ -18,8 +18,8 @@ final class Nomination {
   private static final long NEVER = Long.MAX_VALUE;
 
   private record Rival(boolean complete, int priority, LogPosition position, String name) {
-    static Rival of(Status status, int priority) {
-      return new Rival(status.has(Status.COMPLETE), priority, status.position(), status.nodeId());
+    static Rival of(Status status, int priority, LogPosition position) {
+      return new Rival(status.has(Status.COMPLETE), priority, position, status.nodeId());
     }
   }
 
@@ -194,17 +194,26 @@ final class Nomination {
     if (voters == 0) {
       return turns;
     }
-    Rival self = Rival.of(own, group.priority());
+    Rival self = Rival.of(own, group.priority(), own.position());
     long better =
         group.roster.peers().stream()
             .filter(peer -> peer.isMember() && group.consensus().view().contains(peer.id()))
-            .filter(peer -> ORDER.compare(Rival.of(peer.status(), priority(peer)), self) < 0)
+            .filter(peer -> ORDER.compare(rival(peer, own), self) < 0)
             .filter(peer -> priority(peer) != 0)
             .map(Peer::id)
             .distinct()
             .count();
     // The successor in a hand-over has the first turn.
     return turns + (int) better + (group.watch.hasSteppedDown() ? 1 : 0);
+  }
+
+  /**
+   * A peer that has not replied since the primary was lost has probably come as far as this node.
+   */
+  private Rival rival(Peer peer, Status own) {
+    Status status = peer.status();
+    boolean outdated = peer.contact().askedMs() < group.watch.lostMs();
+    return Rival.of(status, priority(peer), outdated ? own.position() : status.position());
   }
 
   private static int priority(Peer peer) {
