@@ -283,6 +283,11 @@ public final class Consensus {
     return state instanceof Leader leader && leader.isServing();
   }
 
+  /** True if this node was elected so lately that its voters may still be on their way. */
+  public boolean isNewPrimary() {
+    return state instanceof Leader leader && leader.isNew();
+  }
+
   /** True if this node serves and its view can no longer be undone. */
   public boolean isViewFinal() {
     return isServing() && leadership().isViewCommitted();

@@ -406,7 +406,8 @@ public final class ReplicationCommands {
    */
   private void refuseIfNeededByGroup(String host, int port, boolean bySentinel) {
     Consensus consensus = node.consensus();
-    if (consensus.isServing()) {
+    // On a slow node, a Sentinel's order can be older than the election that it would undo.
+    if (consensus.isServing() || (bySentinel && consensus.isNewPrimary())) {
       throw new CommandError(
           "ERR REPLICAOF not allowed on the elected primary under vigil-consistency strong. Use"
               + " FAILOVER");

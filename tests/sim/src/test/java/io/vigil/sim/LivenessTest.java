@@ -90,6 +90,15 @@ final class LivenessTest {
     assertThat(new LivenessWorld(781, plan, PlantedBug.NONE, false).run().violation()).isNull();
   }
 
+  @Test
+  @Tag("slow")
+  void aLateOrderFromASentinelDoesNotUndoAnElection() {
+    LivenessPlan plan =
+        new LivenessPlan(
+            Topology.SENTINEL, true, 3, 5_000, Slow.DATA_NODES, 641, 430, Outage.EDITED_FILE);
+    assertThat(new LivenessWorld(1532, plan, PlantedBug.NONE, false).run().violation()).isNull();
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"SENTINEL", "CLUSTER"})
   void aCleanFailoverEndsSoonAfterTheTimeout(Topology topology) {
