@@ -57,12 +57,14 @@ final class LivenessTest {
     assertThat(new LivenessWorld(255, plan, PlantedBug.NONE, false).run().violation()).isNull();
   }
 
-  @Test
-  void aNewPrimaryOnASlowDiskRepliesToSentinelsThatReconnect() {
+  @ParameterizedTest
+  @CsvSource({"426, 2000, 358, FREEZE", "2705, 5000, 984, CRASH"})
+  void aNewPrimaryOnASlowDiskRepliesToPingsInTime(
+      long seed, long timeoutMs, long fsyncMs, Outage outage) {
     LivenessPlan plan =
         new LivenessPlan(
-            Topology.SENTINEL, false, 3, 2_000, Slow.DATA_NODES, 358, 0, Outage.FREEZE);
-    assertThat(new LivenessWorld(426, plan, PlantedBug.NONE, false).run().violation()).isNull();
+            Topology.SENTINEL, false, 3, timeoutMs, Slow.DATA_NODES, fsyncMs, 0, outage);
+    assertThat(new LivenessWorld(seed, plan, PlantedBug.NONE, false).run().violation()).isNull();
   }
 
   @Test

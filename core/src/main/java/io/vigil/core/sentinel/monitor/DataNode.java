@@ -33,6 +33,7 @@ public abstract sealed class DataNode extends Instance permits MonitoredPrimary,
 
   private LeaseRenewal lease;
   private long lastInfoSentMs = Long.MIN_VALUE / 2;
+  private boolean awaitsInfo;
   boolean reportedPrimary;
   long roleReportedSinceMs;
 
@@ -154,11 +155,13 @@ public abstract sealed class DataNode extends Instance permits MonitoredPrimary,
         || (unnamed && connectedForMs() < STARTING_MS)) {
       periodMs = Math.min(periodMs, report.knowsPositions() ? STARTING_INFO_PERIOD_MS : 1000);
     }
-    // An unanswered INFO is not repeated faster than the period, answered or not.
     long dueMs =
         Math.max(infoRefreshMs == 0 ? nowMs : infoRefreshMs + periodMs, lastInfoSentMs + periodMs);
     if (nowMs >= dueMs && link.canSend()) {
-      requestInfo();
+      // On a slow node, INFO requests would pile up in front of the next PING.
+      if (!awaitsInfo) {
+        requestInfo();
+      }
       dueMs = nowMs + periodMs;
     }
     deadline.at(dueMs);
@@ -167,6 +170,7 @@ public abstract sealed class DataNode extends Instance permits MonitoredPrimary,
   /** The next INFO is due at once. */
   final void forgetInfoRequests() {
     lastInfoSentMs = Long.MIN_VALUE / 2;
+    awaitsInfo = false;
   }
 
   /** Asks for INFO now. */
@@ -178,8 +182,10 @@ public abstract sealed class DataNode extends Instance permits MonitoredPrimary,
   public final void requestInfo(Runnable arrived) {
     if (link.canSend()) {
       lastInfoSentMs = sentinel.nowMs();
+      awaitsInfo = true;
       link.send(
           reply -> {
+            awaitsInfo = false;
             arrived.run();
             receivedInfo(reply);
           },
