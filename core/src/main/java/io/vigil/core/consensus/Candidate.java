@@ -377,8 +377,9 @@ final class Candidate implements State {
         votes.putIfAbsent(
             status.id(), new Vote(status, peer.repliedMs + ReadLease.waitFor(status.leaseMs())));
       } else {
-        lost |=
-            status.promised() > epoch || (status.promised() == epoch && status.has(Status.BUSY));
+        // Only a first view needs every vote. Otherwise a majority can still outvote a rival.
+        boolean taken = status.promised() == epoch && status.has(Status.BUSY);
+        lost |= status.promised() > epoch || (taken && proposal != null);
       }
     }
     if (lost) {

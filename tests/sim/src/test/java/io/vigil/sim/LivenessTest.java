@@ -68,6 +68,13 @@ final class LivenessTest {
   }
 
   @Test
+  void aCandidateKeepsItsMajorityDespiteARivalInTheSameEpoch() {
+    LivenessPlan plan =
+        new LivenessPlan(Topology.CLUSTER, true, 5, 5_000, Slow.ALL, 634, 0, Outage.EDITED_FILE);
+    assertThat(new LivenessWorld(1894, plan, PlantedBug.NONE, false).run().violation()).isNull();
+  }
+
+  @Test
   void silentLinksAreRedialed() {
     assertFailsOnlyWith(
         PlantedBug.SILENT_LINK_NOT_REDIALLED,
