@@ -1,11 +1,11 @@
 package io.vigil.cli;
 
-import io.vigil.cli.client.Address;
-import io.vigil.cli.client.RedisConnection;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.resp.Reply;
 import io.vigil.transport.TlsClient;
+import io.vigil.transport.client.Address;
+import io.vigil.transport.client.RedisConnection;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

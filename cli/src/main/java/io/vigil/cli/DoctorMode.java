@@ -1,8 +1,8 @@
 package io.vigil.cli;
 
-import io.vigil.cli.doctor.Access;
-import io.vigil.cli.doctor.Doctor;
-import io.vigil.cli.doctor.Report;
+import io.vigil.server.doctor.Access;
+import io.vigil.server.doctor.Doctor;
+import io.vigil.server.doctor.Report;
 import io.vigil.transport.TlsClient;
 import java.io.IOException;
 import java.io.OutputStream;

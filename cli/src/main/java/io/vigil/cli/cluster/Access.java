@@ -1,7 +1,7 @@
 package io.vigil.cli.cluster;
 
-import io.vigil.cli.client.Address;
-import io.vigil.cli.client.RedisConnection;
+import io.vigil.transport.client.Address;
+import io.vigil.transport.client.RedisConnection;
 import java.io.IOException;
 
 /**

@@ -1,7 +1,7 @@
 package io.vigil.cli.join;
 
-import io.vigil.cli.client.Address.Tcp;
 import io.vigil.core.cluster.NewCluster;
+import io.vigil.transport.client.Address.Tcp;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;

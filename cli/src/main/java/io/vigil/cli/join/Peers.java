@@ -1,12 +1,12 @@
 package io.vigil.cli.join;
 
-import io.vigil.cli.client.Address.Tcp;
-import io.vigil.cli.client.RedisConnection;
 import io.vigil.core.config.Settings;
 import io.vigil.core.config.TextDirective;
 import io.vigil.core.env.TlsOptions.KeyPair;
 import io.vigil.core.resp.Reply;
 import io.vigil.transport.TlsClient;
+import io.vigil.transport.client.Address.Tcp;
+import io.vigil.transport.client.RedisConnection;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 

@@ -1,7 +1,7 @@
 package io.vigil.cli.up;
 
-import io.vigil.cli.client.RedisConnection;
 import io.vigil.core.resp.Reply;
+import io.vigil.transport.client.RedisConnection;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

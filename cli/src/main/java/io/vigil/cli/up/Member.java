@@ -1,6 +1,6 @@
 package io.vigil.cli.up;
 
-import io.vigil.cli.client.Address;
+import io.vigil.transport.client.Address;
 import java.nio.file.Path;
 
 /**

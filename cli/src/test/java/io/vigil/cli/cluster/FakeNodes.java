@@ -1,9 +1,9 @@
 package io.vigil.cli.cluster;
 
-import io.vigil.cli.client.Address;
-import io.vigil.cli.client.RedisConnection;
-import io.vigil.cli.client.ReplyStream;
 import io.vigil.core.resp.Reply;
+import io.vigil.transport.client.Address;
+import io.vigil.transport.client.RedisConnection;
+import io.vigil.transport.client.ReplyStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

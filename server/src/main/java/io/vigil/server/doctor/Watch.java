@@ -1,8 +1,8 @@
-package io.vigil.cli.doctor;
+package io.vigil.server.doctor;
 
-import io.vigil.cli.client.RedisConnection;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.resp.Reply;
+import io.vigil.transport.client.RedisConnection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

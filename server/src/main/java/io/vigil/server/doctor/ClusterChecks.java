@@ -1,4 +1,4 @@
-package io.vigil.cli.doctor;
+package io.vigil.server.doctor;
 
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.SlotRanges;

@@ -1,4 +1,4 @@
-package io.vigil.cli.client;
+package io.vigil.transport.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,9 +1,9 @@
-package io.vigil.cli.doctor;
+package io.vigil.server.doctor;
 
-import io.vigil.cli.client.Address;
-import io.vigil.cli.client.RedisConnection;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.resp.Reply;
+import io.vigil.transport.client.Address;
+import io.vigil.transport.client.RedisConnection;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

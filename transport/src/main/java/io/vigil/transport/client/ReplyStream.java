@@ -1,4 +1,4 @@
-package io.vigil.cli.client;
+package io.vigil.transport.client;
 
 import io.vigil.core.resp.Reply;
 import io.vigil.core.resp.ReplyReader;

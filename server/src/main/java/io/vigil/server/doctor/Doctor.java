@@ -1,6 +1,6 @@
-package io.vigil.cli.doctor;
+package io.vigil.server.doctor;
 
-import io.vigil.cli.client.Address;
+import io.vigil.transport.client.Address;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.LinkedHashSet;

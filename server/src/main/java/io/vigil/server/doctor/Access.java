@@ -1,9 +1,9 @@
-package io.vigil.cli.doctor;
+package io.vigil.server.doctor;
 
-import io.vigil.cli.client.Address;
-import io.vigil.cli.client.RedisConnection;
 import io.vigil.core.resp.Reply;
 import io.vigil.transport.TlsClient;
+import io.vigil.transport.client.Address;
+import io.vigil.transport.client.RedisConnection;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,6 +1,6 @@
-package io.vigil.cli.doctor;
+package io.vigil.server.doctor;
 
-import io.vigil.cli.client.Address;
+import io.vigil.transport.client.Address;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.vigil.cli.doctor;
+package io.vigil.server.doctor;
 
 import io.vigil.core.observe.InfoFields;
 import java.util.List;

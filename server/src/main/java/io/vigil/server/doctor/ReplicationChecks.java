@@ -1,4 +1,4 @@
-package io.vigil.cli.doctor;
+package io.vigil.server.doctor;
 
 import java.util.List;
 import java.util.Locale;

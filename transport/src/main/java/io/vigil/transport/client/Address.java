@@ -1,4 +1,4 @@
-package io.vigil.cli.client;
+package io.vigil.transport.client;
 
 /** Where a server listens. */
 public sealed interface Address {
