@@ -355,6 +355,12 @@ public final class Consensus {
         : new LogPosition(view.epoch(), log.offset());
   }
 
+  /** This node's voter id. */
+  String id() {
+    identify();
+    return voter.id();
+  }
+
   Status status() {
     return statusFor("");
   }
@@ -364,19 +370,19 @@ public final class Consensus {
     LogPosition held = position();
     boolean granted = ballot.isFor(asker);
     boolean lostView = view.group().isEmpty() && !voter.group().isEmpty();
-    String flags =
-        flag(Status.STRONG, strong)
-            + flag(Status.ACTIVE, view.isActive())
-            + flag(Status.FORMED, view.isFormed() || lostView)
-            + flag(Status.COMPLETE, log.isIntact() && !voter.floor().isAfter(held))
-            + flag(Status.LEADING, state instanceof Leader)
-            + flag(Status.RESIGNED, hasResigned(held.max(voter.floor()).epoch()))
-            + flag(Status.NEW, knowsNewWinner())
-            + flag(Status.REQUESTING, state instanceof Candidate each && each.isRequesting())
-            + flag(Status.BUSY, !granted && (ballot.isPending() || isElecting()))
-            + flag(Status.WITHHOLDS, selfManager != null && selfManager.withholdsVote())
-            + flag(Status.SERVING, selfManager != null && isServing())
-            + flag(Status.GRANTED, granted);
+    StringBuilder flags = new StringBuilder();
+    flag(flags, Status.STRONG, strong);
+    flag(flags, Status.ACTIVE, view.isActive());
+    flag(flags, Status.FORMED, view.isFormed() || lostView);
+    flag(flags, Status.COMPLETE, log.isIntact() && !voter.floor().isAfter(held));
+    flag(flags, Status.LEADING, state instanceof Leader);
+    flag(flags, Status.RESIGNED, hasResigned(held.max(voter.floor()).epoch()));
+    flag(flags, Status.NEW, knowsNewWinner());
+    flag(flags, Status.REQUESTING, state instanceof Candidate each && each.isRequesting());
+    flag(flags, Status.BUSY, !granted && (ballot.isPending() || isElecting()));
+    flag(flags, Status.WITHHOLDS, selfManager != null && selfManager.withholdsVote());
+    flag(flags, Status.SERVING, selfManager != null && isServing());
+    flag(flags, Status.GRANTED, granted);
     long promised = Math.max(voter.promised(), view.isActive() ? view.epoch() : 0);
     return new Status(
         voter.id(),
@@ -386,7 +392,7 @@ public final class Consensus {
         promised,
         held.max(voter.floor()),
         handshakes.leaseMs(),
-        flags);
+        flags.toString());
   }
 
   private boolean hasResigned(long epoch) {
@@ -413,8 +419,10 @@ public final class Consensus {
     }
   }
 
-  private static String flag(char letter, boolean set) {
-    return set ? String.valueOf(letter) : "";
+  private static void flag(StringBuilder flags, char letter, boolean set) {
+    if (set) {
+      flags.append(letter);
+    }
   }
 
   View.Voter asVoter() {

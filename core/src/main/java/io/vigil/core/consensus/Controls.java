@@ -19,6 +19,11 @@ public final class Controls {
     return node.isRunning();
   }
 
+  /** This node's voter id. */
+  public String id() {
+    return node.id();
+  }
+
   public Status status() {
     return node.status();
   }
@@ -36,6 +41,14 @@ public final class Controls {
     return node.view().isActive()
         && !node.peers.anyRefuses()
         && !node.view().hasMajority(node::replies);
+  }
+
+  /** True if all nodes reply, and remember a group of which none has a view any more. */
+  public boolean hasLostEveryCopy() {
+    return !node.view().isActive()
+        && node.lacksMajority()
+        && node.peers.silent().isEmpty()
+        && !node.peers.any(peer -> peer.has(Status.ACTIVE));
   }
 
   /** Names the voters that are not {@code present}. */

@@ -6,6 +6,7 @@ import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
 import io.vigil.core.resp.Reply;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -235,8 +236,13 @@ final class Peers {
     // A little less than the heartbeat, whose timer would otherwise often come just too early.
     long everyMs = node.selfManager == null ? periodMs : node.selfManager.heartbeatMs() * 3 / 4;
     Set<Address> addresses = node.peerAddresses();
-    peers.values().stream().filter(peer -> !addresses.contains(peer.address)).forEach(Peer::close);
-    peers.keySet().retainAll(addresses);
+    for (Iterator<Peer> each = peers.values().iterator(); each.hasNext(); ) {
+      Peer peer = each.next();
+      if (!addresses.contains(peer.address)) {
+        peer.close();
+        each.remove();
+      }
+    }
     Status own = node.status();
     for (Address address : addresses) {
       Peer peer = peers.computeIfAbsent(address, Peer::new);
@@ -269,18 +275,19 @@ final class Peers {
 
   List<Contact> contacts() {
     Status own = node.status();
-    return peers.values().stream()
-        .map(
-            peer ->
-                new Contact(
-                    peer.address,
-                    peer.lastStatus,
-                    peer.statusAskedMs,
-                    peer.heardMs,
-                    peer.gone,
-                    peer.hasReplied() && isMember(peer, own),
-                    peer.failure))
-        .toList();
+    List<Contact> contacts = new ArrayList<>();
+    for (Peer peer : peers.values()) {
+      contacts.add(
+          new Contact(
+              peer.address,
+              peer.lastStatus,
+              peer.statusAskedMs,
+              peer.heardMs,
+              peer.gone,
+              peer.hasReplied() && isMember(peer, own),
+              peer.failure));
+    }
+    return contacts;
   }
 
   private static boolean isMember(Peer peer, Status own) {

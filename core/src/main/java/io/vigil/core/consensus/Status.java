@@ -1,7 +1,6 @@
 package io.vigil.core.consensus;
 
 import io.vigil.core.propagation.Position;
-import java.util.Arrays;
 
 /**
  * What a data node says about itself in an election and in the replication handshake.
@@ -81,19 +80,20 @@ public record Status(
     if (fields.length < FIELDS || !Position.isId(fields[0])) {
       return null;
     }
-    long[] numbers = Arrays.stream(fields, 4, 8).mapToLong(Position::number).toArray();
-    if (Arrays.stream(numbers).anyMatch(number -> number < 0)) {
+    long promised = Position.number(fields[4]);
+    LogPosition position = new LogPosition(Position.number(fields[5]), Position.number(fields[6]));
+    long leaseMs = Position.number(fields[7]);
+    if (promised < 0 || position.epoch() < 0 || position.offset() < 0 || leaseMs < 0) {
       return null;
     }
-    LogPosition position = new LogPosition(numbers[1], numbers[2]);
     return new Status(
         fields[0],
         fields[1],
         fields[2],
         fields[3],
-        numbers[0],
+        promised,
         position,
-        numbers[3],
+        leaseMs,
         fields[8],
         fields.length > FIELDS ? fields[FIELDS] : "");
   }

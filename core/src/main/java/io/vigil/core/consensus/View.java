@@ -4,6 +4,7 @@ import io.vigil.core.propagation.Position;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,9 +43,11 @@ public record View(
    * @param name its address, or in a cluster its node id; only a hint
    */
   public record Voter(String id, String name) {
+    private static final Pattern UNSAFE = Pattern.compile("[^A-Za-z0-9.:%_-]");
+
     /** Announced host names are arbitrary text, which must not break the encoding. */
     static Voter of(String id, String name) {
-      return new Voter(id, name.replaceAll("[^A-Za-z0-9.:%_-]", "_"));
+      return new Voter(id, UNSAFE.matcher(name).replaceAll("_"));
     }
 
     private String encode() {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.StringJoiner;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -68,7 +69,7 @@ final class Founding {
 
   void askedBy(Status sender) {
     if (sender.has(Status.ACTIVE) && sender.has(Status.FORMED)) {
-      seeker = sender.nodeId().replaceAll("[^ -~]", "?");
+      seeker = sender.nodeId();
       soughtMs = group.nowMs();
     }
   }
@@ -217,7 +218,7 @@ final class Founding {
       return "waiting for the primary of the existing group, whose data this node lacks";
     }
     if (group.nowMs() - soughtMs < SOUGHT_MS) {
-      return seeker
+      return seeker.replaceAll("[^ -~]", "?")
           + " expects this node in an existing group. Add it to vigil-group to rejoin, or"
           + " stop it to start afresh";
     }
@@ -263,10 +264,13 @@ final class Founding {
   }
 
   private String names(Predicate<Peer> which) {
-    return group.roster.peers().stream()
-        .filter(which)
-        .map(peer -> peer.address().toString())
-        .collect(Collectors.joining(" and "));
+    StringJoiner names = new StringJoiner(" and ");
+    for (Peer peer : group.roster.peers()) {
+      if (which.test(peer)) {
+        names.add(peer.address().toString());
+      }
+    }
+    return names.toString();
   }
 
   private static String describe(List<Peer> silent) {

@@ -153,6 +153,10 @@ final class GroupManager implements SelfManager {
       line +=
           " If the missing nodes are gone for good, run CONSISTENCY ACCEPT-LOSS on the node with"
               + " the newest data.";
+    } else if (nowMs - waitingSinceMs >= ADVISE_AFTER_MS && group.controls().hasLostEveryCopy()) {
+      line +=
+          " No listed node has them. Restore a backup, or run CONSISTENCY ACCEPT-LOSS here to go on"
+              + " without them.";
     }
     if (!line.equals(logged) || nowMs - loggedMs >= LOG_AGAIN_MS) {
       logged = line;
@@ -188,12 +192,12 @@ final class GroupManager implements SelfManager {
 
   @Override
   public long patienceMs(Status peer) {
-    return group.roster.patienceMs(Heartbeat.of(peer));
+    return group.roster.patienceMs(group.roster.heartbeatOf(peer));
   }
 
   @Override
   public boolean accepts(Status peer) {
-    Heartbeat said = Heartbeat.of(peer);
+    Heartbeat said = group.roster.heartbeatOf(peer);
     return said != null && group.founding.mayJoin(peer, said);
   }
 
@@ -256,7 +260,7 @@ final class GroupManager implements SelfManager {
 
   @Override
   public String ownName() {
-    return group.self() == null ? "" : group.self().toString();
+    return group.roster.selfName();
   }
 
   /** The listed address, so that the view keeps a DNS name rather than what it resolves to. */

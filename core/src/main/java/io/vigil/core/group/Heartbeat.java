@@ -26,6 +26,7 @@ record Heartbeat(
     Data data,
     Address outsidePrimary) {
   private static final int FIELDS = 9;
+  private static final String NO_DATA = "-";
 
   /**
    * Data that belong to no group yet.
@@ -48,7 +49,7 @@ record Heartbeat(
     long priority = Position.number(fields[1]);
     long offset = Position.number(fields[2]);
     long diskMs = Position.number(fields[3]);
-    long epoch = Position.number(fields[6]);
+    long epoch = fields[6].equals(NO_DATA) ? -1 : Position.number(fields[6]);
     if (priority < 0 || priority > Integer.MAX_VALUE || offset < 0 || diskMs < 0) {
       return null;
     }
@@ -71,7 +72,7 @@ record Heartbeat(
         priority + ";" + offset + ";" + diskMs,
         listDigest,
         primary == null ? "" : primary.toString(),
-        data == null ? "-;" : data.epoch() + ";" + String.join("/", data.histories()),
+        data == null ? NO_DATA + ";" : data.epoch() + ";" + String.join("/", data.histories()),
         outsidePrimary == null ? "" : outsidePrimary.toString());
   }
 }

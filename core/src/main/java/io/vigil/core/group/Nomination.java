@@ -87,21 +87,20 @@ final class Nomination {
   }
 
   private boolean replies(String id) {
-    return id.equals(group.controls().status().id())
-        || group.roster.peers().stream().anyMatch(peer -> peer.isMember() && peer.id().equals(id));
+    return id.equals(group.controls().id())
+        || group.roster.any(peer -> peer.isMember() && peer.id().equals(id));
   }
 
   /** A reply that was requested before this node lost its primary, or voted, may be outdated. */
   private boolean wouldVote(String id) {
     long sinceMs = Math.max(group.watch.lostMs(), group.controls().votedMs());
-    return id.equals(group.controls().status().id())
-        || group.roster.peers().stream()
-            .anyMatch(
-                peer ->
-                    peer.isMember()
-                        && peer.id().equals(id)
-                        && !peer.status().has(Status.WITHHOLDS)
-                        && peer.contact().askedMs() >= sinceMs);
+    return id.equals(group.controls().id())
+        || group.roster.any(
+            peer ->
+                peer.isMember()
+                    && peer.id().equals(id)
+                    && !peer.status().has(Status.WITHHOLDS)
+                    && peer.contact().askedMs() >= sinceMs);
   }
 
   void step() {
@@ -137,8 +136,7 @@ final class Nomination {
   /** A node whose turn came earlier may be blocked in saving its own vote. */
   private boolean anyFellSilent() {
     long sinceMs = dueMs - group.manager.heartbeatMs();
-    return group.roster.peers().stream()
-        .anyMatch(peer -> peer.isMember() && peer.contact().askedMs() < sinceMs);
+    return group.roster.any(peer -> peer.isMember() && peer.contact().askedMs() < sinceMs);
   }
 
   private void reportElection(Status own) {
@@ -163,12 +161,11 @@ final class Nomination {
   /** The voters may have changed so much that this node's view has no majority left. */
   private boolean hasOutdatedView(Status own) {
     return own.has(Status.ACTIVE)
-        && group.roster.peers().stream()
-            .anyMatch(
-                peer ->
-                    peer.isMember()
-                        && !peer.status().has(Status.WITHHOLDS)
-                        && peer.status().isAheadOf(own));
+        && group.roster.any(
+            peer ->
+                peer.isMember()
+                    && !peer.status().has(Status.WITHHOLDS)
+                    && peer.status().isAheadOf(own));
   }
 
   /** True while another node's election may still succeed. */

@@ -144,7 +144,7 @@ public final class PlannedFailover {
     if (relay != null && nowMs - relay.startedMs > RELAY_TIMEOUT_MS) {
       relay.end("no reply");
     }
-    Member self = group.members().stream().filter(Member::isSelf).findFirst().orElse(null);
+    Member self = group.roster.selfMember();
     if (self != null) {
       logRemoval(isRemoved(self));
     }
@@ -173,9 +173,11 @@ public final class PlannedFailover {
     Address primary = group.primary();
     if (primary != null) {
       boolean spread =
-          group.roster.peers().stream()
-              .filter(peer -> peer.isMember() && peer.isReachable())
-              .allMatch(peer -> primary.equals(peer.heartbeat().primary()));
+          !group.roster.any(
+              peer ->
+                  peer.isMember()
+                      && peer.isReachable()
+                      && !primary.equals(peer.heartbeat().primary()));
       handOver.releaseClientsWithin(spread ? 0 : SPREAD_MS);
     }
   }

@@ -194,8 +194,8 @@ final class PrimaryWatch {
   }
 
   private boolean isHeard(String id) {
-    return id.equals(group.controls().status().id())
-        || group.roster.peers().stream().anyMatch(peer -> peer.id().equals(id) && peer.leftMs() > 0)
+    return id.equals(group.controls().id())
+        || group.roster.any(peer -> peer.id().equals(id) && peer.leftMs() > 0)
         || group.consensus().leadership().silentMs(id) < group.timeoutMs();
   }
 }

@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Who is in the group: which address is this node's own, and which of the others are alive. */
 final class Roster {
@@ -30,6 +31,10 @@ final class Roster {
   private Address found;
 
   private Address self;
+  private String selfName = "";
+
+  private Status lastParsed;
+  private Heartbeat lastHeartbeat;
 
   Roster(Group group) {
     this.group = group;
@@ -38,6 +43,16 @@ final class Roster {
   /** Null until this node has found itself in the list or in its view. */
   Address self() {
     return self;
+  }
+
+  /** {@link #self} as text, or empty. */
+  String selfName() {
+    return selfName;
+  }
+
+  /** This node's entry of {@link #members}; null while {@link #self} is. */
+  Member selfMember() {
+    return self == null ? null : member(self, group.consensus().view());
   }
 
   List<Peer> peers() {
@@ -77,12 +92,27 @@ final class Roster {
     }
   }
 
+  /** Parses each reply once, although every step looks at it. */
+  @SuppressWarnings("ReferenceEquality")
+  Heartbeat heartbeatOf(Status status) {
+    for (Peer peer : peers) {
+      if (peer.status() == status) {
+        return peer.heartbeat();
+      }
+    }
+    if (status != lastParsed) {
+      lastParsed = status;
+      lastHeartbeat = Heartbeat.of(status);
+    }
+    return lastHeartbeat;
+  }
+
   void refresh() {
     long nowMs = group.nowMs();
     List<Peer> next = new ArrayList<>();
     for (Contact contact : group.controls().contacts()) {
       Status status = contact.status();
-      Heartbeat heartbeat = status == null ? null : Heartbeat.of(status);
+      Heartbeat heartbeat = status == null ? null : heartbeatOf(status);
       boolean isSelf = heartbeat != null && heartbeat.runId().equals(group.runId);
       if (isSelf && found == null && group.settings.vigilGroup.get().contains(contact.address())) {
         found = contact.address();
@@ -97,21 +127,31 @@ final class Roster {
       }
     }
     peers = next;
-    askedMs.keySet().removeIf(id -> peers.stream().noneMatch(peer -> peer.id().equals(id)));
+    askedMs.keySet().removeIf(id -> !any(peer -> peer.id().equals(id)));
     identify();
+  }
+
+  boolean any(Predicate<Peer> which) {
+    for (Peer peer : peers) {
+      if (which.test(peer)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void identify() {
     Address known = found == null && self == null ? nameInView() : found;
     if (known != null && !known.equals(self)) {
       self = known;
+      selfName = known.toString();
       group.log().notice("This node is " + self + " in the group " + group.name() + ".");
       group.controls().renamed();
     }
   }
 
   private Address nameInView() {
-    String id = group.controls().status().id();
+    String id = group.controls().id();
     for (View.Voter voter : group.consensus().view().voters()) {
       if (voter.id().equals(id)) {
         return Address.parse(voter.name());
@@ -121,7 +161,7 @@ final class Roster {
   }
 
   void reportChanges() {
-    down.removeIf(address -> peers.stream().noneMatch(peer -> peer.address().equals(address)));
+    down.removeIf(address -> !any(peer -> peer.address().equals(address)));
     for (Peer peer : peers) {
       if (peer.heartbeat() == null || peer.address().equals(self)) {
         continue;
@@ -170,7 +210,7 @@ final class Roster {
   private Member member(Address address, View view) {
     boolean isPrimary = address.equals(group.primary());
     if (address.equals(self)) {
-      String id = group.controls().status().id();
+      String id = group.controls().id();
       return new Member(
           address,
           id,

@@ -99,7 +99,11 @@ public record Position(
 
   /** True for 40 hexadecimal digits. */
   public static boolean isId(String text) {
-    return text.length() == ID_LENGTH && text.chars().allMatch(c -> Character.digit(c, 16) >= 0);
+    boolean valid = text.length() == ID_LENGTH;
+    for (int i = 0; valid && i < ID_LENGTH; i++) {
+      valid = Character.digit(text.charAt(i), 16) >= 0;
+    }
+    return valid;
   }
 
   public String encode() {
