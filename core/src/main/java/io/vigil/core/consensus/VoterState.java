@@ -49,6 +49,9 @@ final class VoterState {
   private String savedGroup = "";
   private LogPosition savedFloor = LogPosition.START;
 
+  /** The last run knew its group, but had acknowledged nothing in it. */
+  private boolean awaitedFirstSync;
+
   /** A failed write may or may not have replaced the file. */
   private boolean uncertain;
 
@@ -102,7 +105,9 @@ final class VoterState {
       return;
     }
     boolean complete =
-        savedGroup.isEmpty() || (savedGroup.equals(group) && !savedFloor.isAfter(loaded));
+        savedGroup.isEmpty()
+            || (savedGroup.equals(group) && !savedFloor.isAfter(loaded))
+            || (group.isEmpty() && awaitedFirstSync);
     boolean kept = savedMode == Mode.STOPPED || (isDurable() && storage.isAppendOnly());
     if ((kept && complete && !restored) || env.hasBug(PlantedBug.STRONG_LOST_STATE_IGNORED)) {
       id = savedId;
@@ -139,6 +144,7 @@ final class VoterState {
         && !savedGroup.isEmpty()
         && !env.hasBug(PlantedBug.STRONG_SHORT_LOG_IGNORED)) {
       savedFloor = savedFloor.max(mark.read(savedId, savedGroup));
+      awaitedFirstSync = savedFloor.equals(LogPosition.START);
     }
     return epoch;
   }
@@ -232,7 +238,10 @@ final class VoterState {
    * @param current the position of the data, or null to leave a volatile node volatile
    */
   boolean update(LogPosition current) {
-    boolean identified = !uncertain && isSaved() && (!isDurable() || mark.isOpen());
+    // The mark is not fsynced, so it cannot be the only trace of the first acknowledgement.
+    boolean first =
+        current != null && savedFloor.equals(LogPosition.START) && current.isAfter(savedFloor);
+    boolean identified = !uncertain && isSaved() && (!isDurable() || (mark.isOpen() && !first));
     boolean wantsDurable = storage.fsyncsAlways();
     if (identified && savedMode == (wantsDurable ? Mode.DURABLE : Mode.VOLATILE)) {
       return true;

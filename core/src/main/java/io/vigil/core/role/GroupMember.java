@@ -160,7 +160,7 @@ public final class GroupMember {
     Lineage lineage = node.lineage;
     Position theirs =
         replica.position() == null ? ofStockReplica(id, nextOffset) : replica.position();
-    if (isStranger(theirs)) {
+    if (isStranger(theirs) && !isEmptyFounder(theirs)) {
       throw refusal(RefusedSync.OTHER_GROUP, "this node holds the data of another group");
     }
     Handshakes handshakes = node.consensus().handshakes();
@@ -202,6 +202,13 @@ public final class GroupMember {
     if (node.restart.isBehind()) {
       throw new CommandError("NOMASTERLINK Can't SYNC while a replica has newer data");
     }
+  }
+
+  /** A node may have copied a founder whose attempt failed, and with it nothing but an id. */
+  private boolean isEmptyFounder(Position theirs) {
+    return theirs.has(Position.EMPTY)
+        && node.consensus().isSelfManaged()
+        && node.consensus().leadership() != null;
   }
 
   private boolean isStranger(Position theirs) {

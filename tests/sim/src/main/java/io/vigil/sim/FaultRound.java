@@ -223,14 +223,6 @@ final class FaultRound {
     return true;
   }
 
-  /**
-   * A founder may hold the only view. If it loses that but remembers its group, it cannot know that
-   * nothing was served, and rightly waits for CONSISTENCY ACCEPT-LOSS.
-   */
-  private boolean tryDamage(SimMachine machine) {
-    return hasFormed && tryLose(machine);
-  }
-
   private boolean crash(Fault fault, SimMachine machine, long durationMs) {
     boolean durable = deployment.plan.isDurable() || deployment.sentinels().contains(machine);
     if ((fault == Fault.LOSE_DISK || !durable) && !tryLose(machine)) {
@@ -269,7 +261,7 @@ final class FaultRound {
   /** A log that loses its last second right after a power cut is the one undetectable case. */
   private boolean damage(DiskDamage damage, SimMachine machine, long durationMs) {
     boolean undetectable = machine.hasLostPower() && damage.canShortenLog();
-    if (deployment.shardOf(machine) == null || undetectable || !tryDamage(machine)) {
+    if (deployment.shardOf(machine) == null || undetectable || !tryLose(machine)) {
       return false;
     }
     scenario.print(machine.id(), "-- " + damage);
@@ -278,7 +270,7 @@ final class FaultRound {
   }
 
   private boolean breakDisk(Fault fault, SimMachine machine, long durationMs) {
-    if (deployment.shardOf(machine) == null || !tryDamage(machine)) {
+    if (deployment.shardOf(machine) == null || !tryLose(machine)) {
       return false;
     }
     failingDisks.add(machine);

@@ -84,7 +84,7 @@ final class GroupOutages {
       Violation.check(
           !StrongDeployment.consensus(node).isServing(), node + " serves without a majority");
     }
-    survivors.getFirst().require("CONSISTENCY", "ACCEPT-LOSS");
+    group.primary(survivors).require("CONSISTENCY", "ACCEPT-LOSS");
   }
 
   private void flap(SimMachine replica) {

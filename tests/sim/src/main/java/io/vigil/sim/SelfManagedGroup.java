@@ -21,14 +21,17 @@ final class SelfManagedGroup extends StrongDeployment {
   private final List<String> removedVoters = new ArrayList<>();
   private final List<String> vacatedAddresses = new ArrayList<>();
   private final boolean usesNames;
+  private final SingleGroupCheck formation;
   private boolean needsRemoval;
+  private boolean acceptedLoss;
 
   /** Starts the group, or for {@link StrongPlan.Mode#SWITCHED_ON} the server that becomes one. */
   SelfManagedGroup(Scenario scenario, StrongPlan plan, boolean needsNames) {
     super(scenario, plan);
     usesNames = needsNames || rng.nextInt(2) == 0;
     shards.add(nodes);
-    SingleGroupCheck.watch(scenario);
+    formation = SingleGroupCheck.watch(scenario);
+    scenario.onLog(this::followAdvice);
     for (int i = 0; i < plan.size(); i++) {
       newHost();
     }
@@ -37,6 +40,21 @@ final class SelfManagedGroup extends StrongDeployment {
     } else {
       String id = any(List.copyOf(hosts.keySet()));
       nodes.add(scenario.server(id, "databases 1", plan.storage().config));
+    }
+  }
+
+  /**
+   * A founder may hold the only view. If damage takes that but leaves its memory of the group, it
+   * cannot know that nothing was served, and rightly waits for the operator. In every other case
+   * the group must recover by itself.
+   */
+  private void followAdvice(SimMachine node, String line) {
+    if (!acceptedLoss
+        && !formation.hasFormed()
+        && line.contains("run CONSISTENCY ACCEPT-LOSS")
+        && nodes.stream().allMatch(each -> each.isAlive() && !consensus(each).view().isActive())) {
+      acceptedLoss = true;
+      send(node, "CONSISTENCY", "ACCEPT-LOSS");
     }
   }
 

@@ -19,8 +19,14 @@ final class SingleGroupCheck {
     this.scenario = scenario;
   }
 
-  static void watch(Scenario scenario) {
-    scenario.onLog(new SingleGroupCheck(scenario)::logged);
+  static SingleGroupCheck watch(Scenario scenario) {
+    SingleGroupCheck check = new SingleGroupCheck(scenario);
+    scenario.onLog(check::logged);
+    return check;
+  }
+
+  boolean hasFormed() {
+    return formed != null;
   }
 
   private void logged(SimMachine machine, String line) {

@@ -47,6 +47,62 @@ class GroupFormationTest {
     }
   }
 
+  private void startAll() {
+    for (int i = 0; i < 3; i++) {
+      group.add(LINE);
+    }
+  }
+
+  @Test
+  void aFounderThatLosesTheOnlyViewSaysWhatToDo() {
+    startAll();
+    scenario.awaitLog("Elected primary", 1_000);
+    SimMachine founder = group.node(0);
+    scenario.partition(List.of(founder), group.nodes(), 300);
+    scenario.run(200);
+    founder.kill().disk().paths().stream()
+        .filter(path -> path.contains("appendonly"))
+        .forEach(founder.disk()::delete);
+    founder.start();
+    assertNoPrimaryFor(12_000);
+    assertThat(linesWith(founder, "No listed node has them")).hasSize(1);
+    founder.require("CONSISTENCY", "ACCEPT-LOSS");
+    group.awaitWhole();
+  }
+
+  @Test
+  void aNodeThatRestartsBeforeItsFirstSyncIsOnDiskKeepsItsVote() {
+    startAll();
+    SimMachine late = group.node(1);
+    scenario.awaitLog("Elected primary", 1_000);
+    late.slowDisk(150);
+    scenario.await("a view", 2_000, () -> OneLineGroup.consensus(late).view().version() > 0);
+    group.node(0).kill().wipe().start();
+    scenario.await("a vote", 1_000, () -> !linesWith(late, "epoch 2").isEmpty());
+    late.kill().start();
+    assertThat(linesWith(late, "may have lost")).isEmpty();
+    group.awaitWhole();
+  }
+
+  @Test
+  void aNodeThatCopiedAFailedFounderJoinsTheNextAttempt() {
+    startAll();
+    SimMachine founder = group.node(0);
+    SimMachine copier = group.node(1);
+    scenario.awaitLog("Full resync from", 1_000);
+    founder.kill().wipe().start();
+    scenario.partition(List.of(group.node(2)), group.nodes(), 1_500);
+    scenario.run(1_000);
+    assertThat(linesWith(copier, "sync: Finished with success")).isNotEmpty();
+    founder.kill().wipe().start();
+    copier.kill().start();
+    scenario.awaitLog("Elected primary", 3_000);
+    scenario.partition(List.of(copier), group.nodes(), 3_000);
+    scenario.run(1_000);
+    group.others(copier).forEach(node -> node.kill().start());
+    group.awaitWhole();
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {0, 2})
   void theOnlyNodeWithDataIsTheFirstPrimary(int holder) {
