@@ -5,6 +5,7 @@ import io.vigil.core.env.Env;
 import io.vigil.core.link.Dialer;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
+import java.util.function.Consumer;
 
 /**
  * An asynchronous client connection. Commands may be sent before it is open. A malformed or surplus
@@ -15,6 +16,7 @@ final class ClientLink implements RespLink.Events {
 
   private final RespLink link;
   private final Runnable onClosed;
+  private Consumer<String> onMessage = _ -> {};
 
   /** {@code onClosed} runs if the connection fails or the server closes it. */
   ClientLink(Env env, String host, int port, Runnable onClosed) {
@@ -34,12 +36,22 @@ final class ClientLink implements RespLink.Events {
     link.send(handler, command);
   }
 
+  /** Takes the payloads of published messages. */
+  void onMessage(Consumer<String> listener) {
+    onMessage = listener;
+  }
+
   void close() {
     link.close();
   }
 
   @Override
   public void opened() {}
+
+  @Override
+  public void message(String channel, String payload) {
+    onMessage.accept(payload);
+  }
 
   @Override
   public void closed(String reason) {

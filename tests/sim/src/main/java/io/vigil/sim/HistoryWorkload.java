@@ -6,13 +6,9 @@ import io.vigil.sim.history.Request;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The clients of a {@link StrongWorld}. They are slow in general, which keeps a seed cheap, and
- * fast around faults and elections.
- */
+/** The clients of a {@link StrongWorld} that look for the primary and give up on a slow one. */
 final class HistoryWorkload {
-  private static final long IDLE_GAP_MICROS = 100_000;
-  private static final long BURST_GAP_MICROS = 500;
+  private static final long IDLE_GAP_MS = 100;
   private static final long PROBE_MS = 50;
 
   final History history;
@@ -28,8 +24,7 @@ final class HistoryWorkload {
   /** Never writes, so it is not held up on a deposed primary. */
   private final HistoryClient reader;
 
-  private Scheduler.Event next;
-  private long gapMicros;
+  private final Pace pace;
   private boolean writesSuspended;
   private boolean awaitsNewOwner;
 
@@ -38,6 +33,7 @@ final class HistoryWorkload {
     this.deployment = deployment;
     rng = scenario.rng("history workload");
     history = new History(rng, List.of(StrongDeployment.TAG), scenario::nowMs);
+    pace = new Pace(scenario.scheduler, rng, IDLE_GAP_MS, this::tick);
     eager = newClient("eager", false);
     reader = newClient("reader", true);
     clients.addAll(List.of(eager, reader, newClient("sticky", true), newClient("plain", false)));
@@ -45,7 +41,7 @@ final class HistoryWorkload {
 
   /** A node has won an election or a slot. */
   void tryNewOwner(SimMachine machine) {
-    if (next != null) {
+    if (pace.isRunning()) {
       eager.connect(machine.address());
       awaitsNewOwner = true;
       writesSuspended = false;
@@ -55,6 +51,10 @@ final class HistoryWorkload {
 
   void suspendWrites() {
     writesSuspended = true;
+  }
+
+  boolean areWritesSuspended() {
+    return writesSuspended;
   }
 
   private HistoryClient newClient(String name, boolean sticky) {
@@ -70,11 +70,7 @@ final class HistoryWorkload {
 
   /** Sends requests in quick succession, then slows down again. */
   void burst() {
-    if (next != null) {
-      next.cancel();
-    }
-    gapMicros = BURST_GAP_MICROS;
-    next = scenario.scheduler.after(0, this::tick);
+    pace.burst();
   }
 
   private void tick() {
@@ -83,8 +79,6 @@ final class HistoryWorkload {
       boolean write = client != reader && !writesSuspended && rng.nextInt(4) != 0;
       client.send(history.invoke(client.toString(), write), done -> succeeded(client, done));
     }
-    gapMicros = Math.min(IDLE_GAP_MICROS, gapMicros + gapMicros / 6);
-    next = scenario.scheduler.after(rng.nextLong(2_000 * gapMicros), this::tick);
   }
 
   private void succeeded(HistoryClient client, Request request) {
@@ -114,8 +108,7 @@ final class HistoryWorkload {
 
   /** Stops the clients and reads every object once more. */
   void finish(long timeoutMs) {
-    next.cancel();
-    next = null;
+    pace.stop();
     clients.forEach(HistoryClient::disconnect);
     HistoryClient last = newClient("final", false);
     List<String> unread = new ArrayList<>(history.objects());

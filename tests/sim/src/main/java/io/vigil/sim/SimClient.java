@@ -54,11 +54,16 @@ final class SimClient implements AutoCloseable {
     link.close();
   }
 
-  /** A reply as {@code OK}, {@code 1}, {@code ERR ...}, {@code nil} or {@code [a, b]}. */
+  /**
+   * A reply as {@code OK}, {@code 1}, {@code ERR ...}, {@code nil}, {@code [a, b]} or, for a map,
+   * {@code %[key, value]}.
+   */
   static String text(Reply reply) {
     return switch (reply) {
       case Reply.Nil _ -> "nil";
       case Reply.Array array -> array.elements().stream().map(SimClient::text).toList().toString();
+      case Reply.PushReply push -> text(new Reply.Array(push.elements()));
+      case Reply.MapReply map -> "%" + text(new Reply.Array(map.elements()));
       default -> reply.asText();
     };
   }

@@ -225,6 +225,11 @@ final class SimMachine {
     return sentinel ? SENTINEL_PORT : SERVER_PORT;
   }
 
+  /** The process that runs here, or ran last. */
+  SimProcess process() {
+    return process;
+  }
+
   SimDisk disk() {
     return disk;
   }

@@ -1,6 +1,7 @@
 package io.vigil.sim;
 
 import io.vigil.core.resp.Reply;
+import java.util.Comparator;
 
 /**
  * Keeps trying to write, each time as a new client that looks the primary up. No attempt times out
@@ -46,6 +47,21 @@ final class WriteProbe {
     scenario.after(EVERY_MS, this::attempt);
   }
 
+  /** A node of a self-managed group that does not lead has forwarded the write. */
+  private SimMachine executor(SimMachine dialed) {
+    if (!deployment.plan.group() || dialed == null || leads(dialed)) {
+      return dialed;
+    }
+    return deployment.servers().stream()
+        .filter(WriteProbe::leads)
+        .max(Comparator.comparingLong(each -> StrongDeployment.consensus(each).view().epoch()))
+        .orElse(dialed);
+  }
+
+  private static boolean leads(SimMachine node) {
+    return node.isAlive() && StrongDeployment.consensus(node).leadership() != null;
+  }
+
   private void tryWinner(SimMachine machine, String line) {
     if (FaultStep.Moment.of(line) == FaultStep.Moment.ELECTION) {
       write(machine.address(), scenario.nowMs(), false);
@@ -62,7 +78,7 @@ final class WriteProbe {
             write(text.substring(text.lastIndexOf(' ') + 1, text.lastIndexOf(':')), startMs, false);
           } else if (!(reply instanceof Reply.Failure) && startMs > succeededStartMs) {
             succeededStartMs = startMs;
-            lastServer = scenario.machineAt(host);
+            lastServer = executor(scenario.machineAt(host));
           }
         },
         "SET",

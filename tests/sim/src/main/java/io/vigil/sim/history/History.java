@@ -142,6 +142,16 @@ public final class History {
     return !failed;
   }
 
+  /** The server has promised in another way than by a reply that it did not run the request. */
+  public synchronized void notApplied(Request request) {
+    end(request, "not applied", true);
+  }
+
+  /** The two were pipelined on one connection, so they must take effect in this order. */
+  public synchronized void order(Request earlier, Request later) {
+    later.predecessor = earlier;
+  }
+
   private void end(Request request, String reply, boolean wasRefused) {
     request.reply = reply;
     request.refused = wasRefused;
@@ -152,7 +162,8 @@ public final class History {
     succeeded += wasRefused ? 0 : 1;
   }
 
-  private static boolean isRefusal(String reply) {
+  /** True for an error, written {@code -CODE text}, that promises that nothing was executed. */
+  public static boolean isRefusal(String reply) {
     return reply.startsWith("-") && REFUSALS.contains(reply.split(" ", 2)[0]);
   }
 

@@ -9,9 +9,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Searches for an order of one object's requests that obeys the {@link Model} and real time: Wing
- * and Gong's algorithm with Lowe's memoization. A write with an unknown outcome may take effect at
- * any time after its invocation, or never. The cost is exponential in the number of those.
+ * Searches for an order of one object's requests that obeys the {@link Model}, real time and the
+ * order of pipelines: Wing and Gong's algorithm with Lowe's memoization. A write with an unknown
+ * outcome may take effect at any time after its invocation, or never. The cost is exponential in
+ * the number of those.
  */
 final class Linearizability {
   private static final int MAX_PREFIXES = 2_000_000;
@@ -27,6 +28,10 @@ final class Linearizability {
   private final List<Request> requests = new ArrayList<>();
 
   private final int completed;
+
+  /** For each request, the completed one that must come before it on its connection, or -1. */
+  private final int[] predecessors;
+
   private final Set<Prefix> seen = new HashSet<>();
   private final Deque<Prefix> open = new ArrayDeque<>();
 
@@ -35,6 +40,15 @@ final class Linearizability {
     all.stream().filter(each -> each.reply != null && !each.refused).forEach(requests::add);
     completed = requests.size();
     all.stream().filter(each -> each.reply == null && each.writes()).forEach(requests::add);
+    predecessors = requests.stream().mapToInt(this::predecessorOf).toArray();
+  }
+
+  private int predecessorOf(Request request) {
+    Request earlier = request.predecessor;
+    while (earlier != null && (earlier.reply == null || earlier.refused)) {
+      earlier = earlier.predecessor;
+    }
+    return earlier == null ? -1 : requests.indexOf(earlier);
   }
 
   /** Null if the requests, given in order of invocation, are linearizable; otherwise a report. */
@@ -90,6 +104,9 @@ final class Linearizability {
   }
 
   private void extend(Prefix prefix, int index) {
+    if (predecessors[index] >= 0 && !prefix.taken().get(predecessors[index])) {
+      return;
+    }
     List<String> state = Model.step(prefix.state(), requests.get(index));
     if (state == null || (index >= completed && state.equals(prefix.state()))) {
       return;

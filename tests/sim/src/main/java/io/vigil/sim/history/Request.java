@@ -37,6 +37,9 @@ public final class Request {
   /** The server refused it, so it must have no effect. */
   boolean refused;
 
+  /** The previous request for this object on the same connection, if their order is promised. */
+  Request predecessor;
+
   // For the report only.
   String client = "";
   long invokedMs;

@@ -67,6 +67,16 @@ final class LinearizabilityTest {
   }
 
   @Test
+  void aPipelineKeepsItsOrderAcrossARefusedRequest() {
+    List<Request> requests = parse("1 4 APPEND a = 2; 2 5 POP = -MASTERDOWN; 3 6 APPEND b = 1");
+    requests.get(1).refused = true;
+    assertThat(Linearizability.violation(requests)).isNull();
+    requests.get(1).predecessor = requests.get(0);
+    requests.get(2).predecessor = requests.get(1);
+    assertThat(Linearizability.violation(requests)).startsWith(History.NOT_LINEARIZABLE);
+  }
+
+  @Test
   void agreesWithTryingEveryOrder() {
     Rng rng = new Rng(1);
     int accepted = 0;
