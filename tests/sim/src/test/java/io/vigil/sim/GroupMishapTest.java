@@ -29,6 +29,19 @@ final class GroupMishapTest {
   }
 
   @Test
+  void aNodeWhoseDiskWasFullAfterItsSyncVotesSoonAfterwards() {
+    OneLineGroup formed = OneLineGroup.start(scenario, 3);
+    SimMachine empty = formed.node(2).kill().wipe().start();
+    scenario.awaitLog("MASTER <-> REPLICA sync: Finished", 2_000);
+    empty.disk().full(true);
+    scenario.run(2_000);
+    assertThat(OneLineGroup.consensus(empty).isVoter()).isFalse();
+
+    empty.disk().full(false);
+    scenario.await("its vote", 5_000, OneLineGroup.consensus(empty)::isVoter);
+  }
+
+  @Test
   void listsMayDifferInCase() {
     scenario.network.name("NODE2.sim", "10.0.0.2");
     group.add(LINE.replace("node2", "NODE2"));

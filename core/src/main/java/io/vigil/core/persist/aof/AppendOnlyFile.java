@@ -324,7 +324,8 @@ public final class AppendOnlyFile {
       return;
     }
     if (scheduled) {
-      if (abandonedFor == null ? !limit.holdsBack(nowSeconds()) : takeRetry()) {
+      boolean urgent = abandonedFor != null || (state == State.WAITING && limit.isReached());
+      if (urgent ? takeRetry() : !limit.holdsBack(nowSeconds())) {
         startRewrite();
       }
     } else if (state == State.ON && hasGrown() && !limit.holdsBack(nowSeconds())) {

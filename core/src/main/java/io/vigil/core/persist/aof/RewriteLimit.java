@@ -32,9 +32,13 @@ final class RewriteLimit {
     return failures;
   }
 
+  boolean isReached() {
+    return failures >= FAILURES;
+  }
+
   /** True while none may begin by itself. */
   boolean holdsBack(long nowSeconds) {
-    if (failures < FAILURES) {
+    if (!isReached()) {
       delayMinutes = 0;
       nextSeconds = 0;
       return false;
