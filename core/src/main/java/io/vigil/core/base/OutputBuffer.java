@@ -53,6 +53,10 @@ public final class OutputBuffer {
   private boolean overflown;
   private Slice head;
   private Slice tail;
+
+  /** The slice of a block that has been sent, so that the next reply allocates nothing. */
+  private Slice spare;
+
   private int slices;
   private long pendingBytes;
   private long heldBytes;
@@ -216,7 +220,8 @@ public final class OutputBuffer {
 
   private Slice newBlock(int bytes) {
     byte[] array = newArray(bytes);
-    Slice slice = new Slice();
+    Slice slice = spare == null ? new Slice() : spare;
+    spare = null;
     slice.fromPool = array.length >= BLOCK_BYTES;
     charge(slice, array.length);
     slice.array = array;
@@ -588,6 +593,11 @@ public final class OutputBuffer {
     forget(slice);
     if (slice.fromPool) {
       pool.give(slice.array);
+      slice.array = null;
+      slice.position = 0;
+      slice.limit = 0;
+      slice.removed = false;
+      spare = slice;
     }
   }
 

@@ -17,6 +17,8 @@ import io.vigil.core.command.common.Invocation;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.execution.Guards;
 import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.memory.MemoryAccount;
+import io.vigil.core.memory.Pages;
 import io.vigil.core.propagation.Propagation;
 import io.vigil.core.session.MemoryDemand;
 import io.vigil.core.session.Session;
@@ -50,6 +52,14 @@ public final class MemoryAdmission {
   private final boolean clustered;
   private final MemoryUse memory;
   private final Keyspace keyspace;
+  private final MemoryAccount account;
+
+  /** What buffers may hold beside a small write that takes a new page; negative if none fits. */
+  private long creditBytes = -1;
+
+  // What the credit was computed from.
+  private long creditPageBytes;
+  private long creditLimitBytes;
 
   public MemoryAdmission(
       Services services,
@@ -66,6 +76,33 @@ public final class MemoryAdmission {
     this.clustered = services.role().isClustered();
     this.memory = memory;
     this.keyspace = keyspace;
+    this.account = keyspace.memory();
+  }
+
+  /**
+   * A cheap test for a command that only reads or writes keys: true if it is small, and so far from
+   * every limit that {@link #isFull} and {@link #check} need not be asked.
+   */
+  public boolean hasAmpleRoom(Arguments arguments, boolean writes) {
+    long size = sizeOf(arguments);
+    if (size > MemoryBudget.SMALL_BYTES || !writes) {
+      return size <= MemoryBudget.SMALL_BYTES;
+    }
+    if (account.committedBytes() != creditPageBytes
+        || account.writeLimitBytes() != creditLimitBytes) {
+      renewCredit();
+    }
+    return budget.bufferBytes() + size * propagation.copies() <= creditBytes;
+  }
+
+  private void renewCredit() {
+    creditPageBytes = account.committedBytes();
+    creditLimitBytes = account.writeLimitBytes();
+    // A small write takes at most one page, for which two floors must stay free, and part of a third.
+    creditBytes =
+        creditPageBytes + Pages.PAGE_BYTES > creditLimitBytes
+            ? -1
+            : budget.capacityBytes() - Pages.PAGE_BYTES - 3 * budget.floorBytes();
   }
 
   /** True if the data have no room for the command and waiting will not make any. */

@@ -1,5 +1,6 @@
 package io.vigil.core.execution;
 
+import io.vigil.core.base.Arguments;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.script.ScriptConditions;
 import io.vigil.core.script.ScriptSlots;
@@ -74,6 +75,11 @@ public interface Conditions extends ScriptConditions {
   /** The data have no room for the command, and eviction cannot make any. */
   default boolean isFull(Invocation in) {
     return false;
+  }
+
+  /** True only if neither {@link #isFull} nor {@link #reserveMemory} would stop a plain command. */
+  default boolean hasAmpleRoom(Arguments arguments, boolean writes) {
+    return true;
   }
 
   /** Null if the memory budget has room for the command; otherwise it waits or is refused. */

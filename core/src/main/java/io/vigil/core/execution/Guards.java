@@ -3,6 +3,9 @@ package io.vigil.core.execution;
 import static io.vigil.core.spec.CommandFlag.ALLOW_BUSY;
 import static io.vigil.core.spec.CommandFlag.BLOCKING;
 import static io.vigil.core.spec.CommandFlag.DENYOOM;
+import static io.vigil.core.spec.CommandFlag.FAST;
+import static io.vigil.core.spec.CommandFlag.MODULE;
+import static io.vigil.core.spec.CommandFlag.MOVABLEKEYS;
 import static io.vigil.core.spec.CommandFlag.LOADING;
 import static io.vigil.core.spec.CommandFlag.MAY_REPLICATE;
 import static io.vigil.core.spec.CommandFlag.NOT_QUEUED;
@@ -38,9 +41,21 @@ import java.util.function.BiFunction;
  * Why a command may not run now, in the order in which Redis asks: clients notice which error wins.
  * Every command passes here, so the reasons stand in one method, which the compiler turns into a
  * row of tests, rather than in a list of objects.
+ *
+ * <p>Most reasons cannot arise while a burst only reads and writes keys. Once such a command has
+ * passed, those that follow it are asked only what a key, the time or used memory can change.
  */
 public final class Guards implements Guard {
   private static final long MAY_CHANGE_STREAM = WRITE.mask() | MAY_REPLICATE.mask();
+
+  /** The flags that a command may have which does nothing but read or write the keys it names. */
+  private static final long PLAIN =
+      WRITE.mask()
+          | READONLY.mask()
+          | DENYOOM.mask()
+          | FAST.mask()
+          | MODULE.mask()
+          | MOVABLEKEYS.mask();
 
   static final Refusal NO_AUTHENTICATION = Refusal.error("NOAUTH Authentication required.");
   static final Refusal NOT_IN_TRANSACTION =
@@ -69,6 +84,11 @@ public final class Guards implements Guard {
   private final Conditions conditions;
   private final BiFunction<Invocation, CommandSpec, Refusal> protection;
 
+  /** The flags of the plain commands that have passed in a row in this burst, and whose they are. */
+  private long passedFlags;
+
+  private long passedClientId;
+
   /** {@code protection} refuses commands that the configuration must allow. */
   public Guards(Conditions conditions, BiFunction<Invocation, CommandSpec, Refusal> protection) {
     this.conditions = conditions;
@@ -76,8 +96,51 @@ public final class Guards implements Guard {
   }
 
   @Override
+  public void beginBurst() {
+    passedFlags = 0;
+  }
+
+  @Override
   public Refusal check(CommandContext context, long flags) {
     Invocation in = (Invocation) context;
+    CommandSpec spec = in.spec();
+    Session session = in.session();
+    long allFlags = flags | spec.flags();
+    boolean plain = (allFlags & ~PLAIN) == 0 && spec.namesKeys();
+    long passed = plain && session.id() == passedClientId ? passedFlags : 0;
+    boolean follows = passed != 0 && (allFlags & ~passed) == 0;
+    Refusal refusal = follows ? checkKeys(in, flags) : checkRequest(in, flags);
+    if (refusal == null && follows && passesAgain(in, flags)) {
+      return null;
+    }
+    refusal = refusal == null ? checkNode(in, flags) : refusal;
+    boolean leads = refusal == null && plain && !session.inTransaction();
+    passedFlags = leads ? passed | allFlags : 0;
+    passedClientId = session.id();
+    return refusal;
+  }
+
+  /** The part of {@link #checkRequest} that differs between the plain commands of a burst. */
+  private Refusal checkKeys(Invocation in, long flags) {
+    if (in.origin().mustObey()) {
+      return null;
+    }
+    Session session = in.session();
+    Refusal refusal = session.identity().isUnrestricted() ? null : permission(in, session);
+    return refusal == null ? conditions.misplacement(in, flags) : refusal;
+  }
+
+  /** True if nothing that can change within a burst gives {@link #checkNode} a reason. */
+  private boolean passesAgain(Invocation in, long flags) {
+    boolean writes = has(flags, WRITE);
+    return !in.services().sessions().pause().isActive()
+        && !conditions.lacksMemory()
+        && (!writes || (conditions.peerError() == null && !conditions.isSnapshotFull()))
+        && conditions.hasAmpleRoom(in.arguments(), writes);
+  }
+
+  /** May this client send this command here? */
+  private Refusal checkRequest(Invocation in, long flags) {
     CommandSpec spec = in.spec();
     Refusal refusal = spec.has(PROTECTED) ? protection.apply(in, spec) : null;
     if (refusal == null && !spec.has(NO_AUTH)) {
@@ -86,10 +149,16 @@ public final class Guards implements Guard {
     if (refusal == null && !in.origin().mustObey()) {
       refusal = conditions.misplacement(in, flags);
     }
-    if (refusal == null
-        && (in.services().sessions().pause().isActive()
-            || conditions.isBehindReplica()
-            || conditions.awaitsQuorum())) {
+    return refusal;
+  }
+
+  /** Can the node run it now? */
+  private Refusal checkNode(Invocation in, long flags) {
+    CommandSpec spec = in.spec();
+    Refusal refusal = null;
+    if (in.services().sessions().pause().isActive()
+        || conditions.isBehindReplica()
+        || conditions.awaitsQuorum()) {
       refusal = roleInDoubt(in, flags);
     }
     if (refusal == null && in.session().canBeRedirected()) {

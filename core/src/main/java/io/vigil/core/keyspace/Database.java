@@ -254,6 +254,10 @@ public final class Database {
     if (forWriting) {
       contents.sizes.lend(record);
     }
+    return unexpired(record, forWriting);
+  }
+
+  private long unexpired(long record, boolean forWriting) {
     if (record == 0 || !records.hasDeadline(record) || !isExpired(record)) {
       boolean plain =
           contents.fieldDeadlines == 0 || record == 0 || !records.hasFieldDeadlines(record);
@@ -325,6 +329,19 @@ public final class Database {
 
   public boolean delete(Arguments words, int word) {
     return delete(words.array(word), words.offset(word), words.length(word));
+  }
+
+  /**
+   * As {@link #lookupWrite}, before {@link StringValues#changeInteger}, which tells the {@link
+   * SizeCensus} only if the size changes.
+   */
+  public long lookupCounter(Arguments words, int word) {
+    keyspace.payForSlabs(contents);
+    long record = unexpired(peekStored(words.array(word), words.offset(word), words.length(word)), true);
+    if (record != 0) {
+      touch(record);
+    }
+    return record;
   }
 
   /** The record of a key for a change that depends on its value; 0 if missing. */

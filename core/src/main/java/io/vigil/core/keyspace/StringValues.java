@@ -289,12 +289,16 @@ public final class StringValues {
   }
 
   /**
-   * Gives a key another int, where {@code record} is what {@link Database#lookupWrite} has just
+   * Gives a key another int, where {@code record} is what {@link Database#lookupCounter} has just
    * found under it, 0 for none. An int is overwritten where it lies. The deadline stays.
    */
   public void changeInteger(long record, Arguments words, int key, long value) {
     long target = record;
-    if (record == 0 || !isInteger(record) || database.store().mustPreserve(record)) {
+    boolean inPlace = record != 0 && isInteger(record) && !database.store().mustPreserve(record);
+    if (!inPlace || Numbers.longLength(integer(record)) != Numbers.longLength(value)) {
+      database.contents().sizes.lend(record);
+    }
+    if (!inPlace) {
       target =
           database
               .store()

@@ -1,6 +1,7 @@
 package io.vigil.core.node;
 
 import io.vigil.core.cluster.ownership.Routing;
+import io.vigil.core.base.Arguments;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.eviction.Eviction;
 import io.vigil.core.eviction.MemoryAdmission;
@@ -110,6 +111,11 @@ final class NodeConditions implements Conditions {
   @Override
   public boolean isFull(Invocation in) {
     return admission.isFull(in);
+  }
+
+  @Override
+  public boolean hasAmpleRoom(Arguments arguments, boolean writes) {
+    return admission.hasAmpleRoom(arguments, writes);
   }
 
   @Override

@@ -233,6 +233,7 @@ public final class SentinelNode implements ServerRole {
     @Override
     public void run(Session session, Arguments arguments) {
       invocation.begin(session, arguments, Origin.CLIENT);
+      invocation.services().clock().advance(dispatcher.boundaryNanos());
       dispatcher.dispatch(invocation);
       session.lastCommand(invocation.command());
     }

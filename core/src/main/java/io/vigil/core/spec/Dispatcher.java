@@ -45,6 +45,7 @@ public final class Dispatcher {
   /** Says that commands follow now: the first one's time starts here. */
   public void beginBurst() {
     boundaryNanos = clock.monotonicNanos();
+    table.guard().beginBurst();
   }
 
   /** Monotonic time of the last command boundary. */
@@ -52,9 +53,8 @@ public final class Dispatcher {
     return boundaryNanos;
   }
 
-  /** Judges and runs, or queues, the command in {@code context}. */
+  /** Judges and runs, or queues, the command in {@code context}. The caller has set the clock. */
   public void dispatch(CommandContext context) {
-    clock.advance(boundaryNanos);
     Command command = table.find(context.arguments(), 0);
     context.command(command);
     Refusal refusal = command == null ? unknown(context) : judge(context, command);

@@ -9,6 +9,9 @@ public interface Guard {
    */
   Refusal check(CommandContext context, long flags);
 
+  /** Anything may have changed since the last command. */
+  default void beginBurst() {}
+
   /** Repeats the checks whose result may have changed while a command was blocked. */
   default Refusal recheck(CommandContext context) {
     return null;

@@ -32,6 +32,10 @@ public final class TestClient implements Connection {
     events = handler;
   }
 
+  ConnectionEvents events() {
+    return events;
+  }
+
   /** Sends words as a multibulk command and lets the node run until it has nothing left to do. */
   public TestClient send(String... words) {
     sendRaw(encode(words));

@@ -105,7 +105,7 @@ public final class CounterCommands {
 
   private static void add(DataInvocation call, long amount) {
     Arguments words = call.arguments();
-    long record = call.database().lookupWrite(words, 1);
+    long record = call.database().lookupCounter(words, 1);
     long old = record == 0 ? 0 : call.integerValue(record);
     long sum = old + amount;
     if (((old ^ sum) & (amount ^ sum)) < 0) {
