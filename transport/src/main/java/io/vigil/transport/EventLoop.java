@@ -30,8 +30,8 @@ import java.util.function.Consumer;
  * </pre>
  *
  * <p>A turn allocates nothing: the read buffer, the heap array the core sees and the stage live as
- * long as the loop. NIO is only ever handed the two direct buffers, since it copies a heap buffer
- * into a hidden direct one of the same size. A connection writes at most one stage per turn, so
+ * long as the loop. The JDK's channels are only handed the two direct buffers, since they copy a heap buffer
+ * into a hidden direct one of the same size; Vigil's own move large values straight to and from the heap. A connection writes at most one stage per turn, so
  * that one client that reads gigabytes does not hold up the others.
  */
 final class EventLoop implements Runnable {
@@ -39,9 +39,6 @@ final class EventLoop implements Runnable {
 
   /** Where the heap allows, so that most large values pass in one read or write. */
   static final int LARGE_BUFFER_BYTES = 256 * 1024;
-
-  /** A reply of this size is written at once, while it is still in the processor's cache. */
-  private static final int LARGE_REPLY_BYTES = 32 * 1024;
 
   /**
    * Reads in a row of one connection in the middle of a long value. A short read does not end them,
@@ -75,6 +72,7 @@ final class EventLoop implements Runnable {
   private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final ByteBuffer readBuffer;
   private final byte[] input;
+  private final ByteBuffer inputBuffer;
 
   /** Scratch of encrypted connections: records as they are on the wire. */
   final ByteBuffer encrypted = ByteBuffer.allocateDirect(TlsStream.BUFFER_BYTES);
@@ -125,6 +123,7 @@ final class EventLoop implements Runnable {
     this.timers = timers;
     boolean roomy = Runtime.getRuntime().maxMemory() / core.loops > 1024L * LARGE_BUFFER_BYTES;
     input = new byte[roomy ? LARGE_BUFFER_BYTES : BUFFER_BYTES];
+    inputBuffer = ByteBuffer.wrap(input);
     readBuffer = ByteBuffer.allocateDirect(input.length);
     stage = new OutputStage(blocks, input.length);
     try {
@@ -133,6 +132,14 @@ final class EventLoop implements Runnable {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot open a selector: " + e.getMessage(), e);
     }
+    if (roomy && usesHeapDirectly()) {
+      blocks.offerWideBlock();
+    }
+  }
+
+  /** True if the kernel reads and writes heap arrays for this loop's channels, without a copy. */
+  boolean usesHeapDirectly() {
+    return ring != null;
   }
 
   /** From now on {@code target} is told when {@code channel} is ready for {@code operations}. */
@@ -284,11 +291,11 @@ final class EventLoop implements Runnable {
 
   /** True when more of something long is likely to be there. */
   private boolean readOnce(StreamConnection connection) {
-    readBuffer.clear();
+    boolean inPlace = usesHeapDirectly() && connection.expectsLargeInput();
     int count;
     String failure = null;
     try {
-      count = connection.read(readBuffer);
+      count = connection.read((inPlace ? inputBuffer : readBuffer).clear());
     } catch (IOException e) {
       count = -1;
       failure = SystemErrors.reason(e);
@@ -297,7 +304,9 @@ final class EventLoop implements Runnable {
       return false;
     }
     if (count > 0) {
-      readBuffer.get(0, input, 0, count);
+      if (!inPlace) {
+        readBuffer.get(0, input, 0, count);
+      }
       requests.scan(input, 0, count);
     }
     boolean goesOn = false;
@@ -315,7 +324,8 @@ final class EventLoop implements Runnable {
     }
     if (count > 0) {
       goesOn = connection.deliver(input, count, requests);
-      hasLargeReply |= connection.writableBytes() >= LARGE_REPLY_BYTES;
+      // It is written at once, while it is still in the processor's cache.
+      hasLargeReply |= connection.writableBytes() >= OutputBuffer.LONG_REPLY_BYTES;
       core.counters.reads += core.isShared() ? 1 : 0;
     } else {
       connection.ended(failure == null ? StreamConnection.CLOSED_BY_PEER : failure);

@@ -100,6 +100,9 @@ final class StreamConnection implements Connection, EventLoop.Ready {
   private int writeTicket = -1;
   private boolean padded;
 
+  /** A long piece of the output that is written from where it lies, instead of the stage. */
+  private ByteBuffer inPlace;
+
   // A TLS record in the ring's batch.
   private ByteBuffer recordStage;
   private int recordBytes;
@@ -227,6 +230,11 @@ final class StreamConnection implements Connection, EventLoop.Ready {
       return !tls.isWorking() && state != State.CLOSED;
     }
     return state == State.OPEN && !readingPaused;
+  }
+
+  /** Outside the core: true for a plain connection that has been sending large values. */
+  boolean expectsLargeInput() {
+    return tls == null && events.readLimit() > EventLoop.BUFFER_BYTES;
   }
 
   /** Outside the core: reads once; bytes, or -1 at the end of the stream. */
@@ -413,6 +421,14 @@ final class StreamConnection implements Connection, EventLoop.Ready {
       return true;
     }
     int wanted = (int) Math.min(pending, tls == null ? stage.buffer.capacity() : TLS_WRITE_BYTES);
+    if (wanted >= OutputBuffer.LONG_REPLY_BYTES
+        && tls == null
+        && loop.usesHeapDirectly()
+        && output.headLength() >= wanted) {
+      inPlace = ByteBuffer.wrap(output.headArray(), output.headOffset(), wanted);
+      stagedBytes = wanted;
+      return true;
+    }
     if (stage.remaining() < wanted) {
       return false;
     }
@@ -436,6 +452,10 @@ final class StreamConnection implements Connection, EventLoop.Ready {
       stagedFrom = 0;
     }
     try {
+      if (inPlace != null) {
+        writtenBytes = channel.write(inPlace);
+        return;
+      }
       // A batch is written last, so what must go first stays out of it.
       if (tls == null && !urgent && loop.ring != null) {
         writeTicket = loop.ring.queueWrite(channel, buffer, stagedFrom, stagedBytes);
@@ -471,6 +491,7 @@ final class StreamConnection implements Connection, EventLoop.Ready {
   /** Inside the core: takes account of what was written, and of a close that was asked for. */
   void settle() {
     dirty = false;
+    inPlace = null;
     if (writeTicket >= 0) {
       collectWrite();
     }

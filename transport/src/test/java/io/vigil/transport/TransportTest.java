@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -275,6 +276,43 @@ class TransportTest {
       assertThat(drained).isNotDone();
       assertThat(slow.getInputStream().readNBytes(big.length)).isEqualTo(big);
       assertThat(drained.get(PATIENCE_MS, TimeUnit.MILLISECONDS)).isZero();
+    }
+  }
+
+  @Test
+  void echoesLargeValuesThatAreReadAndWrittenInPlace() throws Exception {
+    startTransport(1);
+    int port =
+        listen(
+                connection ->
+                    new ConnectionEvents() {
+                      @Override
+                      public int readLimit() {
+                        return Integer.MAX_VALUE;
+                      }
+
+                      @Override
+                      public void received(byte[] buffer, int offset, int length) {
+                        connection.output().expect(length);
+                        connection.output().write(buffer, offset, length);
+                        connection.flush();
+                      }
+
+                      @Override
+                      public void closed(String reason) {}
+                    })
+            .port();
+    Random random = new Random(1);
+    try (Socket client = open(port)) {
+      // The short ones move the socket to io_uring, and the last is more than it takes at once.
+      for (int length : new int[] {65_536, 1, 40_000, 200_000, 10, 65_536, 12 << 20}) {
+        for (int i = length == 10 ? 40 : 1; i > 0; i--) {
+          byte[] value = new byte[length];
+          random.nextBytes(value);
+          client.getOutputStream().write(value);
+          assertThat(client.getInputStream().readNBytes(length)).isEqualTo(value);
+        }
+      }
     }
   }
 

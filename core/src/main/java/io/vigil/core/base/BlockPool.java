@@ -20,7 +20,13 @@ public final class BlockPool {
   /** Size of a large block, in bytes: a region of the collector, less an array's header. */
   static final int LARGE_BLOCK_BYTES = (4 << 20) - 16;
 
+  /** Size of the block that keeps one long reply in one piece. */
+  static final int WIDE_BLOCK_BYTES = 256 * 1024 - 16;
+
   private final byte[][] free;
+  private byte[] freeWide;
+  private boolean offersWide;
+  private boolean mayCreateWide;
   private SoftReference<ArrayDeque<byte[]>> freeLarge = new SoftReference<>(null);
   private int count;
   private boolean largeWasAskedFor;
@@ -57,8 +63,26 @@ public final class BlockPool {
     return blocks == null || blocks.isEmpty() ? new byte[LARGE_BLOCK_BYTES] : blocks.pop();
   }
 
-  /** Forgets free large blocks if none was asked for since the last call. */
+  /** For a transport that sends a long reply at once, and without a copy if it is in one piece. */
+  public void offerWideBlock() {
+    offersWide = true;
+    mayCreateWide = true;
+  }
+
+  /** Null while it is in use. */
+  byte[] takeWide() {
+    byte[] block = freeWide == null && mayCreateWide ? new byte[WIDE_BLOCK_BYTES] : freeWide;
+    freeWide = null;
+    mayCreateWide = false;
+    return block;
+  }
+
+  /**
+   * Forgets free large blocks if none was asked for since the last call, and gives up on a wide
+   * block that a slow client holds.
+   */
   public void releaseLarge() {
+    mayCreateWide = offersWide;
     if (!largeWasAskedFor) {
       freeLarge.clear();
     }
@@ -70,13 +94,15 @@ public final class BlockPool {
     pinned = value;
   }
 
-  /** Takes back a block of either size. */
+  /** Takes back a block of any size. */
   void give(byte[] block) {
     if (pinned) {
       return;
     }
     if (block.length == LARGE_BLOCK_BYTES) {
       giveLarge(block);
+    } else if (block.length == WIDE_BLOCK_BYTES) {
+      freeWide = block;
     } else if (count < free.length) {
       free[count++] = block;
     }

@@ -25,6 +25,9 @@ public final class OutputBuffer {
   /** Size of a packed block, in bytes: Redis's static reply buffer. */
   public static final int BLOCK_BYTES = 16 * 1024;
 
+  /** From this size on, a reply is worth a system call of its own. */
+  public static final int LONG_REPLY_BYTES = 32 * 1024;
+
   /** Pending bytes behind which blocks are large. */
   static final int LARGE_FROM_BYTES = 1 << 20;
 
@@ -198,7 +201,7 @@ public final class OutputBuffer {
   public byte[] reserve(int bytes) {
     Slice slice = tail;
     if (slice == null || !slice.open || slice.array.length - slice.limit < bytes) {
-      slice = newBlock(bytes);
+      slice = appendBlock(newArray(bytes));
     }
     return slice.array;
   }
@@ -218,8 +221,23 @@ public final class OutputBuffer {
     tail.limit = position;
   }
 
-  private Slice newBlock(int bytes) {
-    byte[] array = newArray(bytes);
+  /** A reply of about {@code bytes} follows: a long one is kept in one array if that is cheap. */
+  public void expect(long bytes) {
+    if (bytes < LONG_REPLY_BYTES
+        || bytes > BlockPool.WIDE_BLOCK_BYTES
+        || tail != null
+        || discarding
+        || (bound != null && bound.mostPendingBytes() < BlockPool.WIDE_BLOCK_BYTES)
+        || (budget != null && budget.slackBytes() < BlockPool.WIDE_BLOCK_BYTES)) {
+      return;
+    }
+    byte[] block = pool.takeWide();
+    if (block != null) {
+      appendBlock(block);
+    }
+  }
+
+  private Slice appendBlock(byte[] array) {
     Slice slice = spare == null ? new Slice() : spare;
     spare = null;
     slice.fromPool = array.length >= BLOCK_BYTES;

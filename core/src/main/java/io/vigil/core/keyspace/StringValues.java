@@ -90,6 +90,9 @@ public final class StringValues {
   public void writeBulk(long record, OutputBuffer output) {
     long length = length(record);
     int size = 1 + Numbers.MAX_LONG_CHARS + 2;
+    if (length >= OutputBuffer.LONG_REPLY_BYTES) {
+      output.expect(size + length);
+    }
     byte[] array = output.reserve(size);
     int at = output.tailPosition();
     array[at++] = '$';

@@ -17,6 +17,29 @@ class OutputBufferTest {
     return bytes;
   }
 
+  @Test
+  void wideBlockServesOneLongReplyAtATime() {
+    BlockPool pool = new BlockPool();
+    pool.offerWideBlock();
+    OutputBuffer first = new OutputBuffer(pool);
+    OutputBuffer second = new OutputBuffer(pool);
+    byte[] value = bytes(new Rng(1), 65_536);
+    for (OutputBuffer buffer : List.of(first, second)) {
+      buffer.expect(value.length);
+      buffer.write(value);
+    }
+    byte[] wide = first.headArray();
+
+    assertThat(first.blockCount()).isEqualTo(1);
+    assertThat(second.blockCount()).isEqualTo(4);
+    assertThat(take(first, value.length)).isEqualTo(value);
+    assertThat(take(second, value.length)).isEqualTo(value);
+
+    second.expect(value.length);
+    second.write(value);
+    assertThat(second.headArray()).isSameAs(wide);
+  }
+
   private static byte[] take(OutputBuffer buffer, int length) {
     byte[] out = new byte[length];
     assertThat(buffer.peek(out, 0, length)).isEqualTo(length);

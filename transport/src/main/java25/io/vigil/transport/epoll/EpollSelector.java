@@ -186,6 +186,11 @@ final class EpollSelector extends AbstractSelector implements RingSelector {
     return SystemCalls.quickCall(errorNote, number, descriptor, address, bytes);
   }
 
+  /** By the owner: reads into, or writes, what remains of a heap buffer. */
+  long heapCall(long number, int descriptor, ByteBuffer buffer) {
+    return SystemCalls.heapCall(errorNote, number, descriptor, MemorySegment.ofBuffer(buffer));
+  }
+
   /** By the owner: where the memory of a direct buffer begins. */
   long address(ByteBuffer buffer) {
     for (int i = 0; i < KNOWN_BUFFERS; i++) {

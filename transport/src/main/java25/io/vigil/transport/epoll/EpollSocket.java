@@ -14,7 +14,7 @@ import java.util.Set;
 
 /**
  * One end of a stream. It never blocks, and is used by one thread at a time; a close may come from
- * any other. Direct buffers are the quick ones.
+ * any other. The selector's thread reads and writes without a copy.
  */
 final class EpollSocket extends SocketChannel implements EpollChannel {
   /** Moving to io_uring and back costs system calls, which short-lived connections are spared. */
@@ -78,15 +78,17 @@ final class EpollSocket extends SocketChannel implements EpollChannel {
       throw new ClosedChannelException();
     }
     EpollSelector selector = key == null ? null : key.selector();
-    boolean quick = buffer.isDirect() && selector != null && selector.isOwner();
     int from = buffer.position();
     int bytes = buffer.remaining();
     long result;
     do {
-      result =
-          quick
-              ? selector.quickCall(call, descriptor, selector.address(buffer) + from, bytes)
-              : transferCopy(call, buffer);
+      if (selector == null || !selector.isOwner()) {
+        result = transferCopy(call, buffer);
+      } else if (buffer.isDirect()) {
+        result = selector.quickCall(call, descriptor, selector.address(buffer) + from, bytes);
+      } else {
+        result = selector.heapCall(call, descriptor, buffer);
+      }
     } while (result == SystemCalls.INTERRUPTED);
     if (result > 0) {
       buffer.position(from + (int) result);
@@ -96,7 +98,7 @@ final class EpollSocket extends SocketChannel implements EpollChannel {
     return result;
   }
 
-  /** For buffers of the heap, and for other threads: what comes rarely. */
+  /** For other threads, which is rare. */
   private long transferCopy(long call, ByteBuffer buffer) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment bytes = MemorySegment.ofBuffer(buffer);

@@ -1,6 +1,7 @@
 package io.vigil.transport.epoll;
 
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
 import java.net.ProtocolFamily;
 import java.net.StandardProtocolFamily;
 import java.nio.channels.DatagramChannel;
@@ -17,6 +18,8 @@ final class NativeEpollProvider extends EpollProvider {
   @Override
   void linkSystemCalls() {
     SystemCalls.rareCall(SystemCalls.CLOSE, -1, 0, 0, 0, 0);
+    MemorySegment nothing = MemorySegment.ofArray(new byte[0]);
+    SystemCalls.heapCall(SystemCalls.newErrorNote(), SystemCalls.READ, -1, nothing);
   }
 
   @Override

@@ -121,6 +121,17 @@ final class SystemCalls {
     }
   }
 
+  /** As {@link #quickCall}, for a read or write of a heap array, which cannot move meanwhile. */
+  static long heapCall(MemorySegment errorNote, long number, long descriptor, MemorySegment bytes) {
+    try {
+      long result =
+          (long) HeapCall.CALL.invokeExact(errorNote, number, descriptor, bytes, bytes.byteSize());
+      return result >= 0 ? result : -errorNote.get(JAVA_INT, 0);
+    } catch (Throwable failure) {
+      throw unexpected(failure);
+    }
+  }
+
   /**
    * A call that comes rarely, from any thread, and never waits. What it is told in memory stands in
    * {@link #SCRATCH}, whose lock the caller then holds.
@@ -154,6 +165,16 @@ final class SystemCalls {
   /** The exception for a result below 0, with the system's own words. */
   static IOException error(long result) {
     return new IOException(ErrorText.of((int) -result));
+  }
+
+  /** Linked apart, so that a start does not wait for it. */
+  private static final class HeapCall {
+    static final MethodHandle CALL =
+        LINKER.downcallHandle(
+            FUNCTION,
+            FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, ADDRESS, JAVA_LONG),
+            Linker.Option.critical(true),
+            Linker.Option.captureCallState("errno"));
   }
 
   /** Linked when there is an error to be told. */

@@ -182,12 +182,10 @@ public final class StringCommands {
     call.strings().set(words, key, value, deadlineMs);
     saySet(call, key);
     if (options.hasDeadline()) {
-      call.rewrite(
-          SET_NAME,
-          words.copy(key),
-          words.copy(value),
-          PXAT,
-          Numbers.longBytes(options.deadlineMs()));
+      if (call.keepsEffects()) { // Otherwise the copies would only be garbage.
+        byte[] deadline = Numbers.longBytes(options.deadlineMs());
+        call.rewrite(SET_NAME, words.copy(key), words.copy(value), PXAT, deadline);
+      }
       call.event(NotifyClass.GENERIC, "expire", key);
     } else if (options.hasWordsForClientsOnly()) {
       call.rewrite(options.wordsForReplicas(words));
