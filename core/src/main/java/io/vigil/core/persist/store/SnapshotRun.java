@@ -24,7 +24,7 @@ import java.util.function.LongConsumer;
  * </pre>
  *
  * <p>A step in the core copies at most {@value #STEP_BYTES} bytes (one record more when it is
- * larger), and as few as its {@link Pace} asks for, so no command waits longer than that. Small
+ * larger), and as few as its {@link Pace} asks for, so no command waits longer than that. {@link LoopShare} spaces them. Small
  * steps gather in one image, since each job costs two thread wake-ups. The writer belongs to
  * whichever job runs; jobs of one run never overlap.
  */
@@ -46,6 +46,7 @@ public final class SnapshotRun {
   private final ArrayDeque<ImageBuffer> free = new ArrayDeque<>();
   private final LongConsumer stepTimes;
   private final Pace pace = new Pace(LEAST_STEP_BYTES, STEP_BYTES);
+  private final LoopShare share;
   private final long keyDelayMicros;
 
   /** The image that steps fill now, or null. */
@@ -76,7 +77,7 @@ public final class SnapshotRun {
    * @param facts what stands at the head of the file
    * @param stepTimes is told the nanoseconds of each step in the core
    */
-  public SnapshotRun(
+  SnapshotRun(
       Env env,
       String lane,
       KeyspaceSnapshot source,
@@ -84,12 +85,14 @@ public final class SnapshotRun {
       Format format,
       Map<String, String> facts,
       LongConsumer stepTimes,
+      LoopShare share,
       Done done) {
     this.env = env;
     this.lane = lane;
     this.source = source;
     this.target = target;
     this.stepTimes = stepTimes;
+    this.share = share;
     this.done = done;
     this.keyDelayMicros = Math.max(0, format.keyDelayMicros());
     this.writer = format.writer(target::write, source);
@@ -196,7 +199,7 @@ public final class SnapshotRun {
     if (!stepScheduled && !over) {
       stepScheduled = true;
       scheduledNanos = env.clock().monotonicNanos();
-      env.timers().schedule(owedMicros / 1000, this::step);
+      env.timers().schedule(owedMicros / 1000 + share.restMs(scheduledNanos), this::step);
       owedMicros = 0;
     }
   }
@@ -246,6 +249,7 @@ public final class SnapshotRun {
     }
     long tookNanos = env.clock().monotonicNanos() - startNanos;
     pace.took(tookNanos, startNanos - scheduledNanos);
+    share.worked(startNanos, startNanos + tookNanos);
     stepTimes.accept(tookNanos);
     owedMicros += (source.records() - before) * keyDelayMicros;
   }
