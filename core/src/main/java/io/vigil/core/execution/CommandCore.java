@@ -151,8 +151,10 @@ public final class CommandCore implements CommandRunner, LongCommands.Surroundin
    * the middle of a script.
    */
   public void serveBlocked() {
-    boolean mayServe = !pause.freezesStream() && !pause.isDraining() && !exclusive.isActive();
-    if (!keyspace.blockedKeys().hasReady() || !mayServe) {
+    if (!keyspace.blockedKeys().hasReady()
+        || pause.freezesStream()
+        || pause.isDraining()
+        || exclusive.isActive()) {
       return;
     }
     // What was slow may have outlived the key that it made: who waits is served by the clock of
