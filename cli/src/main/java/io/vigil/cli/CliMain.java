@@ -32,7 +32,7 @@ import java.util.Set;
  * </pre>
  *
  * A one-shot command is mostly the start of a JVM, so this path loads as few classes as it can: no
- * regular expressions, no format strings, no line editor.
+ * regular expressions, no format strings, no pattern switches, no line editor.
  */
 public final class CliMain {
   /** As a shell shows a program that SIGPIPE has ended, which the JVM ignores. */
@@ -45,6 +45,7 @@ public final class CliMain {
   private final PrintStream err;
   private final boolean inputIsTerminal;
   private final boolean outputIsTerminal;
+  private boolean sentOneCommand;
 
   CliMain(
       List<byte[]> arguments,
@@ -97,7 +98,12 @@ public final class CliMain {
             err,
             Environment.isInputTerminal(),
             outputIsTerminal);
-    System.exit(main.run());
+    int code = main.run();
+    if (main.sentOneCommand) {
+      // It needs no shutdown hook, and exit would open every jar to look for a logger.
+      Runtime.getRuntime().halt(code);
+    }
+    System.exit(code);
   }
 
   /** Does what the arguments say and returns the exit code. */
@@ -231,6 +237,7 @@ public final class CliMain {
       command.add(word);
     }
     addInput(command, options);
+    sentOneCommand = !options.askPassword;
     return issue(options, session, command);
   }
 

@@ -114,12 +114,13 @@ final class CliSession {
     if (tls == null) {
       tls = options.tlsClient();
     }
-    return switch (options.address()) {
-      case Address.Tcp tcp when tls != null -> RedisConnection.open(tcp, tls);
-      case Address.Unix unused when tls != null ->
-          throw new IOException("TLS is not supported over a Unix socket");
-      case Address address -> RedisConnection.open(address);
-    };
+    if (tls == null) {
+      return RedisConnection.open(options.address());
+    }
+    if (options.address() instanceof Address.Tcp tcp) {
+      return RedisConnection.open(tcp, tls);
+    }
+    throw new IOException("TLS is not supported over a Unix socket");
   }
 
   private boolean authenticate(RedisConnection with) throws IOException {

@@ -4,6 +4,7 @@ import static io.vigil.cli.ReplyFormat.text;
 
 import io.vigil.core.resp.Reply;
 import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
@@ -22,6 +23,11 @@ record RawFormat(byte[] elementDelimiter, byte[] replyDelimiter) implements Repl
 
   /** The reply without the delimiter after it. */
   void appendBare(ByteArrayOutputStream out, Reply reply) {
+    // A probe's reply stays out of the pattern switches, which generate classes on first use.
+    if (reply instanceof Reply.Simple status) {
+      out.writeBytes(status.text().getBytes(StandardCharsets.ISO_8859_1));
+      return;
+    }
     switch (reply) {
       case Reply.Nil ignored -> {}
       case Reply.Failure failure -> {

@@ -30,7 +30,11 @@ public final class ProcessList {
    */
   public static void hide(String[] arguments, Predicate<String> isSecret, boolean severalValues)
       throws IOException {
-    if (Arrays.stream(arguments).map(ProcessList::name).noneMatch(isSecret)) {
+    boolean hasSecret = false;
+    for (String argument : arguments) { // A stream would be the only one in a start of vigil-cli.
+      hasSecret |= isSecret.test(name(argument));
+    }
+    if (!hasSecret) {
       return;
     }
     try {

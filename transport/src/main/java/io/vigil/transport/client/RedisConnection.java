@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
@@ -52,10 +53,10 @@ public final class RedisConnection implements Closeable {
    * @throws IOException whose message says what a C program's {@code strerror} would say
    */
   public static RedisConnection open(Address address, int timeoutMs) throws IOException {
-    return switch (address) {
-      case Address.Tcp tcp -> over(connect(tcp, timeoutMs));
-      case Address.Unix unix -> openUnix(unix);
-    };
+    // A pattern switch would generate a class at every start of vigil-cli.
+    return address instanceof Address.Tcp tcp
+        ? over(connect(tcp, timeoutMs))
+        : openUnix((Address.Unix) address);
   }
 
   /**
@@ -92,7 +93,7 @@ public final class RedisConnection implements Closeable {
     }
     IOException last = null;
     for (InetAddress candidate : candidates) {
-      Socket socket = new Socket();
+      Socket socket = new Socket(Proxy.NO_PROXY); // Looking for one costs every start.
       try {
         socket.connect(new InetSocketAddress(candidate, address.port()), timeoutMs);
         socket.setTcpNoDelay(true);
