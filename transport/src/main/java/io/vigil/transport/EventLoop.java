@@ -30,9 +30,10 @@ import java.util.function.Consumer;
  * </pre>
  *
  * <p>A turn allocates nothing: the read buffer, the heap array the core sees and the stage live as
- * long as the loop. The JDK's channels are only handed the two direct buffers, since they copy a heap buffer
- * into a hidden direct one of the same size; Vigil's own move large values straight to and from the heap. A connection writes at most one stage per turn, so
- * that one client that reads gigabytes does not hold up the others.
+ * long as the loop. The JDK's channels are only handed the two direct buffers, since they copy a
+ * heap buffer into a hidden direct one of the same size; Vigil's own move large values straight to
+ * and from the heap. A connection writes at most one stage per turn, so that one client that reads
+ * gigabytes does not hold up the others.
  */
 final class EventLoop implements Runnable {
   static final int BUFFER_BYTES = 64 * 1024;

@@ -98,7 +98,8 @@ public final class MemoryAdmission {
   private void renewCredit() {
     creditPageBytes = account.committedBytes();
     creditLimitBytes = account.writeLimitBytes();
-    // A small write takes at most one page, for which two floors must stay free, and part of a third.
+    // A small write takes at most one page, for which two floors must stay free, and part of a
+    // third.
     creditBytes =
         creditPageBytes + Pages.PAGE_BYTES > creditLimitBytes
             ? -1

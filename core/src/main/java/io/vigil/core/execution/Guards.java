@@ -4,10 +4,10 @@ import static io.vigil.core.spec.CommandFlag.ALLOW_BUSY;
 import static io.vigil.core.spec.CommandFlag.BLOCKING;
 import static io.vigil.core.spec.CommandFlag.DENYOOM;
 import static io.vigil.core.spec.CommandFlag.FAST;
-import static io.vigil.core.spec.CommandFlag.MODULE;
-import static io.vigil.core.spec.CommandFlag.MOVABLEKEYS;
 import static io.vigil.core.spec.CommandFlag.LOADING;
 import static io.vigil.core.spec.CommandFlag.MAY_REPLICATE;
+import static io.vigil.core.spec.CommandFlag.MODULE;
+import static io.vigil.core.spec.CommandFlag.MOVABLEKEYS;
 import static io.vigil.core.spec.CommandFlag.NOT_QUEUED;
 import static io.vigil.core.spec.CommandFlag.NO_ASYNC_LOADING;
 import static io.vigil.core.spec.CommandFlag.NO_AUTH;
@@ -84,7 +84,9 @@ public final class Guards implements Guard {
   private final Conditions conditions;
   private final BiFunction<Invocation, CommandSpec, Refusal> protection;
 
-  /** The flags of the plain commands that have passed in a row in this burst, and whose they are. */
+  /**
+   * The flags of the plain commands that have passed in a row in this burst, and whose they are.
+   */
   private long passedFlags;
 
   private long passedClientId;

@@ -337,7 +337,8 @@ public final class Database {
    */
   public long lookupCounter(Arguments words, int word) {
     keyspace.payForSlabs(contents);
-    long record = unexpired(peekStored(words.array(word), words.offset(word), words.length(word)), true);
+    long record =
+        unexpired(peekStored(words.array(word), words.offset(word), words.length(word)), true);
     if (record != 0) {
       touch(record);
     }

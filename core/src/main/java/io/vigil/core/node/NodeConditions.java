@@ -1,7 +1,7 @@
 package io.vigil.core.node;
 
-import io.vigil.core.cluster.ownership.Routing;
 import io.vigil.core.base.Arguments;
+import io.vigil.core.cluster.ownership.Routing;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.eviction.Eviction;
 import io.vigil.core.eviction.MemoryAdmission;

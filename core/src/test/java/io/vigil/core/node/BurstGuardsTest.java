@@ -2,7 +2,6 @@ package io.vigil.core.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-
 import io.vigil.core.base.Address;
 import io.vigil.core.role.Cause;
 import java.util.Arrays;

@@ -26,7 +26,8 @@ public final class CallCounter extends ClassLoader {
   private static final ThreadLocal<Map<String, Integer>> CALLS = new ThreadLocal<>();
 
   /** Where the product's classes are, as opposed to the tests'. */
-  private final String product = Node.class.getProtectionDomain().getCodeSource().getLocation().getPath();
+  private final String product =
+      Node.class.getProtectionDomain().getCodeSource().getLocation().getPath();
 
   CallCounter() {
     super(CallCounter.class.getClassLoader());

@@ -31,7 +31,8 @@ final class LoopShare {
       contendedUntilNanos = endNanos + NANOS_PER_MS / 4; // A client's next request is under way.
     }
     if (startNanos < contendedUntilNanos) {
-      long due = Math.max(restUntilNanos, startNanos) + (1 + REST_PER_WORK) * (endNanos - startNanos);
+      long due =
+          Math.max(restUntilNanos, startNanos) + (1 + REST_PER_WORK) * (endNanos - startNanos);
       restUntilNanos = Math.min(due, endNanos + MAX_REST_NANOS);
     }
   }

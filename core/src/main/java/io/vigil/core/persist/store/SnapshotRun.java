@@ -24,9 +24,9 @@ import java.util.function.LongConsumer;
  * </pre>
  *
  * <p>A step in the core copies at most {@value #STEP_BYTES} bytes (one record more when it is
- * larger), and as few as its {@link Pace} asks for, so no command waits longer than that. {@link LoopShare} spaces them. Small
- * steps gather in one image, since each job costs two thread wake-ups. The writer belongs to
- * whichever job runs; jobs of one run never overlap.
+ * larger), and as few as its {@link Pace} asks for, so no command waits longer than that. {@link
+ * LoopShare} spaces them. Small steps gather in one image, since each job costs two thread
+ * wake-ups. The writer belongs to whichever job runs; jobs of one run never overlap.
  */
 public final class SnapshotRun {
   static final int STEP_BYTES = 128 * 1024;
