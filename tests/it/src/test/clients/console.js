@@ -37,6 +37,25 @@ async function seeSteps(page, labels) {
   assert.match(shown.join(), new RegExp(labels.join(".*")));
 }
 
+/** A new page has the points of the first one. */
+async function seeHistory(page) {
+  const [response] = await Promise.all([page.waitForResponse(/history/), page.reload()]);
+  assert.ok((await response.json()).samples.length >= 2);
+  await see(page, "#charts strong", /\d/, 2);
+}
+
+/** Opens a node's details and closes them, without a mouse. */
+async function seeDetails(page, port, name, ...texts) {
+  const box = page.locator(".node", { hasText: `:${port}` }).first();
+  await box.focus();
+  await polls(page, 2);
+  await page.keyboard.press("Enter");
+  for (const text of [`:${port}`, /Memory.*% of/, ...texts]) await see(page, "dialog[open]", text);
+  await capture(page, name);
+  await page.keyboard.press("Escape");
+  assert.ok(await box.evaluate((element) => element === document.activeElement));
+}
+
 async function group(page) {
   ok(first + 1, "config", "set", "replica-priority", "10");
   await see(page, ".badge", "Ready to fail over");
@@ -51,7 +70,9 @@ async function group(page) {
   await capture(page, "failover-dark", "dark");
   await see(page, ".badge", "6 of 6 nodes up");
   await polls(page, 8);
+  await see(page, "#doctor", "No findings at");
   await capture(page, "group");
+  await seeHistory(page);
   await capture(page, "narrow", "light", { width: 360, height: 700 });
 
   // Every Sentinel shows the whole timeline, whichever of them led.
@@ -107,6 +128,10 @@ async function selfManaged(page) {
   await see(page, ".badge", "Ready to fail over");
   await see(page, ".node", "voter", 2);
   const primary = Number(cli(first, "sentinel", "get-master-addr-by-name", "mymaster").split("\n")[1]);
+  await see(page, "#doctor", "No findings at");
+  for (const port of [first, first + 1, first + 2]) ok(port, "config", "set", "maxmemory", "2mb");
+  write(primary);
+  await polls(page, 6);
   const survivors = [first, first + 1, first + 2].filter((port) => port !== primary);
   process.kill(pid(primary), "SIGKILL");
   for (const port of survivors) {
@@ -114,7 +139,10 @@ async function selfManaged(page) {
     await seeSteps(page, ["Primary lost", "Promoted"]);
     await see(page, ".reason", "A majority voted");
   }
+  await see(page, ".finding", `${primary}`);
+  await see(page, "#charts", "of 2 MiB maxmemory");
   await capture(page, "self-managed");
+  await seeHistory(page);
 }
 
 async function cluster(page) {
@@ -124,13 +152,33 @@ async function cluster(page) {
   const primary = Number(cli(first + 3, "role").split("\n")[2]);
   assert.equal(primary, first);
   await page.locator("#problems").waitFor({ state: "hidden" });
+  await see(page, "#doctor", "No findings at");
+  for (let i = 1; i < 6; i++) ok(first + i, "config", "set", "cluster-allow-replica-migration", "no");
+  const colors = await page.locator(".swatch").evaluateAll((all) => all.map((each) => each.style.background));
+  assert.equal(new Set(colors).size, 3);
   process.kill(pid(primary), "SIGKILL");
   await seeSteps(page, ["Last reply", "FAIL", "Election", "Vote", "Vote", "Promoted"]);
   ok(first + 3, "set", "secret-key{b}", "secret-value");
   ok(first + 3, "cluster", "migrateslots", "slotsrange", "3000", "3999", "node", cli(first + 1, "cluster", "myid"));
   await see(page, ".transfer", /Slots 3000-3999.*success.*sent/);
   await capture(page, "cluster", "dark");
+  await faultyShard(page);
   await hundredNodes(page);
+}
+
+/** A shard without a replica shows even when the node lacks the rights to examine itself. */
+async function faultyShard(page) {
+  ok(first + 3, "acl", "setuser", "secret-user", "on", ">secret-too");
+  await see(page, ".finding", "users-differ");
+  cli(first + 4, "cluster", "replicate", cli(first + 2, "cluster", "myid"));
+  await see(page, ".finding.bad", `shard 127.0.0.1:${first + 1}`);
+  assert.doesNotMatch(await page.innerText("body"), /secret/);
+  await capture(page, "cluster-findings");
+  await seeDetails(page, first + 1, "details", "no working replica");
+  ok(first + 3, "acl", "setuser", "default", "-info", "-config");
+  await see(page, ".unchecked", "INFO failed: NOPERM.");
+  await see(page, ".finding.bad", `shard 127.0.0.1:${first + 1}`);
+  await capture(page, "cluster-narrow", "dark", { width: 360, height: 700 });
 }
 
 /** Checks the layout only: one real shard is repeated. */

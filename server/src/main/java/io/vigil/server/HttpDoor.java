@@ -8,13 +8,18 @@ import io.vigil.core.base.JsonObject;
 import io.vigil.core.base.Version;
 import io.vigil.core.config.ConfigRegistry;
 import io.vigil.core.config.Settings;
+import io.vigil.core.env.Env;
 import io.vigil.core.env.Host;
 import io.vigil.core.env.Log;
+import io.vigil.core.observe.ChartSample;
 import io.vigil.core.observe.Exposition;
 import io.vigil.core.observe.Metrics;
+import io.vigil.core.service.ChartHistory;
 import io.vigil.core.service.Health;
+import io.vigil.core.service.LocalView;
 import io.vigil.core.service.Served;
 import io.vigil.core.service.Telemetry;
+import io.vigil.server.doctor.Insider;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -26,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -66,6 +72,8 @@ final class HttpDoor {
   private final Consumer<Runnable> core;
   private final HttpWorkers threads = new HttpWorkers();
   private final ScrapeStats scrapes = new ScrapeStats();
+  private final ChartHistory history;
+  private final ConsoleDoctor doctor;
   private final Https https;
   private volatile HttpPassword password;
   private List<HttpServer> servers = List.of();
@@ -99,15 +107,17 @@ final class HttpDoor {
    */
   HttpDoor(
       ConfigRegistry registry,
-      Log log,
+      Env env,
       Served served,
       Consumer<Runnable> core,
       Supplier<SSLEngine> tlsEngines) {
     this.settings = registry.settings();
-    this.log = log;
+    this.log = env.log();
     this.served = served;
     this.telemetry = Telemetry.of(served);
     this.core = core;
+    this.history = new ChartHistory(telemetry, env.timers());
+    this.doctor = new ConsoleDoctor(env.clock()::monotonicMs, core);
     this.https = new Https(tlsEngines);
     readPassword();
     registry.afterChange("vigil-http-password", this::readPassword);
@@ -131,6 +141,7 @@ final class HttpDoor {
   boolean open() {
     close();
     int port = settings.vigilHttpPort.getInt();
+    history.enable(port != 0);
     if (port == 0) {
       return true;
     }
@@ -244,6 +255,7 @@ final class HttpDoor {
     return switch (request.getPath()) {
       case "/metrics" -> metrics();
       case "/console/status" -> status(Objects.requireNonNullElse(request.getQuery(), ""));
+      case "/console/history" -> history(Objects.requireNonNullElse(request.getQuery(), ""));
       default -> {
         ConsoleFiles.Content file = ConsoleFiles.find(request.getPath());
         yield file == null
@@ -294,10 +306,29 @@ final class HttpDoor {
           JsonObject status =
               new JsonObject().put("version", Version.VIGIL).put("mode", served.mode());
           telemetry.writeStatus(status, group);
+          String shown = telemetry.shownGroup(group);
+          status.put("doctor", doctor.report(shown, () -> examination(shown)));
           return status.put("wallMs", System.currentTimeMillis());
         };
     return inCore(collect)
         .map(status -> new Answer(200, "application/json", status.toString()))
+        .orElse(TIMEOUT);
+  }
+
+  private Callable<JsonObject> examination(String group) {
+    LocalView view = telemetry.localView(group);
+    if (view == null) {
+      return () -> new JsonObject().put("error", "there is no group");
+    }
+    Insider insider = new Insider(view, settings);
+    return () -> insider.examine().consoleJson().put("self", insider.self.toString());
+  }
+
+  private Answer history(String group) {
+    return inCore(() -> history.of(telemetry.shownGroup(group)))
+        .map(samples -> samples.stream().map(ChartSample::toJson).toList())
+        .map(samples -> new JsonObject().put("samples", samples).toString())
+        .map(json -> new Answer(200, "application/json", json))
         .orElse(TIMEOUT);
   }
 

@@ -159,7 +159,7 @@ final class ServerProcess {
     HttpDoor.limitConnections(host.openFilesLimit(), settings.maxClients.get());
     httpDoor =
         new HttpDoor(
-            configuration.registry, log, served, transport::execute, transport::httpsEngine);
+            configuration.registry, env, served, transport::execute, transport::httpsEngine);
     if (!doors.open() || !httpDoor.open()) {
       return 1;
     }

@@ -5,15 +5,20 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
- * How badly masters and their replicas share hosts, and the search for something better: a host
- * that fails should not take a master and its replica with it.
+ * How badly masters and their replicas share hosts and zones, and the search for something better:
+ * neither should take a master and its replica with it when it fails.
  */
 final class AntiAffinity {
   /** The score of a replica on its master's host; two replicas on one host count 1 each. */
   static final int WITH_MASTER = 10_000;
+
+  static final Function<Node, String> HOST = node -> node.given.host();
+  static final Function<Node, String> ZONE = node -> node.zone;
 
   private static final int TRIES_PER_NODE = 500;
 
@@ -23,7 +28,7 @@ final class AntiAffinity {
     this.nodes = nodes;
   }
 
-  /** Nodes of one host that have the same data. */
+  /** Nodes of one host or zone that have the same data. */
   private static final class Group {
     boolean hasMaster;
     final List<Node> replicas = new ArrayList<>();
@@ -36,18 +41,22 @@ final class AntiAffinity {
     }
   }
 
-  /** 0 if no host has the same data twice; the more the worse. */
+  /** 0 if no host or zone has the same data twice; the more the worse. */
   int score(Map<Node, Node> masterByReplica) {
-    return groups(masterByReplica).stream().mapToInt(Group::score).sum();
+    return score(masterByReplica, HOST) + score(masterByReplica, ZONE);
   }
 
-  private List<Group> groups(Map<Node, Node> masterByReplica) {
-    Map<String, Map<Node, Group>> byHost = new LinkedHashMap<>();
+  int score(Map<Node, Node> masterByReplica, Function<Node, String> place) {
+    return groups(masterByReplica, place).mapToInt(Group::score).sum();
+  }
+
+  private Stream<Group> groups(Map<Node, Node> masterByReplica, Function<Node, String> place) {
+    Map<String, Map<Node, Group>> byPlace = new LinkedHashMap<>();
     for (Node node : nodes) {
       Node master = masterByReplica.get(node);
       Group group =
-          byHost
-              .computeIfAbsent(node.given.host(), unused -> new LinkedHashMap<>())
+          byPlace
+              .computeIfAbsent(place.apply(node), unused -> new LinkedHashMap<>())
               .computeIfAbsent(master == null ? node : master, unused -> new Group());
       if (master == null) {
         group.hasMaster = true;
@@ -55,7 +64,8 @@ final class AntiAffinity {
         group.replicas.add(node);
       }
     }
-    return byHost.values().stream().flatMap(groups -> groups.values().stream()).toList();
+    byPlace.remove(""); // nodes without a zone
+    return byPlace.values().stream().flatMap(groups -> groups.values().stream());
   }
 
   /**
@@ -67,7 +77,7 @@ final class AntiAffinity {
     List<Node> replicas = nodes.stream().filter(best::containsKey).toList();
     for (int tries = TRIES_PER_NODE * nodes.size(); tries > 0 && replicas.size() > 1; tries--) {
       List<Node> misplaced =
-          groups(best).stream()
+          Stream.concat(groups(best, HOST), groups(best, ZONE))
               .filter(group -> group.score() > 0)
               .map(group -> group.replicas.getFirst())
               .toList();

@@ -3,6 +3,7 @@ package io.vigil.cli.cluster;
 import io.vigil.core.base.KeySlot;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
@@ -29,15 +30,23 @@ final class Cluster {
     return nodes.stream().filter(node -> node.id.startsWith(wanted)).findFirst().orElse(null);
   }
 
-  /** The first master with the fewest replicas, leaving out one node; null if there is none. */
-  Node withFewestReplicas(Node except) {
-    Node fewest = null;
-    for (Node node : masters()) {
-      if (node != except && (fewest == null || node.replicas < fewest.replicas)) {
-        fewest = node;
-      }
-    }
-    return fewest;
+  /**
+   * The first master with the fewest replicas, outside the replica's zone if there is one. Null if
+   * there is no master but {@code except}.
+   */
+  Node masterFor(Node replica, Node except) {
+    return masters().stream()
+        .filter(master -> master != except)
+        .min(
+            Comparator.comparing(replica::sharesZoneWith)
+                .thenComparingInt(master -> master.replicas)
+                .thenComparing(master -> hasReplicaBeside(master, replica)))
+        .orElse(null);
+  }
+
+  private boolean hasReplicaBeside(Node master, Node other) {
+    return nodes.stream()
+        .anyMatch(node -> master.id.equals(node.primary) && node.sharesZoneWith(other));
   }
 
   /** Every slot that some node has. */

@@ -24,6 +24,7 @@ public final class ClusterManager {
   final ClusterCheck check;
   final SlotMover mover;
   final SlotMigrator migrator;
+  final FunctionSync functions;
 
   public ClusterManager(ClusterOptions options, Access access, Surroundings around) {
     this.options = options;
@@ -37,6 +38,7 @@ public final class ClusterManager {
     SlotOwner slotOwner = new SlotOwner(links);
     this.mover = new SlotMover(options, links, report, slotOwner, repairs);
     this.migrator = new SlotMigrator(links, report, around.pause());
+    this.functions = new FunctionSync(links, report);
     ClusterCheck.Repair repair =
         repairs ? new ClusterRepair(options, report, questions, mover, slotOwner) : null;
     this.check =
@@ -123,6 +125,12 @@ public final class ClusterManager {
   private boolean check() throws IOException {
     Cluster cluster = read();
     showInfo(cluster);
+    if (options.command.equals("fix") && cluster.coveredSlots().cardinality() < KeySlot.COUNT) {
+      // Any of them may be given an uncovered slot.
+      for (Node master : cluster.masters()) {
+        functions.prepare(cluster, master);
+      }
+    }
     return check.run(cluster, true);
   }
 

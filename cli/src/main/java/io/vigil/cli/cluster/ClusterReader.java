@@ -1,5 +1,6 @@
 package io.vigil.cli.cluster;
 
+import io.vigil.core.observe.InfoFields;
 import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.util.List;
@@ -75,6 +76,14 @@ final class ClusterReader {
     for (NodeLine line : lines(node)) {
       if (line.isMyself()) {
         node.describe(line);
+      }
+    }
+  }
+
+  void readZones(List<Node> nodes) throws IOException {
+    for (Node node : nodes) {
+      if (links.ask(node, "INFO", "server") instanceof Reply.Bulk info) {
+        node.zone = InfoFields.parse(info.utf8()).text("availability_zone");
       }
     }
   }

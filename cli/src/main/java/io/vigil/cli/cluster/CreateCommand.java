@@ -50,6 +50,7 @@ final class CreateCommand {
       manager.reader.requireEmpty(node);
       nodes.add(node);
     }
+    manager.reader.readZones(nodes);
     return nodes;
   }
 
@@ -96,15 +97,20 @@ final class CreateCommand {
     }
     report.info(">>> Trying to optimize slaves allocation for anti-affinity\n");
     Map<Node, Node> best = affinity.improve(masterByReplica, RandomGenerator.getDefault());
-    int score = affinity.score(best);
-    if (score == 0) {
+    if (affinity.score(best) == 0) {
       report.success("[OK] Perfect anti-affinity obtained!\n");
-    } else if (score >= AntiAffinity.WITH_MASTER) {
-      report.warning("[WARNING] Some slaves are in the same host as their master\n");
-    } else {
-      report.warning("[WARNING] Some slaves of the same master are in the same host\n");
     }
+    warn(affinity.score(best, AntiAffinity.HOST), "host");
+    warn(affinity.score(best, AntiAffinity.ZONE), "zone");
     return best;
+  }
+
+  private void warn(int score, String place) throws IOException {
+    if (score >= AntiAffinity.WITH_MASTER) {
+      report.warning("[WARNING] Some slaves are in the same " + place + " as their master\n");
+    } else if (score > 0) {
+      report.warning("[WARNING] Some slaves of the same master are in the same " + place + "\n");
+    }
   }
 
   private static void apply(CreatePlan plan, Map<Node, Node> masterByReplica) {

@@ -2,13 +2,15 @@ package io.vigil.cli.cluster;
 
 import io.vigil.core.base.KeySlot;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
- * Who gets which slots in a new cluster, and who copies whom. Hosts take turns, so that masters
- * stand on different ones, and a replica stands on another host than its master where one is left.
+ * Who gets which slots in a new cluster, and who copies whom. Zones and hosts take turns, so that
+ * masters stand in different ones, and a replica stands elsewhere than its master if it can.
  *
  * @param shares the slots of each master
  * @param replicas who copies whom
@@ -29,7 +31,7 @@ record CreatePlan(List<Share> shares, List<Pair> replicas, List<Pair> extra) {
   }
 
   static CreatePlan of(List<Node> nodes, int replicasOfEach) {
-    List<Node> mixed = byTurns(nodes);
+    List<Node> mixed = byTurns(byTurns(nodes, AntiAffinity.HOST), AntiAffinity.ZONE);
     List<Node> masters = mixed.subList(0, masters(nodes.size(), replicasOfEach));
     List<Node> free = new ArrayList<>(mixed.subList(masters.size(), mixed.size()));
     if (!free.isEmpty()) {
@@ -50,17 +52,17 @@ record CreatePlan(List<Share> shares, List<Pair> replicas, List<Pair> extra) {
     return masters;
   }
 
-  /** One node of each host, then the next of each. */
-  private static List<Node> byTurns(List<Node> nodes) {
-    Map<String, List<Node>> byHost = new LinkedHashMap<>();
+  /** One node of each host or zone, then the next of each. */
+  private static List<Node> byTurns(List<Node> nodes, Function<Node, String> place) {
+    Map<String, List<Node>> byPlace = new LinkedHashMap<>();
     for (Node node : nodes) {
-      byHost.computeIfAbsent(node.given.host(), unused -> new ArrayList<>()).add(node);
+      byPlace.computeIfAbsent(place.apply(node), unused -> new ArrayList<>()).add(node);
     }
     List<Node> mixed = new ArrayList<>();
     for (int turn = 0; mixed.size() < nodes.size(); turn++) {
-      for (List<Node> ofHost : byHost.values()) {
-        if (turn < ofHost.size()) {
-          mixed.add(ofHost.get(turn));
+      for (List<Node> ofPlace : byPlace.values()) {
+        if (turn < ofPlace.size()) {
+          mixed.add(ofPlace.get(turn));
         }
       }
     }
@@ -89,9 +91,10 @@ record CreatePlan(List<Share> shares, List<Pair> replicas, List<Pair> extra) {
       for (int i = 0; i < each && !free.isEmpty(); i++) {
         Node replica =
             free.stream()
-                .filter(node -> !node.given.host().equals(master.given.host()))
-                .findFirst()
-                .orElse(free.getFirst());
+                .min(
+                    Comparator.comparing(master::sharesZoneWith)
+                        .thenComparing(node -> node.given.host().equals(master.given.host())))
+                .orElseThrow();
         free.remove(replica);
         pairs.add(new Pair(replica, master));
       }

@@ -29,16 +29,21 @@ final class Membership {
     if (!manager.check.run(cluster, true)) {
       return false;
     }
-    Node master = options.asReplica ? masterOfNewReplica(cluster) : null;
     if (!links.connect(node)) {
       throw report.failure("[ERR] Sorry, can't connect to node " + node + "\n");
     }
     manager.reader.requireClusterMode(node);
+    Node master = options.asReplica ? masterOfNewReplica(cluster, node) : null;
     manager.reader.describe(node);
     manager.reader.requireEmpty(node);
     Node first = cluster.nodes.getFirst();
-    if (master == null && !copyFunctions(first, node)) {
-      return false;
+    if (master == null) {
+      if (!copyFunctions(first, node)) {
+        return false;
+      }
+      manager.functions.prepare(cluster, node);
+    } else if (master.sharesZoneWith(node)) {
+      report.warning("[WARNING] The new replica is in the same zone as its master\n");
     }
     report.info(">>> Send CLUSTER MEET to node " + node + " to make it join the cluster.\n");
     links.order(node, CreateCommand.meet(first));
@@ -53,9 +58,11 @@ final class Membership {
     return true;
   }
 
-  private Node masterOfNewReplica(Cluster cluster) throws IOException {
+  private Node masterOfNewReplica(Cluster cluster, Node replica) throws IOException {
+    manager.reader.readZones(cluster.nodes);
+    manager.reader.readZones(List.of(replica));
     if (options.masterId == null) {
-      Node master = cluster.withFewestReplicas(null);
+      Node master = cluster.masterFor(replica, null);
       report.plain("Automatically selected master " + master + "\n");
       return master;
     }
@@ -115,6 +122,7 @@ final class Membership {
           "[ERR] Node " + node + " is not empty! Reshard data away and try again.\n");
     }
     requireNothingLeft(cluster, node);
+    manager.reader.readZones(cluster.nodes);
     report.info(">>> Sending CLUSTER FORGET messages to the cluster...\n");
     for (Node other : cluster.nodes) {
       if (other != node) {
@@ -142,7 +150,7 @@ final class Membership {
   /** Has a node forget another one, once it copies somebody else. */
   private void forget(Cluster cluster, Node node, Node gone) throws IOException {
     if (gone.id.equals(node.primary)) {
-      Node master = cluster.withFewestReplicas(gone);
+      Node master = cluster.masterFor(node, gone);
       report.info(">>> " + node + " as replica of " + master + "\n");
       links.order(node, "CLUSTER", "REPLICATE", master.id);
     }

@@ -19,6 +19,9 @@ final class Node {
   /** The id of the node that this one copies; null for one that has slots of its own. */
   String primary;
 
+  /** Its {@code availability-zone}; empty if it has none or has not been asked. */
+  String zone = "";
+
   long epoch;
   final BitSet slots = new BitSet(KeySlot.COUNT);
   final List<OpenSlot> migrating = new ArrayList<>();
@@ -42,6 +45,10 @@ final class Node {
 
   boolean isReplica() {
     return primary != null;
+  }
+
+  boolean sharesZoneWith(Node other) {
+    return !zone.isEmpty() && zone.equals(other.zone);
   }
 
   /** Takes over what a node says, of itself or of this one. */

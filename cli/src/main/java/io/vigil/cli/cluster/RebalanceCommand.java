@@ -71,6 +71,9 @@ final class RebalanceCommand {
 
   private boolean carryOut(Cluster cluster, RebalancePlan.Transfer transfer) throws IOException {
     Node target = transfer.target();
+    if (!options.simulate) {
+      manager.functions.prepare(cluster, target);
+    }
     report.plain(
         "Moving " + transfer.slots() + " slots from " + transfer.source() + " to " + target + "\n");
     List<ReshardPlan.Move> moves = ReshardPlan.of(List.of(transfer.source()), transfer.slots());

@@ -129,6 +129,7 @@ final class ReshardCommand {
 
   private boolean carryOut(Cluster cluster, Node target, List<ReshardPlan.Move> moves)
       throws IOException {
+    manager.functions.prepare(cluster, target);
     try {
       if (options.atomic || manager.migrator.isRequiredBy(target)) {
         for (Map.Entry<Node, List<Integer>> each : ReshardPlan.bySource(moves).entrySet()) {

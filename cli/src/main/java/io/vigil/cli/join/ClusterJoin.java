@@ -1,7 +1,10 @@
 package io.vigil.cli.join;
 
 import io.vigil.core.cluster.NewCluster;
+import io.vigil.core.env.Log;
+import io.vigil.core.observe.InfoFields;
 import io.vigil.transport.client.Address.Tcp;
+import io.vigil.transport.client.Libraries;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -11,12 +14,16 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Gives a running cluster node without slots or a primary its place. Consecutive servers form a
- * shard. In a new cluster the first of each takes an equal share of the slots; in an existing one
- * no slot changes its owner. Every step can be repeated after a crash.
+ * shard, unless their zones call for another {@link ShardLayout}. In a new cluster the first of
+ * each takes an equal share of the slots; in an existing one no slot changes its owner. Every step
+ * can be repeated after a crash.
  */
 final class ClusterJoin {
   /** A line of CLUSTER NODES; {@code primary} is null for a primary. */
@@ -46,19 +53,20 @@ final class ClusterJoin {
 
   private final JoinOptions options;
   private final Peers peers;
+  private final Log log;
   private final Tcp self;
+  private final int size;
   private final int shardCount;
   private final int shardIndex;
-  private final List<Tcp> shard;
 
-  ClusterJoin(JoinOptions options, Peers peers) {
+  ClusterJoin(JoinOptions options, Peers peers, Log log) {
+    this.log = log;
     this.options = options;
     this.peers = peers;
     self = options.self();
-    int size = options.replicas() + 1;
+    size = options.replicas() + 1;
     shardCount = options.servers().size() / size;
     shardIndex = options.servers().indexOf(self) / size;
-    shard = options.servers().subList(shardIndex * size, (shardIndex + 1) * size);
   }
 
   /**
@@ -82,6 +90,7 @@ final class ClusterJoin {
         pending.add(e.getMessage());
       }
     }
+    List<Tcp> shard = shard(me, views, pending);
     List<NodeLine> mates =
         shard.stream().filter(views::containsKey).map(mate -> myself(views.get(mate))).toList();
     for (NodeLine mate : mates) {
@@ -99,7 +108,98 @@ final class ClusterJoin {
         .anyMatch(mate -> mate.primary() != null && !mate.primary().equals(leader.id()))) {
       throw new IOException("this shard has data; a failover must come first");
     }
-    return first ? takeUnassignedSlots(views.values()) : replicate(leader);
+    if (!first) {
+      return replicate(leader);
+    }
+    copyFunctions(views);
+    return takeUnassignedSlots(views.values());
+  }
+
+  /** The servers with which this one belongs; {@code pending} has the others' errors. */
+  private List<Tcp> shard(NodeLine me, Map<Tcp, List<NodeLine>> views, List<String> pending)
+      throws IOException {
+    Map<Tcp, String> zones = new LinkedHashMap<>();
+    for (Tcp server : Stream.concat(Stream.of(self), views.keySet().stream()).toList()) {
+      InfoFields info = InfoFields.parse(peers.call(server, "INFO", "server").utf8());
+      if (info.is("availability_zone", "")) {
+        return options.servers().subList(shardIndex * size, (shardIndex + 1) * size);
+      }
+      zones.put(server, info.text("availability_zone"));
+    }
+    if (!pending.isEmpty()) {
+      return onlyVacancy(views);
+    }
+    ShardLayout layout = new ShardLayout(options.servers(), size, zones, formedShards(me, views));
+    List<Tcp> queue = layout.newReplicas();
+    // Replicas that chose at the same time could choose the same primary.
+    if (queue.indexOf(self) > 0) {
+      throw new IOException(queue.getFirst() + " joins first");
+    }
+    return layout.shardOf(self);
+  }
+
+  private Collection<List<Tcp>> formedShards(NodeLine me, Map<Tcp, List<NodeLine>> views) {
+    Map<String, List<Tcp>> byPrimary = new LinkedHashMap<>();
+    for (Tcp server : options.servers()) {
+      NodeLine node = server.equals(self) ? me : myself(views.get(server));
+      boolean followed =
+          views.values().stream().anyMatch(view -> node.id().equals(myself(view).primary()));
+      if (node.primary() != null || !node.slots().isEmpty() || followed) {
+        List<Tcp> shard =
+            byPrimary.computeIfAbsent(
+                Objects.requireNonNullElse(node.primary(), node.id()), any -> new ArrayList<>());
+        shard.add(node.primary() == null ? 0 : shard.size(), server);
+      }
+    }
+    return byPrimary.values();
+  }
+
+  /**
+   * While servers are down, only gossip can tell which primary lacks a replica. Empty if unclear.
+   */
+  private List<Tcp> onlyVacancy(Map<Tcp, List<NodeLine>> views) {
+    for (List<NodeLine> view : views.values()) {
+      List<NodeLine> others = view.stream().filter(node -> !node.wasAt(self)).toList();
+      List<NodeLine> owners = others.stream().filter(node -> !node.slots().isEmpty()).toList();
+      List<String> vacant =
+          owners.stream()
+              .map(NodeLine::id)
+              .filter(
+                  id ->
+                      others.stream().filter(node -> id.equals(node.primary())).count() < size - 1)
+              .toList();
+      if (owners.size() == shardCount && vacant.size() == 1) {
+        return views.keySet().stream()
+            .filter(server -> vacant.contains(myself(views.get(server)).id()))
+            .toList();
+      }
+    }
+    return List.of();
+  }
+
+  /** Functions do not move with slots, however this shard comes to get some. */
+  private void copyFunctions(Map<Tcp, List<NodeLine>> views) throws IOException {
+    Map<String, String> libraries = new TreeMap<>();
+    for (Map.Entry<Tcp, List<NodeLine>> view : views.entrySet()) {
+      if (!myself(view.getValue()).slots().isEmpty()) {
+        librariesOf(view.getKey()).forEach(libraries::putIfAbsent);
+      }
+    }
+    for (String code : libraries.values()) {
+      peers.call(self, "FUNCTION", "LOAD", "REPLACE", code);
+    }
+  }
+
+  private Map<String, String> librariesOf(Tcp server) throws IOException {
+    try {
+      return Libraries.parse(peers.call(server, "FUNCTION", "LIST", "WITHCODE"));
+    } catch (IOException e) {
+      if (e.getMessage().contains("NOPERM") || e.getMessage().contains("unknown command")) {
+        log.warning("cannot copy the functions of " + e.getMessage());
+        return Map.of();
+      }
+      throw e;
+    }
   }
 
   private void meet(Tcp server, NodeLine entry, List<NodeLine> known) throws IOException {

@@ -105,7 +105,7 @@ public final class JoinMain {
   }
 
   private static void joinCluster(JoinOptions options, Peers peers, int httpPort) {
-    LOG.notice("this node is " + retry(new ClusterJoin(options, peers)::join));
+    LOG.notice("this node is " + retry(new ClusterJoin(options, peers, LOG)::join));
     if (httpPort != 0) {
       retry(
           () ->

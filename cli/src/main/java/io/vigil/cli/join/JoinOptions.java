@@ -40,7 +40,8 @@ record JoinOptions(
         --servers LIST     all data nodes: HOST:PORT,HOST:PORT,... in the same order everywhere
         --sentinels LIST   all Sentinels (not for a cluster or a self-managed group)
         --name NAME        the group's master name (default mymaster)
-        --replicas N       replicas per shard (default 1); consecutive servers form a shard
+        --replicas N       replicas per shard (default 1); consecutive servers form a shard,
+                           unless that would put two of them in one availability-zone
         --config FILE      further configuration; it is only read
         The environment variable VIGIL_PASSWORD sets the password of all nodes, and
         VIGIL_HTTP_PASSWORD that of the HTTP port.

@@ -1,9 +1,8 @@
 package io.vigil.cli.join;
 
 import io.vigil.core.config.Settings;
-import io.vigil.core.config.TextDirective;
-import io.vigil.core.env.TlsOptions.KeyPair;
 import io.vigil.core.resp.Reply;
+import io.vigil.server.doctor.NodeTls;
 import io.vigil.transport.TlsClient;
 import io.vigil.transport.client.Address.Tcp;
 import io.vigil.transport.client.RedisConnection;
@@ -14,12 +13,15 @@ import java.nio.charset.StandardCharsets;
 interface Peers {
   int TIMEOUT_MS = 5000;
 
-  /** Throws if the node is unreachable or replies with an error; the message names the node. */
+  /**
+   * Words hold one byte per character. Throws if the node is unreachable or replies with an error;
+   * the message names the node.
+   */
   Reply call(Tcp node, String... command) throws IOException;
 
   /** Connects with the password and the TLS files of this node. */
   static Peers over(Settings settings) throws IOException {
-    TlsClient tls = NodeConfiguration.usesTls(settings) ? tlsClient(settings) : null;
+    TlsClient tls = NodeConfiguration.usesTls(settings) ? NodeTls.of(settings).client(false) : null;
     return (node, command) -> {
       try (RedisConnection connection =
           tls == null
@@ -29,7 +31,7 @@ interface Peers {
           byte[] password = settings.requirePass.get().getBytes(StandardCharsets.ISO_8859_1);
           checked(connection.call(RedisConnection.authentication("default", password)));
         }
-        return checked(connection.call(command));
+        return checked(connection.call(RedisConnection.rawWords(command)));
       } catch (IOException e) {
         throw new IOException(node + ": " + e.getMessage(), e);
       }
@@ -41,34 +43,5 @@ interface Peers {
       throw new IOException(reply.utf8());
     }
     return reply;
-  }
-
-  private static TlsClient tlsClient(Settings settings) throws IOException {
-    KeyPair own =
-        settings.tlsClientCertFile.isSet()
-            ? new KeyPair(
-                value(settings.tlsClientCertFile),
-                value(settings.tlsClientKeyFile),
-                value(settings.tlsClientKeyFilePass))
-            : new KeyPair(
-                value(settings.tlsCertFile),
-                value(settings.tlsKeyFile),
-                value(settings.tlsKeyFilePass));
-    if (own.certificateFile() == null || own.keyFile() == null) {
-      throw new IOException("TLS needs tls-cert-file and tls-key-file");
-    }
-    return new TlsClient(
-        new TlsClient.Options(
-            own,
-            value(settings.tlsCaCertFile),
-            value(settings.tlsCaCertDir),
-            false,
-            null,
-            null,
-            null));
-  }
-
-  private static String value(TextDirective directive) {
-    return directive.isSet() ? directive.get() : null;
   }
 }

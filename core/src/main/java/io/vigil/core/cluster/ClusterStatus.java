@@ -1,15 +1,18 @@
 package io.vigil.core.cluster;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.JsonObject;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.SlotRanges;
 import io.vigil.core.cluster.migration.SlotMigration;
+import io.vigil.core.cluster.topology.ClientRoute;
 import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.cluster.topology.NodeFlag;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.observe.Metrics;
 import io.vigil.core.observe.NodeStatus;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /** This node's view of the cluster, for the web console and metrics. */
@@ -25,6 +28,35 @@ public final class ClusterStatus {
 
   public void addMetrics(Metrics out) {
     cluster.failover.history().addMetrics(out);
+  }
+
+  /** The nodes, beginning with this one and its shard. */
+  public List<Address> addresses() {
+    ClusterNode self = cluster.map.myself();
+    return cluster.map.nodes().stream()
+        .filter(node -> !node.is(NodeFlag.HANDSHAKE))
+        .sorted(
+            Comparator.comparing((ClusterNode node) -> node != self)
+                .thenComparing(node -> !node.shardId().equals(self.shardId())))
+        .map(node -> node.address().client())
+        .toList();
+  }
+
+  /** CLUSTER NODES with the {@link #addresses}: those for clients may be unreachable from here. */
+  public String nodesText() {
+    StringBuilder text = new StringBuilder();
+    for (String line :
+        cluster
+            .context
+            .nodesText()
+            .forClient(new ClientRoute(false, false, false))
+            .lines()
+            .toList()) {
+      String[] fields = line.split(" ", 3);
+      text.append(fields[0]).append(' ').append(cluster.map.find(fields[0]).address().client());
+      text.append(' ').append(fields[2]).append('\n');
+    }
+    return text.toString();
   }
 
   /** {@code info} is this node's INFO. */

@@ -1,7 +1,7 @@
 package io.vigil.core.observe;
 
 import io.vigil.core.base.JsonObject;
-import java.util.Objects;
+import java.util.stream.Stream;
 
 /** Selects what the web console shows of a data node's INFO. No other field reaches the browser. */
 public final class NodeStatus {
@@ -44,47 +44,43 @@ public final class NodeStatus {
   }
 
   /** Null until the replica's first acknowledgement. */
-  private static Long lagBytes(InfoFields source, InfoFields replica) {
+  static Long lagBytes(InfoFields source, InfoFields replica) {
     long acknowledged = replica.number("offset");
     return acknowledged == 0
         ? null
         : Math.max(0, source.number("master_repl_offset") - acknowledged);
   }
 
-  /** One point of the charts; {@code info} includes the commandstats section. */
-  public static JsonObject sample(String address, InfoFields info, long atMs) {
-    long calls = 0;
-    long micros = 0;
-    for (String name : info.all().keySet()) {
-      // On a quiet server, the console's own INFO would dominate the mean.
-      if (name.startsWith("cmdstat_") && !name.equals("cmdstat_info")) {
-        InfoFields command = info.parts(name);
-        calls += command.number("calls");
-        micros += command.number("usec");
-      }
+  /** The lower of {@code maxmemory} and what the heap allows; 0 if there is no limit. */
+  static long memoryLimitBytes(InfoFields info) {
+    return Stream.of("maxmemory", "vigil_maxmemory_effective")
+        .mapToLong(info::number)
+        .filter(bytes -> bytes > 0)
+        .min()
+        .orElse(0);
+  }
+
+  /** Adds what the console shows when a node is selected. */
+  public static JsonObject details(JsonObject node, InfoFields info) {
+    node.put("uptimeSeconds", info.number("uptime_in_seconds"))
+        .put("clients", info.number("connected_clients"))
+        .put("maxClients", info.number("maxclients"));
+    if (info.has("sentinel_masters")) {
+      return node;
     }
-    boolean isReplica = info.is("role", "slave");
-    Long lag =
-        isReplica
-            ? Long.valueOf(
-                Math.max(
-                    0, info.number("slave_read_repl_offset") - info.number("slave_repl_offset")))
-            : info.replicas().stream()
-                .filter(each -> each.is("state", "online"))
-                .map(each -> lagBytes(info, each))
-                .filter(Objects::nonNull)
-                .max(Long::compare)
-                .orElse(null);
-    return new JsonObject()
-        .putBytes("source", address)
-        .put("atMs", atMs)
-        .put("replica", isReplica)
-        .put("commands", info.number("total_commands_processed"))
-        .put("calls", calls)
-        .put("micros", micros)
-        .put("memoryBytes", info.number("used_memory"))
-        .put("maxMemoryBytes", info.number("maxmemory"))
-        .put("lagBytes", lag);
+    long keys =
+        info.all().keySet().stream()
+            .filter(name -> name.startsWith("db"))
+            .mapToLong(name -> info.parts(name).number("keys"))
+            .sum();
+    return node.put("memoryBytes", info.number("used_memory"))
+        .put("memoryLimitBytes", memoryLimitBytes(info))
+        .put("policy", info.text("maxmemory_policy"))
+        .put("keyCount", keys)
+        .put("evicted", info.number("evicted_keys"))
+        .put("commandsPerSecond", info.number("instantaneous_ops_per_sec"))
+        .put("aof", info.is("aof_enabled", "1"))
+        .put("offset", info.number("master_repl_offset"));
   }
 
   /** The state of strong consistency; null in asynchronous mode. */

@@ -26,8 +26,10 @@ import io.vigil.core.sentinel.monitor.OtherSentinel;
 import io.vigil.core.sentinel.status.GroupMetrics;
 import io.vigil.core.sentinel.status.GroupStatus;
 import io.vigil.core.spec.CommandSpec;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -163,6 +165,13 @@ public final class SentinelService {
     if (!names.isEmpty()) {
       new GroupStatus(groups.all().get(Math.max(0, names.indexOf(name)))).write(out);
     }
+  }
+
+  /** The groups, by their names as the console shows them. */
+  public Map<String, MonitoredPrimary> groupsByName() {
+    Map<String, MonitoredPrimary> byName = new LinkedHashMap<>();
+    groups.primaries().forEach(group -> byName.putIfAbsent(ByteText.decode(group.name()), group));
+    return byName;
   }
 
   /** Writes the fields of INFO's Sentinel section that belong to no group. */

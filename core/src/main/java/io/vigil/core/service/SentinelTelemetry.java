@@ -1,7 +1,13 @@
 package io.vigil.core.service;
 
 import io.vigil.core.base.JsonObject;
+import io.vigil.core.observe.ChartSample;
 import io.vigil.core.observe.Metrics;
+import io.vigil.core.sentinel.monitor.MonitoredPrimary;
+import io.vigil.core.sentinel.status.GroupStatus;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
 
 /** A Sentinel's metrics, readiness and console status. */
 record SentinelTelemetry(ServedSentinel served) implements Telemetry {
@@ -18,6 +24,37 @@ record SentinelTelemetry(ServedSentinel served) implements Telemetry {
   @Override
   public Health readiness() {
     return new Health("sentinel", served.node().sentinel().quorumProblem());
+  }
+
+  private Map<String, MonitoredPrimary> groups() {
+    return served.node().sentinel().groupsByName();
+  }
+
+  @Override
+  public void requestSamples() {
+    groups().values().forEach(group -> GroupStatus.currentPrimary(group).sampler().refresh(true));
+  }
+
+  @Override
+  public Map<String, ChartSample> samples() {
+    Map<String, ChartSample> samples = new LinkedHashMap<>();
+    groups()
+        .forEach(
+            (name, group) ->
+                samples.put(name, GroupStatus.currentPrimary(group).sampler().sample()));
+    return samples;
+  }
+
+  @Override
+  public String shownGroup(String group) {
+    Set<String> names = groups().keySet();
+    return names.contains(group) ? group : names.stream().findFirst().orElse("");
+  }
+
+  @Override
+  public LocalView localView(String group) {
+    MonitoredPrimary primary = groups().get(group);
+    return primary == null ? null : new LocalView(GroupStatus.peers(primary), group, "", "", false);
   }
 
   @Override

@@ -1,8 +1,13 @@
 package io.vigil.core.service;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.JsonObject;
 import io.vigil.core.cluster.ClusterStatus;
+import io.vigil.core.config.Settings;
+import io.vigil.core.link.Credentials;
+import io.vigil.core.link.Peers;
 import io.vigil.core.node.Node;
+import io.vigil.core.observe.ChartSample;
 import io.vigil.core.observe.CommandLog;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.observe.LatencyMonitor;
@@ -12,7 +17,10 @@ import io.vigil.core.observe.Observations;
 import io.vigil.core.session.Session;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -78,19 +86,67 @@ final class ServerTelemetry implements Telemetry {
     }
   }
 
+  private InfoFields consoleInfo() {
+    return InfoFields.parse(
+        node.observed()
+            .info
+            .render(List.of("memory", "persistence", "stats", "replication", "commandstats")));
+  }
+
+  /** The browser adds the host by which it reached this node. */
+  private String self() {
+    return ":" + node.observed().settings.linkPort();
+  }
+
+  private long nowMs() {
+    return node.services().env().clock().monotonicMs();
+  }
+
+  @Override
+  public Map<String, ChartSample> samples() {
+    return Collections.singletonMap("", ChartSample.of(self(), consoleInfo(), nowMs()));
+  }
+
+  @Override
+  public LocalView localView(String group) {
+    Settings settings = node.observed().settings;
+    String text = node.observed().info.render(List.of("default"));
+    InfoFields info = InfoFields.parse(text);
+    Credentials login = new Credentials(settings.masterUser.orNull(), settings.masterAuth.orNull());
+    List<Address> members = new ArrayList<>();
+    String clusterNodes = "";
+    if (node.cluster() != null) {
+      ClusterStatus cluster = new ClusterStatus(node.cluster());
+      members.addAll(cluster.addresses());
+      clusterNodes = cluster.nodesText();
+    } else if (served.groupStatus != null) {
+      members.addAll(served.groupStatus.addresses());
+      login = login.orPassword(settings.requirePass.orNull());
+    }
+    if (members.isEmpty()) {
+      members.add(new Address("", settings.linkPort()));
+    }
+    if (info.has("master_host")) {
+      members.add(new Address(info.text("master_host"), (int) info.number("master_port")));
+    }
+    Map<Address, Credentials> logins = new LinkedHashMap<>();
+    for (Address member : members) {
+      logins.put(member, login);
+    }
+    List<JsonObject> sentinels = new ArrayList<>();
+    node.sessions().forEach(session -> addSentinel(session, sentinels));
+    return new LocalView(
+        new Peers(members.getFirst(), logins), "", text, clusterNodes, !sentinels.isEmpty());
+  }
+
   @Override
   public void writeStatus(JsonObject out, String group) {
-    InfoFields info =
-        InfoFields.parse(
-            node.observed()
-                .info
-                .render(List.of("memory", "persistence", "stats", "replication", "commandstats")));
-    long nowMs = node.services().env().clock().monotonicMs();
-    // The browser adds the host by which it reached this node.
-    String self = ":" + node.observed().settings.linkPort();
+    InfoFields info = consoleInfo();
+    long nowMs = nowMs();
+    String self = self();
     out.put("nowMs", nowMs)
         .putBytes("problem", served.health().problem())
-        .put("sample", NodeStatus.sample(self, info, nowMs))
+        .put("sample", ChartSample.of(self, info, nowMs).toJson())
         .put("consensus", NodeStatus.consensus(info));
     if (node.cluster() != null) {
       new ClusterStatus(node.cluster()).write(out, info);

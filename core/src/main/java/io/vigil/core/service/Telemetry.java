@@ -4,7 +4,7 @@ import io.vigil.core.base.JsonObject;
 import io.vigil.core.observe.Metrics;
 
 /** What the HTTP port reports of a process. Called in the core. */
-public interface Telemetry {
+public interface Telemetry extends ChartHistory.Source {
   static Telemetry of(Served served) {
     return served instanceof ServedSentinel sentinel
         ? new SentinelTelemetry(sentinel)
@@ -19,6 +19,14 @@ public interface Telemetry {
 
   /** Like {@link Served#health}, but a Sentinel also needs a quorum for each of its groups. */
   Health readiness();
+
+  /** The group that the console shows when asked for this one; empty on a data node. */
+  default String shownGroup(String group) {
+    return "";
+  }
+
+  /** For a group that {@link #shownGroup} has named; null if there is nothing to examine. */
+  LocalView localView(String group);
 
   /** Writes what the web console shows. A Sentinel shows the named group, or else its first. */
   void writeStatus(JsonObject out, String group);

@@ -14,23 +14,48 @@ import java.util.stream.Stream;
  * @param tls null for plain TCP
  * @param inspector accepts any certificate, so that an expired one can be read; carries no commands
  * @param authorityFile the CA certificates, or null
+ * @param insider null for the command line; otherwise it has the logins
  */
 public record Access(
-    Login login, Login sentinelLogin, TlsClient tls, TlsClient inspector, String authorityFile) {
+    Login login,
+    Login sentinelLogin,
+    TlsClient tls,
+    TlsClient inspector,
+    String authorityFile,
+    Insider insider) {
   static final int TIMEOUT_MS = 3000;
 
   /** Both may be null. */
   public record Login(String user, byte[] password) {}
 
+  public Access(
+      Login login, Login sentinelLogin, TlsClient tls, TlsClient inspector, String authorityFile) {
+    this(login, sentinelLogin, tls, inspector, authorityFile, null);
+  }
+
+  boolean mayDial(Address address) {
+    return insider == null || insider.loginFor(address) != null;
+  }
+
+  Address route(Address address) {
+    return insider == null ? address : insider.route(address);
+  }
+
+  private List<Login> logins(Address address, boolean sentinel) {
+    if (insider != null) {
+      return List.of(insider.loginFor(address));
+    }
+    return sentinel ? List.of(sentinelLogin) : Stream.of(login, sentinelLogin).distinct().toList();
+  }
+
   /** A refused login shows at the first command, since some members may need no password. */
   RedisConnection open(Address address, boolean sentinel) throws IOException {
     RedisConnection connection =
-        tls != null && address instanceof Address.Tcp tcp
+        tls != null && route(address) instanceof Address.Tcp tcp
             ? RedisConnection.open(tcp, tls, TIMEOUT_MS)
-            : RedisConnection.open(address, TIMEOUT_MS);
+            : RedisConnection.open(route(address), TIMEOUT_MS);
     try {
-      for (Login each :
-          sentinel ? List.of(sentinelLogin) : Stream.of(login, sentinelLogin).distinct().toList()) {
+      for (Login each : logins(address, sentinel)) {
         if (each.password != null
             && connection.call(RedisConnection.authentication(each.user, each.password))
                 instanceof Reply.Simple) {

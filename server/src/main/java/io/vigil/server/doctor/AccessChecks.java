@@ -42,7 +42,8 @@ record AccessChecks(Group group, Report report) {
         }
       }
     }
-    if (!group.watches().isEmpty()) {
+    // CLIENT LIST has no bound on its size, and the console's doctor runs in a node's heap.
+    if (!group.watches().isEmpty() && !report.isForConsole()) {
       sentinelUsers().forEach(user -> group.nodes().forEach(node -> sentinelRights(node, user)));
     }
   }
@@ -88,8 +89,8 @@ record AccessChecks(Group group, Report report) {
               ? "It has no masterauth, so it could not replicate from the new primary after a"
                   + " failover."
               : source
-                  + " would reject its masterauth for user "
-                  + user
+                  + " would reject its masterauth for "
+                  + report.named("user", user)
                   + ", so it could not replicate from there.");
     }
   }
@@ -167,8 +168,8 @@ record AccessChecks(Group group, Report report) {
           Check.ACL_RIGHTS,
           node,
           purpose
-              + " need rights that user "
-              + user
+              + " need rights that "
+              + report.named("user", user)
               + " lacks: "
               + String.join(", ", denied)
               + ".");

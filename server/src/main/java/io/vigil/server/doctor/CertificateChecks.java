@@ -57,7 +57,9 @@ record CertificateChecks(Access access, Report report) {
   }
 
   private List<X509Certificate> chain(Member member) {
-    if (!(member.address instanceof Address.Tcp tcp)) {
+    if (access.inspector() == null
+        || !access.mayDial(member.address)
+        || !(access.route(member.address) instanceof Address.Tcp tcp)) {
       return List.of();
     }
     int port = access.tls() != null ? tcp.port() : (int) member.config.number("tls-port");

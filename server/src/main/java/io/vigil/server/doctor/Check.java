@@ -53,6 +53,25 @@ enum Check {
   REPLICA_MEMORY("Give every data node the same maxmemory, heap and RAM."),
   WRITES_WOULD_STOP("Add replicas or Vigil Sentinels, or lower that setting."),
   SETTINGS_DIFFER("Set it to the same value on every data node, and run CONFIG REWRITE."),
+  DATABASES_DIFFER(
+      "Give every data node the same databases, or cluster-databases in a cluster, and restart"
+          + " those that change."),
+  PERSISTENCE_DIFFERS(
+      "Give every data node the same appendonly, appendfsync and save, and run CONFIG REWRITE."),
+  VERSIONS_DIFFER(
+      "Finish the upgrade or migration, and set the same vigil-redis-version on every node."),
+  USERS_DIFFER(
+      "Compare ACL GETUSER on both, repeat ACL SETUSER or DELUSER on every data node, and save the"
+          + " ACL. vigil-shared-state yes replicates users within a group or shard."),
+  FUNCTIONS_DIFFER(
+      "Run FUNCTION LOAD REPLACE or FUNCTION DELETE on every primary; in a cluster, with vigil-cli"
+          + " --cluster call and --cluster-only-masters."),
+  SAME_ZONE(
+      "Run a replica in another zone. In a cluster, exchange replicas between shards with CLUSTER"
+          + " REPLICATE."),
+  ZONE_MAJORITY(
+      "Spread them over three zones. In a cluster, CLUSTER FAILOVER on a replica moves the primary"
+          + " to its zone."),
   NO_VOTER_MAJORITY(
       "Run at least three data nodes with vigil-consistency strong or vigil-group. Restore dead"
           + " voters, or replace them."),

@@ -18,7 +18,7 @@ record ClusterChecks(Discovery found, Report report) {
     for (Member member : found.dataNodes()) {
       for (ClusterEntry entry : member.clusterView) {
         entries.merge(entry.id(), entry, (known, next) -> next.isMyself() ? next : known);
-        if (entry.isDown() && found.at(entry.address()).isReachable()) {
+        if (entry.isDown() && found.at(entry.address()).hasReplied()) {
           report.warning(
               Check.SEEN_AS_DOWN,
               member,

@@ -56,9 +56,13 @@ final class Discovery implements AutoCloseable {
                 ? byRunId.computeIfAbsent(member.info.text("run_id"), id -> member)
                 : member);
       }
-      at(seed).watches.forEach(watch -> groupNames.add(watch.name()));
+      Insider insider = access.insider();
+      at(seed).watches.stream()
+          .map(Watch::name)
+          .filter(name -> insider == null || name.equals(insider.view.group()))
+          .forEach(groupNames::add);
       // One wait covers all data nodes that are connected to each other.
-      if (unvisited().isEmpty() && groupNames.isEmpty()) {
+      if (insider == null && unvisited().isEmpty() && groupNames.isEmpty()) {
         findSentinels();
       }
     }

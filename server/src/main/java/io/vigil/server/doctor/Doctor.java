@@ -13,9 +13,12 @@ import java.util.stream.Stream;
 /** Reports what would break or lose data in a failover. It sends only commands that read. */
 public final class Doctor {
   private final Discovery found;
-  private final Report report = new Report();
+  private final Insider insider;
+  private final Report report;
 
-  private Doctor(Discovery found) {
+  private Doctor(Discovery found, Insider insider) {
+    this.insider = insider;
+    this.report = new Report(insider != null);
     this.found = found;
   }
 
@@ -25,7 +28,7 @@ public final class Doctor {
   public static Report examine(Address seed, Access access) throws IOException {
     try (Discovery found = new Discovery(access)) {
       found.explore(seed);
-      Doctor doctor = new Doctor(found);
+      Doctor doctor = new Doctor(found, access.insider());
       new CertificateChecks(access, doctor.report).run(found.members());
       return doctor.run(found.at(seed));
     }
@@ -40,8 +43,13 @@ public final class Doctor {
       new ReplicationChecks(found, group, report).run();
       new DurabilityChecks(group, report).run();
       new AccessChecks(group, report).run();
+      DifferenceChecks.within(group, report);
       report.guarantee(group, Guarantee.of(group));
     }
+    if (!seed.clusterView.isEmpty()) {
+      DifferenceChecks.acrossShards(groups, report);
+    }
+    new ZoneChecks(groups, report).run();
     for (Member member :
         found.members().stream()
             .sorted(Comparator.comparing(Member::role).thenComparing(Member::toString))
@@ -54,7 +62,7 @@ public final class Doctor {
             member,
             "Cannot reach this address: " + member.failure + ".");
       }
-      member.gaps.forEach(gap -> report.add(groups.isEmpty(), Check.UNCHECKED, member, gap));
+      member.gaps.forEach(gap -> report.unchecked(groups.isEmpty(), member, gap));
     }
     return report;
   }
@@ -119,7 +127,7 @@ public final class Doctor {
             || found.dataNodes().stream()
                 .flatMap(each -> each.hellos.keySet().stream())
                 .anyMatch(each -> !found.at(each).gaps.isEmpty());
-    if (!hidden) {
+    if (insider == null ? !hidden : !insider.view.monitored()) {
       report.critical(
           Check.NO_SENTINELS,
           primary,

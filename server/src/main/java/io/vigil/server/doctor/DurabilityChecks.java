@@ -74,6 +74,8 @@ record DurabilityChecks(Group group, Report report) {
             ? primary.number("vigil_voters")
             : group.nodes().getFirst().info.number("vigil_voters");
     long left = voting.stream().filter(each -> each != group.primary()).count();
+    // A replica that could not be examined may well vote.
+    left += group.replicas().stream().filter(each -> each.isReachable() && !each.isKnown()).count();
     if (primary.has("vigil_voters_online")) {
       left = Math.min(left, primary.number("vigil_voters_online") - 1);
     }

@@ -2,6 +2,7 @@ package io.vigil.server.doctor;
 
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.resp.Reply;
+import io.vigil.core.service.LocalView;
 import io.vigil.transport.client.Address;
 import io.vigil.transport.client.RedisConnection;
 import java.io.IOException;
@@ -39,6 +40,7 @@ final class Member implements AutoCloseable {
 
   long firstOffset;
   long writtenBytesPerSecond;
+  private boolean adopted;
   private long sampledNanos;
   private RedisConnection connection;
   private final Map<List<String>, Reply> replies = new LinkedHashMap<>();
@@ -48,6 +50,10 @@ final class Member implements AutoCloseable {
   }
 
   void read(Access access, boolean expectSentinel) {
+    if (!access.mayDial(address)) {
+      gaps.add("This console does not log in there.");
+      return;
+    }
     try {
       connection = access.open(address, expectSentinel);
       sample();
@@ -55,14 +61,19 @@ final class Member implements AutoCloseable {
     } catch (IOException e) {
       failure = String.valueOf(e.getMessage());
     }
+    Insider insider = access.insider();
+    LocalView view = insider != null && address.equals(insider.self) ? insider.view : null;
+    if (!isKnown() && view != null) {
+      adopt(view);
+    }
     if (isSentinel()) {
       watches =
           ask("SENTINEL", "MASTERS").elements().stream()
               .map(each -> Watch.read(this, each))
               .toList();
-    } else if (isKnown()) {
+    } else if (isKnown() && !adopted) {
       config = fields(ask("CONFIG", "GET", "*"));
-      if (isClustered()) {
+      if (isClustered() && insider == null) {
         clusterView = ClusterEntry.parse(askText("CLUSTER", "NODES"), address);
       } else if (isSelfManaged()) {
         peers =
@@ -71,6 +82,31 @@ final class Member implements AutoCloseable {
                 .toList();
       }
     }
+    if (view != null) {
+      addPeers(view);
+    }
+  }
+
+  private void addPeers(LocalView view) {
+    clusterView = ClusterEntry.parse(view.clusterNodes(), address);
+    if (isSelfManaged() && peers.isEmpty()) {
+      peers =
+          view.peers().logins().keySet().stream()
+              .filter(each -> !each.equals(view.peers().self()))
+              .map(each -> new InfoFields(Map.of("ip", each.host(), "port", "" + each.port())))
+              .toList();
+    }
+  }
+
+  /** A node whose own login has too few rights still knows itself. */
+  private void adopt(LocalView view) {
+    if (failure != null) {
+      gaps.add("It could not connect to itself: " + failure + ".");
+    }
+    failure = null;
+    adopted = true;
+    info = InfoFields.parse(view.info());
+    firstOffset = offset();
   }
 
   private void sample() throws IOException {
@@ -86,6 +122,9 @@ final class Member implements AutoCloseable {
 
   /** Reads INFO again, to measure the write rate. */
   void resample() {
+    if (adopted) {
+      return;
+    }
     long firstNanos = sampledNanos;
     String history = info.text("master_replid");
     try {
@@ -103,6 +142,9 @@ final class Member implements AutoCloseable {
    * Errors are replies. After a timeout nothing more is sent, since replies would be mismatched.
    */
   Reply call(List<byte[]> words) {
+    if (adopted) {
+      return new Reply.Failure("NOPERM");
+    }
     try {
       return failure == null ? connection.call(words) : Reply.NIL;
     } catch (IOException e) {
@@ -113,9 +155,14 @@ final class Member implements AutoCloseable {
 
   /** Sends a command and subcommand once. An error is noted as a gap. */
   Reply ask(String... words) {
+    return askFor("", words);
+  }
+
+  /** {@code loss} introduces the gap. */
+  Reply askFor(String loss, String... words) {
     return replies.computeIfAbsent(
         List.of(words),
-        any -> noteError(words[0] + " " + words[1], call(RedisConnection.words(words))));
+        any -> noteError(loss + words[0] + " " + words[1], call(RedisConnection.words(words))));
   }
 
   Reply noteError(String command, Reply reply) {
@@ -161,6 +208,11 @@ final class Member implements AutoCloseable {
     return failure == null;
   }
 
+  /** Unlike {@link #isReachable}, false if it was never dialled. */
+  boolean hasReplied() {
+    return connection != null && isReachable();
+  }
+
   /** It is reachable and has allowed INFO. */
   boolean isKnown() {
     return isReachable() && info.has("run_id");
@@ -180,6 +232,18 @@ final class Member implements AutoCloseable {
 
   boolean isLinked() {
     return info.is("master_link_status", "up");
+  }
+
+  /** Its settings forbid its promotion. */
+  boolean isBarred() {
+    return isClustered()
+        ? config.is("cluster-replica-no-failover", "yes")
+        : info.is("slave_priority", "0");
+  }
+
+  /** Empty if it has none. */
+  String zone() {
+    return info.all().getOrDefault("availability_zone", config.text("availability-zone"));
   }
 
   boolean isClustered() {

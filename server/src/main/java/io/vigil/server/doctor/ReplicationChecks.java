@@ -61,11 +61,8 @@ record ReplicationChecks(Discovery found, Group group, Report report) {
     if (!replica.isKnown()) {
       return null;
     }
-    if (replica.isClustered() && replica.config.is("cluster-replica-no-failover", "yes")) {
-      return "has cluster-replica-no-failover";
-    }
-    if (!replica.isClustered() && replica.info.is("slave_priority", "0")) {
-      return "has replica-priority 0";
+    if (replica.isBarred()) {
+      return replica.isClustered() ? "has cluster-replica-no-failover" : "has replica-priority 0";
     }
     if (group.isStrong() && !replica.info.is("vigil_is_voter", "1")) {
       return "is not a voter";

@@ -1,6 +1,7 @@
 package io.vigil.server.doctor;
 
 import io.vigil.core.base.JsonObject;
+import io.vigil.core.observe.NodeStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -29,7 +30,36 @@ public final class Report {
   private final Map<String, List<String>> guarantees = new LinkedHashMap<>();
   private final Set<String> notes = new LinkedHashSet<>();
 
-  Report() {}
+  private final Map<String, Set<String>> consoleGaps = new LinkedHashMap<>();
+  private final boolean forConsole;
+
+  Report(boolean forConsole) {
+    this.forConsole = forConsole;
+  }
+
+  boolean isForConsole() {
+    return forConsole;
+  }
+
+  /** The console may have no password, so it does not name users or libraries. */
+  String named(String kind, String name) {
+    return forConsole ? "a " + kind : kind + " " + name;
+  }
+
+  /**
+   * The console's reader cannot choose its login, so there a gap is no finding. It loses the
+   * error's text, which can name a user.
+   */
+  void unchecked(boolean critical, Member member, String gap) {
+    if (forConsole) {
+      consoleGaps
+          .computeIfAbsent(
+              gap.replaceFirst("(?s)(failed: [A-Z]+).*", "$1."), any -> new LinkedHashSet<>())
+          .add(member.toString());
+    } else {
+      add(critical, Check.UNCHECKED, member, gap);
+    }
+  }
 
   void examined(Member member) {
     members.add(member);
@@ -72,7 +102,10 @@ public final class Report {
   public String text() {
     List<String> lines = new ArrayList<>();
     members.forEach(
-        each -> lines.add(String.format("%-12s %-22s %s", each.role(), each, each.version())));
+        each ->
+            lines.add(
+                String.format(
+                    "%-12s %-22s %-14s %s", each.role(), each, each.version(), each.zone())));
     for (Finding finding : worstFirst()) {
       lines.add("");
       lines.add(
@@ -116,11 +149,34 @@ public final class Report {
         .toString();
   }
 
+  /** The findings and each node's details, for the web console. */
+  public JsonObject consoleJson() {
+    return new JsonObject()
+        .put("status", STATUSES.get(exitCode()))
+        .put("findings", worstFirst().stream().map(this::json).toList())
+        .put(
+            "unchecked",
+            consoleGaps.entrySet().stream()
+                .map(
+                    each ->
+                        new JsonObject()
+                            .put("subjects", each.getValue())
+                            .put("message", each.getKey()))
+                .toList())
+        .put(
+            "nodes",
+            members.stream()
+                .filter(Member::isKnown)
+                .map(each -> NodeStatus.details(json(each), each.info))
+                .toList());
+  }
+
   private static JsonObject json(Member member) {
     return new JsonObject()
         .put("address", member.toString())
         .put("role", member.role())
-        .put("version", member.version());
+        .put("version", member.version())
+        .put("zone", member.zone().isEmpty() ? null : member.zone());
   }
 
   private JsonObject json(Finding finding) {

@@ -75,7 +75,7 @@ record SelfManagedChecks(Discovery found, Report report) {
   /** Two replicas that cannot reach each other replicate well, but cannot elect a primary. */
   private void links(Member node) {
     for (InfoFields peer : node.peers) {
-      if (Watch.isDown(peer) && found.at(peer).isReachable()) {
+      if (Watch.isDown(peer) && found.at(peer).hasReplied()) {
         report.warning(
             Check.GROUP_LINK_DOWN,
             node,

@@ -64,7 +64,7 @@ record SentinelChecks(Discovery found, Group group, Report report) {
       }
     }
     for (InfoFields node : watch.dataNodes()) {
-      if (Watch.isDown(node) && found.at(node).isReachable()) {
+      if (Watch.isDown(node) && found.at(node).hasReplied()) {
         report.warning(
             Check.SEEN_AS_DOWN,
             sentinel,

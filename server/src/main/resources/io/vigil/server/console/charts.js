@@ -1,6 +1,8 @@
-import { address, byId, bytes, clock, count, el, micros } from "./view.js";
+import { address, byId, bytes, clock, count, el, meter, micros, render, usage } from "./view.js";
 
-const WINDOW_SECONDS = 300;
+const KEPT_SECONDS = 3600;
+/** The node records a sample every five seconds, so a longer silence is a gap. */
+const GAP_MS = 8000;
 const MIN_WINDOW_SECONDS = 20;
 const HEIGHT = 120;
 const BINARY_STEPS = Array.from({ length: 50 }, (_, power) => 2 ** power);
@@ -10,6 +12,11 @@ function ratio(now, before, numerator, denominator, factor = 1) {
   if (before?.source !== now.source) return null;
   const [top, bottom] = [numerator, denominator].map((name) => now[name] - before[name]);
   return top >= 0 && bottom > 0 ? (factor * top) / bottom : null;
+}
+
+function limitName({ memoryLimitBytes, maxMemoryBytes }) {
+  if (!memoryLimitBytes) return "";
+  return memoryLimitBytes === maxMemoryBytes ? "maxmemory" : "that the heap allows";
 }
 
 const charts = [
@@ -31,7 +38,8 @@ const charts = [
     title: "Memory",
     color: "#14a38b",
     format: bytes,
-    note: (now) => (now.maxMemoryBytes ? `of ${bytes(now.maxMemoryBytes)} maxmemory` : "in use"),
+    note: (now) => `${usage(now.memoryBytes, now.memoryLimitBytes)} ${limitName(now)}`,
+    limit: (now) => now.memoryLimitBytes || null,
     value: (now) => now.memoryBytes,
   },
   {
@@ -43,12 +51,12 @@ const charts = [
   },
 ].map(createChart);
 
-let samples = [];
+let points = [];
 let previous;
 
 function createChart(spec) {
   const figure = el("strong", "–");
-  const caption = el("p.muted");
+  const caption = el("div.caption.muted");
   const area = el("div.plot");
   byId("charts").append(el("section", el("div.spread", el("h2", spec.title), figure), caption, area));
   const axis = { stroke: "#7d8799", font: "11px system-ui, sans-serif", ticks: { show: false } };
@@ -56,7 +64,8 @@ function createChart(spec) {
     const value = data[1].at(cursor.idx ?? -1) ?? null;
     figure.textContent = value === null ? "–" : spec.format(value);
   };
-  const points = { show: true, size: 5, fill: spec.color, filter: isolatedPoints };
+  const limitLine = { stroke: "#cc2f3d", width: 1, dash: [4, 4], points: { show: false } };
+  const dots = { show: true, size: 5, fill: spec.color, filter: isolatedPoints };
   const options = {
     width: area.clientWidth,
     height: HEIGHT,
@@ -79,9 +88,9 @@ function createChart(spec) {
         ...(spec.format === bytes && { incrs: BINARY_STEPS }),
       },
     ],
-    series: [{}, { stroke: spec.color, fill: `${spec.color}22`, width: 2, points }],
+    series: [{}, { stroke: spec.color, fill: `${spec.color}22`, width: 1.5, points: dots }, limitLine],
   };
-  const plot = new uPlot(options, [[], []], area);
+  const plot = new uPlot(options, [[], [], []], area);
   new ResizeObserver(() => plot.setSize({ width: area.clientWidth, height: HEIGHT })).observe(area);
   return { ...spec, plot, caption };
 }
@@ -103,20 +112,62 @@ function timeLabels(plot, ticks) {
   return ticks.map((tick) => (max - tick < (max - min) / 10 ? "" : clock(tick * 1000)));
 }
 
+/** Without a sample, the charts get a gap. */
+function addPoint(time, sample) {
+  if (time <= points.at(-1)?.time) return;
+  points.push({
+    time,
+    values: charts.map((chart) => (sample ? chart.value(sample, previous) : null)),
+    limits: charts.map((chart) => (sample && chart.limit?.(sample)) ?? null),
+  });
+  previous = sample;
+}
+
+function add(sample, { wallMs, nowMs }) {
+  if (sample.atMs === previous?.atMs) return;
+  const time = (wallMs - nowMs + sample.atMs) / 1000;
+  if (sample.atMs - previous?.atMs > GAP_MS) addPoint(time - 1, undefined);
+  addPoint(time, sample);
+}
+
+function draw() {
+  const end = points.at(-1)?.time;
+  points = points.filter((each) => each.time > end - KEPT_SECONDS);
+  const shown = points.filter((each) => each.time > end - byId("window").value);
+  charts.forEach((chart, index) => {
+    const limit = previous && chart.limit?.(previous);
+    render(
+      chart.caption,
+      el("span", previous ? chart.note(previous) : "no data"),
+      limit && meter(chart.value(previous) / limit),
+    );
+    const values = shown.map((each) => each.values[index]);
+    // A distant limit would flatten the curve; the meter still shows it.
+    const reach = 10 * Math.max(0, ...values);
+    const limits = shown.map(({ limits }) => (limits[index] <= reach ? limits[index] : null));
+    chart.plot.setData([shown.map((each) => each.time), values, limits]);
+  });
+}
+
 export function clearCharts() {
-  samples = [];
+  points = [];
   previous = undefined;
 }
 
-/** Without a sample, the charts get a gap. */
-export function addSample(sample) {
-  if (sample && sample.atMs === previous?.atMs) return;
-  const time = Date.now() / 1000;
-  samples = samples.filter((each) => each.time > time - WINDOW_SECONDS && each.time < time);
-  samples.push({ time, values: charts.map((chart) => (sample ? chart.value(sample, previous) : null)) });
-  previous = sample;
-  charts.forEach((chart, index) => {
-    chart.caption.textContent = sample ? chart.note(sample) : "no data";
-    chart.plot.setData([samples.map((each) => each.time), samples.map((each) => each.values[index])]);
-  });
+/** Points from before the node's history stay: it may have restarted. */
+export function addHistory(samples, status) {
+  const startMs = status.wallMs - status.nowMs + (samples[0]?.atMs ?? status.nowMs);
+  points = points.filter((each) => each.time < startMs / 1000 - 1);
+  previous = undefined;
+  if (points.length > 0) addPoint(startMs / 1000 - 1, undefined);
+  samples.forEach((sample) => add(sample, status));
 }
+
+/** Without a status, the node is not answering. */
+export function addSample(status) {
+  if (status?.sample) add(status.sample, status);
+  else if (points.length > 0) addPoint(status ? status.wallMs / 1000 : points.at(-1).time + 1, undefined);
+  draw();
+}
+
+byId("window").addEventListener("change", draw);

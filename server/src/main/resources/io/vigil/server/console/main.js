@@ -1,4 +1,6 @@
-import { addSample, clearCharts } from "./charts.js";
+import { addHistory, addSample, clearCharts } from "./charts.js";
+import { showDetails } from "./details.js";
+import { doctorBadge, showDoctor } from "./doctor.js";
 import { showFailovers } from "./timeline.js";
 import { showTopology } from "./topology.js";
 import { showTransfers } from "./transfers.js";
@@ -6,6 +8,8 @@ import { address, byId, clock, el, render } from "./view.js";
 
 const POLL_MS = 1000;
 const TIMEOUT_MS = 3000;
+/** After such a pause, as in a hidden tab, the node's history fills the charts again. */
+const RELOAD_MS = 8000;
 const MODES = { sentinel: "Sentinel", cluster: "Cluster node", group: "Group node", standalone: "Server" };
 
 let latest;
@@ -18,10 +22,10 @@ function consistencyBadge({ consensus }) {
   return el(`span.badge.${online < voters ? "warn" : "info"}`, `Strong consistency${detail}`);
 }
 
-function failoverBadge({ failovers, quorum, obstacle }) {
+function failoverBadge({ failovers, quorum, obstacle, doctor }) {
   if (obstacle) return el("span.badge.bad", "Cannot fail over");
   if (failovers?.some((each) => each.outcome === "running")) return el("span.badge.warn", "Failover pending");
-  return quorum && el("span.badge.good", "Ready to fail over");
+  return quorum && doctor?.status !== "critical" && el("span.badge.good", "Ready to fail over");
 }
 
 function showHeader(status) {
@@ -38,6 +42,7 @@ function showHeader(status) {
     byId("badges"),
     nodes.length > 0 && [
       failoverBadge(status),
+      doctorBadge(status.doctor),
       el(`span.badge.${up < nodes.length ? "warn" : "good"}`, `${up} of ${nodes.length} nodes up`),
       consistencyBadge(status),
     ],
@@ -51,21 +56,30 @@ function showHeader(status) {
   byId("footer").textContent = `Seen from ${viewer} · Vigil ${status.version} · updated ${clock(Date.now())}`;
 }
 
-async function fetchStatus() {
-  const response = await fetch(`console/status?${location.hash.slice(1)}`, { signal: AbortSignal.timeout(TIMEOUT_MS) });
+async function fetchJson(name) {
+  const response = await fetch(`console/${name}?${location.hash.slice(1)}`, { signal: AbortSignal.timeout(TIMEOUT_MS) });
   if (!response.ok) throw new Error(`HTTP ${response.status}`);
   return response.json();
 }
 
-function show(status) {
+async function fetchAll() {
+  const status = await fetchJson("status");
+  const continues = latest && status.group === latest.group && byId("offline").hidden && Date.now() - answeredAt < RELOAD_MS;
+  return { status, history: continues ? undefined : await fetchJson("history") };
+}
+
+function show({ status, history }) {
   if (status.group !== latest?.group) clearCharts();
+  if (history) addHistory(history.samples, status);
   byId("offline").hidden = true;
   document.body.className = status.nodes.length > 16 ? "large" : "";
   showHeader(status);
   showTopology(status);
+  showDoctor(status);
+  showDetails(status);
   showTransfers(status);
   showFailovers(status);
-  addSample(status.sample);
+  addSample(status);
   latest = status;
   answeredAt = Date.now();
 }
@@ -80,7 +94,7 @@ function showOffline(error) {
 }
 
 function poll() {
-  fetchStatus()
+  fetchAll()
     .then(show, showOffline)
     .finally(() => setTimeout(poll, POLL_MS));
 }

@@ -1,3 +1,4 @@
+import { findingsOn, worstTone } from "./doctor.js";
 import { address, byId, bytes, el, place, render } from "./view.js";
 
 const SLOTS = 16384;
@@ -6,7 +7,15 @@ const STATES = { down: "down", suspected: "not replying", unknown: "state unknow
 const byAddress = (a, b) => a.address.localeCompare(b.address, "en", { numeric: true });
 const firstSlot = (node) => node.slots?.[0]?.[0] ?? SLOTS;
 const slotCount = (node) => node.slots.reduce((sum, [first, last]) => sum + last - first + 1, 0);
-const shardColor = (index) => `hsl(${150 + ((75 + index * 57) % 150)} 58% 56%)`;
+
+/** No red, which marks unserved slots. Later rounds are lighter or darker. */
+const HUES = [255, 65, 160, 325, 105, 210, 295, 135];
+const LIGHTNESS = [0.58, 0.76, 0.68, 0.66, 0.84, 0.76, 0.46, 0.5];
+
+function shardColor(index) {
+  const [round, hue] = [Math.floor(index / HUES.length), index % HUES.length];
+  return `oklch(${LIGHTNESS[(hue + 3 * round) % HUES.length]} 0.15 ${HUES[hue]})`;
+}
 
 function linkText(node) {
   if (node.state !== "up") return STATES[node.state];
@@ -28,14 +37,25 @@ function tone(node) {
 /** Gossip says nothing about the replication links of other nodes. */
 const linkTone = (node) => (node.link || node.state !== "up" ? tone(node) : "quiet");
 
+/** A long address breaks before its port. */
+const wrappable = (text) => text.split(/(?=:\d+$)/).flatMap((part) => [part, el("wbr")]);
+
 function box(node) {
   const facts = [node.role, node.voter && "voter", node.self && "this node", linkText(node)];
-  return el(
-    `div.node.${node.role}.${tone(node)}`,
-    el("bdi.address", address(node.address)),
+  const button = el(
+    `button.node.${node.role}.${tone(node)}`,
+    el("bdi.address", wrappable(address(node.address))),
     node.name && el("bdi.muted", node.name),
     el("span.facts", facts.filter(Boolean).join(" · ")),
+    flag(node.findings),
   );
+  button.dataset.id = node.id;
+  button.ariaHasPopup = "dialog";
+  return button;
+}
+
+function flag(findings) {
+  return findings.length > 0 && el(`span.flag.${worstTone(findings)}`, [...new Set(findings.map((each) => each.code))].join(", "));
 }
 
 /** Takes the nodes that it draws out of `pending`, so a replication cycle ends. */
@@ -65,12 +85,13 @@ function shardTitle(node, index) {
   if (ranges.length === 0) return el("h3", "No slots");
   const swatch = el("i.swatch");
   swatch.style.background = shardColor(index);
-  return el("h3", swatch, ranges.length > 2 ? `${slotCount(node)} slots in ${ranges.length} ranges` : `Slots ${ranges.join(", ")}`);
+  return el("h3", swatch, ranges.length > 1 ? `${slotCount(node)} slots, ${ranges.length} ranges` : `Slots ${ranges[0]}`);
 }
 
-export function showTopology({ nodes, mode, quorum }) {
+export function showTopology({ nodes, mode, quorum, doctor }) {
   const cluster = mode === "cluster";
-  const sorted = [...nodes].sort((a, b) => firstSlot(a) - firstSlot(b) || byAddress(a, b));
+  const withFindings = (node) => ({ ...node, findings: findingsOn(node, doctor) });
+  const sorted = nodes.map(withFindings).sort((a, b) => firstSlot(a) - firstSlot(b) || byAddress(a, b));
   const sentinels = sorted.filter((node) => node.role === "sentinel");
   const primaries = sorted.filter((node) => node.role === "primary");
   const pending = new Set(sorted.filter((node) => node.role === "replica"));

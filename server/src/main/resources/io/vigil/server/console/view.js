@@ -18,7 +18,10 @@ export function render(container, ...children) {
     const current = container.childNodes[index];
     if (!current) container.append(next);
     else if (current.cloneNode().isEqualNode(next.cloneNode())) render(current, ...next.childNodes);
-    else current.replaceWith(next);
+    else if (current.dataset?.id && current.dataset.id === next.dataset?.id) {
+      current.className = next.className;
+      render(current, ...next.childNodes);
+    } else current.replaceWith(next);
   });
   while (container.childNodes.length > wanted.length) container.lastChild.remove();
 }
@@ -28,6 +31,12 @@ export function place(element, start, width) {
   element.style.left = `${100 * start}%`;
   element.style.width = `${100 * width}%`;
   return element;
+}
+
+/** A bar for the used share of a limit. */
+export function meter(fraction) {
+  const tone = fraction >= 0.95 ? "bad" : fraction >= 0.8 ? "warn" : "good";
+  return el(`div.track.meter.${tone}`, place(el("i"), 0, Math.min(1, fraction)));
 }
 
 function scaled(value, base, units) {
@@ -40,7 +49,13 @@ export const bytes = (value) => scaled(value, 1024, [" B", " KiB", " MiB", " GiB
 export const count = (value) => scaled(value, 1000, ["", "k", "M", "G"]);
 export const micros = (value) => scaled(value, 1000, [" µs", " ms", " s"]);
 export const millis = (value) => scaled(value, 1000, [" ms", " s"]);
+export const usage = (used, limit) => (limit ? `${Math.round((100 * used) / limit) || "<1"}% of ${bytes(limit)}` : "no limit");
 export const clock = (ms) => new Date(ms).toLocaleTimeString([], { hourCycle: "h23" });
+
+export function duration(seconds) {
+  const [size, unit] = [[86400, "d"], [3600, "h"], [60, "min"]].find(([each]) => seconds >= 2 * each) ?? [1, "s"];
+  return `${Math.floor(seconds / size)} ${unit}`;
+}
 
 /** A node that does not know its own host reports only ":port". */
 export const address = (text) => (text.startsWith(":") ? location.hostname + text : text);

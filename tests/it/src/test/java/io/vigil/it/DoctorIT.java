@@ -64,7 +64,7 @@ class DoctorIT {
         .allMatch(
             name ->
                 name.matches(
-                    "cmdstat_(info|ping|publish|subscribe|replconf|client.list|acl.(getuser|dryrun)|config.(get|resetstat))"));
+                    "cmdstat_(info|ping|publish|subscribe|replconf|client.list|function.list|acl.(list|getuser|dryrun)|config.(get|resetstat))"));
   }
 
   @Test
@@ -109,8 +109,48 @@ class DoctorIT {
     onAll(group.sentinels(), "SENTINEL SET g auth-user watcher auth-pass w");
     ok(replica, "ACL SETUSER watcher -slaveof");
     ok(replica, "ACL SETUSER default -psync");
-    assertThat(expect(sentinel, "CRITICAL acl-rights", "WARNING acl-rights"))
+    assertThat(
+            expect(sentinel, "CRITICAL acl-rights", "WARNING acl-rights", "WARNING users-differ"))
         .contains("user watcher lacks: SLAVEOF", "user default lacks: PSYNC");
+  }
+
+  @Test
+  @Tag("slow")
+  void nodesThatClientsWouldFindChanged() throws IOException {
+    start(patient().set("availability-zone", "east"));
+    ok(primary, "ACL SETUSER only on");
+    onAll(group.servers(), "ACL SETUSER app on >s3cret ~* +@all");
+    ok(replica, "ACL SETUSER app resetpass >0ther");
+    ok(replica, "CONFIG SET maxmemory-policy allkeys-lru maxclients 99 vigil-redis-version 8");
+    ok(group.replicas().getLast().port(), "ACL SETUSER default -acl|list -function|list");
+    assertThat(
+            expect(
+                sentinel,
+                "WARNING users-differ",
+                "WARNING settings-differ",
+                "WARNING versions-differ",
+                "WARNING same-zone",
+                "WARNING unchecked"))
+        .contains("differs on user app (passwords); it lacks user only. After a failover")
+        .contains("allkeys-lru on 127.0.0.1:" + replica, "99 on 127.0.0.1:" + replica)
+        .contains("Its users were not compared", "Its functions were not compared")
+        .doesNotContain("s3cret", "0ther")
+        .doesNotContainPattern("[0-9a-f]{64}");
+  }
+
+  @Test
+  @Tag("slow")
+  void shardsThatDiffer() throws IOException {
+    try (VigilCluster cluster =
+        VigilCluster.builder().replicas(1).nodeTimeoutMs(20_000).set("appendonly", "yes").start()) {
+      int first = cluster.primaryOf("").port();
+      String code = "#!lua name=lib\nredis.register_function('f', function() return 1 end)";
+      Resp.ask(first, "FUNCTION", "LOAD", code);
+      assertThat(expect(first, "WARNING functions-differ")).contains("library lib");
+      Resp.ask(cluster.primaryOf("a").port(), "FUNCTION", "LOAD", code + " ");
+      Resp.ask(cluster.primaryOf("c").port(), "FUNCTION", "LOAD", code);
+      assertThat(expect(first, "WARNING functions-differ")).contains("library lib (code)");
+    }
   }
 
   @Test
@@ -124,6 +164,7 @@ class DoctorIT {
                 sentinel,
                 "CRITICAL no-promotable-replica",
                 "WARNING no-persistence",
+                "WARNING persistence-differs",
                 "WARNING replica-memory"))
         .contains("has replica-priority 0", "can hold 8 MiB")
         .endsWith("can lose everything.\n");
@@ -175,7 +216,11 @@ class DoctorIT {
     ok(primary, "CONFIG SET appendfsync everysec");
     group.replicas().getFirst().kill();
     expect(
-        sentinel, "WARNING voter-not-durable", "WARNING unreachable", "CRITICAL no-voter-majority");
+        sentinel,
+        "WARNING voter-not-durable",
+        "WARNING persistence-differs",
+        "WARNING unreachable",
+        "CRITICAL no-voter-majority");
   }
 
   @Test

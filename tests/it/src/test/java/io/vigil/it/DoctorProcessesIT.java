@@ -72,6 +72,22 @@ class DoctorProcessesIT {
   }
 
   @Test
+  void stockNodesThatDiffer() throws IOException {
+    try (DataNode primary = DataNode.stock(folder);
+        DataNode replica = DataNode.stock(folder, "--databases", "4")) {
+      replica.follow(primary);
+      ok(primary.port(), "ACL SETUSER app on >s3cret");
+      assertThat(
+              expect(
+                  replica.port(),
+                  "CRITICAL no-sentinels",
+                  "WARNING databases-differ",
+                  "WARNING users-differ"))
+          .contains("4 on 127.0.0.1:" + replica.port(), "lacks user app");
+    }
+  }
+
+  @Test
   void nodesThatCannotSave() throws IOException {
     try (DataNode primary = DataNode.ours(folder, "--stop-writes-on-bgsave-error", "no");
         SentinelProcess sentinel = SentinelProcess.ours(folder, monitor(primary.port(), 1))) {

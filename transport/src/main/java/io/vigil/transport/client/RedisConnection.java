@@ -20,6 +20,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.Stream;
 import jdk.net.ExtendedSocketOptions;
 
 /**
@@ -128,6 +129,11 @@ public final class RedisConnection implements Closeable {
       arguments[i] = words[i].getBytes(StandardCharsets.UTF_8);
     }
     return List.of(arguments);
+  }
+
+  /** The words of a command, from strings that hold one byte per character. */
+  public static List<byte[]> rawWords(String... words) {
+    return Stream.of(words).map(word -> word.getBytes(StandardCharsets.ISO_8859_1)).toList();
   }
 
   /** The command that says who the client is; {@code user} is null for the default user. */

@@ -10,6 +10,7 @@ import io.vigil.core.observe.InfoFields;
 import io.vigil.core.observe.Metrics;
 import io.vigil.core.observe.NodeStatus;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /** This node's view of its group, for the web console and metrics. */
@@ -42,6 +43,14 @@ public final class GroupStatus {
         quorum.obstacle() == null ? 1 : 0,
         name);
     recorder.history.addMetrics(out, name);
+  }
+
+  /** The members, beginning with this node. */
+  public List<Address> addresses() {
+    return group.members().stream()
+        .sorted(Comparator.comparing(member -> !member.isSelf()))
+        .map(Member::address)
+        .toList();
   }
 
   /** {@code info} is this node's INFO. */

@@ -1,14 +1,11 @@
 package io.vigil.core.sentinel.monitor;
 
-import io.vigil.core.base.JsonObject;
+import io.vigil.core.observe.ChartSample;
 import io.vigil.core.observe.InfoFields;
-import io.vigil.core.observe.NodeStatus;
 import io.vigil.core.resp.Reply;
 import java.util.Objects;
 
-/**
- * Fetches a data node's INFO for an open console. The Sentinel's decisions never see these replies.
- */
+/** Fetches a data node's INFO for the console. The Sentinel's decisions never see these replies. */
 public final class InfoSampler {
   private static final long PERIOD_MS = 800;
   private static final long FRESH_MS = 3_000;
@@ -61,7 +58,7 @@ public final class InfoSampler {
   }
 
   /** Null without a recent reply. */
-  public JsonObject sample() {
-    return isFresh() ? NodeStatus.sample(node.address.joined(), fields, receivedMs) : null;
+  public ChartSample sample() {
+    return isFresh() ? ChartSample.of(node.address.joined(), fields, receivedMs) : null;
   }
 }

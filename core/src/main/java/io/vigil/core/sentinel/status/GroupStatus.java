@@ -2,6 +2,9 @@ package io.vigil.core.sentinel.status;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.JsonObject;
+import io.vigil.core.link.Credentials;
+import io.vigil.core.link.Peers;
+import io.vigil.core.observe.ChartSample;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.observe.NodeStatus;
 import io.vigil.core.sentinel.group.Group;
@@ -27,10 +30,30 @@ public final class GroupStatus {
   public GroupStatus(Group parts) {
     this.parts = parts;
     this.group = parts.primary();
-    this.primary =
-        group.currentAddress().equals(group.address()) ? group : group.failover().promoted();
+    this.primary = currentPrimary(group);
     members.put(group, group.sampler().info());
     group.replicas().forEach(replica -> members.put(replica, replica.sampler().info()));
+  }
+
+  public static DataNode currentPrimary(MonitoredPrimary group) {
+    return group.currentAddress().equals(group.address()) ? group : group.failover().promoted();
+  }
+
+  /** The group's data nodes and Sentinels, to which this Sentinel logs in. */
+  public static Peers peers(MonitoredPrimary group) {
+    Address self = Address.parse(group.ownAddress());
+    if (self == null) {
+      self = new Address("", group.sentinel().settings().announcedPort());
+    }
+    Credentials ofSentinels = group.sentinel().settings().credentials();
+    Credentials ofNodes =
+        new Credentials(group.options().authUser(), group.options().authPassword());
+    Map<Address, Credentials> logins = new LinkedHashMap<>();
+    logins.put(self, ofSentinels);
+    logins.put(group.address(), ofNodes);
+    group.replicas().forEach(each -> logins.put(each.address(), ofNodes));
+    group.sentinels().forEach(each -> logins.put(each.address(), ofSentinels));
+    return new Peers(self, logins);
   }
 
   /** Writes the status, and requests what the next one will show. */
@@ -51,11 +74,12 @@ public final class GroupStatus {
       all.add(NodeStatus.node(other.address().joined(), "sentinel", state(other)));
     }
     JsonObject consensus = NodeStatus.consensus(members.get(primary));
+    ChartSample sample = primary.sampler().sample();
     out.putBytes("group", group.name())
         .put("quorum", group.options().quorum())
         .putBytes("obstacle", parts.quorumCheck().obstacle())
         .put("nodes", all)
-        .put("sample", primary.sampler().sample())
+        .put("sample", sample == null ? null : sample.toJson())
         .put("consensus", parts.mode().policy().consensusStatus(consensus))
         .put("failovers", parts.recorder().history().toJson());
     members.keySet().forEach(node -> node.sampler().refresh(node == primary));

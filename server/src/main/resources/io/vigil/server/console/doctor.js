@@ -1,0 +1,50 @@
+import { byId, clock, el, render } from "./view.js";
+
+const TONES = { critical: "bad", warning: "warn" };
+
+/** The name by which the doctor knows a node. */
+export const subjectOf = (node, doctor) => (node.self && doctor?.self) || node.address;
+
+/** The findings on a node, and on the shard that it leads; the worst first. */
+export function findingsOn(node, doctor) {
+  const subject = subjectOf(node, doctor);
+  return (doctor?.findings ?? []).filter(({ subjects }) => subjects.includes(subject) || subjects.includes(`shard ${subject}`));
+}
+
+export const worstTone = (findings) => TONES[findings[0]?.severity];
+
+export function findingRow({ severity, code, subjects, message, remedy }) {
+  return el(
+    `div.finding.${TONES[severity]}`,
+    el("p", el("span.badge", severity), el("b", code), el("bdi.muted", subjects.join(", "))),
+    el("p", message),
+    el("p.muted", `Remedy: ${remedy}`),
+  );
+}
+
+export function doctorBadge(doctor) {
+  const total = doctor?.findings?.length;
+  return total > 0 && el(`span.badge.${TONES[doctor.status]}`, `${total} ${total === 1 ? "finding" : "findings"}`);
+}
+
+function gapRow({ subjects, message }) {
+  return el("p.muted", `${subjects.length > 3 ? `${subjects.length} nodes` : subjects.join(", ")}: ${message}`);
+}
+
+function summary(doctor, { wallMs, nowMs }) {
+  if (!doctor) return "Examining…";
+  if (doctor.error) return `Could not run: ${doctor.error}`;
+  const verdict = doctor.unchecked.length > 0 ? "No findings in what could be checked" : "No findings";
+  return `${doctor.findings.length > 0 ? "Examined" : verdict} at ${clock(wallMs - nowMs + doctor.atMs)}`;
+}
+
+export function showDoctor(status) {
+  const { findings = [], unchecked = [] } = status.doctor ?? {};
+  render(
+    byId("doctor"),
+    el("div.spread", el("h2", "Doctor"), el("span.muted", summary(status.doctor, status))),
+    findings.length > 0 && el("div.findings", findings.map(findingRow)),
+    unchecked.length > 0 &&
+      el("div.unchecked", el("h3", "Not checked from here; vigil-cli --doctor can"), unchecked.map(gapRow)),
+  );
+}
