@@ -5,27 +5,19 @@ import java.util.List;
 
 /**
  * {@code bind <address> ...}: where to listen. {@code *} is all of IPv4, {@code ::*} all of IPv6;
- * an address after a minus may be missing on this machine.
+ * an address after a minus may be missing on this machine. An empty list means no TCP listener.
  */
-public final class BindAddresses extends Directive {
+public final class BindAddresses extends ListDirective<String> {
   private static final int MOST = 16;
   private static final List<String> INITIAL = List.of("*", "-::*");
 
-  private List<String> addresses = INITIAL;
-
   BindAddresses() {
-    super("bind");
-    add(Rule.MULTIPLE);
-  }
-
-  /** The addresses as they were written, minus signs included; none means no TCP listener. */
-  public List<String> get() {
-    return addresses;
+    super("bind", INITIAL);
   }
 
   /** Why a required address can be neither an IP address nor a host name, or null. */
   String malformed() {
-    for (String address : addresses) {
+    for (String address : values) {
       String problem = "'" + address + "' is not an address.";
       if (address.startsWith("-")) {
         continue;
@@ -44,7 +36,7 @@ public final class BindAddresses extends Directive {
 
   @Override
   public String text() {
-    return String.join(" ", addresses);
+    return String.join(" ", values);
   }
 
   @Override
@@ -53,28 +45,17 @@ public final class BindAddresses extends Directive {
       return "Too many bind addresses specified.";
     }
     boolean none = words.size() == 1 && words.getFirst().isEmpty();
-    addresses = none ? List.of() : List.copyOf(words);
+    values = none ? List.of() : List.copyOf(words);
     return null;
   }
 
   @Override
-  Object memento() {
-    return addresses;
-  }
-
-  @Override
-  @SuppressWarnings("unchecked")
-  void restore(Object memento) {
-    addresses = (List<String>) memento;
-  }
-
-  @Override
   void rewrite(ConfigFile file) {
-    if (addresses.equals(INITIAL)) {
+    if (values.equals(INITIAL)) {
       file.processed(name());
     } else {
-      String quoted = String.join(" ", addresses.stream().map(Quote::ifNeeded).toList());
-      file.put(name(), "bind " + (addresses.isEmpty() ? "\"\"" : quoted), true);
+      String quoted = String.join(" ", values.stream().map(Quote::ifNeeded).toList());
+      file.put(name(), "bind " + (values.isEmpty() ? "\"\"" : quoted), true);
     }
   }
 }

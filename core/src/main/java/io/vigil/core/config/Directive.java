@@ -13,18 +13,15 @@ import java.util.function.Supplier;
  * for the caller to ask first. Error texts are those of Redis.
  */
 public abstract sealed class Directive
-    permits FlagDirective,
-        NumberDirective,
-        TextDirective,
-        ChoiceDirective,
-        SavePoints,
-        BindAddresses,
-        GroupList,
-        OutputLimits,
-        OomScores,
+    permits ChoiceDirective,
+        FlagDirective,
+        ListDirective,
         NotifyEvents,
+        NumberDirective,
+        OutputLimits,
         ReplicaOf,
-        Percentiles,
+        SavePoints,
+        TextDirective,
         WorkingDirectory {
   /** Rules about when and how a directive may be set. */
   enum Rule {

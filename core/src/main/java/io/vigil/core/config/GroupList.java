@@ -5,24 +5,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** {@code vigil-group <host:port> ...}: the nodes of a self-managed group, this one included. */
-public final class GroupList extends Directive {
+public final class GroupList extends ListDirective<Address> {
   private static final String HOST_AND_PORT = "([\\w.-]+|\\[[\\w.%-]*:[\\w.:%-]+]):\\d+";
 
-  private List<Address> addresses = List.of();
-
   GroupList(String name) {
-    super(name);
-    add(Rule.MULTIPLE);
+    super(name, List.of());
     add(Rule.IMMUTABLE);
   }
 
-  /** The addresses in the order in which they were written; none outside a group. */
-  public List<Address> get() {
-    return addresses;
-  }
-
   public boolean isSet() {
-    return !addresses.isEmpty();
+    return !values.isEmpty();
   }
 
   /** Tools pass all of CONFIG GET * to CONFIG SET, except the immutable names that they know. */
@@ -33,7 +25,7 @@ public final class GroupList extends Directive {
 
   @Override
   public String text() {
-    return String.join(" ", addresses.stream().map(Address::joined).toList());
+    return String.join(" ", values.stream().map(Address::joined).toList());
   }
 
   @Override
@@ -52,7 +44,7 @@ public final class GroupList extends Directive {
       }
       parsed.add(Address.parse(word));
     }
-    addresses = List.copyOf(parsed);
+    values = List.copyOf(parsed);
     return null;
   }
 
@@ -82,17 +74,6 @@ public final class GroupList extends Directive {
   /** Goes by the text alone: names may not resolve yet when the configuration is read. */
   static boolean isLoopback(String host) {
     return host.matches("(?i)127(\\.\\d+){3}|[0:]*:0*1|(.*\\.)?localhost");
-  }
-
-  @Override
-  Object memento() {
-    return addresses;
-  }
-
-  @Override
-  @SuppressWarnings("unchecked")
-  void restore(Object memento) {
-    addresses = (List<Address>) memento;
   }
 
   @Override

@@ -6,14 +6,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** {@code oom-score-adj-values <primary> <replica> <child>}. */
-public final class OomScores extends Directive {
+public final class OomScores extends ListDirective<Long> {
   private static final List<Long> INITIAL = List.of(0L, 200L, 800L);
 
-  private List<Long> values = INITIAL;
-
   OomScores() {
-    super("oom-score-adj-values");
-    add(Rule.MULTIPLE);
+    super("oom-score-adj-values", INITIAL);
   }
 
   /** The value for a class of processes: 0 primaries, 1 replicas, 2 children. */
@@ -38,17 +35,6 @@ public final class OomScores extends Directive {
     }
     values = given;
     return null;
-  }
-
-  @Override
-  Object memento() {
-    return values;
-  }
-
-  @Override
-  @SuppressWarnings("unchecked")
-  void restore(Object memento) {
-    values = (List<Long>) memento;
   }
 
   @Override

@@ -7,16 +7,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** {@code latency-tracking-info-percentiles <percentile> ...}: what INFO latencystats shows. */
-public final class Percentiles extends Directive {
-  private List<Double> values = List.of(50.0, 99.0, 99.9);
+public final class Percentiles extends ListDirective<Double> {
 
   Percentiles() {
-    super("latency-tracking-info-percentiles");
-    add(Rule.MULTIPLE);
-  }
-
-  public List<Double> get() {
-    return values;
+    super("latency-tracking-info-percentiles", List.of(50.0, 99.0, 99.9));
   }
 
   /** A percentile without trailing zeros. */
@@ -51,17 +45,6 @@ public final class Percentiles extends Directive {
     }
     values = List.copyOf(given);
     return null;
-  }
-
-  @Override
-  Object memento() {
-    return values;
-  }
-
-  @Override
-  @SuppressWarnings("unchecked")
-  void restore(Object memento) {
-    values = (List<Double>) memento;
   }
 
   @Override
