@@ -9,8 +9,8 @@
  * A node sends its entries, and reports them in votes, before it has fsynced them. An fsync shows only in
  * the acknowledgement that follows it, so the two are one step, and a restart may lose all that came later.
  *
- * Reads, leases and slot transfers are left to the simulator. formation.pml and timer.pml add the rules of a
- * self-managed group.
+ * Slot transfers are left to the simulator. lease.pml adds the read lease, and formation.pml and timer.pml
+ * the rules of a self-managed group.
  *
  * WITHOUT names one rule to leave out; each must produce a counterexample.
  */
