@@ -10,12 +10,14 @@ import io.vigil.core.role.GroupEntry;
  */
 final class OutsidePrimary implements GroupEntry {
   private final Group group;
+  private final InterruptedMove interrupted;
   private boolean awaitsPromotion;
   private boolean promoted;
   private Address named;
 
   OutsidePrimary(Group group) {
     this.group = group;
+    this.interrupted = new InterruptedMove(group);
     this.awaitsPromotion = group.settings.replicaOf.host() != null;
   }
 
@@ -39,8 +41,10 @@ final class OutsidePrimary implements GroupEntry {
     if (!awaitsPromotion) {
       return;
     }
+    interrupted.step();
     Address source = address();
     if (source == null) {
+      interrupted.close();
       promoted = wasPromoted();
       awaitsPromotion = false;
       group.settings.replicaOf.keepOutOfFile(true);

@@ -135,6 +135,28 @@ final class GroupEntryTest {
   }
 
   @Test
+  void aPowerCutOfTheSuccessorGivesTheRoleBack() {
+    SimMachine old = scenario.server(OLD, NO_DELAY);
+    startFollowers();
+    old.require("SET", "kept", "yes");
+    SimMachine target = group.node(0);
+    scenario.run(1_000);
+    group.others(target).forEach(node -> node.pause(300));
+    old.require("FAILOVER", "TO", target.address(), "6379");
+    scenario.await(
+        "the promotion", TIMEOUT_MS, () -> old.info("master_failover_state").equals("no-failover"));
+    assertThat(old.isPrimary()).isFalse();
+
+    target.powerOff().start();
+
+    scenario.await("a write", TIMEOUT_MS, () -> old.call("APPEND", "kept", "!").equals("4"));
+    awaitLinks(group.nodes());
+    scenario.run(1_000);
+    old.require("FAILOVER", "TO", target.address(), "6379");
+    assertThat(group.awaitWhole().primary().call("GET", "kept")).isEqualTo("yes!");
+  }
+
+  @Test
   void aLeftoverReplicaofLineIsHarmless() {
     SimMachine old = scenario.server(OLD, NO_DELAY);
     old.require("SET", "kept", "yes");
