@@ -22,7 +22,8 @@ import java.util.Set;
  * is then the {@link Leader} until it learns of a later epoch. {@link State} has the diagram.
  */
 public final class Consensus {
-  private static final long TICK_MS = 100;
+  /** A node that takes part steps at least this often. */
+  public static final long TICK_MS = 100;
 
   /** A forced epoch must outrank those that the unreachable nodes may have used. */
   private static final int FORCED_EPOCH_STEP = 1_000_000;
@@ -356,7 +357,7 @@ public final class Consensus {
   }
 
   /** This node's voter id. */
-  String id() {
+  public String id() {
     identify();
     return voter.id();
   }

@@ -43,7 +43,7 @@ public final class GroupMember {
   }
 
   /** Null unless the replica takes part in strong mode. */
-  static Status voterStatus(Replica replica) {
+  public static Status voterStatus(Replica replica) {
     return replica.voter() == null ? null : Status.parse(replica.voter());
   }
 
