@@ -1,8 +1,13 @@
 package io.vigil.cli.up;
 
+import io.vigil.core.link.Credentials;
 import io.vigil.core.resp.Reply;
+import io.vigil.core.shared.SharedState;
 import io.vigil.transport.client.RedisConnection;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,11 +33,28 @@ final class Admin {
   /** An authenticated connection whose reads wait at most the given time (0: for ever). */
   RedisConnection connect(Member member, int timeoutMs) throws IOException {
     RedisConnection connection = RedisConnection.open(member.address(), timeoutMs);
-    if (password != null && connection.call("AUTH", password) instanceof Reply.Failure failure) {
+    try {
+      if (!acceptsOwnKey(member, connection)
+          && password != null
+          && connection.call("AUTH", password) instanceof Reply.Failure failure) {
+        throw new IOException("AUTH failed: " + failure.utf8());
+      }
+      return connection;
+    } catch (IOException e) {
       connection.close();
-      throw new IOException("AUTH failed: " + failure.utf8());
+      throw e;
     }
-    return connection;
+  }
+
+  /** A node that shares its users takes its own key, whatever the password has been changed to. */
+  private static boolean acceptsOwnKey(Member member, RedisConnection connection)
+      throws IOException {
+    Path file = member.directory().resolve("dump.rdb.shared");
+    String key =
+        Files.isReadable(file)
+            ? SharedState.nodeKeyIn(Files.readString(file, StandardCharsets.ISO_8859_1))
+            : null;
+    return key != null && "OK".equals(connection.call("AUTH", Credentials.NODE_USER, key).utf8());
   }
 
   /** True if the member answers PING, be it with an error such as LOADING. */

@@ -13,6 +13,8 @@ import java.util.List;
  * the primaries of a cluster and the replicas of each.
  */
 final class GroupLayout {
+  private static final int BUS_PORT_DISTANCE = 10_000;
+
   private final List<Member> nodes = new ArrayList<>();
   private final List<Member> sentinels = new ArrayList<>();
   private final int primaries;
@@ -36,10 +38,12 @@ final class GroupLayout {
               + UpOptions.MAX_MEMBERS
               + " nodes.");
     }
-    int last = firstPort + UpOptions.SENTINEL_PORT_DISTANCE + Math.max(sentinelCount - 1, 0);
-    if (last > 65_535) {
-      throw new UpException(
-          "--port " + firstPort + " is too high: the last Sentinel would listen on " + last + ".");
+    requireFit(firstPort, "node", primaries * (1 + replicas) - 1);
+    if (sentinelCount > 0) {
+      requireFit(firstPort, "Sentinel", UpOptions.SENTINEL_PORT_DISTANCE + sentinelCount - 1);
+    }
+    if (isCluster()) {
+      requireFit(firstPort, "cluster bus", BUS_PORT_DISTANCE + primaries * (1 + replicas) - 1);
     }
     for (int i = 0; i < primaries * (1 + replicas); i++) {
       int port = firstPort + i;
@@ -48,6 +52,15 @@ final class GroupLayout {
     for (int i = 0; i < sentinelCount; i++) {
       int port = firstPort + UpOptions.SENTINEL_PORT_DISTANCE + i;
       sentinels.add(new Member(Member.Kind.SENTINEL, port, directory.resolve("sentinel-" + port)));
+    }
+  }
+
+  private static void requireFit(int firstPort, String what, int distance) {
+    int last = firstPort + distance;
+    if (last > 65_535) {
+      throw new UpException(
+          "--port %d is too high: the last %s would listen on %d."
+              .formatted(firstPort, what, last));
     }
   }
 

@@ -121,7 +121,7 @@ record UpOptions(
         case "--cluster" -> cluster = number(name, value, 3, MAX_MEMBERS / 3);
         case "--replicas" -> replicas = number(name, value, 0, MAX_MEMBERS - 1);
         case "--sentinels" -> sentinels = number(name, value, 0, MAX_MEMBERS - 1);
-        case "--port" -> port = number(name, value, 1, 65_535 - SENTINEL_PORT_DISTANCE);
+        case "--port" -> port = number(name, value, 1, 65_535);
         case "--dir" -> directory = nonEmpty(name, value);
         case "--password" -> password = nonEmpty(name, value);
         case "--consistency" -> consistency = consistency(name, value);

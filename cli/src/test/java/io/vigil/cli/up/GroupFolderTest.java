@@ -288,6 +288,11 @@ class GroupFolderTest {
   void portsMustFit() {
     assertThatThrownBy(() -> open("--port", "45535", "--sentinels", "2"))
         .hasMessageContaining("is too high: the last Sentinel would listen on 65536");
+    assertThatThrownBy(() -> open("--port", "65534", "--group"))
+        .hasMessageContaining("the last node would listen on 65536");
+    assertThatThrownBy(() -> open("--port", "55531", "--cluster", "3"))
+        .hasMessageContaining("the last cluster bus would listen on 65536");
+    assertThat(new GroupLayout(Path.of("up"), 65_533, 1, 2, 0).nodes()).hasSize(3);
   }
 
   @ParameterizedTest

@@ -112,12 +112,16 @@ class UpIT {
       ProcessHandle.of(primary.pid()).orElseThrow().destroyForcibly();
       up.awaitLine("(?s)" + primary.port() + " +died.*is the primary now");
       up.awaitLine("(?s)restarted.*node " + primary.port() + " is reachable again");
+      Await.until("a link", SOON, () -> Resp.info(primary.port(), "role").equals("slave"));
+      int successor = Integer.parseInt(Resp.info(primary.port(), "master_port"));
+      assertThat(Resp.text(successor, "CONFIG", "SET", "requirepass", "changed")).isEqualTo("OK");
       up.signal("INT");
       up.awaitEnd();
       assertThat(up.output()).endsWith("stopping\nstopped\n");
     }
     try (RunningUp up = up("again.log")) {
-      assertThat(Resp.text(primaryOf(up.awaitTable(3)).port(), "GET", "name")).isEqualTo("vigil");
+      int port = primaryOf(up.awaitTable(3)).port();
+      assertThat(Resp.askWith("changed", port, "GET", "name").utf8()).isEqualTo("vigil");
       assertThat(up.output()).contains("a self-managed group of 3 nodes");
     }
   }
@@ -413,7 +417,7 @@ class UpIT {
   void badOptionsAreNamed() throws Exception {
     assertRefused("Unknown option '--foo' of vigil up. Options are --cluster,", "--foo");
     assertRefused("The option --port needs a value.", "--port");
-    assertRefused("--port requires a number from 1 to 45535, not 'abc'.", "--port", "abc");
+    assertRefused("--port requires a number from 1 to 65535, not 'abc'.", "--port", "abc");
     assertRefused("--replicas requires a number from 0 to 99, not '-1'.", "--replicas=-1");
   }
 
