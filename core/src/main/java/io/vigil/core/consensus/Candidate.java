@@ -285,22 +285,10 @@ final class Candidate implements State {
     return !actsAsPrimary() && !node.hasBug(PlantedBug.ELECTION_TIMEOUTS_FIXED);
   }
 
-  /** The peer with the latest log that this node lacks, or null. */
   private Peers.Peer furthestAhead() {
-    Status own = node.status();
-    Peers.Peer best = null;
-    for (Peers.Peer peer : node.peers.members()) {
-      boolean repairs =
-          own.has(Status.ACTIVE)
-              && !own.has(Status.COMPLETE)
-              && own.objectionTo(peer.status) == null;
-      boolean better =
-          best == null ? repairs || peer.status.isAheadOf(own) : peer.status.isAheadOf(best.status);
-      best = better && peer.status.has(Status.COMPLETE) ? peer : best;
-    }
     return node.hasBug(PlantedBug.STRONG_STALE_NODE_ELECTED) && node.view().isActive()
         ? null
-        : best;
+        : node.peers.furthestAhead();
   }
 
   private void fallBehind(Peers.Peer best) {

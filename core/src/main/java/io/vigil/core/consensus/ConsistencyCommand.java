@@ -70,13 +70,34 @@ public final class ConsistencyCommand {
     if (node.handshakes().isVoting() && node.log.isSourceResponsive()) {
       throw new CommandError("ERR This replica is connected to its primary. Run the command there");
     }
-    // A node that is still synchronizing may be empty, and would erase a group that works.
-    if (node.isSelfManaged() && node.peers.any(peer -> peer.has(Status.LEADING))) {
-      throw new CommandError("ERR This node hears an elected primary. Run the command there");
+    if (node.isSelfManaged()) {
+      requireBestSurvivor();
     }
     in.reply().ok(); // First, because a promotion disconnects the clients.
     node.manager.takeOver();
     node.acceptLoss();
+  }
+
+  /** The others follow the forced epoch, so an empty or outdated node would erase their data. */
+  private void requireBestSurvivor() {
+    if (node.peers.any(peer -> peer.has(Status.LEADING))) {
+      throw new CommandError("ERR This node hears an elected primary. Run the command there");
+    }
+    Peers.Peer ahead = node.peers.furthestAhead();
+    if (ahead != null) {
+      throw new CommandError(
+          "ERR The node at "
+              + ahead.address
+              + " has newer data. Run the command there, or stop that node to give them up");
+    }
+    if (node.leadership() == null && node.selfManager.withholdsVote()) {
+      throw new CommandError("TRYAGAIN This node is still looking for the other nodes");
+    }
+    if (!node.view().isActive() && node.peers.anyRefuses()) {
+      throw new CommandError(
+          "TRYAGAIN This node has no data of the group, and another node is loading or does not let"
+              + " it in. Wait for that node, or stop it");
+    }
   }
 
   private void remove(Invocation in) {

@@ -127,6 +127,7 @@ final class Peers {
     }
 
     private void replied(Reply reply) {
+      Status before = status;
       repliedMs = node.nowMs();
       status = reply instanceof Reply.Bulk bulk ? Status.parse(bulk.text()) : null;
       unsupported =
@@ -140,7 +141,20 @@ final class Peers {
       }
       remember(reply);
       recordRoundTrip();
-      node.stepSoon();
+      if (!isRoutine(before)) {
+        node.stepSoon();
+      }
+    }
+
+    /** True for a heartbeat that changes nothing in a working group, which the next tick reads. */
+    private boolean isRoutine(Status before) {
+      return node.selfManager != null
+          && status != null
+          && status.equals(before)
+          && (node.isServing() || node.handshakes().isVoting())
+          && node.selfManager.withholdsVote()
+          && !node.isElecting()
+          && !hasNews(node.status());
     }
 
     /** A group's peer reports how slow it is, so a later reply was held up by an outage. */
@@ -303,6 +317,22 @@ final class Peers {
     return peers.values().stream()
         .filter(peer -> peer.hasReplied() && isMember(peer, own))
         .toList();
+  }
+
+  /** The peer with the latest log that this node lacks, or null. */
+  Peer furthestAhead() {
+    Status own = node.status();
+    Peer best = null;
+    for (Peer peer : members()) {
+      boolean repairs =
+          own.has(Status.ACTIVE)
+              && !own.has(Status.COMPLETE)
+              && own.objectionTo(peer.status) == null;
+      boolean better =
+          best == null ? repairs || peer.status.isAheadOf(own) : peer.status.isAheadOf(best.status);
+      best = better && peer.status.has(Status.COMPLETE) ? peer : best;
+    }
+    return best;
   }
 
   boolean any(Predicate<Status> condition) {

@@ -13,7 +13,6 @@ import java.util.Locale;
 import java.util.StringJoiner;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
@@ -84,11 +83,12 @@ final class Founding {
   Heartbeat.Data history() {
     ReplicationStream stream = group.replication.primary.stream();
     Lineage lineage = group.replication.lineage;
-    List<String> ids =
-        Stream.of(stream.id(), stream.secondId(), lineage.announced().group())
-            .filter(id -> id.length() >= HISTORY_CHARS && !id.equals(ReplicationStream.NO_ID))
-            .map(id -> id.substring(0, HISTORY_CHARS))
-            .toList();
+    List<String> ids = new ArrayList<>();
+    for (String id : List.of(stream.id(), stream.secondId(), lineage.announced().group())) {
+      if (id.length() >= HISTORY_CHARS && !id.equals(ReplicationStream.NO_ID)) {
+        ids.add(id.substring(0, HISTORY_CHARS));
+      }
+    }
     return new Heartbeat.Data(lineage.epoch(), ids);
   }
 

@@ -80,7 +80,10 @@ final class GroupManager implements SelfManager {
   }
 
   private void wakeAt(long wakeMs, long nowMs) {
-    if (wakeMs < dueMs || dueMs <= nowMs) {
+    if (wakeMs - nowMs >= Consensus.TICK_MS) {
+      stop(); // The next tick comes first.
+      dueMs = wakeMs;
+    } else if (wakeMs < dueMs || dueMs <= nowMs) {
       stop();
       dueMs = wakeMs;
       timer =

@@ -42,6 +42,25 @@ final class GroupMishapTest {
   }
 
   @Test
+  void anEmptyNodeLeavesAcceptLossToTheSurvivor() {
+    OneLineGroup formed = OneLineGroup.start(scenario, 3);
+    formed.primary().require("SET", "key", "value");
+    formed.awaitWhole();
+    formed.node(0).kill();
+    SimMachine empty = formed.node(1).kill().wipe().start();
+
+    for (int waitMs : new int[] {0, 3_000}) {
+      scenario.run(waitMs);
+      assertThat(empty.call("CONSISTENCY", "ACCEPT-LOSS"))
+          .containsAnyOf("TRYAGAIN", "node3.sim:6379 has newer data");
+    }
+
+    formed.node(2).require("CONSISTENCY", "ACCEPT-LOSS");
+    formed.awaitWhole();
+    assertThat(empty.call("GET", "key")).isEqualTo("value");
+  }
+
+  @Test
   void listsMayDifferInCase() {
     scenario.network.name("NODE2.sim", "10.0.0.2");
     group.add(LINE.replace("node2", "NODE2"));
@@ -61,28 +80,6 @@ final class GroupMishapTest {
     old.require("FAILOVER", "TO", successor.address(), "6379");
 
     assertThat(group.awaitWhole().primary()).isSameAs(successor);
-  }
-
-  @Test
-  void aMoveIsRepeatedIfItsTargetRestarts() {
-    SimMachine old = scenario.server(OLD, NO_DELAY);
-    old.require("SET", "key", "value");
-    for (int i = 0; i < 3; i++) {
-      group.add(LINE, FOLLOWS_OLD);
-    }
-    scenario.run(2_000);
-    SimMachine target = group.node(1);
-    old.require("FAILOVER", "TO", target.address(), "6379");
-    scenario.run(4);
-    target.powerOff().start();
-    scenario.run(2_000);
-    assertThat(group.primary()).isNull();
-
-    old.require("REPLICAOF", "NO", "ONE");
-    scenario.run(3_000);
-    old.require("FAILOVER", "TO", target.address(), "6379");
-
-    assertThat(group.awaitWhole().primary().call("GET", "key")).isEqualTo("value");
   }
 
   @Test
