@@ -1,11 +1,13 @@
 import io.vigil.server.SampleLoad;
 import java.io.BufferedInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +40,9 @@ final class Train {
 
   /** Enough for the optimizing compiler to reach the common commands. */
   private static final int LOAD_ROUNDS = 4_000;
+
+  /** Enough for the code of heartbeats and elections to count as hot, and be compiled at start. */
+  private static final int HAND_OVERS = 40;
 
   /** A word of a command, or one in quotes. */
   private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|\\S+");
@@ -103,26 +108,29 @@ final class Train {
   private void trainGroup(Process server) throws Exception {
     connect(server, serverPort).close();
     try {
-      int first = awaitGroupPrimary(server, 0, 3);
-      int replica = groupPorts.get((groupPorts.indexOf(first) + 1) % 3);
-      int second;
-      try (Socket subscriber = connect(server, first)) {
+      int primary = awaitGroupPrimary(server, 0, 3);
+      try (Socket subscriber = connect(server, primary)) {
         send(subscriber, "SUBSCRIBE +switch-master");
-        ask(replica, "SENTINEL FAILOVER mymaster");
-        second = awaitGroupPrimary(server, first, 3);
+        for (int i = 0; i < HAND_OVERS; i++) {
+          boolean begun =
+              ask(groupPorts.get(i % 3), "SENTINEL FAILOVER mymaster").startsWith("+OK");
+          primary = awaitGroupPrimary(server, begun ? primary : 0, 3);
+        }
       }
-      ask(second, "SHUTDOWN NOW NOSAVE");
-      ask(awaitGroupPrimary(server, second, 2), "SHUTDOWN NOSAVE");
+      ask(primary, "SHUTDOWN NOW NOSAVE");
+      ask(awaitGroupPrimary(server, primary, 2), "SHUTDOWN NOSAVE");
     } catch (IOException e) {
       System.err.println("vigil: the AOT cache lacks a group's failover: " + e.getMessage());
     } finally {
-      groupPorts.forEach(port -> ask(port, "SHUTDOWN NOW NOSAVE"));
+      for (int port : groupPorts) {
+        ask(port, "SHUTDOWN NOW NOSAVE");
+      }
     }
   }
 
   /** The port of a node other than {@code former} that writes with {@code online} voters. */
   private int awaitGroupPrimary(Process server, int former, int online) throws Exception {
-    for (int i = 0; i < PATIENCE_SECONDS * 10 && server.isAlive(); i++) {
+    for (int i = 0; i < PATIENCE_SECONDS * 30 && server.isAlive(); i++) {
       int port = groupPorts.get(i % 3);
       if (port != former
           && ask(port, "INFO replication").contains("vigil_voters_online:" + online)
@@ -130,18 +138,18 @@ final class Train {
         ask(port, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster", "SENTINEL REPLICAS mymaster");
         return port;
       }
-      server.waitFor(30, TimeUnit.MILLISECONDS);
+      server.waitFor(10, TimeUnit.MILLISECONDS);
     }
     throw new IOException("the group has no primary");
   }
 
   /** The replies on a new connection; empty if the node is down or closes it, as in a failover. */
-  private static String ask(int port, String... commands) {
+  private static String ask(int port, String... commands) throws IOException {
     try (Socket client = new Socket(InetAddress.getLoopbackAddress(), port)) {
       client.setSoTimeout(PATIENCE_SECONDS * 1000);
       send(client, String.join("\r\n", commands), "PING");
       return drain(client);
-    } catch (IOException gone) {
+    } catch (SocketException | EOFException gone) {
       return "";
     }
   }
@@ -436,7 +444,7 @@ final class Train {
     while (text.indexOf(last, text.length() - last.length()) < 0) {
       int octet = replies.read();
       if (octet < 0) {
-        throw new IOException("the connection ended before the last reply");
+        throw new EOFException("the connection ended before the last reply");
       }
       text.append((char) octet);
     }
