@@ -8,11 +8,11 @@ const report = (error) => console.log(String(error));
 const connect = {
   ioredis: () => {
     const Redis = require("ioredis");
-    return new Redis({ sentinels, name, password, sentinelPassword: password }).on("error", report);
+    return new Redis({ sentinels, name, password }).on("error", report);
   },
   "node-redis": () =>
     require("redis")
-      .createSentinel({ name, sentinelRootNodes: sentinels, nodeClientOptions: { password }, sentinelClientOptions: { password } })
+      .createSentinel({ name, sentinelRootNodes: sentinels, nodeClientOptions: { password } })
       .on("error", report)
       .connect(),
 };

@@ -11,7 +11,6 @@ def main(library: str, name: str, password: str, *ports: str) -> None:
     sentinel = Sentinel(
         [("127.0.0.1", int(port)) for port in ports],
         min_other_sentinels=2,
-        sentinel_kwargs={"password": password},
         password=password,
     )
     primary = sentinel.master_for(name)

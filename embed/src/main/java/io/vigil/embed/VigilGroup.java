@@ -247,10 +247,7 @@ public final class VigilGroup implements AutoCloseable {
       return this;
     }
 
-    /**
-     * Sets the password that the servers require. Sentinels require none. In a self-managed group,
-     * clients also need it as their Sentinel password.
-     */
+    /** Sets the password that the servers require. Sentinels require none. */
     public Builder password(String value) {
       members.password = Objects.requireNonNull(value);
       return this;

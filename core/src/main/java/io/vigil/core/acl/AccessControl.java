@@ -53,6 +53,13 @@ public final class AccessControl {
   private final AclLog log;
   private final PortableUsers portable;
   private boolean loaded;
+  private OpenCommands open = (session, command, words) -> false;
+
+  /** Commands that a client may send before it has logged in. */
+  @FunctionalInterface
+  public interface OpenCommands {
+    boolean includes(Session session, Command command, Arguments words);
+  }
 
   /** One per node; {@code table} may still be empty. */
   public AccessControl(Env env, Settings settings, CommandTable table, Sessions sessions) {
@@ -236,6 +243,19 @@ public final class AccessControl {
       record(denial.kind().wireName(), context, object, session.identity().name(), session);
     }
     return denial;
+  }
+
+  public void openWithoutPassword(OpenCommands commands) {
+    open = commands;
+  }
+
+  /**
+   * True if the client must log in before this command. An open command runs as the default user,
+   * which must be on.
+   */
+  public boolean demandsLogin(Session session, Command command, Arguments words) {
+    return session.needsAuthentication()
+        && !(defaultUser().isEnabled() && open.includes(session, command, words));
   }
 
   private void record(

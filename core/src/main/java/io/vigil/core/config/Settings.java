@@ -539,6 +539,13 @@ public final class Settings {
   public final FlagDirective vigilGroupFailback = flag("vigil-group-failback", false);
 
   /**
+   * Whether Sentinel clients may look up the nodes of a self-managed group, and subscribe to its
+   * events, without a password.
+   */
+  public final FlagDirective vigilGroupOpenDiscovery =
+      groupWide(flag("vigil-group-open-discovery", true));
+
+  /**
    * Replicates ACL users, loaded scripts and group-wide settings, so that they survive a failover.
    * Always on with {@code vigil-group}.
    */

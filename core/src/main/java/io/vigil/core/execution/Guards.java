@@ -212,7 +212,7 @@ public final class Guards implements Guard {
    */
   private static Refusal admission(Invocation in) {
     Session session = in.session();
-    if (session.needsAuthentication() && !in.origin().mustObey()) {
+    if (session.needsAuthentication() && !in.origin().mustObey() && in.mustLogIn()) {
       return NO_AUTHENTICATION;
     }
     if (in.spec().has(NO_MULTI) && session.inTransaction()) {

@@ -102,17 +102,12 @@ public final class Group {
     return manager.waitingFor();
   }
 
-  /**
-   * Asks for a planned failover; any node may.
-   *
-   * @param successor null for the best one
-   * @return null once it is under way, or else the error reply
-   */
-  public String handOver(Address successor) {
-    return planned.request(successor);
+  /** On the primary, hands over to the best replica. Returns null, or else the error reply. */
+  public String handOver() {
+    return planned.request();
   }
 
-  /** For the hand-overs of a primary that shuts down or is unfit. */
+  /** For hand-overs that a replica asks for, and those of a primary that ends or is unfit. */
   public PlannedFailover plannedFailover() {
     return planned;
   }

@@ -11,6 +11,7 @@ import io.vigil.core.role.HandOver.Successor;
 import io.vigil.core.spec.CommandError;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Hands the primary's role to another node: on request, or because this node should not have it.
@@ -65,24 +66,30 @@ public final class PlannedFailover {
 
   // ---- on request
 
-  /** See {@link Group#handOver}. */
-  String request(Address successor) {
+  /** The error reply if no hand-over is possible as far as this node knows; otherwise null. */
+  public String obstacle() {
     if (handOver.isActive() || relay != null) {
       return IN_PROGRESS;
     }
-    Address primary = group.primary();
     boolean possible =
         group.members().stream()
-            .filter(each -> !each.isPrimary() && each.isReachable() && mayLead(each))
-            .anyMatch(each -> successor == null || successor.equals(each.address()));
-    if (primary == null || !possible) {
-      return NO_SUCCESSOR;
-    }
-    if (group.consensus().leadership() != null) {
-      return begin(successor, 0);
-    }
-    relay = new Relay(primary, successor);
-    return null;
+            .anyMatch(each -> !each.isPrimary() && each.isReachable() && mayLead(each));
+    return group.primary() == null || !possible ? NO_SUCCESSOR : null;
+  }
+
+  /** See {@link Group#handOver}. */
+  String request() {
+    String obstacle = obstacle();
+    return obstacle == null ? begin(null, 0) : obstacle;
+  }
+
+  /**
+   * Asks the primary, which is another node, to hand over. There must be no {@link #obstacle}.
+   *
+   * @param outcome later gets null if the primary has begun, or else the error reply
+   */
+  public void askPrimary(Consumer<String> outcome) {
+    relay = new Relay(group.primary(), outcome);
   }
 
   private String begin(Address successor, long timeoutMs) {
@@ -97,41 +104,40 @@ public final class PlannedFailover {
   /** Sends FAILOVER to the primary. */
   private final class Relay implements RespLink.Events {
     private final Address primary;
-    private final Address successor;
+    private final Consumer<String> outcome;
     private final long startedMs = group.nowMs();
     private final RespLink link;
 
-    Relay(Address primary, Address successor) {
+    Relay(Address primary, Consumer<String> outcome) {
       this.primary = primary;
-      this.successor = successor;
+      this.outcome = outcome;
       this.link = group.controls().connect(primary, LinkPolicy.timeout(RELAY_TIMEOUT_MS), this);
     }
 
     @Override
     public void opened() {
-      if (successor == null) {
-        link.send(this::replied, "FAILOVER");
-      } else {
-        link.send(
-            this::replied, "FAILOVER", "TO", successor.host(), String.valueOf(successor.port()));
-      }
+      link.send(this::replied, "FAILOVER");
     }
 
     private void replied(Reply reply) {
-      end(reply instanceof Reply.Failure error ? error.text() : null);
+      if (!(reply instanceof Reply.Failure error)) {
+        end(null);
+      } else if (error.text().equals(HandOver.IN_PROGRESS)) {
+        end(IN_PROGRESS);
+      } else {
+        end("ERR The primary " + primary + " refuses to hand over: " + error.text());
+      }
     }
 
     @Override
     public void closed(String reason) {
-      end(reason);
+      end("ERR The primary " + primary + " has not confirmed the hand-over: " + reason);
     }
 
-    void end(String failure) {
+    private void end(String error) {
       relay = null;
       link.close();
-      if (failure != null) {
-        group.log().warning("Could not ask " + primary + " to hand over: " + failure);
-      }
+      outcome.accept(error);
     }
   }
 
@@ -142,7 +148,7 @@ public final class PlannedFailover {
     long nowMs = group.nowMs();
     sendClientsOn();
     if (relay != null && nowMs - relay.startedMs > RELAY_TIMEOUT_MS) {
-      relay.end("no reply");
+      relay.closed("no reply");
     }
     Member self = group.roster.selfMember();
     if (self != null) {
@@ -233,7 +239,9 @@ public final class PlannedFailover {
 
   /** Begins a hand-over unless one is under way; false if there is none to wait for. */
   public boolean leave() {
-    return handOver.isActive() || (group.consensus().isServing() && request(null) == null);
+    // SHUTDOWN NOSAVE is the way out of an endless script, so it must not wait for the script.
+    return !handOver.isObstructed()
+        && (handOver.isActive() || (group.consensus().isServing() && request() == null));
   }
 
   /** True until the successor serves and has this node's vote, or the hand-over has failed. */

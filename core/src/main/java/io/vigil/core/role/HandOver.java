@@ -21,6 +21,8 @@ import java.util.function.Function;
  * </pre>
  */
 public final class HandOver {
+  public static final String IN_PROGRESS = "ERR FAILOVER already in progress.";
+
   private static final int CHECK_MS = 100;
 
   /** A shorter TIMEOUT leaves no time to drain consumers. */
@@ -108,6 +110,11 @@ public final class HandOver {
         .toList();
   }
 
+  /** True while a script or the like has the core to itself; a hand-over waits for its end. */
+  public boolean isObstructed() {
+    return node.sessions.exclusive().isActive();
+  }
+
   /** If this former primary still holds its clients, disconnects them within {@code delayMs}. */
   public void releaseClientsWithin(long delayMs) {
     node.roleSwitch.releaseClientsWithin(delayMs);
@@ -117,7 +124,7 @@ public final class HandOver {
   void request(
       String targetHost, int targetPort, boolean byForce, long timeoutMs, boolean sentinel) {
     if (isActive()) {
-      throw new CommandError("ERR FAILOVER already in progress.");
+      throw new CommandError(IN_PROGRESS);
     }
     if (node.role.isReplica()) {
       throw new CommandError("ERR FAILOVER is not valid when server is a replica.");
@@ -209,7 +216,7 @@ public final class HandOver {
     Leadership leadership = node.consensus().leadership();
     // Replies that still wait for a majority would be lost with the role.
     boolean settled = leadership == null || leadership.committedOffset() == node.stream.offset();
-    boolean idle = !node.sessions.exclusive().isActive() && !node.repliesAwaitFsync();
+    boolean idle = !isObstructed() && !node.repliesAwaitFsync();
     Replica level = settled && idle ? levelReplica() : null;
     if (level == null) {
       timer = node.env.timers().schedule(CHECK_MS, this::check);

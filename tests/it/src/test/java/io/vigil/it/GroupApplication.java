@@ -43,27 +43,27 @@ record GroupApplication(String library, Supplier<String> errors, Runnable stop)
                     .map(port -> new HostAndPort("127.0.0.1", port))
                     .collect(Collectors.toSet()))
             .clientConfig(config)
-            .sentinelClientConfig(config)
             .build();
     return inThread("jedis", () -> client.incr("jedis"), client::close);
   }
 
   static GroupApplication lettuce(List<Integer> ports) {
-    RedisClient client = RedisClient.create(lettuceUri(ports));
+    RedisClient client = RedisClient.create(lettuceUri(ports, null));
     var commands = client.connect().sync();
     return inThread("lettuce", () -> commands.incr("lettuce"), client::shutdown);
   }
 
-  /** Unlike a plain connection, this one subscribes to the Sentinels' events. */
+  /** Unlike a plain connection, this one subscribes to all channels, for which it must log in. */
   static GroupApplication lettuceMasterReplica(List<Integer> ports) {
     RedisClient client = RedisClient.create();
-    var commands = MasterReplica.connect(client, StringCodec.UTF8, lettuceUri(ports)).sync();
+    var commands =
+        MasterReplica.connect(client, StringCodec.UTF8, lettuceUri(ports, PASSWORD)).sync();
     return inThread("master-replica", () -> commands.incr("master-replica"), client::shutdown);
   }
 
-  private static RedisURI lettuceUri(List<Integer> ports) {
+  private static RedisURI lettuceUri(List<Integer> ports, String sentinelPassword) {
     RedisURI.Builder uri = RedisURI.builder().withSentinelMasterId(NAME).withPassword(PASSWORD);
-    ports.forEach(port -> uri.withSentinel("127.0.0.1", port, PASSWORD));
+    ports.forEach(port -> uri.withSentinel("127.0.0.1", port, sentinelPassword));
     return uri.build();
   }
 

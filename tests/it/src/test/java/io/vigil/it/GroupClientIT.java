@@ -171,9 +171,9 @@ class GroupClientIT {
   }
 
   @Test
-  void lookupsNeedThePasswordAndAreAnsweredDuringAScript() throws IOException {
+  void lookupsNeedNoPasswordAndAreAnsweredDuringAScript() throws IOException {
     int primary = group.awaitWhole();
-    assertThat(Resp.text(primary, "SENTINEL", "MASTERS")).startsWith("NOAUTH");
+    assertThat(Resp.text(primary, "SENTINEL", "CKQUORUM", NAME)).startsWith("OK");
     try (Client busy = new Client(primary)) {
       busy.call("AUTH", PASSWORD);
       busy.send("EVAL", "while true do end", "0");
@@ -188,7 +188,6 @@ class GroupClientIT {
 
   private static Client subscriber(int port) throws IOException {
     Client client = new Client(port);
-    client.call("AUTH", PASSWORD);
     client.call("SUBSCRIBE", "+switch-master");
     return client;
   }

@@ -153,4 +153,62 @@ class GroupDiscoveryTest {
     assertThat(single.call(LOOKUP)).startsWith("ERR unknown command");
     assertThat(single.call("PUBLISH", "+switch-master", "x")).isEqualTo("0");
   }
+
+  @Test
+  void aReplicaRepliesToFailoverAsThePrimaryDoes() {
+    SimMachine replica = replicas.getFirst();
+    primary.require("ACL", "SETUSER", "default", "-failover");
+    primary.require("ACL", "SETUSER", "admin", "on", ">pw", "+@all");
+    group.awaitWhole();
+    try (SimClient admin = replica.connect()) {
+      admin.call("AUTH", "admin", "pw");
+      assertThat(admin.call("SENTINEL", "FAILOVER", "mymaster"))
+          .contains("refuses to hand over", "NOPERM");
+
+      primary.pause(500);
+      scenario.partition(List.of(replica), List.of(primary), 5_000);
+      assertThat(admin.call("SENTINEL", "FAILOVER", "mymaster")).contains("has not confirmed");
+    }
+    assertThat(group.awaitWhole().primary()).isSameAs(primary);
+  }
+
+  @Test
+  void discoveryNeedsNoPasswordAndOpensNothingElse() {
+    SimClient admin = primary.connect();
+    admin.call("CONFIG", "SET", "requirepass", "secret");
+    SimClient guest = primary.connect();
+    assertThat(guest.send("HELLO", "3", "SETNAME", "app").read())
+        .isInstanceOf(Reply.MapReply.class);
+    assertThat(guest.call("CLIENT", "SETINFO", "lib-name", "x")).isEqualTo("OK");
+    assertThat(guest.call(LOOKUP)).isEqualTo(address(primary));
+    for (String command :
+        List.of(
+            "PING",
+            "GET key",
+            "INFO",
+            "MULTI",
+            "CLIENT LIST",
+            "SENTINEL FAILOVER mymaster",
+            "PUBLISH +sdown x",
+            "SUBSCRIBE +switch-master news",
+            "PSUBSCRIBE *",
+            "PSUBSCRIBE +*")) {
+      assertThat(guest.call(command.split(" "))).as(command).startsWith("NOAUTH");
+    }
+
+    SimClient subscriber = primary.connect();
+    subscriber.call("SUBSCRIBE", "+switch-master");
+    assertThat(subscriber.call("PING")).contains("pong");
+  }
+
+  @Test
+  void openDiscoveryCanBeTurnedOff() {
+    SimClient admin = primary.connect();
+    admin.call("CONFIG", "SET", "vigil-group-open-discovery", "no");
+    admin.call("CONFIG", "SET", "requirepass", "secret");
+    for (SimMachine node : group.awaitWhole().nodes()) {
+      assertThat(List.of(node.call(LOOKUP), node.call("HELLO", "3")))
+          .allMatch(reply -> reply.startsWith("NOAUTH"));
+    }
+  }
 }

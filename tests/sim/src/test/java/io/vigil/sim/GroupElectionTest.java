@@ -78,6 +78,27 @@ class GroupElectionTest {
   }
 
   @Test
+  void anEndlessScriptThatHasWrittenEndsWithShutdownNosave() {
+    OneLineGroup group = OneLineGroup.start(scenario, 3, "busy-reply-threshold 500");
+    SimMachine primary = group.primary();
+    primary.require("SET", "key", "before");
+    primary.slowCpu(300);
+    primary.connect().send("EVAL", "redis.call('SET', 'key', 'half') while true do end", "0");
+    scenario.run(2_000);
+    assertThat(primary.call("SCRIPT", "KILL")).startsWith("UNKILLABLE");
+    assertThat(group.others(primary).getFirst().call("SENTINEL", "FAILOVER", "mymaster"))
+        .contains("BUSY");
+
+    primary.connect().send("SHUTDOWN", "NOSAVE");
+
+    assertThat(group.awaitSuccessor(primary, 1_000).call("GET", "key")).isEqualTo("before");
+    primary.slowCpu(0);
+    primary.start();
+    group.awaitWhole();
+    assertThat(primary.call("GET", "key")).isEqualTo("before");
+  }
+
+  @Test
   void aPauseOfAllNodesStartsNoElection() {
     OneLineGroup group = OneLineGroup.start(scenario, 3);
     group.nodes().forEach(node -> node.pause(5_000));

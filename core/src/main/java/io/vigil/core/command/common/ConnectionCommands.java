@@ -114,7 +114,7 @@ public final class ConnectionCommands {
       }
     }
     helloOptions(in);
-    if (in.session().needsAuthentication()) {
+    if (in.mustLogIn()) {
       throw new CommandError(
           "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO"
               + " AUTH <user> <pass> option can be used to authenticate the client and select the"
@@ -150,7 +150,7 @@ public final class ConnectionCommands {
     if (userAt != 0) {
       authenticate(in, in.text(userAt), userAt + 1);
     }
-    if (nameAt != 0 && !in.session().needsAuthentication()) {
+    if (nameAt != 0 && !in.mustLogIn()) {
       setName(in, nameAt);
     }
   }

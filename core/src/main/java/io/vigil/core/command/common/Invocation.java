@@ -71,6 +71,11 @@ public class Invocation extends CommandContext {
     return reply;
   }
 
+  /** True if the client has to authenticate before this command may run. */
+  public final boolean mustLogIn() {
+    return services().access().demandsLogin(session, command(), arguments());
+  }
+
   /** The reply comes later: blocks the client until {@link Deferred#complete}. */
   public final Deferred defer() {
     return Deferred.of(session);

@@ -9,6 +9,7 @@ import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.command.common.Deferred;
 import io.vigil.core.command.common.Help;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.command.common.Services;
@@ -63,6 +64,7 @@ public final class SentinelFacade {
           events.primaryChanged(before, now);
         });
     group.onEvent(events::happened);
+    services.access().openWithoutPassword(new OpenDiscovery(settings));
   }
 
   /**
@@ -227,11 +229,21 @@ public final class SentinelFacade {
     if (in.count() > 4 || (in.count() == 4 && !in.is(3, "COORDINATED"))) {
       throw CommandError.SYNTAX;
     }
-    String error = group.handOver(null);
+    boolean leads = group.self() != null && group.self().equals(group.primary());
+    String error = leads ? group.handOver() : group.plannedFailover().obstacle();
     if (error != null) {
       throw new CommandError(error);
     }
-    in.reply().ok();
+    if (leads) {
+      in.reply().ok();
+      return;
+    }
+    Deferred later = in.defer();
+    group
+        .plannedFailover()
+        .askPrimary(
+            refusal ->
+                later.complete(refusal == null ? ReplyWriter::ok : reply -> reply.error(refusal)));
   }
 
   private static void writeAll(List<Map<String, Object>> nodes, ReplyWriter reply) {
