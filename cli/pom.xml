@@ -31,6 +31,24 @@
       <groupId>org.jline</groupId>
       <artifactId>jline-terminal-ffm</artifactId>
     </dependency>
+    <!-- Only for backups to S3; optional, so that the modules that use this one do not get them. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>s3</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>url-connection-client</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <!-- Without a binding, the SDK's logger prints a warning at every start. -->
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-nop</artifactId>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
   </dependencies>
 
   <build>
@@ -49,6 +67,22 @@
             <configuration>
               <includeGroupIds>org.jline,org.bouncycastle</includeGroupIds>
               <outputDirectory>${project.build.directory}/libraries</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- A folder of their own, which only `vigil backup` has on its class path. -->
+            <id>s3</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <excludeGroupIds>io.vigil,org.jline,org.bouncycastle</excludeGroupIds>
+              <!-- An upgrade then replaces each jar, and leaves no older one on the class path. -->
+              <stripVersion>true</stripVersion>
+              <overWriteReleases>true</overWriteReleases>
+              <outputDirectory>${project.build.directory}/libraries/s3</outputDirectory>
             </configuration>
           </execution>
         </executions>

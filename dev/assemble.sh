@@ -10,13 +10,13 @@ is_built() {
   [ -z "$(find pom.xml bin/launch {lua,core,transport,server,cli}/src/main -newer target/built -print -quit 2> /dev/null)" ]
 }
 
-# assemble STARTED JAR...   STARTED is a file touched when the build began: what is saved since then is newer than the build.
+# assemble STARTED JAR-OR-FOLDER...   STARTED is a file touched when the build began: what is saved since then is newer than the build.
 assemble() {
   local started=$1 dist old
   shift
   dist=target/vigil/$(date +%Y%m%d-%H%M%S)-$$
   mkdir -p "$dist"
-  cp "$@" "$dist/"
+  cp -R "$@" "$dist/"
   printf '%s\n%s\n' "$dist" "$jdk" > target/built.new
   touch -r "$started" target/built.new
   mv target/built.new target/built

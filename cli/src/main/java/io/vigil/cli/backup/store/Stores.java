@@ -19,8 +19,11 @@ public final class Stores {
    * @throws IOException with a message for the user, if the destination or its settings are invalid
    */
   public static Store open(String destination, Map<String, String> environment) throws IOException {
+    if (destination.startsWith("s3:")) {
+      return S3Store.open(destination, environment);
+    }
     if (destination.isEmpty() || destination.contains("://")) {
-      throw new IOException("the destination must be a directory");
+      throw new IOException("the destination must be a directory or s3://BUCKET[/PREFIX]");
     }
     return new DirectoryStore(Path.of(destination));
   }

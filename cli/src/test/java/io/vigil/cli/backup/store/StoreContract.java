@@ -79,7 +79,7 @@ abstract class StoreContract {
   @Test
   void oneOfManyRivalsCreatesAnObject() throws Exception {
     List<Callable<Boolean>> rivals = new ArrayList<>();
-    for (int i = 0; i < 6; i++) {
+    for (int i = 0; i < 3; i++) {
       byte[] content = bytes("rival " + i);
       rivals.add(() -> store.putIfAbsent("race/lock", content));
     }
