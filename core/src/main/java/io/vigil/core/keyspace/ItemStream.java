@@ -27,6 +27,7 @@ public final class ItemStream implements ItemSink {
 
   private byte[] stage = new byte[2 * STAGE_BYTES];
   private int staged;
+  private int unstagedBytes;
   private final ArrayDeque<Part> waiting = new ArrayDeque<>();
   private long position;
 
@@ -139,9 +140,20 @@ public final class ItemStream implements ItemSink {
     return staged;
   }
 
+  /** Counts work that staged nothing, such as measuring a value, as if it had staged so much. */
+  public void worked(int bytes) {
+    unstagedBytes += bytes;
+  }
+
+  /** The work since {@link #clearStage}, in bytes. */
+  int workBytes() {
+    return staged + unstagedBytes;
+  }
+
   /** The stage has been copied. */
   public void clearStage() {
     staged = 0;
+    unstagedBytes = 0;
   }
 
   /** Drops what has not been taken. */

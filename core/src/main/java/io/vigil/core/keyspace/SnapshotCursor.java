@@ -177,7 +177,9 @@ public final class SnapshotCursor {
     int capacity = target.capacity();
     while (used < workUnits && target.length() < capacity && !isDone()) {
       int before = target.length();
-      if (longValue != null) {
+      if (structure != null) {
+        used += copyItems(target) / 64;
+      } else if (longValue != null) {
         copyPiece(target);
       } else if (!handedOver.isEmpty()) {
         copyHandedOver(handedOver.remove(), target);
@@ -323,11 +325,11 @@ public final class SnapshotCursor {
     }
   }
 
-  /** Copies a piece of the items of the structure under way. */
-  private void copyItems(ImageBuffer target) {
+  /** Copies a piece of the structure under way; returns the bytes of work that copied nothing. */
+  private int copyItems(ImageBuffer target) {
     int steps = 0;
     while (items.drain()
-        && items.staged() < ItemStream.STAGE_BYTES
+        && items.workBytes() < ItemStream.STAGE_BYTES
         && steps < STEPS_PER_PIECE
         && !structureRead) {
       structureRead = !structure.read(items);
@@ -340,6 +342,7 @@ public final class SnapshotCursor {
         structure.frozenCount(),
         items.staged());
     System.arraycopy(items.stage(), 0, target.array(), target.valueOffset(), items.staged());
+    int unstagedBytes = items.workBytes() - items.staged();
     items.clearStage();
     if (structureRead && items.drain() && items.staged() == 0) {
       structure.endReading();
@@ -348,6 +351,7 @@ public final class SnapshotCursor {
       longValue = null;
       doneRecords++;
     }
+    return unstagedBytes;
   }
 
   /** A structure has begun to preserve what it changes. */
@@ -356,10 +360,6 @@ public final class SnapshotCursor {
   }
 
   private void copyPiece(ImageBuffer target) {
-    if (structure != null) {
-      copyItems(target);
-      return;
-    }
     Contents contents = longValue.contents;
     Records records = contents.records;
     long record = longValue.record;

@@ -8,7 +8,7 @@ import java.util.Arrays;
  * length precedes it, so a large document is encoded twice: to measure it, and to write it.
  */
 final class CborField {
-  private static final int STEP_BYTES = 4096;
+  static final int STEP_BYTES = 4096;
 
   /** A document up to this size is kept from the first pass, and may then be compressed. */
   private static final int KEPT_BYTES = 256 * 1024;
@@ -30,6 +30,11 @@ final class CborField {
     while (more) {
       more = field.step(out);
     }
+  }
+
+  /** True during the first pass, whose steps write nothing. */
+  boolean isMeasuring() {
+    return !measured;
   }
 
   /** Returns false once the value has been ended. */

@@ -284,6 +284,9 @@ final class JsonTree extends Structure implements Value.Branches {
     if (snapshot == null) {
       snapshot = new CborField(Value.root(this::frozenBranch));
     }
+    if (snapshot.isMeasuring()) {
+      out.worked(CborField.STEP_BYTES);
+    }
     return snapshot.step(new ModuleWriter(out));
   }
 
