@@ -40,6 +40,7 @@ final class CliOptions {
     INTRINSIC_LATENCY,
     STATISTICS,
     DOCTOR,
+    VERIFY,
     CLUSTER
   }
 

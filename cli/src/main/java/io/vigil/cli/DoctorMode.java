@@ -3,7 +3,6 @@ package io.vigil.cli;
 import io.vigil.server.doctor.Access;
 import io.vigil.server.doctor.Doctor;
 import io.vigil.server.doctor.Report;
-import io.vigil.transport.TlsClient;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -22,21 +21,9 @@ final class DoctorMode {
       throw new CliExit(
           CANNOT_RUN, "--doctor takes no arguments. Name the node with -h and -p, -s or -u.");
     }
-    Access.Login login = new Access.Login(options.user, options.password);
-    String password = environment.get("VIGIL_SENTINEL_AUTH");
-    Access.Login sentinelLogin =
-        password == null
-            ? login
-            : new Access.Login(
-                environment.get("VIGIL_SENTINEL_USER"), password.getBytes(StandardCharsets.UTF_8));
     Report report;
     try {
-      TlsClient tls = options.tlsClient();
-      TlsClient inspector = options.certificateInspector();
-      report =
-          Doctor.examine(
-              options.address(),
-              new Access(login, sentinelLogin, tls, inspector, options.authorityFile));
+      report = Doctor.examine(options.address(), access(options, environment));
     } catch (IOException e) {
       throw new CliExit(CANNOT_RUN, "Error: " + Reasons.of(e));
     }
@@ -44,5 +31,21 @@ final class DoctorMode {
         options.output == CliOptions.Output.JSON || options.output == CliOptions.Output.QUOTED_JSON;
     out.write((json ? report.json() + "\n" : report.text()).getBytes(StandardCharsets.UTF_8));
     return report.exitCode();
+  }
+
+  static Access access(CliOptions options, Map<String, String> environment) throws IOException {
+    Access.Login login = new Access.Login(options.user, options.password);
+    String password = environment.get("VIGIL_SENTINEL_AUTH");
+    Access.Login sentinelLogin =
+        password == null
+            ? login
+            : new Access.Login(
+                environment.get("VIGIL_SENTINEL_USER"), password.getBytes(StandardCharsets.UTF_8));
+    return new Access(
+        login,
+        sentinelLogin,
+        options.tlsClient(),
+        options.certificateInspector(),
+        options.authorityFile);
   }
 }

@@ -117,6 +117,7 @@ final class OptionsParser {
       case "--pipe" -> options.mode = CliOptions.Mode.PIPE;
       case "--replica", "--slave" -> options.mode = CliOptions.Mode.REPLICA;
       case "--doctor" -> options.mode = CliOptions.Mode.DOCTOR;
+      case "--verify" -> options.mode = CliOptions.Mode.VERIFY;
       case "--stat" -> options.mode = CliOptions.Mode.STATISTICS;
       case "--latency" -> options.mode = CliOptions.Mode.LATENCY;
       case "--latency-history" -> {

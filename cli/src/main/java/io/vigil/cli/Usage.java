@@ -60,6 +60,9 @@ final class Usage {
                            data in a failover. Changes nothing; accepts --json. Exits with 0,
                            1 (warnings) or 2 (a failover would fail). If Sentinels have their own
                            login, set VIGIL_SENTINEL_AUTH and VIGIL_SENTINEL_USER.
+        --verify           Compare every replica of this node's group or cluster with its primary,
+                           under writes, and name the keys that differ. Exits with 0, 1 (a replica
+                           differs) or 2 (one could not be compared). Logs in as --doctor does.
         --stat             Print server statistics every second (see -i).
         --latency          Measure round-trip latency, in milliseconds. With --raw, --csv or
                            --json, or when standard output is not a terminal: sample for one second (see -i).

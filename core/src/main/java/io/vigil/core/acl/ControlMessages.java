@@ -50,7 +50,7 @@ final class ControlMessages {
     if (words.is(index, "VOTER") || words.is(index, "REDIAL")) {
       return user.mayRun("psync") ? null : Denial.lacking("psync");
     }
-    if (words.is(index, "SHARED-CHECK")) {
+    if (words.is(index, "SHARED-CHECK") || words.is(index, "VERIFY")) {
       return user.mayRun("psync") ? null : Denial.lacking("psync");
     }
     if (words.is(index, "SHARED")) {

@@ -8,7 +8,7 @@ import java.nio.ByteOrder;
  * A quick keyed hash of byte strings to 64 bits, after the folded multiplication of wyhash (Wang
  * Yi): two words of input at a time are masked by secret words and multiplied to 128 bits, whose
  * halves are folded. The secrets are drawn per node, so that a client cannot prepare keys that
- * collide. Not for anything that leaves the process.
+ * collide. Only a hash with a fixed seed may leave the process.
  */
 public final class KeyHash {
   private static final VarHandle LONG =

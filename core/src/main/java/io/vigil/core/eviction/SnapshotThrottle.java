@@ -22,13 +22,18 @@ public record SnapshotThrottle(
 
   /**
    * Replicas take a snapshot as fast as they can, which may be slow, or never: writers must not
-   * wait for them, so one that is streamed may hold what memory there is.
+   * wait for them, so one that is streamed may hold what memory there is. Nor do they wait for a
+   * comparison.
    */
   public boolean isFull() {
     return keyspace.hasSnapshot()
         && keyspace.snapshotHeldBytes() > snapshotLimitBytes()
-        && (!persistence.isRunning(Persistence.Purpose.STREAM)
-            || isCrowded(keyspace.memory().limitBytes() / SPARED_SHARE));
+        && (!mayHoldAll() || isCrowded(keyspace.memory().limitBytes() / SPARED_SHARE));
+  }
+
+  private boolean mayHoldAll() {
+    return persistence.isRunning(Persistence.Purpose.STREAM)
+        || persistence.isRunning(Persistence.Purpose.VERIFY);
   }
 
   private boolean isCrowded(long bytes) {

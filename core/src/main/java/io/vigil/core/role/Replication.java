@@ -18,6 +18,7 @@ import io.vigil.core.replication.primary.PrimarySide;
 import io.vigil.core.replication.replica.Lineage;
 import io.vigil.core.replication.replica.ReplicaSide;
 import io.vigil.core.replication.sync.SyncTarget;
+import io.vigil.core.replication.verify.Verification;
 import io.vigil.core.reply.ReplyGate;
 import io.vigil.core.session.CommandRunner;
 import io.vigil.core.session.Session;
@@ -51,6 +52,7 @@ public final class Replication {
   Predicate<Session> outlivesRole = session -> false;
   GroupEntry entry = GroupEntry.NONE;
   final Repair repair;
+  final Verification verification;
 
   final Env env;
   final Sessions sessions;
@@ -119,6 +121,7 @@ public final class Replication {
     restart = new RestartCheck(this, execution.changes());
     roleSwitch = new RoleSwitch(this, execution.rewriter());
     repair = new Repair(lineage);
+    verification = new Verification(env, sessions, propagation, stream, persistence, loading);
     lease = new WriteLease(env.clock(), services.runId());
     backlogFile = new BacklogFile(env, stream, aof, () -> persistence.settings().dataFileName);
     gate = new ReplyGate(env, propagation, stream, commits, execution.commandNanos());

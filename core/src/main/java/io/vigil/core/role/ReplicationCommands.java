@@ -214,7 +214,8 @@ public final class ReplicationCommands {
       in.reply().bulk(primary.redial().isSafe(in.text(2), in.integer(4)) ? "yes" : "no");
       return;
     }
-    if (in.count() > 1 && (orders.replconf(in) || requests.replconf(in))) {
+    if (in.count() > 1
+        && (orders.replconf(in) || requests.replconf(in) || node.verification.replconf(in))) {
       return;
     }
     for (int i = 1; i < in.count(); i += 2) {
@@ -234,6 +235,7 @@ public final class ReplicationCommands {
       if (in.is(i, "GETACK")) {
         if (in.origin() == Origin.PRIMARY_LINK) {
           replica.acknowledgementWanted();
+          node.verification.markerReceived(in.text(i + 1));
           if (i + 3 < in.count() && in.is(i + 2, "VIEW")) {
             node.consensus().received(in.text(i + 3));
           }

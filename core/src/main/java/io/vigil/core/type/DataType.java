@@ -17,8 +17,8 @@ import java.util.List;
  * A collection type: its storage, commands and codecs. Implementations are stateless, because nodes
  * share them and the codecs run on background threads too.
  *
- * <p>{@link #read} defines the {@link ValueVisitor} calls that {@link #builder}, {@link #rewriter}
- * and {@link #converter} receive.
+ * <p>{@link #read} defines the {@link ValueVisitor} calls that {@link #builder}, {@link #rewriter},
+ * {@link #fingerprinter} and {@link #converter} receive.
  */
 public interface DataType {
   /** The storage: digest, copy, memory usage, defragmentation and incremental free. */
@@ -55,6 +55,14 @@ public interface DataType {
 
   /** Writes one value as commands, for AOF rewrite and slot migration. */
   ValueVisitor rewriter(CommandWriter out);
+
+  /**
+   * Hashes values, one after the other, so that equal ones give equal fingerprints whatever their
+   * encoding. The default suits a sequence of strings and numbers.
+   */
+  default ValueVisitor fingerprinter(Fingerprint out) {
+    return out;
+  }
 
   /** Re-encodes one value for another RDB version, for {@code vigil-check-rdb --target}. */
   ValueConverter converter(RdbEncoder out, int sourceType, int version);

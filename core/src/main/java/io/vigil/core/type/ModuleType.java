@@ -127,6 +127,11 @@ public abstract class ModuleType implements DataType {
   }
 
   @Override
+  public ValueVisitor fingerprinter(Fingerprint out) {
+    return new ModuleFingerprinter(out);
+  }
+
+  @Override
   public ValueConverter converter(RdbEncoder out, int sourceType, int version) {
     return new ModuleConverter(out);
   }

@@ -185,6 +185,22 @@ class DataTypeContractTest {
 
   @ParameterizedTest
   @MethodSource("types")
+  void isComparedWithItsReplica(String type) {
+    ComparedPair pair = new ComparedPair(filled(type, node("")), node(""));
+    pair.start();
+    pair.primary.client().arrives(writes(type, SMALL, 2) + writes(type, BIG, ELEMENTS + 50));
+    assertThat(pair.primary.node().keyspace().preImages()).isEqualTo(2);
+    pair.primary.client().pump();
+    pair.primary.client().takeText();
+    assertThat(pair.finish()).isEmpty();
+    for (String key : List.of(SMALL, BIG)) {
+      assertThat(pair.replica.text(command(type, key, 987))).doesNotStartWith("-");
+    }
+    assertThat(pair.differences()).containsExactly(BIG, SMALL);
+  }
+
+  @ParameterizedTest
+  @MethodSource("types")
   void isEvictedAndFreed(String type) {
     CommandTester node = filled(type, node("maxmemory-policy allkeys-lru"));
     assertThat(((Reply.Int) node.run("MEMORY", "USAGE", BIG)).value())

@@ -2,6 +2,7 @@ package io.vigil.core.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.replication.verify.Fingerprints;
 import io.vigil.core.resp.Reply;
 
 /**
@@ -71,10 +72,20 @@ final class Shadow {
     asking.hangUp();
     TestClient reader = copy.connect();
     assertThat(reader.raw("DEBUG", "DIGEST")).as("after\n%s", effects).isEqualTo(digest);
+    assertEqualFingerprints("after\n" + effects);
     assertThat(reader.raw("DEBUG", "RELOAD")).isEqualTo("+OK\r\n");
     assertThat(reader.raw("DEBUG", "DIGEST")).as("after a reload").isEqualTo(digest);
+    assertEqualFingerprints("after a reload");
     reader.hangUp();
     original.node().keyspace().verify();
     copy.node().keyspace().verify();
+  }
+
+  /** They also cover expiry times and consumer groups. */
+  private void assertEqualFingerprints(String when) {
+    long nowMs = original.world().wallMs();
+    assertThat(Fingerprints.of(copy.node().persistence(), nowMs))
+        .as("%s", when)
+        .containsExactlyInAnyOrderElementsOf(Fingerprints.of(original.node().persistence(), nowMs));
   }
 }

@@ -73,7 +73,10 @@ public final class Persistence {
     BASE,
 
     /** Slots that another node of the cluster is to serve. */
-    SLOTS;
+    SLOTS,
+
+    /** Fingerprints, for a comparison with other nodes. */
+    VERIFY;
 
     /** True where it is a save in the eyes of who watches this node. */
     public boolean isSave() {
@@ -189,11 +192,12 @@ public final class Persistence {
     return env.clock().wallMs() / 1000;
   }
 
-  private SnapshotRun.Format format(int version) {
+  private SnapshotRun.Format format(Purpose wanted, int version) {
+    boolean stored = wanted != Purpose.VERIFY;
     return new SnapshotRun.Format(
         settings.types,
-        settings.packsStrings,
-        settings.checksums,
+        stored && settings.packsStrings,
+        stored && settings.checksums,
         settings.usage,
         version,
         settings.keySaveDelayMicros);
@@ -242,14 +246,14 @@ public final class Persistence {
   public void writeNow(SnapshotTarget target, Purpose wanted) throws IOException {
     KeyspaceSnapshot source = sources.get();
     try {
-      RdbWriter writer = format(fileVersion()).writer(target::write, source);
+      RdbWriter writer = format(wanted, fileVersion()).writer(target::write, source);
       writer.begin(facts.apply(wanted));
       for (byte[] library : source.libraries()) {
         writer.library(library);
       }
       ImageEncoder encoder =
           new ImageEncoder(
-              writer, source.sizes(), format(fileVersion()), env.host().dataLimitBytes());
+              writer, source.sizes(), format(wanted, fileVersion()), env.host().dataLimitBytes());
       ImageBuffer image = new ImageBuffer(SnapshotRun.STEP_BYTES);
       boolean more = true;
       while (more) {
@@ -361,6 +365,11 @@ public final class Persistence {
     start(Purpose.BASE, target, fileVersion(), then);
   }
 
+  /** Starts a snapshot that {@code target} reads and does not keep; only while nothing runs. */
+  public void startVerify(SnapshotTarget target, SnapshotRun.Done then) {
+    start(Purpose.VERIFY, target, fileVersion(), then);
+  }
+
   private void start(Purpose wanted, SnapshotTarget target, int version, SnapshotRun.Done then) {
     start(wanted, sources.get(), target, version, then);
   }
@@ -379,7 +388,7 @@ public final class Persistence {
             LANE,
             source,
             target,
-            format(version),
+            format(wanted, version),
             facts.apply(wanted),
             stepTimes,
             new LoopShare(commands),

@@ -13,6 +13,7 @@ import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.type.CollectionBuilder;
 import io.vigil.core.type.CommandWriter;
 import io.vigil.core.type.DataType;
+import io.vigil.core.type.Fingerprint;
 import io.vigil.core.type.ItemWriter;
 import io.vigil.core.type.ValueConverter;
 import java.util.List;
@@ -101,6 +102,26 @@ public final class ArrayType implements DataType {
         if (next != 0) {
           out.command(1, "ARSEEK").bulk(Long.toUnsignedString(next));
         }
+      }
+    };
+  }
+
+  @Override
+  public ValueVisitor fingerprinter(Fingerprint out) {
+    return new ValueVisitor() {
+      @Override
+      public void part(Part part) {
+        out.integer(((ArrayReader.InsertIndex) part).next());
+      }
+
+      @Override
+      public void integer(long index) {
+        out.integer(index);
+      }
+
+      @Override
+      public void element(byte[] array, int offset, int length) {
+        out.element(array, offset, length);
       }
     };
   }

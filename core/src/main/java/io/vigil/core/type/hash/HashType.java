@@ -14,6 +14,7 @@ import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.type.CollectionBuilder;
 import io.vigil.core.type.CommandWriter;
 import io.vigil.core.type.DataType;
+import io.vigil.core.type.Fingerprint;
 import io.vigil.core.type.ItemWriter;
 import io.vigil.core.type.ValueConverter;
 import java.util.List;
@@ -133,6 +134,11 @@ public final class HashType implements DataType {
   @Override
   public ValueVisitor rewriter(CommandWriter out) {
     return new HashRewriter(out);
+  }
+
+  @Override
+  public ValueVisitor fingerprinter(Fingerprint out) {
+    return new HashFingerprinter(out);
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.vigil.core.structure.Intset;
 import io.vigil.core.type.CollectionBuilder;
 import io.vigil.core.type.CommandWriter;
 import io.vigil.core.type.DataType;
+import io.vigil.core.type.Fingerprint;
 import io.vigil.core.type.ItemWriter;
 import io.vigil.core.type.PackedElements;
 import io.vigil.core.type.ValueConverter;
@@ -76,6 +77,11 @@ public final class SetType implements DataType {
   @Override
   public ValueVisitor rewriter(CommandWriter out) {
     return out.variadic("SADD");
+  }
+
+  @Override
+  public ValueVisitor fingerprinter(Fingerprint out) {
+    return out.unordered(1);
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.type.CollectionBuilder;
 import io.vigil.core.type.CommandWriter;
 import io.vigil.core.type.DataType;
+import io.vigil.core.type.Fingerprint;
 import io.vigil.core.type.ItemWriter;
 import io.vigil.core.type.ValueConverter;
 import java.util.List;
@@ -112,6 +113,11 @@ public final class StreamType implements DataType {
   @Override
   public ValueVisitor rewriter(CommandWriter out) {
     return new StreamAsCommands(out);
+  }
+
+  @Override
+  public ValueVisitor fingerprinter(Fingerprint out) {
+    return new StreamFingerprinter(out);
   }
 
   @Override

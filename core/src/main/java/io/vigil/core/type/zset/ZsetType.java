@@ -16,6 +16,7 @@ import io.vigil.core.structure.Listpack;
 import io.vigil.core.type.CollectionBuilder;
 import io.vigil.core.type.CommandWriter;
 import io.vigil.core.type.DataType;
+import io.vigil.core.type.Fingerprint;
 import io.vigil.core.type.ValueConverter;
 import java.util.Arrays;
 import java.util.List;
@@ -100,6 +101,11 @@ public final class ZsetType implements DataType {
         out.endElement(CommandWriter.BATCH_ELEMENTS);
       }
     };
+  }
+
+  @Override
+  public ValueVisitor fingerprinter(Fingerprint out) {
+    return out.unordered(2);
   }
 
   @Override

@@ -24,6 +24,7 @@ import io.vigil.core.structure.Listpack;
 import io.vigil.core.type.CollectionBuilder;
 import io.vigil.core.type.CommandWriter;
 import io.vigil.core.type.DataType;
+import io.vigil.core.type.Fingerprint;
 import io.vigil.core.type.ItemWriter;
 import io.vigil.core.type.ValueConverter;
 import java.util.ArrayList;
@@ -107,6 +108,11 @@ public final class BagType implements DataType {
         }
       }
     };
+  }
+
+  @Override
+  public ValueVisitor fingerprinter(Fingerprint out) {
+    return out.unordered(2);
   }
 
   @Override
