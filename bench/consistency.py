@@ -2,7 +2,7 @@
 """Throughput of strong consistency, against async mode and Valkey with WAIT 1, in one run.
 
 Each group has a primary and two replicas, and no AOF unless --options adds one. The groups take
-turns within each round; a warm-up round is discarded and medians are printed. The client is
+turns within each round; ten warm-up rounds are discarded and medians are printed. The client is
 valkey-benchmark 9.1 or later, which can send a sequence of commands.
 
 Valkey is measured twice. `valkey-wait` sends WAIT after the reply to each write, as a client
@@ -96,7 +96,7 @@ def measure(case: Case, args: argparse.Namespace) -> Result:
 
 def compare(workload: str, cases: list[Case], args: argparse.Namespace) -> None:
     """The first case is strong mode."""
-    rounds = [[measure(case, args) for case in cases] for _ in range(1 + args.rounds)][1:]
+    rounds = [[measure(case, args) for case in cases] for _ in range(args.warm_up + args.rounds)][args.warm_up:]
     for index, case in enumerate(cases):
         per_second = statistics.median(results[index].per_second for results in rounds)
         cpu_us = statistics.median(results[index].cpu_us for results in rounds)
@@ -109,6 +109,7 @@ def main() -> None:
     parser.add_argument("valkey", type=Path, help="directory of valkey-server and valkey-benchmark")
     parser.add_argument("--vigil", default="bin/vigil-server", help="command that starts a server")
     parser.add_argument("--rounds", type=int, default=5)
+    parser.add_argument("--warm-up", type=int, default=10, help="rounds that are discarded")
     parser.add_argument("--seconds", type=int, default=2, help="of one measurement")
     parser.add_argument("--clients", type=int, default=50)
     parser.add_argument("--port", type=int, default=7300, help="first of nine")

@@ -166,7 +166,7 @@ def report_memory(server: Server) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--rounds", type=int, default=5)
-    parser.add_argument("--warm-up", type=int, default=3, metavar="ROUNDS")
+    parser.add_argument("--warm-up", type=int, default=10, metavar="ROUNDS")
     parser.add_argument("--seconds", type=float, default=0.5, help="length of one measurement")
     parser.add_argument("--only", default="json-1k,json-1m,bloom,timeseries,memory")
     parser.add_argument("--port", type=int, default=7300)

@@ -2,7 +2,7 @@
 """Server CPU per command under production settings, side by side in one run.
 
 Each scenario starts fresh servers. `cold` measures the first commands after startup, once; the
-others discard a warm-up round and print medians. Needs redis-benchmark and openssl.
+others discard ten warm-up rounds and print medians. Needs redis-benchmark and openssl.
 """
 import argparse
 import csv
@@ -10,6 +10,7 @@ import shutil
 import statistics
 import subprocess
 import tempfile
+import time
 from contextlib import ExitStack
 from typing import NamedTuple
 
@@ -53,12 +54,17 @@ def create_certificate(directory: str) -> list[str]:
     return ["--tls-cert-file", cert, "--tls-key-file", key, "--tls-auth-clients", "no"]
 
 
+def cpu_seconds(server: Server) -> float:
+    """From Linux's CPU clock of that process. /proc counts in steps of 10 ms, too coarse for a short round."""
+    return time.clock_gettime(~server.pid << 3 | 2)
+
+
 def measure(server: Server, scenario: Scenario) -> Result:
     target = f"--tls --insecure -p {server.port + TLS_PORT_OFFSET}" if scenario.tls else f"-p {server.port}"
     command = f"redis-benchmark {target} {scenario.client_options} -n {scenario.requests} -t {scenario.tests} --csv"
-    before = sum(server.cpu_s())
+    before = cpu_seconds(server)
     output = subprocess.run(command.split(), capture_output=True, text=True, check=True, timeout=120).stdout
-    cpu_s = sum(server.cpu_s()) - before
+    cpu_s = cpu_seconds(server) - before
     rows = list(csv.DictReader(line for line in output.splitlines() if line.startswith('"')))
     return Result(
         statistics.harmonic_mean([float(row["rps"]) for row in rows]),
@@ -84,9 +90,8 @@ def compare(name: str, args: argparse.Namespace, tls_options: list[str]) -> None
             cleanup.callback(shutil.rmtree, server.dir)
             cleanup.callback(server.kill)
             servers.append(server)
-        rounds = [[measure(server, scenario) for server in servers]]
-        if scenario.warm:
-            rounds = [[measure(server, scenario) for server in servers] for _ in range(args.rounds)]
+        discarded, counted = (args.warm_up, args.rounds) if scenario.warm else (0, 1)
+        rounds = [[measure(server, scenario) for server in servers] for _ in range(discarded + counted)][discarded:]
     medians = medians_of(rounds)
     for server, result in zip(servers, medians, strict=True):
         print(f"{name:12} {server.name:8} {result.per_second:9.0f} {result.p99_ms:8.2f} {result.cpu_us:10.2f}"
@@ -96,6 +101,7 @@ def compare(name: str, args: argparse.Namespace, tls_options: list[str]) -> None
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--warm-up", type=int, default=10, help="rounds that are discarded")
     parser.add_argument("--only", default=",".join(SCENARIOS), help="scenarios to run (default: %(default)s)")
     parser.add_argument("--port", type=int, default=7400, help="the first server's port")
     parser.add_argument("targets", nargs="+", metavar="NAME=COMMAND")

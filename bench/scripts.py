@@ -83,7 +83,7 @@ class Caller:
 
 ap = argparse.ArgumentParser()
 ap.add_argument("--rounds", type=int, default=3)
-ap.add_argument("--warm-up", type=int, default=5, metavar="ROUNDS")
+ap.add_argument("--warm-up", type=int, default=10, metavar="ROUNDS")
 ap.add_argument("--seconds", type=float, default=1.0, help="length of one measurement")
 ap.add_argument("--only", default=",".join(SCRIPTS), help="names of scripts: " + ", ".join(SCRIPTS))
 ap.add_argument("--port", type=int, default=7300)

@@ -32,6 +32,7 @@ def sample(server: Server, scenario: Scenario) -> tuple[float, float, float]:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--rounds", type=int, default=5)
+    parser.add_argument("--warm-up", type=int, default=10, help="rounds that are discarded")
     parser.add_argument("--threads", type=int, default=2)
     parser.add_argument("targets", nargs="+", metavar="NAME=COMMAND")
     args = parser.parse_args()
@@ -41,7 +42,7 @@ def main() -> None:
             servers.append(Server(name, command, port, "--bind", "127.0.0.1", "--save", "", "--io-threads", args.threads))
             cleanup.callback(servers[-1].kill)
         for workload, scenario in reversed(WORKLOADS.items()):
-            rounds = [[sample(server, scenario) for server in servers] for _ in range(1 + args.rounds)][1:]
+            rounds = [[sample(server, scenario) for server in servers] for _ in range(args.warm_up + args.rounds)][args.warm_up:]
             for server, samples in zip(servers, zip(*rounds, strict=True), strict=True):
                 per_second, cpu_us, locked_us = map(statistics.median, zip(*samples, strict=True))
                 line = f"{workload:12} {server.name:8} {per_second:8.0f} req/s | {cpu_us:5.2f} us CPU"
