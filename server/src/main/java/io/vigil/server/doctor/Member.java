@@ -76,6 +76,8 @@ final class Member implements AutoCloseable {
       if (isClustered() && insider == null) {
         clusterView = ClusterEntry.parse(askText("CLUSTER", "NODES"), address);
       } else if (isSelfManaged()) {
+        // A node that forwards commands to its primary then answers for itself. Others refuse this.
+        call(RedisConnection.words("READONLY"));
         peers =
             ask("SENTINEL", "SENTINELS", groupName()).elements().stream()
                 .map(Member::fields)
