@@ -88,6 +88,11 @@ public final class AccessControl {
     return users.named(name);
   }
 
+  /** Stands for a user of whom this node has yet to learn. */
+  public User withoutRights(String name) {
+    return rules.newUser(name);
+  }
+
   /** All users, by name. */
   public Collection<User> users() {
     return users.all();

@@ -441,6 +441,16 @@ public final class OutputBuffer {
     return heldFrom != Long.MAX_VALUE;
   }
 
+  /** Ends the hold, and forgets the held bytes from {@code position} on. */
+  public void releaseUpTo(long position) {
+    if (position == consumedBytes) {
+      clear();
+    } else if (position < writtenBytes()) {
+      truncate(position - consumedBytes);
+    }
+    releaseHold();
+  }
+
   /** Pending bytes before the hold: all that a transport may send. */
   public long sendableBytes() {
     return Math.min(pendingBytes, heldFrom - consumedBytes);
@@ -499,11 +509,19 @@ public final class OutputBuffer {
    * how many.
    */
   public int peek(byte[] target, int offset, int length) {
+    return peek(0, target, offset, length);
+  }
+
+  /** The same after the first {@code skipped} pending bytes. */
+  public int peek(long skipped, byte[] target, int offset, int length) {
     int done = 0;
+    long toSkip = skipped;
     for (Slice slice = head; slice != null && done < length; slice = slice.next) {
-      int part = Math.min(length - done, slice.limit - slice.position);
+      int from = slice.position + (int) Math.min(toSkip, slice.limit - slice.position);
+      toSkip -= from - slice.position;
+      int part = Math.min(length - done, slice.limit - from);
       if (part > 0) {
-        System.arraycopy(slice.array, slice.position, target, offset + done, part);
+        System.arraycopy(slice.array, from, target, offset + done, part);
         done += part;
       }
     }
@@ -594,10 +612,16 @@ public final class OutputBuffer {
     if (overflown && !target.discarding) {
       target.overflow();
     }
-    while (!isEmpty()) {
-      int length = headLength();
+    moveTo(target, pendingBytes);
+  }
+
+  /** Moves the first {@code bytes} pending bytes to the end of {@code target}. */
+  public void moveTo(OutputBuffer target, long bytes) {
+    for (long left = bytes; left > 0; ) {
+      int length = (int) Math.min(left, headLength());
       target.write(headArray(), headOffset(), length);
       consume(length);
+      left -= length;
     }
   }
 

@@ -61,6 +61,8 @@ public enum PlantedBug {
   PRIMARY_NEVER_STEPS_DOWN,
   /** A self-managed group forms although some listed nodes are silent. */
   SILENT_FOUNDERS_IGNORED,
+  /** A forwarded command that got no reply is sent again, although it may have been applied. */
+  RELAY_RESENDS_BLINDLY,
   /** A voter does not notice that its log has become shorter. */
   STRONG_SHORT_LOG_IGNORED,
   /** A write commits with one acknowledgement less than a majority. */

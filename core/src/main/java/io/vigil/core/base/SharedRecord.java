@@ -12,6 +12,9 @@ package io.vigil.core.base;
  * @param value null removes the entry
  */
 public record SharedRecord(String name, String value) {
+  /** How the names begin of the records that hold the replies of forwarded commands. */
+  public static final String RELAY = "relay";
+
   private static final String PREFIX = "vigil-shared:";
 
   /** Null if {@code text} is no record. */
@@ -34,6 +37,16 @@ public record SharedRecord(String name, String value) {
     return command.count() == 2
         && command.is(0, "PING")
         && command.text(1, PREFIX.length()).equals(PREFIX);
+  }
+
+  /** True if it carries one that changes users, scripts or settings. */
+  public static boolean isChange(Arguments command) {
+    String relay = PREFIX + RELAY;
+    return isCarriedBy(command) && !command.text(1, relay.length()).equals(relay);
+  }
+
+  public boolean isOfRelay() {
+    return name.startsWith(RELAY);
   }
 
   public String field() {

@@ -533,6 +533,20 @@ public final class Settings {
       number("vigil-group-timeout", 100, 3_600_000, 1000);
 
   /**
+   * Milliseconds for which the clients of a group's node wait while it has no primary. They then
+   * get MASTERDOWN and are disconnected.
+   */
+  public final NumberDirective vigilGroupClientTimeoutMs =
+      number("vigil-group-client-timeout", 100, 3_600_000, 5000);
+
+  /**
+   * Glob patterns for the client libraries that refuse a replica, as CLIENT SETINFO names them.
+   * They get the primary's INFO and ROLE from every node of a group.
+   */
+  public final TextDirective vigilGroupPrimaryFor =
+      text("vigil-group-primary-for", "Glide* SE.Redis*");
+
+  /**
    * Whether the primary of a self-managed group hands over to a node with a better {@code
    * replica-priority} once that has been in sync for 10 seconds.
    */

@@ -36,6 +36,7 @@ public final class Leadership {
   /** The end of the log that this node was elected with. */
   private final View inherited;
 
+  private final long inheritedOffset;
   private final long markerOffset;
   private long viewOffset;
   private long committed;
@@ -64,12 +65,23 @@ public final class Leadership {
     this.electedMs = node.nowMs();
     this.leaseEndsMs = node.hasBug(PlantedBug.STRONG_LEASE_NOT_AWAITED) ? electedMs : leaseEndsMs;
     this.inherited = node.view();
+    this.inheritedOffset = log.offset();
     append(marker);
     markerOffset = viewOffset;
   }
 
-  long epoch() {
+  public long epoch() {
     return epoch;
+  }
+
+  /** The epoch in which the log ended when this node was elected. */
+  public long inheritedEpoch() {
+    return inherited.epoch();
+  }
+
+  /** What that epoch's primary wrote after this offset is lost. */
+  public long inheritedOffset() {
+    return inheritedOffset;
   }
 
   // ---- what output waits for

@@ -54,6 +54,11 @@ public interface Connection {
   /** This side, in the same form. */
   String localAddress();
 
+  /** The link from the relay that this client has connected to; null if it has connected here. */
+  default Connection carrier() {
+    return null;
+  }
+
   /** True for a connection over a unix socket. */
   boolean isUnixSocket();
 

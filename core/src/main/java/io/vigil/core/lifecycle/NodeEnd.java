@@ -1,6 +1,7 @@
 package io.vigil.core.lifecycle;
 
 import io.vigil.core.config.Settings;
+import io.vigil.core.forwarding.Forwarding;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.persist.store.Persistence;
@@ -8,7 +9,7 @@ import io.vigil.core.role.Replication;
 import io.vigil.core.script.Scripting;
 import io.vigil.core.session.ClientPause;
 
-/** A server's part in its orderly end. */
+/** A server's part in its orderly end; {@code forwarding} is null outside a group. */
 public record NodeEnd(
     Settings settings,
     Persistence persistence,
@@ -18,6 +19,7 @@ public record NodeEnd(
     Replication replication,
     ClientPause pause,
     Succession succession,
+    Forwarding forwarding,
     String pidFile,
     Runnable closeListeners)
     implements ShutdownSequence.Owner {
@@ -68,6 +70,15 @@ public record NodeEnd(
   }
 
   @Override
+  public void drainClients(long timeoutMs, Runnable done) {
+    if (forwarding == null) {
+      done.run();
+    } else {
+      forwarding.drain(timeoutMs, done);
+    }
+  }
+
+  @Override
   public boolean replicasInSync() {
     return replication.primary.replicasInSync();
   }
@@ -83,6 +94,13 @@ public record NodeEnd(
   @Override
   public void stopWaiting() {
     pause.resume(ClientPause.Purpose.SHUTDOWN);
+  }
+
+  @Override
+  public void admitClients() {
+    if (forwarding != null) {
+      forwarding.endDrain();
+    }
   }
 
   @Override

@@ -79,6 +79,14 @@ public final class ShutdownSequence {
       return false;
     }
 
+    /** In a self-managed group, closes the clients between commands. Then runs {@code done}. */
+    default void drainClients(long timeoutMs, Runnable done) {
+      done.run();
+    }
+
+    /** Undoes {@link #drainClients} for new clients: the shutdown was given up. */
+    default void admitClients() {}
+
     /** True when no replica lags, or there is none. */
     boolean replicasInSync();
 
@@ -123,6 +131,9 @@ public final class ShutdownSequence {
   private long deadlineMs;
   private long successorDueMs;
   private Timer timer;
+
+  /** How many shutdowns have been given up. */
+  private int attempts;
 
   public ShutdownSequence(Env env, Owner owner) {
     this.env = env;
@@ -190,7 +201,7 @@ public final class ShutdownSequence {
       successorDueMs = env.clock().monotonicMs() + owner.patienceMs() / 2;
       timer = env.timers().schedule(LOOK_AGAIN_MS, this::awaitSuccessor);
     } else {
-      awaitReplicas();
+      drainClients();
     }
   }
 
@@ -198,8 +209,23 @@ public final class ShutdownSequence {
     if (owner.awaitsSuccessor() && env.clock().monotonicMs() < successorDueMs) {
       timer = env.timers().schedule(LOOK_AGAIN_MS, this::awaitSuccessor);
     } else {
-      awaitReplicas();
+      drainClients();
     }
+  }
+
+  private void drainClients() {
+    if (options.now() || owner.runsScript()) {
+      awaitReplicas();
+      return;
+    }
+    int attempt = attempts;
+    owner.drainClients(
+        deadlineMs - env.clock().monotonicMs(),
+        () -> {
+          if (attempt == attempts) {
+            awaitReplicas();
+          }
+        });
   }
 
   private void awaitReplicas() {
@@ -283,6 +309,8 @@ public final class ShutdownSequence {
 
   private void giveUp() {
     options = null;
+    attempts++;
+    owner.admitClients();
     if (timer != null) {
       timer.cancel();
       timer = null;

@@ -25,6 +25,9 @@ public record LinkPolicy(
   /** Asks another shard for the outcome of a slot migration. */
   public static final LinkPolicy SLOT_OUTCOME = new LinkPolicy(1_000, 1_500, NO_GRACE, 100);
 
+  /** From a relay to the primary. Heartbeats notice a failed primary sooner. */
+  public static final LinkPolicy RELAY = new LinkPolicy(1_000, 3_000, NO_GRACE, 0);
+
   private static final long SENTINEL_CONNECT_TIMEOUT_MS = 5_000;
 
   /** Checks whether a former primary is back. */

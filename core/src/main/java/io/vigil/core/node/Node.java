@@ -25,6 +25,7 @@ import io.vigil.core.execution.Guards;
 import io.vigil.core.execution.NodeEffects;
 import io.vigil.core.execution.ProtectedCommands;
 import io.vigil.core.execution.Statistics;
+import io.vigil.core.forwarding.Forwarding;
 import io.vigil.core.group.Group;
 import io.vigil.core.info.InfoSections;
 import io.vigil.core.info.MemorySection;
@@ -61,6 +62,7 @@ import io.vigil.core.propagation.KeyspaceEvents;
 import io.vigil.core.propagation.Propagation;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.pubsub.PubSub;
+import io.vigil.core.relay.Greeting;
 import io.vigil.core.replication.primary.PrimarySide;
 import io.vigil.core.replication.replica.DataFileHead;
 import io.vigil.core.replication.replica.ReplicaSide;
@@ -127,6 +129,9 @@ public final class Node implements ServerRole {
   /** Null unless users, scripts and settings are replicated. */
   final SharedState shared;
 
+  /** Null unless {@code vigil-group} is set. */
+  final Forwarding forwarding;
+
   final MemoryUse memory;
   final SnapshotThrottle throttle;
   final Eviction eviction;
@@ -158,7 +163,8 @@ public final class Node implements ServerRole {
     keyspace = new Keyspace(types.valueTypes(), keyspaceOptions());
     keyspace.memory().setSource(env.host()::newArray);
     conditions = new NodeConditions(sessions.exclusive(), loading);
-    services = newServices(clock, tracking);
+    String secret = env.entropy().nextId();
+    services = newServices(clock, tracking, secret);
 
     persistence = newPersistence(types);
     aof = new AppendOnlyFile(env, observed, persistence, propagation, stream);
@@ -193,6 +199,7 @@ public final class Node implements ServerRole {
     migrate = newMigrate();
     shared = settings.sharesState() ? newSharedState(data) : null;
 
+    forwarding = group == null ? null : newForwarding(secret);
     memory = newMemoryUse();
     throttle = new SnapshotThrottle(settings, sessions, keyspace, persistence, memory);
     eviction =
@@ -220,11 +227,12 @@ public final class Node implements ServerRole {
         settings.clusterEnabled.get());
   }
 
-  private Services newServices(CommandClock clock, Tracking tracking) {
+  private Services newServices(CommandClock clock, Tracking tracking, String secret) {
     CommandTable table =
         new CommandTable(new Guards(conditions, new ProtectedCommands(settings)::judge));
     AccessControl access = new AccessControl(env, settings, table, sessions);
-    String runId = env.entropy().nextId();
+    // In a group, a node proves with the secret that it is the one whose heartbeats name this id.
+    String runId = settings.vigilGroup.isSet() ? Greeting.idOf(secret) : secret;
     return new Services(
         env, clock, table, sessions, access, new PubSub(), tracking, new Monitors(), this, runId);
   }
@@ -247,6 +255,12 @@ public final class Node implements ServerRole {
         replication,
         () -> !data.isEmpty() || !scripting.functions().current().sources().isEmpty(),
         () -> aof.fsyncLatency().typicalMs());
+  }
+
+  private Forwarding newForwarding(String secret) {
+    return new Forwarding(
+        new Forwarding.Parts(
+            services, observed.config, replication, propagation, shared, group, core, secret));
   }
 
   private Map<String, String> fileFacts(Persistence.Purpose purpose) {
@@ -324,6 +338,7 @@ public final class Node implements ServerRole {
             new ReplicationInfo(replication));
     if (group != null) {
       observed.info.section("replication", out -> group.writeInfo(out::field));
+      observed.info.section("clients", out -> forwarding.writeInfo(out::field));
     }
     observed.onReset(keyspace.stats()::reset);
     observed.onReset(io::reset);
@@ -376,7 +391,7 @@ public final class Node implements ServerRole {
   // ---- callbacks from lower layers to higher ones
 
   private void bindClients(Aftermath aftermath) {
-    sessions.runner(core);
+    sessions.runner(forwarding == null ? core : forwarding);
     sessions.onError(observed.errors::count);
     sessions.onCutShort(statistics::cutShort);
     sessions.onDeparture(services.pubSub()::forget);
@@ -446,6 +461,9 @@ public final class Node implements ServerRole {
     if (shared != null) {
       shared.stop();
     }
+    if (forwarding != null) {
+      forwarding.stop();
+    }
     lifecycle.stop();
   }
 
@@ -467,6 +485,7 @@ public final class Node implements ServerRole {
             group,
             observed::rewriter,
             new RestoreRecord(env, settings)),
+        forwarding,
         pidFile,
         stopListening);
   }
@@ -487,6 +506,16 @@ public final class Node implements ServerRole {
   @Override
   public String mode() {
     return isClustered() ? "cluster" : "standalone";
+  }
+
+  @Override
+  public boolean forwards() {
+    return group != null && group.outsidePrimary() == null;
+  }
+
+  /** True for a node of a group that has been asked to shut down, and should get no new clients. */
+  public boolean isLeaving() {
+    return group != null && shutdown != null && shutdown.isUnderWay();
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.vigil.core.command.common.ShutdownCommand;
 import io.vigil.core.command.common.StatusCommands;
 import io.vigil.core.command.data.generic.MemoryCommands;
 import io.vigil.core.command.data.server.DebugCommands;
+import io.vigil.core.forwarding.Forwarding;
 import io.vigil.core.group.sentinel.SentinelFacade;
 import io.vigil.core.persist.aof.RewriteCommand;
 import io.vigil.core.persist.backup.BackupCommands;
@@ -65,8 +66,10 @@ final class NodeCommands {
     specs.addAll(node.scripting.commands(node.functions));
     if (node.group != null) {
       specs.add(new SentinelFacade(node.group, node.settings, node.services).declaration());
-      node.replication.keepAcrossRoles(SentinelFacade::isDiscovery);
+      node.replication.keepAcrossRoles(
+          session -> Forwarding.outlivesRole(session) || SentinelFacade.isDiscovery(session));
     }
-    return node.shared == null ? specs : node.shared.adapt(specs);
+    List<CommandSpec> shared = node.shared == null ? specs : node.shared.adapt(specs);
+    return node.forwarding == null ? shared : node.forwarding.adapt(shared);
   }
 }

@@ -45,6 +45,11 @@ public final class Propagation {
   private MemoryBudget budget = new MemoryBudget();
   private long chargedBytes;
 
+  // A batch is a transaction around the effects of several commands.
+  private boolean batchWanted;
+  private boolean batchOpen;
+  private int lastDatabase;
+
   // Where the command that is being encoded goes.
   private boolean toStream;
   private boolean toFile;
@@ -157,6 +162,27 @@ public final class Propagation {
     }
   }
 
+  /** While set, an effect opens a transaction that lasts until {@link #closeBatch}. */
+  public void batch(boolean wanted) {
+    batchWanted = wanted;
+  }
+
+  public boolean isBatchOpen() {
+    return batchOpen;
+  }
+
+  public void closeBatch() {
+    if (batchOpen) {
+      batchOpen = false;
+      record(EXEC);
+    }
+  }
+
+  /** Writes a command that needs no database at once, even in the middle of a unit. */
+  public void record(Arguments words) {
+    emit(lastDatabase, words, Recipients.ALL);
+  }
+
   /** The effect of the running command itself; {@code words} are views that die with it. */
   public void command(int database, Arguments words, Recipients recipients) {
     if (!isActive() || recipients == Recipients.NONE) {
@@ -220,16 +246,16 @@ public final class Propagation {
     if (count == 0) {
       return;
     }
-    Recipients framed = count > 1 ? framingRecipients() : Recipients.NONE;
-    if (count > 1) {
+    boolean frames = count > 1 && !batchWanted && !batchOpen;
+    Recipients framed = frames ? framingRecipients() : Recipients.NONE;
+    if (frames) {
       write(pending.get(0).database, MULTI, framed);
     }
-    int lastDatabase = pending.get(count - 1).database;
     for (int i = 0; i < count; i++) {
       Effect effect = pending.set(i, null); // Freed as its copies are made.
       write(effect.database, effect.words, effect.recipients);
     }
-    if (count > 1) {
+    if (frames) {
       write(lastDatabase, EXEC, framed);
     }
     clearPending();
@@ -246,6 +272,15 @@ public final class Propagation {
   }
 
   private void write(int database, Arguments words, Recipients recipients) {
+    if (batchWanted && !batchOpen) {
+      batchOpen = true;
+      emit(database, MULTI, Recipients.ALL);
+    }
+    lastDatabase = database;
+    emit(database, words, recipients);
+  }
+
+  private void emit(int database, Arguments words, Recipients recipients) {
     if (listener != null && recipients.includeReplicas()) {
       listener.written(words);
     }

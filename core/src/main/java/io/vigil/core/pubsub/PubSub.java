@@ -138,10 +138,17 @@ public final class PubSub {
 
   /** Subscribes and confirms; a second subscription to the same name is only confirmed. */
   public void subscribe(Session session, Kind kind, ByteString name) {
-    if (session.subscriptions().add(names(session, kind), name)) {
+    restore(session, kind, name, true);
+    confirm(session, kind.subscribed, name, countShown(session, kind));
+  }
+
+  /** Subscribes or unsubscribes without a confirmation, for a client that has had one. */
+  public void restore(Session session, Kind kind, ByteString name, boolean subscribed) {
+    if (!subscribed) {
+      remove(session, kind, name);
+    } else if (session.subscriptions().add(names(session, kind), name)) {
       listeners(kind).computeIfAbsent(name, absent -> new LinkedHashSet<>()).add(session);
     }
-    confirm(session, kind.subscribed, name, countShown(session, kind));
   }
 
   /** Ends one subscription, if there is one, and confirms. */

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -184,6 +185,15 @@ final class HeldOutput {
   void closeAll(String reason) {
     sealed().stream().filter(Hold::needsCommit).forEach(hold -> hold.session.close(reason));
     open.forEach(hold -> hold.session.close(reason));
+  }
+
+  /** Drops the holds of some connections, whose output stays held. */
+  void forget(Predicate<Session> which) {
+    unsynced.removeIf(hold -> which.test(hold.session));
+    uncommitted.removeIf(hold -> which.test(hold.session));
+    open.removeIf(hold -> which.test(hold.session));
+    newest.keySet().removeIf(which);
+    recent = null;
   }
 
   int size() {

@@ -11,6 +11,7 @@ import io.vigil.core.session.Session;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * Decides when output may leave the node. The transport calls {@link #beforeOutput} before it takes
@@ -58,9 +59,30 @@ public final class ReplyGate {
   /** Accumulated over a script or transaction that spans event-loop iterations. */
   private Dependency unitDependency = Dependency.NONE;
 
+  /** Null unless clients are forwarded. */
+  private Observer observer;
+
+  private boolean relayedScope;
+
   private Timers.Timer timer;
   private long timeouts;
   private long expiredLeases;
+
+  /** Keeps clients through a change of the primary, and sends the output of relayed ones. */
+  public interface Observer {
+    /** A command of a relayed client, or a part of one, is about to run. */
+    void scopeBegins(Session relayedClient);
+
+    void scopeEnds(boolean hadEffect, boolean wrote);
+
+    /** Between commands, before the AOF is written and the replicas are fed. */
+    void beforeFlush();
+
+    void afterRelease();
+
+    /** The connections that still have held output after this call are closed. */
+    void abandons();
+  }
 
   /** What the gate asks of the owner of the node's role. */
   public interface Policy {
@@ -99,6 +121,11 @@ public final class ReplyGate {
     this.commandNanos = commandNanos;
   }
 
+  /** Once, before the first client. */
+  public void observer(Observer value) {
+    observer = value;
+  }
+
   // ---- what output depends on
 
   /** Opens a scope in which a command of {@code session}, or a part of one, produces output. */
@@ -110,6 +137,10 @@ public final class ReplyGate {
         && !session.origin().mustObey()) {
       open(session);
       replyPosition = session.connection().written().writtenBytes();
+      if (session.isRelayed()) {
+        relayedScope = true;
+        observer.scopeBegins(session);
+      }
     }
   }
 
@@ -178,6 +209,9 @@ public final class ReplyGate {
   /** Closes the scope and holds its output if it depends on anything. */
   public void end() {
     if (depth > 0 && --depth == 0) {
+      if (observer != null && client != null) {
+        reportScope();
+      }
       if (propagation.isInUnit()) {
         suspendScope();
       } else {
@@ -188,6 +222,15 @@ public final class ReplyGate {
       }
       hasRead = false;
       deliveries.clear();
+    }
+  }
+
+  private void reportScope() {
+    boolean hadEffect = stream.offset() != startOffset;
+    client.effectOffset(hadEffect ? stream.offset() : 0);
+    if (relayedScope) {
+      relayedScope = false;
+      observer.scopeEnds(hadEffect, dependency == Dependency.WRITE);
     }
   }
 
@@ -278,8 +321,14 @@ public final class ReplyGate {
     if (depth == 0) {
       client = null;
     }
+    if (observer != null) {
+      observer.beforeFlush();
+    }
     policy.flush();
     release();
+    if (observer != null) {
+      observer.afterRelease();
+    }
   }
 
   /** Releases committed output, and closes the connections whose output never will be released. */
@@ -324,11 +373,19 @@ public final class ReplyGate {
    * another primary decides from now on which writes survive.
    */
   public void abandon(String reason) {
+    if (observer != null) {
+      observer.abandons();
+    }
     if (depth > 0 || held.hasOpen()) {
       abandonedBecause = reason;
     }
     held.closeAll(reason);
     policy.advance(true);
+  }
+
+  /** Leaves the held output of these clients to the caller. */
+  public void forget(Predicate<Session> which) {
+    held.forget(which);
   }
 
   // ---- INFO

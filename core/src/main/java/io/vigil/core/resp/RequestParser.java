@@ -227,6 +227,22 @@ public final class RequestParser {
     return true;
   }
 
+  /** True in the middle of a request that is too large, whose bytes are not kept. */
+  public boolean isSkipping() {
+    return skipping;
+  }
+
+  /** A parser that reads {@code bytes}, and then what is pending here. */
+  public RequestParser after(byte[] bytes, int offset, int length) {
+    byte[] all = new byte[length + pendingBytes()];
+    System.arraycopy(bytes, offset, all, 0, length);
+    System.arraycopy(buffer, rawStart, all, length, pendingBytes());
+    RequestParser next = new RequestParser(spares);
+    next.feed(all, 0, all.length);
+    next.owned = true;
+    return next;
+  }
+
   /** Heap taken beyond {@link #heldBytes}: region rounding and the index of arguments. */
   public long overheadBytes() {
     return MemoryBudget.arrayBytes(heldBytes()) - heldBytes() + (long) INDEX_BYTES * partialWords();

@@ -14,6 +14,9 @@ import io.vigil.core.spec.CommandSpec;
 record QuorumRule(Replication node, Leadership leadership) implements CommitRule {
   @Override
   public Dependency classify(DataInvocation call, Session client) {
+    if (client.isRelayed() && call.spec().has(CommandFlag.PUBSUB) && call.mustPropagate()) {
+      return Dependency.WRITE; // Its relay would publish it again if it did not commit.
+    }
     Dependency found = classify(call, leadership.uncommitted());
     return found == Dependency.EARLIER_WRITES && node.env.hasBug(PlantedBug.STRONG_DIRTY_READ)
         ? Dependency.READ

@@ -94,7 +94,9 @@ public final class ServedNode implements Served {
   public Health health() {
     ServiceState service = node.replication().service;
     return new Health(
-        node.role().isReplica() ? "replica" : "primary", service.problem(), service.writeProblem());
+        node.role().isReplica() ? "replica" : "primary",
+        node.isLeaving() ? "it is shutting down" : service.problem(),
+        service.writeProblem());
   }
 
   @Override

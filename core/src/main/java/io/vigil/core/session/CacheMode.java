@@ -16,6 +16,7 @@ public final class CacheMode {
   private boolean noLoop;
   private boolean chosen;
   private boolean redirectBroken;
+  private boolean awaitsRedirect;
   private long redirectId;
   private Session redirect;
 
@@ -33,6 +34,17 @@ public final class CacheMode {
     redirect = target;
     redirectId = target == null ? 0 : target.id();
     redirectBroken = false;
+    awaitsRedirect = false;
+  }
+
+  /** Messages are for the client with this id, which has yet to be found and {@link #set}. */
+  public void awaitRedirect(long id) {
+    redirectId = id;
+    awaitsRedirect = true;
+  }
+
+  public boolean awaitsRedirect() {
+    return awaitsRedirect;
   }
 
   /** BCAST: told of all keys with some prefix, whether it has read them or not. */

@@ -60,6 +60,17 @@ public final class ClientInput {
 
   private int waitingArguments;
 
+  /** Takes all further input instead of the parser; null for an ordinary client. */
+  private Tap tap;
+
+  private boolean suspendedReading;
+
+  /** Takes input that is not to be parsed as commands. */
+  @FunctionalInterface
+  public interface Tap {
+    void received(byte[] buffer, int offset, int length);
+  }
+
   /** Totals for CLIENT LIST. */
   long receivedBytes;
 
@@ -80,6 +91,10 @@ public final class ClientInput {
       return;
     }
     sessions.countInput(session, length);
+    if (tap != null) {
+      tap.received(buffer, offset, length);
+      return;
+    }
     receivedBytes += length;
     if (parser == sessions.silentParser()) {
       beginToListen();
@@ -210,15 +225,19 @@ public final class ClientInput {
   }
 
   private void refuseTooLarge() {
-    session.failTransaction();
-    session
-        .reply()
-        .error(memory.isRefused() ? sessions.budget().refusal() : "ERR command is too large");
+    String error = memory.isRefused() ? sessions.budget().refusal() : "ERR command is too large";
+    if (!sessions.runner().refuses(session, error, false)) {
+      session.failTransaction();
+      session.reply().error(error);
+    }
     memory.requestEnded();
   }
 
   private void protocolError(ProtocolError error) {
     sessions.protocolError(session, error, parser.pendingCopy());
+    if (sessions.runner().refuses(session, error.reply(), true)) {
+      return;
+    }
     if (error.reply() != null) {
       session.pushWriter().error(error.reply());
     }
@@ -261,8 +280,8 @@ public final class ClientInput {
     }
   }
 
-  boolean isReadingPaused() {
-    return continueScheduled || throttled || memory.awaitsInput() || putBack;
+  public boolean isReadingPaused() {
+    return continueScheduled || throttled || memory.awaitsInput() || putBack || suspendedReading;
   }
 
   boolean isThrottled() {
@@ -345,6 +364,10 @@ public final class ClientInput {
   }
 
   void runPostponed() {
+    if (session.isBlocked() && session.blockedReason() != BlockedReason.POSTPONED) {
+      return; // The command has been read again since, and waits for something else.
+    }
+    endSuspension();
     Arguments command = postponed;
     postponed = null;
     putBack = false;
@@ -370,6 +393,88 @@ public final class ClientInput {
 
   void dropPostponed() {
     postponed = null;
+  }
+
+  // ---- forwarding
+
+  /** Holds the client back until {@link #resume}, and with it {@code command} unless it is null. */
+  public void suspend(Arguments command, boolean stopReading) {
+    if (command == null) {
+      session.block(BlockedReason.POSTPONED, 0, null);
+    } else {
+      holdBack(command);
+    }
+    if (stopReading) {
+      suspendedReading = true;
+      connection.pauseReading();
+    }
+  }
+
+  public void resume() {
+    resumePostponed();
+  }
+
+  private void endSuspension() {
+    if (suspendedReading) {
+      suspendedReading = false;
+      if (!isReadingPaused()) {
+        connection.resumeReading();
+      }
+    }
+  }
+
+  /** The command that is held back outside the query buffer, or null. */
+  public Arguments postponed() {
+    return postponed;
+  }
+
+  /**
+   * Puts commands before the pending input, in place of the {@link #postponed} one. Call outside
+   * this client's bursts. False if that is impossible now.
+   */
+  public boolean readAgain(byte[] bytes, int offset, int length) {
+    boolean heldBack = session.blockedReason() == BlockedReason.POSTPONED;
+    if (length > 0) {
+      if (parser.isSkipping() || (session.isBlocked() && !heldBack)) {
+        return false;
+      }
+      if (parser == sessions.silentParser()) {
+        beginToListen();
+      }
+      parser = parser.after(bytes, offset, length);
+      afterInput = false;
+    }
+    if (heldBack) {
+      session.leaveWaitingLines();
+      sessions.backpressure().remove(session);
+      postponed = null;
+      putBack = false;
+      endSuspension();
+      session.endWait();
+    }
+    continueAtNextTurn();
+    return true;
+  }
+
+  /** The input that the parser has handed out. It goes back with a command that starts over. */
+  public long consumedBytes() {
+    return receivedBytes - parser.pendingBytes();
+  }
+
+  /** The same without a command that waits. */
+  public long finishedBytes() {
+    return consumedBytes() - (session.isBlocked() && !putBack ? parser.commandLength() : 0);
+  }
+
+  /** Drops the pending input, and gives all further input to {@code value}. */
+  public void divert(Tap value) {
+    tap = value;
+    parser = sessions.silentParser();
+  }
+
+  /** The commands that have been read still run. */
+  public void ignoreFurtherInput() {
+    tap = (buffer, offset, length) -> {};
   }
 
   // ---- state

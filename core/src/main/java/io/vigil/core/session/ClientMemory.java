@@ -111,6 +111,9 @@ public final class ClientMemory {
     if (session.inTransaction()) {
       bytes += session.transaction().heapBytes() - session.transaction().argumentBytes();
     }
+    if (session.attachment() != null) {
+      bytes += session.attachment().heapBytes();
+    }
     return bytes + session.input().waitOverheadBytes();
   }
 

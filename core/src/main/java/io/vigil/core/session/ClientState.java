@@ -235,6 +235,10 @@ public abstract class ClientState extends ClientMemory.Share {
     return fieldSets;
   }
 
+  public final boolean hasFieldSets() {
+    return fieldSets != null && fieldSets.memoryBytes() > 0;
+  }
+
   /** Forgets what {@link #fieldSets} has. */
   public final void forgetFieldSets() {
     fieldSets = null;

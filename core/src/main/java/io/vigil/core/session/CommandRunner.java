@@ -13,6 +13,16 @@ public interface CommandRunner {
    */
   void run(Session session, Arguments arguments);
 
+  /**
+   * A request cannot be run, and is to get an error. True if the runner sees to that, because
+   * earlier replies are still to come.
+   *
+   * @param error null for none, if the client is only closed
+   */
+  default boolean refuses(Session session, String error, boolean closes) {
+    return false;
+  }
+
   /** More commands have arrived and follow: what their keys touch may be fetched ahead. */
   default void prepare(Session session, RequestIndex requests) {}
 

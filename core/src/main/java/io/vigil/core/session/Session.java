@@ -29,6 +29,10 @@ public final class Session extends ClientState implements ConnectionEvents {
   private Command lastCommand;
 
   private Peer peer;
+  private final boolean relayed;
+  private Attachment attachment;
+  private long effectOffset;
+  private long alreadyWaitedMs;
 
   /** Where the commands come from. */
   private Origin origin = Origin.CLIENT;
@@ -44,6 +48,7 @@ public final class Session extends ClientState implements ConnectionEvents {
   Session(Sessions sessions, long id, Connection connection, long nowMs) {
     super(sessions, id, nowMs);
     this.connection = connection;
+    this.relayed = connection.carrier() != null;
     this.memory = new RequestMemory(this, sessions, connection);
     this.input = new ClientInput(this, nowMs);
     this.output = new ClientOutput(this);
@@ -125,8 +130,22 @@ public final class Session extends ClientState implements ConnectionEvents {
     waiter = who;
     sessions.countBlocked(reason, 1);
     if (timeoutMs > 0) {
-      blockTimer = sessions.timers().schedule(timeoutMs, this::unblockAsTimedOut);
+      blockTimer = sessions.timers().schedule(timeoutMs - alreadyWaitedMs, this::unblockAsTimedOut);
       sessions.countBlockedWithTimeout(1);
+    }
+  }
+
+  /** Shortens the timeouts of blocking commands, until it is set to 0 again. */
+  public void alreadyWaitedMs(long value) {
+    alreadyWaitedMs = value;
+  }
+
+  /** Ends the wait without a reply, for a command that will be run again. */
+  public void cancelWait() {
+    Waiter who = waiter;
+    endWait();
+    if (who != null) {
+      who.forget();
     }
   }
 
@@ -143,11 +162,7 @@ public final class Session extends ClientState implements ConnectionEvents {
 
   /** Ends the wait with an error. */
   public void unblockWithError(String text) {
-    Waiter who = waiter;
-    endWait();
-    if (who != null) {
-      who.forget();
-    }
+    cancelWait();
     reply().error(text);
     output.endSkip();
     flush();
@@ -238,6 +253,8 @@ public final class Session extends ClientState implements ConnectionEvents {
     }
     if (peer != null) {
       peer.drained();
+    } else if (attachment != null) {
+      attachment.drained();
     }
   }
 
@@ -313,10 +330,7 @@ public final class Session extends ClientState implements ConnectionEvents {
     input.releaseBuffers();
     output.releaseBuffers();
     if (blocked == BlockedReason.POSTPONED) {
-      sessions.pause().remove(this);
-      sessions.delayedWriters().remove(this);
-      sessions.awaitingData().remove(this);
-      sessions.exclusive().remove(this);
+      leaveWaitingLines();
     }
     Waiter who = waiter;
     if (blocked != null) {
@@ -330,6 +344,16 @@ public final class Session extends ClientState implements ConnectionEvents {
       peer.closed(reason);
     }
     input.endDialog();
+    if (attachment != null) {
+      attachment.left();
+    }
+  }
+
+  void leaveWaitingLines() {
+    sessions.pause().remove(this);
+    sessions.delayedWriters().remove(this);
+    sessions.awaitingData().remove(this);
+    sessions.exclusive().remove(this);
   }
 
   public boolean isClosing() {
@@ -344,6 +368,31 @@ public final class Session extends ClientState implements ConnectionEvents {
 
   public Connection connection() {
     return connection;
+  }
+
+  /** True for a client that has connected to another node, or to a proxy. */
+  public boolean isRelayed() {
+    return relayed;
+  }
+
+  /** Null where commands are never forwarded. */
+  public Attachment attachment() {
+    return attachment;
+  }
+
+  public void attach(Attachment value) {
+    attachment = value;
+  }
+
+  /**
+   * In a self-managed group, the stream's offset after its last command; 0 if that had no effect.
+   */
+  public long effectOffset() {
+    return effectOffset;
+  }
+
+  public void effectOffset(long value) {
+    effectOffset = value;
   }
 
   /** The last command looked up for this client, or null. */

@@ -26,11 +26,11 @@ import java.util.function.IntSupplier;
 
 /** All clients of a node, in the order in which they connected, and what they share. */
 public final class Sessions {
-  private static final byte[] TOO_MANY = bytes("-ERR max number of clients reached\r\n");
-  private static final byte[] TOO_MANY_IN_CLUSTER =
-      bytes("-ERR max number of clients + cluster connections reached\r\n");
-  private static final byte[] NO_MEMORY =
-      bytes("-ERR max number of clients reached: no room in vigil_memory_budget\r\n");
+  private static final String TOO_MANY = "-ERR max number of clients reached\r\n";
+  private static final String TOO_MANY_IN_CLUSTER =
+      "-ERR max number of clients + cluster connections reached\r\n";
+  private static final String NO_MEMORY =
+      "-ERR max number of clients reached: no room in vigil_memory_budget\r\n";
   private static final int LOGGED_QUERY_BYTES = 64;
   private static final int SPARE_ARRAYS = 16;
 
@@ -115,7 +115,7 @@ public final class Sessions {
     defaultIdentity = identity;
   }
 
-  Identity defaultIdentity() {
+  public Identity defaultIdentity() {
     return defaultIdentity;
   }
 
@@ -155,34 +155,51 @@ public final class Sessions {
    * when it was refused.
    */
   public ConnectionEvents accept(Connection connection) {
-    if (count + clusterConnections() >= limits.maxClients) {
-      return refuse(connection, clusterConnections == null ? TOO_MANY : TOO_MANY_IN_CLUSTER);
+    String refusal = objectionTo(connection);
+    if (refusal != null) {
+      connection.output().write(bytes(refusal));
+      connection.flush();
+      return null;
     }
-    // Data stop growing at two floors, so a node that is merely full still accepts connections.
-    if (memory.connectionBytes() > budget.capacityBytes() / 3 && budget.availableBytes() < 0) {
-      return refuse(connection, NO_MEMORY);
-    }
-    if (limits.protectedMode && defaultIdentity.hasNoPassword() && !isLocal(connection)) {
-      return refuse(connection, bytes(ProtectedMode.REFUSAL));
-    }
-    counters.connectionsReceived++;
     if (limits.keepAliveSeconds > 0 && !connection.isUnixSocket()) {
       connection.keepAlive(limits.keepAliveSeconds);
     }
     return open(connection);
   }
 
-  private ConnectionEvents refuse(Connection connection, byte[] text) {
-    counters.connectionsRejected++;
-    connection.output().write(text);
-    connection.flush();
+  /** Counts a new connection; returns the error line that refuses it, or null. */
+  public String objectionTo(Connection connection) {
+    String refusal = refusal(connection);
+    if (refusal == null) {
+      counters.connectionsReceived++;
+    } else {
+      counters.connectionsRejected++;
+    }
+    return refusal;
+  }
+
+  private String refusal(Connection connection) {
+    if (count + clusterConnections() >= limits.maxClients) {
+      return clusterConnections == null ? TOO_MANY : TOO_MANY_IN_CLUSTER;
+    }
+    // Data stop growing at two floors, so a node that is merely full still accepts connections.
+    if (memory.connectionBytes() > budget.capacityBytes() / 3 && budget.availableBytes() < 0) {
+      return NO_MEMORY;
+    }
+    if (limits.protectedMode && defaultIdentity.hasNoPassword() && !isLocal(connection)) {
+      return ProtectedMode.REFUSAL;
+    }
     return null;
   }
 
   /** True for a unix socket and for a connection over the loopback device. */
   public static boolean isLocal(Connection connection) {
+    if (connection.carrier() != null && !isLocal(connection.carrier())) {
+      return false;
+    }
     String address = connection.remoteAddress();
     return connection.isUnixSocket()
+        || address.startsWith("/")
         || address.startsWith("127.")
         || address.startsWith("[::1]")
         || address.startsWith("::1");
@@ -192,7 +209,12 @@ public final class Sessions {
    * Makes a session of a connection without asking any limit: the link to our primary, or a loader.
    */
   public Session open(Connection connection) {
-    Session session = new Session(this, nextId++, connection, clock.monotonicMs());
+    return open(connection, 0);
+  }
+
+  /** The same for a client that keeps the id that its relay has given it, unless that is 0. */
+  public Session open(Connection connection, long id) {
+    Session session = new Session(this, id == 0 ? nextId++ : id, connection, clock.monotonicMs());
     session.previous = last;
     if (last == null) {
       first = session;
@@ -203,6 +225,11 @@ public final class Sessions {
     count++;
     memory.update(session);
     return session;
+  }
+
+  /** Numbers the clients from {@code id} on; once, before the first connection. */
+  public void firstId(long id) {
+    nextId = id;
   }
 
   public MemoryBudget budget() {
@@ -412,6 +439,7 @@ public final class Sessions {
         && idleMs / 1000 > limits.idleTimeoutSeconds
         && session.type() == ClientType.NORMAL
         && !session.connection().written().isHeld()
+        && (session.attachment() == null || !session.attachment().isForwarded())
         && !session.isBlocked()) {
       log.verbose("Closing idle client");
       session.close("idle");

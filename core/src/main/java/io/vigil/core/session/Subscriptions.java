@@ -13,10 +13,16 @@ public final class Subscriptions {
   private final Set<ByteString> shardChannels = new LinkedHashSet<>();
   private long memoryBytes;
 
+  /** Null until somebody asks for it, and when it has grown stale. */
+  private SubscriptionLog log;
+
   /** Adds a name to one of the sets; false when it is there already. */
   public boolean add(Set<ByteString> names, ByteString name) {
     boolean added = names.add(name);
     memoryBytes += added ? name.length() + OVERHEAD_BYTES : 0;
+    if (added && log != null) {
+      log(names, true, name);
+    }
     return added;
   }
 
@@ -24,7 +30,27 @@ public final class Subscriptions {
   public boolean remove(Set<ByteString> names, ByteString name) {
     boolean removed = names.remove(name);
     memoryBytes -= removed ? name.length() + OVERHEAD_BYTES : 0;
+    if (removed && log != null) {
+      log(names, false, name);
+    }
     return removed;
+  }
+
+  private void log(Set<ByteString> names, boolean added, ByteString name) {
+    int kind = names == channels ? 0 : names == patterns ? 1 : 2;
+    int count = channels.size() + patterns.size() + shardChannels.size();
+    boolean stale = log != null && log.length() > 2 * count;
+    log = stale ? null : new SubscriptionLog(log, kind, added, name);
+  }
+
+  /** The same object as long as nothing changes; null without subscriptions. */
+  public SubscriptionLog log() {
+    if (log == null) {
+      channels.forEach(name -> log(channels, true, name));
+      patterns.forEach(name -> log(patterns, true, name));
+      shardChannels.forEach(name -> log(shardChannels, true, name));
+    }
+    return log;
   }
 
   /** Bytes of memory that the names take. */

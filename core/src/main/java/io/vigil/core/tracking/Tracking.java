@@ -345,6 +345,11 @@ public final class Tracking {
     keys.clear();
   }
 
+  /** Tells one client to drop its whole cache. To be called between commands. */
+  public void invalidateAll(Session session) {
+    send(session, ReplyWriter::nil);
+  }
+
   private void sendPending(Session session) {
     for (int i = 0; i < pending.size(); i++) {
       byte[] name = pending.get(i).key;
@@ -421,6 +426,9 @@ public final class Tracking {
 
   private static void send(Session client, CacheMode mode, Body body) {
     Session target = mode.redirectId() == 0 ? client : mode.redirect();
+    if (mode.awaitsRedirect()) {
+      return;
+    }
     if (target == null) {
       mode.redirectBroken();
       if (client.protocol() > 2) {

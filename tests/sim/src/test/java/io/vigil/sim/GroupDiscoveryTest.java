@@ -98,11 +98,9 @@ class GroupDiscoveryTest {
   void lookupConnectionsOutliveAHandOver() {
     List<SimClient> lookups = nodes.stream().map(SimMachine::connect).toList();
     lookups.forEach(each -> each.call(LOOKUP));
-    SimClient reader = primary.connect();
-    reader.call("GET", "key");
     replicas.getFirst().require("SENTINEL", "FAILOVER", "mymaster");
-    scenario.await("the old primary closes its client", 5_000, reader::isClosed);
-    SimMachine successor = replicas.stream().filter(SimMachine::isPrimary).findAny().orElseThrow();
+    SimMachine successor = group.awaitSuccessor(primary, 5_000);
+    scenario.run(100);
     assertThat(lookups).allMatch(each -> each.call(LOOKUP).equals(address(successor)));
   }
 

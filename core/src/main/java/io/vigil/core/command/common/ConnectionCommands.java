@@ -173,7 +173,7 @@ public final class ConnectionCommands {
     reply.bulk(mode);
     if (!sentinel) {
       reply.bulk("role");
-      reply.bulk(in.services().role().roleName());
+      reply.bulk(in.services().role().forwards() ? "master" : in.services().role().roleName());
     }
     reply.bulk("modules");
     if (!sentinel && in.redisVersion().greetsWithModules()) {
@@ -307,9 +307,10 @@ public final class ConnectionCommands {
         .complexity("O(1)");
   }
 
-  /** Only clients that would be redirected have a use for it without a cluster. */
+  /** Only clients that would be redirected or forwarded have a use for it without a cluster. */
   private static void readOnly(Invocation in, boolean value) {
-    if (!in.services().role().isClustered() && !in.session().canBeRedirected()) {
+    ServerRole role = in.services().role();
+    if (!role.isClustered() && !role.forwards() && !in.session().canBeRedirected()) {
       throw new CommandError("ERR This instance has cluster support disabled");
     }
     in.session().readOnly(value);

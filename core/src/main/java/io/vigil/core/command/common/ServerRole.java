@@ -13,6 +13,11 @@ public interface ServerRole {
     return false;
   }
 
+  /** True for a node of a self-managed group, which serves every client as the primary would. */
+  default boolean forwards() {
+    return false;
+  }
+
   /** False if other shards hold, or may hold, some of the keys. */
   default boolean holdsAllKeys() {
     return true;

@@ -19,7 +19,7 @@ final class OpenDiscovery implements AccessControl.OpenCommands {
    * The channels and patterns that client libraries subscribe to. Any other pattern might match the
    * application's channels.
    */
-  private static final List<String> EVENTS =
+  static final List<String> EVENTS =
       List.of(
           "+switch-master",
           "switch-master",

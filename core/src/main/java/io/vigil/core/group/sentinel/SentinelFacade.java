@@ -77,6 +77,11 @@ public final class SentinelFacade {
             && session.lastCommand().spec().group() == CommandGroup.SENTINEL);
   }
 
+  /** True for a channel or pattern by which clients receive Sentinel events. */
+  public static boolean isEvent(String name) {
+    return OpenDiscovery.EVENTS.contains(name);
+  }
+
   public CommandSpec declaration() {
     List<CommandSpec> subcommands = new ArrayList<>(lookups());
     subcommands.add(

@@ -94,6 +94,9 @@ public final class DataSet {
   /** Forgets all data, in one step. */
   public void drop() {
     keyspace.flushAll();
+    if (shared != null) {
+      shared.dropped();
+    }
   }
 
   /** Begins to put together new data. */

@@ -1,0 +1,432 @@
+package io.vigil.core.forwarding;
+
+import io.vigil.core.acl.User;
+import io.vigil.core.base.Address;
+import io.vigil.core.base.Arguments;
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.command.common.Invocation;
+import io.vigil.core.command.common.Services;
+import io.vigil.core.config.ConfigRegistry;
+import io.vigil.core.config.Settings;
+import io.vigil.core.consensus.Leadership;
+import io.vigil.core.env.Env;
+import io.vigil.core.env.Timers.Timer;
+import io.vigil.core.group.Group;
+import io.vigil.core.link.Dialer;
+import io.vigil.core.propagation.Propagation;
+import io.vigil.core.relay.Channel;
+import io.vigil.core.relay.Drain;
+import io.vigil.core.relay.Fields.Malformed;
+import io.vigil.core.relay.Greeting;
+import io.vigil.core.relay.Opening;
+import io.vigil.core.relay.Relay;
+import io.vigil.core.relay.Route;
+import io.vigil.core.relay.Welcome;
+import io.vigil.core.replication.InfoLines;
+import io.vigil.core.reply.ReplyGate;
+import io.vigil.core.resp.RequestIndex;
+import io.vigil.core.role.Replication;
+import io.vigil.core.session.Attachment;
+import io.vigil.core.session.BlockedReason;
+import io.vigil.core.session.CommandRunner;
+import io.vigil.core.session.Session;
+import io.vigil.core.session.Sessions;
+import io.vigil.core.shared.SharedState;
+import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Identity;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * Stands between the sessions and the core of a group's node. A session's attachment says how its
+ * commands run.
+ *
+ * <pre>
+ *   Journal             a client of this node while it serves: here
+ *   Channel             a client of this node otherwise: on the primary, through the Relay
+ *   RelayedConnection   a client of another node or a proxy: here, with records of its replies
+ *   PINNED              another node's link: here
+ * </pre>
+ */
+public final class Forwarding implements CommandRunner, ReplyGate.Observer, Relay.Site {
+  private static final long TICK_MS = 1_000;
+  private static final Attachment PINNED = () -> 0;
+
+  final Env env;
+  final Services services;
+  final Sessions sessions;
+  final Replication replication;
+  final Propagation propagation;
+  final Group group;
+  final CommandRunner core;
+  final String relayId;
+  final Relay relay;
+  final Routes routes;
+  final ReplyTable table;
+  final Recorder recorder;
+  final Restorer restorer;
+  final Trackers trackers;
+  final RelayedClients relayed = new RelayedClients(this);
+  private final OwnClients own;
+  private final Settings settings;
+
+  /** The epoch that this node serves in, as of the last look; otherwise null. */
+  private Leadership serving;
+
+  /** The last one for which the end of the previous epoch has been recorded. */
+  private Leadership announced;
+
+  private long frozenOffset;
+  private long sweptOffset;
+  private boolean draining;
+  private boolean stopped;
+  private Timer timer;
+
+  /** The parts of the node. The run id in {@code services} is the hash of {@code secret}. */
+  public record Parts(
+      Services services,
+      ConfigRegistry config,
+      Replication replication,
+      Propagation propagation,
+      SharedState shared,
+      Group group,
+      CommandRunner core,
+      String secret) {}
+
+  public Forwarding(Parts parts) {
+    services = parts.services;
+    env = services.env();
+    sessions = services.sessions();
+    settings = parts.config.settings();
+    replication = parts.replication;
+    propagation = parts.propagation;
+    group = parts.group;
+    core = parts.core;
+    relayId = Greeting.idOf(parts.secret);
+    routes = new Routes(services.table(), parts.config);
+    table = new ReplyTable(sessions.budget(), env.log());
+    recorder = new Recorder(propagation, table);
+    restorer = new Restorer(services);
+    trackers = new Trackers(services);
+    own = new OwnClients(this);
+    relay = new Relay(env, sessions, this, parts.secret);
+    parts.shared.relayRecords(table);
+    replication.gate.observer(this);
+    sessions.exclusive().onChange(this::exclusiveChanged);
+  }
+
+  /** The command table's contents, with AUTH accepting the greeting of a relay. */
+  public List<CommandSpec> adapt(List<CommandSpec> commands) {
+    return commands.stream().map(spec -> spec.name().equals("auth") ? auth(spec) : spec).toList();
+  }
+
+  private CommandSpec auth(CommandSpec plain) {
+    return plain.withHandler(
+        context -> {
+          Invocation in = (Invocation) context;
+          if (in.count() == 3 && in.text(1).equals(Greeting.USER)) {
+            relayed.accept(in);
+          } else {
+            plain.handler().run(context);
+          }
+        });
+  }
+
+  /** True for a client that stays connected when this node's role changes. */
+  public static boolean outlivesRole(Session session) {
+    return session.attachment() != PINNED;
+  }
+
+  // ---- commands
+
+  @Override
+  public long beginBurst() {
+    return core.beginBurst();
+  }
+
+  @Override
+  public void run(Session session, Arguments command) {
+    Attachment attachment = session.attachment();
+    if (attachment instanceof Journal journal) {
+      journal.run(command);
+    } else if (attachment instanceof RelayedConnection connection) {
+      relayed.run(connection, command);
+    } else if (attachment == PINNED || session.peer() != null) {
+      core.run(session, command);
+    } else if (attachment == null) {
+      runFirst(session, command);
+    } else {
+      relay.run(session, command);
+    }
+  }
+
+  private void runFirst(Session session, Arguments command) {
+    boolean followsOutsider = group.primary() == null && group.primaryForClients() != null;
+    if (followsOutsider || Routes.presentsNodeKey(command)) {
+      session.attach(PINNED);
+      core.run(session, command);
+    } else if (draining) {
+      runWhileDraining(session, command);
+    } else if (serving != null) {
+      own.begin(session).run(command);
+    } else if (session.isSubscribed()) {
+      core.run(session, command); // It has heard Sentinel events since this node served.
+    } else {
+      relay.run(session, command);
+    }
+  }
+
+  /** An operator can still look at this node, or abort its shutdown. */
+  private void runWhileDraining(Session session, Arguments command) {
+    switch (routes.of(session, command)) {
+      case LOCAL, PROBE, EITHER -> core.run(session, command);
+      default -> session.dismiss("shutdown");
+    }
+  }
+
+  @Override
+  public boolean refuses(Session session, String error, boolean closes) {
+    if (session.attachment() instanceof Journal journal && !closes) {
+      return journal.refuses(error);
+    }
+    return relay.refuses(session, error, closes);
+  }
+
+  @Override
+  public void prepare(Session session, RequestIndex requests) {
+    if (serving != null) {
+      core.prepare(session, requests);
+    }
+  }
+
+  @Override
+  public void endBurst(Session session) {
+    core.endBurst(session);
+    if (session.attachment() instanceof RelayedConnection connection) {
+      relayed.endBurst(connection);
+    } else if (session.attachment() instanceof Channel) {
+      relay.endBurst(session);
+    }
+  }
+
+  /** Where a relayed connection continues; null if that is unknown. */
+  Resumption resume(String relay, long channel, Opening opening) throws Malformed {
+    ReplyTable.Entry entry = table.entry(relay, channel);
+    if (entry != null && env.hasBug(PlantedBug.RELAY_RESENDS_BLINDLY)) {
+      entry.done = 0;
+    }
+    return Resumption.of(opening, entry);
+  }
+
+  // ---- the reply gate
+
+  @Override
+  public void scopeBegins(Session relayedClient) {
+    relayed.scopeBegins(relayedClient);
+  }
+
+  @Override
+  public void scopeEnds(boolean hadEffect, boolean wrote) {
+    relayed.scopeEnds(hadEffect, wrote);
+  }
+
+  private void exclusiveChanged() {
+    if (!sessions.exclusive().isActive()) {
+      relayed.longCommandEnds();
+    }
+  }
+
+  @Override
+  public void beforeFlush() {
+    if (stopped) {
+      return;
+    }
+    Leadership leadership = replication.consensus().leadership();
+    if (leadership != null && leadership != announced) {
+      announced = leadership;
+      ReplyTable.epochEnded(
+          recorder.operation(), leadership.inheritedEpoch(), leadership.inheritedOffset());
+      recorder.flush();
+    }
+    boolean serves = replication.consensus().isServing();
+    if (serving != null && !serves) {
+      stopServing();
+    } else if (leadership == null && relayed.hasLinks()) {
+      relayed.closeAll();
+    }
+    if (serving == null) {
+      // In the same epoch, the effects that were in doubt have to commit first.
+      boolean settled =
+          serves && (!own.hasFrozen() || leadership.committedOffset() >= frozenOffset);
+      relay.review();
+      thaw(settled);
+      if (settled) {
+        beginServing(leadership);
+      }
+    }
+  }
+
+  @Override
+  public void afterRelease() {
+    if (serving == null) {
+      return;
+    }
+    long committed = serving.committedOffset();
+    relayed.send(committed);
+    if (committed != sweptOffset || committed == offset()) {
+      sweptOffset = committed;
+      own.sweep(committed);
+    }
+  }
+
+  @Override
+  public void abandons() {
+    if (serving != null) {
+      stopServing();
+    }
+  }
+
+  private void stopServing() {
+    Leadership ended = serving;
+    serving = null;
+    timer.cancel();
+    relayed.closeAll();
+    frozenOffset = offset();
+    own.freeze(ended.epoch(), ended.committedOffset());
+    relay.restartTimeout();
+  }
+
+  private void thaw(boolean serves) {
+    if (!own.hasFrozen()) {
+      return;
+    }
+    Welcome welcome = relay.welcome();
+    if (serves) {
+      own.thaw(epoch(), table.epochEnds());
+    } else if (welcome != null) {
+      own.thaw(welcome.epoch(), welcome.epochEnds());
+    } else {
+      own.thaw(0, Collections.emptySortedMap());
+    }
+  }
+
+  private void beginServing(Leadership leadership) {
+    serving = leadership;
+    own.adopt();
+    relay.review();
+    timer = env.timers().schedule(TICK_MS, this::tick);
+  }
+
+  private void tick() {
+    timer = env.timers().schedule(TICK_MS, this::tick);
+    relayed.tick();
+    own.tick(serving.committedOffset());
+  }
+
+  // ---- for the relay
+
+  @Override
+  public Address primary() {
+    Address primary = group.primary();
+    return leads() || (primary != null && primary.equals(group.self())) ? null : primary;
+  }
+
+  @Override
+  public Dialer dialer() {
+    return replication.settings.dialer(env);
+  }
+
+  @Override
+  public long timeoutMs() {
+    return settings.vigilGroupClientTimeoutMs.get();
+  }
+
+  @Override
+  public String problem() {
+    return group.waitingFor();
+  }
+
+  @Override
+  public Route route(Session session, Arguments command) {
+    return routes.of(session, command);
+  }
+
+  @Override
+  public void runLocally(Session session, Arguments command) {
+    core.run(session, command);
+  }
+
+  @Override
+  public Identity identity(String name) {
+    User user = services.access().user(name);
+    return user == null ? services.access().withoutRights(name) : user;
+  }
+
+  @Override
+  public boolean isNode() {
+    return true;
+  }
+
+  @Override
+  public boolean awaitsWelcome() {
+    return own.hasFrozen();
+  }
+
+  // ---- the node
+
+  boolean leads() {
+    return replication.consensus().leadership() != null;
+  }
+
+  long epoch() {
+    return replication.consensus().view().epoch();
+  }
+
+  long offset() {
+    return replication.primary.stream().offset();
+  }
+
+  long nowMs() {
+    return env.clock().monotonicMs();
+  }
+
+  /** Closes the clients between commands, and then runs {@code done}. */
+  public void drain(long timeoutMs, Runnable done) {
+    draining = true;
+    List<Session> clients = new ArrayList<>();
+    sessions.forEach(
+        session -> {
+          boolean isClient =
+              session.attachment() instanceof Journal || session.attachment() instanceof Channel;
+          if (isClient
+              && session.peer() == null
+              && session.blockedReason() != BlockedReason.SHUTDOWN) {
+            clients.add(session);
+          }
+        });
+    Drain.start(env, clients, timeoutMs, done);
+  }
+
+  /** The shutdown has been given up. */
+  public void endDrain() {
+    draining = false;
+  }
+
+  public void stop() {
+    stopped = true;
+    relay.stop();
+    if (timer != null) {
+      timer.cancel();
+    }
+  }
+
+  /** Adds to INFO clients. */
+  public void writeInfo(InfoLines out) {
+    out.field("vigil_forwarded_clients", relay.forwardedClients());
+    out.field("vigil_relayed_clients", relayed.clientCount());
+    out.field("vigil_relay_buffer_bytes", relay.bufferBytes() + relayed.bufferBytes());
+    out.field("vigil_reply_table_entries", table.entries());
+    out.field("vigil_reply_table_bytes", table.heapBytes());
+  }
+}

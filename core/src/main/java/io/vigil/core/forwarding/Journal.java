@@ -1,0 +1,293 @@
+package io.vigil.core.forwarding;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.relay.ByteQueue;
+import io.vigil.core.relay.ConnectionState;
+import io.vigil.core.relay.Relay;
+import io.vigil.core.session.Attachment;
+import io.vigil.core.session.BlockedReason;
+import io.vigil.core.session.Session;
+import io.vigil.core.spec.Command;
+import io.vigil.core.spec.CommandGroup;
+import java.util.Arrays;
+
+/**
+ * The unanswered commands of a client of the primary itself, with the offset of each one's effects.
+ * If the primary is deposed, the replies up to the last surviving effect are released, and the
+ * other commands are read again, to be forwarded. So these clients need no records in the stream.
+ *
+ * <p>A command whose reply leaves at once is not kept.
+ */
+final class Journal implements Attachment {
+  private static final byte[] PLACEHOLDER = {'\n'};
+
+  final Session session;
+  private final OwnClients owner;
+  private final ByteQueue input = new ByteQueue();
+  private final Checkpoints answered = new Checkpoints();
+
+  /** True while {@link OwnClients} lists it to be swept. */
+  boolean listed;
+
+  /** The epoch whose end decides what has survived; 0 while this node serves. */
+  long frozenEpoch;
+
+  /** What had committed when this node stopped serving. */
+  long frozenCommitted;
+
+  private Replay replay;
+
+  /** The last checkpoint whose output has been released. */
+  private long done;
+
+  private ConnectionState doneState;
+
+  /** As of the last command that has been looked at. */
+  private ConnectionState state;
+
+  private boolean stateIsStale;
+  private long keepFrom;
+
+  /** Where the last command starts if it may not have finished, or else -1. */
+  private long openFrom = -1;
+
+  private long openEndInSession;
+  private long openedMs;
+
+  /** Input up to here has a command that was too large to keep. */
+  private long gapEnd;
+
+  /** {@code replay} is null unless the connection has been resumed. */
+  Journal(OwnClients owner, Session session, Replay replay) {
+    this.owner = owner;
+    this.session = session;
+    this.state = ConnectionState.INITIAL;
+    this.stateIsStale = true;
+    this.replay = replay;
+  }
+
+  @Override
+  public long heapBytes() {
+    return input.heapBytes() + answered.heapBytes();
+  }
+
+  @Override
+  public boolean isBusy() {
+    return frozenEpoch != 0;
+  }
+
+  void run(Arguments command) {
+    if (frozenEpoch != 0) {
+      session.input().suspend(command, false);
+      return;
+    }
+    long end = session.input().consumedBytes();
+    if (openFrom >= 0 || stateIsStale) {
+      if (openFrom >= 0 && end == openEndInSession) {
+        dropOpen(); // It starts over.
+      }
+      settle();
+    }
+    if (replay == null) {
+      Replay.runOrRefuse(owner.core, session, command);
+    } else {
+      replay = replay.run(owner.core, session, command);
+    }
+    stateIsStale = state.has(ConnectionState.SILENT) || mayChangeState(session.lastCommand());
+    if (session.connection().written().isHeld()
+        || session.isBlocked()
+        || session.inTransaction()
+        || state.has(ConnectionState.SILENT)
+        || !input.isEmpty()) {
+      keep(command, end);
+    }
+  }
+
+  private boolean mayChangeState(Command command) {
+    if (command == null || state.has(ConnectionState.IN_TRANSACTION | ConnectionState.TRACKING)) {
+      return true;
+    }
+    CommandGroup group = command.spec().group();
+    return group == CommandGroup.CONNECTION
+        || group == CommandGroup.TRANSACTIONS
+        || group == CommandGroup.PUBSUB
+        || group == CommandGroup.SERVER;
+  }
+
+  /** Answers a request that never became a command, in its turn. */
+  boolean refuses(String error) {
+    run(Arguments.of(Relay.REFUSED, error, ""));
+    return true;
+  }
+
+  private void keep(Arguments command, long end) {
+    if (session.peer() != null
+        || session.isClosing()
+        || session.blockedReason() == BlockedReason.POSTPONED
+        || (frozenEpoch != 0 && !session.connection().written().isHeld())) {
+      return;
+    }
+    if (input.isEmpty() && doneState != state) {
+      doneState = state;
+    }
+    if (!listed) {
+      owner.list(this);
+    }
+    openFrom = input.end();
+    openEndInSession = end;
+    if (session.isBlocked()) {
+      openedMs = owner.nowMs();
+    }
+    long bytes = command.totalBytes();
+    if (bytes <= MemoryBudget.SMALL_BYTES || owner.hasRoomFor(bytes + input.size())) {
+      input.appendCommand(command, session.parser());
+    } else {
+      input.append(PLACEHOLDER, 0, PLACEHOLDER.length);
+      gapEnd = input.end();
+    }
+  }
+
+  private void dropOpen() {
+    input.truncate(openFrom);
+    gapEnd = Math.min(gapEnd, openFrom);
+    openFrom = -1;
+  }
+
+  /** Takes account of the last command, which has finished. */
+  private void settle() {
+    boolean silent = state.has(ConnectionState.SILENT);
+    if (stateIsStale) {
+      stateIsStale = false;
+      state = state.updatedFrom(session);
+    }
+    if (openFrom >= 0) {
+      openFrom = -1;
+      keepFrom = state.has(ConnectionState.IN_TRANSACTION) ? keepFrom : input.end();
+      answered.add(
+          input.end(),
+          keepFrom,
+          session.connection().written().writtenBytes(),
+          silent ? owner.offset() : 0,
+          session.effectOffset(),
+          state);
+    }
+  }
+
+  /** The same between bursts, when the last command may still wait or be about to start over. */
+  private void settleIfFinished() {
+    if (openFrom < 0
+        || (!session.isClosing() && session.input().finishedBytes() >= openEndInSession)) {
+      settle();
+    }
+  }
+
+  /** Forgets the commands whose replies have been released. */
+  private void trim(long committed) {
+    OutputBuffer output = session.connection().written();
+    long released = output.consumedBytes() + output.sendableBytes();
+    while (!answered.isEmpty()
+        && answered.output(0) <= released
+        && answered.needs(0) <= committed) {
+      pass();
+    }
+  }
+
+  private void pass() {
+    done = answered.done(0);
+    if (doneState != answered.state(0)) {
+      doneState = answered.state(0);
+    }
+    input.dropTo(answered.keepFrom(0));
+    answered.removeFirst();
+  }
+
+  /** Between commands: true if no finished command is left. */
+  boolean sweep(long committed) {
+    settleIfFinished();
+    trim(committed);
+    return session.isClosing() || answered.isEmpty();
+  }
+
+  /** Frees the buffers of an idle client. */
+  void release() {
+    input.release();
+    answered.release();
+  }
+
+  // ---- when this node stops serving
+
+  /** Stops the client's commands; returns why it cannot be continued, or null. */
+  String freeze(long epoch, long committed) {
+    frozenEpoch = epoch;
+    frozenCommitted = committed;
+    BlockedReason reason = session.blockedReason();
+    if (reason == BlockedReason.RUNNING
+        || (session.inTransaction() && owner.isInExec())
+        || (replay != null && replay.isQueueing(session))
+        || session.hasFieldSets()
+        || session.input().hasDialog()) {
+      return "its connection has state that cannot be moved";
+    }
+    settleIfFinished();
+    boolean waits = reason == BlockedReason.KEYS || reason == BlockedReason.WAIT;
+    if (openFrom >= 0 && !waits) {
+      dropOpen(); // It is still in the session's own input, or concerns only this node.
+    }
+    if (waits) {
+      session.cancelWait();
+    }
+    if (input.isEmpty()) {
+      doneState = state;
+    }
+    trim(committed);
+    return null;
+  }
+
+  /** True if an effect may or may not survive. */
+  boolean isInDoubt() {
+    for (int i = answered.size() - 1; i >= 0; i--) {
+      if (answered.effect(i) > frozenCommitted) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Takes the session back to its last effect up to {@code survivingOffset}.
+   *
+   * @return where it continues, or null if the commands after that cannot be read again
+   */
+  Resumption rewind(long survivingOffset) {
+    int survivors = 0;
+    for (int i = 0; i < answered.size(); i++) {
+      survivors =
+          answered.effect(i) != 0 && answered.effect(i) <= survivingOffset ? i + 1 : survivors;
+    }
+    OutputBuffer output = session.connection().output();
+    long kept = output.consumedBytes() + output.sendableBytes();
+    for (int i = 0; i < survivors; i++) {
+      kept = Math.max(kept, answered.output(0));
+      pass();
+    }
+    output.releaseUpTo(kept);
+    if (gapEnd > input.start()) {
+      return null;
+    }
+    boolean waits = openFrom == done;
+    long waitedMs = waits ? owner.nowMs() - openedMs : 0;
+    return new Resumption(doneState, false, null, null, input.start(), done, 0, null, waitedMs);
+  }
+
+  /** After {@link #rewind}: the open transaction, followed by the unanswered commands. */
+  ByteQueue input() {
+    return input;
+  }
+
+  byte[] transaction() {
+    int from = input.indexOf(input.start());
+    return Arrays.copyOfRange(input.array(), from, input.indexOf(done));
+  }
+}

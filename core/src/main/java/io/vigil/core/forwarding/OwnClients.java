@@ -1,0 +1,236 @@
+package io.vigil.core.forwarding;
+
+import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.relay.ByteQueue;
+import io.vigil.core.relay.Channel;
+import io.vigil.core.relay.Fields.Malformed;
+import io.vigil.core.session.CommandRunner;
+import io.vigil.core.session.Session;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+
+/**
+ * The clients connected to this node, as it begins and stops serving.
+ *
+ * <pre>
+ *   Journal --freeze--> in doubt --the end of its epoch is known--> Channel
+ *      ^                                                               |
+ *      '---------------------- this node serves: adopt ----------------'
+ * </pre>
+ */
+final class OwnClients {
+  final CommandRunner core;
+  private final Forwarding node;
+  private final List<Journal> listed = new ArrayList<>();
+  private final Set<Journal> frozen = new LinkedHashSet<>();
+
+  OwnClients(Forwarding node) {
+    this.node = node;
+    this.core = node.core;
+  }
+
+  Journal begin(Session session) {
+    Journal journal = new Journal(this, session, null);
+    session.attach(journal);
+    return journal;
+  }
+
+  // ---- while this node serves
+
+  void list(Journal journal) {
+    journal.listed = true;
+    if (journal.frozenEpoch == 0) {
+      listed.add(journal);
+    }
+  }
+
+  /** Drops the commands whose replies have been released. */
+  void sweep(long committed) {
+    int kept = 0;
+    for (int i = 0; i < listed.size(); i++) {
+      Journal journal = listed.get(i);
+      if (journal.sweep(committed)) {
+        journal.listed = false;
+      } else if (kept++ != i) {
+        listed.set(kept - 1, journal);
+      }
+    }
+    while (listed.size() > kept) {
+      listed.removeLast();
+    }
+  }
+
+  void tick(long committed) {
+    node.sessions.forEach(
+        session -> {
+          if (session.attachment() instanceof Journal journal && !journal.listed) {
+            if (journal.sweep(committed)) {
+              journal.release();
+            } else {
+              list(journal);
+            }
+            node.sessions.noteMemory(session);
+          }
+        });
+  }
+
+  /** True if a transaction is the cause of whatever happens now. */
+  boolean isInExec() {
+    return node.propagation.isInUnit() && !node.sessions.exclusive().isActive();
+  }
+
+  long offset() {
+    return node.offset();
+  }
+
+  long nowMs() {
+    return node.nowMs();
+  }
+
+  boolean hasRoomFor(long bytes) {
+    return 3 * MemoryBudget.arrayBytes(bytes) <= node.sessions.budget().slackBytes();
+  }
+
+  // ---- when it stops
+
+  /** Takes its clients out of the reply gate, which closes those that are left in it. */
+  void freeze(long epoch, long committed) {
+    node.sessions.forEach(
+        session -> {
+          if (!(session.attachment() instanceof Journal journal)) {
+            return;
+          }
+          if (session.peer() != null
+              || session.isClosingAfterReply()
+              || Routes.hearsSentinelEvents(session)) {
+            session.attach(null);
+            return;
+          }
+          String objection = journal.freeze(epoch, committed);
+          if (objection == null) {
+            node.restorer.strip(session);
+            frozen.add(journal);
+          } else {
+            close(session, objection);
+          }
+        });
+    listed.clear();
+    node.replication.gate.forget(
+        session -> session.attachment() instanceof Journal && !session.isClosing());
+  }
+
+  boolean hasFrozen() {
+    return !frozen.isEmpty();
+  }
+
+  /**
+   * Continues the frozen clients whose fate is known. Call between commands.
+   *
+   * @param epoch one in which a primary serves and has committed all that preceded it, or 0
+   * @param epochEnds as that primary knows them
+   */
+  void thaw(long epoch, SortedMap<Long, Long> epochEnds) {
+    for (Journal journal : List.copyOf(frozen)) {
+      Long end = epochEnds.get(journal.frozenEpoch);
+      if (journal.session.isClosing()) {
+        frozen.remove(journal);
+      } else if (!journal.isInDoubt() || node.env.hasBug(PlantedBug.RELAY_RESENDS_BLINDLY)) {
+        forward(journal, journal.frozenCommitted);
+      } else if (epoch == journal.frozenEpoch) {
+        forward(journal, Long.MAX_VALUE);
+      } else if (epoch > journal.frozenEpoch && end != null) {
+        forward(journal, end);
+      } else if (epoch > journal.frozenEpoch || node.relay.hasTimedOut()) {
+        frozen.remove(journal);
+        close(journal.session, "the outcome of its command is unknown");
+      }
+    }
+  }
+
+  private void forward(Journal journal, long survivingOffset) {
+    frozen.remove(journal);
+    Session session = journal.session;
+    Resumption from = journal.rewind(survivingOffset);
+    session.flush();
+    if (from == null || !readAgain(session, journal.input(), from.done())) {
+      session.attach(null);
+      node.relay.close(session, "its command was too large to keep");
+    } else {
+      node.restorer.strip(session);
+      node.relay.takeOver(session, from.state(), journal.transaction(), from.waitedMs());
+    }
+  }
+
+  /** Puts {@code input} from {@code position} on before all that the session has yet to run. */
+  private static boolean readAgain(Session session, ByteQueue input, long position) {
+    if (session.input().postponed() != null) {
+      input.appendCommand(session.input().postponed(), null);
+    }
+    int length = (int) (input.end() - position);
+    return session.input().readAgain(input.array(), input.indexOf(position), length);
+  }
+
+  private void close(Session session, String reason) {
+    node.relay.close(session, reason);
+    session.close(reason); // Its held output must never leave.
+  }
+
+  // ---- when it begins
+
+  /** Serves the clients that this node has forwarded, as another primary would resume them. */
+  void adopt() {
+    boolean known =
+        node.relay.repliesAreKnown(node.table.has(node.relayId), node.table.generation());
+    node.sessions.forEach(
+        session -> {
+          if (session.attachment() instanceof Channel channel) {
+            adopt(channel, known);
+          }
+        });
+    node.relay.channels().forEach(node.relay::remove);
+    for (long channel : node.table.channelsOf(node.relayId)) {
+      node.relayed.forgetLater(node.relayId, channel);
+    }
+  }
+
+  private void adopt(Channel channel, boolean repliesAreKnown) {
+    Session session = channel.session();
+    if (session.isSubscribed() || session.isMonitor() || session.isClosingAfterReply()) {
+      session.attach(null); // It has run its last commands here.
+      return;
+    }
+    String objection = channel.objectionToResuming(node.epoch(), repliesAreKnown);
+    Resumption from = null;
+    try {
+      from = node.resume(node.relayId, channel.number(), channel.opening());
+    } catch (Malformed malformed) {
+      objection = malformed.getMessage();
+    }
+    if (objection == null && from == null) {
+      objection = Resumption.REPLY_LOST;
+    }
+    if (objection == null) {
+      from.writeReplies(session.pushWriter().output());
+      session.flush();
+      objection = node.restorer.logIn(session, from, true);
+    }
+    if (objection == null) {
+      objection = node.restorer.restore(session, from.state());
+    }
+    if (objection == null && !readAgain(session, channel.input(), from.keepFrom())) {
+      objection = "its command was too large to keep";
+    }
+    if (objection != null) {
+      node.relay.close(channel, objection);
+      return;
+    }
+    node.relay.remove(channel);
+    Replay replay = Replay.of(from, session.input().finishedBytes());
+    session.attach(new Journal(this, session, replay));
+    node.trackers.restore(session, from.state());
+  }
+}

@@ -1,0 +1,301 @@
+package io.vigil.core.forwarding;
+
+import io.vigil.core.base.Ascii;
+import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.env.Connection;
+import io.vigil.core.relay.ByteQueue;
+import io.vigil.core.relay.Fields;
+import io.vigil.core.relay.Fields.Malformed;
+import io.vigil.core.relay.Frame;
+import io.vigil.core.relay.Framing;
+import io.vigil.core.relay.Greeting;
+import io.vigil.core.relay.Opening;
+import io.vigil.core.relay.Welcome;
+import io.vigil.core.session.Attachment;
+import io.vigil.core.session.ClientInput;
+import io.vigil.core.session.ClientType;
+import io.vigil.core.session.Peer;
+import io.vigil.core.session.Session;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The primary's end of a link from a relay. Anybody may open one, so nothing in it is believed. */
+final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Receiver {
+  /** Channels stop long before this, so the relay asks without reading. */
+  private static final long MAX_UNSENT_BYTES = 16 << 20;
+
+  /** A relay pings several times a second. */
+  private static final long MAX_SILENCE_MS = 30_000;
+
+  final String relayId;
+  private final Forwarding node;
+  private final Session session;
+  private final boolean trusted;
+  private final Framing framing = new Framing();
+  private final Map<Long, RelayedConnection> channels = new LinkedHashMap<>();
+  private final ArrayDeque<RelayedConnection> senders = new ArrayDeque<>();
+
+  /** All that earlier links have done lies before this offset; -1 until that is known. */
+  private long fenceOffset = -1;
+
+  private boolean welcomed;
+  private boolean wasFull;
+  private long heardMs;
+
+  /** {@code trusted} if it is a node of the group, which may name its clients' users. */
+  RelayLink(Forwarding node, Session session, String relayId, boolean trusted) {
+    this.node = node;
+    this.session = session;
+    this.relayId = relayId;
+    this.trusted = trusted;
+    this.heardMs = node.nowMs();
+  }
+
+  boolean isTrusted() {
+    return trusted;
+  }
+
+  int channelCount() {
+    return channels.size();
+  }
+
+  long bufferBytes() {
+    return channels.values().stream().mapToLong(RelayedConnection::heapBytes).sum();
+  }
+
+  Connection connection() {
+    return session.connection();
+  }
+
+  // ---- from the relay
+
+  @Override
+  public void received(byte[] buffer, int offset, int length) {
+    heardMs = node.nowMs();
+    long heapBefore = heapBytes();
+    node.relayed.beginBatch();
+    try {
+      framing.read(buffer, offset, length, this);
+    } catch (Malformed malformed) {
+      node.env
+          .log()
+          .verbose("Protocol error from the relay " + relayId + ": " + malformed.getMessage());
+      close("protocol error");
+    }
+    node.relayed.endBatch();
+    if (heapBytes() != heapBefore) {
+      node.sessions.noteMemory(session);
+    }
+    boolean hoards =
+        heapBytes() > 2 * Frame.BACKLOG_BYTES && node.sessions.budget().availableBytes() < 0;
+    if (hoards || output().pendingBytes() > MAX_UNSENT_BYTES) {
+      close("the relay takes too much memory");
+    }
+  }
+
+  @Override
+  public boolean received(Frame frame, Fields in) throws Malformed {
+    if (!welcomed) {
+      throw new Malformed("a frame precedes the welcome");
+    }
+    switch (frame) {
+      case OPEN -> open(in.number(), Opening.decode(in));
+      case RESUMED -> forgetUnopened();
+      case PING -> {
+        begin().number(node.table.generation());
+        send(Frame.PONG, 0);
+      }
+      case INPUT, FINISH, CLOSE -> received(frame, in.number(), in);
+      default -> throw new Malformed("unexpected " + frame);
+    }
+    return !session.isClosing();
+  }
+
+  private void received(Frame frame, long number, Fields in) throws Malformed {
+    RelayedConnection channel = channels.get(number);
+    if (channel == null) {
+      if (frame == Frame.CLOSE) {
+        forget(number);
+      }
+    } else if (frame == Frame.INPUT) {
+      channel.input(in);
+    } else if (frame == Frame.FINISH) {
+      channel.mustNotBlock();
+    } else {
+      channel.relayHasClosed();
+    }
+  }
+
+  private void open(long number, Opening opening) throws Malformed {
+    if (channels.containsKey(number)) {
+      throw new Malformed("a channel is opened twice");
+    }
+    Resumption from = node.resume(relayId, number, opening);
+    if (from == null) {
+      sendClosed(number, Resumption.REPLY_LOST);
+      return;
+    }
+    RelayedConnection channel = new RelayedConnection(node, this, number, opening);
+    long firstId = Greeting.firstClientId(relayId);
+    boolean ownId = opening.clientId() >>> Integer.SIZE == firstId >>> Integer.SIZE;
+    String refusal = node.sessions.objectionTo(channel);
+    if (refusal != null) {
+      if (opening.received() == 0 && from.done() == 0) {
+        sendError(number, opening, refusal);
+      }
+      sendClosed(number, refusal.strip());
+      return;
+    }
+    channels.put(number, channel);
+    Session opened = node.sessions.open(channel, ownId ? opening.clientId() : 0);
+    String objection = channel.resume(opened, from);
+    if (objection == null) {
+      node.trackers.restore(opened, from.state());
+    } else {
+      opened.close(objection);
+    }
+  }
+
+  private void sendError(long number, Opening opening, String line) {
+    byte[] bytes = Ascii.bytes(line);
+    long done = opening.done();
+    begin().number(number).number(done).number(done - opening.keepFrom()).bytes(null);
+    send(Frame.CHECKPOINT, bytes.length);
+    output().write(bytes);
+  }
+
+  private void forgetUnopened() {
+    for (long number : node.table.channelsOf(relayId)) {
+      if (!channels.containsKey(number)) {
+        forget(number);
+      }
+    }
+  }
+
+  private void forget(long number) {
+    if (node.table.entry(relayId, number) != null) {
+      node.relayed.forgetLater(relayId, number);
+    }
+  }
+
+  // ---- to the relay
+
+  /** Runs whenever the reply gate may have released output. */
+  void sendAll(long committed) {
+    if (!welcomed) {
+      welcome(committed);
+    }
+    for (int left = senders.size(); left > 0 && !session.isClosing() && hasRoom(); left--) {
+      RelayedConnection channel = senders.remove();
+      channel.awaitsSending = false;
+      if (channels.get(channel.number) == channel && !channel.send(committed)) {
+        channel.flush();
+      }
+    }
+    wasFull |= !hasRoom();
+  }
+
+  private void welcome(long committed) {
+    if (fenceOffset < 0 && !node.relayed.runsCommandOf(relayId)) {
+      fenceOffset = node.offset();
+    }
+    if (fenceOffset >= 0 && committed >= fenceOffset) {
+      welcomed = true;
+      ReplyTable table = node.table;
+      new Welcome(node.epoch(), table.generation(), table.has(relayId), table.epochEnds())
+          .encode(begin());
+      send(Frame.WELCOME, 0);
+    }
+  }
+
+  void addSender(RelayedConnection channel) {
+    senders.add(channel);
+  }
+
+  boolean hasRoom() {
+    return connection().written().pendingBytes() < Frame.BACKLOG_BYTES;
+  }
+
+  ByteQueue begin() {
+    return framing.begin();
+  }
+
+  void send(Frame frame, int payloadBytes) {
+    framing.send(connection(), frame, payloadBytes);
+  }
+
+  OutputBuffer output() {
+    return connection().output();
+  }
+
+  /** A channel's session ends; {@code reason} is null if the relay has closed it. */
+  void ended(RelayedConnection channel, String reason) {
+    channels.remove(channel.number);
+    if (reason == null) {
+      forget(channel.number);
+    } else {
+      sendClosed(channel.number, reason);
+    }
+  }
+
+  private void sendClosed(long number, String reason) {
+    begin().number(number).text(reason);
+    send(Frame.CLOSED, 0);
+  }
+
+  void tick(boolean mayRecord) {
+    if (node.nowMs() - heardMs > MAX_SILENCE_MS) {
+      close("the relay is silent");
+    }
+    channels.values().forEach(channel -> channel.tick(mayRecord));
+  }
+
+  void close(String reason) {
+    session.close(reason);
+  }
+
+  @Override
+  public void closed(String reason) {
+    node.relayed.remove(this);
+    List<RelayedConnection> open = List.copyOf(channels.values());
+    channels.clear();
+    open.forEach(channel -> channel.drop(reason));
+  }
+
+  /** Like a replica's, the link is exempt from the limits, pauses and evictions of clients. */
+  @Override
+  public ClientType type() {
+    return ClientType.REPLICA;
+  }
+
+  @Override
+  public boolean isLimited() {
+    return false;
+  }
+
+  @Override
+  public long heldBytes() {
+    return 0;
+  }
+
+  @Override
+  public int heldBlocks() {
+    return 0;
+  }
+
+  @Override
+  public long heapBytes() {
+    return framing.heapBytes();
+  }
+
+  /** The gate does not run after the last write of an iteration, so another is asked for. */
+  @Override
+  public void drained() {
+    if (wasFull) {
+      wasFull = false;
+      node.env.timers().schedule(0, () -> {});
+    }
+  }
+}

@@ -1,0 +1,254 @@
+package io.vigil.core.forwarding;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.base.BlockPool;
+import io.vigil.core.base.ByteString;
+import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.command.common.Invocation;
+import io.vigil.core.relay.Greeting;
+import io.vigil.core.session.BlockedReason;
+import io.vigil.core.session.Session;
+import io.vigil.core.spec.Command;
+import io.vigil.core.spec.CommandError;
+import io.vigil.core.spec.CommandFlag;
+import io.vigil.core.spec.CommandGroup;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The primary's side of forwarding: its links from relays, and when their records are written. */
+final class RelayedClients {
+  /** For how long the replies of a relay that has not come back are kept, at least. */
+  private static final long EXPIRY_MS = 60_000;
+
+  /** The table may take this fraction of the memory for buffers. */
+  private static final int TABLE_SHARE = 8;
+
+  /** Replies up to this size fit in what an entry takes anyway. */
+  private static final int SMALL_REPLY_BYTES = 64;
+
+  private static final long GENERATION_MASK = (1L << 48) - 1;
+  private static final ByteString LINK_NAME = ByteString.of("vigil-relay");
+
+  private record Closed(String relayId, long channel) {}
+
+  final BlockPool blocks = new BlockPool(64);
+  private final Forwarding node;
+  private final List<RelayLink> links = new ArrayList<>();
+  private final List<Closed> closed = new ArrayList<>();
+  private final Map<String, Long> absentSinceMs = new LinkedHashMap<>();
+
+  /** Above 0 while a caller will flush the recorder before it returns. */
+  private int batches;
+
+  /** Whose command has the gate's scope, or has the core to itself; otherwise null. */
+  private RelayedConnection current;
+
+  private RelayedConnection longRunning;
+  private RelayedConnection starting;
+
+  RelayedClients(Forwarding node) {
+    this.node = node;
+  }
+
+  // ---- links
+
+  /** Turns the connection that has sent a {@link Greeting} into a link. */
+  void accept(Invocation in) {
+    in.redact(2);
+    Session session = in.session();
+    Greeting greeting = Greeting.parse(in.text(2));
+    if (greeting == null
+        || !in.mayBlock()
+        || session.isRelayed()
+        || session.peer() != null
+        || session.isSubscribed()
+        || session.isMonitor()
+        || session.cacheMode() != null
+        || session.connection().written().writtenBytes() > 0) {
+      throw new CommandError("ERR This is not the greeting of a relay of this version");
+    }
+    if (!node.leads() || node.epoch() < greeting.epoch()) {
+      throw new CommandError("TRYAGAIN This node is not the primary");
+    }
+    String relayId = Greeting.idOf(greeting.secret());
+    if (greeting.isNode()
+        && node.group.members().stream().noneMatch(each -> each.runId().equals(relayId))) {
+      throw new CommandError("TRYAGAIN The primary has not heard from this node yet");
+    }
+    for (RelayLink earlier : List.copyOf(links)) {
+      if (earlier.relayId.equals(relayId)) {
+        earlier.close("the relay has reconnected");
+      }
+    }
+    RelayLink link = new RelayLink(node, session, relayId, greeting.isNode());
+    links.add(link);
+    session.name(LINK_NAME);
+    session.peer(link);
+    session.attach(link);
+    session.input().divert(link);
+  }
+
+  void remove(RelayLink link) {
+    links.remove(link);
+  }
+
+  /** This node no longer serves. The relays resume their clients wherever the primary is next. */
+  void closeAll() {
+    node.recorder.flush();
+    List.copyOf(links).forEach(link -> link.close("this node no longer serves"));
+    closed.clear();
+    absentSinceMs.clear();
+  }
+
+  boolean hasLinks() {
+    return !links.isEmpty();
+  }
+
+  void send(long committed) {
+    for (int i = links.size() - 1; i >= 0; i--) {
+      if (i < links.size()) {
+        links.get(i).sendAll(committed);
+      }
+    }
+  }
+
+  int clientCount() {
+    return links.stream().mapToInt(RelayLink::channelCount).sum();
+  }
+
+  long bufferBytes() {
+    return links.stream().mapToLong(RelayLink::bufferBytes).sum();
+  }
+
+  // ---- commands and their records
+
+  void beginBatch() {
+    batches++;
+  }
+
+  void endBatch() {
+    if (--batches == 0) {
+      node.recorder.flush();
+    }
+  }
+
+  void run(RelayedConnection connection, Arguments command) {
+    batches++;
+    connection.run(command);
+    batches--; // The end of the burst flushes.
+    if (connection.session.blockedReason() == BlockedReason.RUNNING) {
+      longRunning = connection;
+    }
+  }
+
+  void endBurst(RelayedConnection connection) {
+    beginBatch();
+    connection.endBurst();
+    endBatch();
+  }
+
+  /** Precedes a relayed command; false if it has been refused. */
+  boolean prepare(RelayedConnection connection, Arguments arguments, boolean fromNode) {
+    Command command = node.services.table().find(arguments, 0);
+    if (command == null
+        || !(command.spec().group() == CommandGroup.SERVER
+            || command.spec().has(CommandFlag.ADMIN)
+            || command.spec().has(CommandFlag.RUNS_QUEUE))) {
+      return true;
+    }
+    // It may take a snapshot, which must not begin in the middle of a transaction.
+    starting = connection;
+    node.recorder.flush();
+    starting = null;
+    String objection = node.routes.objection(command, arguments, fromNode);
+    if (objection != null) {
+      Replay.refuse(connection.session, objection);
+    }
+    return objection == null;
+  }
+
+  boolean isStarting(RelayedConnection connection) {
+    return starting == connection;
+  }
+
+  /** The reply gate opens a scope for a relayed client. */
+  void scopeBegins(Session session) {
+    current = (RelayedConnection) session.connection();
+    node.propagation.batch(true);
+  }
+
+  void scopeEnds(boolean hadEffect, boolean wrote) {
+    RelayedConnection connection = current;
+    current = null;
+    node.propagation.batch(false);
+    if (hadEffect && node.propagation.isBatchOpen()) {
+      node.recorder.add(connection);
+      if (batches == 0) {
+        // A blocked command has been served, and its session is unblocked only after this.
+        flushFinished(connection, wrote);
+      }
+    }
+  }
+
+  /** A long command ends, and a snapshot that has waited for that may begin at once. */
+  void longCommandEnds() {
+    if (longRunning != null && node.propagation.isBatchOpen()) {
+      node.recorder.add(longRunning);
+      flushFinished(longRunning, true);
+    }
+    longRunning = null;
+  }
+
+  private void flushFinished(RelayedConnection connection, boolean finished) {
+    connection.finishing = finished;
+    node.recorder.flush();
+    connection.finishing = false;
+  }
+
+  /** True while a command from an earlier link of this relay may still have effects. */
+  boolean runsCommandOf(String relayId) {
+    return longRunning != null && longRunning.relayId().equals(relayId);
+  }
+
+  // ---- the table's memory
+
+  boolean tableHasRoomFor(long bytes) {
+    MemoryBudget budget = node.sessions.budget();
+    return bytes <= SMALL_REPLY_BYTES
+        || node.table.heapBytes() + bytes <= budget.capacityBytes() / TABLE_SHARE;
+  }
+
+  void forgetLater(String relayId, long channel) {
+    closed.add(new Closed(relayId, channel));
+  }
+
+  /** Once a second, while this node serves. */
+  void tick() {
+    boolean mayRecord = !node.sessions.pause().isActive() && !node.sessions.exclusive().isActive();
+    List.copyOf(links).forEach(link -> link.tick(mayRecord));
+    if (mayRecord) {
+      closed.forEach(
+          each -> ReplyTable.forget(node.recorder.operation(each.relayId), each.channel));
+      closed.clear();
+      node.recorder.flush();
+      expire();
+    }
+  }
+
+  private void expire() {
+    List<String> absent = new ArrayList<>(node.table.relays());
+    links.forEach(link -> absent.remove(link.relayId));
+    absentSinceMs.keySet().retainAll(absent);
+    long limitMs = Math.max(EXPIRY_MS, 2 * node.timeoutMs());
+    for (String relayId : absent) {
+      long absentMs = node.nowMs() - absentSinceMs.computeIfAbsent(relayId, id -> node.nowMs());
+      if (absentMs >= limitMs || (absentMs > 0 && !tableHasRoomFor(MemoryBudget.SMALL_BYTES))) {
+        long generation = node.env.entropy().nextLong() & GENERATION_MASK;
+        ReplyTable.expire(node.recorder.operation(relayId), generation);
+        node.recorder.flush();
+      }
+    }
+  }
+}

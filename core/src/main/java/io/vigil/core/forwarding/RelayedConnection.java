@@ -1,0 +1,485 @@
+package io.vigil.core.forwarding;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.env.Connection;
+import io.vigil.core.relay.ByteQueue;
+import io.vigil.core.relay.ConnectionState;
+import io.vigil.core.relay.Fields;
+import io.vigil.core.relay.Fields.Malformed;
+import io.vigil.core.relay.Frame;
+import io.vigil.core.relay.Opening;
+import io.vigil.core.session.Attachment;
+import io.vigil.core.session.BlockedReason;
+import io.vigil.core.session.Session;
+import io.vigil.core.spec.Identity;
+
+/**
+ * The primary's end of a relay's channel: the connection of an ordinary session. Its output leaves
+ * with checkpoints, which say how much input it answers and what state that has left.
+ */
+final class RelayedConnection implements Connection, Attachment {
+  /** More output than this since the relay's last acknowledgement is not recorded. */
+  static final int MAX_RECORDED_BYTES = 1 << 20;
+
+  private static final int OWN_BYTES = 400;
+  private static final int IDLE_ENTRY_BYTES = 512;
+
+  final long number;
+  private final Forwarding node;
+  private final RelayLink link;
+  private final String remoteAddress;
+  private final String localAddress;
+  private final OutputBuffer output;
+  private final Checkpoints unsent = new Checkpoints();
+
+  /** Input that the session has not taken yet. */
+  private final ByteQueue inbox = new ByteQueue();
+
+  /** Output that has been sent, but is neither acknowledged nor recorded. */
+  private final ByteQueue unacknowledged = new ByteQueue();
+
+  Session session;
+  boolean awaitsRecord;
+  boolean awaitsSending;
+
+  /** The command has answered, although its session is still blocked. */
+  boolean finishing;
+
+  /** Its session's bytes count from these positions of the channel. */
+  private long inputBase;
+
+  private long outputBase;
+  private Replay replay;
+  private Identity login;
+  private boolean loginChanged;
+
+  // The last command that has begun.
+  private long commandStart;
+  private long commandEnd;
+  private long outputBeforeCommand;
+  private long transactionStart;
+
+  // The latest point between commands.
+  private long done;
+  private long keepFrom;
+  private long outputEnd;
+  private long needs;
+  private ConnectionState state;
+  private long stateSince;
+
+  // What the relay has been sent, and has said.
+  private long queuedDone;
+  private long queuedOutput;
+  private ConnectionState sentState;
+  private long credited;
+  private long waitingAt = -1;
+  private long acknowledgedDone;
+  private long acknowledgedOutput;
+  private long outputLimit;
+  private long recordedDone;
+  private long recordedOutput;
+
+  private boolean paused;
+  private boolean feedScheduled;
+  private boolean mustNotBlock;
+  private boolean relayHasClosed;
+  private boolean closesAfterFlush;
+  private boolean active;
+  private String closeReason;
+
+  RelayedConnection(Forwarding node, RelayLink link, long number, Opening opening) {
+    this.node = node;
+    this.link = link;
+    this.number = number;
+    this.remoteAddress = opening.remoteAddress();
+    this.localAddress = opening.localAddress();
+    this.output = new OutputBuffer(node.relayed.blocks);
+    this.queuedDone = opening.done();
+    this.acknowledgedDone = opening.done();
+    this.credited = opening.keepFrom();
+    this.state = opening.state();
+  }
+
+  String relayId() {
+    return link.relayId;
+  }
+
+  /** Continues the connection in {@code opened}; returns why it cannot, or null. */
+  String resume(Session opened, Resumption from) {
+    session = opened;
+    session.attach(this);
+    inputBase = from.keepFrom();
+    inbox.restartAt(inputBase);
+    outputBase = from.received();
+    done = from.done();
+    keepFrom = from.keepFrom();
+    transactionStart = keepFrom;
+    queuedOutput = outputBase;
+    acknowledgedOutput = outputBase;
+    outputLimit = outputBase;
+    unacknowledged.restartAt(outputBase);
+    from.writeReplies(session.pushWriter().output());
+    outputEnd = outputBase + output.writtenBytes();
+    recordedOutput = outputEnd;
+    recordedDone = from.replies() == null ? 0 : done;
+    stateSince = state == from.state() ? 0 : done;
+    state = from.state();
+    replay = Replay.of(from, 0);
+    String objection = node.restorer.logIn(session, from, link.isTrusted());
+    login = session.identity();
+    flush();
+    return objection == null ? node.restorer.restore(session, state) : objection;
+  }
+
+  // ---- input
+
+  void input(Fields in) throws Malformed {
+    acknowledgedDone = Math.max(acknowledgedDone, in.number());
+    acknowledgedOutput = Math.clamp(in.number(), acknowledgedOutput, sentBytes());
+    unacknowledged.dropTo(Math.max(unacknowledged.start(), acknowledgedOutput));
+    outputLimit = in.number();
+    long known = inbox.end() - in.number();
+    if (known < 0 || inbox.size() + in.remaining() - known > Frame.INPUT_WINDOW_BYTES) {
+      throw new Malformed("input lies outside the window");
+    }
+    in.skip(Math.min(known, in.remaining()));
+    int length = in.remaining();
+    int from = in.skip(length);
+    flush();
+    if (length == 0 || closeReason != null) {
+      return;
+    }
+    active = true;
+    if (inbox.isEmpty() && mayFeed() && length <= session.readLimit()) {
+      inbox.restartAt(inbox.end() + length);
+      session.received(in.array(), from, length);
+    } else {
+      inbox.append(in.array(), from, length);
+      feed();
+      node.sessions.noteMemory(session);
+    }
+  }
+
+  private boolean mayFeed() {
+    return !paused && closeReason == null;
+  }
+
+  private void feed() {
+    while (mayFeed() && !inbox.isEmpty()) {
+      int length = Math.min(inbox.size(), session.readLimit());
+      session.received(inbox.array(), inbox.indexOf(inbox.start()), length);
+      inbox.dropTo(inbox.start() + length);
+    }
+    flush();
+  }
+
+  void run(Arguments command) {
+    commandEnd = inputBase + session.input().consumedBytes();
+    commandStart = commandEnd - session.parser().commandLength();
+    outputBeforeCommand = output.writtenBytes();
+    if (session.inTransaction()) {
+      noteState(commandStart); // EXEC may change it, and then go on in a later iteration.
+    } else {
+      transactionStart = commandStart;
+    }
+    boolean silent = session.reply().output() != output;
+    if (node.relayed.prepare(this, command, link.isTrusted())) {
+      if (replay == null) {
+        Replay.runOrRefuse(node.core, session, command);
+      } else {
+        replay = replay.run(node.core, session, command);
+      }
+    }
+    if (silent) {
+      needs = Long.MAX_VALUE;
+    }
+  }
+
+  void endBurst() {
+    if (session.identity() != login && !session.isClosing()) {
+      login = session.identity();
+      if (!link.isTrusted() && !login.hasNoPassword() && !session.needsAuthentication()) {
+        // The group remembers the login, so that the proxy need not remember the password.
+        loginChanged = true;
+        needs = Long.MAX_VALUE;
+        node.recorder.add(this);
+      }
+    }
+    flush();
+  }
+
+  // ---- progress
+
+  /** Moves to the latest point between commands; {@code starting} if a command is about to run. */
+  void advance(boolean starting) {
+    if (session.isClosing()) {
+      return;
+    }
+    long finished = finishing ? commandEnd : inputBase + session.input().finishedBytes();
+    finished = starting ? commandStart : finished;
+    if (finished < done || session.parser().isSkipping()) {
+      return; // Its transaction is being queued again, or a request passed over.
+    }
+    boolean running = !finishing && session.blockedReason() == BlockedReason.RUNNING;
+    if (!running || !session.inTransaction()) {
+      noteState(finished);
+    }
+    done = finished;
+    keepFrom = state.has(ConnectionState.IN_TRANSACTION) ? transactionStart : done;
+    outputEnd = outputBase + (running ? outputBeforeCommand : output.writtenBytes());
+  }
+
+  private void noteState(long position) {
+    ConnectionState next = position < done ? state : state.updatedFrom(session);
+    if (next != state) {
+      state = next;
+      stateSince = position;
+    }
+  }
+
+  /** Encodes the progress for the {@link ReplyTable}, with all output that the relay may lack. */
+  void record(ByteQueue out) {
+    advance(node.relayed.isStarting(this));
+    boolean lost = session.isClosing() || output.isOverflown();
+    if (lost) {
+      done = Math.max(done, commandEnd);
+      keepFrom = done;
+    }
+    byte[] encoded = !lost && stateSince > acknowledgedDone ? state.encode(null) : null;
+    ReplyTable.progress(out, number, done, keepFrom, encoded, loginChanged ? login.name() : null);
+    loginChanged = false;
+    long from = Math.max(acknowledgedOutput, recordedOutput);
+    if (lost
+        || from < unacknowledged.start()
+        || outputEnd - acknowledgedOutput > MAX_RECORDED_BYTES
+        || !node.relayed.tableHasRoomFor(outputEnd - from)) {
+      // Only a relay that has all of the output can go on. After a loss none has.
+      ReplyTable.output(out, 0, lost ? outputBase + output.writtenBytes() + 1 : outputEnd, 0);
+    } else {
+      ReplyTable.output(out, acknowledgedOutput, from, outputEnd - from);
+      if (from < sentBytes()) {
+        out.append(unacknowledged, from);
+      }
+      long start = Math.max(from, sentBytes());
+      out.append(output, start - sentBytes(), (int) (outputEnd - start));
+    }
+    recordedDone = done;
+    recordedOutput = outputEnd;
+    unacknowledged.restartAt(sentBytes());
+  }
+
+  private long sentBytes() {
+    return outputBase + output.consumedBytes();
+  }
+
+  /** Once a second: frees what an idle client holds, here and in the table. */
+  void tick(boolean mayRecord) {
+    if (active) {
+      active = false;
+      return;
+    }
+    inbox.release();
+    unacknowledged.release();
+    unsent.release();
+    if (mayRecord && recordedDone > 0 && acknowledgedDone >= recordedDone) {
+      recordedDone = 0;
+      ReplyTable.Entry entry = node.table.entry(relayId(), number);
+      if (entry != null && (entry.state != null || entry.output.heapBytes() > IDLE_ENTRY_BYTES)) {
+        ReplyTable.trim(node.recorder.operation(relayId()), number);
+      }
+    }
+  }
+
+  // ---- output
+
+  /** Sends what the reply gate has released; false if it must be called again after a commit. */
+  boolean send(long committed) {
+    if (closeReason != null && !closesAfterFlush) {
+      end();
+      return true;
+    }
+    queueCheckpoint();
+    long sentBefore = output.consumedBytes();
+    boolean more = true;
+    while (more && !unsent.isEmpty() && unsent.needs(0) <= committed && link.hasRoom()) {
+      more = sendSome();
+    }
+    if (inbox.start() - credited >= Frame.INPUT_WINDOW_BYTES / 4) {
+      credited = inbox.start();
+      link.begin().number(number).number(credited);
+      link.send(Frame.CREDIT, 0);
+    }
+    if (output.isEmpty() && output.consumedBytes() > sentBefore) {
+      session.drained();
+    }
+    BlockedReason reason = session.blockedReason();
+    boolean waits = reason == BlockedReason.KEYS || reason == BlockedReason.WAIT;
+    if (waits && mustNotBlock) {
+      session.dismiss("its node shuts down");
+    } else if (waits && unsent.isEmpty() && waitingAt != done) {
+      waitingAt = done;
+      link.begin().number(number);
+      link.send(Frame.WAITING, 0);
+    }
+    if ((closesAfterFlush && unsent.isEmpty() && output.isEmpty())
+        || (relayHasClosed && (closesAfterFlush || (!paused && inbox.isEmpty())))) {
+      end();
+      return true;
+    }
+    return unsent.isEmpty() || (unsent.needs(0) <= committed && link.hasRoom());
+  }
+
+  private void queueCheckpoint() {
+    advance(false);
+    if (done > queuedDone || outputEnd > queuedOutput) {
+      unsent.add(done, keepFrom, outputEnd, needs == 0 ? 0 : node.offset(), 0, state);
+      queuedDone = done;
+      queuedOutput = outputEnd;
+      needs = session.isBlocked() ? needs : 0;
+    }
+  }
+
+  /** Sends the next frame towards the oldest checkpoint; false if there can be none now. */
+  private boolean sendSome() {
+    long left = unsent.output(0) - sentBytes();
+    int length = (int) Math.min(left, Math.clamp(outputLimit - sentBytes(), 0, Frame.CHUNK_BYTES));
+    if (left > output.sendableBytes() || (length == 0 && left > 0)) {
+      return false;
+    }
+    ByteQueue fields = link.begin().number(number);
+    if (length == left) {
+      ConnectionState reached = unsent.state(0);
+      fields.number(unsent.done(0)).number(unsent.done(0) - unsent.keepFrom(0));
+      fields.bytes(reached == sentState ? null : reached.encode(sentState));
+      sentState = reached;
+      unsent.removeFirst();
+    }
+    link.send(length == left ? Frame.CHECKPOINT : Frame.OUTPUT, length);
+    long end = sentBytes() + length;
+    if (end > recordedOutput && end - acknowledgedOutput <= MAX_RECORDED_BYTES && mayKeep(length)) {
+      unacknowledged.append(output, 0, length);
+    } else {
+      unacknowledged.restartAt(end);
+    }
+    output.moveTo(link.output(), length);
+    return true;
+  }
+
+  private boolean mayKeep(int length) {
+    return unacknowledged.size() + length <= IDLE_ENTRY_BYTES
+        || !node.sessions.budget().isUnderPressure();
+  }
+
+  // ---- closing
+
+  /** The relay shuts down. */
+  void mustNotBlock() {
+    mustNotBlock = true;
+    flush();
+  }
+
+  /** The client has gone; what it has sent still runs. */
+  void relayHasClosed() {
+    relayHasClosed = true;
+    flush();
+  }
+
+  private void end() {
+    link.ended(this, relayHasClosed ? null : closeReason);
+    drop(closeReason == null ? "the relayed client has closed" : closeReason);
+  }
+
+  /** Ends the session without a word to the relay, which may resume the connection elsewhere. */
+  void drop(String reason) {
+    closeReason = reason;
+    closesAfterFlush = false;
+    session.closed(reason);
+    output.discard();
+  }
+
+  @Override
+  public void close(String reason) {
+    closeReason = reason;
+    closesAfterFlush = false;
+    flush();
+  }
+
+  @Override
+  public void closeAfterFlush(String reason) {
+    if (closeReason == null) {
+      closeReason = reason;
+      closesAfterFlush = true;
+      flush();
+    }
+  }
+
+  // ---- the rest of a connection
+
+  @Override
+  public OutputBuffer output() {
+    return output;
+  }
+
+  @Override
+  public void flush() {
+    if (!awaitsSending) {
+      awaitsSending = true;
+      link.addSender(this);
+    }
+  }
+
+  @Override
+  public void pauseReading() {
+    paused = true;
+  }
+
+  @Override
+  public void resumeReading() {
+    paused = false;
+    if (!feedScheduled && (!inbox.isEmpty() || relayHasClosed)) {
+      feedScheduled = true;
+      node.env
+          .timers()
+          .schedule(
+              0,
+              () -> {
+                feedScheduled = false;
+                feed();
+              });
+    }
+  }
+
+  @Override
+  public String remoteAddress() {
+    return remoteAddress;
+  }
+
+  @Override
+  public String localAddress() {
+    return localAddress;
+  }
+
+  @Override
+  public Connection carrier() {
+    return link.connection();
+  }
+
+  @Override
+  public boolean isUnixSocket() {
+    return false;
+  }
+
+  @Override
+  public int descriptor() {
+    return link.connection().descriptor();
+  }
+
+  @Override
+  public void keepAlive(int seconds) {}
+
+  @Override
+  public long heapBytes() {
+    return OWN_BYTES + inbox.heapBytes() + unacknowledged.heapBytes() + unsent.heapBytes();
+  }
+}

@@ -1,0 +1,84 @@
+package io.vigil.core.forwarding;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.relay.ConnectionState;
+import io.vigil.core.relay.Relay;
+import io.vigil.core.session.BlockedReason;
+import io.vigil.core.session.ClientOutput.ReplyMode;
+import io.vigil.core.session.CommandRunner;
+import io.vigil.core.session.Session;
+
+/**
+ * The first commands of a resumed connection. Its open transaction is queued again without replies,
+ * and a blocking command waits only for the rest of its time.
+ */
+final class Replay {
+  private final ConnectionState state;
+  private final long waitedMs;
+
+  /** Where the transaction ends in the session's input. */
+  private final long mutedUntil;
+
+  private Replay(Resumption from, long inputStart) {
+    this.state = from.state();
+    this.waitedMs = from.waitedMs();
+    this.mutedUntil = inputStart + from.done() - from.keepFrom();
+  }
+
+  /** Null if the commands need no care. They begin at {@code inputStart} of the session's input. */
+  static Replay of(Resumption from, long inputStart) {
+    return from.done() > from.keepFrom() || from.waitedMs() > 0
+        ? new Replay(from, inputStart)
+        : null;
+  }
+
+  /** True until the transaction is as it was. */
+  boolean isQueueing(Session session) {
+    return session.input().finishedBytes() < mutedUntil;
+  }
+
+  /** Runs a command; returns this object, or null once it is no longer needed. */
+  Replay run(CommandRunner core, Session session, Arguments command) {
+    long end = session.input().finishedBytes();
+    if (end > mutedUntil) {
+      session.alreadyWaitedMs(waitedMs);
+      runOrRefuse(core, session, command);
+      session.alreadyWaitedMs(0);
+      return session.blockedReason() == BlockedReason.POSTPONED ? this : null;
+    }
+    session.output().replyMode(ReplyMode.OFF);
+    runOrRefuse(core, session, command);
+    session.output().replyMode(end == mutedUntil ? Restorer.replyMode(state) : ReplyMode.ON);
+    if (!session.inTransaction() && !session.isBlocked()) {
+      session.close("its transaction cannot be opened again"); // The rest must not run alone.
+    } else if (state.has(ConnectionState.TRANSACTION_FAILED)) {
+      session.failTransaction();
+    }
+    return this;
+  }
+
+  /** Runs a command, or answers a request that a relay has {@linkplain Relay#REFUSED refused}. */
+  static void runOrRefuse(CommandRunner core, Session session, Arguments command) {
+    if (!isRefused(command)) {
+      core.run(session, command);
+    } else if (command.length(2) == 0) {
+      refuse(session, command.text(1));
+    } else {
+      if (command.length(1) > 0) {
+        session.pushWriter().error(command.text(1));
+      }
+      session.closeAfterReply("protocol error");
+    }
+  }
+
+  static boolean isRefused(Arguments command) {
+    return command.length(0) == Relay.REFUSED.length()
+        && command.count() == 3
+        && command.text(0).equals(Relay.REFUSED);
+  }
+
+  static void refuse(Session session, String error) {
+    session.failTransaction();
+    session.reply().error(error);
+  }
+}

@@ -1,0 +1,275 @@
+package io.vigil.core.forwarding;
+
+import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.base.SharedRecord;
+import io.vigil.core.env.Log;
+import io.vigil.core.relay.ByteQueue;
+import io.vigil.core.relay.Fields;
+import io.vigil.core.relay.Fields.Malformed;
+import io.vigil.core.shared.SharedState;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * How far each relayed connection has got with its writes, and the output that its relay may not
+ * have. Only records of the stream change it, so it always matches the data.
+ *
+ * <p>A record is a row of operations, each a code and {@link Fields}. The methods that take a
+ * {@link ByteQueue} encode one.
+ */
+final class ReplyTable implements SharedState.RelayRecords {
+  private static final int RESET = 0;
+  private static final int RELAY = 1;
+  private static final int PROGRESS = 2;
+  private static final int TRIM = 3;
+  private static final int FORGET = 4;
+  private static final int EXPIRE = 5;
+  private static final int EPOCH = 6;
+
+  private static final int ENTRY_BYTES = 240;
+  private static final int EPOCHS = 16;
+  private static final int SNAPSHOT_RECORD_BYTES = 64 * 1024;
+
+  private final MemoryBudget budget;
+  private final Log log;
+  private final Map<String, Map<Long, Entry>> relays = new LinkedHashMap<>();
+  private final SortedMap<Long, Long> epochEnds = new TreeMap<>();
+  private final Fields fields = new Fields();
+  private long generation;
+  private long heapBytes;
+
+  /** One connection, as of its last record. */
+  static final class Entry {
+    final ByteQueue output = new ByteQueue();
+    long done;
+    long keepFrom;
+
+    /** Null if the relay has the current one. */
+    byte[] state;
+
+    /** Whom a proxy's client has logged in as, or null. */
+    String login;
+
+    private long heapBytes() {
+      return ENTRY_BYTES + output.heapBytes() + (state == null ? 0 : state.length);
+    }
+  }
+
+  ReplyTable(MemoryBudget budget, Log log) {
+    this.budget = budget;
+    this.log = log;
+  }
+
+  /** Null if the connection has written nothing. */
+  Entry entry(String relay, long channel) {
+    Map<Long, Entry> channels = relays.get(relay);
+    return channels == null ? null : channels.get(channel);
+  }
+
+  boolean has(String relay) {
+    return relays.containsKey(relay);
+  }
+
+  List<String> relays() {
+    return List.copyOf(relays.keySet());
+  }
+
+  List<Long> channelsOf(String relay) {
+    return has(relay) ? List.copyOf(relays.get(relay).keySet()) : List.of();
+  }
+
+  long generation() {
+    return generation;
+  }
+
+  SortedMap<Long, Long> epochEnds() {
+    return epochEnds;
+  }
+
+  long heapBytes() {
+    return heapBytes;
+  }
+
+  long entries() {
+    return relays.values().stream().mapToLong(Map::size).sum();
+  }
+
+  // ---- operations
+
+  /** The operations that follow concern this relay. */
+  static void relay(ByteQueue out, String id) {
+    out.number(RELAY).text(id);
+  }
+
+  /**
+   * Begins a connection's progress; {@link #output} completes it.
+   *
+   * @param login null to leave it as it is
+   */
+  static void progress(
+      ByteQueue out, long channel, long done, long keepFrom, byte[] state, String login) {
+    out.number(PROGRESS).number(channel).number(keepFrom).number(done - keepFrom);
+    out.bytes(state).text(login);
+  }
+
+  /** The caller appends {@code length} bytes, which start at {@code from} in the output. */
+  static void output(ByteQueue out, long acknowledged, long from, long length) {
+    out.number(acknowledged).number(from).number(length);
+  }
+
+  /** The relay has all that is recorded. */
+  static void trim(ByteQueue out, long channel) {
+    out.number(TRIM).number(channel);
+  }
+
+  static void forget(ByteQueue out, long channel) {
+    out.number(FORGET).number(channel);
+  }
+
+  /** Drops the relay without its consent. The new generation lets it notice. */
+  static void expire(ByteQueue out, long nextGeneration) {
+    out.number(EXPIRE).number(nextGeneration);
+  }
+
+  static void epochEnded(ByteQueue out, long epoch, long offset) {
+    out.number(EPOCH).number(epoch).number(offset);
+  }
+
+  @Override
+  public void apply(SharedRecord record) {
+    byte[] bytes = String.valueOf(record.value()).getBytes(StandardCharsets.ISO_8859_1);
+    apply(bytes, 0, bytes.length);
+  }
+
+  void apply(byte[] bytes, int offset, int length) {
+    Fields in = fields.view(bytes, offset, length);
+    String relay = "";
+    try {
+      while (in.remaining() > 0) {
+        switch (in.below(Byte.MAX_VALUE)) {
+          case RESET -> reset(in.number());
+          case RELAY -> relay = in.text();
+          case PROGRESS -> progress(relay, in);
+          case TRIM -> trim(entry(relay, in.number()));
+          case FORGET -> forget(relay, in.number());
+          case EXPIRE -> expire(relay, in.number());
+          case EPOCH -> epochEnded(in.number(), in.number());
+          default -> throw new Malformed("an operation is unknown");
+        }
+      }
+    } catch (Malformed malformed) {
+      log.warning("Dropping the replies of forwarded commands: " + malformed.getMessage());
+      reset(generation + 1); // Relays then treat their outcomes as unknown.
+    }
+  }
+
+  private void progress(String relay, Fields in) throws Malformed {
+    long channel = in.number();
+    Entry entry = entry(relay, channel);
+    if (entry == null) {
+      entry = new Entry();
+      relays.computeIfAbsent(relay, absent -> new LinkedHashMap<>()).put(channel, entry);
+      charge(entry.heapBytes());
+    }
+    long before = entry.heapBytes();
+    try {
+      entry.keepFrom = in.number();
+      entry.done = entry.keepFrom + in.number();
+      entry.state = in.bytesOrNull();
+      String login = in.textOrNull();
+      entry.login = login == null ? entry.login : login;
+      entry.output.dropTo(in.number());
+      long from = in.number();
+      if (from != entry.output.end()) {
+        entry.output.restartAt(from);
+      }
+      long length = in.number();
+      entry.output.append(in.array(), in.skip(length), (int) length);
+    } finally {
+      charge(entry.heapBytes() - before);
+    }
+  }
+
+  private void trim(Entry entry) {
+    if (entry != null) {
+      long before = entry.heapBytes();
+      entry.output.dropTo(entry.output.end());
+      entry.output.release();
+      entry.state = null;
+      charge(entry.heapBytes() - before);
+    }
+  }
+
+  private void forget(String relay, long channel) {
+    Entry entry = has(relay) ? relays.get(relay).remove(channel) : null;
+    if (entry != null) {
+      charge(-entry.heapBytes());
+      if (relays.get(relay).isEmpty()) {
+        relays.remove(relay);
+      }
+    }
+  }
+
+  private void expire(String relay, long nextGeneration) {
+    channelsOf(relay).forEach(channel -> forget(relay, channel));
+    generation = nextGeneration;
+  }
+
+  private void epochEnded(long epoch, long offset) {
+    epochEnds.put(epoch, offset);
+    if (epochEnds.size() > EPOCHS) {
+      epochEnds.remove(epochEnds.firstKey());
+    }
+  }
+
+  private void reset(long nextGeneration) {
+    relays.clear();
+    epochEnds.clear();
+    generation = nextGeneration;
+    charge(-heapBytes);
+  }
+
+  @Override
+  public void clear() {
+    reset(0);
+  }
+
+  private void charge(long bytes) {
+    heapBytes += bytes;
+    budget.charge(bytes);
+  }
+
+  @Override
+  public List<SharedRecord> records() {
+    List<SharedRecord> records = new ArrayList<>();
+    ByteQueue out = new ByteQueue().number(RESET).number(generation);
+    epochEnds.forEach((epoch, offset) -> epochEnded(out, epoch, offset));
+    relays.forEach(
+        (relay, channels) -> {
+          relay(out, relay);
+          channels.forEach(
+              (channel, entry) -> {
+                if (out.size() >= SNAPSHOT_RECORD_BYTES) {
+                  moveTo(records, out);
+                  relay(out, relay);
+                }
+                progress(out, channel, entry.done, entry.keepFrom, entry.state, entry.login);
+                output(out, 0, entry.output.start(), entry.output.size());
+                out.append(entry.output, entry.output.start());
+              });
+        });
+    moveTo(records, out);
+    return records;
+  }
+
+  private static void moveTo(List<SharedRecord> records, ByteQueue out) {
+    String value = new String(out.copy(), StandardCharsets.ISO_8859_1);
+    records.add(new SharedRecord(SharedRecord.RELAY + ":" + records.size(), value));
+    out.restartAt(0);
+  }
+}

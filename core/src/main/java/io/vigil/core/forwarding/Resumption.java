@@ -1,0 +1,65 @@
+package io.vigil.core.forwarding;
+
+import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.relay.ByteQueue;
+import io.vigil.core.relay.ConnectionState;
+import io.vigil.core.relay.Fields.Malformed;
+import io.vigil.core.relay.Opening;
+
+/**
+ * Where a connection continues: at the relay's last checkpoint, or at a later one in the {@link
+ * ReplyTable}. The fields are those of an {@link Opening}.
+ *
+ * @param login see {@link ReplyTable.Entry#login}
+ * @param replies those that the relay has missed, valid until the table changes; null for none
+ */
+record Resumption(
+    ConnectionState state,
+    boolean presumed,
+    String password,
+    String login,
+    long keepFrom,
+    long done,
+    long received,
+    ByteQueue replies,
+    long waitedMs) {
+
+  static final String REPLY_LOST = "its command has been applied, but the reply was not recorded";
+
+  /** Null if the relay has missed replies that the table does not have; {@code entry} may be. */
+  static Resumption of(Opening opening, ReplyTable.Entry entry) throws Malformed {
+    String login = entry == null ? null : entry.login;
+    if (entry == null || entry.done <= opening.done()) {
+      return new Resumption(
+          opening.state(),
+          opening.presumed(),
+          opening.password(),
+          login,
+          opening.keepFrom(),
+          opening.done(),
+          opening.received(),
+          null,
+          opening.waitedMs());
+    }
+    if (entry.output.start() > opening.received() || entry.output.end() < opening.received()) {
+      return null;
+    }
+    boolean same = entry.state == null;
+    return new Resumption(
+        same ? opening.state() : ConnectionState.decode(entry.state, null),
+        same && opening.presumed(),
+        same ? opening.password() : null,
+        login,
+        entry.keepFrom,
+        entry.done,
+        opening.received(),
+        entry.output,
+        0);
+  }
+
+  void writeReplies(OutputBuffer output) {
+    if (replies != null) {
+      output.write(replies.array(), replies.indexOf(received), (int) (replies.end() - received));
+    }
+  }
+}

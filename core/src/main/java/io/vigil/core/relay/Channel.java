@@ -1,0 +1,404 @@
+package io.vigil.core.relay;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.relay.Fields.Malformed;
+import io.vigil.core.resp.RequestParser;
+import io.vigil.core.session.Attachment;
+import io.vigil.core.session.Session;
+
+/**
+ * One client of a relay. It keeps the client's input until the primary reports it done, and passes
+ * output on only up to such a checkpoint. Any primary can therefore continue from the last one.
+ *
+ * <pre>
+ *   input   | open transaction | sent, unanswered | not sent |
+ *         start               done               sent       end
+ * </pre>
+ */
+public final class Channel implements Attachment {
+  /** A command that brings down its primary must not bring down one after the other. */
+  private static final int MAX_PRIMARIES = 3;
+
+  private static final int OWN_BYTES = 320;
+  private static final int PRESSURE_WINDOW_BYTES = 8 * 1024;
+  private static final int ACKNOWLEDGED_BYTES = 4 * 1024;
+
+  /** More of one reply is passed on as it comes, and then cannot survive a failover. */
+  private static final int MAX_INCOMPLETE_BYTES = 16 << 20;
+
+  /** As for a client that {@code Backpressure} throttles. */
+  private static final long STALL_MS = 10_000;
+
+  final Session session;
+  private final Relay relay;
+  private final ByteQueue input = new ByteQueue();
+
+  /** Output since the last checkpoint, less what had to be passed on. */
+  private final ByteQueue incomplete = new ByteQueue();
+
+  /** 0 until the channel is opened. */
+  long number;
+
+  /** The link on which it is open, or null. */
+  Uplink link;
+
+  boolean inBacklog;
+  ConnectionState state;
+  boolean presumed;
+  String password;
+
+  private long done;
+  private long sent;
+  private long everSent;
+  private long taken;
+  private long received;
+  private long acknowledged;
+  private long outputLimit;
+
+  /** Where the last command of these routes ends. */
+  private long writesEnd;
+
+  private long unrepeatableEnd;
+
+  /** Since when the first unanswered command has waited, or -1. */
+  private long waitingSinceMs = -1;
+
+  private int primaries;
+  private long lastEpoch;
+  private Hold hold = Hold.NONE;
+  private boolean finishing;
+  private boolean active;
+  private long stalledSinceMs;
+  private long stalledAtBytes;
+
+  /** What the client's next command waits for. */
+  enum Hold {
+    NONE,
+    ANSWERS,
+    WINDOW
+  }
+
+  Channel(Relay relay, Session session, ConnectionState state) {
+    this.relay = relay;
+    this.session = session;
+    this.state = state;
+  }
+
+  /** Continues a connection that this process has served itself. */
+  void takeOver(byte[] transaction, long waitedMs) {
+    input.append(transaction, 0, transaction.length);
+    done = input.end();
+    waitingSinceMs = waitedMs > 0 ? relay.nowMs() - waitedMs : -1;
+  }
+
+  public Session session() {
+    return session;
+  }
+
+  public long number() {
+    return number;
+  }
+
+  public ConnectionState state() {
+    return state;
+  }
+
+  /** The input from {@link Opening#keepFrom} on. */
+  public ByteQueue input() {
+    return input;
+  }
+
+  /** True if some of a reply has been passed on, and the rest is missing. */
+  public boolean isTorn() {
+    return incomplete.start() > received;
+  }
+
+  @Override
+  public boolean isBusy() {
+    return done < input.end() || incomplete.end() > received;
+  }
+
+  @Override
+  public boolean isForwarded() {
+    return number != 0;
+  }
+
+  @Override
+  public long heapBytes() {
+    return OWN_BYTES + input.heapBytes() + incomplete.heapBytes() + state.heapBytes();
+  }
+
+  /** True if a command that changes data may have reached a primary. */
+  boolean isInDoubt() {
+    return writesEnd > done && everSent > done;
+  }
+
+  // ---- commands
+
+  boolean isWindowFull() {
+    long unanswered = input.end() - done;
+    return unanswered >= PRESSURE_WINDOW_BYTES
+        && (unanswered >= Frame.INPUT_WINDOW_BYTES || relay.budget().isUnderPressure());
+  }
+
+  void append(Arguments command, RequestParser parser, Route route) {
+    input.appendCommand(command, parser);
+    active = true;
+    if (route == Route.WRITE || route == Route.UNREPEATABLE) {
+      writesEnd = input.end();
+      unrepeatableEnd = route == Route.UNREPEATABLE ? writesEnd : unrepeatableEnd;
+    }
+  }
+
+  /** Suspends the client, and {@code command} if there is one. */
+  void hold(Hold reason, Arguments command) {
+    hold = reason;
+    stalledSinceMs = relay.nowMs();
+    // Otherwise reading goes on, so that a blocked client's end is noticed.
+    session.input().suspend(command, reason == Hold.WINDOW);
+  }
+
+  private void wake() {
+    if (hold == Hold.ANSWERS ? !isBusy() : hold == Hold.WINDOW && !isWindowFull()) {
+      hold = Hold.NONE;
+      session.input().resume();
+    }
+  }
+
+  /** Answers every unanswered command with an error. */
+  void refuseAll(String error) {
+    RequestParser parser = new RequestParser();
+    parser.maxBulkBytes(Long.MAX_VALUE);
+    parser.feed(input.array(), input.indexOf(done), (int) (input.end() - done));
+    Arguments command = new Arguments();
+    while (parser.next(command) == RequestParser.Outcome.COMMAND) {
+      if (!state.has(ConnectionState.SILENT)) {
+        session.reply().error(error);
+      }
+    }
+  }
+
+  // ---- to the primary
+
+  /** Why a primary of {@code epoch} must not be sent this channel's input; null if it may. */
+  public String objectionToResuming(long epoch, boolean repliesAreKnown) {
+    if (isTorn()) {
+      return "its primary was lost in the middle of a large reply";
+    }
+    if (state.has(ConnectionState.INCOMPLETE)) {
+      return "its connection has state that cannot be moved";
+    }
+    if (everSent <= done) {
+      return null;
+    }
+    if (unrepeatableEnd > done || (!repliesAreKnown && isInDoubt())) {
+      return "the outcome of its command is unknown";
+    }
+    return epoch != lastEpoch && primaries >= MAX_PRIMARIES
+        ? MAX_PRIMARIES + " primaries were lost while they had its command"
+        : null;
+  }
+
+  public Opening opening() {
+    return new Opening(
+        session.id(),
+        session.connection().remoteAddress(),
+        session.connection().localAddress(),
+        state,
+        presumed,
+        password,
+        input.start(),
+        done,
+        received,
+        waitingSinceMs < 0 ? 0 : relay.nowMs() - waitingSinceMs);
+  }
+
+  void open(Uplink on) {
+    link = on;
+    sent = input.start();
+    taken = sent;
+    outputLimit = received;
+    opening().encode(link.begin().number(number));
+    link.send(Frame.OPEN);
+  }
+
+  void linkLost() {
+    link = null;
+    inBacklog = false;
+    incomplete.restartAt(incomplete.start());
+  }
+
+  /** Sends what the primary and the link have room for. */
+  void send() {
+    if (link == null) {
+      return;
+    }
+    boolean granted = grantOutput();
+    long limit = Math.min(input.end(), taken + Frame.INPUT_WINDOW_BYTES);
+    while (sent < limit && link.hasRoom()) {
+      sendInput((int) Math.min(limit - sent, Frame.CHUNK_BYTES));
+      granted = false;
+    }
+    if (granted) {
+      sendInput(0);
+    }
+    if (sent < limit) {
+      relay.addToBacklog(this);
+    } else if (sent == input.end() && session.isClosing()) {
+      relay.remove(this);
+    } else if (finishing) {
+      link.begin().number(number);
+      link.send(Frame.FINISH);
+    }
+  }
+
+  private void sendInput(int length) {
+    if (length > 0 && sent + length > done && (primaries == 0 || lastEpoch != relay.epoch())) {
+      primaries++;
+      lastEpoch = relay.epoch();
+    }
+    link.begin().number(number).number(done).number(received).number(outputLimit).number(sent);
+    link.send(Frame.INPUT, input.array(), input.indexOf(sent), length);
+    acknowledged = received;
+    sent += length;
+    everSent = Math.max(everSent, sent);
+  }
+
+  /**
+   * A slow reader's output stays on the primary, under its limits. A client that sends its whole
+   * pipeline before it reads must be buffered here, or neither side could go on.
+   *
+   * @return true if the primary should learn of it even without input
+   */
+  private boolean grantOutput() {
+    int window = relay.outputWindow();
+    boolean wanted =
+        session.connection().written().pendingBytes() <= window
+            || (hold == Hold.WINDOW && !relay.budget().isUnderPressure());
+    boolean urgent = wanted && outputLimit - incomplete.end() < window / 2;
+    if (urgent) {
+      outputLimit = incomplete.end() + window;
+    }
+    return urgent || received - acknowledged >= ACKNOWLEDGED_BYTES;
+  }
+
+  @Override
+  public void drained() {
+    if (outputLimit - incomplete.end() < Frame.CHUNK_BYTES) {
+      send();
+    }
+  }
+
+  @Override
+  public void finish() {
+    if (!finishing) {
+      finishing = true;
+      send();
+    }
+  }
+
+  /** The commands of a client that has left still run, as they would on the primary. */
+  @Override
+  public void left() {
+    if (number != 0 && (link != null || everSent < input.end())) {
+      send();
+    } else {
+      relay.remove(this);
+    }
+  }
+
+  /** Frees the buffers of an idle client, and closes one that neither reads nor can go on. */
+  void tick(long nowMs) {
+    if (link != null && acknowledged < received) {
+      sendInput(0);
+    }
+    if (!active) {
+      input.release();
+      incomplete.release();
+      relay.sessions.noteMemory(session);
+    }
+    active = false;
+    OutputBuffer output = session.connection().written();
+    if (hold != Hold.WINDOW || output.isEmpty() || output.consumedBytes() != stalledAtBytes) {
+      stalledAtBytes = output.consumedBytes();
+      stalledSinceMs = nowMs;
+    } else if (nowMs - stalledSinceMs >= STALL_MS && relay.budget().isUnderPressure()) {
+      relay.sessions.evictClient(session);
+    }
+    if (hold == Hold.WINDOW) {
+      send();
+      wake();
+    }
+  }
+
+  // ---- from the primary
+
+  void received(Frame frame, Fields in) throws Malformed {
+    switch (frame) {
+      case OUTPUT -> output(in);
+      case CHECKPOINT -> checkpoint(in);
+      case CREDIT -> taken = Math.max(taken, in.number());
+      case WAITING -> {
+        primaries = 0;
+        waitingSinceMs = waitingSinceMs < 0 ? relay.nowMs() : waitingSinceMs;
+      }
+      case CLOSED -> relay.close(this, in.text());
+      default -> throw new Malformed("unexpected " + frame);
+    }
+    send();
+  }
+
+  private void output(Fields in) throws Malformed {
+    int length = in.remaining();
+    long total = (long) incomplete.size() + length;
+    boolean fits =
+        total <= MemoryBudget.SMALL_BYTES
+            || (total <= MAX_INCOMPLETE_BYTES && 3 * total < relay.budget().slackBytes());
+    if (fits && !isTorn()) {
+      incomplete.append(in.array(), in.skip(length), length);
+      relay.sessions.noteMemory(session);
+    } else {
+      passOn(in);
+    }
+  }
+
+  private void passOn(Fields in) throws Malformed {
+    int length = in.remaining();
+    long end = incomplete.end() + length;
+    if (end > incomplete.start() && !session.isClosing()) {
+      OutputBuffer output = session.pushWriter().output();
+      output.write(incomplete.array(), incomplete.indexOf(incomplete.start()), incomplete.size());
+      output.write(in.array(), in.skip(length), length);
+      incomplete.restartAt(end);
+      session.pushed();
+    }
+    incomplete.restartAt(end);
+  }
+
+  private void checkpoint(Fields in) throws Malformed {
+    long nowDone = in.number();
+    long keepFrom = nowDone - in.number();
+    if (nowDone < done || nowDone > input.end() || keepFrom < input.start()) {
+      throw new Malformed("a checkpoint lies outside the input");
+    }
+    byte[] encoded = in.bytesOrNull();
+    if (encoded != null) {
+      state = ConnectionState.decode(encoded, state);
+      relay.mirror(this);
+    }
+    presumed = false;
+    password = null;
+    if (nowDone > done) {
+      done = nowDone;
+      primaries = everSent > done ? 1 : 0;
+      waitingSinceMs = -1;
+    }
+    input.dropTo(keepFrom);
+    sent = Math.max(sent, keepFrom);
+    received = incomplete.end() + in.remaining();
+    passOn(in);
+    wake();
+  }
+}

@@ -1,0 +1,64 @@
+package io.vigil.core.relay;
+
+/**
+ * The messages on a link between a relay and the primary. Each is a code, a length of four bytes,
+ * and {@link Fields}. A channel is one client; its input and output are streams of bytes.
+ */
+public enum Frame {
+  // From the relay.
+  /** Channel, {@link Opening}. */
+  OPEN(1),
+  /** All channels of the previous link that still exist have been opened again. */
+  RESUMED(2),
+  /** Channel, input done, output received, output limit, position, input. */
+  INPUT(3),
+  /** Channel. The relay shuts down, so a command must not wait for keys. */
+  FINISH(4),
+  /** Channel. It closes once its input has been run, and is never opened again. */
+  CLOSE(5),
+  PING(6),
+
+  // From the primary.
+  /** {@link Welcome}. */
+  WELCOME(16),
+  /** Channel, output that a checkpoint will complete. */
+  OUTPUT(17),
+  /** Channel, input done, length of the open transaction, state if changed, output. */
+  CHECKPOINT(18),
+  /** Channel, input taken. */
+  CREDIT(19),
+  /** Channel. Its first unanswered command waits for keys or replicas. */
+  WAITING(20),
+  /** Channel, reason. */
+  CLOSED(21),
+  /** The generation of the reply table. */
+  PONG(22);
+
+  /** The most input or output in one frame, so that channels take turns. */
+  public static final int CHUNK_BYTES = 32 * 1024;
+
+  /** The most input that a relay sends beyond what the primary has taken. */
+  public static final int INPUT_WINDOW_BYTES = 256 * 1024;
+
+  /** Channels wait while a link has this much to send. */
+  public static final int BACKLOG_BYTES = 256 * 1024;
+
+  private static final Frame[] BY_CODE = new Frame[32];
+
+  static {
+    for (Frame each : values()) {
+      BY_CODE[each.code] = each;
+    }
+  }
+
+  final byte code;
+
+  Frame(int code) {
+    this.code = (byte) code;
+  }
+
+  /** Null for an unknown code. */
+  static Frame of(byte code) {
+    return code >= 0 && code < BY_CODE.length ? BY_CODE[code] : null;
+  }
+}

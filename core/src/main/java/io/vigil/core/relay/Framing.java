@@ -1,0 +1,81 @@
+package io.vigil.core.relay;
+
+import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.env.Connection;
+import io.vigil.core.relay.Fields.Malformed;
+
+/** Reads and writes the {@link Frame}s of one link. */
+public final class Framing {
+  private static final int HEADER_BYTES = 5;
+  private static final int MAX_FRAME_BYTES = ConnectionState.MAX_BYTES + 2 * Frame.CHUNK_BYTES;
+
+  private final ByteQueue unread = new ByteQueue();
+  private final ByteQueue outgoing = new ByteQueue();
+  private final Fields fields = new Fields();
+
+  /** Takes the frames that have arrived. */
+  @FunctionalInterface
+  public interface Receiver {
+    /** Returns false once the link has closed. */
+    boolean received(Frame frame, Fields fields) throws Malformed;
+  }
+
+  public void read(byte[] buffer, int offset, int length, Receiver receiver) throws Malformed {
+    if (unread.isEmpty()) {
+      int used = readWhole(buffer, offset, length, receiver);
+      unread.append(buffer, offset + used, length - used);
+    } else {
+      unread.append(buffer, offset, length);
+      long start = unread.start();
+      unread.dropTo(
+          start + readWhole(unread.array(), unread.indexOf(start), unread.size(), receiver));
+    }
+  }
+
+  private int readWhole(byte[] buffer, int offset, int length, Receiver receiver) throws Malformed {
+    int at = offset;
+    while (offset + length - at >= HEADER_BYTES) {
+      Frame frame = Frame.of(buffer[at]);
+      int size = 0;
+      for (int i = 1; i < HEADER_BYTES; i++) {
+        size = size << Byte.SIZE | (buffer[at + i] & 0xff);
+      }
+      if (frame == null || size < 0 || size > MAX_FRAME_BYTES) {
+        throw new Malformed("a frame has an unknown type or length");
+      }
+      if (offset + length - at - HEADER_BYTES < size) {
+        break;
+      }
+      if (!receiver.received(frame, fields.view(buffer, at + HEADER_BYTES, size))) {
+        return length;
+      }
+      at += HEADER_BYTES + size;
+    }
+    return at - offset;
+  }
+
+  public long heapBytes() {
+    return unread.heapBytes() + outgoing.heapBytes();
+  }
+
+  /** Where the fields of the next frame go. */
+  public ByteQueue begin() {
+    outgoing.restartAt(0);
+    return outgoing;
+  }
+
+  /** Sends those fields. The caller then writes {@code payloadBytes} more to the connection. */
+  public void send(Connection connection, Frame frame, int payloadBytes) {
+    OutputBuffer output = connection.output();
+    byte[] header = output.reserve(HEADER_BYTES);
+    int at = output.tailPosition();
+    int size = outgoing.size() + payloadBytes;
+    header[at] = frame.code;
+    for (int i = 1; i < HEADER_BYTES; i++) {
+      header[at + i] = (byte) (size >>> Byte.SIZE * (HEADER_BYTES - 1 - i));
+    }
+    output.advanceTo(at + HEADER_BYTES);
+    output.write(outgoing.array(), 0, outgoing.size());
+    connection.flush();
+  }
+}

@@ -1,0 +1,75 @@
+package io.vigil.core.relay;
+
+import io.vigil.core.relay.Fields.Malformed;
+
+/**
+ * What a primary needs to continue a client's connection.
+ *
+ * @param presumed the client has not logged in, and is whoever a new client would be
+ * @param password of a login that no primary has checked yet, or null
+ * @param keepFrom where the input starts. Up to {@code done} it is an open transaction, which is
+ *     queued again without replies.
+ * @param done the end of the last command that has been answered
+ * @param received the end of the output that the client has been given
+ * @param waitedMs for how long the next command has blocked already
+ */
+public record Opening(
+    long clientId,
+    String remoteAddress,
+    String localAddress,
+    ConnectionState state,
+    boolean presumed,
+    String password,
+    long keepFrom,
+    long done,
+    long received,
+    long waitedMs) {
+
+  /** An address must not break a line of CLIENT LIST, the log or MONITOR. */
+  private static final String NOT_IN_ADDRESS = "[^!-~]";
+
+  private static final int MAX_ADDRESS_LENGTH = 256;
+
+  void encode(ByteQueue out) {
+    out.number(clientId).text(remoteAddress).text(localAddress);
+    out.bytes(state.encode(null)).number(presumed ? 1 : 0).text(password);
+    out.number(keepFrom).number(done - keepFrom).number(received).number(waitedMs);
+  }
+
+  public static Opening decode(Fields in) throws Malformed {
+    long clientId = in.number();
+    String remote = address(in);
+    String local = address(in);
+    ConnectionState state = ConnectionState.decode(in.bytes(), null);
+    boolean presumed = in.flag();
+    String password = in.textOrNull();
+    long keepFrom = in.number();
+    return new Opening(
+        clientId,
+        remote,
+        local,
+        state,
+        presumed,
+        password,
+        keepFrom,
+        keepFrom + in.number(),
+        in.number(),
+        in.number());
+  }
+
+  private static String address(Fields in) throws Malformed {
+    String text = in.text();
+    if (text.length() > MAX_ADDRESS_LENGTH || text.indexOf(':') < 0) {
+      throw new Malformed("an address is not host:port");
+    }
+    return text.chars().allMatch(c -> c > ' ' && c <= '~')
+        ? text
+        : text.replaceAll(NOT_IN_ADDRESS, "_");
+  }
+
+  /** Omits the password. */
+  @Override
+  public String toString() {
+    return remoteAddress;
+  }
+}

@@ -1,0 +1,560 @@
+package io.vigil.core.relay;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.base.Arguments;
+import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.env.Env;
+import io.vigil.core.env.Timers.Timer;
+import io.vigil.core.link.Dialer;
+import io.vigil.core.link.LinkPolicy;
+import io.vigil.core.session.ClientOutput.ReplyMode;
+import io.vigil.core.session.CommandRunner;
+import io.vigil.core.session.MemoryDemand;
+import io.vigil.core.session.Session;
+import io.vigil.core.session.Sessions;
+import io.vigil.core.spec.Command;
+import io.vigil.core.spec.CommandGroup;
+import io.vigil.core.spec.Identity;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Runs its clients' commands on the primary of a group, each exactly once and in order, through any
+ * failover. Every client is a {@link Channel} on one link, which is dialed on first use.
+ */
+public final class Relay implements CommandRunner {
+  /**
+   * A request that stands in the input for one that the relay has refused, so that the error comes
+   * in order and fails a transaction. Its arguments are the error, and whether to close.
+   */
+  public static final String REFUSED = "vigil refused";
+
+  private static final long TICK_MS = 250;
+  private static final long FIRST_REDIAL_MS = 5;
+  private static final long MAX_REDIAL_MS = 100;
+  private static final int MIN_OUTPUT_WINDOW = 4 * 1024;
+  private static final int MAX_OUTPUT_WINDOW = 512 * 1024;
+  private static final long AVAILABLE = Long.MAX_VALUE;
+
+  final Sessions sessions;
+  private final Env env;
+  private final Site site;
+  private final String secret;
+
+  /** The channels that have been opened, or wait to be. */
+  private final Map<Long, Channel> channels = new LinkedHashMap<>();
+
+  private final ArrayDeque<Channel> backlog = new ArrayDeque<>();
+  private long lastNumber;
+  private Uplink link;
+  private Address primary;
+  private long epoch;
+  private long generation;
+
+  /** Why the last link to {@link #primary} has failed, or null. */
+  private String failure;
+
+  private long unavailableSinceMs;
+  private long redialMs = FIRST_REDIAL_MS;
+  private int outputWindow = MAX_OUTPUT_WINDOW;
+  private Timer redial;
+  private Timer tick;
+  private boolean stopped;
+
+  /** The process in which a relay runs. */
+  public interface Site {
+    /** The node to forward to, or null while there is none. See {@link Relay#review}. */
+    Address primary();
+
+    Dialer dialer();
+
+    /** For how long clients wait without a primary. */
+    long timeoutMs();
+
+    /** For the error that they then get: why {@link #primary} is null. */
+    String problem();
+
+    Route route(Session session, Arguments command);
+
+    /** Runs a command whose route allows that. */
+    void runLocally(Session session, Arguments command);
+
+    /** Who a client is for local commands once the primary knows it as {@code user}; not null. */
+    Identity identity(String user);
+
+    /** True for a node of the group, which the primary believes when it names a client's user. */
+    default boolean isNode() {
+      return false;
+    }
+
+    /** True if it needs a {@link Relay#welcome} even without channels. */
+    default boolean awaitsWelcome() {
+      return false;
+    }
+  }
+
+  /** {@code secret} must be unguessable, and new at each start. */
+  public Relay(Env env, Sessions sessions, Site site, String secret) {
+    this.env = env;
+    this.sessions = sessions;
+    this.site = site;
+    this.secret = secret;
+    this.unavailableSinceMs = nowMs();
+    sessions.firstId(Greeting.firstClientId(Greeting.idOf(secret)));
+  }
+
+  // ---- commands
+
+  @Override
+  public long beginBurst() {
+    return nowMs();
+  }
+
+  @Override
+  public void run(Session session, Arguments command) {
+    Channel channel = channelOf(session);
+    Route route = site.route(session, command);
+    if (prefersLocal(channel, route)) {
+      if (channel.isBusy()) {
+        channel.hold(Channel.Hold.ANSWERS, command);
+        return;
+      }
+      if (mayRunLocally(channel.state, route)) {
+        runLocally(channel, command);
+        return;
+      }
+    }
+    if (channel.isWindowFull()) {
+      channel.hold(Channel.Hold.WINDOW, command);
+    } else if (admits(channel, command)) {
+      channel.append(command, session.parser(), route);
+      if (session.needsAuthentication()) {
+        channel.hold(Channel.Hold.ANSWERS, null); // The answer decides how the rest is parsed.
+      }
+    }
+  }
+
+  private Channel channelOf(Session session) {
+    if (session.attachment() instanceof Channel channel) {
+      return channel;
+    }
+    Channel channel = new Channel(this, session, ConnectionState.INITIAL.updatedFrom(session));
+    channel.presumed =
+        session.needsAuthentication()
+            || (session.identity() == sessions.defaultIdentity()
+                && session.identity().hasNoPassword());
+    session.attach(channel);
+    return channel;
+  }
+
+  private boolean prefersLocal(Channel channel, Route route) {
+    return switch (route) {
+      case LOCAL, LOCAL_READ -> true;
+      case PROBE, EITHER ->
+          !channel.isBusy()
+              && (primary == null
+                  || failure != null
+                  || (route == Route.PROBE && !channel.isForwarded()));
+      case READ, WRITE, UNREPEATABLE -> false;
+    };
+  }
+
+  private static boolean mayRunLocally(ConnectionState state, Route route) {
+    if (route != Route.LOCAL) {
+      return state.isPlain();
+    }
+    return !state.has(ConnectionState.IN_TRANSACTION)
+        && (state.subscriptions() == null || state.has(ConnectionState.RESP3));
+  }
+
+  private void runLocally(Channel channel, Arguments command) {
+    Session session = channel.session;
+    if (!channel.presumed && channel.password == null) {
+      mirror(channel); // This process may have learned of the user since.
+    }
+    if (channel.state.has(ConnectionState.SILENT)) {
+      session.output().replyMode(ReplyMode.OFF);
+      site.runLocally(session, command);
+      session.output().replyMode(ReplyMode.ON);
+      channel.append(Arguments.of(REFUSED, "ERR skipped", ""), null, Route.READ);
+      return;
+    }
+    long errors = session.reply().errors();
+    site.runLocally(session, command);
+    boolean ran = !session.isBlocked() && !session.isClosing();
+    if (ran && channel.state.isPlain() && session.reply().errors() == errors) {
+      noteLogin(channel, command);
+      ConnectionState next = channel.state.updatedFrom(session);
+      if (next != channel.state && next.isPlain() && changesState(session)) {
+        channel.state = next;
+        if (channel.link != null) {
+          remove(channel); // The next command opens it anew.
+        }
+      }
+    }
+  }
+
+  private static boolean changesState(Session session) {
+    return session.lastCommand() != null
+        && session.lastCommand().spec().group() == CommandGroup.CONNECTION;
+  }
+
+  /** This process's users may be outdated, so the primary checks the password again. */
+  private static void noteLogin(Channel channel, Arguments command) {
+    Command ran = channel.session.lastCommand();
+    switch (ran == null ? "" : ran.fullName()) {
+      case "auth" -> channel.password = command.text(command.count() - 1);
+      case "hello" -> {
+        for (int i = 2; i < command.count(); i += command.is(i, "AUTH") ? 3 : 2) {
+          channel.password = command.is(i, "AUTH") ? command.text(i + 2) : channel.password;
+        }
+      }
+      case "reset" -> {
+        channel.password = null;
+        channel.presumed = true;
+      }
+      default -> {}
+    }
+    channel.presumed &= channel.password == null;
+  }
+
+  /** False if the command waits for memory to be copied, or has been refused. */
+  private boolean admits(Channel channel, Arguments command) {
+    long bytes = command.totalBytes();
+    if (bytes <= MemoryBudget.SMALL_BYTES) {
+      return true;
+    }
+    long needed = MemoryBudget.arrayBytes(bytes + 2L * channel.input().size());
+    if (needed <= budget().availableBytes()) {
+      return true;
+    }
+    if (channel.isBusy()) {
+      channel.hold(Channel.Hold.ANSWERS, command);
+    } else if (!channel
+        .session
+        .memory()
+        .retryWith(MemoryDemand.ofBuffers(needed + budget().floorBytes()))) {
+      channel.append(Arguments.of(REFUSED, budget().refusal(), ""), null, Route.READ);
+    }
+    return false;
+  }
+
+  @Override
+  public boolean refuses(Session session, String error, boolean closes) {
+    if (!(session.attachment() instanceof Channel channel)
+        || (!channel.isBusy() && (closes || channel.state.isPlain()))) {
+      return false;
+    }
+    channel.append(
+        Arguments.of(REFUSED, error == null ? "" : error, closes ? "close" : ""), null, Route.READ);
+    if (closes) {
+      session.input().divert((buffer, offset, length) -> {});
+    }
+    return true;
+  }
+
+  @Override
+  public void endBurst(Session session) {
+    if (session.attachment() instanceof Channel channel && channel.isBusy()) {
+      submit(channel);
+    }
+  }
+
+  private void submit(Channel channel) {
+    if (channel.link == null && channel.number == 0) {
+      channel.number = ++lastNumber;
+      channels.put(channel.number, channel);
+    }
+    if (channel.link == null && welcome() != null) {
+      channel.open(link);
+    }
+    if (channel.link != null) {
+      channel.send();
+    } else if (hasTimedOut()) {
+      giveUp(channel);
+    }
+    if (link == null || tick == null) {
+      review();
+    }
+  }
+
+  /** Makes the client's own session equal to that on the primary, for local commands. */
+  void mirror(Channel channel) {
+    Session session = channel.session;
+    channel.state.applySettings(session);
+    if (channel.state.user() == null) {
+      session.disown();
+    } else {
+      session.authenticated(site.identity(channel.state.user()));
+    }
+  }
+
+  // ---- clients that this process serves itself, before or after
+
+  /**
+   * Forwards the further commands of a client that this process has served as the primary.
+   *
+   * @param transaction the commands of its open transaction
+   * @param waitedMs for how long its next command has blocked already
+   */
+  public void takeOver(Session session, ConnectionState state, byte[] transaction, long waitedMs) {
+    Channel channel = new Channel(this, session, state);
+    channel.takeOver(transaction, waitedMs);
+    session.attach(channel);
+    mirror(channel);
+    if (!state.isPlain()) {
+      submit(channel);
+    }
+  }
+
+  /** Forgets a channel, whose client has left or is served otherwise from now on. */
+  public void remove(Channel channel) {
+    if (channel.link != null) {
+      channel.link.begin().number(channel.number);
+      channel.link.send(Frame.CLOSE);
+      channel.link = null;
+    }
+    channels.remove(channel.number);
+    channel.number = 0;
+  }
+
+  /** Closes a client after the replies that it has been given. */
+  public void close(Channel channel, String reason) {
+    remove(channel);
+    channel.session.attach(null);
+    close(channel.session, reason);
+  }
+
+  public void close(Session session, String reason) {
+    if (!session.isClosing()) {
+      String address = session.connection().remoteAddress();
+      env.log().verbose("Closing the relayed client " + address + ": " + reason);
+      session.dismiss(reason);
+    }
+  }
+
+  public List<Channel> channels() {
+    return List.copyOf(channels.values());
+  }
+
+  /** True if the group, in this state, would still have any reply that it has recorded for us. */
+  public boolean repliesAreKnown(boolean hasReplies, long tableGeneration) {
+    return hasReplies || tableGeneration == generation;
+  }
+
+  // ---- the link
+
+  /** Null unless a primary has accepted the current link. */
+  public Welcome welcome() {
+    return link == null ? null : link.welcome();
+  }
+
+  /** Call when {@link Site#primary} or {@link Site#awaitsWelcome} may have changed. */
+  public void review() {
+    Address now = site.primary();
+    if (now == null ? primary != null : !now.equals(primary)) {
+      primary = now;
+      dropLink("the primary has changed");
+      failure = null;
+      redialMs = FIRST_REDIAL_MS;
+      cancelRedial();
+      if (now == null) {
+        becomeUnavailable();
+      } else {
+        // Clients that come now wait for this primary, however long there has been none.
+        unavailableSinceMs = isNeeded() && !hasTimedOut() ? unavailableSinceMs : AVAILABLE;
+      }
+    }
+    if (stopped || (!isNeeded() && failure == null)) {
+      return;
+    }
+    if (link == null && primary != null && redial == null) {
+      becomeUnavailable();
+      link = new Uplink(this, env.clock(), primary, new Greeting(secret, epoch, site.isNode()));
+      link.dial(site.dialer(), primary, LinkPolicy.RELAY);
+    }
+    if (tick == null) {
+      tick = env.timers().schedule(TICK_MS, this::tick);
+    }
+  }
+
+  private boolean isNeeded() {
+    return !channels.isEmpty() || site.awaitsWelcome();
+  }
+
+  private void becomeUnavailable() {
+    unavailableSinceMs = Math.min(unavailableSinceMs, nowMs());
+  }
+
+  /** This process has been the primary until now, so its clients have not waited yet. */
+  public void restartTimeout() {
+    unavailableSinceMs = nowMs();
+  }
+
+  /** True once clients have waited for a primary for as long as they should. */
+  public boolean hasTimedOut() {
+    return unavailableSinceMs != AVAILABLE && nowMs() - unavailableSinceMs >= site.timeoutMs();
+  }
+
+  void welcomed(Welcome welcome) {
+    boolean known = repliesAreKnown(welcome.hasReplies(), welcome.generation());
+    generation = welcome.generation();
+    epoch = welcome.epoch();
+    failure = null;
+    redialMs = FIRST_REDIAL_MS;
+    unavailableSinceMs = AVAILABLE;
+    updateWindow();
+    for (Channel channel : channels()) {
+      String objection = channel.objectionToResuming(epoch, known);
+      if (objection == null) {
+        channel.open(link);
+      } else {
+        close(channel, objection);
+      }
+    }
+    link.begin();
+    link.send(Frame.RESUMED);
+    channels().forEach(Channel::send);
+  }
+
+  void generation(long value) {
+    generation = value;
+  }
+
+  void linkFailed(String reason) {
+    if (!reason.equals(failure)) {
+      env.log().verbose("Cannot forward to " + primary + ": " + reason);
+    }
+    dropLink(reason);
+    failure = reason;
+    redial =
+        env.timers()
+            .schedule(
+                redialMs,
+                () -> {
+                  redial = null;
+                  review();
+                });
+    redialMs = Math.min(2 * redialMs, MAX_REDIAL_MS);
+  }
+
+  private void dropLink(String reason) {
+    if (link != null) {
+      link.close(reason);
+      link = null;
+      backlog.clear();
+      channels.values().forEach(Channel::linkLost);
+      becomeUnavailable();
+    }
+  }
+
+  private void cancelRedial() {
+    if (redial != null) {
+      redial.cancel();
+      redial = null;
+    }
+  }
+
+  private void tick() {
+    tick = null;
+    if (link != null && link.isStale(LinkPolicy.RELAY)) {
+      linkFailed("no reply");
+    } else if (link != null) {
+      link.ping();
+    }
+    updateWindow();
+    boolean timedOut = hasTimedOut();
+    for (Channel channel : channels()) {
+      if (timedOut) {
+        giveUp(channel);
+      } else {
+        channel.tick(nowMs());
+      }
+    }
+    if (timedOut) {
+      epoch = 0; // Nothing is in doubt any more, and the group may be formed anew.
+    }
+    review();
+    if (tick == null && link != null) {
+      tick = env.timers().schedule(TICK_MS, this::tick);
+    }
+  }
+
+  /** An error says that a command has not been applied, so one in doubt gets none. */
+  private void giveUp(Channel channel) {
+    if (channel.isInDoubt() || channel.isTorn()) {
+      close(channel, "there is no primary, and the outcome of its command is unknown");
+    } else if (channel.isBusy() || !channel.state.isPlain() || channel.session.isClosing()) {
+      String problem =
+          primary == null
+              ? site.problem()
+              : primary + " does not serve" + (failure == null ? "" : ": " + failure);
+      channel.refuseAll("MASTERDOWN No primary: " + problem);
+      close(channel, "there is no primary");
+    }
+  }
+
+  public void stop() {
+    stopped = true;
+    dropLink("stopped");
+    cancelRedial();
+    if (tick != null) {
+      tick.cancel();
+    }
+  }
+
+  // ---- for the channels
+
+  Channel channel(long number) {
+    return channels.get(number);
+  }
+
+  void addToBacklog(Channel channel) {
+    if (!channel.inBacklog) {
+      channel.inBacklog = true;
+      backlog.add(channel);
+    }
+  }
+
+  void sendBacklog() {
+    for (int left = backlog.size(); left > 0 && link.hasRoom(); left--) {
+      Channel channel = backlog.remove();
+      channel.inBacklog = false;
+      channel.send();
+    }
+  }
+
+  /** What all channels may be sent at once has to fit in the memory budget. */
+  private void updateWindow() {
+    long share = budget().slackBytes() / (4L * Math.max(channels.size(), 16));
+    outputWindow = Math.clamp(share, MIN_OUTPUT_WINDOW, MAX_OUTPUT_WINDOW);
+  }
+
+  int outputWindow() {
+    return outputWindow;
+  }
+
+  long epoch() {
+    return epoch;
+  }
+
+  MemoryBudget budget() {
+    return sessions.budget();
+  }
+
+  long nowMs() {
+    return env.clock().monotonicMs();
+  }
+
+  // ---- INFO
+
+  public int forwardedClients() {
+    return channels.size();
+  }
+
+  public long bufferBytes() {
+    return channels.values().stream().mapToLong(Channel::heapBytes).sum();
+  }
+}

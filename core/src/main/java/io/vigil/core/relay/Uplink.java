@@ -1,0 +1,118 @@
+package io.vigil.core.relay;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.env.Clock;
+import io.vigil.core.link.Link;
+import io.vigil.core.relay.Fields.Malformed;
+import java.nio.charset.StandardCharsets;
+
+/** A relay's connection to the primary, which carries all of its channels. */
+final class Uplink extends Link implements Framing.Receiver {
+  private static final int MAX_REFUSAL_LENGTH = 200;
+
+  final Address address;
+  private final Relay relay;
+  private final Greeting greeting;
+  private final Framing framing = new Framing();
+  private boolean heardFrames;
+  private boolean awaitsPong;
+
+  /** Null until the primary has sent it. */
+  private Welcome welcome;
+
+  Uplink(Relay relay, Clock clock, Address address, Greeting greeting) {
+    super(clock);
+    this.relay = relay;
+    this.address = address;
+    this.greeting = greeting;
+  }
+
+  Welcome welcome() {
+    return welcome;
+  }
+
+  boolean hasRoom() {
+    return pendingBytes() < Frame.BACKLOG_BYTES;
+  }
+
+  ByteQueue begin() {
+    return framing.begin();
+  }
+
+  void send(Frame frame) {
+    framing.send(connection(), frame, 0);
+  }
+
+  void send(Frame frame, byte[] payload, int offset, int length) {
+    framing.send(connection(), frame, length);
+    connection().output().write(payload, offset, length);
+  }
+
+  void ping() {
+    if (welcome != null && !awaitsPong) {
+      awaitsPong = true;
+      begin();
+      send(Frame.PING);
+      expectBytes();
+    }
+  }
+
+  @Override
+  protected long toleratedSilenceMs() {
+    return awaitsPong || welcome == null ? REPLY_OVERDUE_MS : UNLIMITED;
+  }
+
+  @Override
+  protected void onOpened() {
+    sendCommand("AUTH", Greeting.USER, greeting.encode());
+  }
+
+  @Override
+  protected void onReceived(byte[] buffer, int offset, int length) {
+    if (!heardFrames && buffer[offset] == '-') {
+      int shown = Math.min(length - 1, MAX_REFUSAL_LENGTH);
+      abort(new String(buffer, offset + 1, shown, StandardCharsets.ISO_8859_1).strip());
+      return;
+    }
+    heardFrames = true;
+    try {
+      framing.read(buffer, offset, length, this);
+    } catch (Malformed malformed) {
+      abort("Protocol error: " + malformed.getMessage());
+    }
+  }
+
+  @Override
+  public boolean received(Frame frame, Fields in) throws Malformed {
+    if ((frame == Frame.WELCOME) != (welcome == null)) {
+      throw new Malformed("unexpected " + frame);
+    }
+    switch (frame) {
+      case WELCOME -> {
+        welcome = Welcome.decode(in);
+        relay.welcomed(welcome);
+      }
+      case PONG -> {
+        awaitsPong = false;
+        relay.generation(in.number());
+      }
+      default -> {
+        Channel channel = relay.channel(in.number());
+        if (channel != null) {
+          channel.received(frame, in);
+        }
+      }
+    }
+    return !isClosed();
+  }
+
+  @Override
+  protected void onDrained() {
+    relay.sendBacklog();
+  }
+
+  @Override
+  protected void onClosed(String reason) {
+    relay.linkFailed(reason);
+  }
+}

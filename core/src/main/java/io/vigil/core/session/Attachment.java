@@ -1,0 +1,26 @@
+package io.vigil.core.session;
+
+/** What a {@link CommandRunner} that forwards commands keeps for one client. */
+public interface Attachment {
+  /** Counts as the client's memory. */
+  long heapBytes();
+
+  /** True if another node keeps this client's session, and judges whether it is idle. */
+  default boolean isForwarded() {
+    return false;
+  }
+
+  /** True while commands that have been read await an answer from elsewhere. */
+  default boolean isBusy() {
+    return false;
+  }
+
+  /** The process shuts down: a command that blocks elsewhere should be dropped. */
+  default void finish() {}
+
+  /** All output has been sent. */
+  default void drained() {}
+
+  /** The client is gone. */
+  default void left() {}
+}

@@ -1,0 +1,212 @@
+package io.vigil.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A failover is only a pause for every client whose own node lives. */
+class ResumptionTest {
+  private final Scenario scenario = new Scenario(1);
+  private final OneLineGroup group = OneLineGroup.start(scenario, 3, "databases 2");
+  private final SimMachine primary = group.primary();
+  private final List<SimMachine> replicas = group.others(primary);
+
+  enum Fault {
+    KILL,
+    FREEZE,
+    PARTITION,
+    /** The primary's writes reach the replicas, but nothing returns. */
+    DEAFNESS,
+    HAND_OVER
+  }
+
+  private void inject(Fault fault) {
+    List<String> others = replicas.stream().map(SimMachine::id).toList();
+    switch (fault) {
+      case KILL -> primary.kill();
+      case FREEZE -> primary.pause(2_500);
+      case PARTITION -> scenario.partition(List.of(primary), replicas, 2_500);
+      case DEAFNESS ->
+          scenario.network.cut(
+              others.stream()
+                  .flatMap(id -> SimNetwork.ways(id, List.of(primary.id()), true, false).stream())
+                  .toList(),
+              2_500);
+      case HAND_OVER -> primary.connect().send("FAILOVER");
+    }
+  }
+
+  /** One client on each node that will survive. */
+  private List<RawClient> clients(Fault fault) {
+    return (fault == Fault.KILL ? replicas : group.nodes())
+        .stream().map(node -> new RawClient(scenario, node)).toList();
+  }
+
+  private void failOver(Fault fault) {
+    inject(fault);
+    group.awaitSuccessor(primary, 5_000);
+    scenario.run(4_500);
+  }
+
+  private static String repeat(int count, IntFunction<String> each) {
+    return IntStream.rangeClosed(1, count).mapToObj(each).collect(Collectors.joining(" "));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void everyCommandRunsOnceWithItsTrueReply(Fault fault) {
+    List<RawClient> clients = clients(fault);
+    int rounds = 60;
+    for (int round = 0; round < rounds; round++) {
+      for (int i = 0; i < clients.size(); i++) {
+        String key = " k" + i;
+        clients.get(i).send("SELECT 1", "INCRBY" + key + " 0", "MULTI", "INCR" + key);
+        clients.get(i).send("EXEC", "SELECT 0", "INCR" + key, "EXISTS" + key, "DEL" + key);
+      }
+      scenario.run(1);
+      if (round == rounds / 2) {
+        inject(fault);
+      }
+    }
+    scenario.run(5_000);
+    assertThat(group.primary()).isNotSameAs(primary);
+    for (RawClient client : clients) {
+      assertThat(client.read(0))
+          .isEqualTo(
+              repeat(rounds, n -> "+OK :" + (n - 1) + " +OK +QUEUED *1 :" + n + " +OK :1 :1 :1"));
+    }
+  }
+
+  /** The writes commit, and the primary dies before the relay hears of it. */
+  private void loseReplies(Runnable send) {
+    SimMachine relay = replicas.getFirst();
+    scenario.network.cut(SimNetwork.ways(primary.id(), List.of(relay.id()), true, false), 60_000);
+    send.run();
+    scenario.run(100);
+    primary.kill();
+    scenario.run(3_000);
+  }
+
+  @Test
+  void lostRepliesComeFromTheRecords() {
+    RawClient client = new RawClient(scenario, replicas.getFirst());
+    RawClient popper = new RawClient(scenario, replicas.getFirst());
+    client.call("SET a 1");
+    popper.call("BLPOP l 0");
+    loseReplies(
+        () -> {
+          client.send("GET a", "HELLO 3", "INCR a", "SELECT 1", "INCR a", "INCR a", "GET a");
+          primary.connect().send("RPUSH", "l", "x", "y");
+        });
+    assertThat(client.read(0)).startsWith("$1 1 %").endsWith(":2 +OK :1 :2 $1 2");
+    assertThat(client.call("GET b", "GET a")).isEqualTo("_ $1 2");
+    assertThat(popper.call("LLEN l")).isEqualTo("*2 $1 l $1 x :1");
+  }
+
+  @Test
+  void aReplyTooLargeToRecordClosesItsClient() {
+    primary.require("SET", "a", "x".repeat(1_100_000));
+    RawClient client = new RawClient(scenario, replicas.getFirst());
+    client.call("STRLEN a");
+    loseReplies(() -> client.send("GETDEL a"));
+    assertThat(client.read(0)).isEmpty();
+    assertThat(client.isClosed()).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void connectionsKeepTheirState(Fault fault) {
+    primary.require("ACL", "SETUSER", "app", "on", ">old", "~*", "&*", "+@all");
+    List<RawClient> named = prepared(fault, "AUTH app old", "SELECT 1", "CLIENT SETNAME me");
+    List<String> ids = named.stream().map(client -> client.call("CLIENT ID")).toList();
+    List<RawClient> queueing = prepared(fault, "MULTI", "ECHO a");
+    List<RawClient> failed = prepared(fault, "MULTI", "NOPE");
+    List<RawClient> watching = prepared(fault, "WATCH w");
+    List<RawClient> subscribed = prepared(fault, "SUBSCRIBE a b", "UNSUBSCRIBE b", "PSUBSCRIBE c*");
+    List<RawClient> caching = prepared(fault, "HELLO 3", "CLIENT TRACKING ON BCAST PREFIX t");
+    List<RawClient> blocked = prepared(fault, "BLPOP l 0");
+    primary.require("ACL", "SETUSER", "app", "resetpass", ">new");
+    List<RawClient> timed = prepared(fault, "BLPOP m 8");
+    long timedOutMs = scenario.nowMs() + 8_000;
+    failOver(fault);
+
+    assertThat(named.stream().map(client -> client.call("CLIENT ID"))).isEqualTo(ids);
+    assertThat(named)
+        .allSatisfy(c -> assertThat(c.call("CLIENT INFO")).contains("name=me", "db=1", "user=app"));
+    assertAllRead(queueing, "+QUEUED *2 $1 a $1 b", "ECHO b", "EXEC");
+    assertThat(failed).allSatisfy(c -> assertThat(c.call("EXEC")).startsWith("-EXECABORT"));
+    assertAllRead(watching, "+OK *-1", "MULTI", "EXEC");
+    List.of("a", "b", "cd").forEach(channel -> group.primary().call("PUBLISH", channel, "m"));
+    assertAllRead(subscribed, "*3 $7 message $1 a $1 m *4 $8 pmessage $2 c* $2 cd $1 m");
+    assertThat(caching).allSatisfy(c -> assertThat(c.read(0)).endsWith(">2 $10 invalidate _"));
+    group.primary().require("SET", "t", "1");
+    assertAllRead(caching, ">2 $10 invalidate *1 $1 t");
+    blocked.forEach(client -> group.primary().call("RPUSH", "l", "x"));
+    assertAllRead(blocked, "*2 $1 l $1 x");
+    scenario.run(Math.max(0, timedOutMs - scenario.nowMs()));
+    assertAllRead(timed, "*-1");
+  }
+
+  private List<RawClient> prepared(Fault fault, String... commands) {
+    List<RawClient> clients = clients(fault);
+    clients.forEach(client -> client.call(commands));
+    return clients;
+  }
+
+  private static void assertAllRead(List<RawClient> clients, String expected, String... commands) {
+    assertThat(clients.stream().map(client -> client.send(commands).read(20)))
+        .containsOnly(expected);
+  }
+
+  @Test
+  void withoutAMajorityCommandsAreRefusedUnlessInDoubt() {
+    SimMachine last = replicas.getFirst();
+    RawClient writing = new RawClient(scenario, last);
+    RawClient reading = new RawClient(scenario, last);
+    RawClient later = new RawClient(scenario, last);
+    writing.call("INCR a");
+    primary.pause(60_000);
+    replicas.getLast().kill();
+    writing.send("INCR a");
+    reading.send("GET a");
+    scenario.run(2_000);
+    assertThat(later.call("PING", "SELECT 1", "INCR a", "INCR a")).isEqualTo("+PONG +OK");
+    assertThat(later.read(4_500)).matches("(-MASTERDOWN No primary: [^-]*){2}");
+    assertThat(reading.read(0)).startsWith("-MASTERDOWN");
+    assertThat(writing.read(0)).isEmpty();
+    assertThat(List.of(writing, reading, later)).allMatch(RawClient::isClosed);
+    assertThat(new RawClient(scenario, last).call("GET a")).startsWith("-MASTERDOWN");
+  }
+
+  @Test
+  void aNodeThatShutsDownAnswersAllThatItHasRun() {
+    List<RawClient> clients = new ArrayList<>();
+    for (SimMachine node : List.of(primary, replicas.getFirst())) {
+      RawClient client = new RawClient(scenario, node);
+      RawClient blocked = new RawClient(scenario, node).send("BLPOP l 0");
+      String key = "k" + clients.size();
+      clients.add(client);
+      scenario.run(10);
+      node.connect().send("SHUTDOWN");
+      for (int i = 0; node.isAlive() && i < 2_000; i++) {
+        if (!client.isClosed()) {
+          client.send("INCR " + key);
+        }
+        scenario.run(1);
+      }
+      assertThat(node.isAlive()).isFalse();
+      assertThat(blocked.read(100)).isEmpty();
+      node.start();
+      group.awaitWhole();
+      int count = Integer.parseInt(group.primary().call("GET", key));
+      assertThat(client.read(0)).isEqualTo(repeat(count, n -> ":" + n));
+    }
+  }
+}
