@@ -4,6 +4,7 @@ import io.vigil.core.config.ConfigError;
 import io.vigil.core.config.ConfigLoader;
 import io.vigil.core.config.ConfigRegistry;
 import io.vigil.core.config.Settings;
+import io.vigil.core.env.Clock;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
 import io.vigil.core.lifecycle.ShutdownSequence;
@@ -16,18 +17,39 @@ import io.vigil.transport.SystemText;
 import io.vigil.transport.Transport;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
- * A node that shares only the JVM with the real one, to run code ahead of time. It logs nothing.
+ * A short-lived node that shares only the JVM with its host. It runs a server's code ahead of time,
+ * or replays a backup.
  */
-final class ScratchNode implements Log {
+public final class ScratchNode implements Log {
   static final long MAX_MEMORY_BYTES = 32L << 20;
 
   private final GuestHost host = new GuestHost(status -> stop());
   private final Transport transport;
+  private final UnaryOperator<Clock> clock;
+  private final Consumer<String> warnings;
+  private final CompletableFuture<Boolean> loaded = new CompletableFuture<>();
 
   ScratchNode(Consumer<Throwable> onFailure) {
+    this(MAX_MEMORY_BYTES, UnaryOperator.identity(), warning -> {}, onFailure);
+  }
+
+  /**
+   * @param maxMemoryBytes 0 for the whole heap
+   * @param clock makes the node's clock from the system's
+   */
+  public ScratchNode(
+      long maxMemoryBytes,
+      UnaryOperator<Clock> clock,
+      Consumer<String> warnings,
+      Consumer<Throwable> onFailure) {
+    this.clock = clock;
+    this.warnings = warnings;
+    host.maxMemory(maxMemoryBytes);
     transport =
         new Transport(
             host,
@@ -40,14 +62,13 @@ final class ScratchNode implements Log {
   }
 
   /** Listens as {@code configuration} says. {@link #run} must follow even if this fails. */
-  void open(Path directory, String configuration, boolean allowsIoUring)
+  public void open(Path directory, String configuration, boolean allowsIoUring)
       throws IOException, ConfigError {
-    host.maxMemory(MAX_MEMORY_BYTES);
     host.changeDirectory(SystemText.encoded(directory.toString()));
     if (allowsIoUring) {
       transport.allowIoUring();
     }
-    Env env = transport.env();
+    Env env = transport.env().withClock(clock.apply(transport.env().clock()));
     ConfigRegistry registry = new ConfigRegistry(new Settings(host));
     ConfigLoader loader = new ConfigLoader(registry, env.disk(), host, this, false);
     loader.load(null, null, configuration);
@@ -56,23 +77,36 @@ final class ScratchNode implements Log {
     if (!doors.open()) {
       throw new IOException("the scratch node in " + directory + " cannot listen");
     }
-    served.start(new ShutdownSequence(env, served.owner(doors::close)), () -> {});
+    served.start(new ShutdownSequence(env, served.owner(doors::close)), () -> loaded.complete(true));
   }
 
   /** Serves until {@link #stop} or SHUTDOWN. Once stopped, it only cleans up. */
-  void run() {
-    transport.run();
+  public void run() {
+    try {
+      transport.run();
+    } finally {
+      loaded.complete(false);
+    }
   }
 
-  void stop() {
+  /** Waits until the data are loaded; false if the node has stopped instead. */
+  public boolean awaitLoaded() {
+    return loaded.join();
+  }
+
+  public void stop() {
     transport.stop();
   }
 
   @Override
   public boolean isEnabled(Level level) {
-    return false;
+    return level == Level.WARNING;
   }
 
   @Override
-  public void log(Level level, String message) {}
+  public void log(Level level, String message) {
+    if (isEnabled(level)) {
+      warnings.accept(message);
+    }
+  }
 }

@@ -36,6 +36,11 @@ public record Env(
     this(clock, timers, entropy, network, disk, dns, offload, processes, host, log, NONE);
   }
 
+  public Env withClock(Clock other) {
+    return new Env(
+        other, timers, entropy, network, disk, dns, offload, processes, host, log, plantedBug);
+  }
+
   /** For the simulator; throws {@link IllegalStateException} anywhere else. */
   public Env withBug(PlantedBug bug) {
     return new Env(clock, timers, entropy, network, disk, dns, offload, processes, host, log, bug);

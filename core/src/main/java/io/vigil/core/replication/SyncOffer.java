@@ -15,6 +15,12 @@ public record SyncOffer(Position start, String previousId, String voter) {
   public static final String CAPABILITY = "vigil-position=";
   public static final String REWIND_CAPABILITY = "vigil-rewind=";
 
+  /**
+   * Sent by a tool that only reads the data. It is not listed or counted as a replica, and nothing
+   * waits for it.
+   */
+  public static final String OBSERVER_CAPABILITY = "vigil-observer";
+
   /** Asks for keepalives. Its token is the same on all links of one replica process. */
   public static final String LINK_CAPABILITY = "vigil-link=";
 

@@ -78,6 +78,10 @@ public final class ReplicationInfo {
       out.field("vigil_held_answers", node.gate.heldCount());
       out.field("vigil_unanswered_writes", node.gate.timeouts());
     }
+    int observers = primary.links().size() - primary.replicaCount();
+    if (observers > 0) {
+      out.field("vigil_observers", observers);
+    }
     out.field("vigil_stream_failures", counters.streamFailures);
     out.field("vigil_backlog_spilled_bytes", primary.stream().spilledBytes());
     out.field("vigil_writers_slowed_ms", counters.writersSlowedMs);

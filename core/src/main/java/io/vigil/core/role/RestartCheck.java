@@ -231,7 +231,7 @@ public final class RestartCheck {
 
   /** True if the replica at {@code theirs} holds data that this primary lost and must keep them. */
   boolean protects(Position theirs, Replica replica) {
-    if (overridesByRestore(theirs)) {
+    if (replica.isObserver() || overridesByRestore(theirs)) {
       return false;
     }
     String name = replica.name();

@@ -220,6 +220,38 @@ class PrimarySideTest {
   }
 
   @Test
+  void anObserverGetsTheStreamAndCountsForNothing() {
+    TestClient observer = replica();
+    observer.send("REPLCONF", "capa", "vigil-observer");
+    observer.takeText();
+    synchronise(observer);
+    tester.run("SET", "b", "2");
+    observer.pump();
+    assertThat(observer.takeText()).contains(TestClient.encode("SET", "b", "2"));
+    assertThat(tester.node().primary().replicasInSync()).as("SHUTDOWN need not wait").isTrue();
+
+    observer.send("REPLCONF", "ACK", Long.toString(tester.node().stream().offset()));
+    assertThat(tester.text("WAIT", "0", "0")).isEqualTo(":0\r\n");
+    assertThat(tester.text("INFO", "replication"))
+        .contains("connected_slaves:0", "vigil_observers:1")
+        .doesNotContain("slave0");
+    assertThat(tester.text("FAILOVER")).contains("requires connected replicas");
+    tester.configure("min-replicas-to-write", "1");
+    assertThat(tester.text("SET", "x", "1")).startsWith("-NOREPLICAS");
+  }
+
+  @Test
+  void anObserverKeepsTheBacklog() {
+    tester.configure("repl-backlog-ttl", "1");
+    TestClient observer = replica();
+    observer.send("REPLCONF", "capa", "vigil-observer");
+    observer.takeText();
+    synchronise(observer);
+    tester.world().advanceMs(5000);
+    assertThat(tester.node().stream().isActive()).isTrue();
+  }
+
+  @Test
   void aReplicaIsPingedAndTooFewReplicasRefuseWrites() {
     tester.configure("min-replicas-to-write", "1", "min-replicas-max-lag", "5");
     assertThat(tester.text("SET", "x", "1"))

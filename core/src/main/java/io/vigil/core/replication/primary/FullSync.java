@@ -104,7 +104,7 @@ final class FullSync {
     long longestWaitMs = 0;
     boolean voterWaits = false; // A majority may depend on it.
 
-    for (Replica replica : primary.replicas()) {
+    for (Replica replica : primary.links()) {
       if (replica.state == Replica.State.WAITING_FOR_SNAPSHOT) {
         waiting++;
         voterWaits |= replica.voter != null;
@@ -139,7 +139,7 @@ final class FullSync {
   }
 
   private void start() {
-    List<Replica> waiting = new ArrayList<>(primary.replicas());
+    List<Replica> waiting = new ArrayList<>(primary.links());
     waiting.removeIf(each -> each.state != Replica.State.WAITING_FOR_SNAPSHOT);
     boolean hasTtls = persistence.hasFieldDeadlines();
     FieldTtlFormat fileTtls = persistence.settings().fieldTtls;
@@ -252,7 +252,7 @@ final class FullSync {
   private void fileEnded(IOException failure, boolean cancelled) {
     startOfDiskSnapshot = null;
     List<Replica> receivers = new ArrayList<>();
-    for (Replica replica : primary.replicas()) {
+    for (Replica replica : primary.links()) {
       if (replica.state == Replica.State.SNAPSHOT_RUNS) {
         receivers.add(replica);
       }
@@ -304,7 +304,7 @@ final class FullSync {
   }
 
   private boolean noneWaitsForFile() {
-    for (Replica replica : primary.replicas()) {
+    for (Replica replica : primary.links()) {
       if (replica.state == Replica.State.SNAPSHOT_RUNS) {
         return false;
       }

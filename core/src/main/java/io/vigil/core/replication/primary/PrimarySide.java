@@ -70,6 +70,7 @@ public final class PrimarySide {
   private final LostTail tail;
   private final WriterBrake brake;
   private final ReplicaRedial redial;
+  private final Predicate<Replica> isGood;
 
   /** What the owner of the node's role makes of the replicas. */
   public interface Group {
@@ -112,6 +113,7 @@ public final class PrimarySide {
     this.waiting = new WaitingClients(this);
     this.redial = new ReplicaRedial(this, stream, settings);
     this.spill = new BacklogSpill(env, stream, settings);
+    this.isGood = replica -> lagSeconds(replica) <= settings.minReplicasMaxLagSeconds;
     this.noReplicasSinceMs = nowMs();
     stream.onAppend(this::appended);
   }
@@ -164,8 +166,15 @@ public final class PrimarySide {
     return waiting;
   }
 
-  /** Those that asked for data, in the order in which they did. */
+  /** The {@link #links} without observers. */
   public List<Replica> replicas() {
+    List<Replica> all = links();
+    all.removeIf(Replica::isObserver);
+    return all;
+  }
+
+  /** Those that asked for data, in the order in which they did. */
+  public List<Replica> links() {
     List<Replica> all = new ArrayList<>();
     for (Replica replica : replicas.values()) {
       if (replica.counts()) {
@@ -179,7 +188,7 @@ public final class PrimarySide {
   public int replicaCount() {
     int count = 0;
     for (Replica replica : replicas.values()) {
-      count += replica.counts() ? 1 : 0;
+      count += replica.counts() && !replica.observes ? 1 : 0;
     }
     return count;
   }
@@ -240,6 +249,8 @@ public final class PrimarySide {
       of(session).takesEndMark = true;
     } else if (capability.equalsIgnoreCase("psync2")) {
       of(session).takesNewIds = true;
+    } else if (capability.equals(SyncOffer.OBSERVER_CAPABILITY)) {
+      of(session).observes |= !isReplica(session);
     } else if (capability.startsWith(SyncOffer.CAPABILITY)) {
       of(session).position = Position.parse(capability.substring(SyncOffer.CAPABILITY.length()));
     } else if (capability.startsWith(SyncOffer.REWIND_CAPABILITY)) {
@@ -283,7 +294,7 @@ public final class PrimarySide {
     replica.acknowledgedOffset = Math.max(replica.acknowledgedOffset, offset);
     replica.savedOffset = Math.max(replica.savedOffset, savedOffset);
     replica.acknowledgedMs = nowMs();
-    if (!role.isReplica()) {
+    if (!role.isReplica() && !replica.observes) {
       tail.acknowledged(offset);
     }
     if (replica.streamsOnAcknowledgement && replica.isOnline()) {
@@ -384,7 +395,7 @@ public final class PrimarySide {
     replica.catchesUp = true;
     cursorsChanged();
     say(replica, replica.takesNewIds ? "+CONTINUE " + stream.id() : "+CONTINUE");
-    if (!role.isReplica()) {
+    if (!role.isReplica() && !replica.observes) {
       tail.acknowledged(offset - 1);
     }
     long bytes = stream.offset() + 1 - offset;
@@ -681,7 +692,7 @@ public final class PrimarySide {
   private int countOnline(Predicate<Replica> condition) {
     int count = 0;
     for (Replica replica : replicas.values()) {
-      count += replica.isOnline() && condition.test(replica) ? 1 : 0;
+      count += replica.isOnline() && !replica.observes && condition.test(replica) ? 1 : 0;
     }
     return count;
   }
@@ -731,7 +742,7 @@ public final class PrimarySide {
 
   /** Closes the connections of all replicas: they come back and learn what has changed. */
   public void disconnectAll(String reason) {
-    for (Replica replica : replicas()) {
+    for (Replica replica : links()) {
       replica.session().close(reason);
     }
   }
@@ -757,7 +768,7 @@ public final class PrimarySide {
       propagation.control("PING");
     }
     moduleTypes.update(replicas.values());
-    for (Replica replica : replicas()) {
+    for (Replica replica : links()) {
       keepAlive(replica);
       dropIfRefused(replica);
       dropIfSilent(replica);
@@ -771,12 +782,7 @@ public final class PrimarySide {
    * which it cannot make up, and SHUTDOWN would wait for a replica that lacks nothing but that.
    */
   private boolean anyOnline() {
-    for (Replica replica : replicas.values()) {
-      if (replica.isOnline()) {
-        return true;
-      }
-    }
-    return false;
+    return countOnline(any -> true) > 0;
   }
 
   /** While it waits for a snapshot, a replica hears an empty line a second. */
@@ -802,7 +808,7 @@ public final class PrimarySide {
   }
 
   private void giveUpBacklog() {
-    if (replicaCount() > 0
+    if (!links().isEmpty()
         || group.needsBacklog()
         || settings.backlogTtlSeconds == 0
         || !stream.isActive()
@@ -826,13 +832,7 @@ public final class PrimarySide {
 
   /** Online replicas that were heard of within {@code min-replicas-max-lag}. */
   public int goodReplicas() {
-    int good = 0;
-    for (Replica replica : replicas.values()) {
-      if (replica.isOnline() && lagSeconds(replica) <= settings.minReplicasMaxLagSeconds) {
-        good++;
-      }
-    }
-    return good;
+    return countOnline(isGood);
   }
 
   /** False when writes must be refused: NOREPLICAS. */

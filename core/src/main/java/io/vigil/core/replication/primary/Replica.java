@@ -36,6 +36,9 @@ public final class Replica implements Peer {
 
   long keepaliveMs = Long.MIN_VALUE / 2;
 
+  /** See {@link SyncOffer#OBSERVER_CAPABILITY}. */
+  boolean observes;
+
   boolean takesEndMark;
   boolean takesNewIds;
   boolean onlyDataFile;
@@ -152,6 +155,10 @@ public final class Replica implements Peer {
   /** True from PSYNC or SYNC on. */
   boolean counts() {
     return state != State.HANDSHAKE;
+  }
+
+  public boolean isObserver() {
+    return observes;
   }
 
   public boolean isOnline() {

@@ -66,7 +66,8 @@ final class WriterBrake {
   }
 
   private boolean deserves(Replica replica) {
-    return replica.slowedMs < settings.timeoutSeconds * 1000L
+    return !replica.observes
+        && replica.slowedMs < settings.timeoutSeconds * 1000L
         && env.clock().monotonicMs() - replica.progressMs() <= PROGRESS_WITHIN_MS;
   }
 }

@@ -32,7 +32,7 @@ public record DataFileHead(
       facts.put(Position.RDB_VIEW_FIELD, position.view());
     }
     // Only for a full sync: Valkey would apply the field wherever the file is restored.
-    boolean syncs = replica.primarySide().replicas().stream().anyMatch(each -> !each.isOnline());
+    boolean syncs = replica.primarySide().links().stream().anyMatch(each -> !each.isOnline());
     if (!isBase && syncs && !openSlots.isEmpty()) {
       facts.put(FileFacts.OPEN_SLOTS, openSlots);
     }
