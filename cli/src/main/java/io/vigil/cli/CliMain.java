@@ -65,7 +65,7 @@ public final class CliMain {
   }
 
   /** Each VALKEYCLI_ variable takes the place of its REDISCLI_ counterpart, as in valkey-cli. */
-  private static Map<String, String> withValkeyNames(Map<String, String> environment) {
+  static Map<String, String> withValkeyNames(Map<String, String> environment) {
     Map<String, String> merged = new HashMap<>(environment);
     environment.forEach(
         (name, value) -> {
@@ -139,7 +139,7 @@ public final class CliMain {
       }
       default -> {}
     }
-    choosePassword(options);
+    choosePassword(options, environment, in, inputIsTerminal, err);
     boolean isShell = options.mode == CliOptions.Mode.COMMAND_OR_SHELL && options.command.isEmpty();
     CliSession session = new CliSession(options, out, err, isShell);
     return switch (options.mode) {
@@ -192,7 +192,12 @@ public final class CliMain {
     };
   }
 
-  private void choosePassword(CliOptions options) {
+  static void choosePassword(
+      CliOptions options,
+      Map<String, String> environment,
+      InputStream in,
+      boolean inputIsTerminal,
+      PrintStream err) {
     if (options.warnAboutPassword && options.password != null) {
       err.println(
           "Warning: Using a password with '-a' or '-u' option on the command line interface may not"

@@ -8,7 +8,7 @@ import java.nio.file.Path;
  * What the JVM does not tell a tool about the process it runs in, asked of Linux where that is
  * possible.
  */
-final class Environment {
+public final class Environment {
   private Environment() {}
 
   /** Whether standard input is a terminal. */
@@ -17,7 +17,7 @@ final class Environment {
   }
 
   /** Whether standard output is a terminal. */
-  static boolean isOutputTerminal() {
+  public static boolean isOutputTerminal() {
     return isTerminal(1);
   }
 

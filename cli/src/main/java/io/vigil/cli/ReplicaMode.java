@@ -1,7 +1,6 @@
 package io.vigil.cli;
 
 import io.vigil.core.base.Ascii;
-import io.vigil.core.base.Numbers;
 import io.vigil.core.resp.Reply;
 import io.vigil.transport.client.RedisConnection;
 import java.io.ByteArrayOutputStream;
@@ -9,8 +8,6 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -25,13 +22,10 @@ import java.util.List;
  * </pre>
  */
 final class ReplicaMode {
-  private static final int MARK_BYTES = 40;
-
   private final CliOptions options;
   private final RedisConnection connection;
   private final OutputStream out;
   private final PrintStream err;
-  private final byte[] block = new byte[64 * 1024];
 
   ReplicaMode(CliOptions options, RedisConnection connection, OutputStream out, PrintStream err) {
     this.options = options;
@@ -50,10 +44,10 @@ final class ReplicaMode {
     }
     String header = sync();
     if (options.file.equals("-")) {
-      receive(header, out);
+      connection.copyPayload(header, out);
     } else {
       try (OutputStream file = new FileOutputStream(options.file)) {
-        receive(header, file);
+        connection.copyPayload(header, file);
       }
     }
     err.println("Transfer finished with success.");
@@ -64,7 +58,7 @@ final class ReplicaMode {
   int showStream() throws IOException {
     configure("capa", "eof");
     String header = sync();
-    receive(header, OutputStream.nullOutputStream());
+    connection.copyPayload(header, OutputStream.nullOutputStream());
     err.println("SYNC done. Logging commands from master.");
     if (header.startsWith("EOF:")) {
       // After data without a length the stream begins with the first acknowledgement.
@@ -100,27 +94,5 @@ final class ReplicaMode {
         options.file == null ? "discarding them" : "writing them to '" + options.file + "'";
     err.println("SYNC sent to master, " + bytes + ", " + where);
     return header;
-  }
-
-  private void receive(String header, OutputStream to) throws IOException {
-    if (header.startsWith("EOF:")) {
-      receiveUntil(header.substring(4).getBytes(StandardCharsets.ISO_8859_1), to);
-      return;
-    }
-    connection.copyRaw(Numbers.leadingLong(header), to);
-  }
-
-  /** The last bytes of what has come may be the mark, so they are held back. */
-  private void receiveUntil(byte[] mark, OutputStream to) throws IOException {
-    int held = 0;
-    while (held < MARK_BYTES
-        || !Arrays.equals(block, held - MARK_BYTES, held, mark, 0, MARK_BYTES)) {
-      int ready = Math.max(0, held - MARK_BYTES);
-      to.write(block, 0, ready);
-      System.arraycopy(block, ready, block, 0, held - ready);
-      held -= ready;
-      held += connection.readRaw(block, held, block.length - held);
-    }
-    to.write(block, 0, held - MARK_BYTES);
   }
 }

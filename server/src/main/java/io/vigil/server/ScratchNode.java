@@ -77,7 +77,8 @@ public final class ScratchNode implements Log {
     if (!doors.open()) {
       throw new IOException("the scratch node in " + directory + " cannot listen");
     }
-    served.start(new ShutdownSequence(env, served.owner(doors::close)), () -> loaded.complete(true));
+    served.start(
+        new ShutdownSequence(env, served.owner(doors::close)), () -> loaded.complete(true));
   }
 
   /** Serves until {@link #stop} or SHUTDOWN. Once stopped, it only cleans up. */

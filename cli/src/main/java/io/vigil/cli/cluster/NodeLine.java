@@ -15,7 +15,7 @@ import java.util.List;
  * @param primary the id of the node it copies; null for none
  * @param slots numbers, ranges, and in brackets slots that are on their way
  */
-record NodeLine(
+public record NodeLine(
     String id,
     String address,
     List<String> flags,
@@ -26,7 +26,7 @@ record NodeLine(
   private static final int FIELDS = 8;
 
   /** All lines of a reply. */
-  static List<NodeLine> parse(String reply) throws IOException {
+  public static List<NodeLine> parse(String reply) throws IOException {
     List<NodeLine> lines = new ArrayList<>();
     for (String line : reply.split("\n")) {
       if (!line.isEmpty()) {

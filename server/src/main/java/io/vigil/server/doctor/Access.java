@@ -49,11 +49,16 @@ public record Access(
   }
 
   /** A refused login shows at the first command, since some members may need no password. */
-  RedisConnection open(Address address, boolean sentinel) throws IOException {
+  public RedisConnection open(Address address, boolean sentinel) throws IOException {
+    return open(address, sentinel, TIMEOUT_MS);
+  }
+
+  /** With another timeout for connecting and for each read. */
+  public RedisConnection open(Address address, boolean sentinel, int timeoutMs) throws IOException {
     RedisConnection connection =
         tls != null && route(address) instanceof Address.Tcp tcp
-            ? RedisConnection.open(tcp, tls, TIMEOUT_MS)
-            : RedisConnection.open(route(address), TIMEOUT_MS);
+            ? RedisConnection.open(tcp, tls, timeoutMs)
+            : RedisConnection.open(route(address), timeoutMs);
     try {
       for (Login each : logins(address, sentinel)) {
         if (each.password != null

@@ -23,7 +23,9 @@ final class TestCluster implements AutoCloseable {
   /** Whose program a node runs. */
   enum Maker {
     OURS,
-    STOCK
+    STOCK,
+    REDIS_8,
+    VALKEY_9
   }
 
   private final List<DataNode> nodes = new ArrayList<>();
@@ -40,9 +42,12 @@ final class TestCluster implements AutoCloseable {
           "--cluster-enabled", "yes", "--cluster-node-timeout", PATIENT_MS, "--save", ""
         };
         cluster.nodes.add(
-            maker == Maker.OURS
-                ? DataNode.ours(directory, options)
-                : DataNode.stock(directory, options));
+            switch (maker) {
+              case OURS -> DataNode.ours(directory, options);
+              case STOCK -> DataNode.stock(directory, options);
+              case REDIS_8 -> DataNode.of(Peer.REDIS_8, directory, options);
+              case VALKEY_9 -> DataNode.of(Peer.VALKEY_9, directory, options);
+            });
       }
       return cluster;
     } catch (IOException | RuntimeException | Error e) {

@@ -1,6 +1,7 @@
 package io.vigil.transport.client;
 
 import io.vigil.core.base.Ascii;
+import io.vigil.core.base.Numbers;
 import io.vigil.core.resp.Reply;
 import io.vigil.transport.TlsClient;
 import java.io.ByteArrayOutputStream;
@@ -19,6 +20,7 @@ import java.net.UnknownHostException;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import jdk.net.ExtendedSocketOptions;
@@ -29,6 +31,7 @@ import jdk.net.ExtendedSocketOptions;
  */
 public final class RedisConnection implements Closeable {
   private static final int KEEP_ALIVE_SECONDS = 15;
+  private static final int MARK_BYTES = 40;
 
   private final Closeable transport;
   private final ReplyStream replies;
@@ -194,11 +197,37 @@ public final class RedisConnection implements Closeable {
    */
   public String sync() throws IOException {
     send(words("SYNC"));
+    return nextLine();
+  }
+
+  /** Waits for a line of the replication handshake that is not empty. */
+  public String nextLine() throws IOException {
     String line = "";
     while (line.isEmpty()) {
       line = replies.readLine();
     }
     return line;
+  }
+
+  /** Passes on an RDB file. {@code header} is what followed its $: a length, or EOF and a mark. */
+  public void copyPayload(String header, OutputStream to) throws IOException {
+    if (!header.startsWith("EOF:")) {
+      copyRaw(Numbers.leadingLong(header), to);
+      return;
+    }
+    byte[] mark = header.substring(4).getBytes(StandardCharsets.ISO_8859_1);
+    byte[] block = new byte[64 * 1024];
+    // The last bytes of what has come may be the mark, so they are held back.
+    int held = 0;
+    while (held < MARK_BYTES
+        || !Arrays.equals(block, held - MARK_BYTES, held, mark, 0, MARK_BYTES)) {
+      int ready = Math.max(0, held - MARK_BYTES);
+      to.write(block, 0, ready);
+      System.arraycopy(block, ready, block, 0, held - ready);
+      held -= ready;
+      held += readRaw(block, held, block.length - held);
+    }
+    to.write(block, 0, held - MARK_BYTES);
   }
 
   /** Passes on so many bytes of what comes. */

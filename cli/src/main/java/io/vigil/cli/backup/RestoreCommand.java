@@ -1,0 +1,123 @@
+package io.vigil.cli.backup;
+
+import static io.vigil.cli.backup.archive.Units.count;
+
+import io.vigil.cli.backup.archive.Units;
+import io.vigil.cli.backup.restore.Dataset;
+import io.vigil.cli.backup.restore.Moment;
+import io.vigil.cli.backup.restore.Progress;
+import io.vigil.cli.backup.restore.RdbFile;
+import io.vigil.cli.backup.restore.Restoration;
+import io.vigil.cli.backup.restore.ServerTarget;
+import io.vigil.cli.backup.store.Store;
+import io.vigil.cli.client.InputLine;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** {@code vigil backup restore}. */
+final class RestoreCommand {
+  private final BackupOptions options;
+  private final Store store;
+  private final Context context;
+  private final Moment moment;
+  private final Progress progress;
+  private boolean changing;
+
+  private RestoreCommand(BackupOptions options, Store store, Context context) {
+    this.options = options;
+    this.store = store;
+    this.context = context;
+    this.moment = options.moment();
+    this.progress = context.progress();
+  }
+
+  static int run(BackupOptions options, Store store, Context context) throws IOException {
+    if (options.has("--at") == options.has("--before")) {
+      throw BackupOptions.mistake("restore needs either --at TIME or --before EVENT");
+    }
+    // Data are never replaced at a default address.
+    if (options.has("--rdb") == options.namesAddress) {
+      throw BackupOptions.mistake("restore needs either --rdb FILE or a node, such as -p 6379");
+    }
+    RestoreCommand command = new RestoreCommand(options, store, context);
+    try (Restoration restoration = new Restoration(context.spool(options), command.progress)) {
+      if (options.has("--rdb")) {
+        command.toFile(restoration, Path.of(options.text("--rdb")).toAbsolutePath());
+      } else {
+        command.toServer(restoration);
+      }
+    } catch (IOException e) {
+      String state =
+          command.changing ? "The restore is incomplete: run it again." : "Nothing was changed.";
+      throw new IOException(BackupMain.describe(e) + "\n" + state, e);
+    }
+    return 0;
+  }
+
+  private void toFile(Restoration restoration, Path file) throws IOException {
+    if (Files.isDirectory(file) || !Files.isWritable(file.getParent())) {
+      throw new IOException("cannot create the file " + file);
+    }
+    build(restoration, false);
+    if (Files.exists(file)) {
+      confirm("This replaces " + file + " with " + describe(restoration) + ".");
+    }
+    int version = RdbFile.write(restoration.dataset(), file, progress);
+    say("Wrote " + describe(restoration) + " to " + file + ", in RDB version " + version + ".");
+  }
+
+  private void toServer(Restoration restoration) throws IOException {
+    try (ServerTarget target =
+        new ServerTarget(context.connector(options), options.text("--name"))) {
+      target.discover();
+      build(restoration, target.isValkey());
+      Dataset dataset = restoration.dataset();
+      target.discover(); // The replay may have taken long.
+      target.check(dataset);
+      boolean all = !options.has("--keys");
+      confirm(
+          all
+              ? "This deletes %s and all functions on %s, and restores %s."
+                  .formatted(count(target.keys(), "key"), target.name(), describe(restoration))
+              : "This restores %s on %s, replacing keys of the same names. Other keys stay."
+                  .formatted(describe(restoration), target.name()));
+      changing = true;
+      long expired = target.write(dataset, all, progress);
+      say("Restored " + count(dataset.keys() - expired, "key") + ".");
+      if (expired > 0) {
+        say("Left out " + count(expired, "key") + " whose TTL has passed since.");
+      }
+    }
+  }
+
+  private void build(Restoration restoration, boolean forValkey) throws IOException {
+    byte[] pattern = options.has("--keys") ? options.bytes("--keys") : new byte[] {'*'};
+    boolean discarded = options.has("--include-discarded");
+    restoration.build(store, new Restoration.Request(moment, pattern, discarded, forValkey));
+    restoration.notes().forEach(this::say);
+  }
+
+  static String describe(Restoration restoration) {
+    return count(restoration.dataset().keys(), "key") + " as of " + Units.time(restoration.atMs());
+  }
+
+  private void confirm(String what) throws IOException {
+    say(what);
+    if (options.has("--yes")) {
+      return;
+    }
+    context.out().print("Type yes to continue: ");
+    context.out().flush();
+    byte[] answer = InputLine.read(context.in());
+    if (answer == null
+        || !new String(answer, StandardCharsets.UTF_8).strip().equalsIgnoreCase("yes")) {
+      throw new IOException("not confirmed" + (answer == null ? "; a script can pass --yes" : ""));
+    }
+  }
+
+  private void say(String line) {
+    context.out().println(line);
+  }
+}

@@ -1,0 +1,94 @@
+package io.vigil.cli.backup.capture;
+
+import io.vigil.cli.backup.store.Store;
+import io.vigil.cli.backup.topology.Connector;
+import io.vigil.cli.backup.topology.Monitor;
+import java.io.IOException;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/** What the threads of one run share. */
+final class Run {
+  private static final long FIRST_RETRY_MS = 100;
+  private static final long LONGEST_RETRY_MS = 5000;
+
+  /** Part of every object's name, so that two instances never overwrite each other. */
+  final String id = String.format(Locale.ROOT, "%08x", ThreadLocalRandom.current().nextInt());
+
+  final Store store;
+  final Connector connector;
+  final RunLog log;
+  final AtomicLong uploadedBytes = new AtomicLong();
+  final AtomicLong uploadErrors = new AtomicLong();
+  final AtomicLong gaps = new AtomicLong();
+
+  /** Completes with the failure that ends the run. */
+  private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
+
+  private final LongSupplier clock;
+  private final AtomicLong lastMs = new AtomicLong();
+
+  interface Task {
+    void run() throws IOException;
+  }
+
+  Run(Store store, Connector connector, RunLog log, LongSupplier clock) {
+    this.clock = clock;
+    this.store = store;
+    this.connector = connector;
+    this.log = log;
+  }
+
+  /** The wall clock, except that it stands still instead of going back. */
+  long nowMs() {
+    return lastMs.accumulateAndGet(clock.getAsLong(), Math::max);
+  }
+
+  /**
+   * Starts a thread, whose end completes the result. If it fails the run ends, rather than go on
+   * without it.
+   */
+  CompletableFuture<Void> start(String name, Task task) {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    Thread.ofPlatform()
+        .daemon()
+        .name("vigil-backup-" + name)
+        .start(
+            () -> {
+              try {
+                task.run();
+              } catch (IOException | RuntimeException | Error e) {
+                failure.complete(e);
+              }
+              ended.complete(null);
+            });
+    return ended;
+  }
+
+  void requireNoFailure() throws IOException {
+    if (failure.isDone()) {
+      throw new IOException(failure.join().toString(), failure.join());
+    }
+  }
+
+  /** Stores an object, trying again until that works or it is no longer {@code wanted}. */
+  boolean upload(String name, byte[] content, BooleanSupplier wanted) throws IOException {
+    for (long waitMs = FIRST_RETRY_MS; wanted.getAsBoolean(); ) {
+      try {
+        store.put(name, content);
+        uploadedBytes.addAndGet(content.length);
+        return true;
+      } catch (IOException e) {
+        uploadErrors.incrementAndGet();
+        log.warning("Cannot write to " + store + ": " + e.getMessage());
+      }
+      Monitor.pause(waitMs);
+      waitMs = Math.min(2 * waitMs, LONGEST_RETRY_MS);
+    }
+    return false;
+  }
+}

@@ -1,0 +1,36 @@
+package io.vigil.cli.backup.capture;
+
+import io.vigil.cli.backup.archive.Units;
+import java.io.PrintStream;
+import java.util.HashMap;
+import java.util.Map;
+
+/** The log of a run. Retries would flood it, so a warning is repeated once a minute at most. */
+final class RunLog {
+  private static final long REPEAT_MS = 60_000;
+
+  private final PrintStream out;
+  private final Map<String, Long> warnedMs = new HashMap<>();
+  private String lastWarning = "no error was seen";
+
+  RunLog(PrintStream out) {
+    this.out = out;
+  }
+
+  void notice(String message) {
+    out.println(Units.time(System.currentTimeMillis()) + " " + message);
+  }
+
+  synchronized void warning(String message) {
+    long nowMs = System.currentTimeMillis();
+    warnedMs.values().removeIf(ms -> nowMs - ms > REPEAT_MS);
+    lastWarning = message;
+    if (warnedMs.putIfAbsent(message, nowMs) == null) {
+      notice("Warning: " + message);
+    }
+  }
+
+  synchronized String lastWarning() {
+    return lastWarning;
+  }
+}

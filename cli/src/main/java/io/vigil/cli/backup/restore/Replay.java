@@ -1,0 +1,164 @@
+package io.vigil.cli.backup.restore;
+
+import static io.vigil.cli.backup.topology.Connector.checked;
+import static io.vigil.transport.client.RedisConnection.words;
+
+import io.vigil.core.base.Quote;
+import io.vigil.core.config.ConfigError;
+import io.vigil.core.env.Clock;
+import io.vigil.core.observe.InfoFields;
+import io.vigil.core.rdb.DumpPayload;
+import io.vigil.core.rdb.RdbException;
+import io.vigil.core.resp.Reply;
+import io.vigil.server.ScratchNode;
+import io.vigil.transport.SystemText;
+import io.vigil.transport.client.Address;
+import io.vigil.transport.client.RedisConnection;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One shard as it was, on a node inside this process. Loading an AOF expires nothing, and the
+ * node's clock then stands at the restore time, so that TTLs are judged as of that time.
+ */
+final class Replay implements Closeable {
+  private static final String KEYS_PER_PAGE = "200";
+
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private final ScratchNode node;
+  private RedisConnection connection;
+  private volatile String problem = "";
+
+  private record StoppedClock(Clock system, long atMs) implements Clock {
+    @Override
+    public long monotonicNanos() {
+      return system.monotonicNanos();
+    }
+
+    @Override
+    public long wallMicros() {
+      return atMs * 1000;
+    }
+  }
+
+  private Replay(long atMs) {
+    node =
+        new ScratchNode(
+            0,
+            system -> new StoppedClock(system, atMs),
+            warning -> problem = warning,
+            failure -> problem = failure.toString());
+  }
+
+  /** {@code forValkey} chooses the format of hash field TTLs. */
+  static Replay load(ReplayFiles files, long atMs, boolean forValkey) throws IOException {
+    Replay replay = new Replay(atMs);
+    Path socket = files.directory.resolve("s");
+    String configuration =
+        String.join(
+            "\n",
+            "port 0",
+            "save \"\"",
+            "unixsocket " + Quote.ifNeeded(SystemText.encoded(socket.toString())),
+            "databases " + files.databases,
+            "proto-max-bulk-len 2gb",
+            "vigil-rdb-format " + (forValkey ? "valkey" : "redis"),
+            "preload-file "
+                + Quote.ifNeeded(
+                    "aof:" + SystemText.encoded(files.directory + "/" + ReplayFiles.MANIFEST)));
+    Thread.ofPlatform().daemon().start(() -> replay.serve(files.directory, configuration));
+    try {
+      if (!replay.node.awaitLoaded()) {
+        String hint = replay.problem.contains("emory") ? ". VIGIL_HEAP sets the heap, in MiB" : "";
+        throw new IOException(
+            "cannot replay " + files.part.base().folder() + ": " + replay.problem + hint);
+      }
+      replay.connection = RedisConnection.open(new Address.Unix(socket.toString()));
+      return replay;
+    } catch (IOException e) {
+      replay.close();
+      throw e;
+    }
+  }
+
+  private void serve(Path directory, String configuration) {
+    try {
+      node.open(directory, configuration, false);
+    } catch (IOException | ConfigError | RuntimeException e) {
+      problem = problem + " " + e.getMessage();
+      node.stop();
+    }
+    try {
+      node.run();
+    } finally {
+      ended.complete(null);
+    }
+  }
+
+  List<byte[]> libraries() throws IOException {
+    try {
+      return DumpPayload.libraries(((Reply.Bulk) call(words("FUNCTION", "DUMP"))).bytes());
+    } catch (RdbException e) {
+      throw new IOException("cannot read the functions: " + e.getMessage(), e);
+    }
+  }
+
+  /** Passes on the keys that match {@code pattern} and have not expired. */
+  void export(byte[] pattern, Dataset.Sink sink, Progress progress) throws IOException {
+    InfoFields keyspace = InfoFields.parse(call(words("INFO", "keyspace")).utf8());
+    progress.begin("Reading keys", keyCount(keyspace));
+    for (String name : keyspace.all().keySet()) {
+      int database = Integer.parseInt(name.substring("db".length()));
+      call(words("SELECT", Integer.toString(database)));
+      String cursor = "0";
+      do {
+        List<byte[]> scan = new ArrayList<>(words("SCAN", cursor, "COUNT", KEYS_PER_PAGE, "MATCH"));
+        scan.add(pattern);
+        List<Reply> page = call(scan).elements();
+        cursor = page.getFirst().utf8();
+        dump(database, page.get(1).elements(), sink);
+        progress.advance(page.get(1).elements().size());
+      } while (!cursor.equals("0"));
+    }
+  }
+
+  /** Adds up the reply to INFO keyspace. */
+  static long keyCount(InfoFields keyspace) {
+    return keyspace.all().keySet().stream()
+        .mapToLong(db -> keyspace.parts(db).number("keys"))
+        .sum();
+  }
+
+  private void dump(int database, List<Reply> keys, Dataset.Sink sink) throws IOException {
+    List<List<byte[]>> commands = new ArrayList<>();
+    for (Reply key : keys) {
+      commands.add(List.of(words("DUMP").getFirst(), key.bytes()));
+      commands.add(List.of(words("PEXPIRETIME").getFirst(), key.bytes()));
+    }
+    connection.sendAll(commands);
+    for (Reply key : keys) {
+      Reply value = checked(connection.read());
+      long expiryMs = ((Reply.Int) checked(connection.read())).value();
+      if (value instanceof Reply.Bulk payload) {
+        sink.accept(new Dataset.Entry(database, key.bytes(), expiryMs, payload.bytes()));
+      }
+    }
+  }
+
+  private Reply call(List<byte[]> command) throws IOException {
+    return checked(connection.call(command));
+  }
+
+  @Override
+  public void close() throws IOException {
+    node.stop();
+    ended.join();
+    if (connection != null) {
+      connection.close();
+    }
+  }
+}

@@ -1,0 +1,147 @@
+package io.vigil.cli.backup.restore;
+
+import io.vigil.cli.backup.archive.Archive;
+import io.vigil.cli.backup.archive.Chunk;
+import io.vigil.cli.backup.archive.CommandScanner;
+import io.vigil.cli.backup.archive.Interval;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Turns one shard's part of the archive into an AOF that a node outside any cluster can load. */
+final class ReplayFiles {
+  static final String MANIFEST = "replay.manifest";
+
+  /** Deletes the keys of the slot ranges in ARGV, which only a cluster node has a command for. */
+  private static final String DELETE_SLOTS =
+      """
+      local doomed, table16 = {}, {}
+      for i = 1, #ARGV, 2 do
+        for slot = tonumber(ARGV[i]), tonumber(ARGV[i + 1]) do doomed[slot] = true end
+      end
+      for byte = 0, 255 do
+        local crc = byte * 256
+        for _ = 1, 8 do
+          crc = bit.band(bit.bxor(crc * 2, crc >= 0x8000 and 0x1021 or 0), 0xffff)
+        end
+        table16[byte] = crc
+      end
+      local cursor = '0'
+      repeat
+        local page = redis.call('SCAN', cursor, 'COUNT', 1000)
+        cursor = page[1]
+        for _, key in ipairs(page[2]) do
+          local tag, crc = string.match(key, '^[^{]*{([^}]+)}') or key, 0
+          for i = 1, #tag do
+            local index = bit.bxor(bit.rshift(crc, 8), string.byte(tag, i))
+            crc = bit.bxor(bit.band(crc * 256, 0xffff), table16[index])
+          end
+          if doomed[crc % 16384] then redis.call('DEL', key) end
+        end
+      until cursor == '0'
+      """;
+
+  final Path directory;
+  final Plan.Part part;
+  int databases;
+
+  private final Path raw;
+  private final long start;
+  private List<Interval> held = new ArrayList<>();
+
+  ReplayFiles(Path directory, Plan.Part part) throws IOException {
+    this.directory = Files.createDirectory(directory);
+    this.part = part;
+    raw = Files.createFile(directory.resolve("stream"));
+    start = part.base().offset();
+    held.add(new Interval(start, start));
+  }
+
+  /** Takes chunks of any shard, in any order. */
+  void accept(Chunk chunk) throws IOException {
+    long from = Math.max(chunk.start(), start);
+    long to =
+        Math.min(
+            Math.min(chunk.end(), part.cut()), part.lineage().getOrDefault(chunk.history(), 0L));
+    if (from >= to) {
+      return;
+    }
+    try (RandomAccessFile file = new RandomAccessFile(raw.toFile(), "rw")) {
+      file.seek(from - start);
+      file.write(chunk.bytes(), (int) (from - chunk.start()), (int) (to - from));
+    }
+    held.add(new Interval(from, to));
+    held = Interval.union(held);
+  }
+
+  /** Fetches the snapshot and completes the files, once all chunks have been offered. */
+  void finish(Archive archive) throws IOException {
+    if (held.getFirst().to() < part.cut()) {
+      throw new IOException(
+          "the stream after "
+              + part.base().folder()
+              + " is missing from offset "
+              + held.getFirst().to());
+    }
+    try (OutputStream base = Files.newOutputStream(directory.resolve("base.rdb"))) {
+      databases = archive.read(part.base(), base);
+    }
+    try (InputStream ahead = Files.newInputStream(raw);
+        InputStream in = new BufferedInputStream(Files.newInputStream(raw));
+        OutputStream out =
+            new BufferedOutputStream(Files.newOutputStream(directory.resolve("stream.aof")))) {
+      byte[] buffer = new byte[64 << 10];
+      byte[] copied = new byte[buffer.length];
+      CommandScanner scanner = new CommandScanner(start, true, c -> translate(c, in, out, copied));
+      for (int length = ahead.read(buffer); length > 0; length = ahead.read(buffer)) {
+        scanner.feed(buffer, 0, length);
+      }
+      if (scanner.boundary() != part.cut()) {
+        throw new IOException("offset " + part.cut() + " is in the middle of a transaction");
+      }
+    }
+    Files.delete(raw);
+    Files.writeString(
+        directory.resolve(MANIFEST), "file base.rdb seq 1 type b\nfile stream.aof seq 1 type i\n");
+  }
+
+  /** {@code in} is at the start of the command. */
+  private static void translate(
+      CommandScanner command, InputStream in, OutputStream out, byte[] buffer) throws IOException {
+    long length = command.offset() - command.commandStart();
+    switch (command.kind()) {
+      case MESSAGE -> {}
+      case TRIMSLOTS ->
+          deleteSlots(out, command.arguments().subList(2, command.arguments().size()));
+      case CLUSTER -> {
+        if (command.text(0).equalsIgnoreCase("FLUSHSLOT")) {
+          deleteSlots(out, List.of(command.arguments().get(1), command.arguments().get(1)));
+        }
+      }
+      default -> {
+        while (length > 0) {
+          int count = in.read(buffer, 0, (int) Math.min(length, buffer.length));
+          out.write(buffer, 0, count);
+          length -= count;
+        }
+      }
+    }
+    in.skipNBytes(length);
+  }
+
+  private static void deleteSlots(OutputStream out, List<byte[]> ranges) throws IOException {
+    List<String> words = new ArrayList<>(List.of("EVAL", DELETE_SLOTS, "0"));
+    ranges.forEach(each -> words.add(new String(each, StandardCharsets.ISO_8859_1)));
+    StringBuilder command = new StringBuilder("*" + words.size() + "\r\n");
+    words.forEach(word -> command.append("$" + word.length() + "\r\n" + word + "\r\n"));
+    out.write(command.toString().getBytes(StandardCharsets.ISO_8859_1));
+  }
+}

@@ -1,0 +1,51 @@
+package io.vigil.cli.backup.topology;
+
+import io.vigil.core.resp.Reply;
+import io.vigil.server.doctor.Access;
+import io.vigil.transport.client.Address;
+import io.vigil.transport.client.RedisConnection;
+import java.io.IOException;
+
+/** Opens authenticated connections to the nodes of the deployment that {@code seed} is part of. */
+public record Connector(Address seed, Access access) {
+  /** For replies that may follow a fork, an fsync or a large value. */
+  private static final int TIMEOUT_MS = 60_000;
+
+  /** A server has answered with an error. */
+  public static final class Refusal extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    public Refusal(String error) {
+      super(error);
+    }
+  }
+
+  public RedisConnection open(Address address) throws IOException {
+    return access.open(address, false, TIMEOUT_MS);
+  }
+
+  /** Returns a reply that is not an error. */
+  public static Reply checked(Reply reply) throws Refusal {
+    if (reply instanceof Reply.Failure failure) {
+      throw new Refusal(failure.text());
+    }
+    return reply;
+  }
+
+  /** For a connection that is being given up, or null. */
+  public static void closeQuietly(RedisConnection connection) {
+    try {
+      if (connection != null) {
+        connection.close();
+      }
+    } catch (IOException ignored) {
+      // Nothing that it was sent still matters.
+    }
+  }
+
+  /** Parses {@code host:port}; null for anything else. */
+  public static Address address(String text) {
+    var parsed = io.vigil.core.base.Address.parse(text);
+    return parsed == null ? null : new Address.Tcp(parsed.host(), parsed.port());
+  }
+}

@@ -1,0 +1,141 @@
+package io.vigil.cli.backup.topology;
+
+import io.vigil.transport.client.Address;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** Polls every node of a deployment. For use by one thread. */
+public final class Monitor implements AutoCloseable {
+  private static final long REPLY_WAIT_MS = 100;
+
+  /** A node whose last reply is older does not count as answering. */
+  private static final long FRESH_MS = 1000;
+
+  private final Connector connector;
+  private final String groupName;
+  private final LongSupplier clock;
+  private final Map<Address, Probe> probes = new LinkedHashMap<>();
+  private List<Address> remembered = List.of();
+  private Set<String> histories = Set.of();
+  private Layout layout;
+  private boolean found;
+
+  /** {@code groupName} chooses among a Sentinel's groups, and may be null. */
+  public Monitor(Connector connector, String groupName, LongSupplier clock) {
+    this.connector = connector;
+    this.groupName = groupName;
+    this.clock = clock;
+  }
+
+  /** Where the deployment was last seen, in case the seed is down or was deposed. */
+  public void remember(List<Address> nodes, Set<String> knownHistories) {
+    remembered = nodes;
+    histories = knownHistories;
+  }
+
+  /**
+   * Asks every node, and returns the primaries; none while they are unknown.
+   *
+   * @throws IOException if the seed refuses the first contact, which waiting would not change
+   */
+  public List<Primary> poll() throws IOException {
+    Probe seed = probes.get(connector.seed());
+    IOException failure = seed == null ? null : seed.failure();
+    if (layout == null && failure instanceof Connector.Refusal) {
+      throw new IOException(connector.seed() + ": " + failure.getMessage(), failure);
+    }
+    Set<Address> wanted = new LinkedHashSet<>(List.of(connector.seed()));
+    if (!found && (failure != null || isFamiliar(seed))) {
+      wanted.addAll(remembered);
+    }
+    wanted.addAll(layout == null ? Set.of() : layout.members());
+    wanted.remove(null);
+    List<Sample> samples = ask(wanted);
+    if (layout == null && !samples.isEmpty()) {
+      boolean cluster = !samples.getFirst().clusterNodes().isEmpty();
+      layout = cluster ? new ClusterLayout() : new GroupLayout(connector.seed(), histories);
+    }
+    List<Primary> primaries =
+        layout == null ? List.of() : layout.primaries(samples, clock.getAsLong());
+    // The first answer may come from a deposed primary, so its neighbours are heard too.
+    found |= seed != null && !primaries.isEmpty() && wanted.containsAll(layout.members());
+    return found ? primaries : List.of();
+  }
+
+  private boolean isFamiliar(Probe seed) {
+    Sample sample = seed == null ? null : seed.sample();
+    return sample != null
+        && (histories.contains(sample.history()) || histories.contains(sample.previousHistory()));
+  }
+
+  private List<Sample> ask(Set<Address> wanted) {
+    for (Address address : List.copyOf(probes.keySet())) {
+      if (!wanted.contains(address)) {
+        probes.remove(address).close();
+      }
+    }
+    wanted.forEach(
+        each -> probes.computeIfAbsent(each, any -> new Probe(each, connector, groupName, clock)));
+    CompletableFuture.allOf(
+            probes.values().stream().map(Probe::poll).toArray(CompletableFuture<?>[]::new))
+        .completeOnTimeout(null, found ? REPLY_WAIT_MS : FRESH_MS / 2, TimeUnit.MILLISECONDS)
+        .join();
+    long nowMs = clock.getAsLong();
+    return probes.values().stream()
+        .map(Probe::sample)
+        .filter(each -> each != null && nowMs - each.ms() <= FRESH_MS)
+        .toList();
+  }
+
+  /** Polls until every shard has a primary that serves, and returns those. */
+  public List<Primary> awaitPrimaries(long timeoutMs) throws IOException {
+    long deadlineMs = clock.getAsLong() + timeoutMs;
+    while (true) {
+      List<Primary> primaries = poll().stream().filter(Primary::required).toList();
+      if (!primaries.isEmpty() && primaries.stream().allMatch(each -> each.sample() != null)) {
+        return primaries;
+      }
+      boolean unreachable = layout == null && probes.get(connector.seed()).failure() != null;
+      if (unreachable || clock.getAsLong() > deadlineMs) {
+        throw new IOException("cannot find every primary: " + failures());
+      }
+      pause(REPLY_WAIT_MS);
+    }
+  }
+
+  /** Why nodes do not answer. */
+  public String failures() {
+    List<String> reasons = new ArrayList<>();
+    probes.forEach(
+        (address, probe) -> {
+          IOException failure = probe.failure();
+          if (failure != null) {
+            reasons.add(address + ": " + failure.getMessage());
+          }
+        });
+    return reasons.isEmpty() ? "no node serves as the primary" : String.join("; ", reasons);
+  }
+
+  public static void pause(long ms) throws InterruptedIOException {
+    try {
+      Thread.sleep(Math.max(0, ms));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted");
+    }
+  }
+
+  @Override
+  public void close() {
+    probes.values().forEach(Probe::close);
+  }
+}
