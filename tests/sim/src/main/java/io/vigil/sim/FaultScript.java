@@ -96,7 +96,13 @@ enum FaultScript {
   LONELY_NEWCOMER("SOON ISOLATE PRIMARY", "NOW LOSE_DISK PRIMARY 20", "LATER HEAL_NETWORK PRIMARY"),
   /** The only node that an empty one reaches lacks committed writes. */
   EMPTY_WITNESS("SOON CUT_FROM_PRIMARY LEFT", "SOON ISOLATE PRIMARY", "NOW LOSE_DISK RIGHT 20"),
-  FLAPPING_PRIMARY("SOON FLAP PRIMARY");
+  FLAPPING_PRIMARY("SOON FLAP PRIMARY"),
+  /** Forwarded writes survive the primary, which has answered none of them. */
+  UNANSWERED_WRITES("SOON CUT_FROM_PRIMARY LEFT", "NOW SLOW_DISK PRIMARY", "SOON KILL PRIMARY"),
+  /** The same for the clients of a primary that lives on. */
+  DEAF_PRIMARY("SOON CUT_INCOMING PRIMARY", "ELECTION HEAL_NETWORK PRIMARY"),
+  /** Clients resume at a winner that fails in turn. */
+  SECOND_FAILOVER("SOON KILL PRIMARY 100", "ELECTION SLOW_DISK ACTOR", "LATER ISOLATE ACTOR");
 
   final List<FaultStep> steps;
 

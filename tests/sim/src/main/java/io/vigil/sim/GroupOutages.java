@@ -7,14 +7,18 @@ import java.util.List;
 
 /** Injects those outages of a {@link LivenessPlan} that only a self-managed group has. */
 final class GroupOutages {
+  private static final long RESTART_MS = 40_000;
+
   private final SelfManagedGroup group;
+  private final Runnable beforeShutdown;
   private final Scenario scenario;
   private final Rng rng;
   private final long timeoutMs;
   private final SimMachine primary;
   private final List<SimMachine> replicas;
 
-  GroupOutages(SelfManagedGroup group) {
+  GroupOutages(SelfManagedGroup group, Runnable beforeShutdown) {
+    this.beforeShutdown = beforeShutdown;
     this.group = group;
     scenario = group.scenario;
     rng = group.rng;
@@ -55,8 +59,18 @@ final class GroupOutages {
       case LOST_MAJORITY -> loseMajority();
       case CUT_OFF_REPLICA -> disturb(replicas.getFirst(), (2 + rng.nextInt(3)) * timeoutMs);
       case FLAPPING_REPLICA -> flap(replicas.getFirst());
+      case ROLLING_RESTART -> group.shuffled(group.servers()).forEach(this::restartGracefully);
       default -> throw new IllegalArgumentException(outage.name());
     }
+  }
+
+  private void restartGracefully(SimMachine node) {
+    beforeShutdown.run();
+    group.send(node, "SHUTDOWN");
+    scenario.await("the exit of " + node, RESTART_MS, () -> !node.isAlive());
+    scenario.run(rng.nextInt(50));
+    node.start();
+    scenario.awaitNoProblem(RESTART_MS, group::problem);
   }
 
   private int majority() {

@@ -6,9 +6,10 @@ import io.vigil.core.base.PlantedBug;
  * The seeds of a self-managed group, and their totals. Every third is a {@link LivenessWorld}, and
  * the others are a {@link StrongWorld}.
  */
-record GroupSeeds(StrongTotals faults, LivenessWorld.Counts outages) implements Totals<GroupSeeds> {
+record GroupSeeds(StrongTotals faults, LivenessWorld.Counts outages, RelayTotals clients)
+    implements Totals<GroupSeeds> {
   GroupSeeds() {
-    this(new StrongTotals(true), new LivenessWorld.Counts(true));
+    this(new StrongTotals(true), new LivenessWorld.Counts(true), new RelayTotals());
   }
 
   static Outcome<GroupSeeds> run(long seed, PlantedBug bug, boolean loud) {
@@ -17,10 +18,12 @@ record GroupSeeds(StrongTotals faults, LivenessWorld.Counts outages) implements 
     if (seed % 3 == 0) {
       var liveness = new LivenessWorld(seed, LivenessPlan.drawGroup(seed), bug, loud).run();
       totals.outages.add(liveness.totals());
+      totals.clients.add(liveness.totals().relay);
       outcome = liveness;
     } else {
       var strong = new StrongWorld(seed, StrongPlan.drawGroup(seed), bug, loud).run();
       totals.faults.add(strong.totals());
+      totals.clients.add(strong.totals().relay);
       outcome = strong;
     }
     return new Outcome<>(seed, outcome.traceHash(), outcome.events(), totals, outcome.violation());
@@ -30,15 +33,16 @@ record GroupSeeds(StrongTotals faults, LivenessWorld.Counts outages) implements 
   public void add(GroupSeeds other) {
     faults.add(other.faults);
     outages.add(other.outages);
+    clients.add(other.clients);
   }
 
   @Override
   public String missing() {
-    return (faults.missing() + " " + outages.missing()).strip();
+    return (faults.missing() + " " + outages.missing() + " " + clients.missing()).strip();
   }
 
   @Override
   public String toString() {
-    return faults + "\nOutages: " + outages;
+    return faults + "\nOutages: " + outages + "\nClients of any node: " + clients;
   }
 }

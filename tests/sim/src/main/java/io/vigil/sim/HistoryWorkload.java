@@ -124,5 +124,6 @@ final class HistoryWorkload {
           scenario.run(5);
           return unread.isEmpty();
         });
+    last.disconnect();
   }
 }

@@ -28,6 +28,7 @@ record LivenessPlan(
   private static final long SLACK_MS = 2_000;
   private static final long ELECTION_MS = 400;
   private static final long HAND_OVER_MS = 50;
+  private static final long RELAY_MS = 200;
   private static final int FSYNCS = 30;
   private static final int ITERATIONS = 60;
 
@@ -77,7 +78,9 @@ record LivenessPlan(
     /** One replica is away or half connected for several timeouts. */
     CUT_OFF_REPLICA,
     /** One replica comes and goes. */
-    FLAPPING_REPLICA;
+    FLAPPING_REPLICA,
+    /** Each node shuts down and starts again in turn. */
+    ROLLING_RESTART;
 
     /** Those of a self-managed group, or those of the other topologies. */
     static List<Outage> of(boolean group) {
@@ -88,6 +91,24 @@ record LivenessPlan(
 
     boolean isPlanned() {
       return this == PLANNED || this == SHUTDOWN;
+    }
+
+    /** True if all nodes but the primary stay connected to each other. */
+    boolean hitsOnlyPrimary() {
+      return switch (this) {
+        case CRASH,
+            FREEZE,
+            RESTART,
+            LOST_DISK,
+            NEW_ADDRESS,
+            ISOLATION,
+            LOST_OUTPUT,
+            LOST_INPUT,
+            PLANNED,
+            SHUTDOWN ->
+            true;
+        default -> false;
+      };
     }
 
     boolean sparesPrimary() {
@@ -143,7 +164,7 @@ record LivenessPlan(
 
   /** Writes must succeed again this long after the failure, or after the healing. */
   long boundMs() {
-    long slownessMs = FSYNCS * fsyncMs + ITERATIONS * lagMs;
+    long slownessMs = slownessMs();
     if (topology == Topology.GROUP) {
       return groupBoundMs() + slownessMs;
     }
@@ -152,10 +173,26 @@ record LivenessPlan(
     return (healed ? 0 : timeoutMs) + SLACK_MS + slownessMs;
   }
 
+  /** How much longer than that a client of a surviving node may wait. */
+  long relayBoundMs() {
+    return RELAY_MS + slownessMs();
+  }
+
+  private long slownessMs() {
+    return FSYNCS * fsyncMs + ITERATIONS * lagMs;
+  }
+
   private long groupBoundMs() {
     return switch (outage) {
       case PLANNED, SHUTDOWN -> HAND_OVER_MS;
-      case CRASH, RESTART, LOST_DISK, NEW_ADDRESS, CUT_OFF_REPLICA, FLAPPING_REPLICA -> ELECTION_MS;
+      case CRASH,
+          RESTART,
+          LOST_DISK,
+          NEW_ADDRESS,
+          CUT_OFF_REPLICA,
+          FLAPPING_REPLICA,
+          ROLLING_RESTART ->
+          ELECTION_MS;
       case FREEZE, ISOLATION, LOST_OUTPUT -> timeoutMs + ELECTION_MS;
       default -> timeoutMs + SLACK_MS;
     };

@@ -3,6 +3,7 @@ package io.vigil.sim;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.sim.LivenessPlan.Outage;
+import io.vigil.sim.history.History;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.Map;
  *   <li>The primary that serves then keeps its place.
  *   <li>A strong group is still strong.
  *   <li>In a self-managed group, no node that is cut off, flaps or returns deposes the primary.
+ *   <li>Its clients do not notice the outage, except as a pause ({@link SteadyWorkload}).
  * </ul>
  */
 final class LivenessWorld {
@@ -36,6 +38,7 @@ final class LivenessWorld {
     private final Map<Outage, Long> outages = new EnumMap<>(Outage.class);
     private final boolean group;
     private long worstPercent;
+    final RelayTotals relay = new RelayTotals();
 
     /** {@code group} if the runs are those of self-managed groups. */
     Counts(boolean group) {
@@ -76,6 +79,9 @@ final class LivenessWorld {
   /** Null unless the group is self-managed. */
   private GroupOutages groupOutages;
 
+  /** Null unless the group is self-managed and keeps its data. */
+  private SteadyWorkload steady;
+
   LivenessWorld(long seed, LivenessPlan plan, PlantedBug bug, boolean loud) {
     this.seed = seed;
     this.plan = plan;
@@ -88,6 +94,8 @@ final class LivenessWorld {
   Outcome<Counts> run() {
     scenario.print("plan", plan);
     String violation = Violation.foundBy(this::runPlan);
+    String anomaly = steady == null ? null : steady.history.violation();
+    violation = anomaly == null ? violation : anomaly;
     counts.outages.put(plan.outage(), 1L);
     return new Outcome<>(
         seed,
@@ -108,7 +116,10 @@ final class LivenessWorld {
     scenario.run(rng.nextLong(plan.outage().isPlanned() && rng.nextInt(2) == 0 ? 2 : 2_000));
     SimMachine primary = deployment.primary(shard);
     long epoch = epochOf(primary);
-    groupOutages = deployment instanceof SelfManagedGroup group ? new GroupOutages(group) : null;
+    if (deployment instanceof SelfManagedGroup group) {
+      groupOutages = new GroupOutages(group, this::loadClients);
+      startClients(group);
+    }
     inject(primary);
     if (plan.outage().sparesPrimary()) {
       requireUndisturbed(primary, epoch);
@@ -124,11 +135,35 @@ final class LivenessWorld {
     recoveryMs = scenario.nowMs() - sinceMs;
     counts.worstPercent = 100 * recoveryMs / plan.boundMs();
     scenario.print("--------", "writes after " + recoveryMs + " of " + plan.boundMs() + " ms");
+    if (steady != null && plan.outage().hitsOnlyPrimary()) {
+      steady.awaitReplies(
+          each -> each != primary || plan.outage() == Outage.PLANNED, plan.relayBoundMs());
+    }
     checkAftermath(probe.lastServer());
     if (groupOutages != null) {
       checkReturn(
           probe.lastServer(), plan.outage().sparesPrimary() ? epoch : epochOf(probe.lastServer()));
     }
+    if (steady != null) {
+      probe.stop();
+      steady.finish(START_MS);
+      RelayMemoryCheck.run((SelfManagedGroup) deployment);
+    }
+  }
+
+  private void startClients(SelfManagedGroup group) {
+    if (plan.outage() != Outage.LOST_MAJORITY) {
+      History history = new History(rng, List.of(StrongDeployment.TAG), scenario::nowMs);
+      steady = new SteadyWorkload(group, history, () -> false, counts.relay);
+      steady.requireCompleteDrains();
+      loadClients();
+    }
+  }
+
+  /** Returns while requests are under way. */
+  private void loadClients() {
+    steady.burst();
+    scenario.run(1 + rng.nextInt(20));
   }
 
   private static long epochOf(SimMachine node) {

@@ -13,6 +13,15 @@ import java.util.stream.Collectors;
 final class SelfManagedGroup extends StrongDeployment {
   private static final String PORT = Integer.toString(SimMachine.SERVER_PORT);
 
+  private static final String DATA_CONFIG =
+      "databases " + PrivateKeys.DATABASES + "\n" + PrivateKeys.USER_CONFIG;
+
+  /** Longer than any outage of a run, so that clients must see no error. */
+  private static final long PATIENT_MS = 120_000;
+
+  /** For how long a client waits for a primary. */
+  final long timeLimitMs;
+
   private final List<SimMachine> nodes = new ArrayList<>();
 
   /** The host by which the lists name each machine, by its id. */
@@ -29,6 +38,7 @@ final class SelfManagedGroup extends StrongDeployment {
   SelfManagedGroup(Scenario scenario, StrongPlan plan, boolean needsNames) {
     super(scenario, plan);
     usesNames = needsNames || rng.nextInt(2) == 0;
+    timeLimitMs = rng.nextInt(4) == 0 ? 300 + rng.nextInt(2_000) : PATIENT_MS;
     shards.add(nodes);
     formation = SingleGroupCheck.watch(scenario);
     scenario.onLog(this::followAdvice);
@@ -39,7 +49,7 @@ final class SelfManagedGroup extends StrongDeployment {
       startInAnyOrder();
     } else {
       String id = any(List.copyOf(hosts.keySet()));
-      nodes.add(scenario.server(id, "databases 1", plan.storage().config));
+      nodes.add(scenario.server(id, DATA_CONFIG, plan.storage().config));
     }
   }
 
@@ -69,8 +79,8 @@ final class SelfManagedGroup extends StrongDeployment {
   private String config() {
     String list =
         hosts.values().stream().map(host -> host + ":" + PORT).collect(Collectors.joining(" "));
-    return "databases 1\nvigil-group %s\nvigil-group-timeout %d\n"
-        .formatted(list, plan.timeoutMs());
+    return "vigil-group %s\nvigil-group-timeout %d\nvigil-group-client-timeout %d\n"
+        .formatted(list, plan.timeoutMs(), timeLimitMs);
   }
 
   /** Returns as the last one starts, so that faults can still hit the formation. */
@@ -80,7 +90,7 @@ final class SelfManagedGroup extends StrongDeployment {
       scenario.run(nodes.isEmpty() ? 0 : rng.nextInt(maxGapMs));
       SimMachine single = scenario.machineAt(id);
       if (single == null) {
-        nodes.add(scenario.server(id, config()));
+        nodes.add(scenario.server(id, DATA_CONFIG, config()));
       } else {
         single.kill().config(single.config() + config()).start();
       }
@@ -100,6 +110,11 @@ final class SelfManagedGroup extends StrongDeployment {
 
   @Override
   List<SimMachine> activeShard() {
+    return nodes;
+  }
+
+  /** Where an application may connect. */
+  List<SimMachine> endpoints() {
     return nodes;
   }
 
@@ -127,7 +142,7 @@ final class SelfManagedGroup extends StrongDeployment {
   @Override
   void addReplica(List<SimMachine> shard) {
     String id = newHost();
-    nodes.add(scenario.server(id, config()));
+    nodes.add(scenario.server(id, DATA_CONFIG, config()));
     joining.add(nodes.getLast());
   }
 

@@ -29,6 +29,8 @@ final class StrongTotals implements Totals<StrongTotals> {
   private final Map<Counter, Long> counters = new EnumMap<>(Counter.class);
   private final Map<Fault, Long> faults = new EnumMap<>(Fault.class);
 
+  final RelayTotals relay = new RelayTotals();
+
   private final boolean group;
 
   /** {@code group} if the runs are those of self-managed groups. */

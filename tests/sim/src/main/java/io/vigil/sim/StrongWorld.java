@@ -18,6 +18,7 @@ import java.util.List;
  *   <li>After the repair every node votes again, and in the end all hold the same data.
  *   <li>A self-managed group forms only once ({@link SingleGroupCheck}), and keeps its users,
  *       scripts and settings ({@link SharedStateCheck}).
+ *   <li>Its clients do not notice failovers ({@link SteadyWorkload}).
  * </ul>
  */
 final class StrongWorld {
@@ -40,6 +41,10 @@ final class StrongWorld {
   private final SharedStateCheck shared;
   private StrongDeployment deployment;
   private HistoryWorkload workload;
+
+  /** Null unless the group is self-managed. */
+  private SteadyWorkload steady;
+
   private FaultRound round;
   private Moment awaited;
 
@@ -88,6 +93,10 @@ final class StrongWorld {
   private void runPlan() {
     deployment = StrongDeployment.start(scenario, plan, plan.has(FaultStep.Fault.NEW_ADDRESS));
     workload = new HistoryWorkload(scenario, deployment);
+    if (deployment instanceof SelfManagedGroup group) {
+      steady =
+          new SteadyWorkload(group, workload.history, workload::areWritesSuspended, totals.relay);
+    }
     scenario.after(POLL_MS, this::operate);
     forming = plan.mode() == Mode.FORMING;
     awaitHealthyUnlessForming("start");
@@ -98,6 +107,9 @@ final class StrongWorld {
       switchMode(true);
     }
     plan.rounds().forEach(this::runRound);
+    if (steady != null) {
+      steady.finish(GROUP_RECOVERY_MS);
+    }
     workload.finish(RECOVERY_MS);
     for (List<SimMachine> shard : deployment.shards) {
       scenario.await("equal data on " + shard, RECOVERY_MS, () -> hasEqualData(shard));
@@ -105,6 +117,7 @@ final class StrongWorld {
     if (plan.group()) {
       scenario.awaitNoProblem(GROUP_RECOVERY_MS, () -> shared.problem(deployment.servers()));
       totals.count(Counter.SHARED_CHANGES, shared.acknowledged());
+      RelayMemoryCheck.run((SelfManagedGroup) deployment);
     }
   }
 
@@ -138,6 +151,7 @@ final class StrongWorld {
     round = new FaultRound(deployment, workload, !forming || plan.mode() == Mode.FORMING);
     forming = false;
     workload.startAt(deployment.primary(shard));
+    burstSteady();
     for (FaultStep step : steps) {
       if (plan.group() && rng.nextInt(2) == 0) {
         shared.change(rng.nextInt(3) == 0 ? deployment.any(shard) : deployment.primary(shard));
@@ -155,6 +169,12 @@ final class StrongWorld {
     awaitHealthy("repair");
     requireWrite("after the repair");
     totals.count(Counter.MOVED_SLOTS, deployment.activeShard() == shard ? 0 : 1);
+  }
+
+  private void burstSteady() {
+    if (steady != null) {
+      steady.burst();
+    }
   }
 
   private void checkMajority() {
@@ -193,6 +213,7 @@ final class StrongWorld {
       case NOW -> {}
       case SOON -> {
         workload.burst();
+        burstSteady();
         scenario.run(5 + rng.nextInt(30));
       }
       case LATER -> scenario.run(rng.nextLong((plan.group() ? 2 : 3) * plan.timeoutMs()));

@@ -15,6 +15,7 @@ final class WriteProbe {
   private final Scenario scenario;
   private long succeededStartMs = -1;
   private SimMachine lastServer;
+  private boolean stopped;
 
   WriteProbe(StrongDeployment deployment) {
     this.deployment = deployment;
@@ -41,7 +42,14 @@ final class WriteProbe {
     return lastServer;
   }
 
+  void stop() {
+    stopped = true;
+  }
+
   private void attempt() {
+    if (stopped) {
+      return;
+    }
     long startMs = scenario.nowMs();
     deployment.locate(host -> write(host, startMs, true));
     scenario.after(EVERY_MS, this::attempt);

@@ -42,6 +42,15 @@ final class GroupSimulatorTest {
         .isEqualTo(new StrongWorld(1, plan, PlantedBug.NONE, false).run().traceHash());
   }
 
+  @Test
+  void aBlindResendIsRejected() {
+    StrongPlan plan = plan(3, Mode.STRONG, FaultScript.UNANSWERED_WRITES.steps);
+    assertFailsOnlyWith(
+        PlantedBug.RELAY_RESENDS_BLINDLY,
+        SteadyWorkload.WRONG_REPLY,
+        (seed, planted) -> new StrongWorld(seed, plan, planted, false).run());
+  }
+
   @Tag("slow")
   @ParameterizedTest
   @CsvSource({

@@ -1,0 +1,54 @@
+package io.vigil.sim;
+
+import java.util.List;
+
+/** Once all clients have left a healthy group, no node may keep anything for them. */
+final class RelayMemoryCheck {
+  private static final List<String> CONNECTIONS =
+      List.of("vigil_forwarded_clients", "vigil_relayed_clients", "vigil_relay_buffer_bytes");
+  private static final List<String> TABLE =
+      List.of("vigil_reply_table_entries", "vigil_reply_table_bytes");
+
+  /** A primary may take 30 s to notice a silent relay, and keeps its replies for another 60 s. */
+  private static final long TIMEOUT_MS = 100_000;
+
+  private static final long POLL_MS = 300;
+
+  /** Waiting for the expiry costs as much as ten runs, so only one in so many does. */
+  private static final int EXPIRY_SAMPLE = 100;
+
+  private RelayMemoryCheck() {}
+
+  static void run(SelfManagedGroup group) {
+    Scenario scenario = group.scenario;
+    awaitZero(group, CONNECTIONS);
+    if (scenario.totals.crashes + scenario.totals.restarts == 0) {
+      awaitZero(group, TABLE);
+    } else if (group.rng.nextInt(EXPIRY_SAMPLE) == 0) {
+      for (SimMachine node : group.servers()) {
+        node.require("CONFIG", "SET", "vigil-group-client-timeout", "1000");
+      }
+      awaitZero(group, TABLE);
+    }
+  }
+
+  private static void awaitZero(SelfManagedGroup group, List<String> fields) {
+    long deadlineMs = group.scenario.nowMs() + TIMEOUT_MS;
+    for (SimMachine node : group.servers()) {
+      try (SimClient client = node.connect()) {
+        String info = client.call("INFO", "clients");
+        while (!areZero(info, fields)) {
+          Violation.check(
+              group.scenario.nowMs() < deadlineMs,
+              node + " keeps memory for clients that have left: " + info);
+          group.scenario.run(POLL_MS);
+          info = client.call("INFO", "clients");
+        }
+      }
+    }
+  }
+
+  private static boolean areZero(String info, List<String> fields) {
+    return fields.stream().allMatch(field -> info.contains(field + ":0\r"));
+  }
+}

@@ -1,0 +1,45 @@
+package io.vigil.sim;
+
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** What the clients of a {@link SteadyWorkload} saw. */
+final class RelayTotals implements Totals<RelayTotals> {
+  enum Counter {
+    ANSWERED,
+    ANSWERED_ACROSS_FAILOVER,
+    REFUSED,
+    CLOSED_WITH_OWN_NODE,
+    CLOSED_BY_DRAIN,
+    // The rest are unknown outcomes while the client's own node lives.
+    CLOSED_AT_TIME_LIMIT,
+    CLOSED_AFTER_THREE_PRIMARIES,
+    CLOSED_FOR_OVERSIZED_REPLY
+  }
+
+  private final Map<Counter, Long> counters = new EnumMap<>(Counter.class);
+
+  void count(Counter counter) {
+    counters.merge(counter, 1L, Long::sum);
+  }
+
+  @Override
+  public void add(RelayTotals other) {
+    other.counters.forEach((counter, count) -> counters.merge(counter, count, Long::sum));
+  }
+
+  @Override
+  public String missing() {
+    return Totals.zeros(
+        Stream.of(Counter.values())
+            .filter(each -> each.compareTo(Counter.CLOSED_AT_TIME_LIMIT) <= 0)
+            .map(each -> new Count(each.name(), counters.getOrDefault(each, 0L)))
+            .toArray(Count[]::new));
+  }
+
+  @Override
+  public String toString() {
+    return counters.toString();
+  }
+}

@@ -1,0 +1,221 @@
+package io.vigil.sim;
+
+import io.vigil.core.resp.Reply;
+import io.vigil.sim.PrivateKeys.Command;
+import io.vigil.sim.RelayTotals.Counter;
+import io.vigil.sim.history.History;
+import io.vigil.sim.history.Request;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * One connection of an application that knows a single address. It pipelines, never times out and
+ * never retries. It fails the run on an error or a closed connection that the documentation does
+ * not allow.
+ */
+final class SteadyClient {
+  /** A relay gives up on a command once so many primaries have failed to answer it. */
+  private static final int MAX_PRIMARIES = 3;
+
+  /** Either a request of the shared history or a private command. */
+  private record Sent(Request request, Command command, long atMs, long elections) {
+    @Override
+    public String toString() {
+      return request == null ? atMs + " ms: " + command : request.toString();
+    }
+  }
+
+  final SimMachine endpoint;
+  final PrivateKeys keys;
+
+  private final SteadyWorkload workload;
+  private final Scenario scenario;
+  private final String name;
+  private final SimProcess process;
+  private final ClientLink link;
+  private final ArrayDeque<Sent> pending = new ArrayDeque<>();
+  private final Map<String, Request> lastByObject = new LinkedHashMap<>();
+
+  /** The endpoint has had a primary at some time since then. */
+  private long servedMs;
+
+  private long lastMessage;
+  private boolean open = true;
+  private boolean wasRefused;
+
+  SteadyClient(SteadyWorkload workload, String name, SimMachine endpoint) {
+    this.workload = workload;
+    this.scenario = workload.scenario;
+    this.name = name;
+    this.endpoint = endpoint;
+    process = endpoint.process();
+    keys = new PrivateKeys(name, workload.rng);
+    link = new ClientLink(scenario.clients, endpoint.address(), endpoint.port(), this::closed);
+    link.onMessage(this::received);
+  }
+
+  boolean isOpen() {
+    return open;
+  }
+
+  boolean wasRefused() {
+    return wasRefused;
+  }
+
+  int pending() {
+    return pending.size();
+  }
+
+  /** True while a request from that time or before has no reply. */
+  boolean awaitsReplyFrom(long timeMs) {
+    return !pending.isEmpty() && pending.getFirst().atMs <= timeMs;
+  }
+
+  /** The number in the last published message that has arrived, or 0. */
+  long lastMessage() {
+    return lastMessage;
+  }
+
+  void send(Command command) {
+    add(null, command);
+    link.send(reply -> answered(List.of(text(reply))), command.words().toArray(String[]::new));
+  }
+
+  /** Sends a random request for the keys that all clients share. */
+  void sendShared(boolean write) {
+    Request request = workload.history.invoke(toString(), write);
+    workload.history.order(lastByObject.put(request.key(), request), request);
+    add(request, null);
+    List<String[]> commands = request.commands();
+    List<String> replies = new ArrayList<>();
+    for (String[] command : commands) {
+      link.send(
+          reply -> {
+            replies.add(text(reply));
+            if (replies.size() == commands.size()) {
+              answered(replies);
+            }
+          },
+          command);
+    }
+  }
+
+  private void add(Request request, Command command) {
+    if (pending.isEmpty()) {
+      servedMs = workload.servedMs(process);
+    }
+    pending.add(new Sent(request, command, scenario.nowMs(), workload.elections()));
+  }
+
+  private static String text(Reply reply) {
+    return (reply instanceof Reply.Failure ? "-" : "") + SimClient.text(reply);
+  }
+
+  private void answered(List<String> replies) {
+    Sent sent = pending.remove();
+    scenario.print(name, new Answer(sent, replies));
+    String refusal = replies.stream().filter(History::isRefusal).findFirst().orElse(null);
+    if (sent.request != null) {
+      workload.history.complete(sent.request, replies);
+    } else if (refusal == null) {
+      keys.answered(sent.command, replies.getFirst());
+    }
+    if (refusal != null) {
+      checkRefusal(sent, refusal);
+      wasRefused = true;
+    } else if (sent.request != null || sent.command.increments()) {
+      servedMs = sent.atMs;
+      workload.served(process, servedMs);
+    }
+    workload.totals.count(refusal == null ? Counter.ANSWERED : Counter.REFUSED);
+    if (refusal == null && sent.elections < workload.elections()) {
+      workload.totals.count(Counter.ANSWERED_ACROSS_FAILOVER);
+    }
+  }
+
+  /** Is formatted only if it is printed. */
+  private record Answer(Sent sent, List<String> replies) {
+    @Override
+    public String toString() {
+      return sent + " => " + PrivateKeys.abbreviate(replies.toString());
+    }
+  }
+
+  /** MISCONF is the true reply of a primary whose disk fails. */
+  private void checkRefusal(Sent sent, String refusal) {
+    if (!refusal.startsWith("-MISCONF") && !mayHaveTimedOut()) {
+      throw new Violation(
+          "%s: %s got %s for %s".formatted(SteadyWorkload.NOTICED, this, refusal, sent));
+    }
+  }
+
+  private boolean mayHaveTimedOut() {
+    return scenario.nowMs() - servedMs >= workload.shortestTimeLimitMs();
+  }
+
+  private void received(String payload) {
+    long number = Long.parseLong(payload);
+    Violation.check(
+        number > lastMessage, this + " got the message " + number + " after " + lastMessage);
+    lastMessage = number;
+  }
+
+  private void closed() {
+    scenario.print(name, "closed");
+    Counter cause = cause();
+    if (cause == null) {
+      throw new Violation(
+          "%s: %s was closed with the open requests %s"
+              .formatted(SteadyWorkload.NOTICED, this, pending));
+    }
+    workload.totals.count(cause);
+    for (Sent sent : pending) {
+      if (cause == Counter.CLOSED_BY_DRAIN && sent.request != null) {
+        workload.history.notApplied(sent.request);
+      } else if (cause != Counter.CLOSED_BY_DRAIN && sent.command != null) {
+        keys.unknown(sent.command);
+      }
+    }
+    pending.clear();
+    open = false;
+  }
+
+  /** What entitles the endpoint to close this connection; null if nothing does. */
+  private Counter cause() {
+    if (workload.isShuttingDown(process)) {
+      return workload.drainsCompletely() ? Counter.CLOSED_BY_DRAIN : Counter.CLOSED_WITH_OWN_NODE;
+    }
+    if (!process.isAlive()) {
+      return Counter.CLOSED_WITH_OWN_NODE;
+    }
+    if (mayHaveTimedOut()) {
+      return Counter.CLOSED_AT_TIME_LIMIT;
+    }
+    if (pending.isEmpty()) {
+      return null;
+    }
+    if (workload.elections() - pending.getFirst().elections >= MAX_PRIMARIES) {
+      return Counter.CLOSED_AFTER_THREE_PRIMARIES;
+    }
+    return keys.hasAskedForOversized() ? Counter.CLOSED_FOR_OVERSIZED_REPLY : null;
+  }
+
+  /** Only when no write is open. */
+  void close() {
+    link.close();
+    open = false;
+  }
+
+  /** The open requests, for a report. */
+  String describe() {
+    return this + " awaits " + pending;
+  }
+
+  @Override
+  public String toString() {
+    return name + "@" + endpoint;
+  }
+}

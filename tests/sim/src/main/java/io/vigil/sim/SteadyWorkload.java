@@ -1,0 +1,220 @@
+package io.vigil.sim;
+
+import io.vigil.core.base.Rng;
+import io.vigil.sim.FaultStep.Moment;
+import io.vigil.sim.history.History;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Applications that connect to any node or proxy of a self-managed group and stay connected through
+ * failovers ({@link SteadyClient}). Besides the workers, one client subscribes and one blocks for
+ * the whole run.
+ */
+final class SteadyWorkload {
+  static final String WRONG_REPLY = "Not applied exactly once, in order and with its true reply";
+  static final String NOTICED = "A client has noticed a failover";
+
+  private static final int WORKERS = 4;
+  private static final int MAX_PENDING = 6;
+  private static final long IDLE_GAP_MS = 150;
+  private static final String CHANNEL = "news";
+  private static final String WAKE = "wake";
+
+  final Scenario scenario;
+  final Rng rng;
+  final History history;
+  final RelayTotals totals;
+
+  private final SelfManagedGroup group;
+  private final BooleanSupplier readsOnly;
+  private final Pace pace;
+  private final SteadyClient[] workers = new SteadyClient[WORKERS];
+  private final List<SteadyClient> all = new ArrayList<>();
+  private final Set<SimProcess> shuttingDown = new LinkedHashSet<>();
+  private final Map<SimProcess, Long> servedMs = new LinkedHashMap<>();
+  private SteadyClient subscriber;
+  private SteadyClient waiter;
+  private long elections;
+  private boolean drainsCompletely;
+
+  SteadyWorkload(
+      SelfManagedGroup group, History history, BooleanSupplier readsOnly, RelayTotals totals) {
+    this.totals = totals;
+    this.group = group;
+    this.history = history;
+    this.readsOnly = readsOnly;
+    scenario = group.scenario;
+    rng = scenario.rng("steady workload");
+    pace = new Pace(scenario.scheduler, rng, IDLE_GAP_MS, this::step);
+    scenario.onLog(this::logged);
+  }
+
+  /** Starts the clients, or speeds them up for a moment. */
+  void burst() {
+    pace.burst();
+  }
+
+  /** No fault will disturb a shutdown, so what it leaves unanswered must not have been applied. */
+  void requireCompleteDrains() {
+    drainsCompletely = true;
+  }
+
+  boolean drainsCompletely() {
+    return drainsCompletely;
+  }
+
+  boolean isShuttingDown(SimProcess process) {
+    return shuttingDown.contains(process);
+  }
+
+  /** A request that was sent to this endpoint at that time has been served. */
+  void served(SimProcess endpoint, long sentMs) {
+    servedMs.merge(endpoint, sentMs, Math::max);
+  }
+
+  /** The endpoint has had a primary at some time since then. */
+  long servedMs(SimProcess endpoint) {
+    return servedMs.getOrDefault(endpoint, 0L);
+  }
+
+  long elections() {
+    return elections;
+  }
+
+  /** The time limit on the fastest clock. */
+  long shortestTimeLimitMs() {
+    return group.timeLimitMs * 100 / (101 + scenario.clockErrorPercent);
+  }
+
+  private void logged(SimMachine machine, String line) {
+    if (line.startsWith("User requested shutdown")) {
+      shuttingDown.add(machine.process());
+    } else if (Moment.of(line) == Moment.ELECTION) {
+      elections++;
+      if (pace.isRunning()) {
+        burst();
+      }
+    }
+  }
+
+  private void step() {
+    connectListeners();
+    int index = rng.nextInt(WORKERS);
+    if (!isOpen(workers[index])) {
+      workers[index] = connect();
+      for (int left = rng.nextInt(4); left > 0 && workers[index] != null; left--) {
+        workers[index].send(workers[index].keys.drawSetting());
+      }
+    }
+    SteadyClient worker = workers[index];
+    int batch = rng.nextInt(2) == 0 ? 1 : 1 + rng.nextInt(4);
+    for (; batch > 0 && worker != null && worker.pending() < MAX_PENDING; batch--) {
+      sendAny(worker);
+    }
+  }
+
+  private void sendAny(SteadyClient worker) {
+    boolean write = !readsOnly.getAsBoolean() && rng.nextInt(3) != 0;
+    int kind = rng.nextInt(10);
+    if (kind == 0) {
+      worker.send(worker.keys.drawSetting());
+    } else if (kind < 5 && worker.keys.database() == 0) {
+      worker.sendShared(write);
+    } else {
+      worker.send(write ? worker.keys.drawWrite() : worker.keys.drawRead());
+    }
+  }
+
+  private void connectListeners() {
+    if (!isOpen(subscriber)) {
+      subscriber = connect();
+      if (subscriber != null) {
+        subscriber.send(subscriber.keys.subscribe(CHANNEL));
+      }
+    }
+    if (!isOpen(waiter)) {
+      waiter = connect();
+      if (waiter != null) {
+        waiter.send(waiter.keys.await(WAKE));
+      }
+    }
+  }
+
+  private static boolean isOpen(SteadyClient client) {
+    return client != null && client.isOpen();
+  }
+
+  /** Null if the chosen endpoint is down, which a load balancer would know. */
+  private SteadyClient connect() {
+    List<SimMachine> endpoints = group.endpoints();
+    SimMachine endpoint = endpoints.get(rng.nextInt(endpoints.size()));
+    if (!endpoint.isAlive() || isShuttingDown(endpoint.process())) {
+      return null;
+    }
+    all.add(new SteadyClient(this, "app" + all.size(), endpoint));
+    return all.getLast();
+  }
+
+  /** The workers of these endpoints must get the replies to all that they have sent so far. */
+  void awaitReplies(Predicate<SimMachine> endpoints, long timeoutMs) {
+    long nowMs = scenario.nowMs();
+    scenario.awaitNoProblem(
+        timeoutMs,
+        () -> {
+          for (SteadyClient worker : workers) {
+            if (worker != null
+                && endpoints.test(worker.endpoint)
+                && worker.awaitsReplyFrom(nowMs)) {
+              return worker.describe() + group.describe();
+            }
+          }
+          return null;
+        });
+  }
+
+  /** In a healthy group: stops the clients, checks their last replies and counters, and closes. */
+  void finish(long timeoutMs) {
+    pace.stop();
+    awaitReplies(_ -> true, timeoutMs);
+    try (SimClient client = group.primary(group.activeShard()).connect()) {
+      wakeListeners(client, timeoutMs);
+      for (int database = 0; database < PrivateKeys.DATABASES; database++) {
+        List<String> command = new ArrayList<>(List.of("MGET"));
+        all.forEach(each -> command.add(each.keys.key));
+        client.call("SELECT", Integer.toString(database));
+        var values = client.send(command.toArray(String[]::new)).read(timeoutMs);
+        Violation.check(values.elements().size() == all.size(), "The final read got " + values);
+        for (int i = 0; i < all.size(); i++) {
+          all.get(i).keys.checkFinal(database, SimClient.text(values.elements().get(i)));
+        }
+      }
+    }
+    all.forEach(SteadyClient::close);
+  }
+
+  /** Messages are delivered at most once, so they are published until one arrives. */
+  private void wakeListeners(SimClient client, long timeoutMs) {
+    if (isOpen(waiter) && waiter.pending() > 0) {
+      client.call("RPUSH", waiter.keys.queue(), WAKE);
+      scenario.awaitNoProblem(timeoutMs, () -> waiter.pending() == 0 ? null : waiter.describe());
+    }
+    long[] published = {0};
+    scenario.await(
+        "a message for " + subscriber,
+        timeoutMs,
+        () -> {
+          if (!isOpen(subscriber) || subscriber.wasRefused() || subscriber.lastMessage() > 0) {
+            return true;
+          }
+          client.call("PUBLISH", CHANNEL, Long.toString(++published[0]));
+          return false;
+        });
+  }
+}
