@@ -27,12 +27,17 @@ final class JsonParser {
   private int deepest;
 
   JsonParser(byte[] text, int offset, int length, KeyHash hash, Budget budget) {
+    this(text, offset, length, hash, new Packer(budget, length + 8));
+  }
+
+  /** A parser that appends to {@code out}. Only objects need {@code hash}. */
+  JsonParser(byte[] text, int offset, int length, KeyHash hash, Packer out) {
     this.text = text;
     this.start = offset;
     this.end = offset + length;
     this.at = offset;
     this.hash = hash;
-    this.out = new Packer(budget, length + 8);
+    this.out = out;
   }
 
   /** Some commands begin the parser's errors with a code. */
@@ -220,7 +225,8 @@ final class JsonParser {
     return text[at++];
   }
 
-  private void escape() {
+  /** Decodes what follows a backslash. */
+  void escape() {
     int c = nextInString();
     int code =
         switch (c) {

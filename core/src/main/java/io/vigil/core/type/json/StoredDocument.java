@@ -14,16 +14,17 @@ final class StoredDocument {
   static final int CBOR_VERSION = 4;
 
   private final KeyHash hash;
+  private final Assembler document;
   private final CborReader cbor;
-  private Buffer text;
+  private TextReader text;
   private long arrivedBytes;
   private boolean complete;
-  private Value parsed;
 
   /** Without {@code contents}, the whole document stays on the heap. */
   StoredDocument(KeyHash hash, Contents contents) {
     this.hash = hash;
-    this.cbor = new CborReader(hash, contents);
+    this.document = new Assembler(hash, contents);
+    this.cbor = new CborReader(document);
   }
 
   static RdbException unexpectedField() {
@@ -42,26 +43,25 @@ final class StoredDocument {
         addText(array, offset, length, total);
       } else {
         cbor.feed(array, offset, offset + length);
-        if (complete) {
-          cbor.finish();
-        }
+      }
+      if (complete) {
+        document.finish();
       }
     } catch (CommandError e) {
       throw RdbException.corrupt("Invalid JSON document: " + e.text());
     }
   }
 
-  private void addText(byte[] array, int offset, int length, long total) {
-    if (length == total) {
-      parsed = new JsonParser(array, offset, length, hash, Budget.unlimited()).parse().value();
+  private void addText(byte[] array, int offset, int length, long total) throws RdbException {
+    if (length == total && total <= Assembler.SPILL_BYTES) {
+      new JsonParser(array, offset, length, hash, document.out).parse();
+      document.added(1);
       return;
     }
-    // The buffer grows with what has arrived, because a damaged file may claim any length.
-    text = text == null ? new Buffer(Budget.unlimited(), length) : text;
-    text.put(array, offset, length);
+    text = text == null ? new TextReader(document) : text;
+    text.feed(array, offset, offset + length);
     if (complete) {
-      addText(text.array, 0, text.size, total);
-      text = null;
+      text.finish();
     }
   }
 
@@ -74,10 +74,10 @@ final class StoredDocument {
 
   /** The tree that holds the document or its first part; null if it is {@link #packed}. */
   JsonTree tree() {
-    return cbor.tree();
+    return document.tree();
   }
 
   Value packed() {
-    return parsed == null ? cbor.packed() : parsed;
+    return document.out.value();
   }
 }
