@@ -47,6 +47,7 @@ public final class Consensus {
 
   final Peers peers = new Peers(this);
   final Ballot ballot = new Ballot(this);
+  final Confirmation confirmation = new Confirmation(this);
   final Formation formation = new Formation(this);
   final ElectionTiming timing;
   final Availability availability;
@@ -279,6 +280,10 @@ public final class Consensus {
     return handshakes;
   }
 
+  public Confirmation confirmation() {
+    return confirmation;
+  }
+
   /** True if this is the elected primary and a majority of the voters is connected. */
   public boolean isServing() {
     return state instanceof Leader leader && leader.isServing();
@@ -459,6 +464,14 @@ public final class Consensus {
     return view.hasMajority(this::replies)
         || (peers.members().size() + 1 >= view.majority()
             && peers.any(peer -> peer.isAheadOf(own)));
+  }
+
+  /** Asks the peers for their status, unless they were asked within the period. */
+  void pollPeers(long periodMs) {
+    if (selfManager != null) {
+      peers.promptAll();
+    }
+    peers.poll(periodMs, state::request);
   }
 
   long highestKnownEpoch() {
@@ -748,6 +761,7 @@ public final class Consensus {
         timing.settled();
       }
       voter.relocate();
+      confirmation.tick();
       handshakes.tick();
       peers.closeIfIdle();
     }

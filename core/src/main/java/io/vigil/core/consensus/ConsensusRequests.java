@@ -5,13 +5,15 @@ import static io.vigil.core.consensus.ReplconfArguments.number;
 import static io.vigil.core.consensus.ReplconfArguments.option;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.command.common.Deferred;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.spec.CommandError;
 import java.util.function.Consumer;
 
 /**
  * What data nodes and Sentinels send in strong mode. VOTER needs the ACL right to run PSYNC, and
- * the others that to run REPLICAOF.
+ * the others that to run REPLICAOF. Without the latter, ELECT and FOLLOW may need a {@link
+ * Confirmation}.
  *
  * <pre>
  * REPLCONF VOTER status                        replies with this node's status
@@ -83,17 +85,53 @@ public final class ConsensusRequests {
       node.selfManager.askedBy(sender);
       node.peers.askedBy(sender);
     }
-    if (obeys && in.count() == 7 && in.text(4).equals(own.id()) && sender.isRelatedTo(own)) {
-      if (in.is(3, "ELECT")) {
-        node.ballot.requested(sender, number(option(in, 5, "EPOCH")));
-      } else if (in.is(3, "FOLLOW") && node.manager.needsAnnouncements()) {
-        Address address = endpoint(option(in, 5, "AT"));
-        // A role change closes this connection, so the reply goes first.
-        node.env.timers().schedule(0, () -> node.winnerAnnounced(sender, address));
-      } else {
-        throw CommandError.SYNTAX;
-      }
+    if (!obeys || in.count() != 7 || !in.text(4).equals(own.id()) || !sender.isRelatedTo(own)) {
+      in.reply().bulk(statusFor(sender));
+    } else if (in.is(3, "ELECT")) {
+      long epoch = number(option(in, 5, "EPOCH"));
+      // Only a later epoch waits, so two candidates never wait for each other.
+      obey(
+          in,
+          sender,
+          epoch > own.promised(),
+          outcome -> node.confirmation.ofPromise(sender.id(), epoch, outcome),
+          () -> node.ballot.requested(sender, epoch));
+    } else if (in.is(3, "FOLLOW") && node.manager.needsAnnouncements()) {
+      Address address = endpoint(option(in, 5, "AT"));
+      // A role change closes this connection, so the reply goes first.
+      obey(
+          in,
+          sender,
+          own.objectionTo(sender) == null,
+          outcome -> node.confirmation.ofWinner(sender, address, outcome),
+          () -> node.env.timers().schedule(0, () -> node.winnerAnnounced(sender, address)));
+    } else {
+      throw CommandError.SYNTAX;
     }
-    in.reply().bulk(node.heartbeat(node.statusFor(sender.id())));
+  }
+
+  private void obey(
+      Invocation in,
+      Status sender,
+      boolean hasEffect,
+      Consumer<Consumer<Boolean>> confirm,
+      Runnable action) {
+    if (!hasEffect || !node.confirmation.isNeededFor(in.session().identity())) {
+      action.run();
+      in.reply().bulk(statusFor(sender));
+      return;
+    }
+    Deferred deferred = in.defer();
+    confirm.accept(
+        confirmed -> {
+          if (confirmed) {
+            action.run();
+          }
+          deferred.complete(reply -> reply.bulk(statusFor(sender)));
+        });
+  }
+
+  private String statusFor(Status sender) {
+    return node.heartbeat(node.statusFor(sender.id()));
   }
 }

@@ -1,6 +1,7 @@
 package io.vigil.core.consensus;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.spec.Identity;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 
@@ -22,6 +23,9 @@ public final class Handshakes {
   /** The epoch that the link's source leads, or 0 if it is no elected primary. */
   private long leaderEpoch;
 
+  /** The id of the last elected primary that this node was linked to. */
+  private String leaderId = "";
+
   private long acknowledged;
   private long sentMs;
   private long advancedMs;
@@ -39,7 +43,7 @@ public final class Handshakes {
   }
 
   /** Why the replica may not synchronize from this node, or null if it may. */
-  public String admit(Status replica, ReplicaLink link) {
+  public String admit(Status replica, ReplicaLink link, Identity user) {
     Status own = node.status();
     String objection = replica.objectionTo(own);
     if (objection == null) {
@@ -54,7 +58,11 @@ public final class Handshakes {
       if (refused.size() > MAX_REFUSED) {
         refused.removeFirst();
       }
-      node.heardFrom(replica);
+      if (node.confirmation.isNeededFor(user)) {
+        node.confirmation.ofRefused(replica);
+      } else {
+        node.heardFrom(replica);
+      }
     }
     return objection;
   }
@@ -83,6 +91,7 @@ public final class Handshakes {
     String objection = node.status().objectionTo(source);
     boolean elected = objection == null && source != null && source.has(Status.LEADING);
     leaderEpoch = elected ? source.position().epoch() : 0;
+    leaderId = elected ? source.id() : leaderId;
     if (objection == null && fullSync) {
       node.voter.checkpoint(node.position());
     }
@@ -133,6 +142,10 @@ public final class Handshakes {
 
   long leaderEpoch() {
     return leaderEpoch;
+  }
+
+  String leaderId() {
+    return leaderId;
   }
 
   long leaseMs() {

@@ -166,7 +166,9 @@ public final class GroupMember {
     Handshakes handshakes = node.consensus().handshakes();
     Status voter = voterStatus(replica);
     String objection =
-        voter == null ? null : handshakes.admit(voter, new ConsensusLog.Link(replica));
+        voter == null
+            ? null
+            : handshakes.admit(voter, new ConsensusLog.Link(replica), replica.session().identity());
     if (objection != null) {
       throw new CommandError("NOMASTERLINK Strong consistency: " + objection);
     }

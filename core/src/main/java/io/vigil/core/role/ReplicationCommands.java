@@ -20,6 +20,7 @@ import static io.vigil.core.spec.CommandSpec.command;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.command.common.Invocation;
+import io.vigil.core.consensus.Confirmation;
 import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.ConsensusRequests;
 import io.vigil.core.consensus.ConsistencyCommand;
@@ -61,6 +62,9 @@ public final class ReplicationCommands {
   private final WriteLease lease;
   private final SentinelOrders orders;
   private final ConsensusRequests requests;
+
+  /** The outcome of its confirmation while a PSYNC FAILOVER runs again; otherwise null. */
+  private Boolean handOverConfirmed;
 
   public ReplicationCommands(Replication node) {
     this.node = node;
@@ -108,6 +112,9 @@ public final class ReplicationCommands {
       return;
     }
     if (in.count() > 3 && in.is(3, "FAILOVER")) {
+      if (awaitsConfirmation(in)) {
+        return;
+      }
       takeOver(in);
     }
     refuseUnlessServing(in);
@@ -122,6 +129,27 @@ public final class ReplicationCommands {
     node.member.admit(primary.of(in.session()), in.text(1), in.integer(2));
     primary.psync(in.session(), in.text(1), in.integer(2));
     node.restart.replicaAttached();
+  }
+
+  /** In strong mode the request waits until the primary says that it has stepped down. */
+  private boolean awaitsConfirmation(Invocation in) {
+    Session session = in.session();
+    Confirmation confirmation = node.consensus().confirmation();
+    if (!role.isReplica() || !confirmation.isNeededFor(session.identity())) {
+      return false;
+    }
+    if (handOverConfirmed == null) {
+      Runnable runAgain = session.input().suspend(in.arguments());
+      confirmation.ofHandOver(
+          outcome -> {
+            handOverConfirmed = outcome;
+            runAgain.run();
+            handOverConfirmed = null;
+          });
+    } else if (!handOverConfirmed) {
+      throw new CommandError("ERR PSYNC FAILOVER refused: the primary has not stepped down.");
+    }
+    return handOverConfirmed == null;
   }
 
   /**

@@ -326,6 +326,12 @@ public final class ClientInput {
     holdBack(command);
   }
 
+  /** Holds the client back; the result runs {@code command} again, outside any other command. */
+  public Runnable suspend(Arguments command) {
+    holdBack(command, false);
+    return this::runPostponed;
+  }
+
   /** Puts the present command back, to start over once all that is readable now has been read. */
   public void runAfterInput() {
     afterInput = true;

@@ -13,6 +13,7 @@ import io.vigil.core.node.TestClient;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.session.Sessions;
+import io.vigil.core.spec.Identity;
 import io.vigil.core.spec.Refusal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -122,7 +123,7 @@ final class Trace {
   /** A replica synchronizes from the node. */
   FakeReplica attach(Status status) {
     FakeReplica replica = new FakeReplica(status.id().substring(0, 1));
-    assertThat(node.handshakes().admit(status, replica)).isNull();
+    assertThat(node.handshakes().admit(status, replica, Identity.ANYTHING)).isNull();
     return replica;
   }
 

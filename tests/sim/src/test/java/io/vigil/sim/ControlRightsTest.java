@@ -127,6 +127,65 @@ class ControlRightsTest {
   }
 
   @Test
+  void theReplicaUserCannotDeposeAnElectedPrimary() {
+    SimMachine primary = start("sentinel", StrongGroupTest.STRONG, "");
+    scenario.server("10.0.0.9", "");
+    scenario.run(3_000);
+    String before = voterStatus(primary)[4];
+
+    for (SimMachine target : group.servers()) {
+      for (SimMachine other : group.servers()) {
+        String[] forged = voterStatus(other);
+        forged[4] = "99";
+        forged[5] = "99";
+        forged[8] = "safclr";
+        String status = String.join(",", forged);
+        String voter = "REPLCONF VOTER " + status;
+        String id = voterStatus(target)[0];
+        login(target, "replica").send((voter + " ELECT " + id + " EPOCH 99").split(" "));
+        login(target, "replica").send((voter + " FOLLOW " + id + " AT 10.0.0.9:6379").split(" "));
+        SimClient replica = login(target, "replica");
+        replica.call("REPLCONF", "capa", "vigil-voter=" + status);
+        assertThat(replica.call("PSYNC", "?", "-1")).startsWith("NOMASTERLINK");
+      }
+      assertThat(call(target, "replica", "PSYNC " + target.info("master_replid") + " 1 FAILOVER"))
+          .startsWith("ERR PSYNC FAILOVER");
+    }
+    scenario.run(5_000);
+
+    assertThat(group.primary()).isSameAs(primary);
+    assertThat(primary.info("connected_slaves")).isEqualTo("2");
+    group.servers().forEach(node -> assertThat(voterStatus(node)[4]).isEqualTo(before));
+    assertThat(call(primary, "app", "SET key value")).isEqualTo("OK");
+  }
+
+  private static String[] voterStatus(SimMachine node) {
+    return call(node, "replica", "REPLCONF VOTER " + ID + ",,,,0,0,0,0,").split(",", -1);
+  }
+
+  @Test
+  void confirmedRequestsHandOverAndReplaceAFrozenPrimary() {
+    SimMachine first = start("sentinel", StrongGroupTest.STRONG, "");
+    scenario.run(3_000);
+    first.require("FAILOVER");
+    awaitSuccessorOf(first, 2_000);
+    group.awaitHealthy();
+
+    SimMachine second = group.primary();
+    second.pause(60_000);
+    scenario.await(
+        "a write",
+        10_000,
+        () ->
+            group.servers().stream()
+                .anyMatch(
+                    node ->
+                        node != second
+                            && node.isPrimary()
+                            && call(node, "app", "SET key value").equals("OK")));
+  }
+
+  @Test
   void anApplicationCannotCauseAFailover() {
     SimMachine primary = start("sentinel", "", "");
     String leaving = "__sentinel__:leaving";
