@@ -228,6 +228,11 @@ public abstract class Link implements ConnectionEvents {
 
   // ---- input
 
+  /** Before any reply has arrived: a longer string fails the link instead of filling the heap. */
+  public final void limitReplies(int bulkBytes) {
+    reader = new ReplyReader(bulkBytes, ReplyReader.MAX_DEPTH);
+  }
+
   /** Frames received bytes as RESP values. Malformed input fails the link. */
   protected final void readReplies(byte[] buffer, int offset, int length, Consumer<Reply> handler) {
     if (reader == null) {

@@ -369,6 +369,15 @@ public final class ClientInput {
     sessions.nextTurn(this::runPostponed);
   }
 
+  /** The same with the commands that follow it. */
+  void resumeAll() {
+    sessions.nextTurn(
+        () -> {
+          runPostponed();
+          continueNow();
+        });
+  }
+
   void runPostponed() {
     if (session.isBlocked() && session.blockedReason() != BlockedReason.POSTPONED) {
       return; // The command has been read again since, and waits for something else.

@@ -10,7 +10,7 @@ import java.util.List;
  * <pre>
  *   begin --> others wait, but for the few commands that may run meanwhile
  *   busy  --> it has taken too long: others are refused with an error, so that somebody can act
- *   end   --> who waits goes on, in the order in which they came
+ *   end   --> who waits goes on: Sentinels first, then in the order in which they came
  * </pre>
  */
 public final class Exclusive {
@@ -62,8 +62,18 @@ public final class Exclusive {
   }
 
   private void releaseAll() {
-    for (int left = held.size(); left > 0; left--) {
-      held.poll().input().resumePostponed();
+    List<Session> released = List.copyOf(held);
+    held.clear();
+    // Behind a queue of scripts, a PING would wait for so long that this node counts as down.
+    for (Session session : released) {
+      if (session.isSentinel()) {
+        session.input().resumeAll();
+      }
+    }
+    for (Session session : released) {
+      if (!session.isSentinel()) {
+        session.input().resumePostponed();
+      }
     }
   }
 }

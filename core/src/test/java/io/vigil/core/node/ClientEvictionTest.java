@@ -112,6 +112,13 @@ class ClientEvictionTest {
   }
 
   @Test
+  void aSentinelStays() {
+    TestClient sentinel = named("sentinel-0123abcd-cmd");
+    sendHalf(sentinel, 3_000_000);
+    assertThat(sentinel.isClosed()).isFalse();
+  }
+
+  @Test
   void aShareOfAllMemory() {
     tester.configure("maxmemory-clients", "5%");
     sendHalf(named("free"), 1_500_000);

@@ -231,6 +231,23 @@ class ScriptTest {
   }
 
   @Test
+  void aSentinelIsServedBetweenTwoScripts() {
+    TestClient sentinel = node.connect();
+    sentinel.raw("CLIENT", "SETNAME", "sentinel-0123abcd-cmd");
+    node.world().mostTurns(10);
+    node.connect().send("EVAL", "while true do end", "0");
+    TestClient second = node.connect().send("EVAL", "while true do end", "0");
+    sentinel.send("ROLE").send("PING");
+    assertThat(sentinel.takeText()).isEmpty();
+
+    assertThat(node.connect().raw("SCRIPT", "KILL")).isEqualTo("+OK\r\n");
+    node.world().runTurns();
+
+    assertThat(sentinel.takeText()).endsWith("+PONG\r\n");
+    assertThat(second.takeText()).isEmpty();
+  }
+
+  @Test
   void aScriptThatHasWrittenCannotBeKilled() {
     node.world().mostTurns(2);
     TestClient busy = node.connect();

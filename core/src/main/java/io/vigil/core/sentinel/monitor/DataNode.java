@@ -28,6 +28,7 @@ public abstract sealed class DataNode extends Instance permits MonitoredPrimary,
 
   final InfoSampler sampler = new InfoSampler(this);
   final ScriptKill scriptKill = new ScriptKill(this);
+  final HelloChannel hellos = new HelloChannel(this);
   NodeIdentity identity;
   private long connectedMs;
 

@@ -126,6 +126,8 @@ public abstract sealed class Instance implements SentinelEvents.Subject
     link.connect(this, nowMs, deadline);
     if (link.isConnected()) {
       sendPeriodic(nowMs, deadline);
+    } else if (link.canSend()) {
+      pingWhenDue(nowMs, deadline); // On Redis, any publisher can overflow the subscription.
     }
     if (sentinel.isTilted()) {
       deadline.at(sentinel.tiltEndsMs());

@@ -22,6 +22,8 @@ public final class InstanceLink {
   /** How long a released link stays open for the replies to its last orders. */
   private static final long LINGER_MS = 5_000;
 
+  private static final int LONGEST_MESSAGE = 64 * 1024;
+
   private final LocalSentinel sentinel;
   private final boolean withSubscription;
   private final List<Instance> users = new ArrayList<>();
@@ -147,6 +149,7 @@ public final class InstanceLink {
       subscriptionActivityMs = nowMs;
       subscription =
           sentinel.connect(user.address, subscriptionPolicy(), new SubscriptionEvents(user));
+      subscription.limitReplies(LONGEST_MESSAGE);
     }
     if (activePingMs == 0) {
       activePingMs = nowMs;
@@ -310,8 +313,8 @@ public final class InstanceLink {
       if (opener instanceof DataNode node && !node.identity.carriesHellos()) {
         return;
       }
-      if (channel.equals(HelloMessage.CHANNEL)) {
-        sentinel.receivedHello(payload, opener instanceof DataNode node && node.guardsHellos());
+      if (channel.equals(HelloMessage.CHANNEL) && opener instanceof DataNode node) {
+        node.hellos.received(payload);
       } else if (channel.equals(LeavingMessage.CHANNEL)
           && opener instanceof MonitoredPrimary primary
           && primary.report.knowsPositions()) { // Redis lets any application publish there.

@@ -17,6 +17,7 @@ import io.vigil.core.sentinel.config.Timings;
 import io.vigil.core.sentinel.events.ScriptRunner;
 import io.vigil.core.sentinel.events.SentinelEvents;
 import io.vigil.core.sentinel.net.HelloMessage;
+import io.vigil.core.sentinel.net.HelloSigner;
 import io.vigil.core.sentinel.net.HostNames;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -48,6 +49,7 @@ public final class LocalSentinel {
   private final ConfigurationStore store;
 
   private final HostNames names;
+  final HelloSigner signer = new HelloSigner();
 
   private BiConsumer<String, Boolean> helloReceiver;
   private Supplier<List<List<String>>> configuration;

@@ -65,7 +65,8 @@ final class ScriptKill implements RespLink.Events {
     cancel();
     if (!(reply instanceof Reply.Failure)) {
       node.sentinel.env().log().warning("Killed a script that blocked " + node.describe());
-      // The next regular PING may come too late to prevent the SDOWN.
+      // The node works, even if another script begins before it can reply to a PING.
+      node.link.lastAvailableMs = node.sentinel.nowMs();
       if (node.link.canSend()) {
         node.sendPing();
       }
