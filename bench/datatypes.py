@@ -86,7 +86,8 @@ def comparisons(client: Client, family: str) -> Iterator[Comparison]:
                          (("DEL", "series"),))
         names = [f"series:{i}" for i in range(SERIES)]
         client.pipeline([("TS.CREATE", name, "DUPLICATE_POLICY", "LAST", "LABELS", "name", name) for name in names])
-        yield Comparison(f"{SERIES} series", lambda n: ("TS.ADD", random.choice(names), "*", f"{n % 1000}.5"), plain_set)
+        yield Comparison(f"{SERIES} series", lambda n: ("TS.ADD", random.choice(names), "*", f"{n % 1000}.5"),
+                         lambda n: ("SET", f"string:{random.randrange(SERIES)}", f"{n % 1000}.5"))
     else:
         raise SystemExit(f"unknown family {family!r}")
 

@@ -2,6 +2,7 @@ package io.vigil.core.keyspace;
 
 import io.vigil.core.resp.UpcomingKeys;
 import io.vigil.core.structure.KeyTable;
+import java.util.Arrays;
 
 /**
  * Loads scattered buckets and records into the CPU cache, so that their cache misses overlap. Java
@@ -25,6 +26,7 @@ final class Prefetcher {
   private final long[] hashes = new long[UpcomingKeys.MOST];
   private final long[] found = new long[UpcomingKeys.MOST];
   private final long[] lines = new long[UpcomingKeys.MOST * MAX_LINES_PER_RECORD];
+  private final Structure[] structures = new Structure[UpcomingKeys.MOST];
 
   /** Prefetches the buckets and then the records of a pipeline's keys. */
   long keys(UpcomingKeys keys, KeyTable table, Records records) {
@@ -38,7 +40,26 @@ final class Prefetcher {
     for (int i = 0; i < count; i++) {
       found[i] = table.likelyElement(hashes[i]);
     }
-    return sum + records(found, count, records);
+    sum += records(found, count, records);
+    int steps = records.contents.structures.prefetchSteps;
+    return steps == 0 ? sum : sum + structures(count, steps, records);
+  }
+
+  private long structures(int keyCount, int steps, Records records) {
+    int count = 0;
+    for (int i = 0; i < keyCount; i++) {
+      if (found[i] != 0 && records.hasStructure(found[i])) {
+        structures[count++] = CollectionHandler.structure(records, found[i]);
+      }
+    }
+    long sum = 0;
+    for (int step = 0; step < steps; step++) {
+      for (int i = 0; i < count; i++) {
+        sum += structures[i].prefetch(step);
+      }
+    }
+    Arrays.fill(structures, 0, count, null);
+    return sum;
   }
 
   /** Prefetches the records at the first {@code count} addresses that are not 0. */

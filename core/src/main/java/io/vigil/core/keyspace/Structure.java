@@ -73,6 +73,16 @@ public abstract class Structure {
     return 0;
   }
 
+  /** The number of dependent cache misses that {@link #prefetch} spares a command. */
+  protected int prefetchSteps() {
+    return 0;
+  }
+
+  /** Reads what a command is about to use, one pointer further per step, and returns any sum. */
+  protected long prefetch(int step) {
+    return 0;
+  }
+
   /** A copy in other contents. */
   public abstract Structure copyTo(Contents other);
 

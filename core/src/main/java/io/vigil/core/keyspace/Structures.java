@@ -16,6 +16,9 @@ public final class Structures {
   private int freeCount;
   private int end = 1;
 
+  /** The most {@link Structure#prefetchSteps} of any structure so far. */
+  int prefetchSteps;
+
   /** Gives a structure a number. */
   public long add(Structure structure) {
     int handle = freeCount > 0 ? free[--freeCount] : end++;
@@ -24,6 +27,7 @@ public final class Structures {
     }
     byHandle[handle] = structure;
     structure.setHandle(handle);
+    prefetchSteps = Math.max(prefetchSteps, structure.prefetchSteps());
     return handle;
   }
 

@@ -27,6 +27,9 @@ final class ChunkStore {
 
   private int tailCapacity;
 
+  /** The bytes of that block that are in use. */
+  private int tailBytes;
+
   ChunkStore(Structure owner, Chunk scratch) {
     this.owner = owner;
     this.row = new IdRow(owner);
@@ -129,7 +132,25 @@ final class ChunkStore {
       return false;
     }
     write(direct && STREAM_AT + tail.bytes() <= tailCapacity ? block : ownTail(used), tail);
+    tailBytes = STREAM_AT + tail.bytes();
     return true;
+  }
+
+  int tailBytes() {
+    return tailBytes;
+  }
+
+  /** Loads the header and the end of the last chunk into the CPU cache. */
+  long touchTail() {
+    if (tailBlock == 0) {
+      return 0;
+    }
+    byte[] page = pages().array(tailBlock);
+    int at = Pages.index(tailBlock);
+    return page[at]
+        + page[at + STREAM_AT / 2]
+        + page[at + STREAM_AT - 1]
+        + page[at + tailBytes - 1];
   }
 
   /** Makes the last block writable, and large enough for {@link #tail}. */

@@ -247,6 +247,20 @@ final class Series extends Structure {
     }
   }
 
+  @Override
+  protected int prefetchSteps() {
+    return 3;
+  }
+
+  @Override
+  protected long prefetch(int step) {
+    return switch (step) {
+      case 0 -> sampleCount + rules.size();
+      case 1 -> options.retention() + options.policy().ordinal() + chunks.tailBytes();
+      default -> chunks.touchTail();
+    };
+  }
+
   private void dropExpiredChunks() {
     long from = retainedFrom();
     long place = chunks.row.first();
