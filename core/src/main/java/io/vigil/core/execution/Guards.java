@@ -200,6 +200,9 @@ public final class Guards implements Guard {
   @Override
   public Refusal recheck(CommandContext context) {
     Invocation in = (Invocation) context;
+    if (in.origin() == Origin.PRIMARY_LINK) {
+      return in.spec().has(DENYOOM) && in.services().role().forwards() ? roomForPrimary(in) : null;
+    }
     Refusal refusal = permission(in, in.session());
     return refusal == null && in.spec().has(DENYOOM) && conditions.isOutOfMemory()
         ? OUT_OF_MEMORY
@@ -320,13 +323,22 @@ public final class Guards implements Guard {
     if (!has(flags, DENYOOM) && (!queued || in.origin() == Origin.CLIENT)) {
       return null;
     }
-    if (in.origin() == Origin.PRIMARY_LINK && conditions.isFull(in)) {
-      in.session().fail(DataInvocation.NO_ROOM);
-      return Refusal.DROP;
+    if (in.origin() == Origin.PRIMARY_LINK) {
+      // A group's transactions are batches, in which deletions make room for what follows them.
+      boolean later = in.session().inTransaction() && in.services().role().forwards();
+      return later ? null : roomForPrimary(in);
     }
     boolean mayRefuse = !in.origin().mustObey() || in.origin() == Origin.SLOT_SOURCE;
     boolean refused = mayRefuse && (lacking || conditions.isFull(in));
     return refused ? OUT_OF_MEMORY : null;
+  }
+
+  private Refusal roomForPrimary(Invocation in) {
+    if (!conditions.isFull(in)) {
+      return null;
+    }
+    in.session().fail(DataInvocation.NO_ROOM);
+    return Refusal.DROP;
   }
 
   private Refusal disk(Invocation in) {

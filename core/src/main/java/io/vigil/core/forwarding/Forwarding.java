@@ -3,6 +3,7 @@ package io.vigil.core.forwarding;
 import io.vigil.core.acl.User;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.ByteString;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.command.common.Services;
@@ -343,6 +344,11 @@ public final class Forwarding implements CommandRunner, ReplyGate.Observer, Rela
   }
 
   @Override
+  public long silenceMs() {
+    return Math.max(Relay.Site.super.silenceMs(), 3 * settings.vigilGroupTimeoutMs.get());
+  }
+
+  @Override
   public String problem() {
     return group.waitingFor();
   }
@@ -389,6 +395,11 @@ public final class Forwarding implements CommandRunner, ReplyGate.Observer, Rela
 
   long nowMs() {
     return env.clock().monotonicMs();
+  }
+
+  /** Gives a message to the forwarded clients whose patterns match its channel. */
+  public void publish(ByteString channel, ByteString message) {
+    relay.channels().forEach(each -> each.publish(channel, message));
   }
 
   /** Closes the clients between commands, and then runs {@code done}. */

@@ -80,6 +80,11 @@ final class Recorder {
     propagation.closeBatch();
   }
 
+  /** Drops the operations that wait for the next record: this node may no longer write one. */
+  void discard() {
+    record.restartAt(0);
+  }
+
   private void write() {
     command.add(PING, 0, PING.length);
     command.add(record.array(), 0, record.size());

@@ -1,6 +1,7 @@
 package io.vigil.core.forwarding;
 
 import io.vigil.core.base.Ascii;
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Connection;
 import io.vigil.core.relay.ByteQueue;
@@ -23,8 +24,8 @@ import java.util.Map;
 
 /** The primary's end of a link from a relay. Anybody may open one, so nothing in it is believed. */
 final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Receiver {
-  /** Channels stop long before this, so the relay asks without reading. */
-  private static final long MAX_UNSENT_BYTES = 16 << 20;
+  /** Only a relay that asks without reading comes near this. */
+  private static final long MAX_HELD_BYTES = 32 << 20;
 
   /** A relay pings several times a second. */
   private static final long MAX_SILENCE_MS = 30_000;
@@ -88,11 +89,18 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
     if (heapBytes() != heapBefore) {
       node.sessions.noteMemory(session);
     }
-    boolean hoards =
-        heapBytes() > 2 * Frame.BACKLOG_BYTES && node.sessions.budget().availableBytes() < 0;
-    if (hoards || output().pendingBytes() > MAX_UNSENT_BYTES) {
+    long heldBytes = heapBytes() + output().pendingBytes();
+    if (heldBytes > MAX_HELD_BYTES || (heldBytes > MemoryBudget.SMALL_BYTES && hoards(heldBytes))) {
       close("the relay takes too much memory");
     }
+  }
+
+  /** When memory runs out, a link may keep little unless one of its clients has logged in. */
+  private boolean hoards(long heldBytes) {
+    return !trusted
+        && node.sessions.budget().availableBytes() < 0
+        && (heldBytes > 3 * Frame.BACKLOG_BYTES
+            || channels.values().stream().allMatch(each -> each.session.needsAuthentication()));
   }
 
   @Override
@@ -236,6 +244,7 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
     if (reason == null) {
       forget(channel.number);
     } else {
+      node.relayed.logOut(relayId, channel.number);
       sendClosed(channel.number, reason);
     }
   }

@@ -96,7 +96,7 @@ final class RelayedClients {
 
   /** This node no longer serves. The relays resume their clients wherever the primary is next. */
   void closeAll() {
-    node.recorder.flush();
+    node.recorder.discard();
     List.copyOf(links).forEach(link -> link.close("this node no longer serves"));
     closed.clear();
     absentSinceMs.clear();
@@ -222,6 +222,15 @@ final class RelayedClients {
 
   void forgetLater(String relayId, long channel) {
     closed.add(new Closed(relayId, channel));
+  }
+
+  /** A proxy must not reopen a connection that was killed. The record follows with the next one. */
+  void logOut(String relayId, long channel) {
+    ReplyTable.Entry entry = node.table.entry(relayId, channel);
+    if (entry != null && entry.login != null) {
+      entry.login = null;
+      ReplyTable.logOut(node.recorder.operation(relayId), channel);
+    }
   }
 
   /** Once a second, while this node serves. */

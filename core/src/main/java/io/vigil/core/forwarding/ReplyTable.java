@@ -30,6 +30,7 @@ final class ReplyTable implements SharedState.RelayRecords {
   private static final int FORGET = 4;
   private static final int EXPIRE = 5;
   private static final int EPOCH = 6;
+  private static final int LOG_OUT = 7;
 
   private static final int ENTRY_BYTES = 240;
   private static final int EPOCHS = 16;
@@ -127,6 +128,10 @@ final class ReplyTable implements SharedState.RelayRecords {
     out.number(TRIM).number(channel);
   }
 
+  static void logOut(ByteQueue out, long channel) {
+    out.number(LOG_OUT).number(channel);
+  }
+
   static void forget(ByteQueue out, long channel) {
     out.number(FORGET).number(channel);
   }
@@ -156,6 +161,7 @@ final class ReplyTable implements SharedState.RelayRecords {
           case RELAY -> relay = in.text();
           case PROGRESS -> progress(relay, in);
           case TRIM -> trim(entry(relay, in.number()));
+          case LOG_OUT -> logOut(entry(relay, in.number()));
           case FORGET -> forget(relay, in.number());
           case EXPIRE -> expire(relay, in.number());
           case EPOCH -> epochEnded(in.number(), in.number());
@@ -202,6 +208,12 @@ final class ReplyTable implements SharedState.RelayRecords {
       entry.output.release();
       entry.state = null;
       charge(entry.heapBytes() - before);
+    }
+  }
+
+  private static void logOut(Entry entry) {
+    if (entry != null) {
+      entry.login = null;
     }
   }
 

@@ -49,7 +49,7 @@ final class Restorer {
     if (user == null) {
       return "its user has been deleted";
     }
-    if (!trusted && !name.equals(from.login()) && !(user.hasNoPassword() && user.isEnabled())) {
+    if (!trusted && !(user.isEnabled() && (name.equals(from.login()) || user.hasNoPassword()))) {
       return "it has not logged in";
     }
     session.authenticated(user);

@@ -513,6 +513,11 @@ public final class Node implements ServerRole {
     return group != null && group.outsidePrimary() == null;
   }
 
+  @Override
+  public long groupEpoch() {
+    return group == null ? 0 : group.epoch();
+  }
+
   /** True for a node of a group that has been asked to shut down, and should get no new clients. */
   public boolean isLeaving() {
     return group != null && shutdown != null && shutdown.isUnderWay();

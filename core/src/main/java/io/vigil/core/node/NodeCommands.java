@@ -65,7 +65,9 @@ final class NodeCommands {
         (node.cluster == null ? ClusterCommands.disabled() : node.cluster.commands()).all());
     specs.addAll(node.scripting.commands(node.functions));
     if (node.group != null) {
-      specs.add(new SentinelFacade(node.group, node.settings, node.services).declaration());
+      specs.add(
+          new SentinelFacade(node.group, node.settings, node.services, node.forwarding::publish)
+              .declaration());
       node.replication.keepAcrossRoles(
           session -> Forwarding.outlivesRole(session) || SentinelFacade.isDiscovery(session));
     }

@@ -1,12 +1,19 @@
 package io.vigil.core.relay;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.ByteString;
+import io.vigil.core.base.Glob;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.relay.Fields.Malformed;
+import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.resp.RequestParser;
 import io.vigil.core.session.Attachment;
 import io.vigil.core.session.Session;
+import io.vigil.core.session.SubscriptionLog;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 
 /**
  * One client of a relay. It keeps the client's input until the primary reports it done, and passes
@@ -176,6 +183,27 @@ public final class Channel implements Attachment {
     while (parser.next(command) == RequestParser.Outcome.COMMAND) {
       if (!state.has(ConnectionState.SILENT)) {
         session.reply().error(error);
+      }
+    }
+  }
+
+  /** Delivers a message of this process, if it matches a pattern that the client has. */
+  public void publish(ByteString channel, ByteString message) {
+    Set<ByteString> patterns = new LinkedHashSet<>();
+    for (SubscriptionLog change : SubscriptionLog.since(state.subscriptions(), null)) {
+      if (change.kind() == SubscriptionLog.PATTERN && !change.isAdded()) {
+        patterns.remove(change.name());
+      } else if (change.kind() == SubscriptionLog.PATTERN) {
+        patterns.add(change.name());
+      }
+    }
+    for (ByteString pattern : patterns) {
+      if (!isTorn() && Glob.matches(pattern.array(), channel.array())) {
+        ReplyWriter writer = session.pushWriter();
+        writer.push(4);
+        writer.bulk("pmessage");
+        List.of(pattern, channel, message).forEach(each -> writer.bulk(each.array()));
+        session.pushed();
       }
     }
   }

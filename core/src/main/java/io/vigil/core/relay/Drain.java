@@ -3,9 +3,9 @@ package io.vigil.core.relay;
 import io.vigil.core.env.Env;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.Session;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /**
  * Closes clients between commands before the process ends. What has been read is run and answered,
@@ -18,16 +18,18 @@ public final class Drain {
   private static final long LINGER_MS = 50;
 
   private final Env env;
-  private final List<Session> clients;
+
+  /** When each client was last busy. */
+  private final Map<Session, Long> clients = new LinkedHashMap<>();
+
   private final long deadlineMs;
   private final Runnable done;
-  private long quietSinceMs;
 
   private Drain(Env env, Collection<Session> clients, long timeoutMs, Runnable done) {
     this.env = env;
-    this.clients = new ArrayList<>(clients);
-    this.quietSinceMs = env.clock().monotonicMs();
-    this.deadlineMs = quietSinceMs + timeoutMs;
+    long nowMs = env.clock().monotonicMs();
+    clients.forEach(session -> this.clients.put(session, nowMs));
+    this.deadlineMs = nowMs + timeoutMs;
     this.done = done;
   }
 
@@ -39,19 +41,22 @@ public final class Drain {
 
   private void poll() {
     long nowMs = env.clock().monotonicMs();
-    clients.removeIf(Session::isClosing);
-    for (Session session : clients) {
+    clients.keySet().removeIf(Session::isClosing);
+    for (Map.Entry<Session, Long> client : clients.entrySet()) {
+      Session session = client.getKey();
       if (isBusy(session)) {
-        quietSinceMs = nowMs;
+        client.setValue(nowMs);
         hurry(session, nowMs >= deadlineMs);
       }
+      if (nowMs >= Math.min(client.getValue() + LINGER_MS, deadlineMs)) {
+        session.close("shutdown");
+      }
     }
-    if (!clients.isEmpty() && nowMs < Math.min(quietSinceMs + LINGER_MS, deadlineMs)) {
+    if (clients.keySet().stream().allMatch(Session::isClosing)) {
+      done.run();
+    } else {
       env.timers().schedule(POLL_MS, this::poll);
-      return;
     }
-    clients.forEach(session -> session.close("shutdown"));
-    done.run();
   }
 
   private void hurry(Session session, boolean timeIsUp) {

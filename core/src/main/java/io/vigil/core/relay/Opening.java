@@ -30,7 +30,7 @@ public record Opening(
 
   private static final int MAX_ADDRESS_LENGTH = 256;
 
-  void encode(ByteQueue out) {
+  public void encode(ByteQueue out) {
     out.number(clientId).text(remoteAddress).text(localAddress);
     out.bytes(state.encode(null)).number(presumed ? 1 : 0).text(password);
     out.number(keepFrom).number(done - keepFrom).number(received).number(waitedMs);

@@ -73,6 +73,11 @@ public final class Relay implements CommandRunner {
     /** For how long clients wait without a primary. */
     long timeoutMs();
 
+    /** A link that is silent for longer is dialed again. */
+    default long silenceMs() {
+      return LinkPolicy.RELAY.silenceMs();
+    }
+
     /** For the error that they then get: why {@link #primary} is null. */
     String problem();
 
@@ -459,7 +464,7 @@ public final class Relay implements CommandRunner {
 
   private void tick() {
     tick = null;
-    if (link != null && link.isStale(LinkPolicy.RELAY)) {
+    if (link != null && nowMs() - link.lastHeardMs() > site.silenceMs()) {
       linkFailed("no reply");
     } else if (link != null) {
       link.ping();

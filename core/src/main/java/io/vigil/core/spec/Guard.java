@@ -12,7 +12,7 @@ public interface Guard {
   /** Anything may have changed since the last command. */
   default void beginBurst() {}
 
-  /** Repeats the checks whose result may have changed while a command was blocked. */
+  /** Repeats the checks whose result may have changed while a command was blocked or queued. */
   default Refusal recheck(CommandContext context) {
     return null;
   }

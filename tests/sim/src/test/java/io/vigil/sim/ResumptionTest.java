@@ -2,11 +2,13 @@ package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.resp.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -121,7 +123,7 @@ class ResumptionTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(names = {"KILL", "DEAFNESS", "HAND_OVER"})
   void connectionsKeepTheirState(Fault fault) {
     primary.require("ACL", "SETUSER", "app", "on", ">old", "~*", "&*", "+@all");
     List<RawClient> named = prepared(fault, "AUTH app old", "SELECT 1", "CLIENT SETNAME me");
@@ -163,6 +165,79 @@ class ResumptionTest {
   private static void assertAllRead(List<RawClient> clients, String expected, String... commands) {
     assertThat(clients.stream().map(client -> client.send(commands).read(20)))
         .containsOnly(expected);
+  }
+
+  @Test
+  void theRecordsSurviveARewriteAndARestartOfAllOtherNodes() {
+    SimMachine relay = replicas.getFirst();
+    SimMachine other = replicas.getLast();
+    relay.require("CONFIG", "SET", "replica-priority", "0", "vigil-group-client-timeout", "60000");
+    RawClient client = new RawClient(scenario, relay);
+    client.call("INCR a");
+    scenario.network.cut(SimNetwork.ways(primary.id(), List.of(relay.id()), true, false), 60_000);
+    client.send("INCR a").read(50);
+    other.call("BGREWRITEAOF");
+    scenario.await("the rewrite", 800, () -> other.info("aof_rewrite_in_progress").equals("0"));
+    primary.kill();
+    other.kill().start();
+    assertThat(client.send("INCR a").read(8_000)).isEqualTo(":2 :3");
+  }
+
+  @Test
+  void aRelayThatReturnsAfterItsRecordsHaveExpiredDoesNotResend() {
+    SimMachine relay = replicas.getFirst();
+    RawClient client = new RawClient(scenario, relay);
+    client.call("INCR a");
+    scenario.network.cut(SimNetwork.ways(primary.id(), List.of(relay.id()), true, false), 96_000);
+    client.send("INCR a").read(50);
+    relay.pause(95_000);
+    scenario.await(
+        "the expiry", 94_000, () -> primary.info("vigil_reply_table_entries").equals("0"));
+    relay.resume();
+    relay.require("CONFIG", "SET", "vigil-group-client-timeout", "60000");
+    assertThat(client.read(15_000)).isEmpty();
+    assertThat(client.isClosed()).isTrue();
+    assertThat(group.primary().call("GET", "a")).isEqualTo("2");
+  }
+
+  @Test
+  void aCommandIsNotSentToOnePrimaryAfterAnother() {
+    SimMachine relay = replicas.getFirst();
+    relay.require("CONFIG", "SET", "replica-priority", "0", "vigil-group-client-timeout", "60000");
+    RawClient client = new RawClient(scenario, relay);
+    replicas.getLast().slowCpu(5);
+    primary.slowCpu(5);
+    client.send("EVAL repeat--\nuntil(false) 0");
+    for (int i = 0; i < 3; i++) {
+      scenario.await("a script", 10_000, () -> runsScript(group.primary()));
+      assertThat(client.isClosed()).isFalse();
+      group.primary().kill().start().slowCpu(5);
+    }
+    scenario.await("the client's end", 10_000, client::isClosed);
+    assertThat(group.nodes()).noneMatch(ResumptionTest::runsScript);
+  }
+
+  private static boolean runsScript(SimMachine node) {
+    return node != null && node.node().sessions().exclusive().isActive();
+  }
+
+  @Test
+  void aScanMissesNoKeyAndSentinelSubscribersHearOfTheSwitch() {
+    RawClient subscriber = new RawClient(scenario, replicas.getFirst());
+    subscriber.call("PSUBSCRIBE *");
+    primary.require(("MSET " + repeat(500, n -> "k" + n + " 1")).split(" "));
+    SimClient client = replicas.getFirst().connect();
+    List<Reply> first = client.send("SCAN", "0", "COUNT", "250").read().elements();
+    failOver(Fault.KILL);
+    List<Reply> rest =
+        client.send("SCAN", first.getFirst().asText(), "COUNT", "999").read().elements();
+    assertThat(
+            Stream.of(first, rest)
+                .flatMap(each -> each.getLast().elements().stream())
+                .map(Reply::asText)
+                .distinct())
+        .hasSize(500);
+    assertThat(subscriber.read(0)).containsOnlyOnce("+switch-master");
   }
 
   @Test

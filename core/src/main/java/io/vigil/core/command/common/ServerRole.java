@@ -18,6 +18,11 @@ public interface ServerRole {
     return false;
   }
 
+  /** In a self-managed group, the epoch of its latest primary; otherwise 0. */
+  default long groupEpoch() {
+    return 0;
+  }
+
   /** False if other shards hold, or may hold, some of the keys. */
   default boolean holdsAllKeys() {
     return true;

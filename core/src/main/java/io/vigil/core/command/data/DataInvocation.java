@@ -826,7 +826,7 @@ public final class DataInvocation extends Invocation {
   /** The rights of a user may change between a command's queueing and EXEC: it is asked again. */
   private boolean isStillAllowed() {
     if (origin().mustObey()) {
-      return true;
+      return origin() != Origin.PRIMARY_LINK || dispatcher.recheck(this) == null;
     }
     Denial denial =
         services()

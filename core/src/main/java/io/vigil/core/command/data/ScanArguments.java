@@ -16,11 +16,33 @@ public record ScanArguments(byte[] pattern, int count, boolean withoutValues) {
   private static final int DEFAULT_COUNT = 10;
   private static final CommandError INVALID_CURSOR = new CommandError("ERR invalid cursor");
 
+  /** A table's cursor has this many bits. With a tag, it is still exact as a double. */
+  private static final int CURSOR_BITS = 48;
+
+  private static final int TAGS = 31;
+
   /**
-   * The cursor at {@code index}. It is read as C's strtoul does: no digits mean 0, a sign is taken,
-   * a zero byte ends the word.
+   * The cursor at {@code index}. Each node orders its tables differently, so in a self-managed
+   * group, where a connection outlives its primary, a cursor of another epoch starts over.
    */
   public static long cursor(DataInvocation call, int index) {
+    long cursor = parseCursor(call, index);
+    long tag = tag(call);
+    return tag == 0 ? cursor : (cursor ^ tag) >>> CURSOR_BITS == 0 ? cursor ^ tag : 0;
+  }
+
+  /** Writes the cursor with which to continue. */
+  public static void replyCursor(DataInvocation call, long next) {
+    call.reply().bulk(Long.toUnsignedString(next == 0 ? 0 : next | tag(call)));
+  }
+
+  private static long tag(DataInvocation call) {
+    long epoch = call.services().role().groupEpoch();
+    return epoch == 0 ? 0 : (epoch % TAGS + 1) << CURSOR_BITS;
+  }
+
+  /** As C's strtoul: no digits mean 0, a sign is taken, a zero byte ends the argument. */
+  private static long parseCursor(DataInvocation call, int index) {
     String digits = Ascii.untilNul(call.text(index));
     if (call.redisVersion().validatesStrictly()) {
       if (digits.isEmpty() || call.isInteger(index) && call.integer(index) < 0) {

@@ -7,6 +7,7 @@ import io.vigil.core.group.GroupEvent;
 import io.vigil.core.group.Member;
 import io.vigil.core.pubsub.PubSub;
 import io.vigil.core.session.Session;
+import java.util.function.BiConsumer;
 
 /**
  * Publishes the Sentinel events on which clients act. Each node publishes to its own subscribers,
@@ -24,8 +25,14 @@ final class SentinelEvents {
   private final Group group;
   private final Descriptions descriptions;
   private final PubSub pubSub;
+  private final BiConsumer<ByteString, ByteString> forwarded;
 
-  SentinelEvents(Group group, Descriptions descriptions, PubSub pubSub) {
+  SentinelEvents(
+      Group group,
+      Descriptions descriptions,
+      PubSub pubSub,
+      BiConsumer<ByteString, ByteString> forwarded) {
+    this.forwarded = forwarded;
     this.group = group;
     this.descriptions = descriptions;
     this.pubSub = pubSub;
@@ -41,7 +48,9 @@ final class SentinelEvents {
     if (before == null || before.equals(now)) {
       return;
     }
-    publish(SWITCH, group.name() + " " + before.spaced() + " " + now.spaced());
+    String text = group.name() + " " + before.spaced() + " " + now.spaced();
+    publish(SWITCH, text);
+    forwarded.accept(SWITCH, ByteString.of(text));
     for (Member replica : descriptions.replicaMembers()) {
       publish(REPLICA, describe(replica.address()));
     }

@@ -9,6 +9,7 @@ import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.ByteString;
 import io.vigil.core.command.common.Deferred;
 import io.vigil.core.command.common.Help;
 import io.vigil.core.command.common.Invocation;
@@ -28,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /**
  * The SENTINEL command of a group's node. Applications send the lookups as their data user, so
@@ -54,10 +56,15 @@ public final class SentinelFacade {
   private final Group group;
   private final Descriptions descriptions;
 
-  public SentinelFacade(Group group, Settings settings, Services services) {
+  /** {@code forwarded} gives a channel's message to the subscribers that are between primaries. */
+  public SentinelFacade(
+      Group group,
+      Settings settings,
+      Services services,
+      BiConsumer<ByteString, ByteString> forwarded) {
     this.group = group;
     this.descriptions = new Descriptions(group, settings, services.env().clock());
-    SentinelEvents events = new SentinelEvents(group, descriptions, services.pubSub());
+    SentinelEvents events = new SentinelEvents(group, descriptions, services.pubSub(), forwarded);
     group.onPrimaryChange(
         (before, now) -> {
           descriptions.primaryChanged(now);

@@ -80,7 +80,7 @@ final class HashWalkCommands {
                     }
                   }
                 });
-    reply.bulk(Long.toUnsignedString(next));
+    ScanArguments.replyCursor(call, next);
     reply.array(found.size());
     found.forEach(reply::bulk);
   }

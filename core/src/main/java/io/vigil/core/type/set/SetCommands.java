@@ -276,7 +276,7 @@ final class SetCommands {
                   }
                 });
     call.reply().array(2);
-    call.reply().bulk(Long.toUnsignedString(next));
+    ScanArguments.replyCursor(call, next);
     call.reply().array(found.size());
     found.forEach(call.reply()::bulk);
   }

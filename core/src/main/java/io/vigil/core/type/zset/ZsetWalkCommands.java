@@ -78,7 +78,7 @@ final class ZsetWalkCommands {
                   }
                 });
     reply.array(2);
-    reply.bulk(Long.toUnsignedString(next));
+    ScanArguments.replyCursor(call, next);
     if (options.withoutValues()) {
       reply.array(shown.size());
       shown.forEach(each -> reply.bulk(each.member()));

@@ -121,7 +121,7 @@ public final class ScanCommands {
     } while (next != 0 && left > 0 && room > 0);
     keys.removeIf(key -> !options.filter.wants(database, key));
     call.reply().array(2);
-    call.reply().bulk(Long.toUnsignedString(next));
+    ScanArguments.replyCursor(call, next);
     call.reply().array(keys.size());
     for (byte[] key : keys) {
       call.reply().bulk(key);

@@ -1,0 +1,98 @@
+package io.vigil.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.core.base.ByteString;
+import io.vigil.core.relay.ByteQueue;
+import io.vigil.core.relay.ConnectionState;
+import io.vigil.core.relay.Frame;
+import io.vigil.core.relay.Framing;
+import io.vigil.core.relay.Greeting;
+import io.vigil.core.relay.Opening;
+import io.vigil.core.session.SubscriptionLog;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Anybody can open a relay's link, and gains no right by it. */
+class RelayRightsTest {
+  private final Scenario scenario = new Scenario(1);
+  private final OneLineGroup group = OneLineGroup.start(scenario, 3, "databases 1");
+  private final SimMachine primary = group.primary();
+  private final Framing framing = new Framing();
+
+  @BeforeEach
+  void addUsers() {
+    primary.require("ACL", "SETUSER", "admin", "on", ">secret", "~*", "&*", "+@all");
+    primary.require("ACL", "SETUSER", "guest", "on", "nopass", "+subscribe", "&public");
+    primary.require("ACL", "SETUSER", "copy", "on", ">word", "+psync", "+replconf", "+ping");
+  }
+
+  private RawClient greet(String secret, boolean asNode) {
+    String greeting = new Greeting(secret, 0, asNode).encode();
+    return new RawClient(scenario, primary)
+        .write(RawClient.encode("AUTH", Greeting.USER, greeting));
+  }
+
+  private static ConnectionState state(String user, int flags, String channel) {
+    SubscriptionLog log =
+        channel == null ? null : new SubscriptionLog(null, 0, true, ByteString.of(channel));
+    return new ConnectionState(user, 0, flags, null, null, null, log, 0, List.of());
+  }
+
+  /** Opens channel 1 on a new link, sends it inline commands, and returns all that comes back. */
+  private String open(String secret, ConnectionState state, long done, long output, String input) {
+    RawClient link = greet(secret, false);
+    link.read(50);
+    new Opening(1, "1.2.3.4:5", "1.2.3.4:6", state, false, null, done, done, output, 0)
+        .encode(framing.begin().number(1));
+    framing.send(link.connection, Frame.OPEN, 0);
+    ByteQueue fields = framing.begin().number(1).number(done).number(output);
+    fields.number(1 << 20).number(done);
+    fields.append(input.getBytes(StandardCharsets.ISO_8859_1), 0, input.length());
+    framing.send(link.connection, Frame.INPUT, 0);
+    return link.read(50);
+  }
+
+  @Test
+  void aRelayCannotClaimAUserOrRightsThatItsClientLacks() {
+    assertThat(open("a", state("admin", 0, null), 0, 0, "PING\r\n")).contains("has not logged in");
+    assertThat(open("b", state("guest", 0, "private"), 0, 0, "")).contains("may not");
+    assertThat(open("c", state("guest", ConnectionState.MONITOR, null), 0, 0, ""))
+        .contains("may not");
+    assertThat(open("d", state("guest", 0, "public"), 0, 0, "GET a\r\n")).contains("NOPERM");
+    assertThat(open("e", state(null, 0, null), 0, 0, "AUTH copy word\r\nPSYNC ? -1\r\n"))
+        .contains("concerns a single node");
+    assertThat(greet("f", true).read(50)).startsWith("-TRYAGAIN");
+    assertThat(greet(group.others(primary).getFirst().info("run_id"), true).read(50))
+        .startsWith("-TRYAGAIN");
+  }
+
+  @Test
+  void aLoginAndItsRepliesBelongToOneRelayUntilTheClientIsKilled() {
+    String login = "AUTH admin secret\r\n";
+    String write = "INCRBY a 4711\r\n";
+    assertThat(open("a", state(null, 0, null), 0, 0, login + write)).contains(":4711");
+    assertThat(open("b", state(null, 0, null), 0, 0, "PING\r\n")).doesNotContain("4711");
+    assertThat(open(Greeting.idOf("a"), state("admin", 0, null), 0, 0, "")).doesNotContain("4711");
+
+    ConnectionState admin = state("admin", 0, null);
+    assertThat(open("a", admin, login.length(), 5, write + "ACL WHOAMI\r\n"))
+        .contains(":4711", "admin");
+    assertThat(primary.call("CLIENT", "KILL", "USER", "admin")).isEqualTo("1");
+    assertThat(open("a", admin, login.length(), 5, write)).contains("has not logged in");
+    assertThat(primary.call("GET", "a")).isEqualTo("4711");
+  }
+
+  @Test
+  void aMalformedFrameEndsOnlyItsLink() {
+    for (String frame : List.of("\1\0\0\0\1\1", "\3\177\0\0\0", "GET a\r\n", "\20\0\0\0\0")) {
+      RawClient link = greet("a", false);
+      link.read(50);
+      link.write(frame).read(50);
+      assertThat(link.isClosed()).isTrue();
+    }
+    assertThat(group.others(primary).getFirst().call("INCR", "a")).isEqualTo("1");
+  }
+}
