@@ -27,6 +27,7 @@ import io.vigil.core.replication.InfoLines;
 import io.vigil.core.reply.ReplyGate;
 import io.vigil.core.resp.RequestIndex;
 import io.vigil.core.role.Replication;
+import io.vigil.core.script.LoadedScripts;
 import io.vigil.core.session.Attachment;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.CommandRunner;
@@ -50,7 +51,8 @@ import java.util.List;
  *   PINNED              another node's link: here
  * </pre>
  */
-public final class Forwarding implements CommandRunner, ReplyGate.Observer, Relay.Site {
+public final class Forwarding
+    implements CommandRunner, ReplyGate.Observer, Relay.Site, LoadedScripts.Watcher {
   private static final long TICK_MS = 1_000;
   private static final Attachment PINNED = () -> 0;
 
@@ -71,6 +73,7 @@ public final class Forwarding implements CommandRunner, ReplyGate.Observer, Rela
   final RelayedClients relayed = new RelayedClients(this);
   private final OwnClients own;
   private final Settings settings;
+  private final LoadedScripts scripts;
 
   /** The epoch that this node serves in, as of the last look; otherwise null. */
   private Leadership serving;
@@ -91,6 +94,7 @@ public final class Forwarding implements CommandRunner, ReplyGate.Observer, Rela
       Replication replication,
       Propagation propagation,
       SharedState shared,
+      LoadedScripts scripts,
       Group group,
       CommandRunner core,
       String secret) {}
@@ -112,6 +116,8 @@ public final class Forwarding implements CommandRunner, ReplyGate.Observer, Rela
     trackers = new Trackers(services);
     own = new OwnClients(this);
     relay = new Relay(env, sessions, this, parts.secret);
+    scripts = parts.scripts;
+    scripts.watch(this);
     parts.shared.relayRecords(table);
     replication.gate.observer(this);
     sessions.exclusive().onChange(this::exclusiveChanged);
@@ -155,7 +161,8 @@ public final class Forwarding implements CommandRunner, ReplyGate.Observer, Rela
       relayed.run(connection, command);
     } else if (attachment == PINNED || session.peer() != null) {
       core.run(session, command);
-    } else if (attachment == null) {
+    } else if (attachment == null
+        || (Routes.presentsNodeKey(command) && !attachment.isForwarded() && !attachment.isBusy())) {
       runFirst(session, command);
     } else {
       relay.run(session, command);
@@ -249,6 +256,7 @@ public final class Forwarding implements CommandRunner, ReplyGate.Observer, Rela
       ReplyTable.epochEnded(
           recorder.operation(), leadership.inheritedEpoch(), leadership.inheritedOffset());
       recorder.flush();
+      table.scripts().forEach(this::cacheScript);
     }
     boolean serves = replication.consensus().isServing();
     if (serving != null && !serves) {
@@ -323,6 +331,36 @@ public final class Forwarding implements CommandRunner, ReplyGate.Observer, Rela
     timer = env.timers().schedule(TICK_MS, this::tick);
     relayed.tick();
     own.tick(serving.committedOffset());
+  }
+
+  // ---- scripts
+
+  @Override
+  public void cached(byte[] source) {
+    if (mayRecord() && source.length <= EvalScripts.MAX_SCRIPT_BYTES) {
+      ReplyTable.script(recorder.operation(), source);
+      recorder.write();
+    }
+  }
+
+  @Override
+  public void flushed() {
+    if (mayRecord()) {
+      ReplyTable.flushScripts(recorder.operation());
+      recorder.write();
+    }
+  }
+
+  private void cacheScript(ByteString source) {
+    String error = scripts.cache(source.array());
+    if (error != null) {
+      env.log().warning("Cannot cache a script of the previous primary: " + error);
+    }
+  }
+
+  /** A pause promises that the stream stands still. */
+  boolean mayRecord() {
+    return serving != null && !sessions.pause().isActive() && !sessions.exclusive().isActive();
   }
 
   // ---- for the relay

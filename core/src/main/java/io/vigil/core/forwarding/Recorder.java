@@ -74,9 +74,7 @@ final class Recorder {
       }
     }
     pending.clear();
-    if (!record.isEmpty()) {
-      write();
-    }
+    write();
     propagation.closeBatch();
   }
 
@@ -85,7 +83,11 @@ final class Recorder {
     record.restartAt(0);
   }
 
-  private void write() {
+  /** Writes the operations at once, even in the middle of a command. */
+  void write() {
+    if (record.isEmpty()) {
+      return;
+    }
     command.add(PING, 0, PING.length);
     command.add(record.array(), 0, record.size());
     propagation.record(command);

@@ -235,7 +235,7 @@ final class RelayedClients {
 
   /** Once a second, while this node serves. */
   void tick() {
-    boolean mayRecord = !node.sessions.pause().isActive() && !node.sessions.exclusive().isActive();
+    boolean mayRecord = node.mayRecord();
     List.copyOf(links).forEach(link -> link.tick(mayRecord));
     if (mayRecord) {
       closed.forEach(

@@ -1,5 +1,6 @@
 package io.vigil.core.forwarding;
 
+import io.vigil.core.base.ByteString;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.SharedRecord;
 import io.vigil.core.env.Log;
@@ -17,7 +18,8 @@ import java.util.TreeMap;
 
 /**
  * How far each relayed connection has got with its writes, and the output that its relay may not
- * have. Only records of the stream change it, so it always matches the data.
+ * have. Only records of the stream change it, so it always matches the data. It also has what else
+ * connections need of earlier primaries: where their epochs ended, and the {@link EvalScripts}.
  *
  * <p>A record is a row of operations, each a code and {@link Fields}. The methods that take a
  * {@link ByteQueue} encode one.
@@ -31,6 +33,8 @@ final class ReplyTable implements SharedState.RelayRecords {
   private static final int EXPIRE = 5;
   private static final int EPOCH = 6;
   private static final int LOG_OUT = 7;
+  private static final int SCRIPT = 8;
+  private static final int FLUSH_SCRIPTS = 9;
 
   private static final int ENTRY_BYTES = 240;
   private static final int EPOCHS = 16;
@@ -40,6 +44,7 @@ final class ReplyTable implements SharedState.RelayRecords {
   private final Log log;
   private final Map<String, Map<Long, Entry>> relays = new LinkedHashMap<>();
   private final SortedMap<Long, Long> epochEnds = new TreeMap<>();
+  private final EvalScripts scripts = new EvalScripts();
   private final Fields fields = new Fields();
   private long generation;
   private long heapBytes;
@@ -92,6 +97,11 @@ final class ReplyTable implements SharedState.RelayRecords {
     return epochEnds;
   }
 
+  Iterable<ByteString> scripts() {
+    return scripts.sources();
+  }
+
+  /** Of the entries. */
   long heapBytes() {
     return heapBytes;
   }
@@ -141,6 +151,14 @@ final class ReplyTable implements SharedState.RelayRecords {
     out.number(EXPIRE).number(nextGeneration);
   }
 
+  static void script(ByteQueue out, byte[] source) {
+    out.number(SCRIPT).bytes(source);
+  }
+
+  static void flushScripts(ByteQueue out) {
+    out.number(FLUSH_SCRIPTS);
+  }
+
   static void epochEnded(ByteQueue out, long epoch, long offset) {
     out.number(EPOCH).number(epoch).number(offset);
   }
@@ -162,6 +180,8 @@ final class ReplyTable implements SharedState.RelayRecords {
           case PROGRESS -> progress(relay, in);
           case TRIM -> trim(entry(relay, in.number()));
           case LOG_OUT -> logOut(entry(relay, in.number()));
+          case SCRIPT -> addScript(in.bytes());
+          case FLUSH_SCRIPTS -> flushScripts();
           case FORGET -> forget(relay, in.number());
           case EXPIRE -> expire(relay, in.number());
           case EPOCH -> epochEnded(in.number(), in.number());
@@ -239,7 +259,19 @@ final class ReplyTable implements SharedState.RelayRecords {
     }
   }
 
+  private void addScript(byte[] source) {
+    long before = scripts.bytes();
+    scripts.add(ByteString.wrap(source));
+    budget.charge(scripts.bytes() - before);
+  }
+
+  private void flushScripts() {
+    budget.charge(-scripts.bytes());
+    scripts.clear();
+  }
+
   private void reset(long nextGeneration) {
+    flushScripts();
     relays.clear();
     epochEnds.clear();
     generation = nextGeneration;
@@ -261,6 +293,7 @@ final class ReplyTable implements SharedState.RelayRecords {
     List<SharedRecord> records = new ArrayList<>();
     ByteQueue out = new ByteQueue().number(RESET).number(generation);
     epochEnds.forEach((epoch, offset) -> epochEnded(out, epoch, offset));
+    scripts.sources().forEach(source -> script(out, source.array()));
     relays.forEach(
         (relay, channels) -> {
           relay(out, relay);

@@ -193,7 +193,7 @@ final class Routes {
         : null;
   }
 
-  /** True for the first command on a link from another node of the group. */
+  /** True for the command with which another node of the group logs in, perhaps after a PING. */
   static boolean presentsNodeKey(Arguments arguments) {
     return arguments.count() == 3
         && arguments.length(1) == Credentials.NODE_USER.length()

@@ -260,7 +260,15 @@ public final class Node implements ServerRole {
   private Forwarding newForwarding(String secret) {
     return new Forwarding(
         new Forwarding.Parts(
-            services, observed.config, replication, propagation, shared, group, core, secret));
+            services,
+            observed.config,
+            replication,
+            propagation,
+            shared,
+            new LoadedScripts(scripting),
+            group,
+            core,
+            secret));
   }
 
   private Map<String, String> fileFacts(Persistence.Purpose purpose) {

@@ -64,6 +64,7 @@ public final class Scripting {
   private final ScriptConditions conditions;
   private final CommandCalls calls;
   private final ScriptCache cache = new ScriptCache();
+  private LoadedScripts.Watcher watcher;
   private final Functions functions;
   private final Debugger debugger;
   private ScriptMachine machine;
@@ -200,6 +201,10 @@ public final class Scripting {
 
   // ---- the cache
 
+  void watch(LoadedScripts.Watcher value) {
+    watcher = value;
+  }
+
   ScriptCache cache() {
     return cache;
   }
@@ -215,7 +220,11 @@ public final class Scripting {
             > Math.max(MemoryBudget.SMALL_BYTES, budget.freeBytes() / COMPILER_BYTES_PER_BYTE)) {
       throw new CommandError(budget.refusal());
     }
-    return add(words.copy(index), keep);
+    Script script = add(words.copy(index), keep);
+    if (!keep && watcher != null) {
+      watcher.cached(script.body());
+    }
+    return script;
   }
 
   Script add(byte[] body, boolean keep) {
@@ -249,6 +258,9 @@ public final class Scripting {
 
   /** Forgets all scripts and everything that they have left in their machine. */
   void flush() {
+    if (watcher != null) {
+      watcher.flushed();
+    }
     cache.clear();
     recharge();
     machine = machineForScripts();

@@ -133,6 +133,7 @@ class ResumptionTest {
     List<RawClient> watching = prepared(fault, "WATCH w");
     List<RawClient> subscribed = prepared(fault, "SUBSCRIBE a b", "UNSUBSCRIBE b", "PSUBSCRIBE c*");
     List<RawClient> caching = prepared(fault, "HELLO 3", "CLIENT TRACKING ON BCAST PREFIX t");
+    List<RawClient> scripting = prepared(fault, "EVAL return(1) 0");
     List<RawClient> blocked = prepared(fault, "BLPOP l 0");
     primary.require("ACL", "SETUSER", "app", "resetpass", ">new");
     List<RawClient> timed = prepared(fault, "BLPOP m 8");
@@ -144,6 +145,7 @@ class ResumptionTest {
         .allSatisfy(c -> assertThat(c.call("CLIENT INFO")).contains("name=me", "db=1", "user=app"));
     assertAllRead(queueing, "+QUEUED *2 $1 a $1 b", "ECHO b", "EXEC");
     assertThat(failed).allSatisfy(c -> assertThat(c.call("EXEC")).startsWith("-EXECABORT"));
+    assertAllRead(scripting, ":1", "EVALSHA 930269f31393d0be681588b6ab08dccee7d6bb67 0");
     assertAllRead(watching, "+OK *-1", "MULTI", "EXEC");
     List.of("a", "b", "cd").forEach(channel -> group.primary().call("PUBLISH", channel, "m"));
     assertAllRead(subscribed, "*3 $7 message $1 a $1 m *4 $8 pmessage $2 c* $2 cd $1 m");
