@@ -5,6 +5,7 @@ import io.vigil.cli.check.CheckAofMain;
 import io.vigil.cli.check.CheckRdbMain;
 import io.vigil.cli.join.JoinMain;
 import io.vigil.cli.up.UpMain;
+import io.vigil.server.ProxyMain;
 import io.vigil.server.SentinelMain;
 import io.vigil.server.ServerMain;
 import java.util.Arrays;
@@ -13,7 +14,8 @@ import java.util.Arrays;
 public final class Main {
   private static final int OLDEST_JAVA = 21;
   private static final String USAGE =
-      "usage: java -jar vigil.jar server|sentinel|cli|up|join|check-aof|check-rdb [ARGUMENT...]";
+      "usage: java -jar vigil.jar server|sentinel|cli|up|join|proxy|check-aof|check-rdb"
+          + " [ARGUMENT...]";
 
   private Main() {}
 
@@ -50,6 +52,9 @@ public final class Main {
         break;
       case "join":
         JoinMain.main(arguments);
+        break;
+      case "proxy":
+        ProxyMain.main(arguments);
         break;
       case "check-aof":
         CheckAofMain.main(arguments);

@@ -19,6 +19,7 @@ import io.vigil.core.relay.Channel;
 import io.vigil.core.relay.Drain;
 import io.vigil.core.relay.Fields.Malformed;
 import io.vigil.core.relay.Greeting;
+import io.vigil.core.relay.NodeReport;
 import io.vigil.core.relay.Opening;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Route;
@@ -72,6 +73,7 @@ public final class Forwarding
   final Trackers trackers;
   final RelayedClients relayed = new RelayedClients(this);
   private final OwnClients own;
+  private final Watchers watchers;
   private final Settings settings;
   private final LoadedScripts scripts;
 
@@ -115,6 +117,7 @@ public final class Forwarding
     restorer = new Restorer(services);
     trackers = new Trackers(services);
     own = new OwnClients(this);
+    watchers = new Watchers(this, settings);
     relay = new Relay(env, sessions, this, parts.secret);
     scripts = parts.scripts;
     scripts.watch(this);
@@ -132,10 +135,12 @@ public final class Forwarding
     return plain.withHandler(
         context -> {
           Invocation in = (Invocation) context;
-          if (in.count() == 3 && in.text(1).equals(Greeting.USER)) {
-            relayed.accept(in);
-          } else {
+          if (in.count() != 3 || !in.text(1).equals(Greeting.USER)) {
             plain.handler().run(context);
+          } else if (in.text(2).equals(NodeReport.REQUEST)) {
+            watchers.accept(in);
+          } else {
+            relayed.accept(in);
           }
         });
   }
@@ -162,7 +167,7 @@ public final class Forwarding
     } else if (attachment == PINNED || session.peer() != null) {
       core.run(session, command);
     } else if (attachment == null
-        || (Routes.presentsNodeKey(command) && !attachment.isForwarded() && !attachment.isBusy())) {
+        || (Routes.opensLink(command) && !attachment.isForwarded() && !attachment.isBusy())) {
       runFirst(session, command);
     } else {
       relay.run(session, command);
@@ -171,7 +176,7 @@ public final class Forwarding
 
   private void runFirst(Session session, Arguments command) {
     boolean followsOutsider = group.primary() == null && group.primaryForClients() != null;
-    if (followsOutsider || Routes.presentsNodeKey(command)) {
+    if (followsOutsider || Routes.opensLink(command)) {
       session.attach(PINNED);
       core.run(session, command);
     } else if (draining) {
@@ -258,6 +263,7 @@ public final class Forwarding
       recorder.flush();
       table.scripts().forEach(this::cacheScript);
     }
+    watchers.review();
     boolean serves = replication.consensus().isServing();
     if (serving != null && !serves) {
       stopServing();

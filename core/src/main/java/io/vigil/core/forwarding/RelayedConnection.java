@@ -127,7 +127,7 @@ final class RelayedConnection implements Connection, Attachment {
     state = from.state();
     replay = Replay.of(from, 0);
     String objection = node.restorer.logIn(session, from, link.isTrusted());
-    login = session.identity();
+    login = passwordLogin();
     flush();
     return objection == null ? node.restorer.restore(session, state) : objection;
   }
@@ -197,16 +197,21 @@ final class RelayedConnection implements Connection, Attachment {
   }
 
   void endBurst() {
-    if (session.identity() != login && !session.isClosing()) {
-      login = session.identity();
-      if (!link.isTrusted() && !login.hasNoPassword() && !session.needsAuthentication()) {
-        // The group remembers the login, so that the proxy need not remember the password.
-        loginChanged = true;
-        needs = Long.MAX_VALUE;
-        node.recorder.add(this);
-      }
+    Identity now = link.isTrusted() || session.isClosing() ? null : passwordLogin();
+    if (now != null && now != login) {
+      // The group remembers the login, so that the proxy need not remember the password.
+      login = now;
+      loginChanged = true;
+      needs = Long.MAX_VALUE;
+      node.recorder.add(this);
     }
     flush();
+  }
+
+  /** Null unless the client is a user that has a password. */
+  private Identity passwordLogin() {
+    boolean anonymous = session.needsAuthentication() || session.identity().hasNoPassword();
+    return anonymous ? null : session.identity();
   }
 
   // ---- progress

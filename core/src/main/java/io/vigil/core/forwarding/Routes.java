@@ -7,6 +7,7 @@ import io.vigil.core.config.ConfigRegistry;
 import io.vigil.core.config.Directive;
 import io.vigil.core.group.sentinel.SentinelFacade;
 import io.vigil.core.link.Credentials;
+import io.vigil.core.relay.Greeting;
 import io.vigil.core.relay.Route;
 import io.vigil.core.session.ClientType;
 import io.vigil.core.session.Session;
@@ -183,7 +184,7 @@ final class Routes {
     String name = command.fullName();
     boolean refused =
         switch (name) {
-          case "sync", "psync", "replconf" -> true;
+          case "sync", "psync", "replconf", "shutdown" -> true;
           case "config|set" -> fromNode && !areGroupWide(arguments, 2);
           case "config|get" -> false;
           default -> fromNode;
@@ -193,12 +194,12 @@ final class Routes {
         : null;
   }
 
-  /** True for the command with which another node of the group logs in, perhaps after a PING. */
-  static boolean presentsNodeKey(Arguments arguments) {
+  /** True for the command with which another node or a proxy logs in, perhaps after a PING. */
+  static boolean opensLink(Arguments arguments) {
     return arguments.count() == 3
-        && arguments.length(1) == Credentials.NODE_USER.length()
         && arguments.is(0, "AUTH")
-        && arguments.text(1).equals(Credentials.NODE_USER);
+        && List.of(Credentials.NODE_USER, Greeting.USER)
+            .contains(arguments.text(1, Byte.MAX_VALUE));
   }
 
   /** True for a client that receives this node's Sentinel events, and must go on doing so. */

@@ -3,7 +3,7 @@ package io.vigil.core.service;
 import io.vigil.core.env.Network.Acceptor;
 import io.vigil.core.lifecycle.ShutdownSequence;
 
-/** What a process serves: a node with data, or a Sentinel. Called in the core. */
+/** What a process serves: a node with data, a Sentinel or a proxy. Called in the core. */
 public interface Served {
   /** Where the other nodes of a cluster come in. */
   record BusDoor(Acceptor acceptor, int port) {}
@@ -13,7 +13,7 @@ public interface Served {
     return null;
   }
 
-  /** {@code standalone}, {@code cluster} or {@code sentinel}. */
+  /** {@code standalone}, {@code cluster}, {@code sentinel} or {@code proxy}. */
   String mode();
 
   /** Whether it can do its work. */

@@ -6,7 +6,7 @@ import io.vigil.core.config.ConfigLoader.SentinelLine;
 import io.vigil.core.config.ConfigRewriter;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Network.Acceptor;
-import io.vigil.core.lifecycle.SentinelEnd;
+import io.vigil.core.lifecycle.DatalessEnd;
 import io.vigil.core.lifecycle.ShutdownSequence;
 import io.vigil.core.node.SentinelNode;
 import io.vigil.core.observe.InfoText;
@@ -85,7 +85,12 @@ public final class ServedSentinel implements Served {
 
   @Override
   public ShutdownSequence.Owner owner(Runnable stopListening) {
-    return new SentinelEnd(from.registry().settings(), from.pidFile(), stopListening);
+    return new DatalessEnd(
+        "Sentinel",
+        from.registry().settings(),
+        from.pidFile(),
+        (timeoutMs, done) -> done.run(),
+        stopListening);
   }
 
   @Override

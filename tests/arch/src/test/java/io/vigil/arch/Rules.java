@@ -58,6 +58,7 @@ final class Rules {
           "persist",
           "link",
           "relay",
+          "proxy",
           "reply",
           "migrate",
           "replication",

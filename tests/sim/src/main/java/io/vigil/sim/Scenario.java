@@ -1,5 +1,6 @@
 package io.vigil.sim;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.core.env.Env;
@@ -75,6 +76,11 @@ final class Scenario {
   /** Starts a Sentinel on port 26379 of a new machine, with these lines in its config file. */
   SimMachine sentinel(String address, String... config) {
     return add(new SimMachine(this, address, true, String.join("\n", config)));
+  }
+
+  /** Starts a proxy for these nodes on port 6379 of a new machine. */
+  SimMachine proxy(String address, List<Address> nodes, String... config) {
+    return add(new SimMachine(this, address, false, String.join("\n", config)).proxyFor(nodes));
   }
 
   private SimMachine add(SimMachine machine) {

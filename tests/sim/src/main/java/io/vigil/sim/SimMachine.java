@@ -2,6 +2,7 @@ package io.vigil.sim;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.Rng;
 import io.vigil.core.config.ConfigError;
 import io.vigil.core.config.ConfigLoader;
@@ -13,16 +14,21 @@ import io.vigil.core.env.Network.ListenAddress;
 import io.vigil.core.lifecycle.ShutdownSequence;
 import io.vigil.core.node.Node;
 import io.vigil.core.node.SentinelNode;
+import io.vigil.core.proxy.Proxy;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.service.Served;
 import io.vigil.core.service.ServedNode;
+import io.vigil.core.service.ServedProxy;
 import io.vigil.core.service.ServedSentinel;
 import io.vigil.core.service.StartedFrom;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A machine of a {@link Scenario}: a disk, an address and one restartable server or Sentinel. */
+/**
+ * A machine of a {@link Scenario}: a disk, an address and one restartable server, Sentinel or
+ * proxy.
+ */
 final class SimMachine {
   static final int SERVER_PORT = 6379;
   static final int SENTINEL_PORT = 26379;
@@ -37,6 +43,11 @@ final class SimMachine {
   private SimProcess process;
   private Served served;
   private boolean lostPower;
+  private ShutdownSequence shutdown;
+
+  /** For a proxy, the nodes that it is given; otherwise null. */
+  private List<Address> proxied;
+
   private Runnable onKill = () -> {};
 
   SimMachine(Scenario scenario, String id, boolean sentinel, String config) {
@@ -60,7 +71,7 @@ final class SimMachine {
     try {
       loader.load(CONFIG_FILE, null, "");
       StartedFrom from = new StartedFrom(registry, loader, CONFIG_FILE, "vigil", null);
-      served = sentinel ? new ServedSentinel(env, from) : new ServedNode(env, from);
+      served = serve(env, from);
       listen(env, port(), served.acceptor());
       if (served.bus() != null) {
         listen(env, served.bus().port(), served.bus().acceptor());
@@ -69,8 +80,29 @@ final class SimMachine {
       throw new Violation(id + " does not start: " + e.getMessage(), e);
     }
     Runnable stopListening = () -> scenario.network.forget(process);
-    served.start(new ShutdownSequence(env, served.owner(stopListening)), () -> {});
+    shutdown = new ShutdownSequence(env, served.owner(stopListening));
+    served.start(shutdown, () -> {});
     return this;
+  }
+
+  private Served serve(Env env, StartedFrom from) throws ConfigError, IOException {
+    if (proxied != null) {
+      return new ServedProxy(env, from.registry().settings(), proxied);
+    }
+    return sentinel ? new ServedSentinel(env, from) : new ServedNode(env, from);
+  }
+
+  /** From its next start on, this machine runs a proxy. */
+  SimMachine proxyFor(List<Address> nodes) {
+    proxied = nodes;
+    return this;
+  }
+
+  /** SIGTERM. */
+  void terminate() {
+    scenario.print(id, "-- terminate");
+    ShutdownSequence.Options options = new ShutdownSequence.Options(false, false, false, false);
+    process.env().timers().schedule(0, () -> shutdown.request(options, null));
   }
 
   private void listen(Env env, int port, Acceptor acceptor) throws IOException {
@@ -254,6 +286,11 @@ final class SimMachine {
   /** The server that runs here, or ran last. */
   Node node() {
     return ((ServedNode) served).node();
+  }
+
+  /** The proxy that runs here, or ran last. */
+  Proxy proxy() {
+    return ((ServedProxy) served).proxy();
   }
 
   /** The Sentinel that runs here, or ran last. */

@@ -2,13 +2,20 @@ package io.vigil.core.lifecycle;
 
 import io.vigil.core.config.Settings;
 
-/** A Sentinel's part in its orderly end: it has no data to save and no replicas to wait for. */
-public record SentinelEnd(Settings settings, String pidFile, Runnable closeListeners)
+/** The shutdown of a Sentinel or a proxy, which has no data to save and no replicas to wait for. */
+public record DatalessEnd(
+    String product, Settings settings, String pidFile, Clients clients, Runnable closeListeners)
     implements ShutdownSequence.Owner {
 
+  /** See {@link ShutdownSequence.Owner#drainClients}. */
+  @FunctionalInterface
+  public interface Clients {
+    void drain(long timeoutMs, Runnable done);
+  }
+
   @Override
-  public String product() {
-    return "Sentinel";
+  public void drainClients(long timeoutMs, Runnable done) {
+    clients.drain(timeoutMs, done);
   }
 
   @Override

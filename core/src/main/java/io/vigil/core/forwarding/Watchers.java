@@ -1,0 +1,94 @@
+package io.vigil.core.forwarding;
+
+import io.vigil.core.command.common.Invocation;
+import io.vigil.core.config.Settings;
+import io.vigil.core.group.Member;
+import io.vigil.core.relay.Greeting;
+import io.vigil.core.relay.NodeReport;
+import io.vigil.core.session.Attachment;
+import io.vigil.core.session.Session;
+import io.vigil.core.spec.CommandError;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** The connections on which proxies receive this node's {@link NodeReport}. */
+final class Watchers {
+  /** A watcher that does not read gets no more. */
+  private static final int MAX_UNSENT_BYTES = 4096;
+
+  private final Forwarding node;
+  private final Settings settings;
+  private final Set<Watcher> watchers = new LinkedHashSet<>();
+  private long announcedEpoch;
+
+  Watchers(Forwarding node, Settings settings) {
+    this.node = node;
+    this.settings = settings;
+  }
+
+  void accept(Invocation in) {
+    Session session = in.session();
+    if (!in.mayBlock()
+        || session.isRelayed()
+        || session.connection().written().writtenBytes() > 0) {
+      throw new CommandError("ERR Only a connection's first command can watch this node");
+    }
+    Watcher watcher = new Watcher(session);
+    watchers.add(watcher);
+    session.attach(watcher);
+    session.input().divert((buffer, offset, length) -> watcher.report());
+    watcher.report();
+  }
+
+  /** Call when this node may have begun or ceased to lead. */
+  void review() {
+    if (ledEpoch() != announcedEpoch) {
+      announcedEpoch = ledEpoch();
+      List.copyOf(watchers).forEach(Watcher::report);
+    }
+  }
+
+  private long ledEpoch() {
+    return node.leads() ? node.epoch() : 0;
+  }
+
+  private final class Watcher implements Attachment {
+    private final Session session;
+
+    Watcher(Session session) {
+      this.session = session;
+    }
+
+    void report() {
+      if (session.connection().written().pendingBytes() > MAX_UNSENT_BYTES) {
+        session.close("the proxy does not read");
+        return;
+      }
+      boolean open = settings.vigilGroupOpenDiscovery.get() || !session.needsAuthentication();
+      String group = node.replication.consensus().view().group();
+      new NodeReport(
+              group == null || group.isEmpty() ? "" : Greeting.idOf(group),
+              ledEpoch(),
+              open ? node.group.members().stream().map(Member::address).toList() : List.of())
+          .write(session.pushWriter());
+      session.connection().flush();
+    }
+
+    @Override
+    public long heapBytes() {
+      return 0;
+    }
+
+    /** Exempts it from {@code timeout}, which does not see diverted input. */
+    @Override
+    public boolean isForwarded() {
+      return true;
+    }
+
+    @Override
+    public void left() {
+      watchers.remove(this);
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package io.vigil.core.proxy;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.env.Clock;
+import io.vigil.core.link.Link;
+import io.vigil.core.link.LinkPolicy;
+import io.vigil.core.relay.Greeting;
+import io.vigil.core.relay.NodeReport;
+import io.vigil.core.resp.Reply;
+import java.util.function.Consumer;
+
+/** A link on which one node sends its reports. */
+final class NodeWatch extends Link {
+  private static final long PING_MS = 1_000;
+
+  final Address address;
+  private final Consumer<NodeWatch> onChange;
+  private NodeReport report;
+  private String failure;
+  private boolean awaitsReport = true;
+
+  NodeWatch(Clock clock, Address address, Consumer<NodeWatch> onChange) {
+    super(clock);
+    this.address = address;
+    this.onChange = onChange;
+  }
+
+  /** Null before the first, and once the link has failed. */
+  NodeReport report() {
+    return report;
+  }
+
+  /** Null until the link has failed. */
+  String failure() {
+    return failure;
+  }
+
+  void tick(long nowMs) {
+    if (!awaitsReport && nowMs - lastHeardMs() >= PING_MS) {
+      awaitsReport = true;
+      heard(); // The proxy itself may have been paused.
+      sendCommand("PING");
+      expectBytes();
+    } else if (isStale(LinkPolicy.RELAY)) {
+      abort("no reply");
+    }
+  }
+
+  @Override
+  protected long toleratedSilenceMs() {
+    return awaitsReport ? REPLY_OVERDUE_MS : UNLIMITED;
+  }
+
+  @Override
+  protected void onOpened() {
+    sendCommand("AUTH", Greeting.USER, NodeReport.REQUEST);
+  }
+
+  @Override
+  protected void onReceived(byte[] buffer, int offset, int length) {
+    readReplies(buffer, offset, length, this::take);
+  }
+
+  private void take(Reply reply) {
+    awaitsReport = false;
+    report = NodeReport.of(reply);
+    if (report != null) {
+      onChange.accept(this);
+    } else if (reply instanceof Reply.Failure error && error.text().startsWith("DENIED")) {
+      abort("it is in protected mode");
+    } else if (reply instanceof Reply.Failure error && !error.text().startsWith("WRONGPASS")) {
+      abort(error.text());
+    } else {
+      abort("it is not a node of a vigil-group");
+    }
+  }
+
+  @Override
+  protected void onClosed(String reason) {
+    report = null;
+    failure = reason;
+    onChange.accept(this);
+  }
+}

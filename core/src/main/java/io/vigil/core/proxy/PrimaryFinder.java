@@ -1,0 +1,145 @@
+package io.vigil.core.proxy;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.env.Env;
+import io.vigil.core.link.Dialer;
+import io.vigil.core.link.LinkPolicy;
+import io.vigil.core.relay.NodeReport;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Watches every node of a group, and takes the one that leads the latest epoch for the primary. It
+ * needs no failure detector: a frozen primary's successor announces itself. A wrong choice only
+ * costs time, because a node that is not the primary refuses the relay.
+ */
+final class PrimaryFinder {
+  private final Env env;
+  private final Dialer dialer;
+  private final List<Address> listed;
+  private final Runnable onChange;
+  private final Map<Address, NodeWatch> watches = new LinkedHashMap<>();
+
+  /** Why each node that is not heard has last failed. */
+  private final Map<Address, String> failures = new LinkedHashMap<>();
+
+  /** The nodes that the group has named. */
+  private final Set<Address> learned = new LinkedHashSet<>();
+
+  private Address primary;
+
+  /** That of the last primary; null until there has been one. */
+  private String group;
+
+  PrimaryFinder(Dialer dialer, List<Address> listed, Runnable onChange) {
+    this.env = dialer.env();
+    this.dialer = dialer;
+    this.listed = listed;
+    this.onChange = onChange;
+  }
+
+  /** Null while no node is known to lead. */
+  Address primary() {
+    return primary;
+  }
+
+  /** Why there is no primary. */
+  String problem() {
+    return failures.entrySet().stream()
+        .map(each -> "; " + each.getKey() + ": " + each.getValue())
+        .collect(Collectors.joining("", "no node that this proxy reaches is the primary", ""));
+  }
+
+  /** Dials what is not connected, and checks what is. */
+  void tick() {
+    Set<Address> wanted = new LinkedHashSet<>(listed);
+    wanted.addAll(learned);
+    for (NodeWatch watch : List.copyOf(watches.values())) {
+      if (!wanted.contains(watch.address) && !watch.address.equals(primary)) {
+        watch.close("it has left the group");
+        failures.remove(watch.address);
+        watches.remove(watch.address);
+      } else if (watch.isClosed()) {
+        watches.remove(watch.address);
+      } else {
+        watch.tick(env.clock().monotonicMs());
+      }
+    }
+    wanted.forEach(this::dial);
+  }
+
+  private void dial(Address address) {
+    if (!watches.containsKey(address)) {
+      NodeWatch watch = new NodeWatch(env.clock(), address, this::changed);
+      watches.put(address, watch);
+      watch.dial(dialer, address, LinkPolicy.RELAY);
+    }
+  }
+
+  private void changed(NodeWatch watch) {
+    NodeReport report = watch.report();
+    if (report == null) {
+      if (failures.put(watch.address, watch.failure()) == null) {
+        env.log().notice("Cannot watch the node " + watch.address + ": " + watch.failure());
+      }
+    } else if (failures.remove(watch.address) != null) {
+      env.log().notice("The node " + watch.address + " replies again.");
+    }
+    choose();
+    if (report != null && (primary == null || primary.equals(watch.address)) && isOurs(report)) {
+      if (primary != null) {
+        learned.clear();
+      }
+      learned.addAll(report.nodes());
+      learned.forEach(this::dial);
+    }
+  }
+
+  private void choose() {
+    NodeWatch current = watches.get(primary);
+    NodeWatch best = leads(current) ? current : null;
+    for (NodeWatch watch : watches.values()) {
+      if (leads(watch) && (best == null || watch.report().epoch() > best.report().epoch())) {
+        best = watch;
+      }
+    }
+    if (best != null) {
+      group = best.report().group();
+      follow(best.address);
+    } else if (current != null && current.report() != null) {
+      follow(null); // It says so itself. A lost watch alone is no reason to drop the relay's link.
+    }
+  }
+
+  private boolean leads(NodeWatch watch) {
+    return watch != null
+        && watch.report() != null
+        && watch.report().leads()
+        && isOurs(watch.report());
+  }
+
+  /**
+   * An address may pass to another group's node, which counts only once no node of ours is left.
+   */
+  private boolean isOurs(NodeReport report) {
+    return report.group().equals(group)
+        || watches.values().stream()
+            .noneMatch(each -> each.report() != null && each.report().group().equals(group));
+  }
+
+  private void follow(Address address) {
+    if (address == null ? primary != null : !address.equals(primary)) {
+      env.log()
+          .notice(
+              address == null
+                  ? primary + " is no longer the primary."
+                  : "Forwarding to the primary " + address + ".");
+      primary = address;
+      onChange.run();
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package io.vigil.core.relay;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.resp.Reply;
+import io.vigil.core.resp.ReplyWriter;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a node sends a proxy that has asked with {@code AUTH "vigil relay" watch}: at once, whenever
+ * it begins or ceases to lead, and whenever the proxy sends anything.
+ *
+ * @param group a hash of the group's id; empty until the group has formed
+ * @param epoch the one that this node leads, or 0
+ * @param nodes the group's addresses; empty if only authenticated clients may know them
+ */
+public record NodeReport(String group, long epoch, List<Address> nodes) {
+  public static final String REQUEST = "watch";
+
+  public boolean leads() {
+    return epoch > 0;
+  }
+
+  public void write(ReplyWriter out) {
+    out.array(3);
+    out.bulk(group);
+    out.integer(epoch);
+    out.array(nodes.size());
+    nodes.forEach(node -> out.bulk(node.joined()));
+  }
+
+  /** Null for any other reply. Further elements are left for later versions. */
+  public static NodeReport of(Reply reply) {
+    if (!(reply instanceof Reply.Array(List<Reply> fields)
+        && fields.size() >= 3
+        && fields.get(0) instanceof Reply.Bulk group
+        && fields.get(1) instanceof Reply.Int epoch
+        && fields.get(2) instanceof Reply.Array listed)) {
+      return null;
+    }
+    List<Address> nodes = new ArrayList<>();
+    for (Reply each : listed.elements()) {
+      Address node = each instanceof Reply.Bulk text ? Address.parse(text.text()) : null;
+      if (node == null) {
+        return null;
+      }
+      nodes.add(node);
+    }
+    return new NodeReport(group.text(), epoch.value(), nodes);
+  }
+}

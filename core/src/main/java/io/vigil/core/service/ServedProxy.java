@@ -1,0 +1,71 @@
+package io.vigil.core.service;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.config.Settings;
+import io.vigil.core.env.Env;
+import io.vigil.core.env.Network.Acceptor;
+import io.vigil.core.lifecycle.DatalessEnd;
+import io.vigil.core.lifecycle.ShutdownSequence;
+import io.vigil.core.node.ProxyNode;
+import io.vigil.core.observe.InfoText;
+import io.vigil.core.proxy.Proxy;
+import java.util.List;
+
+/** A proxy for the group that has some or all of {@code nodes}. */
+public final class ServedProxy implements Served {
+  private final Settings settings;
+  private final Proxy proxy;
+
+  public ServedProxy(Env env, Settings settings, List<Address> nodes) {
+    this.settings = settings;
+    this.proxy = ProxyNode.create(env, settings, nodes);
+  }
+
+  public Proxy proxy() {
+    return proxy;
+  }
+
+  @Override
+  public String mode() {
+    return "proxy";
+  }
+
+  @Override
+  public Health health() {
+    return new Health(mode(), proxy.primary() == null ? proxy.problem() : null);
+  }
+
+  @Override
+  public String figures() {
+    InfoText out = new InfoText();
+    out.field("vigil_forwarded_clients", proxy.relay().forwardedClients());
+    out.field("vigil_relay_buffer_bytes", proxy.relay().bufferBytes());
+    return out.toString();
+  }
+
+  @Override
+  public Acceptor acceptor() {
+    return proxy.sessions()::accept;
+  }
+
+  @Override
+  public char role() {
+    return 'P';
+  }
+
+  @Override
+  public ShutdownSequence.Owner owner(Runnable stopListening) {
+    DatalessEnd.Clients clients =
+        (timeoutMs, done) -> {
+          stopListening.run();
+          proxy.drain(timeoutMs, done);
+        };
+    return new DatalessEnd("The proxy", settings, null, clients, stopListening);
+  }
+
+  @Override
+  public void start(ShutdownSequence shutdown, Runnable ready) {
+    proxy.start();
+    ready.run();
+  }
+}

@@ -1,0 +1,78 @@
+package io.vigil.server;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.base.Version;
+import io.vigil.core.config.ConfigError;
+import io.vigil.core.config.Settings;
+import io.vigil.core.env.Env;
+import io.vigil.core.lifecycle.ShutdownSequence;
+import io.vigil.core.service.Doors;
+import io.vigil.core.service.Served;
+import io.vigil.core.service.ServedProxy;
+import io.vigil.transport.ProcessList;
+import io.vigil.transport.SystemHost;
+import io.vigil.transport.SystemText;
+import io.vigil.transport.Transport;
+import io.vigil.transport.epoll.EpollProvider;
+import java.io.IOException;
+import java.util.List;
+
+/** {@code vigil proxy}. */
+public final class ProxyMain {
+  private final ProcessLog log = new ProcessLog();
+  private final SystemHost host = new SystemHost(System::exit);
+  private final StartConfiguration configuration = new StartConfiguration(host, false);
+
+  private ProxyMain() {}
+
+  public static void main(String[] typed) {
+    List<String> arguments = List.of(SystemText.encodedArguments(typed));
+    if (arguments.contains("--help") || arguments.contains("-h")) {
+      System.out.print(ProxyOptions.USAGE);
+      return;
+    }
+    try {
+      ProcessList.hide(typed, option -> option.endsWith("-pass"), true);
+    } catch (IOException e) {
+      System.err.println(e.getMessage());
+    }
+    try {
+      System.exit(new ProxyMain().run(ProxyOptions.parse(arguments)));
+    } catch (ConfigError | IOException e) {
+      System.err.println("vigil proxy: " + SystemText.decoded(e.getMessage().strip()));
+      System.err.println("See 'vigil proxy --help'.");
+      System.exit(1);
+    }
+  }
+
+  private int run(ProxyOptions options) throws ConfigError, IOException {
+    EpollProvider.prepare();
+    Failure.watchAllThreads(log);
+    configuration.load(CommandLine.parse(options.directives().toArray(String[]::new)), log);
+    Settings settings = configuration.settings;
+    if (!DescriptorLimit.adjust(log, settings, host.openFilesLimit())) {
+      return 1;
+    }
+    Transport transport = new Transport(host, log, 1, failure -> Failure.stop(log, failure));
+    if (IoUringPolicy.isAllowed(log)) {
+      transport.allowIoUring();
+    }
+    Env env = transport.env();
+    Served served = new ServedProxy(env, settings, options.nodes());
+    log.role(served::role);
+    List<String> nodes = options.nodes().stream().map(Address::joined).toList();
+    log.notice("Vigil " + Version.VIGIL + " starts as a proxy for " + String.join(" ", nodes));
+    Doors doors = new Doors(configuration.registry, env, served);
+    if (!doors.open()) {
+      return 1;
+    }
+    ShutdownSequence shutdown = new ShutdownSequence(env, served.owner(doors::close));
+    ShutdownSequence.Options drain = new ShutdownSequence.Options(false, true, false, false);
+    Signals.install(
+        interrupt -> transport.execute(() -> shutdown.request(drain, null)),
+        () -> Failure.aborted(log));
+    served.start(shutdown, () -> log.notice("Ready to accept connections"));
+    transport.run();
+    return 0;
+  }
+}

@@ -1,0 +1,81 @@
+package io.vigil.server;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.config.ConfigError;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The arguments of {@code vigil proxy}.
+ *
+ * @param directives all but {@code --group}, with the proxy's defaults, as a server takes them
+ */
+record ProxyOptions(List<Address> nodes, List<String> directives) {
+  static final String USAGE =
+      """
+      Usage: vigil proxy --group HOST[:PORT]... [OPTION...]
+
+      Forwards its clients to the primary of a vigil-group, so that a failover is only a pause.
+      Clients use their usual passwords; the proxy needs none.
+
+        --group HOST[:PORT]...     Nodes of the group. The proxy learns the others from them.
+        --port PORT                Default 6379
+        --bind ADDRESS...          Default 127.0.0.1 and ::1
+        --unixsocket PATH          Also listen on a Unix socket
+        --tls-ca-cert-file FILE    Connect to the group with TLS, and trust this CA
+        --tls-cert-file FILE       The proxy's certificate, which TLS requires
+        --tls-key-file FILE        Its key
+        --tls-port PORT            Accept clients with TLS
+        --vigil-group-client-timeout MS
+                                   How long clients wait without a primary; default 5000
+
+      These directives of the server also apply: tls-*, unixsocketperm, unixsocketgroup,
+      bind-source-addr, maxclients, tcp-backlog, tcp-keepalive, shutdown-timeout, loglevel, logfile
+      and log-format. VIGIL_HEAP sets the heap in MiB, for requests above 4 MiB.
+      """;
+
+  private static final int DEFAULT_PORT = 6379;
+
+  /** Others, such as {@code requirepass}, would be ignored, which is worse than an error. */
+  private static final String APPLICABLE =
+      "--(port|bind|bind-source-addr|unixsocket(perm|group)?|tls-(?!auth-clients-user|cluster).*"
+          + "|maxclients|tcp-backlog|tcp-keepalive|shutdown-timeout|loglevel|logfile|log-format"
+          + "|vigil-group-client-timeout)";
+
+  static ProxyOptions parse(List<String> arguments) throws ConfigError {
+    List<Address> nodes = new ArrayList<>();
+    List<String> directives = new ArrayList<>(List.of("--save", "", "--bind", "127.0.0.1", "-::1"));
+    if (arguments.contains("--tls-ca-cert-file") || arguments.contains("--tls-ca-cert-dir")) {
+      directives.addAll(List.of("--tls-replication", "yes"));
+    }
+    String option = null;
+    for (String argument : arguments) {
+      option = argument.startsWith("--") ? argument : option;
+      if (option == null || !(option.equals("--group") || option.matches(APPLICABLE))) {
+        throw new ConfigError("'" + argument + "' is not an option of the proxy");
+      } else if (!option.equals("--group")) {
+        directives.add(argument);
+      } else if (!argument.equals(option)) {
+        for (String word : argument.strip().split("[ ,]+")) {
+          nodes.add(node(word));
+        }
+      }
+    }
+    if (nodes.isEmpty()) {
+      throw new ConfigError("--group needs the addresses of the group's nodes");
+    }
+    return new ProxyOptions(nodes, directives);
+  }
+
+  private static Address node(String text) throws ConfigError {
+    boolean hasPort = text.matches("([\\w.-]+|\\[[\\w.:%-]+]):\\d+");
+    boolean isHost = text.matches("[\\w.-]*[a-zA-Z.][\\w.-]*|\\[[\\w.:%-]+]");
+    Address node =
+        hasPort ? Address.parse(text) : isHost ? Address.parse(text + ":" + DEFAULT_PORT) : null;
+    if (node == null) {
+      throw new ConfigError(
+          "'" + text + "' is not an address like db1, 10.0.0.1:6379 or [fd00::1]:6379");
+    }
+    return node;
+  }
+}
