@@ -219,3 +219,30 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations: {summary: "bad is rejecting connections."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'vigil_backup_archive_age_seconds{instance="good"}', values: 1x17 90 150 1x10}
+      - {series: 'vigil_backup_archive_age_seconds{instance="bad"}', values: 0+60x30}
+      - {series: 'vigil_backup_archive_age_seconds{instance="dead"}', values: 1x3 stale}
+      - {series: 'up{instance="good"}', values: 1x30}
+      - {series: 'up{instance="dead"}', values: 1x3 0+0x26}
+      - {series: 'up{instance="other"}', values: 0+0x30}
+      - {series: 'vigil_backup_gaps_total{instance="good"}', values: 2x30}
+      - {series: 'vigil_backup_gaps_total{instance="bad"}', values: 0+0x10 1x19}
+    alert_rule_test:
+      - alertname: VigilBackupBehind
+        eval_time: 19m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: bad}
+            exp_annotations: {summary: "The archive of bad lacks more than a minute of writes."}
+      - alertname: VigilBackupDown
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: dead}
+            exp_annotations: {summary: "The backup dead does not answer scrapes."}
+      - alertname: VigilBackupGap
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad}
+            exp_annotations: {summary: "The archive of bad has a new gap. Run vigil backup list."}

@@ -1,4 +1,4 @@
-# Prometheus alert rules. Scrape vigil-http-port of every data node and Sentinel.
+# Prometheus alert rules. Scrape vigil-http-port of every data node and Sentinel, and --metrics of vigil backup run.
 groups:
   - name: vigil
     rules:
@@ -123,3 +123,23 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is rejecting connections."
+
+      - alert: VigilBackupBehind
+        expr: vigil_backup_archive_age_seconds > 60
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The archive of {{ $labels.instance }} lacks more than a minute of writes."
+
+      - alert: VigilBackupDown
+        expr: up == 0 and on (job, instance) last_over_time(vigil_backup_archive_age_seconds[7d])
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The backup {{ $labels.instance }} does not answer scrapes."
+
+      - alert: VigilBackupGap
+        expr: increase(vigil_backup_gaps_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The archive of {{ $labels.instance }} has a new gap. Run vigil backup list."

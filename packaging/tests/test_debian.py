@@ -70,9 +70,9 @@ class DebianTest(InstallTest):
         self.assertIn("Valkey contributors", (self.root / "usr/share/doc/vigil/copyright").read_text())
         self.assertIn("valkey-check-aof", self.admin.run("/usr/lib/vigil/bin/compat/valkey-check-aof", "-v"))
         self.assertIn("jemalloc", self.admin.run("redis-server", "--version"))
-        self.assertEqual(
-            self.admin.run("systemd-analyze", "verify", "vigil-server.service", "vigil-sentinel.service"), ""
-        )
+        units = [f"vigil-{name}.service" for name in ("server", "sentinel", "backup")]
+        self.assertEqual(self.admin.run("systemd-analyze", "verify", *units), "")
+        self.assertEqual((self.root / "etc/default/vigil-backup").stat().st_mode & 0o777, 0o600)
         server, sentinel = self.start_unit("vigil-server"), self.start_unit("vigil-sentinel")
         self.assertEqual(self.admin.run("vigil-cli", "set", "key", "value"), "OK\n")
         connect(6379).config_set("maxclients", 77)
