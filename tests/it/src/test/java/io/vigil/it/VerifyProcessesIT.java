@@ -27,12 +27,13 @@ class VerifyProcessesIT {
       replica.follow(primary);
       chained.follow(replica);
       primary.call("SET", "quiet", "1");
+      long limit = Long.parseLong(primary.info("used_memory")) + (3 << 20);
       primary.call(
           "EVAL",
           "for i = 1, 20000 do redis.call('SETEX', i, 999, ARGV[1]) end",
           "0",
           "x".repeat(200));
-      primary.call("CONFIG", "SET", "maxmemory", primary.info("used_memory"));
+      primary.call("CONFIG", "SET", "maxmemory", "" + limit);
       try (Load load = new Load(primary, 1)) {
         assertThat(verify(chained).expect(0))
             .endsWith("2 identical, 0 different, 0 not compared\n");

@@ -64,6 +64,8 @@ class S3StoreTest extends StoreContract {
     proxy.next(Fault.CUT_RESPONSE, Fault.SERVER_ERROR, Fault.CUT_RESPONSE);
     assertThat(read(store, "object")).isEqualTo(CONTENT);
     assertThat(proxy.requests()).hasSize(8);
+    proxy.next(Fault.CUT_RESPONSE);
+    assertThat(store.list("")).hasSize(1);
   }
 
   @Test
