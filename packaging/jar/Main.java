@@ -1,6 +1,7 @@
 package io.vigil.jar;
 
 import io.vigil.cli.CliMain;
+import io.vigil.cli.backup.BackupMain;
 import io.vigil.cli.check.CheckAofMain;
 import io.vigil.cli.check.CheckRdbMain;
 import io.vigil.cli.join.JoinMain;
@@ -14,7 +15,7 @@ import java.util.Arrays;
 public final class Main {
   private static final int OLDEST_JAVA = 21;
   private static final String USAGE =
-      "usage: java -jar vigil.jar server|sentinel|cli|up|join|proxy|check-aof|check-rdb"
+      "usage: java -jar vigil.jar server|sentinel|cli|up|join|proxy|backup|check-aof|check-rdb"
           + " [ARGUMENT...]";
 
   private Main() {}
@@ -55,6 +56,9 @@ public final class Main {
         break;
       case "proxy":
         ProxyMain.main(arguments);
+        break;
+      case "backup":
+        BackupMain.main(arguments);
         break;
       case "check-aof":
         CheckAofMain.main(arguments);

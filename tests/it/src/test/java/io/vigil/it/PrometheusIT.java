@@ -53,8 +53,9 @@ class PrometheusIT {
 
   @Test
   void everyQueryFindsDataAfterAFailover() throws IOException {
-    int first = Ports.block(5);
+    int first = Ports.block(6);
     int web = first + 4;
+    int backupMetrics = first + 5;
     GroupProcesses group = new GroupProcesses(folder);
     int member = group.ports.getFirst();
     List<Integer> targets =
@@ -64,6 +65,7 @@ class PrometheusIT {
             first + 3101,
             first + 3102,
             first + 3200,
+            backupMetrics,
             first + 3);
     try (group;
         RunningUp up =
@@ -80,9 +82,11 @@ class PrometheusIT {
                 "strong");
         DataNode _ =
             DataNode.ours(
-                folder, "--cluster-enabled", "yes", "--vigil-http-port", "" + targets.getLast())) {
+                folder, "--cluster-enabled", "yes", "--vigil-http-port", "" + targets.getLast());
+        BackupTool backup = new BackupTool(folder)) {
       group.start(member);
       up.awaitTable(4);
+      backup.start(first, "--metrics", backupMetrics);
       Process prometheus = startPrometheus(web, targets);
       try {
         awaitData(web, "vigil_voters_online == 3 and on () vigil_sentinel_failover_possible == 1");
