@@ -17,9 +17,11 @@ public final class Drain {
   /** Closing a socket with unread input resets it, which could cost the peer its last replies. */
   private static final long LINGER_MS = 50;
 
+  private static final long BUSY = Long.MAX_VALUE;
+
   private final Env env;
 
-  /** When each client was last busy. */
+  /** When each client was first seen idle, or {@link #BUSY}. */
   private final Map<Session, Long> clients = new LinkedHashMap<>();
 
   private final long deadlineMs;
@@ -45,10 +47,12 @@ public final class Drain {
     for (Map.Entry<Session, Long> client : clients.entrySet()) {
       Session session = client.getKey();
       if (isBusy(session)) {
-        client.setValue(nowMs);
+        client.setValue(BUSY);
         hurry(session, nowMs >= deadlineMs);
+      } else if (client.getValue() == BUSY) {
+        client.setValue(nowMs); // After a slow iteration its last reply has left only just now.
       }
-      if (nowMs >= Math.min(client.getValue() + LINGER_MS, deadlineMs)) {
+      if (nowMs >= deadlineMs || nowMs - client.getValue() >= LINGER_MS) {
         session.close("shutdown");
       }
     }

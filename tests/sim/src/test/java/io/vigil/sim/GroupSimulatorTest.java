@@ -99,6 +99,19 @@ final class GroupSimulatorTest {
     }
   }
 
+  @Tag("slow")
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({"a drain on a starved machine, SHUTDOWN, 0, 150"})
+  void anOutageThatOnceFailedHolds(String name, Outage outage, long fsyncMs, long lagMs) {
+    LivenessPlan plan =
+        new LivenessPlan(Topology.GROUP, true, 3, 2_000, Slow.ALL, fsyncMs, lagMs, outage);
+    for (long seed = 1; seed <= 10; seed++) {
+      assertThat(new LivenessWorld(seed, plan, PlantedBug.NONE, false).run().violation())
+          .as("seed %d", seed)
+          .isNull();
+    }
+  }
+
   private static void assertFailsOnlyWith(
       PlantedBug bug, String violation, BiFunction<Long, PlantedBug, Outcome<?>> world) {
     long seed =
