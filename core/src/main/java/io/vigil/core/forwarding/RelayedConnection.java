@@ -328,11 +328,16 @@ final class RelayedConnection implements Connection, Attachment {
       link.send(Frame.WAITING, 0);
     }
     if ((closesAfterFlush && unsent.isEmpty() && output.isEmpty())
-        || (relayHasClosed && (closesAfterFlush || (!paused && inbox.isEmpty())))) {
+        || (relayHasClosed && hasRunAllThatItCan())) {
       end();
       return true;
     }
     return unsent.isEmpty() || (unsent.needs(0) <= committed && link.hasRoom());
+  }
+
+  /** A throttled session waits for its output to be read, which nobody will do. */
+  private boolean hasRunAllThatItCan() {
+    return closesAfterFlush || session.input().isThrottled() || (!paused && inbox.isEmpty());
   }
 
   private void queueCheckpoint() {

@@ -284,7 +284,7 @@ public final class ClientInput {
     return continueScheduled || throttled || memory.awaitsInput() || putBack || suspendedReading;
   }
 
-  boolean isThrottled() {
+  public boolean isThrottled() {
     return throttled;
   }
 
