@@ -127,13 +127,20 @@ public final class Catalog {
       List<Snapshot> bases = bases(span);
       long readyMs = bases.isEmpty() ? Long.MAX_VALUE : bases.getFirst().time().to() + MAX_LAG_MS;
       if (span.required() && readyMs > span.time().from()) {
-        // Coverage begins with a poll, shortly before the link's first byte.
-        Interval hole =
-            new Interval(span.time().from() - MAX_LAG_MS, Math.min(span.time().to(), readyMs - 1));
+        Interval hole = new Interval(coveredFrom(span), Math.min(span.time().to(), readyMs - 1));
         ranges = ranges.stream().flatMap(each -> each.without(hole).stream()).toList();
       }
     }
     return ranges;
+  }
+
+  /** Coverage begins with a poll, shortly before a link's first byte. */
+  private long coveredFrom(Span span) {
+    long fromMs = span.time().from();
+    return summary.spans().stream()
+        .mapToLong(each -> each.time().to() + 1)
+        .filter(ms -> ms <= fromMs + 1)
+        .reduce(fromMs - MAX_LAG_MS, Math::max);
   }
 
   /**

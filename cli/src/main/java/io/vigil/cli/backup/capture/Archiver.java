@@ -176,6 +176,9 @@ public final class Archiver {
     follow(primaries);
     cover();
     long nowMs = run.nowMs();
+    if (nowMs - Math.max(coveredMs, startedMs) > IDLE_SEAL_MS) {
+      run.log.warning("The archive is not current" + lagging + "; " + monitor.failures());
+    }
     boolean busy = followers.values().stream().anyMatch(f -> nowMs - f.writtenMs() < BUSY_MS);
     boolean awaited = settings.once || restorableMs < newestBaseMs + BUSY_MS;
     if (nowMs - sealedMs >= (busy || awaited ? BUSY_SEAL_MS : IDLE_SEAL_MS)) {

@@ -79,24 +79,34 @@ final class Journal {
     }
     Summary sealed = pending;
     pending = new Summary();
-    try {
-      byte[] summary = sealed.encode();
-      byte[] section = Container.section(chunks.toByteArray(), chunks.size());
-      spool.add(
-          ByteBuffer.allocate(summary.length + section.length).put(summary).put(section).array());
-      dropping = false;
+    // Each gap costs a snapshot, so one long gap is better than many short ones.
+    dropping = (dropping && !spool.isEmpty()) || !trySpooling(sealed);
+    if (dropping) {
+      pending.branches().addAll(0, sealed.branches());
+      pending.gaps().addAll(sealed.gaps());
+    } else {
       // The catalog has the branches already, and no use for the rest.
       sealed.branches().clear();
       sealed.events().clear();
       sealed.gaps().clear();
       catalog.add(sealed);
-    } catch (IOException e) {
-      pending.branches().addAll(sealed.branches());
-      pending.gaps().addAll(sealed.gaps());
-      dropping = true;
-      gap(e.getMessage());
     }
     chunks = new ByteArrayOutputStream();
+  }
+
+  private boolean trySpooling(Summary sealed) {
+    try {
+      byte[] summary = sealed.encode();
+      byte[] section = Container.section(chunks.toByteArray(), chunks.size());
+      spool.add(
+          ByteBuffer.allocate(summary.length + section.length).put(summary).put(section).array());
+      return true;
+    } catch (IOException e) {
+      if (!dropping) {
+        gap(e.getMessage());
+      }
+      return false;
+    }
   }
 
   synchronized boolean isDropping() {

@@ -113,6 +113,10 @@ final class Spool implements Closeable {
     return buffer;
   }
 
+  synchronized boolean isEmpty() {
+    return bytes == 0;
+  }
+
   private void count(long change) {
     bytes += change;
     space.usedBytes.addAndGet(change);

@@ -14,15 +14,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /** Sends commands that may be repeated to the primaries of their slots, also while slots move. */
 final class Router implements AutoCloseable {
   private static final long PATIENCE_MS = 30_000;
   private static final long RETRY_MS = 100;
-  private static final Set<String> PASSING =
-      Set.of(
-          "MOVED", "ASK", "TRYAGAIN", "CLUSTERDOWN", "MASTERDOWN", "READONLY", "LOADING", "BUSY");
 
   /** {@code subject} describes it in an error. */
   record Command(int slot, List<byte[]> words, String subject) {}
@@ -64,8 +60,7 @@ final class Router implements AutoCloseable {
         attempt(database, commands);
         return;
       } catch (IOException e) {
-        boolean passing =
-            !(e instanceof Connector.Refusal) || PASSING.contains(e.getMessage().split(" ", 2)[0]);
+        boolean passing = !(e instanceof Connector.Refusal refusal) || refusal.isPassing();
         if (!passing || System.currentTimeMillis() > deadlineMs) {
           throw e;
         }

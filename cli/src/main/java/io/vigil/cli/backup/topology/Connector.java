@@ -5,11 +5,16 @@ import io.vigil.server.doctor.Access;
 import io.vigil.transport.client.Address;
 import io.vigil.transport.client.RedisConnection;
 import java.io.IOException;
+import java.util.Set;
 
 /** Opens authenticated connections to the nodes of the deployment that {@code seed} is part of. */
 public record Connector(Address seed, Access access) {
   /** For replies that may follow a fork, an fsync or a large value. */
   private static final int TIMEOUT_MS = 60_000;
+
+  private static final Set<String> PASSING =
+      Set.of(
+          "MOVED", "ASK", "TRYAGAIN", "CLUSTERDOWN", "MASTERDOWN", "READONLY", "LOADING", "BUSY");
 
   /** A server has answered with an error. */
   public static final class Refusal extends IOException {
@@ -17,6 +22,11 @@ public record Connector(Address seed, Access access) {
 
     public Refusal(String error) {
       super(error);
+    }
+
+    /** True if the command may succeed later, or at another node. */
+    public boolean isPassing() {
+      return PASSING.contains(getMessage().split(" ", 2)[0]);
     }
   }
 

@@ -50,7 +50,7 @@ public final class Monitor implements AutoCloseable {
   public List<Primary> poll() throws IOException {
     Probe seed = probes.get(connector.seed());
     IOException failure = seed == null ? null : seed.failure();
-    if (layout == null && failure instanceof Connector.Refusal) {
+    if (layout == null && failure instanceof Connector.Refusal refusal && !refusal.isPassing()) {
       throw new IOException(connector.seed() + ": " + failure.getMessage(), failure);
     }
     Set<Address> wanted = new LinkedHashSet<>(List.of(connector.seed()));
@@ -122,7 +122,7 @@ public final class Monitor implements AutoCloseable {
             reasons.add(address + ": " + failure.getMessage());
           }
         });
-    return reasons.isEmpty() ? "no node serves as the primary" : String.join("; ", reasons);
+    return reasons.isEmpty() ? "every node answers" : String.join("; ", reasons);
   }
 
   public static void pause(long ms) throws InterruptedIOException {
