@@ -1,5 +1,6 @@
 package io.vigil.server;
 
+import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.config.ConfigError;
 import io.vigil.core.config.ConfigLoader;
 import io.vigil.core.config.ConfigRegistry;
@@ -7,9 +8,11 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.env.Clock;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
+import io.vigil.core.keyspace.Database;
 import io.vigil.core.lifecycle.ShutdownSequence;
+import io.vigil.core.persist.store.DumpCommands;
+import io.vigil.core.persist.store.PersistenceSettings;
 import io.vigil.core.service.Doors;
-import io.vigil.core.service.Served;
 import io.vigil.core.service.ServedNode;
 import io.vigil.core.service.StartedFrom;
 import io.vigil.transport.GuestHost;
@@ -30,6 +33,8 @@ public final class ScratchNode implements Log {
 
   private final GuestHost host = new GuestHost(status -> stop());
   private final Transport transport;
+  private final CompletableFuture<byte[]> stopped = new CompletableFuture<>();
+  private ServedNode served;
   private final UnaryOperator<Clock> clock;
   private final Consumer<String> warnings;
   private final CompletableFuture<Boolean> loaded = new CompletableFuture<>();
@@ -72,7 +77,7 @@ public final class ScratchNode implements Log {
     ConfigRegistry registry = new ConfigRegistry(new Settings(host));
     ConfigLoader loader = new ConfigLoader(registry, env.disk(), host, this, false);
     loader.load(null, null, configuration);
-    Served served = new ServedNode(env, new StartedFrom(registry, loader, null, "", null));
+    served = new ServedNode(env, new StartedFrom(registry, loader, null, "", null));
     Doors doors = new Doors(registry, env, served);
     if (!doors.open()) {
       throw new IOException("the scratch node in " + directory + " cannot listen");
@@ -87,12 +92,37 @@ public final class ScratchNode implements Log {
       transport.run();
     } finally {
       loaded.complete(false);
+      stopped.complete(null);
     }
   }
 
   /** Waits until the data are loaded; false if the node has stopped instead. */
   public boolean awaitLoaded() {
     return loaded.join();
+  }
+
+  /**
+   * What MIGRATE would send for a key that exists. Unlike DUMP's payload, it keeps links to other
+   * keys, such as the compaction rules of a time series.
+   */
+  public byte[] migrationPayload(int index, byte[] key) throws IOException {
+    CompletableFuture<byte[]> result = new CompletableFuture<>();
+    transport.execute(
+        () -> {
+          Database database = served.node().keyspace().database(index);
+          PersistenceSettings settings = served.node().persistence().settings();
+          long record = database.peekStored(key, 0, key.length);
+          OutputBuffer payload =
+              DumpCommands.payload(
+                  database, record, settings, settings.fieldTtls, Integer.MAX_VALUE, true);
+          byte[] bytes = new byte[(int) payload.pendingBytes()];
+          payload.peek(bytes, 0, bytes.length);
+          result.complete(bytes);
+        });
+    if (CompletableFuture.anyOf(result, stopped).join() == null) {
+      throw new IOException("the scratch node has stopped");
+    }
+    return result.join();
   }
 
   public void stop() {

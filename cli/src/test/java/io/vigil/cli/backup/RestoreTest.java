@@ -155,7 +155,7 @@ class RestoreTest {
     long droppedMs = recording.spool(400);
     feed.write("DEL big");
     long uselessMs = recording.tick(400);
-    feed.snapshot("new", "1");
+    feed.write("SET new 1").snapshot("new", "1");
     long afterMs = recording.settle();
     assertThat(tool.list()).containsPattern("gap .* the spool is full");
     assertThat(tool.at(beforeMs)).containsExactly("old=1");
@@ -218,6 +218,26 @@ class RestoreTest {
     Path part = objects("snapshot").getLast();
     Files.delete(part);
     assertThat(tool.refusal(time(earlyMs))).contains(tool.archive.relativize(part) + " is missing");
+  }
+
+  @Test
+  void theEndsOfARunAndAManifestAreMissedToo() throws IOException {
+    feed.write("SET a 1");
+    recording.tick(400);
+    try (Recording restarted = new Recording(tool.archive)) {
+      restarted.nowMs = recording.nowMs + 5000;
+      restarted.follow('a', feed.offset()).write("SET b 1");
+      restarted.settle();
+    }
+    assertThat(tool.restore("--at", "latest")).containsExactly("a=1", "b=1", "old=1");
+    List<Segment> segments = Archive.open(recording.store).segments();
+    recording.store.delete(segments.get(2).name());
+    assertThat(tool.refusal("latest"))
+        .contains("missing at " + segments.get(2).name().substring(0, 21));
+    recording.store.delete(segments.get(0).name());
+    recording.store.delete(segments.get(1).name());
+    Files.delete(objects("snapshot").getFirst());
+    assertThat(tool.refusal("latest")).contains("/ has no manifest");
   }
 
   @Test

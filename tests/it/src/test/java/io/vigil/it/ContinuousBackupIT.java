@@ -77,8 +77,11 @@ class ContinuousBackupIT {
         BackupTool tool = new BackupTool(folder)) {
       next.follow(old);
       tool.start(old.port());
-      send(old, "SET shared 1");
-      assertThat(old.call("WAIT", "2", "500")).as("the tool is no replica").isEqualTo("1");
+      try (Client client = new Client(old.port())) {
+        client.call("SET", "shared", "1");
+        assertThat(client.call("WAIT", "1", "0")).isEqualTo("1");
+        assertThat(client.call("WAIT", "2", "500")).as("the tool is no replica").isEqualTo("1");
+      }
       tool.awaitNow();
       send(next, "REPLICAOF NO ONE", "SET new 1");
       send(old, "SET lost 1");

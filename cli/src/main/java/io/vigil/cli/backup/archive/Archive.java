@@ -9,9 +9,11 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -92,6 +94,30 @@ public final class Archive {
     for (List<Segment> sequence : sequences) {
       summarize(sequence);
     }
+    findUnexplainedHoles();
+  }
+
+  /**
+   * Numbers cannot show that the last segment of a run is missing, but the next run's offsets do.
+   */
+  private void findUnexplainedHoles() {
+    Map<String, Span> furthest = new HashMap<>();
+    for (Span span : catalog.summary().spans()) {
+      Span before = furthest.get(span.history());
+      if (before == null || span.offsets().to() >= before.offsets().to()) {
+        furthest.put(span.history(), span);
+      }
+      if (before == null || span.offsets().from() <= before.offsets().to()) {
+        continue;
+      }
+      Interval time = new Interval(before.time().to(), span.time().from());
+      Interval near = new Interval(time.from() - Catalog.MAX_LAG_MS, time.to());
+      if (catalog.summary().gaps().stream().noneMatch(each -> near.contains(each.ms()))
+          && problems.stream().noneMatch(each -> each.time.overlaps(time))) {
+        String names = String.format(Locale.ROOT, "%s%013d-*", Segment.PREFIX, time.from());
+        problems.add(new Problem(time, "a segment is missing at " + names));
+      }
+    }
   }
 
   private void checkParts(Snapshot snapshot) {
@@ -129,6 +155,17 @@ public final class Archive {
           new Problem(
               new Interval(last.time().to(), segment.time().from()),
               "a segment is missing between " + last.name() + " and " + segment.name()));
+    }
+    if (!sameRun && segment.numbers().from() > 0) {
+      // Retention deletes a snapshot before the segments that follow it.
+      catalog.snapshots().stream()
+          .filter(each -> each.run().equals(segment.run()))
+          .map(each -> new Interval(each.time().from(), segment.time().from()))
+          .filter(time -> time.from() < time.to())
+          .findFirst()
+          .ifPresent(
+              time ->
+                  problems.add(new Problem(time, "a segment is missing before " + segment.name())));
     }
     if (!follows || !last.plain() || !segment.plain()) {
       sequences.add(new ArrayList<>());
@@ -182,6 +219,11 @@ public final class Archive {
   /** Complete or not. A manifest comes first. */
   Map<Snapshot, List<String>> snapshotObjects() {
     return snapshotObjects;
+  }
+
+  /** Snapshots without a manifest. */
+  public List<Snapshot> unfinished() {
+    return snapshotObjects.keySet().stream().filter(each -> parts(each) < 0).toList();
   }
 
   /** Those that show without reading all data. */

@@ -15,6 +15,7 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Decides which snapshot and how much of the stream make up each shard at a moment. */
 final class Plan {
@@ -83,7 +84,7 @@ final class Plan {
         List<Interval> ranges = catalog.ranges();
         if (ranges.isEmpty()) {
           requireIntact(new Interval(0, Long.MAX_VALUE));
-          throw new IOException(archive + " has nothing to restore");
+          throw new IOException(archive + " has nothing to restore" + unfinished());
         }
         long endMs = catalog.summary().covered().getLast().to();
         if (endMs - ranges.getLast().to() > Catalog.MAX_LAG_MS) {
@@ -206,8 +207,15 @@ final class Plan {
               + ". No snapshot and unbroken stream lead to offset "
               + shard.cut
               + " of replication id "
-              + shard.history);
+              + shard.history
+              + unfinished());
     }
+  }
+
+  private String unfinished() {
+    return archive.unfinished().stream()
+        .map(each -> "; " + each.folder() + " has no manifest")
+        .collect(Collectors.joining());
   }
 
   private boolean isRequired(Shard shard) {

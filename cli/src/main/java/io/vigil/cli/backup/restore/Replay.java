@@ -9,6 +9,7 @@ import io.vigil.core.env.Clock;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.rdb.DumpPayload;
 import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.RdbFormat;
 import io.vigil.core.resp.Reply;
 import io.vigil.server.ScratchNode;
 import io.vigil.transport.SystemText;
@@ -144,7 +145,10 @@ final class Replay implements Closeable {
       Reply value = checked(connection.read());
       long expiryMs = ((Reply.Int) checked(connection.read())).value();
       if (value instanceof Reply.Bulk payload) {
-        sink.accept(new Dataset.Entry(database, key.bytes(), expiryMs, payload.bytes()));
+        // Only module types refer to other keys.
+        boolean linked = payload.bytes()[0] == RdbFormat.TYPE_MODULE_2;
+        byte[] whole = linked ? node.migrationPayload(database, key.bytes()) : payload.bytes();
+        sink.accept(new Dataset.Entry(database, key.bytes(), expiryMs, whole));
       }
     }
   }
