@@ -17,8 +17,9 @@ HOST_NUMBERS = itertools.count(2)
 
 
 class Release:
-    def __init__(self, test, manifests, tls_secret=None):
-        self.test, self.tls_secret = test, tls_secret
+    def __init__(self, test, manifests, secrets):
+        """`secrets` has a directory for each Secret that pods mount."""
+        self.test, self.secrets = test, secrets
         self.objects = {(each["kind"], each["metadata"]["name"]): each for each in manifests}
         self.pods = [
             Pod(self, each["spec"], f"{name}-{ordinal}")
@@ -122,6 +123,8 @@ class Pod:
     def _value(self, source):
         if secret := source.get("secretKeyRef"):
             return base64.b64decode(self.release.objects["Secret", secret["name"]]["data"][secret["key"]]).decode()
+        if entry := source.get("configMapKeyRef"):
+            return self.release.objects["ConfigMap", entry["name"]]["data"][entry["key"]]
         return {"metadata.name": self.name}[source["fieldRef"]["fieldPath"]]
 
     def _volume(self, name):
@@ -130,7 +133,7 @@ class Pod:
             return directory
         (volume,) = (each for each in self.template["volumes"] if each["name"] == name)
         if "secret" in volume:
-            return self.release.tls_secret
+            return self.release.secrets[volume["secret"]["secretName"]]
         for file, text in self.release.objects["ConfigMap", volume["configMap"]["name"]]["data"].items():
             (directory / file).write_text(text)
         return directory

@@ -1,12 +1,11 @@
 """The chart against a real API server, and its pods through failures under writes."""
 
 import json
-import os
 import signal
-import subprocess
 
 import redis
 import yaml
+from control_plane import ControlPlane
 from pods import Release
 from support import CLONE, InstallTest, certificate, eventually, run
 from workload import Workload
@@ -15,50 +14,26 @@ CHART = CLONE / "deploy/helm/vigil"
 PASSWORD = 'a "quoted" $ecret'
 TLS = "tls.enabled=true,tls.existingSecret=certificates,tls.authClients=true"
 
-# Stands in for the Prometheus Operator's definition, without its schema.
-SERVICE_MONITOR = """
-apiVersion: apiextensions.k8s.io/v1
-kind: CustomResourceDefinition
-metadata: {name: servicemonitors.monitoring.coreos.com}
-spec:
-  group: monitoring.coreos.com
-  scope: Namespaced
-  names: {kind: ServiceMonitor, plural: servicemonitors}
-  versions:
-    - {name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}
-"""
+EXTRAS = {
+    "backup": {"enabled": True, "bucket": "s3://archive/orders", "existingSecret": "aws"},
+    "networkPolicy": {"enabled": True, "monitoring": []},
+    "server": {"usersSecret": "users"},
+    "priorityClassName": "stores",
+    "topologySpreadConstraints": [{"maxSkew": 1, "topologyKey": "zone", "whenUnsatisfiable": "DoNotSchedule"}],
+    "extraEnv": [{"name": "VIGIL_HEAP", "value": "900"}],
+    "extraVolumes": [{"name": "seed", "emptyDir": {}}],
+    "extraVolumeMounts": [{"name": "seed", "mountPath": "/seed"}],
+}
+
+
+def render(*options, values=None):
+    rendered = run("helm", "template", "vigil", CHART, "-f-", *options, input=json.dumps(values or {}))
+    return {(item["kind"], item["metadata"]["name"]): item for item in yaml.safe_load_all(rendered) if item}
 
 
 class ManifestTest(InstallTest):
-    def start_api_server(self):
-        certificate(self.scratch)
-        (self.scratch / "tokens").write_text("test,admin,1,system:masters\n")
-        self.spawn("etcd", "etcd", cwd=self.scratch)
-        options = """--etcd-servers=http://127.0.0.1:2379 --bind-address=127.0.0.1 --advertise-address=198.18.0.1 --cert-dir=.
-            --service-cluster-ip-range=198.18.1.0/24 --token-auth-file=tokens --service-account-issuer=https://localhost
-            --service-account-key-file=tls.key --service-account-signing-key-file=tls.key"""
-        self.spawn("apiserver", "kube-apiserver", *options.split(), cwd=self.scratch)
-        config = {
-            "clusters": [
-                {
-                    "name": "test",
-                    "cluster": {"server": "https://127.0.0.1:6443", "certificate-authority": "apiserver.crt"},
-                }
-            ],
-            "users": [{"name": "test", "user": {"token": "test"}}],
-            "contexts": [{"name": "test", "context": {"cluster": "test", "user": "test"}}],
-            "current-context": "test",
-        }
-        (self.scratch / "kubeconfig").write_text(json.dumps(config))
-        env = os.environ | {"KUBECONFIG": str(self.scratch / "kubeconfig"), "HOME": str(self.scratch)}
-        label = "kubectl label namespace default pod-security.kubernetes.io/warn=restricted".split()
-        eventually("the API server", lambda: subprocess.run(label, env=env, capture_output=True).returncode == 0)
-        run("kubectl", "apply", "-f-", input=SERVICE_MONITOR, env=env)
-        run("kubectl", "wait", "--for=condition=established", "crd", "--all", env=env)
-        return env
-
     def test_install_and_upgrade(self):
-        env = self.start_api_server()
+        env = ControlPlane(self).env
         for name, values in (
             ("group", "mode=sentinel"),
             ("three", f"mode=group,{TLS}"),
@@ -82,6 +57,77 @@ class ManifestTest(InstallTest):
             run("helm", "upgrade", name, CHART, "--set", values + ",server.config=maxmemory 1gb", env=env)
             self.assertEqual(run(*get_password, env=env), password)
 
+        options = ["--set=mode=group,serviceMonitor.enabled=true", "-f-"]
+        run("helm", "install", "extras", CHART, *options, input=json.dumps(EXTRAS), env=env)
+
+    def test_extras_reach_every_pod(self):
+        items = render(values=EXTRAS)
+        for key in ("StatefulSet", "vigil-server"), ("StatefulSet", "vigil-sentinel"), ("Deployment", "vigil-backup"):
+            pod = items[key]["spec"]["template"]["spec"]
+            self.assertEqual(pod["priorityClassName"], "stores")
+            self.assertIn(EXTRAS["extraVolumes"][0], pod["volumes"])
+            self.assertIn(EXTRAS["extraVolumeMounts"][0], pod["containers"][0]["volumeMounts"])
+            self.assertIn(EXTRAS["extraEnv"][0], pod["containers"][0]["env"])
+        for name in "vigil-server", "vigil-sentinel":
+            pods = items["StatefulSet", name]["spec"]
+            (spread,) = pods["template"]["spec"]["topologySpreadConstraints"]
+            self.assertEqual(spread["labelSelector"], pods["selector"])
+        own, clients = items["NetworkPolicy", "vigil"]["spec"]["ingress"]
+        self.assertEqual(own["from"], [{"podSelector": items["NetworkPolicy", "vigil"]["spec"]["podSelector"]}])
+        self.assertEqual(clients, {"from": [{"podSelector": {}}], "ports": [{"port": "redis"}]})
+
+    def test_scaling_changes_no_pod(self):
+        for mode, larger in (
+            ("sentinel", "server.count=5,sentinel.count=5"),
+            ("group", "server.count=5"),
+            ("cluster", "cluster.shards=4"),
+        ):
+            before, after = render(f"--set=mode={mode}"), render(f"--set=mode={mode},{larger}")
+            for key in (key for key in before if key[0] == "StatefulSet"):
+                self.assertLess(before[key]["spec"]["replicas"], after[key]["spec"]["replicas"])
+                self.assertEqual(before[key]["spec"]["template"], after[key]["spec"]["template"])
+
+    def test_an_update_waits_for_every_pod(self):
+        plane = ControlPlane(self)
+        plane.start_controller()
+        upgrade = ["helm", "upgrade", "--install", "vigil", CHART, "--set=mode=group"]
+        run(*upgrade, env=plane.env)
+        eventually("three pods", lambda: len(plane.pods()) == 3)
+        old = plane.pods()
+        down, middle, last = sorted(old)
+        for name in middle, last:
+            plane.report_ready(name, seconds=600)
+
+        def await_refusal(name):
+            eventually(f"a refusal to stop {name}", lambda: name in plane.refused_deletions())
+            self.assertEqual(plane.pods()[name], old[name])
+
+        def await_replacement(name):
+            eventually(f"a new {name}", lambda: plane.pods().get(name, old[name]) != old[name])
+
+        run(*upgrade, "--set=server.config=maxmemory 1gb", env=plane.env)
+        await_refusal(last)
+        plane.report_ready(down, seconds=600)
+        await_replacement(last)
+        # The pod that was up fails while the first one restarts.
+        plane.report_down(down)
+        plane.report_ready(last, seconds=600)
+        await_refusal(middle)
+        # An operator is not held back.
+        run("kubectl", "delete", "pod", middle, env=plane.env)
+        await_replacement(middle)
+        # Nor is the replacement of a pod that is down anyway.
+        plane.report_ready(middle, seconds=600)
+        await_replacement(down)
+
+    def test_an_upgrade_does_not_add_cluster_wide_objects(self):
+        env = ControlPlane(self).env
+        upgrade = ["helm", "upgrade", "--install", "vigil", CHART, "--set=mode=group"]
+        for choice, count in ("false", 0), ("auto", 0), ("true", 1), ("auto", 1):
+            run(*upgrade, f"--set=updateGuard={choice}", env=env)
+            policies = json.loads(run("kubectl", "get", "validatingadmissionpolicies", "-ojson", env=env))
+            self.assertEqual(len(policies["items"]), count, choice)
+
     def test_strong_consistency_reaches_only_the_servers(self):
         self.assertNotIn("vigil-consistency", run("helm", "template", CHART))
         for values in "mode=sentinel", "mode=cluster,cluster.replicasPerShard=2":
@@ -99,7 +145,8 @@ class ManifestTest(InstallTest):
         pods = items["StatefulSet", "vigil-server"]["spec"]
         (container,) = pods["template"]["spec"]["containers"]
         hosts = ",".join(f"vigil-server-{n}.vigil-server.apps.svc.cluster.local:6379" for n in range(3))
-        self.assertEqual(container["args"][:3], ["group", "--name=orders", f"--servers={hosts}"])
+        self.assertEqual(container["args"][:3], ["group", "--name=orders", "--servers=$(SERVER_ADDRESSES)"])
+        self.assertEqual(items["ConfigMap", "vigil-server"]["data"]["server-addresses"], hosts)
         secret = {"secretKeyRef": {"name": "login", "key": "password"}}
         self.assertIn({"name": "VIGIL_PASSWORD", "valueFrom": secret}, container["env"])
         # No pod is ready before the group forms, so neither the start nor the DNS name of a pod may wait for that.
@@ -111,6 +158,7 @@ class ManifestTest(InstallTest):
         self.assertEqual(items["PodDisruptionBudget", "vigil-server"]["spec"]["maxUnavailable"], 1)
         config = items["ConfigMap", "vigil-server"]["data"]["vigil.conf"].splitlines()
         self.assertLessEqual({"vigil-group-timeout 2000", "tls-replication yes", "port 0"}, set(config))
+        self.assertIn("tls-auto-reload-interval 60", config)
 
     def test_a_guarded_http_port_is_probed_and_scraped(self):
         values = f"{TLS},http.tls=true,http.existingSecret=scrape,serviceMonitor.enabled=true"
@@ -136,18 +184,24 @@ class ManifestTest(InstallTest):
             ("sentinel.count=2", "count"),
             ("tls.enabled=true", "existingSecret"),
             ("http.tls=true", "tls.enabled"),
+            ("consistancy=strong", "consistancy"),
+            ("tls.enable=true", "enable"),
+            ("server.resources.limit.memory=4Gi", "limit"),
+            ("networkPolicy.clients[0].podSelecter.a=b", "podSelecter"),
+            ("backup.enabled=true", "backup.bucket"),
         ):
             self.assertIn(message, run("helm", "template", CHART, "--set", values, status=1))
 
 
 class PodTest(InstallTest):
     def install(self, mode, tls=False):
-        values = f"mode={mode},minReadySeconds=10,auth.password={PASSWORD}"
+        values = f"mode={mode},minReadySeconds=10,auth.password={PASSWORD},server.usersSecret=users"
+        secrets = {"users": self.directory("users")}
+        (secrets["users"] / "users.acl").write_text("user reader on >letmein ~* +@read +ping\n")
         self.options = {"password": PASSWORD, "socket_timeout": 10, "socket_connect_timeout": 1}
-        secret = None
         if tls:
             values += "," + TLS
-            secret = certificate(self.directory("tls"))
+            secret = secrets["certificates"] = certificate(self.directory("tls"))
             self.options.update(
                 ssl=True,
                 ssl_ca_certs=secret / "ca.crt",
@@ -155,11 +209,13 @@ class PodTest(InstallTest):
                 ssl_keyfile=secret / "tls.key",
             )
         rendered = run("helm", "template", "vigil", CHART, "--namespace=default", "--set", values)
-        self.release = Release(self, filter(None, yaml.safe_load_all(rendered)), secret)
+        self.release = Release(self, filter(None, yaml.safe_load_all(rendered)), secrets)
         self.servers = [pod for pod in self.release.pods if "server" in pod.name]
         self.release.start()
         replicas = 3 if mode == "cluster" else 2
         eventually("all replicas", lambda: sum(map(self.is_replicating, self.servers)) == replicas)
+        reader = self.options | {"username": "reader", "password": "letmein"}
+        self.assertTrue(all(redis.Redis(pod.ip, **reader).ping() for pod in self.servers))
         self.workload = Workload(self, self.cluster_client if mode == "cluster" else self.sentinel_client)
 
     def sentinel_client(self):

@@ -23,6 +23,7 @@ auth:
 tls:
   enabled: false
   # A Secret with tls.crt, tls.key and ca.crt, as cert-manager writes. Nodes also use it as their client certificate.
+  # They load a renewed one without a restart.
   existingSecret: ""
   # Whether clients must present a certificate.
   authClients: false
@@ -39,6 +40,9 @@ server:
   count: 3
   # Lines in redis.conf syntax, added after the chart's own.
   config: ""
+  # A Secret with the key "users.acl": `user` lines, as in an ACL file. Pods read it when they start.
+  # Leave the default user out; the nodes log in as that one.
+  usersSecret: ""
   storage: 8Gi
   # The heap is sized from the memory limit.
   resources:
@@ -51,6 +55,8 @@ sentinel:
   downAfterMilliseconds: 5000
   failoverTimeoutMilliseconds: 15000
   config: ""
+  # As server.usersSecret.
+  usersSecret: ""
   storage: 1Gi
   resources:
     requests: {cpu: 50m, memory: 256Mi}
@@ -68,6 +74,34 @@ cluster:
   replicasPerShard: 1
   nodeTimeoutMilliseconds: 5000
 
+# Runs `vigil backup run` in a pod of its own.
+backup:
+  enabled: false
+  # Set one of these: s3://BUCKET/PREFIX, or a PersistentVolumeClaim for the archive.
+  bucket: ""
+  existingClaim: ""
+  # A Secret whose keys become environment variables: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION, AWS_ENDPOINT_URL.
+  existingSecret: ""
+  retention: 7d
+  snapshotInterval: 24h
+  # Local disk for what the destination has not taken yet. It should hold a compressed snapshot of every shard.
+  spoolGiB: 8
+  resources:
+    requests: {cpu: 100m, memory: 256Mi}
+    limits: {memory: 256Mi}
+
+# Admits only the release's own pods and the peers below. Needs a network plugin that enforces policies.
+networkPolicy:
+  enabled: false
+  # Lists of NetworkPolicy peers. An empty list admits nobody; the default is every pod of this namespace.
+  clients: [{podSelector: {}}]
+  # Who may reach metrics and the console.
+  monitoring: [{podSelector: {}}]
+
+# Keeps an update from stopping a pod while another is down. It is a ValidatingAdmissionPolicy, so it needs Kubernetes 1.30
+# and the right to create cluster-wide objects. auto: wherever the API exists, except in a release installed without it.
+updateGuard: auto
+
 serviceMonitor:
   # Needs the Prometheus Operator.
   enabled: false
@@ -80,9 +114,16 @@ serviceMonitor:
 # In cluster mode only hard keeps a primary and its replica apart; it needs as many domains as pods.
 antiAffinity: soft
 topologyKey: kubernetes.io/hostname
+# A constraint without a labelSelector gets that of its StatefulSet.
+topologySpreadConstraints: []
+priorityClassName: ""
 nodeSelector: {}
 tolerations: []
 podAnnotations: {}
+# Added to every pod and its container.
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 999

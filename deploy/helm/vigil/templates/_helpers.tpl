@@ -42,6 +42,24 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end }}
 {{- end }}
 
+{{/* The component that clients dial. */}}
+{{- define "vigil.entry" -}}
+{{ get (include "vigil.components" . | fromYaml) (ternary "sentinel" "server" (eq .Values.mode "sentinel")) | toYaml }}
+{{- end }}
+
+{{/*
+"true" or empty. An upgrade does not add the guard by itself: whoever installed the release may lack cluster-wide rights.
+*/}}
+{{- define "vigil.guarded" -}}
+{{- $choice := dig "updateGuard" "auto" (.Values | toYaml | fromYaml) | toString }}
+{{- if ne $choice "auto" }}
+{{- if eq $choice "true" }}true{{ end }}
+{{- else if .Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy" }}
+{{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace (printf "%s-server" (include "vigil.name" .)) }}
+{{- if or (not $installed) (dig "metadata" "annotations" "vigil.io/update-guard" "" $installed) }}true{{ end }}
+{{- end }}
+{{- end }}
+
 {{- define "vigil.config.common" -}}
 protected-mode no
 vigil-http-port 9121
@@ -53,6 +71,7 @@ tls-key-file /etc/vigil-tls/tls.key
 tls-ca-cert-file /etc/vigil-tls/ca.crt
 tls-auth-clients {{ ternary "yes" "optional" .Values.tls.authClients }}
 tls-replication yes
+tls-auto-reload-interval 60
 {{- end }}
 {{- if (.Values.http).tls }}
 {{- if not .Values.tls.enabled }}{{ fail "http.tls needs tls.enabled" }}{{ end }}
@@ -81,6 +100,9 @@ cluster-node-timeout {{ int .Values.cluster.nodeTimeoutMilliseconds }}
 cluster-preferred-endpoint-type hostname
 tls-cluster {{ ternary "yes" "no" .Values.tls.enabled }}
 {{- end }}
+{{- if .Values.server.usersSecret }}
+include /etc/vigil-users/users.acl
+{{- end }}
 {{ .Values.server.config }}
 {{- end }}
 
@@ -89,6 +111,9 @@ tls-cluster {{ ternary "yes" "no" .Values.tls.enabled }}
 {{- with .Values.sentinel }}
 sentinel down-after-milliseconds {{ .masterName }} {{ int .downAfterMilliseconds }}
 sentinel failover-timeout {{ .masterName }} {{ int .failoverTimeoutMilliseconds }}
+{{- if .usersSecret }}
+include /etc/vigil-users/users.acl
+{{- end }}
 {{ .config }}
 {{- end }}
 {{- end }}

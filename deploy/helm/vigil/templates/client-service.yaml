@@ -1,5 +1,5 @@
-{{- $set := get (include "vigil.components" . | fromYaml) (ternary "sentinel" "server" (eq .Values.mode "sentinel")) -}}
-# Where clients discover the topology: any ready Sentinel, or node of a group or cluster.
+{{- $set := include "vigil.entry" . | fromYaml -}}
+# Any ready node of a group serves every client. A Sentinel or cluster node tells them where to go.
 apiVersion: v1
 kind: Service
 metadata:

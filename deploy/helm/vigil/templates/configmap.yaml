@@ -8,4 +8,7 @@ metadata:
   labels: {{- include "vigil.labels" $ | nindent 4 }}
 data:
   vigil.conf: | {{- include (print "vigil.config." $component) $ | nindent 4 }}
+  {{- range $listed, $other := $components }}
+  {{ $listed }}-addresses: {{ join "," $other.addresses }}
+  {{- end }}
 {{- end }}

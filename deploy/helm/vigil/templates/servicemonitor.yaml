@@ -21,4 +21,8 @@ spec:
       {{- $ca := dict "ca" (dict "secret" (dict "name" .Values.tls.existingSecret "key" "ca.crt")) }}
       tlsConfig: {{ mergeOverwrite $ca (.Values.serviceMonitor.tlsConfig | default dict) | toJson }}
       {{- end }}
+    {{- if (.Values.backup).enabled }}
+    - port: metrics
+      interval: {{ .Values.serviceMonitor.interval }}
+    {{- end }}
 {{- end }}

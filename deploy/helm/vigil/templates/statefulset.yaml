@@ -8,11 +8,15 @@ kind: StatefulSet
 metadata:
   name: {{ $set.name }}
   labels: {{- include "vigil.labels" $ | nindent 4 }}
+  {{- if include "vigil.guarded" $ }}
+  annotations:
+    vigil.io/update-guard: "true"
+  {{- end }}
 {{- $values := get $.Values $component }}
 spec:
   serviceName: {{ $set.name }}
   replicas: {{ $set.count }}
-  # Pods wait for each other, so they must start together. Updates still go one pod at a time.
+  # Pods wait for each other, so they must start together. update-guard.yaml makes updates safe all the same.
   podManagementPolicy: Parallel
   minReadySeconds: {{ $.Values.minReadySeconds }}
   selector:
@@ -24,13 +28,13 @@ spec:
         checksum/config: {{ include (print "vigil.config." $component) $ | sha256sum }}
         {{- with $.Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
-      automountServiceAccountToken: false
-      enableServiceLinks: false
-      terminationGracePeriodSeconds: {{ $.Values.terminationGracePeriodSeconds }}
-      securityContext: {{- toYaml $.Values.podSecurityContext | nindent 8 }}
-      imagePullSecrets: {{ toJson $.Values.image.pullSecrets }}
-      nodeSelector: {{ toJson $.Values.nodeSelector }}
-      tolerations: {{ toJson $.Values.tolerations }}
+      {{- include "vigil.pod.spec" $ | nindent 6 }}
+      {{- with $.Values.topologySpreadConstraints }}
+      topologySpreadConstraints:
+        {{- range . }}
+        - {{ toJson (ternary . (set (deepCopy .) "labelSelector" (dict "matchLabels" $set.selector)) (hasKey . "labelSelector")) }}
+        {{- end }}
+      {{- end }}
       affinity:
         podAntiAffinity:
           {{- $term := dict "topologyKey" $.Values.topologyKey "labelSelector" (dict "matchLabels" $set.selector) }}
@@ -42,9 +46,7 @@ spec:
               podAffinityTerm: {{- toYaml $term | nindent 16 }}
           {{- end }}
       containers:
-        - name: vigil
-          image: "{{ $.Values.image.repository }}:{{ $.Values.image.tag | default $.Chart.AppVersion }}"
-          imagePullPolicy: {{ $.Values.image.pullPolicy }}
+        - {{ include "vigil.pod.container" $ | indent 10 | trim }}
           workingDir: /data
           command: [docker-entrypoint.sh, vigil, join]
           args:
@@ -57,29 +59,33 @@ spec:
             {{- else }}
             - {{ $component }}
             - --name={{ $.Values.sentinel.masterName }}
-            - --sentinels={{ join "," $components.sentinel.addresses }}
+            - --sentinels=$(SENTINEL_ADDRESSES)
             {{- end }}
-            - --servers={{ join "," $components.server.addresses }}
+            - --servers=$(SERVER_ADDRESSES)
             - --self=$(POD_NAME).{{ $set.domain }}:{{ $set.port }}
             - --config=/etc/vigil/vigil.conf
           env:
             - name: POD_NAME
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
-            {{- if $.Values.auth.enabled }}
-            {{- range list "VIGIL_PASSWORD" "REDISCLI_AUTH" }}
-            - name: {{ . }}
+            # From the ConfigMap, because a list in this template would restart every pod when it changes.
+            {{- range $listed, $_ := $components }}
+            - name: {{ upper $listed }}_ADDRESSES
               valueFrom:
-                secretKeyRef:
-                  name: {{ $.Values.auth.existingSecret | default (include "vigil.name" $) }}
-                  key: password
-            {{- end }}
+                configMapKeyRef: {name: {{ $set.name }}, key: {{ $listed }}-addresses}
             {{- end }}
             {{- with $http.existingSecret }}
             - name: VIGIL_HTTP_PASSWORD
               valueFrom:
                 secretKeyRef: {name: {{ . | quote }}, key: password}
             {{- end }}
+            {{- include "vigil.pod.env" (list $ "VIGIL_PASSWORD" "REDISCLI_AUTH") | indent 12 }}
+          {{- if eq $.Values.mode "group" }}
+          # Until the Service has dropped this pod, new connections still arrive.
+          lifecycle:
+            preStop:
+              exec: {command: [sleep, "5"]}
+          {{- end }}
           ports:
             - {name: redis, containerPort: {{ $set.port }}}
             - {name: http, containerPort: 9121}
@@ -101,25 +107,24 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 6
           resources: {{- toYaml $values.resources | nindent 12 }}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: config, mountPath: /etc/vigil, readOnly: true}
-            {{- if $.Values.tls.enabled }}
-            - {name: tls, mountPath: /etc/vigil-tls, readOnly: true}
+            {{- if $values.usersSecret }}
+            - {name: users, mountPath: /etc/vigil-users, readOnly: true}
             {{- end }}
+            {{- include "vigil.pod.mounts" $ | indent 12 }}
       volumes:
         - name: config
           configMap:
             name: {{ $set.name }}
-        {{- if $.Values.tls.enabled }}
-        - name: tls
+        {{- with $values.usersSecret }}
+        - name: users
           secret:
-            secretName: {{ required "tls.enabled needs tls.existingSecret" $.Values.tls.existingSecret }}
+            secretName: {{ quote . }}
+            items: [{key: users.acl, path: users.acl}]
         {{- end }}
+        {{- include "vigil.pod.volumes" $ | indent 8 }}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -1,0 +1,82 @@
+{{- if (.Values.backup).enabled }}
+{{- $backup := .Values.backup }}
+{{- if eq (empty $backup.bucket) (empty $backup.existingClaim) }}
+{{- fail "backup.enabled needs either backup.bucket or backup.existingClaim" }}
+{{- end }}
+{{- $name := printf "%s-backup" (include "vigil.name" .) }}
+{{- $selector := set (include "vigil.selector" . | fromYaml) "app.kubernetes.io/component" "backup" }}
+{{- $spool := $backup.spoolGiB | default 8 | int }}
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: {{ $name }}
+  labels: {{- include "vigil.labels" . | nindent 4 }}
+spec:
+  replicas: 1
+  # The claim may not be mountable twice.
+  strategy: {type: Recreate}
+  selector:
+    matchLabels: {{- toYaml $selector | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- toYaml $selector | nindent 8 }}
+      annotations: {{ toJson .Values.podAnnotations }}
+    spec:
+      {{- include "vigil.pod.spec" . | nindent 6 }}
+      containers:
+        - {{ include "vigil.pod.container" . | indent 10 | trim }}
+          command: [docker-entrypoint.sh, vigil, backup, run]
+          args:
+            - --to
+            - {{ $backup.bucket | default "/archive" | quote }}
+            - -h
+            - {{ include "vigil.name" . }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+            - -p
+            - {{ (include "vigil.entry" . | fromYaml).port | quote }}
+            {{- $options := dict "--spool" "/spool" "--spool-size" (printf "%dgb" $spool) "--metrics" "0.0.0.0:9122" }}
+            {{- with $backup.retention }}{{ $_ := set $options "--retention" . }}{{ end }}
+            {{- with $backup.snapshotInterval }}{{ $_ := set $options "--snapshot-interval" . }}{{ end }}
+            {{- if .Values.tls.enabled }}
+            - --tls
+            {{- range $option, $file := dict "--cacert" "ca.crt" "--cert" "tls.crt" "--key" "tls.key" }}
+            {{- $_ := set $options $option (print "/etc/vigil-tls/" $file) }}
+            {{- end }}
+            {{- end }}
+            {{- range $option, $value := $options }}
+            - {{ $option }}
+            - {{ quote $value }}
+            {{- end }}
+          env: {{- include "vigil.pod.env" (list . "REDISCLI_AUTH" "VIGIL_SENTINEL_AUTH") | indent 12 }}
+          {{- with $backup.existingSecret }}
+          envFrom:
+            - secretRef: {name: {{ quote . }}}
+          {{- end }}
+          ports:
+            - {name: metrics, containerPort: 9122}
+          resources: {{ toJson ($backup.resources | default dict) }}
+          volumeMounts:
+            - {name: spool, mountPath: /spool}
+            {{- if $backup.existingClaim }}
+            - {name: archive, mountPath: /archive}
+            {{- end }}
+            {{- include "vigil.pod.mounts" . | indent 12 }}
+      volumes:
+        - name: spool
+          emptyDir: {sizeLimit: {{ add1 $spool }}Gi}
+        {{- with $backup.existingClaim }}
+        - name: archive
+          persistentVolumeClaim: {claimName: {{ quote . }}}
+        {{- end }}
+        {{- include "vigil.pod.volumes" . | indent 8 }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}
+  labels: {{- include "vigil.labels" . | nindent 4 }}
+spec:
+  clusterIP: None
+  selector: {{- toYaml $selector | nindent 4 }}
+  ports:
+    - {name: metrics, port: 9122}
+{{- end }}

@@ -1,0 +1,72 @@
+"""A Kubernetes API server and StatefulSet controller on loopback. The test reports for the kubelet."""
+
+import json
+import os
+import re
+import subprocess
+import time
+
+from support import certificate, eventually, run
+
+# Stands in for the Prometheus Operator's definition, without its schema.
+SERVICE_MONITOR = """
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: servicemonitors.monitoring.coreos.com}
+spec:
+  group: monitoring.coreos.com
+  scope: Namespaced
+  names: {kind: ServiceMonitor, plural: servicemonitors}
+  versions:
+    - {name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}
+"""
+
+
+class ControlPlane:
+    def __init__(self, test):
+        self.test, scratch = test, test.scratch
+        certificate(scratch)
+        (scratch / "tokens").write_text("test,admin,1,system:masters\n")
+        test.spawn("etcd", "etcd", "--unsafe-no-fsync", cwd=scratch)
+        options = """--etcd-servers=http://127.0.0.1:2379 --bind-address=127.0.0.1 --advertise-address=198.18.0.1
+            --cert-dir=. --service-cluster-ip-range=198.18.1.0/24 --token-auth-file=tokens
+            --service-account-issuer=https://localhost --service-account-key-file=tls.key
+            --service-account-signing-key-file=tls.key --disable-admission-plugins=ServiceAccount"""
+        test.spawn("apiserver", "kube-apiserver", *options.split(), cwd=scratch)
+        server = {"server": "https://127.0.0.1:6443", "certificate-authority": "apiserver.crt"}
+        config = {
+            "clusters": [{"name": "test", "cluster": server}],
+            "users": [{"name": "test", "user": {"token": "test"}}],
+            "contexts": [{"name": "test", "context": {"cluster": "test", "user": "test"}}],
+            "current-context": "test",
+        }
+        (scratch / "kubeconfig").write_text(json.dumps(config))
+        self.env = os.environ | {"KUBECONFIG": str(scratch / "kubeconfig"), "HOME": str(scratch)}
+        label = ["kubectl", "label", "namespace", "default", "pod-security.kubernetes.io/warn=restricted"]
+        eventually("the API server", lambda: subprocess.run(label, env=self.env, capture_output=True).returncode == 0)
+        run("kubectl", "apply", "-f-", input=SERVICE_MONITOR, env=self.env)
+        run("kubectl", "wait", "--for=condition=established", "crd", "--all", env=self.env)
+
+    def start_controller(self):
+        options = "--kubeconfig=kubeconfig --controllers=statefulset --leader-elect=false --secure-port=0"
+        self.test.spawn("controller", "kube-controller-manager", *options.split(), cwd=self.test.scratch)
+
+    def pods(self):
+        """Each pod's UID by its name."""
+        found = json.loads(run("kubectl", "get", "pods", "-ojson", env=self.env))["items"]
+        return {pod["metadata"]["name"]: pod["metadata"]["uid"] for pod in found}
+
+    def refused_deletions(self):
+        return set(re.findall(r'pods \W*([\w-]+)\W* is forbidden: Validating', self.test.log("controller")))
+
+    def report_ready(self, name, seconds):
+        self._report(name, "True", time.time() - seconds)
+
+    def report_down(self, name):
+        self._report(name, "False", time.time())
+
+    def _report(self, name, ready, since):
+        when = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(since))
+        condition = {"type": "Ready", "status": ready, "lastTransitionTime": when}
+        patch = json.dumps({"status": {"phase": "Running", "conditions": [condition]}})
+        run("kubectl", "patch", "pod", name, "--subresource=status", "--type=merge", "-p", patch, env=self.env)
