@@ -54,6 +54,11 @@ class DebianTest(InstallTest):
             dpkg-deb -Znone -b /tmp/next && dpkg -i /tmp/next.deb""",
         )
 
+    def test_lintian_finds_nothing_but_the_overrides(self):
+        run("lintian", "--allow-root", "--fail-on=error,warning", artifact("*.deb"))
+        self.admin.run("dpkg", "-i", self.package)
+        self.assertIn("\\-\\-cluster", self.admin.run("zcat", "/usr/share/man/man1/vigil-cli.1.gz"))
+
     def test_the_sample_starts_a_group_node_that_waits_for_its_peers(self) -> None:
         self.admin.run("dpkg", "-i", self.package)
         sample = self.root / "etc/vigil/vigil.conf"
