@@ -112,15 +112,20 @@ final class ChunkStore {
   boolean writeLast(long timestamp, long value, boolean replaces) {
     boolean direct = tailBlock != 0 && !owner.preserves();
     long block = direct ? tailBlock : row.block(row.last());
+    // The direct path avoids the copy routines, whose set-up costs more than these few bytes.
+    byte[] page = pages().array(block);
+    int at = Pages.index(block);
     if (direct) {
-      tail.readHeader(pages().array(block), Pages.index(block) + IdRow.HEADER_BYTES);
+      tail.readHeader(page, at + IdRow.HEADER_BYTES);
     } else {
       read(block, 0, tail.data, Chunk.HEADER_BYTES);
       tail.readHeader(tail.data, 0);
     }
     int used = tail.bytes();
     tail.base = replaces ? tail.lastValueOffset() : tail.bits >>> 3;
-    if (tail.base < used) {
+    if (tail.base < used && direct) {
+      tail.data[0] = page[at + STREAM_AT + tail.base];
+    } else if (tail.base < used) {
       read(block, Chunk.HEADER_BYTES + tail.base, tail.data, 1);
     }
     if (replaces) {
@@ -131,8 +136,15 @@ final class ChunkStore {
     if (!tail.fits()) {
       return false;
     }
-    write(direct && STREAM_AT + tail.bytes() <= tailCapacity ? block : ownTail(used), tail);
     tailBytes = STREAM_AT + tail.bytes();
+    if (direct && tailBytes + Long.BYTES <= tailCapacity) {
+      tail.writeHeader(page, at + IdRow.HEADER_BYTES);
+      for (int i = 0; i < tail.bytes() - tail.base; i += Long.BYTES) {
+        Chunk.LONG.set(page, at + STREAM_AT + tail.base + i, (long) Chunk.LONG.get(tail.data, i));
+      }
+    } else {
+      write(direct && tailBytes <= tailCapacity ? block : ownTail(used), tail);
+    }
     return true;
   }
 
