@@ -44,6 +44,9 @@ final class Scenario {
   /** The clock of each new process runs up to so much too fast or too slow. */
   int clockErrorPercent;
 
+  /** The memory for data of each new process. */
+  long dataLimitBytes = SimProcess.DATA_LIMIT_BYTES;
+
   private final long seed;
   private final Map<String, SimMachine> machines = new LinkedHashMap<>();
   private final List<BiConsumer<SimMachine, String>> logListeners = new ArrayList<>();
@@ -109,6 +112,7 @@ final class Scenario {
     SimProcess process =
         new SimProcess(
             machine, scheduler, network, disk, trace, rng, totals, (_, line) -> log(machine, line));
+    process.dataLimitBytes = dataLimitBytes;
     if (clockErrorPercent > 0) {
       process.clockRate(100 - clockErrorPercent + rng.nextInt(2 * clockErrorPercent + 1));
     }

@@ -27,7 +27,10 @@ import java.util.function.Supplier;
  */
 final class SimProcess {
   private static final long WALL_START_MICROS = 1_700_000_000_000_000L;
-  private static final long DATA_LIMIT_BYTES = 256L << 20;
+  static final long DATA_LIMIT_BYTES = 256L << 20;
+
+  /** Set before a node starts in this process. */
+  long dataLimitBytes = DATA_LIMIT_BYTES;
 
   private final String machine;
   private final Scheduler scheduler;
@@ -351,12 +354,12 @@ final class SimProcess {
 
     @Override
     public long dataLimitBytes() {
-      return DATA_LIMIT_BYTES;
+      return dataLimitBytes;
     }
 
     @Override
     public long physicalMemoryBytes() {
-      return DATA_LIMIT_BYTES * 2;
+      return dataLimitBytes * 2;
     }
 
     @Override

@@ -1,0 +1,67 @@
+package io.vigil.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Forwarding between nodes that are short of memory. */
+@Tag("slow")
+class ForwardingMemoryTest {
+  private static final String VALUE = "x".repeat(20_000);
+
+  private final Scenario scenario = new Scenario(1);
+  private final SimMachine primary;
+  private final SimMachine replica;
+
+  ForwardingMemoryTest() {
+    scenario.dataLimitBytes = 16 << 20;
+    OneLineGroup group = OneLineGroup.start(scenario, 3, "databases 1");
+    primary = group.primary();
+    replica = group.others(primary).getFirst();
+  }
+
+  private static String[] sets(String prefix) {
+    return IntStream.range(0, 10)
+        .mapToObj(i -> "SET " + prefix + i + " " + VALUE)
+        .toArray(String[]::new);
+  }
+
+  @Test
+  void fullReplicasApplyBatchesThatDeleteOrEvict() {
+    RawClient client = new RawClient(scenario, replica);
+    int round = 0;
+    while (!client.call(sets(round + ":")).contains("OOM")) {
+      assertThat(++round).isLessThan(200);
+    }
+    assertThat(client.send("DEL 0:0 " + VALUE).read(5_000)).endsWith(":1");
+    assertThat(client.call("CONFIG SET maxmemory-policy allkeys-random")).isEqualTo("+OK");
+    for (int i = 0; i < 30; i++) {
+      assertThat(client.send(sets("new" + i + ":")).read(300)).matches("(\\+OK ?){10}");
+    }
+    assertThat(primary.info("evicted_keys")).isNotEqualTo("0");
+    assertThat(replica.info("vigil_stream_failures")).isEqualTo("0");
+  }
+
+  @Test
+  void slowReadersHoldUpNobodyAndLeaveNothingBehind() {
+    primary.require("SET", "large", VALUE);
+    List<RawClient> readers =
+        Stream.generate(() -> new RawClient(scenario, replica)).limit(40).toList();
+    for (RawClient reader : readers) {
+      reader.connection.pauseReading();
+      reader.write("GET large\r\n".repeat(200));
+    }
+    scenario.run(500);
+    assertThat(new RawClient(scenario, replica).call("INCR a")).isEqualTo(":1");
+    for (SimMachine node : List.of(primary, replica)) {
+      assertThat(node.node().sessions().budget().freeBytes()).isPositive();
+    }
+    readers.forEach(reader -> reader.connection.close("done"));
+    scenario.run(1_000);
+    assertThat(primary.info("vigil_relayed_clients")).isEqualTo("1");
+  }
+}
