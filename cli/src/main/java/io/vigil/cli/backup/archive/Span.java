@@ -13,7 +13,7 @@ import java.util.List;
  * @param confirmed how far the stream had been replicated or committed
  * @param required false for a cluster node that neither has slots nor imports any
  * @param database the one selected at the end, or -1 if unknown
- * @param nodes the address of the primary, then those of its replicas
+ * @param nodes the address of the primary, then those of its present and former replicas
  */
 public record Span(
     String history,

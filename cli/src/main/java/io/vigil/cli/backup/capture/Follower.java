@@ -140,7 +140,7 @@ final class Follower {
             start,
             same ? track.confirmation() : new Confirmation(hadReplicas ? attachedMs : 0),
             atTip ? known.tip().database() : -1,
-            List.of(address.toString()),
+            hadReplicas ? known.tip().nodes() : List.of(address.toString()),
             attachedMs);
     track.observe(primary, attachedMs);
     link = started;

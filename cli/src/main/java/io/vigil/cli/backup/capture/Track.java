@@ -26,6 +26,7 @@ import java.util.Set;
  */
 final class Track {
   private static final int CHUNK_BYTES = 256 << 10;
+  private static final int MOST_FORMER_NODES = 16;
 
   private final Journal journal;
   private final String history;
@@ -141,9 +142,17 @@ final class Track {
         .map(Sample::address)
         .filter(Objects::nonNull)
         .forEach(each -> found.add(each.toString()));
-    members.stream()
-        .filter(each -> each.history().equals(history) && !each.runId().equals(primary.runId()))
-        .forEach(each -> found.add(each.address().toString()));
+    Set<String> former = new LinkedHashSet<>(nodes);
+    for (Sample member : members) {
+      former.remove(member.address().toString());
+      boolean related =
+          member.history().equals(history) || member.previousHistory().equals(history);
+      if (related && !member.runId().equals(primary.runId())) {
+        found.add(member.address().toString());
+      }
+    }
+    // A replica that has left or gone silent may be this primary's successor.
+    former.stream().limit(MOST_FORMER_NODES).forEach(found::add);
     return List.copyOf(found);
   }
 
