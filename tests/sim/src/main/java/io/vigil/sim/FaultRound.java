@@ -17,6 +17,7 @@ import java.util.Set;
  */
 final class FaultRound {
   private static final long SHUTDOWN_MS = 30_000;
+  private static final long PROXY_PAUSE_MS = 2_000;
 
   private final Scenario scenario;
   private final StrongDeployment deployment;
@@ -143,6 +144,7 @@ final class FaultRound {
       case SHUTDOWN -> shutDown(machine);
       case ADD_REPLICA, REPLACE_REPLICA, REMOVE_REPLICA -> changeMembers(fault, machine);
       case MIGRATE_SLOT -> migrateSlot();
+      case DISTURB_PROXY -> disturbProxy(machine, durationMs);
       default -> throw new IllegalArgumentException(fault.name());
     };
   }
@@ -170,6 +172,7 @@ final class FaultRound {
   private void isolate(List<SimMachine> side, long durationMs) {
     List<SimMachine> rest = deployment.machines();
     rest.removeAll(side);
+    deployment.proxies().stream().filter(_ -> rng.nextInt(3) != 0).forEach(rest::add);
     cut(Scenario.ways(side, rest), durationMs);
   }
 
@@ -295,9 +298,26 @@ final class FaultRound {
       return false;
     }
     ClientLink link = new ClientLink(scenario.clients, machine.address(), machine.port(), () -> {});
-    link.send(
-        _ -> shuttingDown.remove(machine),
-        deployment.any(List.of("SHUTDOWN SAVE", "SHUTDOWN SAVE NOW")).split(" "));
+    String command = deployment.any(List.of("SHUTDOWN SAVE", "SHUTDOWN SAVE NOW"));
+    if (command.endsWith("NOW")) {
+      deployment.hurried.add(machine);
+    }
+    link.send(_ -> shuttingDown.remove(machine), command.split(" "));
+    return true;
+  }
+
+  private boolean disturbProxy(SimMachine node, long durationMs) {
+    List<SimMachine> proxies = deployment.proxies();
+    if (proxies.isEmpty() || !proxies.getFirst().isAlive()) {
+      return false;
+    }
+    switch (rng.nextInt(5)) {
+      case 0 -> proxies.getFirst().kill();
+      case 1 -> proxies.getFirst().terminate();
+      case 2 -> proxies.getFirst().pause(Math.min(durationMs, PROXY_PAUSE_MS));
+      case 3 -> cut(Scenario.ways(proxies, List.of(node)), durationMs);
+      default -> cut(Scenario.ways(proxies, shard), durationMs);
+    }
     return true;
   }
 

@@ -98,7 +98,9 @@ record FaultStep(Moment moment, Fault fault, Target target, long durationMs) {
     SLOW_CPU,
     SLOW_FSYNC,
     FAIL_DNS,
-    SET_PRIORITY;
+    SET_PRIORITY,
+    /** The proxy is killed, shut down, paused, or cut off from the target or from all nodes. */
+    DISTURB_PROXY;
 
     /** Those of a self-managed group, or those of the other topologies. */
     static List<Fault> of(boolean group) {

@@ -37,9 +37,9 @@ final class GroupOutages {
         group.changeAddress(primary.kill());
         primary.start();
       }
-      case ISOLATION -> cut(primary, replicas, true, true);
-      case LOST_OUTPUT -> cut(primary, replicas, true, false);
-      case LOST_INPUT -> cut(primary, replicas, false, true);
+      case ISOLATION -> cut(primary, replicasAndPerhapsProxies(), true, true);
+      case LOST_OUTPUT -> cut(primary, replicasAndPerhapsProxies(), true, false);
+      case LOST_INPUT -> cut(primary, replicasAndPerhapsProxies(), false, true);
       case PRIMARY_IN_MINORITY ->
           cut(primary, replicas.subList(0, replicas.size() / 2 + 1), true, true);
       case ONE_HUB -> {
@@ -59,18 +59,22 @@ final class GroupOutages {
       case LOST_MAJORITY -> loseMajority();
       case CUT_OFF_REPLICA -> disturb(replicas.getFirst(), (2 + rng.nextInt(3)) * timeoutMs);
       case FLAPPING_REPLICA -> flap(replicas.getFirst());
-      case ROLLING_RESTART -> group.shuffled(group.servers()).forEach(this::restartGracefully);
+      case ROLLING_RESTART -> group.shuffled(group.endpoints()).forEach(this::restartGracefully);
       default -> throw new IllegalArgumentException(outage.name());
     }
   }
 
   private void restartGracefully(SimMachine node) {
     beforeShutdown.run();
-    group.send(node, "SHUTDOWN");
+    node.terminate();
     scenario.await("the exit of " + node, RESTART_MS, () -> !node.isAlive());
     scenario.run(rng.nextInt(50));
     node.start();
     scenario.awaitNoProblem(RESTART_MS, group::problem);
+  }
+
+  private List<SimMachine> replicasAndPerhapsProxies() {
+    return rng.nextInt(2) == 0 ? replicas : group.endpoints();
   }
 
   private int majority() {

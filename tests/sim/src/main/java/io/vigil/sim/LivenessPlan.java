@@ -79,7 +79,7 @@ record LivenessPlan(
     CUT_OFF_REPLICA,
     /** One replica comes and goes. */
     FLAPPING_REPLICA,
-    /** Each node shuts down and starts again in turn. */
+    /** Each node and proxy shuts down and starts again in turn. */
     ROLLING_RESTART;
 
     /** Those of a self-managed group, or those of the other topologies. */

@@ -155,7 +155,6 @@ final class LivenessWorld {
     if (plan.outage() != Outage.LOST_MAJORITY) {
       History history = new History(rng, List.of(StrongDeployment.TAG), scenario::nowMs);
       steady = new SteadyWorkload(group, history, () -> false, counts.relay);
-      steady.requireCompleteDrains();
       loadClients();
     }
   }

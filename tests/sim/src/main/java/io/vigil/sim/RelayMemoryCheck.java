@@ -2,7 +2,7 @@ package io.vigil.sim;
 
 import java.util.List;
 
-/** Once all clients have left a healthy group, no node may keep anything for them. */
+/** Once all clients have left a healthy group, no node or proxy may keep anything for them. */
 final class RelayMemoryCheck {
   private static final List<String> CONNECTIONS =
       List.of("vigil_forwarded_clients", "vigil_relayed_clients", "vigil_relay_buffer_bytes");
@@ -22,6 +22,12 @@ final class RelayMemoryCheck {
   static void run(SelfManagedGroup group) {
     Scenario scenario = group.scenario;
     awaitZero(group, CONNECTIONS);
+    for (SimMachine proxy : group.proxies()) {
+      scenario.await(
+          "an idle proxy",
+          TIMEOUT_MS,
+          () -> proxy.isAlive() && proxy.proxy().relay().forwardedClients() == 0);
+    }
     if (scenario.totals.crashes + scenario.totals.restarts == 0) {
       awaitZero(group, TABLE);
     } else if (group.rng.nextInt(EXPIRY_SAMPLE) == 0) {

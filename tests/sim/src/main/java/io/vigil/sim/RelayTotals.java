@@ -9,13 +9,16 @@ final class RelayTotals implements Totals<RelayTotals> {
   enum Counter {
     ANSWERED,
     ANSWERED_ACROSS_FAILOVER,
+    ANSWERED_ACROSS_FAILOVER_BY_PROXY,
     REFUSED,
     CLOSED_WITH_OWN_NODE,
     CLOSED_BY_DRAIN,
-    // The rest are unknown outcomes while the client's own node lives.
     CLOSED_AT_TIME_LIMIT,
-    CLOSED_AFTER_THREE_PRIMARIES,
-    CLOSED_FOR_OVERSIZED_REPLY
+    // Connections closed with open requests while the client's own node lives. The last two are
+    // rare.
+    UNKNOWN_AT_TIME_LIMIT,
+    UNKNOWN_AFTER_THREE_PRIMARIES,
+    UNKNOWN_AFTER_OVERSIZED_REPLY
   }
 
   private final Map<Counter, Long> counters = new EnumMap<>(Counter.class);
@@ -33,7 +36,7 @@ final class RelayTotals implements Totals<RelayTotals> {
   public String missing() {
     return Totals.zeros(
         Stream.of(Counter.values())
-            .filter(each -> each.compareTo(Counter.CLOSED_AT_TIME_LIMIT) <= 0)
+            .filter(each -> each.compareTo(Counter.UNKNOWN_AT_TIME_LIMIT) <= 0)
             .map(each -> new Count(each.name(), counters.getOrDefault(each, 0L)))
             .toArray(Count[]::new));
   }

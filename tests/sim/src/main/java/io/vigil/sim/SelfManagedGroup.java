@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Data nodes that have nothing but {@code vigil-group}, and their operator. */
+/** Data nodes that have nothing but {@code vigil-group}, perhaps a proxy, and their operator. */
 final class SelfManagedGroup extends StrongDeployment {
   private static final String PORT = Integer.toString(SimMachine.SERVER_PORT);
 
@@ -26,6 +27,9 @@ final class SelfManagedGroup extends StrongDeployment {
 
   /** The host by which the lists name each machine, by its id. */
   private final Map<String, String> hosts = new LinkedHashMap<>();
+
+  /** None or one. */
+  private final List<SimMachine> proxies = new ArrayList<>();
 
   private final List<String> removedVoters = new ArrayList<>();
   private final List<String> vacatedAddresses = new ArrayList<>();
@@ -50,6 +54,13 @@ final class SelfManagedGroup extends StrongDeployment {
     } else {
       String id = any(List.copyOf(hosts.keySet()));
       nodes.add(scenario.server(id, DATA_CONFIG, plan.storage().config));
+    }
+    if (rng.nextInt(2) == 0) {
+      List<Address> listed =
+          hosts.values().stream().map(host -> new Address(host, SimMachine.SERVER_PORT)).toList();
+      proxies.add(
+          scenario.proxy(
+              scenario.newAddress(), listed, "vigil-group-client-timeout " + timeLimitMs));
     }
   }
 
@@ -115,7 +126,12 @@ final class SelfManagedGroup extends StrongDeployment {
 
   /** Where an application may connect. */
   List<SimMachine> endpoints() {
-    return nodes;
+    return Stream.concat(nodes.stream(), proxies.stream()).toList();
+  }
+
+  @Override
+  List<SimMachine> proxies() {
+    return proxies;
   }
 
   @Override
@@ -189,6 +205,7 @@ final class SelfManagedGroup extends StrongDeployment {
 
   @Override
   void reconcile() {
+    proxies.stream().filter(proxy -> !proxy.isAlive()).forEach(SimMachine::start);
     SimMachine primary = primary(nodes);
     // A single replacement in a group of three or five must need no command.
     boolean manual = needsRemoval || joining.size() > 1 || nodes.size() % 2 == 0;

@@ -279,6 +279,10 @@ final class SimMachine {
     return process.isStalled();
   }
 
+  boolean isProxy() {
+    return proxied != null;
+  }
+
   boolean isPrimary() {
     return isAlive() && served.role() == 'M';
   }

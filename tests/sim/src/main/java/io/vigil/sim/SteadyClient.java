@@ -132,7 +132,10 @@ final class SteadyClient {
     }
     workload.totals.count(refusal == null ? Counter.ANSWERED : Counter.REFUSED);
     if (refusal == null && sent.elections < workload.elections()) {
-      workload.totals.count(Counter.ANSWERED_ACROSS_FAILOVER);
+      workload.totals.count(
+          endpoint.isProxy()
+              ? Counter.ANSWERED_ACROSS_FAILOVER_BY_PROXY
+              : Counter.ANSWERED_ACROSS_FAILOVER);
     }
   }
 
@@ -185,22 +188,21 @@ final class SteadyClient {
 
   /** What entitles the endpoint to close this connection; null if nothing does. */
   private Counter cause() {
-    if (workload.isShuttingDown(process)) {
-      return workload.drainsCompletely() ? Counter.CLOSED_BY_DRAIN : Counter.CLOSED_WITH_OWN_NODE;
-    }
-    if (!process.isAlive()) {
+    boolean drains = workload.isShuttingDown(process);
+    if (drains ? !workload.drainsCompletely(endpoint, process) : !process.isAlive()) {
       return Counter.CLOSED_WITH_OWN_NODE;
     }
     if (mayHaveTimedOut()) {
-      return Counter.CLOSED_AT_TIME_LIMIT;
+      return pending.isEmpty() ? Counter.CLOSED_AT_TIME_LIMIT : Counter.UNKNOWN_AT_TIME_LIMIT;
     }
-    if (pending.isEmpty()) {
-      return null;
+    if (!pending.isEmpty()
+        && workload.elections() - pending.getFirst().elections >= MAX_PRIMARIES) {
+      return Counter.UNKNOWN_AFTER_THREE_PRIMARIES;
     }
-    if (workload.elections() - pending.getFirst().elections >= MAX_PRIMARIES) {
-      return Counter.CLOSED_AFTER_THREE_PRIMARIES;
+    if (!pending.isEmpty() && keys.hasAskedForOversized()) {
+      return Counter.UNKNOWN_AFTER_OVERSIZED_REPLY;
     }
-    return keys.hasAskedForOversized() ? Counter.CLOSED_FOR_OVERSIZED_REPLY : null;
+    return drains ? Counter.CLOSED_BY_DRAIN : null;
   }
 
   /** Only when no write is open. */

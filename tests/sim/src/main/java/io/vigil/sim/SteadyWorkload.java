@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -38,11 +39,11 @@ final class SteadyWorkload {
   private final SteadyClient[] workers = new SteadyClient[WORKERS];
   private final List<SteadyClient> all = new ArrayList<>();
   private final Set<SimProcess> shuttingDown = new LinkedHashSet<>();
+  private final Set<SimProcess> outOfTime = new LinkedHashSet<>();
   private final Map<SimProcess, Long> servedMs = new LinkedHashMap<>();
   private SteadyClient subscriber;
   private SteadyClient waiter;
   private long elections;
-  private boolean drainsCompletely;
 
   SteadyWorkload(
       SelfManagedGroup group, History history, BooleanSupplier readsOnly, RelayTotals totals) {
@@ -61,13 +62,11 @@ final class SteadyWorkload {
     pace.burst();
   }
 
-  /** No fault will disturb a shutdown, so what it leaves unanswered must not have been applied. */
-  void requireCompleteDrains() {
-    drainsCompletely = true;
-  }
-
-  boolean drainsCompletely() {
-    return drainsCompletely;
+  /** True if what this process leaves unanswered in its shutdown must not have been applied. */
+  boolean drainsCompletely(SimMachine machine, SimProcess process) {
+    return (process.isAlive() || Objects.equals(process.exitStatus(), 0))
+        && !group.hurried.contains(machine)
+        && !outOfTime.contains(process);
   }
 
   boolean isShuttingDown(SimProcess process) {
@@ -96,6 +95,8 @@ final class SteadyWorkload {
   private void logged(SimMachine machine, String line) {
     if (line.startsWith("User requested shutdown")) {
       shuttingDown.add(machine.process());
+    } else if (line.endsWith("the drain has timed out")) {
+      outOfTime.add(machine.process());
     } else if (Moment.of(line) == Moment.ELECTION) {
       elections++;
       if (pace.isRunning()) {

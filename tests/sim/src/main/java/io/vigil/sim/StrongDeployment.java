@@ -23,6 +23,9 @@ abstract class StrongDeployment {
   /** New nodes that the operator has yet to attach to their primary. */
   final List<SimMachine> joining = new ArrayList<>();
 
+  /** Nodes that have been sent SHUTDOWN NOW. */
+  final List<SimMachine> hurried = new ArrayList<>();
+
   boolean strong;
 
   StrongDeployment(Scenario scenario, StrongPlan plan) {
@@ -75,6 +78,11 @@ abstract class StrongDeployment {
 
   List<SimMachine> servers() {
     return shards.stream().flatMap(List::stream).toList();
+  }
+
+  /** They are not among the {@link #machines}. */
+  List<SimMachine> proxies() {
+    return List.of();
   }
 
   List<SimMachine> machines() {
