@@ -162,6 +162,9 @@ final class RelayedClients {
     starting = connection;
     node.recorder.flush();
     starting = null;
+    if (connection.session.inTransaction() && command.spec().has(CommandFlag.NO_MULTI)) {
+      return true; // It gets the usual error.
+    }
     String objection = node.routes.objection(command, arguments, fromNode);
     if (objection != null) {
       Replay.refuse(connection.session, objection);

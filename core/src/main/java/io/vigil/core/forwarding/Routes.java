@@ -169,8 +169,9 @@ final class Routes {
   private boolean insistsOnPrimary(Session session) {
     String library = session.libraryName() == null ? "" : session.libraryName().toString();
     for (String pattern : config.settings().vigilGroupPrimaryFor.get().split(" ", -1)) {
-      if (!pattern.isEmpty() && !session.isReadOnly() && Glob.matches(pattern, library)) {
-        return true;
+      // As a glob, * would not match a client without a name.
+      if (pattern.equals("*") || (!pattern.isEmpty() && Glob.matches(pattern, library))) {
+        return !session.isReadOnly();
       }
     }
     return false;

@@ -69,12 +69,19 @@ class ForwardingTest {
     assertThat(primary.info("maxmemory_policy")).isEqualTo("allkeys-lru");
     assertThat(client.call("MULTI", "CONFIG SET maxclients 98", "EXEC"))
         .contains("concerns a single node", "EXECABORT");
+    assertThat(client.call("MULTI", "SAVE", "EXEC")).contains("not allowed inside a transaction");
   }
 
   @Test
   void aLibraryThatRefusesReplicasSeesThePrimary() {
     assertThat(connect(replica).call("CLIENT SETINFO LIB-NAME GlidePy", "INFO replication"))
         .contains("role:master");
+  }
+
+  @Test
+  void anAsteriskShowsThePrimaryToClientsWithoutAName() {
+    replica.require("CONFIG", "SET", "vigil-group-primary-for", "*");
+    assertThat(connect(replica).call("INFO replication")).contains("role:master");
   }
 
   @Test
