@@ -38,7 +38,7 @@ def parse_options() -> argparse.Namespace:
 
 
 def choose_jobs(options: argparse.Namespace, isolated: bool) -> list[Job]:
-    tiers, excluded_tags = (["fast", "slow", "tls"], []) if options.all else (["fast"], ["slow"])
+    tiers, excluded_tags = (["fast", "slow", "tls", "replica"], []) if options.all else (["fast"], ["slow"])
     if options.without_peers or "fast" in options.missing:
         tiers, excluded_tags = [], [*excluded_tags, "peer"]
     elif "slow" in options.missing:

@@ -91,8 +91,8 @@ def suite_jobs(tiers: list[str], isolated: bool) -> Iterator[Job]:
             suite = files[0].partition("/")[0]
             yield Job(
                 f"{suite}-suite" if suite in ("sentinel", "cluster") else "redis-suite",
-                " ".join(files),
-                ["tests/conformance/run", "--jobs", "1", *(["--tls"] if tier == "tls" else []), *files],
+                " ".join(["replica", *files] if tier == "replica" else files),
+                ["tests/conformance/run", "--jobs", "1", *([f"--{tier}"] if tier in ("tls", "replica") else []), *files],
                 (MANY_SERVERS if suite == "cluster" else WAITS) if isolated else ALONE,
                 may_retry=tier != "fast",
             )

@@ -14,7 +14,7 @@ proc listed_files {tiers} {
     set files {}
     foreach row [read_rows [file join $here files]] {
         set names [lassign $row tier]
-        if {$tier ni {fast slow tls} || ![llength $names]} {give_up "files: expected fast, slow or tls and files, found: $row"}
+        if {$tier ni {fast slow tls replica} || ![llength $names]} {give_up "files: expected fast, slow, tls or replica and files, found: $row"}
         if {$tier in $tiers} {lappend files {*}$names}
     }
     return $files

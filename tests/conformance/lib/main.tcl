@@ -9,6 +9,7 @@
 source [file join [file dirname [info script]] cases.tcl]
 source [file join [file dirname [info script]] lists.tcl]
 source [file join [file dirname [info script]] pending.tcl]
+source [file join [file dirname [info script]] replica.tcl]
 source [file join [file dirname [info script]] suite.tcl]
 
 lassign $argv here work source_folder trees isolated
@@ -27,6 +28,7 @@ measure (the default) is the list in tests/conformance/files; main, sentinel and
   --no-pending-pass   do not run the pending cases to see that they still fail
   --pending-only      run nothing but that
   --tls               over TLS (Debian: tcl-tls, openssl), with the stock redis-cli
+  --replica           through a replica of a group, one file at a time; FILE must be of the main suite
   --only NAME         only cases with this name (a regular expression after a /)
   --accurate          the suite's long variants
   --large-memory      the cases too that fill several gigabytes
@@ -39,7 +41,7 @@ measure (the default) is the list in tests/conformance/files; main, sentinel and
 
 array set options {
     server {} sentinel {} cli {} whole 0 pending_pass 1 main_pass 1 only {} accurate 0 large-memory 0 jobs 0 baseport 21111 keep 0 verbose 0
-    tls 0
+    tls 0 replica 0
 }
 
 proc parse {arguments} {
@@ -52,7 +54,7 @@ proc parse {arguments} {
                 if {![llength $arguments]} {give_up "$argument needs a value"}
                 set arguments [lassign $arguments options([string range $argument 2 end])]
             }
-            --whole - --accurate - --large-memory - --keep - --verbose - --tls {set options([string range $argument 2 end]) 1}
+            --whole - --accurate - --large-memory - --keep - --verbose - --tls - --replica {set options([string range $argument 2 end]) 1}
             --no-pending-pass {set options(pending_pass) 0}
             --pending-only {set options(main_pass) 0}
             --check-lists {exit [check_lists]}
@@ -158,6 +160,11 @@ proc main {arguments} {
     if {!$options(whole)} {
         set pending [pending::checked_list [file join $here pending]]
         set skip [cases::read_list [file join $here skip]]
+    }
+    if {$options(replica)} {
+        set options(jobs) 1
+        lappend skip {*}[cases::read_list [file join $here skip-through-replica]]
+        replica::start_group
     }
     if {!$isolated} {
         foreach entry [cases::read_list [file join $here skip-without-namespace]] {

@@ -56,6 +56,7 @@ proc make_tree {name} {
     exec cp -r [file join $source_folder tests] $tree
     file mkdir [file join $tree tests tmp] [file join $tree tests sentinel tmp] [file join $tree tests cluster tmp]
     skip_aof_annotations $tree
+    if {$options(replica)} {replica::admit_shard_channels $tree}
     if {$options(tls)} {file copy [certificates] [file join $tree tests tls]}
     set programs [list redis-server $options(server) redis-sentinel $options(sentinel) \
         redis-cli $options(cli) redis-benchmark $options(benchmark)]
@@ -172,6 +173,7 @@ proc start_file {name file cut slot limit} {
     if {$options(accurate)} {lappend command --accurate}
     if {$options(large-memory)} {lappend command --large-memory}
     if {$options(tls)} {lappend command --tls}
+    if {$options(replica)} {lappend command {*}[replica::suite_options]}
     if {$options(only) ne ""} {lappend command --only $options(only)}
     set run($name) [dict create tree $tree slot $slot started [clock milliseconds] passed {} failed {} \
         skipped {} done 0 ended {}]

@@ -1,5 +1,7 @@
 package io.vigil.it;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,9 +10,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
-/** Three servers with the same {@code vigil-group} line, a password and an HTTP port each. */
-final class GroupProcesses implements AutoCloseable {
+/**
+ * Three servers, or fewer, with the same {@code vigil-group} line, a password and an HTTP port
+ * each.
+ */
+public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseable {
   static final String NAME = "orders";
   static final String PASSWORD = "secret-password";
   private static final int NODES = 3;
@@ -18,14 +24,42 @@ final class GroupProcesses implements AutoCloseable {
   final List<Integer> ports;
   private final Path folder;
   private final Map<Integer, ServerProcess> processes = new LinkedHashMap<>();
+  private final List<String> options = new ArrayList<>();
+  private List<String> environment = List.of();
+  private int neverElected;
 
   GroupProcesses(Path folder) throws IOException {
-    this.folder = folder;
-    int first = Ports.block(2 * NODES);
-    ports = List.of(first, first + 1, first + 2);
+    this(folder, NODES);
   }
 
-  void start() throws IOException {
+  public GroupProcesses(Path folder, int nodes) throws IOException {
+    this.folder = folder;
+    int first = Ports.block(2 * NODES);
+    ports = IntStream.range(first, first + nodes).boxed().toList();
+  }
+
+  /** Adds options for every node, which override the usual ones. */
+  public GroupProcesses with(String... more) {
+    options.addAll(List.of(more));
+    return this;
+  }
+
+  GroupProcesses withHeapMib(int mib) {
+    environment = List.of("VIGIL_HEAP=" + mib);
+    return this;
+  }
+
+  public GroupProcesses withoutPassword() {
+    return with("--requirepass", "");
+  }
+
+  /** Returns the port of the last node, which will always be a replica. */
+  public int neverElectLast() {
+    neverElected = ports.getLast();
+    return neverElected;
+  }
+
+  public void start() throws IOException {
     for (int port : ports) {
       start(port);
     }
@@ -39,15 +73,46 @@ final class GroupProcesses implements AutoCloseable {
     arguments.addAll(List.of("--vigil-group-name", NAME, "--requirepass", PASSWORD));
     arguments.addAll(List.of("--vigil-group-timeout", Integer.toString(TestGroup.DOWN_AFTER_MS)));
     arguments.addAll(List.of("--vigil-http-port", Integer.toString(httpPort(port))));
+    arguments.addAll(port == neverElected ? List.of("--replica-priority", "0") : List.of());
+    arguments.addAll(options);
     Path directory = Files.createDirectories(folder.resolve(Integer.toString(port)));
-    processes.put(port, ServerProcess.start(directory, arguments.toArray(String[]::new)));
+    processes.put(
+        port,
+        ServerProcess.start(directory, new byte[0], environment, arguments.toArray(String[]::new)));
   }
 
   static int httpPort(int port) {
     return port + NODES;
   }
 
-  ServerProcess process(int port) {
+  /** Starts a proxy with its default heap. */
+  ServerProcess startProxy(int port, String... more) throws IOException {
+    List<String> command = new ArrayList<>(List.of(Programs.root().resolve("vigil").toString()));
+    command.addAll(List.of("proxy", "--port", Integer.toString(port), "--group"));
+    ports.forEach(each -> command.add("127.0.0.1:" + each));
+    command.addAll(List.of(more));
+    return ServerProcess.run(folder, List.of("VIGIL_HEAP="), command);
+  }
+
+  @Override
+  public void restart(int port) throws IOException {
+    process(port).awaitExit();
+    start(port);
+  }
+
+  @Override
+  public void handOver(int primary) throws IOException {
+    assertThat(ask(primary, "SENTINEL", "FAILOVER", NAME).utf8()).isEqualTo("OK");
+  }
+
+  /** Asks the last node; see {@link #neverElectLast}. */
+  @Override
+  public int namedPrimary() throws IOException {
+    return primaryOf(ports.getLast());
+  }
+
+  @Override
+  public ServerProcess process(int port) {
     return processes.get(port);
   }
 
@@ -62,7 +127,8 @@ final class GroupProcesses implements AutoCloseable {
   }
 
   /** Returns the primary's port once all nodes name it, and all vote. */
-  int awaitWhole() throws IOException {
+  @Override
+  public int awaitWhole() throws IOException {
     Await.until("a whole group in " + folder, Await.PATIENCE, this::isWhole);
     return primaryOf(ports.getFirst());
   }
@@ -71,15 +137,15 @@ final class GroupProcesses implements AutoCloseable {
     int primary = primaryOf(ports.getFirst());
     for (int port : ports) {
       String quorum = ask(port, "SENTINEL", "CKQUORUM", NAME).utf8();
-      if (primary == 0 || primaryOf(port) != primary || !quorum.startsWith("OK " + NODES)) {
+      if (primary == 0 || primaryOf(port) != primary || !quorum.startsWith("OK " + ports.size())) {
         return false;
       }
     }
-    return Resp.field(ask(primary, "INFO").utf8(), "vigil_voters_online").equals("" + NODES);
+    return Resp.field(ask(primary, "INFO").utf8(), "vigil_voters_online").equals("" + ports.size());
   }
 
   int otherThan(int port) {
-    return ports.get((ports.indexOf(port) + 1) % NODES);
+    return ports.get((ports.indexOf(port) + 1) % ports.size());
   }
 
   /** Returns the port of the primary that has replaced {@code old}. */

@@ -56,6 +56,17 @@ public final class ServerProcess implements AutoCloseable {
     String instead = System.getenv("VIGIL_TEST_SERVER");
     command.add(instead != null ? instead : script("vigil-server").toString());
     command.addAll(List.of(arguments));
+    ServerProcess started = run(folder, environment, command);
+    if (input.length > 0) {
+      started.input().write(input);
+      started.input().flush();
+    }
+    return started;
+  }
+
+  /** Starts any program in {@code folder}. */
+  static ServerProcess run(Path folder, List<String> environment, List<String> command)
+      throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
     for (String variable : environment) {
       int equals = variable.indexOf('=');
@@ -63,12 +74,7 @@ public final class ServerProcess implements AutoCloseable {
     }
     Path output = Files.createTempFile(folder, "output", ".txt");
     builder.redirectErrorStream(true).redirectOutput(output.toFile());
-    Process process = builder.start();
-    if (input.length > 0) {
-      process.getOutputStream().write(input);
-      process.getOutputStream().flush();
-    }
-    return new ServerProcess(process, output);
+    return new ServerProcess(builder.start(), output);
   }
 
   public Process process() {

@@ -10,7 +10,8 @@ import java.util.List;
  * Several clients of one server, some of whom wait for what others do, and one who hears events.
  */
 final class Crowd implements Closeable {
-  private static final List<String> PING = List.of("PING");
+  /** In a group its reply waits, as those of writes do, until all before it has committed. */
+  private static final List<String> BARRIER = List.of("PUBLISH", "barrier", "");
 
   private final RawClient control;
   private final RawClient listener;
@@ -45,8 +46,8 @@ final class Crowd implements Closeable {
     waiting.set(call.client(), true);
     // Replies of one turn of the server's loop are written before it reads on: behind the second
     // answer nothing of this call is still to come.
-    control.call(PING);
-    control.call(PING);
+    control.call(BARRIER);
+    control.call(BARRIER);
     StringBuilder received = new StringBuilder();
     for (int i = 0; i < clients.size(); i++) {
       String reply = clients.get(i).received();

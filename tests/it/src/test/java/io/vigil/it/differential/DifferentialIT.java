@@ -8,6 +8,7 @@ import io.vigil.it.DataNode;
 import io.vigil.it.differential.Comparison.Call;
 import io.vigil.it.differential.Comparison.Difference;
 import io.vigil.it.differential.Comparison.Exactness;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -115,6 +116,19 @@ class DifferentialIT {
     Difference run(List<Call> script) throws IOException;
   }
 
+  /** Where Vigil takes the calls. */
+  record Subject(int port, Closeable servers) implements Closeable {
+    @Override
+    public void close() throws IOException {
+      servers.close();
+    }
+  }
+
+  Subject ours() throws IOException {
+    DataNode node = DataNode.oursWithFullHeap(folder, OPTIONS);
+    return new Subject(node.port(), node::close);
+  }
+
   static int setting(String name, int usual) {
     String value = System.getenv(name);
     return value == null ? usual : Integer.parseInt(value);
@@ -123,7 +137,7 @@ class DifferentialIT {
   @Test
   void everyCommandAnswersAsStock() throws IOException {
     Map<String, String> differences = new TreeMap<>();
-    try (DataNode ours = DataNode.oursWithFullHeap(folder, OPTIONS);
+    try (Subject ours = ours();
         DataNode stock = DataNode.stock(folder, OPTIONS);
         Comparison comparison = new Comparison(ours.port(), stock.port())) {
       List<Grammar> grammars = grammars(stock.port());
@@ -149,7 +163,7 @@ class DifferentialIT {
   /** Clients wait in the rows of keys, and are served by what others do, in the same order. */
   @Test
   void clientsThatWaitAreServedAsByStock() throws IOException {
-    try (DataNode ours = DataNode.oursWithFullHeap(folder, OPTIONS);
+    try (Subject ours = ours();
         DataNode stock = DataNode.stock(folder, OPTIONS)) {
       List<Grammar> grammars =
           grammars(stock.port()).stream().filter(DifferentialIT::isForCrowds).toList();

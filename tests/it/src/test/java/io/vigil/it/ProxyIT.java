@@ -1,0 +1,140 @@
+package io.vigil.it;
+
+import static io.vigil.it.GroupProcesses.PASSWORD;
+import static io.vigil.it.GroupProcesses.ask;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code vigil proxy} as a process, and the memory of forwarding. */
+@Tag("slow")
+class ProxyIT {
+  private static final int CONNECTIONS = 5_000;
+  private static final int SLOW_READERS = 100;
+
+  @TempDir Path folder;
+
+  @Test
+  void itExplainsItself() throws IOException {
+    Path vigil = Programs.root().resolve("vigil");
+    assertThat(Tool.run(folder, vigil, "proxy", "--help").expect(0)).contains("--group HOST");
+    assertThat(Tool.run(folder, vigil, "proxy", "--group", "127.0.0.1", "--port", "x").expect(1))
+        .contains("port");
+  }
+
+  @Test
+  @Tag("peer")
+  void tlsFilesAreAllThatATlsGroupNeeds() throws IOException {
+    String request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes";
+    Tool.run(folder, (Object[]) (request + " -subj /CN=a -keyout k -out c").split(" ")).expect(0);
+    int port = Ports.block(2);
+    String common =
+        " 127.0.0.1:%d --tls-ca-cert-file c --tls-cert-file c --tls-key-file k".formatted(port + 1);
+    try (ServerProcess node =
+            vigil("server --port 0 --tls-port " + (port + 1) + " --vigil-group" + common);
+        ServerProcess proxy = vigil("proxy --port " + port + " --group" + common)) {
+      node.awaitReady();
+      proxy.awaitOutput("Forwarding to the primary");
+      assertThat(Resp.text(port, "SET", "a", "1")).isEqualTo("OK");
+    }
+  }
+
+  private ServerProcess vigil(String arguments) throws IOException {
+    List<String> command = new ArrayList<>(List.of(ServerProcess.script("launch").toString()));
+    command.addAll(List.of(arguments.split(" ")));
+    return ServerProcess.run(folder, List.of(), command);
+  }
+
+  @Test
+  void aClientKeepsItsLoginThroughAFreezeOfThePrimary() throws IOException {
+    int port = Ports.block(1);
+    try (GroupProcesses group = new GroupProcesses(folder).with("--vigil-group-timeout", "1000")) {
+      group.start();
+      try (ServerProcess proxy =
+              group.startProxy(port, "--vigil-group-client-timeout", "60000").awaitReady();
+          Client client = new Client(port)) {
+        assertThat(client.call("INCR", "n")).contains("NOAUTH");
+        assertThat(client.call("AUTH", PASSWORD)).isEqualTo("OK");
+        ServerProcess.stop(group.process(group.awaitWhole()).pid());
+        assertThat(client.call("INCR", "n")).isEqualTo("1");
+        proxy.signal("TERM");
+        assertThat(proxy.awaitExit()).as(proxy.output()).isZero();
+      }
+    }
+  }
+
+  @Test
+  void manyClientsAndSlowReadersStayWithinTheBudget() throws Exception {
+    DescriptorRoom.need(CONNECTIONS + SLOW_READERS + 500);
+    int port = Ports.block(1);
+    try (GroupProcesses group = new GroupProcesses(folder, 2).withoutPassword().withHeapMib(96)) {
+      int replica = group.with("--vigil-group-timeout", "60000").neverElectLast();
+      group.start();
+      int primary = group.awaitWhole();
+      ask(primary, "SET", "large", "x".repeat(100_000));
+      crowd(replica, group);
+      try (ServerProcess proxy = group.startProxy(port).awaitReady()) {
+        crowd(port, group);
+        assertThat(ask(port, "SET", "larger", "x".repeat(4_000_000)).utf8()).isEqualTo("OK");
+        assertThat(ask(port, "GET", "larger").utf8()).hasSize(4_000_000);
+        assertThat(ask(port, "SET", "too large", "x".repeat(30_000_000)).utf8()).startsWith("OOM");
+        String status = Files.readString(Path.of("/proc/" + proxy.pid() + "/status"));
+        long peakKib = Long.parseLong(status.replaceAll("(?s).*VmHWM:\\s*(\\d+).*", "$1"));
+        System.out.println("The proxy's peak resident size: " + peakKib + " KiB");
+        assertThat(peakKib * 1024).isLessThan(100_000_000);
+      }
+      assertThat(ask(replica, "GET", "count").utf8()).isEqualTo("" + 4 * CONNECTIONS);
+    }
+  }
+
+  /** Every connection writes, before and while readers leave 10 GB of replies unread. */
+  private static void crowd(int port, GroupProcesses group) throws IOException {
+    List<Client> clients = new ArrayList<>();
+    List<Client> readers = new ArrayList<>();
+    try {
+      for (int i = 0; i < CONNECTIONS; i++) {
+        clients.add(new Client(port));
+      }
+      increment(clients);
+      for (int i = 0; i < SLOW_READERS; i++) {
+        readers.add(new Client(port));
+        readers.getLast().sendRaw("GET large\r\n".repeat(1000).getBytes(StandardCharsets.US_ASCII));
+      }
+      increment(clients);
+      for (int node : group.ports) {
+        assertThat(field(node, "vigil_memory_buffers"))
+            .isLessThanOrEqualTo(field(node, "vigil_memory_budget"));
+      }
+    } finally {
+      for (Client client : Stream.concat(clients.stream(), readers.stream()).toList()) {
+        client.close();
+      }
+    }
+    for (int node : group.ports) {
+      Await.until(
+          "free buffers", Await.PATIENCE, () -> field(node, "vigil_relay_buffer_bytes") == 0);
+    }
+  }
+
+  private static void increment(List<Client> clients) throws IOException {
+    for (Client client : clients) {
+      client.send("INCR", "count");
+    }
+    for (Client client : clients) {
+      assertThat(Client.text(client.receive())).containsOnlyDigits();
+    }
+  }
+
+  private static long field(int port, String name) throws IOException {
+    return Long.parseLong(Resp.field(Resp.text(port, "INFO"), name));
+  }
+}
