@@ -39,7 +39,9 @@ public final class BackupMain {
   public static int run(List<byte[]> arguments, Context context, CompletableFuture<Void> stop) {
     List<String> words =
         arguments.stream().map(a -> new String(a, StandardCharsets.UTF_8)).toList();
-    if (words.isEmpty() || List.of("--help", "-h", "help").contains(words.getLast())) {
+    // Further back, "help" is an option's value.
+    List<String> asking = words.size() <= 2 ? List.of("--help", "-h", "help") : List.of("--help");
+    if (words.isEmpty() || asking.contains(words.getLast())) {
       (words.isEmpty() ? context.err() : context.out()).print(BackupOptions.USAGE);
       return words.isEmpty() ? 2 : 0;
     }

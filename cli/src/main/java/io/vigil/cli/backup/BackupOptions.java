@@ -196,8 +196,11 @@ final class BackupOptions {
     try {
       TemporalAccessor parsed =
           DateTimeFormatter.ISO_DATE_TIME.parseBest(
-              time.replace(' ', 'T')
+              time.replaceFirst(" (?=[+-])", "")
+                  .replaceFirst("(?i) ?UTC$", "Z")
+                  .replace(' ', 'T')
                   .replace(',', '.')
+                  .replaceFirst("(:.*[+-]\\d\\d)$", "$1:00")
                   .replaceFirst("([+-]\\d\\d)(\\d\\d)$", "$1:$2"),
               OffsetDateTime::from,
               LocalDateTime::from);

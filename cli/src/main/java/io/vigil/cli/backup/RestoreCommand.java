@@ -83,8 +83,19 @@ final class RestoreCommand {
                   .formatted(count(target.keys(), "key"), target.name(), describe(restoration))
               : "This restores %s on %s, replacing keys of the same names. Other keys stay."
                   .formatted(describe(restoration), target.name()));
+      if (all) {
+        target.checkDeletion();
+      }
       changing = true;
       long expired = target.write(dataset, all, progress);
+      long evicted = target.evicted();
+      if (evicted > 0) {
+        String loss = target.name() + " evicted " + count(evicted, "key") + " to make room";
+        if (all) {
+          throw new IOException(loss + "; raise maxmemory");
+        }
+        say("Warning: " + loss + ".");
+      }
       say("Restored " + count(dataset.keys() - expired, "key") + ".");
       if (expired > 0) {
         say("Left out " + count(expired, "key") + " whose TTL has passed since.");

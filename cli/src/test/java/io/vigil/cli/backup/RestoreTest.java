@@ -8,9 +8,11 @@ import io.vigil.cli.backup.archive.Retention;
 import io.vigil.cli.backup.archive.Segment;
 import io.vigil.cli.backup.capture.Recording;
 import io.vigil.cli.backup.capture.Recording.Feed;
+import io.vigil.cli.backup.restore.Moment;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.rdb.DumpPayload;
 import io.vigil.core.rdb.RdbEncoder;
+import io.vigil.transport.client.RedisConnection;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -71,6 +74,17 @@ class RestoreTest {
     long afterMs = recording.tick(500);
     assertThat(tool.at(beforeMs)).contains("gone=1@" + expiryMs, "kept=2@" + expiryMs);
     assertThat(tool.at(afterMs)).containsExactly("kept=2", "old=1");
+  }
+
+  @Test
+  void noKeyIsDoubledWhenMostHaveExpired() throws IOException {
+    String ttl = " PXAT " + recording.nowMs;
+    feed.write(
+        IntStream.range(0, 40_000)
+            .mapToObj(i -> "SET k" + i + " 1" + (i % 5 == 0 ? "" : ttl))
+            .toArray(String[]::new));
+
+    assertThat(tool.at(recording.tick(0)).size()).isEqualTo(8001);
   }
 
   @Test
@@ -325,6 +339,74 @@ class RestoreTest {
     recording.tick(100);
     assertThat(tool.list()).contains(id + "  FLUSHALL on 2 shards");
     assertThat(tool.restore("--before", id)).containsExactly("b=1", "old=1");
+  }
+
+  @Test
+  void aFlushFromOneShardsBacklogIsNotUndoneWithoutTheOthers() throws IOException {
+    Feed other = secondShard();
+    feed.slots.clear(slot("b"));
+    other.slots.set(slot("b"));
+    other.write("SET b 1");
+    recording.tick(0);
+    try (Recording restarted = new Recording(tool.archive)) {
+      restarted.nowMs = recording.nowMs + 60_000;
+      restarted.follow('a', feed.offset()).write("FLUSHALL").slots.clear(slot("b"));
+      restarted.nowMs += 10;
+      restarted.follow('b', other.offset()).write("FLUSHALL").slots.and(other.slots);
+      restarted.settle();
+    }
+
+    String id = "aaaaaaaa-" + feed.offset();
+    assertThat(tool.run("restore", "--before", id, "--rdb", tool.rdb.toString())).isOne();
+    assertThat(tool.output).contains("nearest earlier time");
+  }
+
+  @Test
+  void aRangeBeginsOnlyOnceTheBacklogHasArrived() throws IOException {
+    recording.tick(0);
+    try (Recording restarted = new Recording(tool.archive)) {
+      restarted.nowMs = recording.nowMs + 60_000;
+      long askedMs = restarted.nowMs;
+      restarted.follow('a', feed.offset()).write("SET backlog 1");
+      restarted.catchUp(askedMs);
+    }
+
+    long fromMs = Archive.open(recording.store).catalog().ranges().getLast().from();
+    assertThat(tool.at(fromMs)).containsExactly("backlog=1", "old=1");
+  }
+
+  @Test
+  void aCommandThatFailsInTheReplayIsNamed() throws IOException {
+    long beforeMs = recording.tick(0);
+    feed.write("SET a 1 NEWOPTION");
+    long optionMs = recording.tick(0);
+    feed.write("SELECT 20", "SET old 2");
+
+    assertThat(tool.refusal(time(optionMs))).contains("cannot replay 1 command", "'SET'");
+    assertThat(tool.refusal(time(recording.tick(0)))).contains("'SELECT'");
+    assertThat(tool.at(beforeMs)).containsExactly("old=1");
+  }
+
+  @Test
+  void timesAreReadAsOtherProgramsPrintThem() {
+    for (String time :
+        List.of(
+            "2023-11-15 00:13:21+02",
+            "2023-11-15 00:13:21 +0200",
+            "2023-11-14T17:13:21,000999-05",
+            "2023-11-15T03:43:21+05:30",
+            "2023-11-14 22:13:21 UTC")) {
+      List<byte[]> words = RedisConnection.words("verify", "--at", time);
+      assertThat(new BackupOptions(words).moment())
+          .as(time)
+          .isEqualTo(new Moment.At(Recording.START_MS + 1000));
+    }
+  }
+
+  @Test
+  void anOptionsValueIsNoRequestForHelp() throws IOException {
+    feed.write("SET help 1");
+    assertThat(tool.at(recording.tick(0), "--keys", "help")).containsExactly("help=1");
   }
 
   @Test

@@ -68,6 +68,7 @@ public final class Archiver {
   private final Spool spool;
   private final StreamUploader uploader;
   private final Journal journal;
+  private final Coverage coverage;
   private final Snapshots snapshots;
   private final Upkeep upkeep;
   private final Map<Address, Follower> followers = new LinkedHashMap<>();
@@ -77,7 +78,6 @@ public final class Archiver {
   private volatile long restorableMs;
   private volatile long oldestBaseMs;
   private long newestBaseMs;
-  private long coveredMs;
   private long sealedMs;
   private String lagging = "";
 
@@ -85,16 +85,23 @@ public final class Archiver {
   public Archiver(Store store, Connector connector, Settings settings, PrintStream log)
       throws IOException {
     this.settings = settings;
-    run = new Run(store, connector, new RunLog(log), System::currentTimeMillis);
-    startedMs = run.nowMs();
+    ForwardClock clock = new ForwardClock(System::currentTimeMillis, System::nanoTime);
+    run = new Run(store, connector, new RunLog(log), clock::nowMs);
     streamSpace = new Spool.Space(settings.spoolDirectory, settings.spoolBytes / 4);
     snapshotSpace = new Spool.Space(settings.spoolDirectory, settings.spoolBytes / 4 * 3);
     spool = new Spool(streamSpace);
     uploader = new StreamUploader(run, spool, MERGE_MS);
     Catalog catalog = Upkeep.openWritable(run).catalog();
+    // Otherwise "latest" would stay at the archive's old end, without the writes of this run.
+    long endMs = Upkeep.endMs(catalog);
+    if (endMs > run.nowMs() + Catalog.MAX_LAG_MS) {
+      run.log.warning("The clock is behind the archive: times go on from " + Units.time(endMs));
+    }
+    startedMs = clock.notBefore(Math.max(run.nowMs(), endMs + 1));
     List<Interval> ranges = catalog.ranges();
     restorableMs = ranges.isEmpty() ? startedMs : ranges.getLast().to();
     journal = new Journal(run, spool, catalog);
+    coverage = new Coverage(journal);
     snapshots = new Snapshots(run, journal, snapshotSpace);
     upkeep = new Upkeep(run, journal, settings.retentionMs);
   }
@@ -176,7 +183,7 @@ public final class Archiver {
     follow(primaries);
     cover();
     long nowMs = run.nowMs();
-    if (nowMs - Math.max(coveredMs, startedMs) > IDLE_SEAL_MS) {
+    if (nowMs - Math.max(coverage.toMs(), startedMs) > IDLE_SEAL_MS) {
       run.log.warning("The archive is not current" + lagging + "; " + monitor.failures());
     }
     boolean busy = followers.values().stream().anyMatch(f -> nowMs - f.writtenMs() < BUSY_MS);
@@ -226,16 +233,12 @@ public final class Archiver {
             .min(Comparator.comparingLong(Follower::currentMs))
             .orElse(null);
     long currentMs = slowest == null ? 0 : slowest.currentMs();
-    if (currentMs <= coveredMs) {
+    if (currentMs <= coverage.toMs()) {
       lagging = slowest == null ? lagging : " with " + slowest.address();
       return;
     }
-    boolean unbroken = currentMs - coveredMs <= GAP_MS;
-    if (!unbroken && coveredMs > 0) {
-      journal.gap("the tool had no contact or could not keep up" + lagging);
-    }
-    journal.cover(new Interval(unbroken ? coveredMs : currentMs, currentMs));
-    coveredMs = currentMs;
+    coverage.advance(
+        currentMs, run.nowMs(), "the tool had no contact or could not keep up" + lagging);
     lagging = "";
   }
 

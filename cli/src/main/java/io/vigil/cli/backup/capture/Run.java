@@ -30,7 +30,6 @@ final class Run {
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
 
   private final LongSupplier clock;
-  private final AtomicLong lastMs = new AtomicLong();
 
   interface Task {
     void run() throws IOException;
@@ -43,9 +42,9 @@ final class Run {
     this.log = log;
   }
 
-  /** The wall clock, except that it stands still instead of going back. */
+  /** Never goes back. */
   long nowMs() {
-    return lastMs.accumulateAndGet(clock.getAsLong(), Math::max);
+    return clock.getAsLong();
   }
 
   /**

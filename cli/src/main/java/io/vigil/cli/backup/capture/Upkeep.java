@@ -39,7 +39,11 @@ final class Upkeep {
 
   /** Fails now, rather than in the log, if the destination cannot be written. */
   static Archive openWritable(Run run) throws IOException {
-    run.store.put("README", README.getBytes(StandardCharsets.UTF_8));
+    byte[] text = README.getBytes(StandardCharsets.UTF_8);
+    // Rewriting it proves the right to write, but the user may have a file of that name.
+    if (run.store.putIfAbsent("README", text)) {
+      run.store.put("README", text);
+    }
     Archive archive = Archive.open(run.store);
     archive.problems().forEach(each -> run.log.warning(each.text()));
     return archive;
@@ -56,7 +60,7 @@ final class Upkeep {
         .toList();
   }
 
-  private static long endMs(Catalog catalog) {
+  static long endMs(Catalog catalog) {
     return catalog.summary().spans().stream().mapToLong(s -> s.time().to()).reduce(0, Math::max);
   }
 

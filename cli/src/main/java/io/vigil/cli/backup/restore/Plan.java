@@ -9,6 +9,7 @@ import io.vigil.cli.backup.archive.Segment;
 import io.vigil.cli.backup.archive.Snapshot;
 import io.vigil.cli.backup.archive.Span;
 import io.vigil.cli.backup.archive.Units;
+import io.vigil.core.base.KeySlot;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -57,8 +58,8 @@ final class Plan {
     atMs = resolve(moment);
     requireIntact(new Interval(atMs, moment instanceof Moment.Latest ? Long.MAX_VALUE : atMs));
     List<Shard> shards = shards(LOOK_BACK_MS);
-    // One shard's event has an exact place in the stream, even if it arrived late.
-    boolean exact = !events.isEmpty() && shards.size() == 1;
+    // An event has an exact place in its own shard's stream, even if it arrived late.
+    boolean exact = !events.isEmpty() && shards.size() == 1 && hasAllSlots(shards.getFirst());
     if (!exact && catalog.summary().covered().stream().noneMatch(each -> each.contains(atMs))) {
       throw notRestorable();
     }
@@ -75,6 +76,11 @@ final class Plan {
     if (parts.isEmpty()) {
       throw notRestorable();
     }
+  }
+
+  /** False for a cluster's shard that only happens to be the first that the tool reached. */
+  private static boolean hasAllSlots(Shard shard) {
+    return shard.checkpoints.stream().allMatch(each -> each.slots().cardinality() == KeySlot.COUNT);
   }
 
   private long resolve(Moment moment) throws IOException {

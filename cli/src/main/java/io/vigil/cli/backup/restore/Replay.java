@@ -3,6 +3,8 @@ package io.vigil.cli.backup.restore;
 import static io.vigil.cli.backup.topology.Connector.checked;
 import static io.vigil.transport.client.RedisConnection.words;
 
+import io.vigil.cli.backup.archive.Units;
+import io.vigil.core.base.ByteString;
 import io.vigil.core.base.Quote;
 import io.vigil.core.config.ConfigError;
 import io.vigil.core.env.Clock;
@@ -19,7 +21,9 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -28,6 +32,9 @@ import java.util.concurrent.CompletableFuture;
  */
 final class Replay implements Closeable {
   private static final String KEYS_PER_PAGE = "200";
+
+  /** Far more than a bucket holds. */
+  private static final int RECENT_KEYS = 1000;
 
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final ScratchNode node;
@@ -79,10 +86,22 @@ final class Replay implements Closeable {
             "cannot replay " + files.part.base().folder() + ": " + replay.problem + hint);
       }
       replay.connection = RedisConnection.open(new Address.Unix(socket.toString()));
+      replay.requireNoFailedCommand(files);
       return replay;
     } catch (IOException e) {
       replay.close();
       throw e;
+    }
+  }
+
+  /** Loading an AOF goes on after an error, with data that the primary never had. */
+  private void requireNoFailedCommand(ReplayFiles files) throws IOException {
+    InfoFields stats = InfoFields.parse(call(words("INFO", "stats")).utf8());
+    long failed = stats.number("unexpected_error_replies");
+    if (failed > 0) {
+      throw new IOException(
+          "cannot replay %s after %s. The last warning: %s"
+              .formatted(Units.count(failed, "command"), files.part.base().folder(), problem));
     }
   }
 
@@ -115,16 +134,31 @@ final class Replay implements Closeable {
     for (String name : keyspace.all().keySet()) {
       int database = Integer.parseInt(name.substring("db".length()));
       call(words("SELECT", Integer.toString(database)));
+      SequencedSet<ByteString> recent = new LinkedHashSet<>();
       String cursor = "0";
       do {
         List<byte[]> scan = new ArrayList<>(words("SCAN", cursor, "COUNT", KEYS_PER_PAGE, "MATCH"));
         scan.add(pattern);
         List<Reply> page = call(scan).elements();
         cursor = page.getFirst().utf8();
-        dump(database, page.get(1).elements(), sink);
+        dump(database, withoutRepeats(page.get(1).elements(), recent), sink);
         progress.advance(page.get(1).elements().size());
       } while (!cursor.equals("0"));
     }
+  }
+
+  /** When expiry shrinks the table, SCAN repeats keys of the bucket at its cursor. */
+  private static List<Reply> withoutRepeats(List<Reply> keys, SequencedSet<ByteString> recent) {
+    List<Reply> fresh = new ArrayList<>();
+    for (Reply key : keys) {
+      if (recent.add(ByteString.copyOf(key.bytes(), 0, key.bytes().length))) {
+        fresh.add(key);
+      }
+    }
+    while (recent.size() > RECENT_KEYS) {
+      recent.removeFirst();
+    }
+    return fresh;
   }
 
   /** Adds up the reply to INFO keyspace. */

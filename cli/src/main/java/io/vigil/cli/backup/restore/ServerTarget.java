@@ -4,6 +4,7 @@ import static io.vigil.transport.client.RedisConnection.words;
 
 import io.vigil.cli.backup.archive.Units;
 import io.vigil.cli.backup.topology.Connector;
+import io.vigil.cli.backup.topology.Monitor;
 import io.vigil.cli.backup.topology.Primary;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.observe.InfoFields;
@@ -21,6 +22,8 @@ import java.util.stream.Collectors;
 public final class ServerTarget implements AutoCloseable {
   private static final int BATCH_KEYS = 1000;
   private static final int BATCH_BYTES = 1 << 20;
+  private static final int FREEING_POLLS = 600;
+  private static final long FREEING_POLL_MS = 50;
 
   private final Router router;
   private final List<Router.Command> batch = new ArrayList<>();
@@ -28,6 +31,7 @@ public final class ServerTarget implements AutoCloseable {
   private int batchDatabase;
   private long batchBytes;
   private long expired;
+  private long evictedBefore;
 
   public ServerTarget(Connector connector, String groupName) {
     router = new Router(connector, groupName);
@@ -50,7 +54,7 @@ public final class ServerTarget implements AutoCloseable {
   public long keys() throws IOException {
     long keys = 0;
     for (Primary primary : primaries) {
-      keys += Replay.keyCount(InfoFields.parse(call(primary, words("INFO", "keyspace")).utf8()));
+      keys += Replay.keyCount(info(primary, "keyspace"));
     }
     return keys;
   }
@@ -61,8 +65,7 @@ public final class ServerTarget implements AutoCloseable {
     long roomBytes = 0;
     for (Primary primary : primaries) {
       slots.or(primary.slots());
-      long limit =
-          InfoFields.parse(call(primary, words("INFO", "memory")).utf8()).number("maxmemory");
+      long limit = info(primary, "memory").number("maxmemory");
       roomBytes += limit == 0 ? dataset.bytes() : limit;
       call(primary, words("SELECT", Integer.toString(dataset.lastDatabase())));
       BitSet stable = (BitSet) primary.slots().clone();
@@ -92,6 +95,31 @@ public final class ServerTarget implements AutoCloseable {
     }
   }
 
+  /** Throws if a primary denies or lacks a command that deletes. The arguments are invalid. */
+  public void checkDeletion() throws IOException {
+    for (Primary primary : primaries) {
+      for (var probe : List.of(words("FLUSHALL", "?"), words("FUNCTION", "RESTORE", "?"))) {
+        if (router.call(primary.address(), probe) instanceof Reply.Failure failure
+            && (failure.code().equals("NOPERM") || failure.text().contains("unknown command"))) {
+          throw refusal(primary, probe, failure);
+        }
+      }
+    }
+  }
+
+  /** How many keys the primaries evicted while {@link #write} sent them the dataset. */
+  public long evicted() throws IOException {
+    return evictedKeys() - evictedBefore;
+  }
+
+  private long evictedKeys() throws IOException {
+    long keys = 0;
+    for (Primary primary : primaries) {
+      keys += info(primary, "stats").number("evicted_keys");
+    }
+    return keys;
+  }
+
   private static byte[] unusedKey(BitSet slots) {
     String prefix = "vigil-restore-" + UUID.randomUUID() + "-";
     for (int i = 0; ; i++) {
@@ -111,11 +139,9 @@ public final class ServerTarget implements AutoCloseable {
     discover();
     List<Primary> before = primaries;
     for (Primary primary : replacesAll ? before : List.<Primary>of()) {
-      List<byte[]> functions = new ArrayList<>(words("FUNCTION", "RESTORE", "FLUSH"));
-      functions.add(2, DumpPayload.ofLibraries(dataset.libraries()));
-      call(primary, functions);
-      call(primary, words("FLUSHALL", "ASYNC"));
+      empty(primary, dataset);
     }
+    evictedBefore = evictedKeys();
     progress.begin("Restoring keys", dataset.keys());
     dataset.forEach(
         entry -> {
@@ -133,6 +159,33 @@ public final class ServerTarget implements AutoCloseable {
       }
     }
     return expired;
+  }
+
+  /** Functions come first, so that the keys stay if they are refused, unless there is no room. */
+  private void empty(Primary primary, Dataset dataset) throws IOException {
+    List<byte[]> functions = new ArrayList<>(words("FUNCTION", "RESTORE", "FLUSH"));
+    functions.add(2, DumpPayload.ofLibraries(dataset.libraries()));
+    Reply reply = router.call(primary.address(), functions);
+    if (reply instanceof Reply.Failure failure && !failure.code().equals("OOM")) {
+      throw refusal(primary, functions, failure);
+    }
+    call(primary, words("FLUSHALL", "ASYNC"));
+    for (int i = 0; i < FREEING_POLLS && isFreeing(primary); i++) {
+      Monitor.pause(FREEING_POLL_MS);
+    }
+    if (reply instanceof Reply.Failure) {
+      call(primary, functions);
+    }
+  }
+
+  /** The old keys count toward maxmemory until they are freed. */
+  private boolean isFreeing(Primary primary) throws IOException {
+    InfoFields memory = info(primary, "memory");
+    return memory.number("maxmemory") > 0 && memory.number("lazyfree_pending_objects") > 0;
+  }
+
+  private InfoFields info(Primary primary, String section) throws IOException {
+    return InfoFields.parse(call(primary, words("INFO", section)).utf8());
   }
 
   private void add(Dataset.Entry entry) throws IOException {
@@ -170,10 +223,14 @@ public final class ServerTarget implements AutoCloseable {
   private Reply call(Primary primary, List<byte[]> command) throws IOException {
     Reply reply = router.call(primary.address(), command);
     if (reply instanceof Reply.Failure failure) {
-      String name = new String(command.getFirst(), StandardCharsets.UTF_8);
-      throw new IOException(primary.address() + " refuses " + name + ": " + failure.text());
+      throw refusal(primary, command, failure);
     }
     return reply;
+  }
+
+  private static IOException refusal(Primary primary, List<byte[]> command, Reply.Failure failure) {
+    String name = new String(command.getFirst(), StandardCharsets.UTF_8);
+    return new IOException(primary.address() + " refuses " + name + ": " + failure.text());
   }
 
   @Override

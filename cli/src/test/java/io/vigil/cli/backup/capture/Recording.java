@@ -161,6 +161,20 @@ public final class Recording implements AutoCloseable {
     return nowMs;
   }
 
+  /**
+   * Records coverage as the tool does after a start, where a poll at {@code askedMs} is only now
+   * found to have arrived. Then polls and uploads once more.
+   */
+  public void catchUp(long askedMs) throws IOException {
+    Coverage coverage = new Coverage(journal);
+    coverage.advance(askedMs, nowMs, "late");
+    nowMs += 200;
+    feeds.forEach(Feed::poll);
+    coverage.advance(nowMs, nowMs, "late");
+    journal.seal();
+    uploader.uploadNext();
+  }
+
   /** As {@link #spool}, and uploads. */
   public long tick(long ms) throws IOException {
     spool(ms);
