@@ -43,8 +43,14 @@ public final class GroupMember {
   }
 
   /** Null unless the replica takes part in strong mode. */
-  public static Status voterStatus(Replica replica) {
+  static Status voterStatus(Replica replica) {
     return replica.voter() == null ? null : Status.parse(replica.voter());
+  }
+
+  /** Empty unless the replica takes part in strong mode. */
+  public static String voterId(Replica replica) {
+    Status status = voterStatus(replica);
+    return status == null ? "" : status.id();
   }
 
   /**

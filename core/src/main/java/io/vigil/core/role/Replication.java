@@ -144,6 +144,15 @@ public final class Replication {
     return consensus.isSelfManaged() && !entry.followsOutsider();
   }
 
+  /** This node's id in strong mode. */
+  public String voterId() {
+    return consensus.id();
+  }
+
+  public boolean isVoter(String id) {
+    return consensus.view().contains(id);
+  }
+
   public Consensus consensus() {
     return consensus;
   }

@@ -277,7 +277,8 @@ final class Rules {
     return classes()
         .that(resideInAPackage(root + ".core.."))
         .should()
-        .onlyDependOnClassesThat(resideInAnyPackage(root + ".core..", root + ".lua..", "java.."))
+        .onlyDependOnClassesThat(
+            resideInAnyPackage(root + ".core..", root + ".lua..", "java..", "javax.crypto.."))
         .allowEmptyShould(true);
   }
 
@@ -445,6 +446,7 @@ final class Rules {
             core + "role",
             core + "cluster.strong",
             core + "group",
+            core + "forwarding",
             core + "node")
         .should()
         .dependOnClassesThat(
