@@ -104,6 +104,7 @@ final class Users {
 
   /** {@code self} is answered before it is closed. */
   void closeClients(List<User> users, Session self) {
+    sessions.revokeLogins(name -> users.stream().anyMatch(user -> user.name().equals(name)));
     sessions.forEach(
         session -> {
           if (users.contains(session.identity()) && !session.origin().mustObey()) {

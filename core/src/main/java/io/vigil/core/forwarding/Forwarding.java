@@ -123,6 +123,7 @@ public final class Forwarding
     scripts.watch(this);
     parts.shared.relayRecords(table);
     replication.gate.observer(this);
+    sessions.onRevocation(relayed::logOutAbsent);
     sessions.exclusive().onChange(this::exclusiveChanged);
   }
 

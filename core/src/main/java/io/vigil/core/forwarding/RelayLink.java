@@ -17,6 +17,7 @@ import io.vigil.core.session.ClientInput;
 import io.vigil.core.session.ClientType;
 import io.vigil.core.session.Peer;
 import io.vigil.core.session.Session;
+import io.vigil.core.session.Sessions;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,6 +42,12 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
   /** All that earlier links have done lies before this offset; -1 until that is known. */
   private long fenceOffset = -1;
 
+  /** False if its clients get their ids from this node. */
+  boolean numbersClients;
+
+  /** Channels whose sessions have been closed. They end even if the link has no room. */
+  private final ArrayDeque<RelayedConnection> ending = new ArrayDeque<>();
+
   private boolean welcomed;
   private boolean wasFull;
   private long heardMs;
@@ -60,6 +67,11 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
 
   int channelCount() {
     return channels.size();
+  }
+
+  boolean isOpen(long number) {
+    RelayedConnection channel = channels.get(number);
+    return channel != null && !channel.session.isClosing();
   }
 
   long bufferBytes() {
@@ -109,16 +121,21 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
       throw new Malformed("a frame precedes the welcome");
     }
     switch (frame) {
-      case OPEN -> open(in.number(), Opening.decode(in));
+      case OPEN -> open(in.number(), Opening.decode(in, stateRoomBytes()));
       case RESUMED -> forgetUnopened();
       case PING -> {
         begin().number(node.table.generation());
         send(Frame.PONG, 0);
       }
-      case INPUT, FINISH, CLOSE -> received(frame, in.number(), in);
+      case INPUT, FINISH, ACTIVE, CLOSE -> received(frame, in.number(), in);
       default -> throw new Malformed("unexpected " + frame);
     }
     return !session.isClosing();
+  }
+
+  /** A subscription takes a few bytes in a frame, and a few hundred once it is restored. */
+  private long stateRoomBytes() {
+    return Math.max(Restorer.SMALL_STATE_BYTES, node.sessions.budget().availableBytes() / 3);
   }
 
   private void received(Frame frame, long number, Fields in) throws Malformed {
@@ -131,6 +148,8 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
       channel.input(in);
     } else if (frame == Frame.FINISH) {
       channel.mustNotBlock();
+    } else if (frame == Frame.ACTIVE) {
+      channel.session.input().noteInteraction();
     } else {
       channel.relayHasClosed();
     }
@@ -147,8 +166,11 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
     }
     RelayedConnection channel = new RelayedConnection(node, this, number, opening);
     long firstId = Greeting.firstClientId(relayId);
-    boolean ownId = opening.clientId() >>> Integer.SIZE == firstId >>> Integer.SIZE;
-    String refusal = node.sessions.objectionTo(channel);
+    boolean ownId =
+        numbersClients && opening.clientId() >>> Integer.SIZE == firstId >>> Integer.SIZE;
+    boolean lacksRoom =
+        !trusted && node.relayed.isTableOverfull() && node.table.entry(relayId, number) == null;
+    String refusal = lacksRoom ? Sessions.NO_MEMORY : node.sessions.objectionTo(channel);
     if (refusal != null) {
       if (opening.received() == 0 && from.done() == 0) {
         sendError(number, opening, refusal);
@@ -161,6 +183,7 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
     String objection = channel.resume(opened, from);
     if (objection == null) {
       node.trackers.restore(opened, from.state());
+      node.sessions.noteMemory(opened);
     } else {
       opened.close(objection);
     }
@@ -195,6 +218,9 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
     if (!welcomed) {
       welcome(committed);
     }
+    if (!ending.isEmpty()) {
+      endClosedChannels(committed);
+    }
     for (int left = senders.size(); left > 0 && !session.isClosing() && hasRoom(); left--) {
       RelayedConnection channel = senders.remove();
       channel.awaitsSending = false;
@@ -203,6 +229,20 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
       }
     }
     wasFull |= !hasRoom();
+  }
+
+  private void endClosedChannels(long committed) {
+    while (!ending.isEmpty()) {
+      RelayedConnection channel = ending.remove();
+      if (channels.get(channel.number) == channel) {
+        channel.send(committed);
+      }
+    }
+    senders.removeIf(channel -> channels.get(channel.number) != channel);
+  }
+
+  void addEnding(RelayedConnection channel) {
+    ending.add(channel);
   }
 
   private void welcome(long committed) {

@@ -5,6 +5,7 @@ import io.vigil.core.base.BlockPool;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.command.common.Invocation;
+import io.vigil.core.group.Member;
 import io.vigil.core.relay.Greeting;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.Session;
@@ -16,6 +17,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The primary's side of forwarding: its links from relays, and when their records are written. */
 final class RelayedClients {
@@ -30,6 +33,9 @@ final class RelayedClients {
 
   private static final long GENERATION_MASK = (1L << 48) - 1;
   private static final ByteString LINK_NAME = ByteString.of("vigil-relay");
+
+  /** Their replies may hold passwords, which do not belong in the stream or in files. */
+  private static final List<String> SHOW_SECRETS = List.of("config|get", "acl|genpass");
 
   private record Closed(String relayId, long channel) {}
 
@@ -83,11 +89,20 @@ final class RelayedClients {
       }
     }
     RelayLink link = new RelayLink(node, session, relayId, greeting.isNode());
+    link.numbersClients = greeting.isNode() || !isIdRangeTaken(relayId);
     links.add(link);
     session.name(LINK_NAME);
     session.peer(link);
     session.attach(link);
     session.input().divert(link);
+  }
+
+  /** With another client's id, a stranger would get the invalidations that are redirected to it. */
+  private boolean isIdRangeTaken(String relayId) {
+    return Stream.concat(
+            node.group.members().stream().map(Member::runId),
+            links.stream().map(link -> link.relayId))
+        .anyMatch(other -> Greeting.shareClientIds(relayId, other));
   }
 
   void remove(RelayLink link) {
@@ -158,6 +173,9 @@ final class RelayedClients {
             || command.spec().has(CommandFlag.RUNS_QUEUE))) {
       return true;
     }
+    if (SHOW_SECRETS.contains(command.fullName())) {
+      connection.showsSecret();
+    }
     // It may take a snapshot, which must not begin in the middle of a transaction.
     starting = connection;
     node.recorder.flush();
@@ -223,6 +241,11 @@ final class RelayedClients {
         || node.table.heapBytes() + bytes <= budget.capacityBytes() / TABLE_SHARE;
   }
 
+  /** Replies stay within the table's share, so this takes entries that relays do not close. */
+  boolean isTableOverfull() {
+    return node.table.heapBytes() > 2 * (node.sessions.budget().capacityBytes() / TABLE_SHARE);
+  }
+
   void forgetLater(String relayId, long channel) {
     closed.add(new Closed(relayId, channel));
   }
@@ -233,6 +256,23 @@ final class RelayedClients {
     if (entry != null && entry.login != null) {
       entry.login = null;
       ReplyTable.logOut(node.recorder.operation(relayId), channel);
+    }
+  }
+
+  /** Otherwise a relay would keep a login by being away while its user's clients are closed. */
+  void logOutAbsent(Predicate<String> users) {
+    if (!node.leads()) {
+      return;
+    }
+    for (String relayId : node.table.relays()) {
+      RelayLink link =
+          links.stream().filter(each -> each.relayId.equals(relayId)).findAny().orElse(null);
+      for (long channel : node.table.channelsOf(relayId)) {
+        String login = node.table.entry(relayId, channel).login;
+        if (login != null && (link == null || !link.isOpen(channel)) && users.test(login)) {
+          logOut(relayId, channel);
+        }
+      }
     }
   }
 

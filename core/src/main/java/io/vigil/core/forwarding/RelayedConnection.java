@@ -60,6 +60,9 @@ final class RelayedConnection implements Connection, Attachment {
   private long outputBeforeCommand;
   private long transactionStart;
 
+  /** The end of the last command whose reply must not be recorded, or of its EXEC. */
+  private long secretEnd;
+
   // The latest point between commands.
   private long done;
   private long keepFrom;
@@ -180,6 +183,7 @@ final class RelayedConnection implements Connection, Attachment {
     outputBeforeCommand = output.writtenBytes();
     if (session.inTransaction()) {
       noteState(commandStart); // EXEC may change it, and then go on in a later iteration.
+      secretEnd = secretEnd > transactionStart ? commandEnd : secretEnd;
     } else {
       transactionStart = commandStart;
     }
@@ -194,6 +198,11 @@ final class RelayedConnection implements Connection, Attachment {
     if (silent) {
       needs = Long.MAX_VALUE;
     }
+  }
+
+  /** The command that is about to run may answer with a password. */
+  void showsSecret() {
+    secretEnd = commandEnd;
   }
 
   void endBurst() {
@@ -256,6 +265,7 @@ final class RelayedConnection implements Connection, Attachment {
     loginChanged = false;
     long from = Math.max(acknowledgedOutput, recordedOutput);
     if (lost
+        || secretEnd > acknowledgedDone
         || from < unacknowledged.start()
         || outputEnd - acknowledgedOutput > MAX_RECORDED_BYTES
         || !node.relayed.tableHasRoomFor(outputEnd - from)) {
@@ -412,7 +422,7 @@ final class RelayedConnection implements Connection, Attachment {
   public void close(String reason) {
     closeReason = reason;
     closesAfterFlush = false;
-    flush();
+    link.addEnding(this);
   }
 
   @Override
@@ -490,6 +500,7 @@ final class RelayedConnection implements Connection, Attachment {
 
   @Override
   public long heapBytes() {
-    return OWN_BYTES + inbox.heapBytes() + unacknowledged.heapBytes() + unsent.heapBytes();
+    long buffers = inbox.heapBytes() + unacknowledged.heapBytes() + unsent.heapBytes();
+    return OWN_BYTES + buffers + (replay == null ? 0 : replay.heapBytes());
   }
 }

@@ -7,12 +7,16 @@ import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.ClientOutput.ReplyMode;
 import io.vigil.core.session.CommandRunner;
 import io.vigil.core.session.Session;
+import java.util.List;
 
 /**
  * The first commands of a resumed connection. Its open transaction is queued again without replies,
  * and a blocking command waits only for the rest of its time.
  */
 final class Replay {
+  /** How a relay's errors start. Anybody can send one, and must not fill INFO errorstats. */
+  private static final List<String> CODES = List.of("", "ERR ", "OOM ");
+
   private final ConnectionState state;
   private final long waitedMs;
 
@@ -30,6 +34,10 @@ final class Replay {
     return from.done() > from.keepFrom() || from.waitedMs() > 0
         ? new Replay(from, inputStart)
         : null;
+  }
+
+  long heapBytes() {
+    return state.heapBytes() + state.nameBytes();
   }
 
   /** True until the transaction is as it was. */
@@ -74,7 +82,8 @@ final class Replay {
   static boolean isRefused(Arguments command) {
     return command.length(0) == Relay.REFUSED.length()
         && command.count() == 3
-        && command.text(0).equals(Relay.REFUSED);
+        && command.text(0).equals(Relay.REFUSED)
+        && CODES.contains(command.text(1, "ERR ".length()));
   }
 
   static void refuse(Session session, String error) {

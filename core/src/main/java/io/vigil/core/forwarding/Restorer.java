@@ -26,6 +26,9 @@ import java.util.List;
  * rights are checked as if it had sent the commands.
  */
 final class Restorer {
+  /** Room for the names that a client can set before it has logged in. */
+  static final int SMALL_STATE_BYTES = 64 * 1024;
+
   private static final List<String> SUBSCRIBE = List.of("subscribe", "psubscribe", "ssubscribe");
 
   private final Services services;
@@ -60,6 +63,10 @@ final class Restorer {
   String restore(Session session, ConnectionState state) {
     if (state.has(INCOMPLETE) || state.database() >= services.role().databases()) {
       return "its connection has state that cannot be moved";
+    }
+    if (session.needsAuthentication()
+        && state.heapBytes() + state.nameBytes() > SMALL_STATE_BYTES) {
+      return "it has not logged in";
     }
     if ((state.has(MONITOR) && !mayRun(session, "monitor"))
         || (state.has(TRACKING) && !mayRun(session, "client|tracking"))

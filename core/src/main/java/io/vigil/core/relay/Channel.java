@@ -52,6 +52,7 @@ public final class Channel implements Attachment {
   Uplink link;
 
   boolean inBacklog;
+  boolean ranLocally;
   ConnectionState state;
   boolean presumed;
   String password;
@@ -341,6 +342,11 @@ public final class Channel implements Attachment {
   void tick(long nowMs) {
     if (link != null && acknowledged < received) {
       sendInput(0);
+    }
+    if (link != null && ranLocally) {
+      ranLocally = false;
+      link.begin().number(number);
+      link.send(Frame.ACTIVE);
     }
     if (!active) {
       input.release();

@@ -76,6 +76,16 @@ public record ConnectionState(
         + (long) PREFIX_BYTES * prefixes.size();
   }
 
+  /** Of its user and its names, which {@link #heapBytes} leaves to the session. */
+  public long nameBytes() {
+    long bytes = user == null ? 0 : user.length();
+    return bytes + length(name) + length(libraryName) + length(libraryVersion);
+  }
+
+  private static int length(ByteString text) {
+    return text == null ? 0 : text.length();
+  }
+
   /** The state of {@code session}: this very object if nothing differs. */
   public ConnectionState updatedFrom(Session session) {
     String nowUser = session.needsAuthentication() ? null : session.identity().name();
@@ -174,12 +184,12 @@ public record ConnectionState(
     for (SubscriptionLog change : changes) {
       out.number(change.kind()).number(change.isAdded() ? 1 : 0).bytes(change.name().array());
     }
-    if (out.size() <= MAX_BYTES) {
-      return out.copy();
-    }
+    return out.size() <= MAX_BYTES ? out.copy() : incomplete(user, database, flags).encode(null);
+  }
+
+  private static ConnectionState incomplete(String user, int database, int flags) {
     return new ConnectionState(
-            user, database, flags | INCOMPLETE, null, null, null, null, 0, List.of())
-        .encode(null);
+        user, database, flags | INCOMPLETE, null, null, null, null, 0, List.of());
   }
 
   private static byte[] bytesOf(ByteString text) {
@@ -188,6 +198,12 @@ public record ConnectionState(
 
   /** {@code known} is the state that was last decoded for this connection, or null. */
   public static ConnectionState decode(byte[] bytes, ConnectionState known) throws Malformed {
+    return decode(bytes, known, Long.MAX_VALUE);
+  }
+
+  /** The same, but {@link #INCOMPLETE} if its prefixes or subscriptions take more heap. */
+  static ConnectionState decode(byte[] bytes, ConnectionState known, long maxHeapBytes)
+      throws Malformed {
     Fields in = Fields.of(bytes);
     String user = in.textOrNull();
     int database = in.below(Integer.MAX_VALUE);
@@ -197,7 +213,11 @@ public record ConnectionState(
     ByteString libraryVersion = label(in);
     long redirectId = in.number();
     List<ByteString> prefixes = new ArrayList<>();
-    for (long left = in.number(); left > 0; left--) {
+    long prefixCount = in.number();
+    if (prefixCount > maxHeapBytes / PREFIX_BYTES) {
+      return incomplete(user, database, flags);
+    }
+    for (long left = prefixCount; left > 0; left--) {
       prefixes.add(ByteString.wrap(in.bytes()));
     }
     boolean extendsBase = in.flag() && known != null;
@@ -208,6 +228,9 @@ public record ConnectionState(
     while (in.remaining() > 0) {
       int kind = in.below(SubscriptionLog.KINDS);
       log = new SubscriptionLog(log, kind, in.flag(), ByteString.wrap(in.bytes()));
+      if (log.heapBytes() > maxHeapBytes) {
+        return incomplete(user, database, flags);
+      }
     }
     return new ConnectionState(
         user, database, flags, name, libraryName, libraryVersion, log, redirectId, prefixes);

@@ -17,6 +17,8 @@ public enum Frame {
   /** Channel. It closes once its input has been run, and is never opened again. */
   CLOSE(5),
   PING(6),
+  /** Channel. Its client has run a command on the relay's node, so it is not idle. */
+  ACTIVE(7),
 
   // From the primary.
   /** {@link Welcome}. */

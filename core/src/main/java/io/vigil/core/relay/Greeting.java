@@ -46,6 +46,11 @@ public record Greeting(String secret, long epoch, boolean isNode) {
     return (Long.parseLong(relayId.substring(0, PREFIX_DIGITS), 16) + 1) << Integer.SIZE;
   }
 
+  /** True if both have the same {@link #firstClientId}; {@code other} may be any text. */
+  public static boolean shareClientIds(String relayId, String other) {
+    return relayId.regionMatches(0, other, 0, PREFIX_DIGITS);
+  }
+
   /** Omits the secret. */
   @Override
   public String toString() {

@@ -30,20 +30,24 @@ public record Opening(
 
   private static final int MAX_ADDRESS_LENGTH = 256;
 
+  /** The positions that follow must fit in {@link Fields}, or no node could read their record. */
+  private static final long MAX_POSITION = 1L << 53;
+
   public void encode(ByteQueue out) {
     out.number(clientId).text(remoteAddress).text(localAddress);
     out.bytes(state.encode(null)).number(presumed ? 1 : 0).text(password);
     out.number(keepFrom).number(done - keepFrom).number(received).number(waitedMs);
   }
 
-  public static Opening decode(Fields in) throws Malformed {
+  /** A state that would take more than {@code maxStateBytes} of heap is incomplete. */
+  public static Opening decode(Fields in, long maxStateBytes) throws Malformed {
     long clientId = in.number();
     String remote = address(in);
     String local = address(in);
-    ConnectionState state = ConnectionState.decode(in.bytes(), null);
+    ConnectionState state = ConnectionState.decode(in.bytes(), null, maxStateBytes);
     boolean presumed = in.flag();
     String password = in.textOrNull();
-    long keepFrom = in.number();
+    long keepFrom = position(in);
     return new Opening(
         clientId,
         remote,
@@ -52,9 +56,17 @@ public record Opening(
         presumed,
         password,
         keepFrom,
-        keepFrom + in.number(),
-        in.number(),
+        keepFrom + position(in),
+        position(in),
         in.number());
+  }
+
+  private static long position(Fields in) throws Malformed {
+    long value = in.number();
+    if (value > MAX_POSITION) {
+      throw new Malformed("a position is too large");
+    }
+    return value;
   }
 
   private static String address(Fields in) throws Malformed {

@@ -176,6 +176,7 @@ public final class Relay implements CommandRunner {
 
   private void runLocally(Channel channel, Arguments command) {
     Session session = channel.session;
+    channel.ranLocally = true;
     if (!channel.presumed && channel.password == null) {
       mirror(channel); // This process may have learned of the user since.
     }

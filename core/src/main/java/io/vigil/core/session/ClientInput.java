@@ -438,6 +438,11 @@ public final class ClientInput {
     }
   }
 
+  /** The client has run a command on another node. */
+  public void noteInteraction() {
+    lastInteractionMs = sessions.nowMs();
+  }
+
   /** The command that is held back outside the query buffer, or null. */
   public Arguments postponed() {
     return postponed;

@@ -23,13 +23,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 
 /** All clients of a node, in the order in which they connected, and what they share. */
 public final class Sessions {
   private static final String TOO_MANY = "-ERR max number of clients reached\r\n";
   private static final String TOO_MANY_IN_CLUSTER =
       "-ERR max number of clients + cluster connections reached\r\n";
-  private static final String NO_MEMORY =
+  public static final String NO_MEMORY =
       "-ERR max number of clients reached: no room in vigil_memory_budget\r\n";
   private static final int LOGGED_QUERY_BYTES = 64;
   private static final int SPARE_ARRAYS = 16;
@@ -67,6 +68,7 @@ public final class Sessions {
   private Identity defaultIdentity = Identity.ANYTHING;
   private ReplyWriter.ErrorListener errorListener = unused -> {};
   private Consumer<Session> securedListener = unused -> {};
+  private Consumer<Predicate<String>> revocationListener = unused -> {};
   private Session first;
   private Session last;
   private int count;
@@ -143,6 +145,16 @@ public final class Sessions {
   /** Tells that the wait of a command has been ended by another client. */
   public void cutShort(Command command) {
     cutShortListener.accept(command);
+  }
+
+  /** Says who remembers the logins of clients that have no session at the moment; once. */
+  public void onRevocation(Consumer<Predicate<String>> listener) {
+    revocationListener = listener;
+  }
+
+  /** Ends those logins for the users with these names. */
+  public void revokeLogins(Predicate<String> users) {
+    revocationListener.accept(users);
   }
 
   /** Adds one to be told when a client is gone. */

@@ -112,6 +112,49 @@ class ForwardingTest {
   }
 
   @Test
+  void aKillThatAlsoMatchesTheLinkEndsItsClientsOnce() {
+    for (SimMachine node : List.of(primary, replica)) {
+      RawClient victim = connect(replica);
+      assertThat(victim.call("GET a")).isEqualTo("$-1");
+      assertThat(connect(node).send("CLIENT KILL USER default").read(1_000)).startsWith(":");
+      assertThat(victim.isClosed()).isTrue();
+      group.awaitWhole();
+    }
+  }
+
+  @Test
+  void localCommandsKeepAForwardedClientFromBeingIdle() {
+    group.nodes().forEach(node -> node.require("CONFIG", "SET", "timeout", "1"));
+    RawClient client = connect(replica);
+    assertThat(client.call("SET a 1", "READONLY")).isEqualTo("+OK +OK");
+    for (int i = 0; i < 8; i++) {
+      assertThat(client.send("GET a").read(500)).isEqualTo("$1 1");
+    }
+    scenario.await("the timeout", 4_000, client::isClosed);
+  }
+
+  @Test
+  void aClientCannotInventErrors() {
+    for (SimMachine node : List.of(primary, replica)) {
+      assertThat(connect(node).write(RawClient.encode("vigil refused", "MINE x", "")).read(100))
+          .startsWith("-ERR unknown command");
+    }
+  }
+
+  @Test
+  void aReplyWithASecretStaysOutOfTheStream() {
+    primary.require("CONFIG", "SET", "masterauth", "hunter2");
+    RawClient stream = connect(primary);
+    stream.send("SYNC").read(7_000);
+    RawClient client = connect(replica);
+    assertThat(client.call("MULTI", "CONFIG GET masterauth")).isEqualTo("+OK +QUEUED");
+    assertThat(client.call("INCR counter", "EXEC")).contains("hunter2");
+    assertThat(stream.read(100)).contains("counter").doesNotContain("hunter2");
+    assertThat(client.call("INCRBY counter 4710")).isEqualTo(":4711");
+    assertThat(stream.read(100)).contains(":4711");
+  }
+
+  @Test
   void theCommandsOfAClientThatLeavesAtOnceStillRun() {
     RawClient client = connect(replica);
     client.send(Collections.nCopies(200, "INCR a").toArray(String[]::new));

@@ -11,16 +11,25 @@ import io.vigil.core.relay.Greeting;
 import io.vigil.core.relay.Opening;
 import io.vigil.core.session.SubscriptionLog;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Anybody can open a relay's link, and gains no right by it. */
 class RelayRightsTest {
   private final Scenario scenario = new Scenario(1);
-  private final OneLineGroup group = OneLineGroup.start(scenario, 3, "databases 1");
-  private final SimMachine primary = group.primary();
+  private final OneLineGroup group;
+  private final SimMachine primary;
   private final Framing framing = new Framing();
+
+  RelayRightsTest() {
+    scenario.dataLimitBytes = 32 << 20;
+    group = OneLineGroup.start(scenario, 3, "databases 1");
+    primary = group.primary();
+  }
 
   @BeforeEach
   void addUsers() {
@@ -45,14 +54,20 @@ class RelayRightsTest {
   private String open(String secret, ConnectionState state, long done, long output, String input) {
     RawClient link = greet(secret, false);
     link.read(50);
-    new Opening(1, "1.2.3.4:5", "1.2.3.4:6", state, false, null, done, done, output, 0)
-        .encode(framing.begin().number(1));
+    open(link, 1, state, done, output, input);
+    return link.read(50);
+  }
+
+  /** The channel's number is also the id that it asks for. */
+  private void open(
+      RawClient link, long number, ConnectionState state, long done, long output, String input) {
+    new Opening(number, "1.2.3.4:5", "1.2.3.4:6", state, false, null, done, done, output, 0)
+        .encode(framing.begin().number(number));
     framing.send(link.connection, Frame.OPEN, 0);
-    ByteQueue fields = framing.begin().number(1).number(done).number(output);
+    ByteQueue fields = framing.begin().number(number).number(done).number(output);
     fields.number(1 << 20).number(done);
     fields.append(input.getBytes(StandardCharsets.ISO_8859_1), 0, input.length());
     framing.send(link.connection, Frame.INPUT, 0);
-    return link.read(50);
   }
 
   @Test
@@ -83,6 +98,91 @@ class RelayRightsTest {
     assertThat(primary.call("CLIENT", "KILL", "USER", "admin")).isEqualTo("1");
     assertThat(open("a", admin, login.length(), 5, write)).contains("has not logged in");
     assertThat(primary.call("GET", "a")).isEqualTo("4711");
+  }
+
+  @Test
+  void aLoginIsRevokedWhileItsRelayIsAway() {
+    String login = "AUTH admin secret\r\n";
+    for (String revocation : List.of("CLIENT KILL USER admin", "ACL DELUSER admin")) {
+      String secret = revocation.substring(0, 3);
+      assertThat(open(secret, state(null, 0, null), 0, 0, login)).contains("+OK");
+      greet(secret, false).read(50);
+      assertThat(primary.call(revocation.split(" "))).matches("[01]");
+      addUsers();
+      assertThat(open(secret, state("admin", 0, null), login.length(), 5, "ACL WHOAMI\r\n"))
+          .contains("has not logged in");
+    }
+  }
+
+  @Test
+  void aHugePositionDoesNotDestroyTheRepliesOfOthers() {
+    assertThat(new RawClient(scenario, group.others(primary).getFirst()).call("INCR a"))
+        .isEqualTo(":1");
+    open("a", state(null, 0, null), (1L << 56) - 1, 0, "AUTH copy word\r\n");
+    assertThat(primary.info("vigil_reply_table_entries")).isEqualTo("1");
+  }
+
+  @Test
+  void aRelayCannotTakeTheClientIdsOfAnother() {
+    Map<Long, String> secrets = new HashMap<>();
+    int second = 0;
+    String first = null;
+    long id = 0;
+    while (first == null) {
+      id = Greeting.firstClientId(Greeting.idOf("s" + ++second));
+      first = secrets.put(id, "s" + second);
+    }
+    greet(first, false).read(50);
+    RawClient link = greet("s" + second, false);
+    link.read(50);
+    open(link, id, state(null, 0, null), 0, 0, "CLIENT ID\r\n");
+    assertThat(link.read(50)).contains(":").doesNotContain(":" + id);
+  }
+
+  @Test
+  void aStrangerCannotBringMoreStateThanItCouldHaveSet() {
+    primary.require("ACL", "SETUSER", "default", "resetpass", ">secret");
+    ByteString name = ByteString.of("x".repeat(200_000));
+    ConnectionState named = new ConnectionState(null, 0, 0, name, null, null, null, 0, List.of());
+    assertThat(open("a", named, 0, 0, "")).contains("has not logged in");
+  }
+
+  @Test
+  void closedChannelsAreFreedWhileTheirRelayDoesNotRead() {
+    primary.require("SET", "a", "x".repeat(1_000_000));
+    RawClient link = greet("a", false);
+    link.read(50);
+    link.connection.pauseReading();
+    for (int i = 1; i <= 8; i++) {
+      open(link, i, state(null, 0, null), 0, 0, "GET a\r\n");
+    }
+    link.read(500);
+    long before = Long.parseLong(primary.info("vigil_relayed_clients"));
+    for (int i = 10; i < 100; i++) {
+      open(link, i, state("nobody", 0, null), 0, 0, "");
+    }
+    link.read(500);
+    assertThat(primary.info("vigil_relayed_clients")).isEqualTo("" + before);
+  }
+
+  @Test
+  void aRelayCannotFillTheTableWithConnectionsThatHaveEnded() {
+    RawClient link = greet("a", false);
+    link.read(50);
+    ByteString name = ByteString.of("x".repeat(100_000));
+    ConnectionState named = new ConnectionState(null, 0, 0, name, null, null, null, 0, List.of());
+    for (int i = 1; i <= 120; i++) {
+      open(link, i, named, 0, 0, "AUTH copy word\r\nQUIT\r\n");
+      link.read(10);
+    }
+    assertThat(Long.parseLong(primary.info("vigil_reply_table_entries"))).isBetween(50L, 100L);
+  }
+
+  @Test
+  void aStateThatWouldOutgrowTheMemoryIsNotDecoded() {
+    List<ByteString> prefixes = Collections.nCopies(500_000, ByteString.of(""));
+    ConnectionState state = new ConnectionState(null, 0, 0, null, null, null, null, 0, prefixes);
+    assertThat(open("a", state, 0, 0, "")).contains("cannot be moved");
   }
 
   @Test

@@ -15,6 +15,7 @@ import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandFlag.TELLS_OF_INPUT;
 import static io.vigil.core.spec.CommandSpec.command;
 
+import io.vigil.core.env.Connection;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.ClientLine;
 import io.vigil.core.session.ClientOutput;
@@ -295,6 +296,8 @@ public final class ClientCommands {
       throw new CommandError("ERR No such client");
     }
     Session self = in.session();
+    spareCarriers(meant, self);
+    in.services().sessions().revokeLogins(user -> true);
     for (Session each : meant) {
       if (each != self) {
         each.close("client kill");
@@ -308,6 +311,14 @@ public final class ClientCommands {
     if (meant.contains(self)) {
       self.closeAfterReply("client kill");
     }
+  }
+
+  /** A relay that lost its link would resume the killed clients, and send CLIENT KILL again. */
+  private static void spareCarriers(Set<Session> meant, Session self) {
+    Set<Connection> carriers = new LinkedHashSet<>();
+    carriers.add(self.connection().carrier());
+    meant.forEach(each -> carriers.add(each.connection().carrier()));
+    meant.removeIf(each -> carriers.contains(each.connection()));
   }
 
   private static final CommandSpec UNBLOCK =
