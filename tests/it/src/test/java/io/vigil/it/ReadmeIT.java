@@ -39,14 +39,21 @@ class ReadmeIT {
   @Test
   void theWalkthroughWorksAsWritten() throws Exception {
     copyLaunchers();
-    String readme = Files.readString(Programs.root().resolve("README.md"));
+    String readme = Page.read("README.md").text();
     List<MatchResult> steps =
-        STEP.matcher(readme.substring(readme.indexOf("## Watch a failover"))).results().toList();
-    assertThat(steps).as("the Sentinel step and the cluster step").hasSize(2);
+        STEP.matcher(readme.substring(readme.indexOf("\n## "))).results().toList();
+    assertThat(steps).as("the group, Sentinel and cluster steps").hasSize(3);
 
     try (RunningUp group = up(steps.getFirst().group(1))) {
-      assertThat(group.awaitTable(PROCESSES).getFirst().folder()).startsWith(clone);
+      assertThat(group.awaitTable(3).getFirst().folder()).startsWith(clone);
       replay(steps.getFirst().group(2));
+      group.awaitLine("(?s)died.*is the primary now");
+      group.signal("INT");
+      group.awaitEnd();
+    }
+    try (RunningUp group = up(steps.get(1).group(1))) {
+      assertThat(group.awaitTable(PROCESSES).getFirst().folder()).startsWith(clone);
+      replay(steps.get(1).group(2));
       group.awaitLine("\\+switch-master");
       group.awaitLine("node +" + firstPort + " +(full|partial) resynchronisation from");
       group.signal("INT");

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +25,11 @@ final class Script {
    * go of both.
    */
   static Result run(Path folder, Map<String, String> variables, String lines) throws IOException {
+    return run(folder, variables, Await.PATIENCE, lines);
+  }
+
+  static Result run(Path folder, Map<String, String> variables, Duration limit, String lines)
+      throws IOException {
     Path output = Files.createTempFile(folder, "script", ".out");
     ProcessBuilder builder = new ProcessBuilder("sh", "-u", "-c", lines);
     builder.directory(folder.toFile());
@@ -34,7 +40,7 @@ final class Script {
     builder.redirectErrorStream(true).redirectOutput(Redirect.to(output.toFile()));
     Process process = builder.start();
     try {
-      process.onExit().get(Await.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      process.onExit().get(limit.toSeconds(), TimeUnit.SECONDS);
     } catch (InterruptedException | ExecutionException | TimeoutException e) {
       process.destroyForcibly();
       throw new AssertionError(
