@@ -78,6 +78,8 @@ class DebianTest(InstallTest):
         units = [f"vigil-{name}.service" for name in ("server", "sentinel", "backup")]
         self.assertEqual(self.admin.run("systemd-analyze", "verify", *units), "")
         self.assertEqual((self.root / "etc/default/vigil-backup").stat().st_mode & 0o777, 0o600)
+        self.assertIn("VIGIL_HEAP=", (self.root / "etc/default/vigil-server").read_text())
+        self.assertTrue((self.root / "usr/share/doc/vigil/deploy/monitoring/alerts.yml").exists())
         server, sentinel = self.start_unit("vigil-server"), self.start_unit("vigil-sentinel")
         self.assertEqual(self.admin.run("vigil-cli", "set", "key", "value"), "OK\n")
         connect(6379).config_set("maxclients", 77)
