@@ -23,6 +23,7 @@ class PagesIT {
   private static final List<String> MACHINES = List.of("db1", "db2", "db3");
   private static final Pattern LISTED_PAGE =
       Pattern.compile("(?m)^\\| \\[.+?]\\((docs/.+?\\.md)\\)");
+  private static final String COLOUR = "\\e\\[[\\d;]*m";
   private static final Pattern STARTS_A_SERVER = Pattern.compile("(?m)(^| )bin/vigil-server ");
   private static final Pattern ERROR_REPLY =
       Pattern.compile(
@@ -198,7 +199,8 @@ class PagesIT {
             Await.PATIENCE.multipliedBy(3),
             "exec unshare --map-root-user --net --mount --pid --fork --kill-child --mount-proc"
                 + " bash -ev run > replies");
-    List<String> replies = Files.readAllLines(folder.resolve("replies"));
+    List<String> replies =
+        Files.readString(folder.resolve("replies")).replaceAll(COLOUR, "").lines().toList();
     assertThat(result.code()).as("%s%s", result.output(), String.join("\n", replies)).isZero();
     return replies;
   }
