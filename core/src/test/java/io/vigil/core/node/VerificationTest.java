@@ -46,6 +46,15 @@ class VerificationTest {
   }
 
   @Test
+  void countingAHyperLogLogOnEitherNodeIsNoDifference() {
+    replicate("PFADD visitors a b c");
+    assertThat(replica.text("PFCOUNT", "visitors")).contains("3");
+    assertThat(pair.differences()).isEmpty();
+    replicate("PFCOUNT visitors");
+    assertThat(pair.differences()).isEmpty();
+  }
+
+  @Test
   void findsFunctions() {
     String library = "#!lua name=lib\nredis.register_function('f', function() return %d end)";
     primary.run("FUNCTION", "LOAD", library.formatted(1));

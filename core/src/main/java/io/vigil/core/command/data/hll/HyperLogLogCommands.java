@@ -8,6 +8,7 @@ import static io.vigil.core.spec.KeySpec.key;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.Database;
+import io.vigil.core.keyspace.ExpiryMode;
 import io.vigil.core.keyspace.NotifyClass;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.ArgumentSpec.Type;
@@ -139,6 +140,9 @@ public final class HyperLogLogCommands {
       return value.cachedCount();
     }
     long count = value.count();
+    if (!call.origin().mustObey() && call.keyspace().expiryMode() != ExpiryMode.DELETE) {
+      return count; // A replica's readers must not make its bytes differ from the primary's.
+    }
     // Reading as it is, the new count is kept in the value: a change, which replicas follow.
     write(call, 1, value);
     call.modified(1);
