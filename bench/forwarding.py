@@ -40,7 +40,11 @@ def start_group(cleanup: ExitStack, command: str, first_port: int) -> list[Serve
     nodes = [start(cleanup, Build("vigil", command, ""), port, *group) for port in ports]
 
     def whole_primary() -> Server | None:
-        return next((node for node in nodes if info(node.port, "replication").get("vigil_voters_online") == "3"), None)
+        for node in nodes:
+            fields = info(node.port, "replication")
+            if fields["role"] == "master" and fields.get("vigil_voters_online") == "3":
+                return node
+        return None
 
     primary = wait_until(whole_primary, "a whole group")
     return sorted(nodes, key=lambda node: node is not primary)
@@ -83,6 +87,7 @@ def throughput(seconds: float, command: str, pipeline: int, ports: tuple[int, in
     with subprocess.Popen(["redis-benchmark", *arguments], stdout=subprocess.DEVNULL) as load:
         try:
             wait_until(lambda: calls() > idle or None, "the load")
+            time.sleep(0.05)  # Until all 50 have connected.
             before, began = calls(), time.monotonic()
             time.sleep(seconds)
             return [(calls() - before) / (time.monotonic() - began)]

@@ -95,7 +95,7 @@ class OwnNodeEndsIT {
       applications.awaitWork(); // The first reply may have preceded the cut.
       assertThat(Applications.COUNTERS)
           .filteredOn(library -> applications.tallies.get(library).duplicated() > 0)
-          .containsExactly("lettuce", "redisson", "ioredis", "redis-py");
+          .containsExactly("lettuce", "ioredis", "redis-py");
     }
   }
 
