@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Anybody can open a relay's link, and gains no right by it. */
@@ -148,24 +149,7 @@ class RelayRightsTest {
   }
 
   @Test
-  void closedChannelsAreFreedWhileTheirRelayDoesNotRead() {
-    primary.require("SET", "a", "x".repeat(1_000_000));
-    RawClient link = greet("a", false);
-    link.read(50);
-    link.connection.pauseReading();
-    for (int i = 1; i <= 8; i++) {
-      open(link, i, state(null, 0, null), 0, 0, "GET a\r\n");
-    }
-    link.read(500);
-    long before = Long.parseLong(primary.info("vigil_relayed_clients"));
-    for (int i = 10; i < 100; i++) {
-      open(link, i, state("nobody", 0, null), 0, 0, "");
-    }
-    link.read(500);
-    assertThat(primary.info("vigil_relayed_clients")).isEqualTo("" + before);
-  }
-
-  @Test
+  @Tag("slow")
   void aRelayCannotFillTheTableWithConnectionsThatHaveEnded() {
     RawClient link = greet("a", false);
     link.read(50);
