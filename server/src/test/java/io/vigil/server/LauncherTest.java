@@ -256,7 +256,7 @@ class LauncherTest {
     Process process = start(scratch, Map.of(), root.resolve("vigil").toString(), "start");
     assertThat(errors(process))
         .containsExactly(
-            "vigil: unknown command 'start'; the commands are up, join, backup, build, dist, test,"
+            "vigil: unknown command 'start'; the commands are up, join, proxy, backup, build, dist, test,"
                 + " check-consistency, help and"
                 + " --version");
     assertThat(process.exitValue()).isEqualTo(2);
