@@ -3,9 +3,9 @@
 
 usage: group_failover.py [--runs 5] [--hand-overs 4] [--idle SECONDS] [--logs DIR] [SERVER_COMMAND]
 
-Each run starts three nodes. As soon as all vote, or after --idle seconds, one client writes in a loop; after an error it
-asks the nodes for the primary, once a millisecond. The group hands over several times, and then loses its primary to
-SIGKILL. A pause is the longest time between two acknowledged writes.
+Each run starts three nodes. As soon as all vote, or after --idle seconds, one client writes in a loop. The group hands
+over several times, with the client on the old primary, and then loses its primary to SIGKILL, with the client on a
+replica. A pause is the longest wait for a reply.
 """
 import argparse
 import os
@@ -14,6 +14,7 @@ import signal
 import statistics
 import time
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from functools import partial
 
@@ -51,41 +52,31 @@ def await_whole_group() -> int:
     raise SystemExit("the group is not whole")
 
 
-def pause_ms(primary: int, disturb: Callable[[], object]) -> float:
-    """Writes before the disturbance, and until another node has taken writes for a while."""
-    client: Client | None = Client(primary, 2)
-    port: int | None = primary
-    began = last = time.monotonic()
-    longest, acknowledged, disturbed, ends = 0.0, 0, False, began + PATIENCE_S
-    while time.monotonic() < ends:
-        if not disturbed and last > began + WRITE_FOR_S:
-            disturbed = True
-            disturb()
-        try:
-            if client is None:
-                port = named_primary()
-                if port is None:
-                    raise ConnectionError("no primary")
-                client = Client(port, 2)
-            count = client.call("INCR", "counter")
-        except (OSError, RuntimeError):
-            if client:
-                client.close()
-            client = None
-            time.sleep(0.001)
-            continue
-        if count <= acknowledged:
-            raise SystemExit("an acknowledged write is lost")
-        now = time.monotonic()
-        if disturbed:
-            longest = max(longest, now - last)
-        acknowledged, last = count, now
-        if port != primary:
-            ends = min(ends, now + WRITE_FOR_S)
-    if client is None or port == primary:
-        raise SystemExit("no other node takes writes")
-    client.close()
-    return longest * 1000
+def pause_ms(primary: int, entry: int, disturb: Callable[[], object]) -> float:
+    """Writes through `entry` before the disturbance, and until another node has been the primary for a while."""
+    with closing(Client(entry, PATIENCE_S)) as client:
+        count = client.call("INCR", "counter")
+
+        def write(seconds: float) -> float:
+            nonlocal count
+            longest, ends = 0.0, time.monotonic() + seconds
+            while (began := time.monotonic()) < ends:
+                count += 1
+                if client.call("INCR", "counter") != count:
+                    raise SystemExit("a write was lost or repeated")
+                longest = max(longest, time.monotonic() - began)
+            return longest
+
+        write(WRITE_FOR_S)
+        with ThreadPoolExecutor(1) as beside:
+            disturbed = beside.submit(disturb)
+            longest, deadline = write(WRITE_FOR_S), time.monotonic() + PATIENCE_S
+            disturbed.result()
+        while named_primary() in (primary, None):
+            if time.monotonic() > deadline:
+                raise SystemExit("no other node takes over")
+            longest = max(longest, write(WRITE_FOR_S))
+        return 1000 * max(longest, write(WRITE_FOR_S))
 
 
 def idle_percent(nodes: list[Server], seconds: float) -> float:
@@ -107,10 +98,11 @@ def run(options: argparse.Namespace, record: Callable[[str, float], None]) -> No
             record("idle node, % of a core", idle_percent(list(nodes.values()), options.idle))
         for done in range(options.hand_overs):
             primary = await_whole_group()
-            pause = pause_ms(primary, partial(ask, primary, "SENTINEL", "FAILOVER", "mymaster"))
+            pause = pause_ms(primary, primary, partial(ask, primary, "SENTINEL", "FAILOVER", "mymaster"))
             record("later hand-overs, ms" if done else "first hand-over, ms", pause)
         primary = await_whole_group()
-        record("kill -9, ms", pause_ms(primary, partial(os.kill, nodes[primary].pid, signal.SIGKILL)))
+        replica = next(port for port in PORTS if port != primary)
+        record("kill -9, ms", pause_ms(primary, replica, partial(os.kill, nodes[primary].pid, signal.SIGKILL)))
     finally:
         for node in nodes.values():
             node.kill()
