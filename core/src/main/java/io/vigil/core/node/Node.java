@@ -432,7 +432,6 @@ public final class Node implements ServerRole {
           observed.steps.add(StepTimes.Kind.SNAPSHOT, nanos);
           throttle.releaseWriters();
         });
-    persistence.yieldTo(() -> observed.stats.commands);
     persistence.onClosed(sessions.delayedWriters()::releaseAll);
     sessions.exclusive().onChange(() -> persistence.hold(sessions.exclusive().isActive()));
     loading.onGrown(sessions.awaitingData()::releaseAll);

@@ -16,7 +16,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -59,7 +58,6 @@ public final class Persistence {
   private long runNumber;
   private Runnable idle = () -> {};
   private LongConsumer stepTimes = nanos -> {};
-  private LongSupplier commands = () -> 0;
   private Runnable closed = () -> {};
 
   /** What a snapshot is taken for. */
@@ -115,11 +113,6 @@ public final class Persistence {
   /** Tells {@code receiver} for how many nanoseconds each step of a snapshot kept the core. */
   public void onStep(LongConsumer receiver) {
     stepTimes = receiver;
-  }
-
-  /** Snapshots leave most of the event loop to clients while {@code commandCount} changes. */
-  public void yieldTo(LongSupplier commandCount) {
-    commands = commandCount;
   }
 
   /** Runs {@code action} whenever a snapshot has been closed. */
@@ -391,7 +384,6 @@ public final class Persistence {
             format(wanted, version),
             facts.apply(wanted),
             stepTimes,
-            new LoopShare(commands),
             (failure, cancelled) -> {
               if (wanted.isSave()) {
                 state.lastBackgroundSaveDurationSeconds = nowSeconds() - startedSeconds;

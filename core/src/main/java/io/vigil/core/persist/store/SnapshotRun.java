@@ -24,9 +24,9 @@ import java.util.function.LongConsumer;
  * </pre>
  *
  * <p>A step in the core copies at most {@value #STEP_BYTES} bytes (one record more when it is
- * larger), and as few as its {@link Pace} asks for, so no command waits longer than that. {@link
- * LoopShare} spaces them. Small steps gather in one image, since each job costs two thread
- * wake-ups. The writer belongs to whichever job runs; jobs of one run never overlap.
+ * larger), and as few as its {@link Pace} asks for, so no command waits longer than that. Small
+ * steps gather in one image, since each job costs two thread wake-ups. The writer belongs to
+ * whichever job runs; jobs of one run never overlap.
  */
 public final class SnapshotRun {
   static final int STEP_BYTES = 128 * 1024;
@@ -46,7 +46,6 @@ public final class SnapshotRun {
   private final ArrayDeque<ImageBuffer> free = new ArrayDeque<>();
   private final LongConsumer stepTimes;
   private final Pace pace = new Pace(LEAST_STEP_BYTES, STEP_BYTES);
-  private final LoopShare share;
   private final long keyDelayMicros;
 
   /** The image that steps fill now, or null. */
@@ -77,7 +76,7 @@ public final class SnapshotRun {
    * @param facts what stands at the head of the file
    * @param stepTimes is told the nanoseconds of each step in the core
    */
-  SnapshotRun(
+  public SnapshotRun(
       Env env,
       String lane,
       KeyspaceSnapshot source,
@@ -85,14 +84,12 @@ public final class SnapshotRun {
       Format format,
       Map<String, String> facts,
       LongConsumer stepTimes,
-      LoopShare share,
       Done done) {
     this.env = env;
     this.lane = lane;
     this.source = source;
     this.target = target;
     this.stepTimes = stepTimes;
-    this.share = share;
     this.done = done;
     this.keyDelayMicros = Math.max(0, format.keyDelayMicros());
     this.writer = format.writer(target::write, source);
@@ -199,7 +196,7 @@ public final class SnapshotRun {
     if (!stepScheduled && !over) {
       stepScheduled = true;
       scheduledNanos = env.clock().monotonicNanos();
-      env.timers().schedule(owedMicros / 1000 + share.restMs(scheduledNanos), this::step);
+      env.timers().schedule(owedMicros / 1000, this::step);
       owedMicros = 0;
     }
   }
@@ -249,7 +246,6 @@ public final class SnapshotRun {
     }
     long tookNanos = env.clock().monotonicNanos() - startNanos;
     pace.took(tookNanos, startNanos - scheduledNanos);
-    share.worked(startNanos, startNanos + tookNanos);
     stepTimes.accept(tookNanos);
     owedMicros += (source.records() - before) * keyDelayMicros;
   }
