@@ -41,9 +41,6 @@ final class Train {
   /** Enough for the optimizing compiler to reach the common commands. */
   private static final int LOAD_ROUNDS = 4_000;
 
-  /** Enough for the code of heartbeats and elections to count as hot, and be compiled at start. */
-  private static final int HAND_OVERS = 40;
-
   /** A word of a command, or one in quotes. */
   private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|\\S+");
 
@@ -109,11 +106,15 @@ final class Train {
     connect(server, serverPort).close();
     try {
       int primary = awaitGroupPrimary(server, 0, 3);
-      try (Socket subscriber = connect(server, primary)) {
+      // The writer stays connected while its node's role changes.
+      try (Socket subscriber = connect(server, primary);
+          Socket writer = connect(server, primary)) {
         send(subscriber, "SUBSCRIBE +switch-master");
-        for (int i = 0; i < HAND_OVERS; i++) {
-          boolean begun =
-              ask(groupPorts.get(i % 3), "SENTINEL FAILOVER mymaster").startsWith("+OK");
+        for (int port : groupPorts) {
+          ask(port, "INCR counter", "GET counter");
+          boolean begun = ask(port, "SENTINEL FAILOVER mymaster").startsWith("+OK");
+          send(writer, "INCR counter", "GET counter", "PING");
+          drain(writer);
           primary = awaitGroupPrimary(server, begun ? primary : 0, 3);
         }
       }
