@@ -15,8 +15,10 @@ import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.group.Group;
 import io.vigil.core.link.Dialer;
 import io.vigil.core.propagation.Propagation;
+import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.relay.Channel;
 import io.vigil.core.relay.Drain;
+import io.vigil.core.relay.EpochEnd;
 import io.vigil.core.relay.Fields.Malformed;
 import io.vigil.core.relay.Greeting;
 import io.vigil.core.relay.NodeReport;
@@ -82,6 +84,9 @@ public final class Forwarding
 
   /** The last one for which the end of the previous epoch has been recorded. */
   private Leadership announced;
+
+  /** The replication id with which it began to serve. */
+  private String servingId;
 
   private long frozenOffset;
   private long sweptOffset;
@@ -259,8 +264,9 @@ public final class Forwarding
     Leadership leadership = replication.consensus().leadership();
     if (leadership != null && leadership != announced) {
       announced = leadership;
-      ReplyTable.epochEnded(
-          recorder.operation(), leadership.inheritedEpoch(), leadership.inheritedOffset());
+      ReplicationStream stream = replication.primary.stream();
+      EpochEnd end = new EpochEnd(leadership.inheritedOffset(), stream.id(), stream.secondId());
+      ReplyTable.epochEnded(recorder.operation(), leadership.inheritedEpoch(), end);
       recorder.flush();
       table.scripts().forEach(this::cacheScript);
     }
@@ -309,7 +315,7 @@ public final class Forwarding
     timer.cancel();
     relayed.closeAll();
     frozenOffset = offset();
-    own.freeze(ended.epoch(), ended.committedOffset());
+    own.freeze(ended.epoch(), servingId, ended.committedOffset());
     relay.restartTimeout();
   }
 
@@ -329,6 +335,7 @@ public final class Forwarding
 
   private void beginServing(Leadership leadership) {
     serving = leadership;
+    servingId = replication.primary.stream().id();
     own.adopt();
     relay.review();
     timer = env.timers().schedule(TICK_MS, this::tick);

@@ -5,6 +5,7 @@ import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.relay.ByteQueue;
 import io.vigil.core.relay.ConnectionState;
+import io.vigil.core.relay.EpochEnd;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.session.Attachment;
 import io.vigil.core.session.BlockedReason;
@@ -36,6 +37,9 @@ final class Journal implements Attachment {
 
   /** What had committed when this node stopped serving. */
   long frozenCommitted;
+
+  /** The replication id of that epoch. */
+  private String frozenId;
 
   private Replay replay;
 
@@ -219,8 +223,9 @@ final class Journal implements Attachment {
   // ---- when this node stops serving
 
   /** Stops the client's commands; returns why it cannot be continued, or null. */
-  String freeze(long epoch, long committed) {
+  String freeze(long epoch, String replicationId, long committed) {
     frozenEpoch = epoch;
+    frozenId = replicationId;
     frozenCommitted = committed;
     BlockedReason reason = session.blockedReason();
     if (reason == BlockedReason.RUNNING
@@ -247,8 +252,17 @@ final class Journal implements Attachment {
 
   /** True if an effect may or may not survive. */
   boolean isInDoubt() {
+    return hasEffectAfter(frozenCommitted);
+  }
+
+  /** True if {@code end} tells for every effect whether it has survived. */
+  boolean isDecidedBy(EpochEnd end) {
+    return end.isExactFor(frozenId) || !hasEffectAfter(end.offset());
+  }
+
+  private boolean hasEffectAfter(long offset) {
     for (int i = answered.size() - 1; i >= 0; i--) {
-      if (answered.effect(i) > frozenCommitted) {
+      if (answered.effect(i) > offset) {
         return true;
       }
     }

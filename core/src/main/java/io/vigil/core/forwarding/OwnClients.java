@@ -4,6 +4,7 @@ import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.relay.ByteQueue;
 import io.vigil.core.relay.Channel;
+import io.vigil.core.relay.EpochEnd;
 import io.vigil.core.relay.Fields.Malformed;
 import io.vigil.core.session.CommandRunner;
 import io.vigil.core.session.Session;
@@ -98,7 +99,7 @@ final class OwnClients {
   // ---- when it stops
 
   /** Takes its clients out of the reply gate, which closes those that are left in it. */
-  void freeze(long epoch, long committed) {
+  void freeze(long epoch, String replicationId, long committed) {
     node.sessions.forEach(
         session -> {
           if (!(session.attachment() instanceof Journal journal)) {
@@ -110,7 +111,7 @@ final class OwnClients {
             session.attach(null);
             return;
           }
-          String objection = journal.freeze(epoch, committed);
+          String objection = journal.freeze(epoch, replicationId, committed);
           if (objection == null) {
             node.restorer.strip(session);
             frozen.add(journal);
@@ -133,17 +134,17 @@ final class OwnClients {
    * @param epoch one in which a primary serves and has committed all that preceded it, or 0
    * @param epochEnds as that primary knows them
    */
-  void thaw(long epoch, SortedMap<Long, Long> epochEnds) {
+  void thaw(long epoch, SortedMap<Long, EpochEnd> epochEnds) {
     for (Journal journal : List.copyOf(frozen)) {
-      Long end = epochEnds.get(journal.frozenEpoch);
+      EpochEnd end = epochEnds.get(journal.frozenEpoch);
       if (journal.session.isClosing()) {
         frozen.remove(journal);
       } else if (!journal.isInDoubt() || node.env.hasBug(PlantedBug.RELAY_RESENDS_BLINDLY)) {
         forward(journal, journal.frozenCommitted);
       } else if (epoch == journal.frozenEpoch) {
         forward(journal, Long.MAX_VALUE);
-      } else if (epoch > journal.frozenEpoch && end != null) {
-        forward(journal, end);
+      } else if (epoch > journal.frozenEpoch && end != null && journal.isDecidedBy(end)) {
+        forward(journal, end.offset());
       } else if (epoch > journal.frozenEpoch || node.relay.hasTimedOut()) {
         frozen.remove(journal);
         close(journal.session, "the outcome of its command is unknown");

@@ -5,6 +5,7 @@ import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.SharedRecord;
 import io.vigil.core.env.Log;
 import io.vigil.core.relay.ByteQueue;
+import io.vigil.core.relay.EpochEnd;
 import io.vigil.core.relay.Fields;
 import io.vigil.core.relay.Fields.Malformed;
 import io.vigil.core.shared.SharedState;
@@ -43,7 +44,7 @@ final class ReplyTable implements SharedState.RelayRecords {
   private final MemoryBudget budget;
   private final Log log;
   private final Map<String, Map<Long, Entry>> relays = new LinkedHashMap<>();
-  private final SortedMap<Long, Long> epochEnds = new TreeMap<>();
+  private final SortedMap<Long, EpochEnd> epochEnds = new TreeMap<>();
   private final EvalScripts scripts = new EvalScripts();
   private final Fields fields = new Fields();
   private long generation;
@@ -93,7 +94,7 @@ final class ReplyTable implements SharedState.RelayRecords {
     return generation;
   }
 
-  SortedMap<Long, Long> epochEnds() {
+  SortedMap<Long, EpochEnd> epochEnds() {
     return epochEnds;
   }
 
@@ -159,8 +160,8 @@ final class ReplyTable implements SharedState.RelayRecords {
     out.number(FLUSH_SCRIPTS);
   }
 
-  static void epochEnded(ByteQueue out, long epoch, long offset) {
-    out.number(EPOCH).number(epoch).number(offset);
+  static void epochEnded(ByteQueue out, long epoch, EpochEnd end) {
+    end.encode(out.number(EPOCH).number(epoch));
   }
 
   @Override
@@ -184,7 +185,7 @@ final class ReplyTable implements SharedState.RelayRecords {
           case FLUSH_SCRIPTS -> flushScripts();
           case FORGET -> forget(relay, in.number());
           case EXPIRE -> expire(relay, in.number());
-          case EPOCH -> epochEnded(in.number(), in.number());
+          case EPOCH -> epochEnded(in.number(), EpochEnd.decode(in));
           default -> throw new Malformed("an operation is unknown");
         }
       }
@@ -252,8 +253,8 @@ final class ReplyTable implements SharedState.RelayRecords {
     generation = nextGeneration;
   }
 
-  private void epochEnded(long epoch, long offset) {
-    epochEnds.put(epoch, offset);
+  private void epochEnded(long epoch, EpochEnd end) {
+    epochEnds.put(epoch, end);
     if (epochEnds.size() > EPOCHS) {
       epochEnds.remove(epochEnds.firstKey());
     }
@@ -292,7 +293,7 @@ final class ReplyTable implements SharedState.RelayRecords {
   public List<SharedRecord> records() {
     List<SharedRecord> records = new ArrayList<>();
     ByteQueue out = new ByteQueue().number(RESET).number(generation);
-    epochEnds.forEach((epoch, offset) -> epochEnded(out, epoch, offset));
+    epochEnds.forEach((epoch, end) -> epochEnded(out, epoch, end));
     scripts.sources().forEach(source -> script(out, source.array()));
     relays.forEach(
         (relay, channels) -> {

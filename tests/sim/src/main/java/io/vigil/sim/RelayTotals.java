@@ -18,6 +18,7 @@ final class RelayTotals implements Totals<RelayTotals> {
     // rare.
     UNKNOWN_AT_TIME_LIMIT,
     UNKNOWN_AFTER_THREE_PRIMARIES,
+    UNKNOWN_AFTER_TORN_AOF,
     UNKNOWN_AFTER_OVERSIZED_REPLY
   }
 

@@ -199,6 +199,11 @@ final class SteadyClient {
         && workload.elections() - pending.getFirst().elections >= MAX_PRIMARIES) {
       return Counter.UNKNOWN_AFTER_THREE_PRIMARIES;
     }
+    if (!pending.isEmpty()
+        && workload.elections() > pending.getFirst().elections
+        && workload.mayHaveTornSuccessor(process)) {
+      return Counter.UNKNOWN_AFTER_TORN_AOF;
+    }
     if (!pending.isEmpty() && keys.hasAskedForOversized()) {
       return Counter.UNKNOWN_AFTER_OVERSIZED_REPLY;
     }

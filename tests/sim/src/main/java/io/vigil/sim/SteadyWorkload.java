@@ -41,6 +41,9 @@ final class SteadyWorkload {
   private final Set<SimProcess> shuttingDown = new LinkedHashSet<>();
   private final Set<SimProcess> outOfTime = new LinkedHashSet<>();
   private final Map<SimProcess, Long> servedMs = new LinkedHashMap<>();
+  private final Set<SimProcess> deposed = new LinkedHashSet<>();
+  private final Set<SimMachine> loaded = new LinkedHashSet<>();
+  private boolean truncated;
   private SteadyClient subscriber;
   private SteadyClient waiter;
   private long elections;
@@ -87,6 +90,12 @@ final class SteadyWorkload {
     return elections;
   }
 
+  /** True if the endpoint has been deposed, and some node has started from a torn AOF. */
+  boolean mayHaveTornSuccessor(SimProcess endpoint) {
+    return deposed.contains(endpoint)
+        && (truncated || loaded.stream().anyMatch(machine -> machine.disk().tornBytes() > 0));
+  }
+
   /** The time limit on the fastest clock. */
   long shortestTimeLimitMs() {
     return group.timeLimitMs * 100 / (101 + scenario.clockErrorPercent);
@@ -97,6 +106,12 @@ final class SteadyWorkload {
       shuttingDown.add(machine.process());
     } else if (line.endsWith("the drain has timed out")) {
       outOfTime.add(machine.process());
+    } else if (line.startsWith("This node no longer leads")) {
+      deposed.add(machine.process());
+    } else if (line.contains("Truncating the AOF")) {
+      truncated = true;
+    } else if (line.startsWith("DB loaded from append only file")) {
+      loaded.add(machine);
     } else if (Moment.of(line) == Moment.ELECTION) {
       elections++;
       if (pace.isRunning()) {

@@ -3,7 +3,9 @@ package io.vigil.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.resp.Reply;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -183,6 +185,32 @@ class ResumptionTest {
     primary.kill();
     other.kill().start();
     assertThat(client.send("INCR a").read(8_000)).isEqualTo(":2 :3");
+  }
+
+  @Test
+  void aDeposedPrimaryDoesNotResendWhatATornAofMayHold() {
+    SimMachine torn = replicas.getFirst();
+    SimMachine other = replicas.getLast();
+    other.require("CONFIG", "SET", "replica-priority", "0");
+    RawClient client = new RawClient(scenario, primary);
+    assertThat(client.call("INCR a")).isEqualTo(":1");
+    scenario.partition(List.of(primary), List.of(other), 2_500);
+    torn.disk().syncLatency(300);
+    client.send("INCR a").read(20);
+    scenario.partition(List.of(primary), replicas, 2_500);
+
+    // The write is whole, but the annotation with its offset is not.
+    SimDisk disk = torn.kill().disk();
+    String aof = disk.paths().stream().filter(path -> path.endsWith(".incr.aof")).findAny().get();
+    byte[] bytes = disk.contentOf(aof);
+    int annotation = new String(bytes, StandardCharsets.ISO_8859_1).lastIndexOf("#OFF:");
+    disk.install(aof, Arrays.copyOf(bytes, annotation + 2));
+    disk.syncLatency(0);
+    torn.start();
+
+    assertThat(client.read(6_000)).isEmpty();
+    assertThat(client.isClosed()).isTrue();
+    assertThat(new RawClient(scenario, torn).call("GET a")).isEqualTo("$1 2");
   }
 
   @Test
