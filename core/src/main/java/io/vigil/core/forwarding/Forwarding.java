@@ -88,6 +88,7 @@ public final class Forwarding
   /** The replication id with which it began to serve. */
   private String servingId;
 
+  private long frozenEpoch;
   private long frozenOffset;
   private long sweptOffset;
   private boolean draining;
@@ -278,9 +279,13 @@ public final class Forwarding
       relayed.closeAll();
     }
     if (serving == null) {
-      // In the same epoch, the effects that were in doubt have to commit first.
+      // In the same epoch, the effects that were in doubt have to commit first. A later one may
+      // have a shorter log.
       boolean settled =
-          serves && (!own.hasFrozen() || leadership.committedOffset() >= frozenOffset);
+          serves
+              && (!own.hasFrozen()
+                  || leadership.epoch() != frozenEpoch
+                  || leadership.committedOffset() >= frozenOffset);
       relay.review();
       thaw(settled);
       if (settled) {
@@ -314,8 +319,9 @@ public final class Forwarding
     serving = null;
     timer.cancel();
     relayed.closeAll();
+    frozenEpoch = ended.epoch();
     frozenOffset = offset();
-    own.freeze(ended.epoch(), servingId, ended.committedOffset());
+    own.freeze(frozenEpoch, servingId, ended.committedOffset());
     relay.restartTimeout();
   }
 

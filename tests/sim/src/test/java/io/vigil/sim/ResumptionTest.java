@@ -214,6 +214,22 @@ class ResumptionTest {
   }
 
   @Test
+  void aPrimaryThatIsElectedAgainWithAShorterLogServes() {
+    primary.require("CONFIG", "SET", "vigil-group-client-timeout", "60000");
+    RawClient client = new RawClient(scenario, primary);
+    client.call("INCR a");
+    scenario.partition(List.of(primary), replicas, 3_000);
+    client.send("SET b " + "x".repeat(10_000));
+    SimMachine successor = group.awaitSuccessor(primary, 2_500);
+    successor.kill();
+    group.others(primary).stream()
+        .filter(node -> node != successor)
+        .forEach(node -> node.require("CONFIG", "SET", "replica-priority", "0"));
+
+    assertThat(client.send("INCR a").read(5_000)).isEqualTo("+OK :2");
+  }
+
+  @Test
   void aRelayThatReturnsAfterItsRecordsHaveExpiredDoesNotResend() {
     SimMachine relay = replicas.getFirst();
     RawClient client = new RawClient(scenario, relay);
