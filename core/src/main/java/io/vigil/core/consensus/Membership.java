@@ -23,6 +23,11 @@ final class Membership {
   /** The commit offset of the last tick, which a newcomer under load can reach. */
   private long caughtUpOffset;
 
+  /** The same for one whose fsync outlasts a tick; it is renewed once per period of silence. */
+  private long roundOffset;
+
+  private long roundEndsMs = Long.MIN_VALUE;
+
   /** The new ids of restarted nodes whose former id has been removed. */
   private final Set<String> rejoining = new LinkedHashSet<>();
 
@@ -33,6 +38,10 @@ final class Membership {
 
   void tick() {
     caughtUpOffset = leadership.committedOffset();
+    if (node.nowMs() >= roundEndsMs) {
+      roundOffset = caughtUpOffset;
+      roundEndsMs = node.nowMs() + node.timing.silenceMs();
+    }
   }
 
   /** The next view, if there is anything to change. */
@@ -74,12 +83,17 @@ final class Membership {
     for (AttachedReplica follower : leadership.followers()) {
       if (follower.wantsToVote()
           && leadership.isOnline(follower.voter().id())
-          && follower.link().acknowledgedOffset() >= caughtUpOffset) {
+          && hasCaughtUp(follower)) {
         members.add(follower.voter());
       }
     }
     members.removeIf(member -> node.view().isRemoved(member.id()));
     return members;
+  }
+
+  private boolean hasCaughtUp(AttachedReplica follower) {
+    boolean hasWaited = leadership.attachedForMs(follower.voter().id()) > node.timing.silenceMs();
+    return follower.link().acknowledgedOffset() >= (hasWaited ? roundOffset : caughtUpOffset);
   }
 
   private boolean isLeaving(View.Voter voter) {

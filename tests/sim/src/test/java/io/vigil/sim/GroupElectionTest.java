@@ -206,6 +206,20 @@ class GroupElectionTest {
   }
 
   @Test
+  void aNodeWithASlowDiskGetsItsVoteUnderWrites() {
+    OneLineGroup group = OneLineGroup.start(scenario, 3);
+    SimMachine primary = group.primary();
+    SimMachine slow = group.add(OneLineGroup.line(4));
+    slow.slowFsync(300);
+    SimClient writer = primary.connect();
+    for (int i = 0; i < 400; i++) {
+      writer.send("INCR", "count");
+      scenario.run(20);
+    }
+    assertThat(primary.info("vigil_voters_online")).isEqualTo("4");
+  }
+
+  @Test
   void aWipedOrMovedNodeRejoins() {
     OneLineGroup group = OneLineGroup.start(scenario, 3);
     group.primary().require("SET", "key", "value");
