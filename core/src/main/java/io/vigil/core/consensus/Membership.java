@@ -83,7 +83,8 @@ final class Membership {
     for (AttachedReplica follower : leadership.followers()) {
       if (follower.wantsToVote()
           && leadership.isOnline(follower.voter().id())
-          && hasCaughtUp(follower)) {
+          && hasCaughtUp(follower)
+          && !hasSuccessor(follower.voter())) {
         members.add(follower.voter());
       }
     }
@@ -94,6 +95,14 @@ final class Membership {
   private boolean hasCaughtUp(AttachedReplica follower) {
     boolean hasWaited = leadership.attachedForMs(follower.voter().id()) > node.timing.silenceMs();
     return follower.link().acknowledgedOffset() >= (hasWaited ? roundOffset : caughtUpOffset);
+  }
+
+  /** True for the open link of a process that a newer one under the same name has replaced. */
+  private boolean hasSuccessor(View.Voter member) {
+    return leadership.followers().stream()
+        .map(AttachedReplica::voter)
+        .filter(other -> other.name().equals(member.name()) && !other.id().equals(member.id()))
+        .anyMatch(other -> leadership.silentMs(member.id()) > leadership.attachedForMs(other.id()));
   }
 
   private boolean isLeaving(View.Voter voter) {

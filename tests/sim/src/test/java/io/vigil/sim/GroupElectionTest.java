@@ -220,6 +220,25 @@ class GroupElectionTest {
   }
 
   @Test
+  void theFormerIdOfAWipedNodeStaysOutWhileItsLinkIsOpen() {
+    OneLineGroup group = OneLineGroup.start(scenario, 3);
+    SimMachine primary = group.primary();
+    scenario.run(3_000);
+    SimMachine wiped = group.others(primary).getFirst();
+    // A host without power resets no connection, so the link lasts until a retransmission.
+    scenario.network.backOffRetransmissions();
+    scenario.partition(List.of(wiped), group.others(wiped), 20);
+    wiped.powerOff().wipe();
+    primary.require("SET", "key", "value");
+    scenario.run(20);
+    wiped.start();
+    scenario.run(3_000);
+
+    assertThat(primary.log()).noneMatch(line -> line.matches(".*Voters: (.*,){3}.*"));
+    assertThat(primary.info("vigil_voters_online")).isEqualTo("3");
+  }
+
+  @Test
   void aWipedOrMovedNodeRejoins() {
     OneLineGroup group = OneLineGroup.start(scenario, 3);
     group.primary().require("SET", "key", "value");
