@@ -18,7 +18,7 @@ public abstract class ClientState extends ClientMemory.Share {
   private static final List<Watches.Watched> NONE_WATCHED = List.of();
 
   /** How Sentinels, stock ones too, name their connections. */
-  private static final Pattern SENTINEL_NAME = Pattern.compile("sentinel-[0-9a-f]{8}-(cmd|pubsub)");
+  static final Pattern SENTINEL_NAME = Pattern.compile("sentinel-[0-9a-f]{8}-(cmd|pubsub)");
 
   final Sessions sessions;
 
@@ -80,6 +80,9 @@ public abstract class ClientState extends ClientMemory.Share {
             && SENTINEL_NAME
                 .matcher(new String(value.array(), StandardCharsets.ISO_8859_1))
                 .matches();
+    if (isSentinel()) {
+      sessions.reserve().sentinelSeen();
+    }
   }
 
   /** True if the client says it is a Sentinel, and its user has a Sentinel's rights. */

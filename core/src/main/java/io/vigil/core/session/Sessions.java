@@ -46,6 +46,7 @@ public final class Sessions {
   private boolean evictionScheduled;
   private final Watches watches = new Watches();
   private final ClientPause pause;
+  private final SentinelReserve reserve;
   private final WaitingLine delayedWriters = new WaitingLine();
   private final WaitingLine awaitingData = new WaitingLine();
   private final Exclusive exclusive = new Exclusive();
@@ -86,6 +87,7 @@ public final class Sessions {
     this.log = log;
     this.misdirected = new MisdirectedReplies(log, clock);
     this.pause = new ClientPause(clock, timers);
+    this.reserve = new SentinelReserve(this, timers);
   }
 
   /** Replies that commands of a replica of ours made. */
@@ -167,16 +169,33 @@ public final class Sessions {
    * when it was refused.
    */
   public ConnectionEvents accept(Connection connection) {
-    String refusal = objectionTo(connection);
-    if (refusal != null) {
-      connection.output().write(bytes(refusal));
-      connection.flush();
-      return null;
+    String refusal = refusal(connection);
+    if (refusal == null) {
+      return admit(connection);
     }
+    ConnectionEvents held = isProtectedFrom(connection) ? null : reserve.hold(connection, refusal);
+    if (held == null) {
+      refuse(connection, refusal);
+    }
+    return held;
+  }
+
+  Session admit(Connection connection) {
+    counters.connectionsReceived++;
     if (limits.keepAliveSeconds > 0 && !connection.isUnixSocket()) {
       connection.keepAlive(limits.keepAliveSeconds);
     }
     return open(connection);
+  }
+
+  void refuse(Connection connection, String refusal) {
+    counters.connectionsRejected++;
+    connection.output().write(bytes(refusal));
+    connection.flush();
+  }
+
+  SentinelReserve reserve() {
+    return reserve;
   }
 
   /** Counts a new connection; returns the error line that refuses it, or null. */
@@ -198,10 +217,11 @@ public final class Sessions {
     if (memory.connectionBytes() > budget.capacityBytes() / 3 && budget.availableBytes() < 0) {
       return NO_MEMORY;
     }
-    if (limits.protectedMode && defaultIdentity.hasNoPassword() && !isLocal(connection)) {
-      return ProtectedMode.REFUSAL;
-    }
-    return null;
+    return isProtectedFrom(connection) ? ProtectedMode.REFUSAL : null;
+  }
+
+  private boolean isProtectedFrom(Connection connection) {
+    return limits.protectedMode && defaultIdentity.hasNoPassword() && !isLocal(connection);
   }
 
   /** True for a unix socket and for a connection over the loopback device. */

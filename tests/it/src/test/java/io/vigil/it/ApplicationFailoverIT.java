@@ -46,6 +46,8 @@ class ApplicationFailoverIT {
         SentinelProcess sentinel = watch(primary, replica);
         Client app = new Client(primary.port())) {
       app.timeoutMs(60_000);
+      // The kill needs a new connection, although the application has used them up.
+      app.call("CONFIG", "SET", "maxclients", "1");
       assertThat(app.call("EVAL", ENDLESS, "0")).contains("Script killed");
 
       // From here on the Sentinel gets BUSY replies instead of none.
