@@ -27,6 +27,7 @@ import java.util.function.Consumer;
  *   completions, then timers that are due          (loop 0 only)
  *   each connection with output: list it under the core's lock, copy and write it outside;
  *     the core's gate first, so that what is said is already in the append-only file
+ *   steps of background work, such as a snapshot's (loop 0 only)
  * </pre>
  *
  * <p>A turn allocates nothing: the read buffer, the heap array the core sees and the stage live as
@@ -209,6 +210,13 @@ final class EventLoop implements Runnable {
     }
     if (side.hasMarked()) {
       writeOutputs();
+    }
+    if (timers != null && timers.hasSteps()) {
+      enterCore();
+      if (!stopped) {
+        timers.runSteps();
+      }
+      exitCore();
     }
     lastCycleNanos = System.nanoTime() - startNanos;
   }

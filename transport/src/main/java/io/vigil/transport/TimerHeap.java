@@ -1,11 +1,13 @@
 package io.vigil.transport;
 
 import io.vigil.core.env.Timers;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 
 /**
  * The timers of a node: a binary heap ordered by deadline, then by the order of setting, so that
- * equal deadlines fire in order. Used only inside the core, except {@link #nextDelayMs}.
+ * equal deadlines fire in order. Used only inside the core, except {@link #nextDelayMs} and {@link
+ * #hasSteps}.
  */
 final class TimerHeap implements Timers {
   private final Runnable onEarlier;
@@ -15,6 +17,9 @@ final class TimerHeap implements Timers {
 
   /** The root, published only while the heap is in order. */
   private volatile Entry first;
+
+  private final ArrayDeque<Runnable> steps = new ArrayDeque<>();
+  private volatile boolean hasSteps;
 
   /** {@code onEarlier} is run when a new timer is due before all others. */
   TimerHeap(Runnable onEarlier) {
@@ -63,8 +68,30 @@ final class TimerHeap implements Timers {
     return entry;
   }
 
-  /** Milliseconds, rounded up, until the first timer is due; -1 when there is none. */
+  @Override
+  public void afterOutput(Runnable step) {
+    steps.add(step);
+    hasSteps = true;
+    onEarlier.run();
+  }
+
+  boolean hasSteps() {
+    return hasSteps;
+  }
+
+  /** Runs the steps given to {@link #afterOutput}. Those that they add wait for the next call. */
+  void runSteps() {
+    for (int left = steps.size(); left > 0; left--) {
+      steps.remove().run();
+    }
+    hasSteps = !steps.isEmpty();
+  }
+
+  /** Milliseconds, rounded up, until a timer or step is due; -1 when there is none. */
   long nextDelayMs() {
+    if (hasSteps) {
+      return 0;
+    }
     Entry next = first;
     if (next == null) {
       return -1;

@@ -44,6 +44,19 @@ class TimerHeapTest {
   }
 
   @Test
+  void stepsRunApartFromTimersAndKeepTheLoopAwake() {
+    timers.afterOutput(() -> timers.afterOutput(() -> fired.add(1)));
+    timers.runDue();
+    timers.runSteps();
+    assertThat(fired).isEmpty();
+    assertThat(timers.nextDelayMs()).isZero();
+
+    timers.runSteps();
+    assertThat(fired).containsExactly(1);
+    assertThat(timers.nextDelayMs()).isEqualTo(-1);
+  }
+
+  @Test
   void cancelledTimersNeverFire() {
     Rng random = new Rng(42);
     List<Timer> set = new ArrayList<>();

@@ -8,6 +8,11 @@ public interface Timers {
    */
   Timer schedule(long delayMs, Runnable action);
 
+  /** Runs a step of background work without delay, but after the replies that are ready by then. */
+  default void afterOutput(Runnable step) {
+    schedule(0, step);
+  }
+
   /** A timer that has been set. */
   interface Timer {
     /** Takes the timer back; no effect once it has fired. */

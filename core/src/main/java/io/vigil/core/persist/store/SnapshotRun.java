@@ -196,7 +196,11 @@ public final class SnapshotRun {
     if (!stepScheduled && !over) {
       stepScheduled = true;
       scheduledNanos = env.clock().monotonicNanos();
-      env.timers().schedule(owedMicros / 1000, this::step);
+      if (owedMicros < 1000) {
+        env.timers().afterOutput(this::step);
+      } else {
+        env.timers().schedule(owedMicros / 1000, this::step);
+      }
       owedMicros = 0;
     }
   }
