@@ -266,10 +266,19 @@ final class Train {
       drain(replicaClient);
       awaitReplica(server);
       load(serverPort, LOAD_ROUNDS / 20);
+      verify(server);
     } finally {
       primary.destroyForcibly();
       replica.destroyForcibly();
     }
+  }
+
+  /** The primary's part in {@code vigil-cli --verify}, for a few buckets. */
+  private static void verify(Socket primary) throws IOException {
+    send(primary, "REPLCONF VERIFY PREPARE training buckets", "REPLCONF VERIFY START");
+    do {
+      send(primary, "REPLCONF VERIFY RESULT", "PING");
+    } while (drain(primary).contains("RUNNING"));
   }
 
   /** Returns once a replica has acknowledged a write. */
@@ -298,7 +307,7 @@ final class Train {
     }
     send(
         client,
-        "INFO",
+        "INFO everything",
         "CONFIG GET *",
         "CLIENT LIST",
         "COMMAND COUNT",
@@ -324,7 +333,7 @@ final class Train {
         "PFADD visitors a",
         "GEOADD places 13.36 38.11 here",
         "KEYS h*",
-        "EVAL \"return redis.call('GET', KEYS[1])\" 1 counter");
+        "EVAL \"if redis.call('GET', KEYS[1]) ~= '0' then return nil end\" 1 counter");
     send(client, "HELLO 3", "SUBSCRIBE news", "UNSUBSCRIBE news", "ROLE", "SAVE", "PING");
     drain(client);
   }

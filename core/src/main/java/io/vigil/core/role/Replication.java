@@ -121,7 +121,7 @@ public final class Replication {
     restart = new RestartCheck(this, execution.changes());
     roleSwitch = new RoleSwitch(this, execution.rewriter());
     repair = new Repair(lineage);
-    verification = new Verification(env, sessions, propagation, stream, persistence, loading);
+    verification = new Verification(env, sessions, propagation, stream, persistence, data, loading);
     lease = new WriteLease(env.clock(), services.runId());
     backlogFile = new BacklogFile(env, stream, aof, () -> persistence.settings().dataFileName);
     gate = new ReplyGate(env, propagation, stream, commits, execution.commandNanos());

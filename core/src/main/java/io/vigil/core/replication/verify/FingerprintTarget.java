@@ -53,6 +53,14 @@ final class FingerprintTarget implements SnapshotTarget, RdbVisitor {
     this.reader = new RdbReader(types, this, Integer.MAX_VALUE, false);
   }
 
+  /** Skips a listing that cannot fit, whose garbage would cost the node two collections. */
+  void expect(long totalKeys) {
+    long chosenKeys = totalKeys * buckets.cardinality() / KeyPrint.BUCKETS;
+    if (chosenKeys > 2 * LISTING_BYTES / KeyPrint.FIXED_BYTES) {
+      listing = null;
+    }
+  }
+
   @Override
   public void write(byte[] source, int offset, int length) throws IOException {
     try {

@@ -18,6 +18,9 @@ public record KeyPrint(long id, int database, String name, String type, long exp
   public static final int FUNCTIONS = -1;
   public static final int NAME_BYTES = 1024;
 
+  /** The encoded size without the name and type. */
+  static final int FIXED_BYTES = 32;
+
   /** Keys are summed in buckets, so that equal data need not be listed. */
   public static final int BUCKETS = 1 << 16;
 
@@ -26,7 +29,7 @@ public record KeyPrint(long id, int database, String name, String type, long exp
   }
 
   byte[] encode() {
-    ByteBuffer out = ByteBuffer.allocate(32 + name.length() + type.length());
+    ByteBuffer out = ByteBuffer.allocate(FIXED_BYTES + name.length() + type.length());
     out.putLong(id).putInt(database);
     out.putShort((short) name.length()).put(name.getBytes(StandardCharsets.ISO_8859_1));
     out.putShort((short) type.length()).put(Ascii.bytes(type));

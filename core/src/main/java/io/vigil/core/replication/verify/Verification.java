@@ -2,6 +2,7 @@ package io.vigil.core.replication.verify;
 
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.env.Env;
+import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.propagation.Propagation;
@@ -69,6 +70,7 @@ public final class Verification {
   private final Propagation propagation;
   private final ReplicationStream stream;
   private final Persistence persistence;
+  private final DataSet data;
   private final LoadState loading;
   private final Map<Session, Round> rounds = new LinkedHashMap<>();
 
@@ -78,12 +80,14 @@ public final class Verification {
       Propagation propagation,
       ReplicationStream stream,
       Persistence persistence,
+      DataSet data,
       LoadState loading) {
     this.env = env;
     this.sessions = sessions;
     this.propagation = propagation;
     this.stream = stream;
     this.persistence = persistence;
+    this.data = data;
     this.loading = loading;
     sessions.onDeparture(this::end);
   }
@@ -167,6 +171,7 @@ public final class Verification {
             round.buckets,
             nowMs,
             env.host().dataLimitBytes() / ELEMENT_SHARE);
+    round.target.expect(data.size());
     persistence.startVerify(
         round.target,
         (failure, cancelled) -> {
