@@ -5,10 +5,10 @@ import io.vigil.core.replication.verify.KeyPrint;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.type.Fingerprint;
 import io.vigil.transport.client.Address;
+import io.vigil.transport.client.Pause;
 import io.vigil.transport.client.RedisConnection;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
 import java.time.Duration;
@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * cannot be compared.
  */
 final class Peer implements Closeable {
-  private static final Duration POLL = Duration.ofMillis(20);
+  private static final long POLL_MS = 20;
   private static final Duration BUSY_LIMIT = Duration.ofMinutes(10);
   private static final Duration SILENCE_LIMIT = Duration.ofSeconds(10);
   private static final int MOST_INTERRUPTIONS = 5;
@@ -80,7 +80,7 @@ final class Peer implements Closeable {
       } else if (waiting && System.nanoTime() - movedNanos > SILENCE_LIMIT.toNanos()) {
         throw new IOException("it does not receive its primary's stream");
       }
-      pause();
+      Pause.forMs(POLL_MS);
     }
   }
 
@@ -103,7 +103,7 @@ final class Peer implements Closeable {
         noted = true;
         notes.accept("Waiting for " + address + ", which is saving, loading or paused.");
       }
-      pause();
+      Pause.forMs(POLL_MS);
       reply = connection.call(command);
     }
     return reply;
@@ -114,15 +114,6 @@ final class Peer implements Closeable {
       return number.value();
     }
     throw new IOException("unexpected reply " + reply);
-  }
-
-  private static void pause() throws InterruptedIOException {
-    try {
-      Thread.sleep(POLL);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted");
-    }
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.vigil.cli.backup.topology.Primary;
 import io.vigil.cli.backup.topology.Sample;
 import io.vigil.core.observe.Metrics;
 import io.vigil.transport.client.Address;
+import io.vigil.transport.client.Pause;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -154,7 +155,7 @@ public final class Archiver {
       } else if (beganMs - progressMs > ONCE_STALL_MS || snapshots.failures() >= 3) {
         throw new IOException("the backup did not finish: " + run.log.lastWarning());
       }
-      Monitor.pause(last ? 0 : Math.min(TICK_MS, beganMs + TICK_MS - run.nowMs()));
+      Pause.forMs(last ? 0 : Math.min(TICK_MS, beganMs + TICK_MS - run.nowMs()));
     }
   }
 
@@ -172,14 +173,14 @@ public final class Archiver {
       if (waitedMs > GAP_MS) {
         run.log.warning("Waiting for a primary: " + monitor.failures());
       }
-      Monitor.pause(waitedMs > GAP_MS ? TICK_MS : SETTLE_MS);
+      Pause.forMs(waitedMs > GAP_MS ? TICK_MS : SETTLE_MS);
     }
     return primaries;
   }
 
   private void tick(Monitor monitor) throws IOException {
     List<Primary> primaries = monitor.poll();
-    Monitor.pause(SETTLE_MS);
+    Pause.forMs(SETTLE_MS);
     follow(primaries);
     cover();
     long nowMs = run.nowMs();

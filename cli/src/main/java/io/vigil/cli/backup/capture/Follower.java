@@ -2,11 +2,11 @@ package io.vigil.cli.backup.capture;
 
 import io.vigil.cli.backup.archive.Branch;
 import io.vigil.cli.backup.topology.Connector;
-import io.vigil.cli.backup.topology.Monitor;
 import io.vigil.cli.backup.topology.Primary;
 import io.vigil.cli.backup.topology.Sample;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.transport.client.Address;
+import io.vigil.transport.client.Pause;
 import io.vigil.transport.client.RedisConnection;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -59,7 +59,7 @@ final class Follower {
         }
         disconnect();
       }
-      Monitor.pause(pauseMs);
+      Pause.forMs(pauseMs);
     }
   }
 

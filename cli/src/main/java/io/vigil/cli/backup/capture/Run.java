@@ -2,7 +2,7 @@ package io.vigil.cli.backup.capture;
 
 import io.vigil.cli.backup.store.Store;
 import io.vigil.cli.backup.topology.Connector;
-import io.vigil.cli.backup.topology.Monitor;
+import io.vigil.transport.client.Pause;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -85,7 +85,7 @@ final class Run {
         uploadErrors.incrementAndGet();
         log.warning("Cannot write to " + store + ": " + e.getMessage());
       }
-      Monitor.pause(waitMs);
+      Pause.forMs(waitMs);
       waitMs = Math.min(2 * waitMs, LONGEST_RETRY_MS);
     }
     return false;

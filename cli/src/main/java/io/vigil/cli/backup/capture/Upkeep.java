@@ -6,8 +6,8 @@ import io.vigil.cli.backup.archive.Retention;
 import io.vigil.cli.backup.archive.Snapshot;
 import io.vigil.cli.backup.archive.Span;
 import io.vigil.cli.backup.archive.Units;
-import io.vigil.cli.backup.topology.Monitor;
 import io.vigil.cli.backup.topology.Primary;
+import io.vigil.transport.client.Pause;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -75,7 +75,7 @@ final class Upkeep {
     if (endMs == 0 || related || primaries.isEmpty()) {
       return;
     }
-    Monitor.pause(Math.min(HEARTBEAT_MS, endMs + HEARTBEAT_MS - run.nowMs()));
+    Pause.forMs(Math.min(HEARTBEAT_MS, endMs + HEARTBEAT_MS - run.nowMs()));
     if (endMs(Archive.open(run.store).catalog()) > endMs) {
       throw new IOException("another instance is archiving other data to " + run.store);
     }

@@ -109,7 +109,7 @@ final class Replay implements Closeable {
     try {
       node.open(directory, configuration, false);
     } catch (IOException | ConfigError | RuntimeException e) {
-      problem = problem + " " + e.getMessage();
+      problem = problem + " " + (e instanceof RuntimeException ? e : e.getMessage());
       node.stop();
     }
     try {

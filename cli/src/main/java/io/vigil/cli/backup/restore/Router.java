@@ -7,6 +7,7 @@ import io.vigil.cli.backup.topology.Monitor;
 import io.vigil.cli.backup.topology.Primary;
 import io.vigil.core.resp.Reply;
 import io.vigil.transport.client.Address;
+import io.vigil.transport.client.Pause;
 import io.vigil.transport.client.RedisConnection;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -65,7 +66,7 @@ final class Router implements AutoCloseable {
           throw e;
         }
       }
-      Monitor.pause(RETRY_MS);
+      Pause.forMs(RETRY_MS);
       discover();
     }
   }

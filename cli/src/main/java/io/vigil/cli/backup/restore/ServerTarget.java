@@ -4,12 +4,12 @@ import static io.vigil.transport.client.RedisConnection.words;
 
 import io.vigil.cli.backup.archive.Units;
 import io.vigil.cli.backup.topology.Connector;
-import io.vigil.cli.backup.topology.Monitor;
 import io.vigil.cli.backup.topology.Primary;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.rdb.DumpPayload;
 import io.vigil.core.resp.Reply;
+import io.vigil.transport.client.Pause;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -171,7 +171,7 @@ public final class ServerTarget implements AutoCloseable {
     }
     call(primary, words("FLUSHALL", "ASYNC"));
     for (int i = 0; i < FREEING_POLLS && isFreeing(primary); i++) {
-      Monitor.pause(FREEING_POLL_MS);
+      Pause.forMs(FREEING_POLL_MS);
     }
     if (reply instanceof Reply.Failure) {
       call(primary, functions);

@@ -1,8 +1,8 @@
 package io.vigil.cli.backup.topology;
 
 import io.vigil.transport.client.Address;
+import io.vigil.transport.client.Pause;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -108,7 +108,7 @@ public final class Monitor implements AutoCloseable {
       if (unreachable || clock.getAsLong() > deadlineMs) {
         throw new IOException("cannot find every primary: " + failures());
       }
-      pause(REPLY_WAIT_MS);
+      Pause.forMs(REPLY_WAIT_MS);
     }
   }
 
@@ -123,15 +123,6 @@ public final class Monitor implements AutoCloseable {
           }
         });
     return reasons.isEmpty() ? "every node answers" : String.join("; ", reasons);
-  }
-
-  public static void pause(long ms) throws InterruptedIOException {
-    try {
-      Thread.sleep(Math.max(0, ms));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted");
-    }
   }
 
   @Override
