@@ -45,8 +45,12 @@ class Release:
             test.addCleanup(run, "umount", "--lazy", target)
 
     def publish(self):
+        names = [(pod.ip, pod.host) for pod in self.pods]
+        # The Service for clients: of a Sentinel deployment, it selects the Sentinels.
+        entries = [pod for pod in self.pods if "sentinel" in pod.name] or self.pods
+        names.append((next((pod.ip for pod in entries if pod.ip), None), "vigil.default.svc.cluster.local"))
         with self.hosts.open("r+") as hosts:  # fixed-width lines, overwritten in place
-            hosts.write("".join(f"{pod.ip or '#':16}{pod.host}\n" for pod in self.pods))
+            hosts.write("".join(f"{ip or '#':16}{host}\n" for ip, host in names))
 
     def start(self):
         for pod in self.pods:
@@ -92,8 +96,9 @@ class Pod:
         self.template = spec["template"]["spec"]
         (self.main,) = self.template["containers"]
         self.ports = {port["name"]: port["containerPort"] for port in self.main["ports"]}
-        assert release.objects["Service", spec["serviceName"]]["spec"]["publishNotReadyAddresses"]
-        self.host = f"{name}.{spec['serviceName']}.default.svc.cluster.local"
+        if "serviceName" in spec:  # A Deployment's pod has no name in DNS.
+            assert release.objects["Service", spec["serviceName"]]["spec"]["publishNotReadyAddresses"]
+            self.host = f"{name}.{spec['serviceName']}.default.svc.cluster.local"
 
     def start(self):
         self._attach()
@@ -129,9 +134,11 @@ class Pod:
 
     def _volume(self, name):
         directory = self.test.directory(f"{self.name}/{name}", self.template["securityContext"]["fsGroup"])
-        if any(claim["metadata"]["name"] == name for claim in self.spec["volumeClaimTemplates"]):
+        if any(claim["metadata"]["name"] == name for claim in self.spec.get("volumeClaimTemplates", ())):
             return directory
         (volume,) = (each for each in self.template["volumes"] if each["name"] == name)
+        if "emptyDir" in volume or "persistentVolumeClaim" in volume:
+            return directory
         if "secret" in volume:
             return self.release.secrets[volume["secret"]["secretName"]]
         for file, text in self.release.objects["ConfigMap", volume["configMap"]["name"]]["data"].items():

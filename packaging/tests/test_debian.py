@@ -4,7 +4,7 @@ import shutil
 import socket
 
 from containers import Container
-from support import DEBIAN, DIST, TIMEOUT_SECONDS, InstallTest, artifact, connect, run
+from support import DEBIAN, DIST, TIMEOUT_SECONDS, InstallTest, artifact, connect, eventually, run
 
 
 class DebianTest(InstallTest):
@@ -21,10 +21,13 @@ class DebianTest(InstallTest):
         )
         self.package = "/mnt/" + artifact("*.deb").name
 
+    def read_unit(self, name):
+        lines = (self.root / f"lib/systemd/system/{name}.service").read_text().splitlines()
+        return dict(line.split("=", 1) for line in lines if "=" in line)
+
     def start_unit(self, name):
         """Runs ExecStart with only the unit's own directories writable, and waits for READY=1."""
-        lines = (self.root / f"lib/systemd/system/{name}.service").read_text().splitlines()
-        unit = dict(line.split("=", 1) for line in lines if "=" in line)
+        unit = self.read_unit(name)
         paths = [
             unit["ReadWritePaths"].lstrip("-"),
             "/var/lib/" + unit["StateDirectory"],
@@ -69,6 +72,24 @@ class DebianTest(InstallTest):
         self.assertTrue(connect(6379).info()["vigil_group_waiting_for"])
         self.assertEqual(server.stop(), 0)
         self.assertNotIn("Ignoring", (self.root / "var/log/vigil/vigil.log").read_text())
+
+    def test_the_backup_unit_archives_the_local_server(self):
+        self.admin.run("dpkg", "-i", self.package)
+        self.start_unit("vigil-server")
+        connect(6379).set("key", "archived")
+        unit = self.read_unit("vigil-backup")
+        paths = ["/var/lib/" + unit["StateDirectory"], "/var/cache/" + unit["CacheDirectory"]]
+        self.admin.run("install", "-d", "-o", unit["User"], *paths)
+        lines = (self.root / unit["EnvironmentFile"][1:]).read_text().splitlines()
+        env = dict(line.split("=", 1) for line in lines if line and not line.startswith("#"))
+        mounts = {path: (self.root / path[1:], True) for path in paths}
+        service = Container(self.root, f"{unit['User']}:{unit['Group']}", mounts, env)
+        service.start(self, "vigil-backup", "sh", "-c", "exec " + unit["ExecStart"])
+        eventually("a snapshot", lambda: any((self.root / paths[0][1:]).rglob("manifest-*")))
+        self.assertEqual(service.stop(), 0)
+
+        self.admin.run(*f"vigil backup restore --from {env['VIGIL_BACKUP_TO']} --at latest --rdb /tmp/dump".split())
+        self.assertIn(b"archived", (self.root / "tmp/dump").read_bytes())
 
     def test_data_and_configuration_survive_upgrade_and_removal(self):
         self.admin.run("dpkg", "-i", self.package)

@@ -6,7 +6,7 @@ import signal
 import redis
 import yaml
 from control_plane import ControlPlane
-from pods import Release
+from pods import Pod, Release
 from support import CLONE, InstallTest, certificate, eventually, run
 from workload import Workload
 
@@ -196,6 +196,7 @@ class ManifestTest(InstallTest):
 class PodTest(InstallTest):
     def install(self, mode, tls=False):
         values = f"mode={mode},minReadySeconds=10,auth.password={PASSWORD},server.usersSecret=users"
+        values += ",backup.enabled=true,backup.existingClaim=archive"
         secrets = {"users": self.directory("users")}
         (secrets["users"] / "users.acl").write_text("user reader on >letmein ~* +@read +ping\n")
         self.options = {"password": PASSWORD, "socket_timeout": 10, "socket_connect_timeout": 1}
@@ -262,6 +263,25 @@ class PodTest(InstallTest):
         self.settle()
         eventually("a new replica", lambda: self.is_replicating(primary))
 
+    def back_up_through(self, fault):
+        """Runs the backup pod during `fault`, and restores what was acknowledged afterwards."""
+        backup = Pod(self.release, self.release.objects["Deployment", "vigil-backup"]["spec"], "vigil-backup-0")
+        backup.start()
+        archive = self.scratch / backup.name / "archive"
+        eventually("a snapshot", lambda: any(archive.rglob("manifest-*")))
+        fault()
+        self.sentinel_client().set("marker", "after the fault")
+        dump = self.scratch / backup.name / "spool/dump.rdb"
+
+        def restored():
+            dump.unlink(missing_ok=True)
+            options = "--from /archive --at latest --spool /spool --rdb /spool/dump.rdb"
+            backup.container.execute("vigil", "backup", "restore", *options.split())
+            return b"after the fault" in dump.read_bytes()
+
+        eventually("the last write in the archive", restored)
+        self.assertEqual(backup.delete(signal.SIGTERM), 0)
+
     def test_sentinel_restarts(self):
         self.install("sentinel")
         self.survive_restarts()
@@ -288,7 +308,7 @@ class PodTest(InstallTest):
     def test_group_with_tls_and_a_lost_volume(self) -> None:
         self.install("group", tls=True)
         self.survive_a_lost_volume()
-        self.replace_primary(signal.SIGTERM)
+        self.back_up_through(lambda: self.replace_primary(signal.SIGTERM))
 
     def test_cluster_restarts(self):
         self.install("cluster")
@@ -297,7 +317,7 @@ class PodTest(InstallTest):
     def test_sentinel_with_tls_and_a_lost_volume(self):
         self.install("sentinel", tls=True)
         self.survive_a_lost_volume()
-        self.replace_primary(signal.SIGTERM)
+        self.back_up_through(lambda: self.replace_primary(signal.SIGTERM))
 
     def test_cluster_with_a_lost_volume(self):
         self.install("cluster")

@@ -54,6 +54,15 @@ class JarTest(InstallTest):
         up.terminate()
         up.wait(TIMEOUT_SECONDS)
 
+    def test_backup_and_restore_on_java_21(self):
+        self.spawn("server", *vigil(JAVA_21), "server", cwd=self.scratch)
+        connect(6379).set("key", "value")
+        archive = self.scratch / "archive"
+        run(*vigil(JAVA_21), "backup", "run", "--once", "--to", archive)
+        connect(6379).flushall()
+        run(*vigil(JAVA_21), "backup", "restore", "--from", archive, "--at", "latest", "-p", "6379", "--yes")
+        self.assertEqual(connect(6379).get("key"), "value")
+
     def test_a_full_default_heap_refuses_writes_and_keeps_serving(self):
         for port, collector in (7001, "-XX:+UseSerialGC"), (7002, "-XX:+UseG1GC"):
             self.spawn(
