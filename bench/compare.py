@@ -40,7 +40,7 @@ def pipeline_rows(args: argparse.Namespace) -> Iterator[Row]:
     with ExitStack() as cleanup:
         servers = start_all(cleanup, args)
         for test in PIPELINED:
-            results.append(cpu_us(servers, Scenario(test, 1_000_000, "-P 16 -d 100 -r 1000000"), args))
+            results.append(cpu_us(servers, Scenario(test, 500_000, "-P 16 -d 100 -r 1000000"), args))
             yield Row(f"{test.upper()}, pipeline of 16", CPU, results[-1], "≤ 0.75")
     means = {name: statistics.geometric_mean(result[name] for result in results) for name in servers}
     yield Row("Geometric mean of these seven", CPU, means, "≤ 0.6")
