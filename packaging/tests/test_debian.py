@@ -85,11 +85,11 @@ class DebianTest(InstallTest):
         mounts = {path: (self.root / path[1:], True) for path in paths}
         service = Container(self.root, f"{unit['User']}:{unit['Group']}", mounts, env)
         service.start(self, "vigil-backup", "sh", "-c", "exec " + unit["ExecStart"])
-        eventually("a snapshot", lambda: any((self.root / paths[0][1:]).rglob("manifest-*")))
-        self.assertEqual(service.stop(), 0)
 
-        self.admin.run(*f"vigil backup restore --from {env['VIGIL_BACKUP_TO']} --at latest --rdb /tmp/dump".split())
+        restore = f"vigil backup restore --from {env['VIGIL_BACKUP_TO']} --at latest --rdb /tmp/dump"
+        eventually("a restore", lambda: "restored" in self.admin.run("sh", "-c", f"{restore} && echo restored || :"))
         self.assertIn(b"archived", (self.root / "tmp/dump").read_bytes())
+        self.assertEqual(service.stop(), 0)
 
     def test_data_and_configuration_survive_upgrade_and_removal(self):
         self.admin.run("dpkg", "-i", self.package)
