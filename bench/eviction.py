@@ -123,13 +123,13 @@ def cost(server, client):
         if full:
             limit(client)
         rounds = []
-        for _ in range(3):
+        for _ in range(10 + 3):  # ten are a warm-up
             before = sum(server.cpu_s())
             for i in range(0, 200_000, 16):
                 first = random.randrange(10**9)
                 client.pipeline([("SET", key(first + j), VALUE) for j in range(16)])
             rounds.append((sum(server.cpu_s()) - before) / 200_000 * 1e6)
-        figures.append(sorted(rounds)[1])
+        figures.append(sorted(rounds[10:])[1])
     return figures
 
 

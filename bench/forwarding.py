@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
 """What forwarding costs: throughput through a replica, a proxy and HAProxy, and the memory of many and slow clients.
 
-usage: forwarding.py [--rounds 3] [--seconds 0.6] [--baseline SERVER_COMMAND]
+usage: forwarding.py [--rounds 5] [--warm-up 10] [--seconds 0.6] [--baseline SERVER_COMMAND]
 
-A group of three takes the load of redis-benchmark's 50 clients. The routes take turns in every round, after one round to
-warm up, and the table has medians. --baseline names a build without forwarding, whose primary then takes direct clients too.
+A group of three takes the load of redis-benchmark's 50 clients. The routes take turns in every round, and the table
+has medians. --baseline names a build without forwarding, whose primary then takes direct clients too.
 Needs redis-benchmark and haproxy.
 """
 import argparse
@@ -109,7 +109,7 @@ def report_throughput(options: argparse.Namespace) -> None:
         print(f"| 1,000 commands/s (share of direct) | {' | '.join(routes)} |\n|---|{'--:|' * len(routes)}")
         for command, pipeline in sorted(WORKLOADS, reverse=True):  # SET first, so that GET finds values.
             measure = functools.partial(throughput, options.seconds, command, pipeline)
-            [rates] = medians(routes, measure, options.rounds, warm_up=1)
+            [rates] = medians(routes, measure, options.rounds, options.warm_up)
             cells = [f"{rate / 1000:.0f} ({rate / rates['Direct']:.2f})" for rate in rates.values()]
             print(f"| {command.upper()}, pipeline {pipeline} | {' | '.join(cells)} |", flush=True)
 
@@ -150,7 +150,8 @@ def report_memory() -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser()
-    parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--rounds", type=int, default=5)
+    parser.add_argument("--warm-up", type=int, default=10, help="rounds that are discarded")
     parser.add_argument("--seconds", type=float, default=0.6)
     parser.add_argument("--baseline", metavar="SERVER_COMMAND")
     options = parser.parse_args()
