@@ -290,6 +290,7 @@ class DoctorIT {
         first.port(),
         "WARNING group-link-down",
         "WARNING group-waiting",
+        "WARNING replication-down",
         "CRITICAL no-voter-majority");
     group.heal(Diagnosis.PATIENCE);
     others.getFirst().kill();
