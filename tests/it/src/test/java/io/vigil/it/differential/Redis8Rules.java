@@ -48,8 +48,15 @@ final class Redis8Rules {
               && words.stream().anyMatch(word -> word.matches("[EP]X(AT)?"));
       // Redis truncates the index to 32 bits.
       case "lset" -> words.size() > 2 && words.get(2).matches("-?\\d{10,}");
+      // Redis sends two replies: the value, and then the error.
+      case "set" -> words.contains("GET") && hasMalformedDigest(words);
       default -> false;
     };
+  }
+
+  private static boolean hasMalformedDigest(List<String> words) {
+    int option = Math.max(words.lastIndexOf("IFDEQ"), words.lastIndexOf("IFDNE"));
+    return option > 0 && option + 1 < words.size() && words.get(option + 1).length() != 16;
   }
 
   /** True of calls that need none of these rules. */
