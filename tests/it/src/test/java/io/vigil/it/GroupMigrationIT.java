@@ -136,7 +136,10 @@ class GroupMigrationIT {
   }
 
   private static ReplaceableNode awaitPrimary(List<ReplaceableNode> group) throws IOException {
-    group.getFirst().await("three voters online", () -> serving(group) != null);
+    Await.until(
+        () -> "three voters online" + group.stream().map(ReplaceableNode::report).toList(),
+        ReplaceableNode.TIMEOUT,
+        () -> serving(group) != null);
     ReplaceableNode primary = serving(group);
     for (ReplaceableNode node : group) {
       node.await("the primary's address", () -> named(node).equals(address(primary)));

@@ -14,7 +14,7 @@ import java.util.List;
 
 /** A server or Sentinel whose program can be replaced while its port and files stay. */
 final class ReplaceableNode implements AutoCloseable {
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   final int port = Ports.block(1);
   private final Path directory;
@@ -102,7 +102,11 @@ final class ReplaceableNode implements AutoCloseable {
   }
 
   void await(String what, Await.Check check) {
-    Await.until(() -> what + " on port " + port + "\n" + logTail(), TIMEOUT, check);
+    Await.until(() -> what + report(), TIMEOUT, check);
+  }
+
+  String report() {
+    return " on port " + port + "\n" + logTail();
   }
 
   private String logTail() {
