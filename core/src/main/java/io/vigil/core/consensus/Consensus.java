@@ -587,11 +587,7 @@ public final class Consensus {
             && !isVoter
             && log.isLinked()
             && view.epoch() == winner.position().epoch();
-    if (attached
-        || chained
-        || isElecting()
-        || log.isBusy()
-        || status().objectionTo(winner) != null) {
+    if (attached || chained || isElecting() || log.isBusy() || !status().mayFollow(winner)) {
       return;
     }
     if (!address.equals(log.source())) {

@@ -149,6 +149,19 @@ public record Status(
   }
 
   /**
+   * True if this node should dial a leader that it has heard of. That report may be older than what
+   * this node has got from the same leader through a chain, so offsets in its epoch do not count.
+   */
+  boolean mayFollow(Status winner) {
+    boolean inItsEpoch =
+        winner.has(LEADING)
+            && sharesGroupWith(winner)
+            && position.epoch() == winner.position.epoch()
+            && position.epoch() >= promised;
+    return (inItsEpoch && winner.has(COMPLETE)) || objectionTo(winner) == null;
+  }
+
+  /**
    * Why this node must not replicate from {@code source}, or null if it may.
    *
    * @param source null for a node that knows nothing of strong mode

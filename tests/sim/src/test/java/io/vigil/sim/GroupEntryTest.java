@@ -134,6 +134,20 @@ final class GroupEntryTest {
     writer.verify(spare);
   }
 
+  /** Through the old primary, its data are always newer than the leader's last heartbeat. */
+  @Test
+  void aNodeThatHearsOfTheWinnerLateLeavesTheOldPrimaryUnderWrites() {
+    SimMachine old = scenario.server(OLD, NO_DELAY);
+    startFollowers();
+    SimMachine target = group.node(0);
+    SimMachine late = group.node(2);
+    new Numbers().awaitProgress();
+    scenario.delay(List.of(late), List.of(target), 100, TIMEOUT_MS);
+    old.require("FAILOVER", "TO", target.address(), "6379");
+
+    scenario.await("three voters", 10_000, () -> "3".equals(target.info("vigil_voters_online")));
+  }
+
   @Test
   void aPowerCutOfTheSuccessorGivesTheRoleBack() {
     SimMachine old = scenario.server(OLD, NO_DELAY);
