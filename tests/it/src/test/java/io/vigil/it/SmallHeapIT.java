@@ -176,8 +176,7 @@ class SmallHeapIT {
 
   /** Reads a key of the old data again and again while new data take their place. */
   private static final class OldDataWatch implements AutoCloseable {
-    private static final String CHECKED =
-        "The file is checked first";
+    private static final String CHECKED = "The file is checked first";
 
     private final DataNode node;
     private final Thread thread;
