@@ -176,7 +176,8 @@ class SmallHeapIT {
 
   /** Reads a key of the old data again and again while new data take their place. */
   private static final class OldDataWatch implements AutoCloseable {
-    private static final String CHECKED = "The file is checked first";
+    private static final String CHECKED =
+        "The file is checked first; if it fits by itself, the old data are dropped";
 
     private final DataNode node;
     private final Thread thread;
