@@ -15,7 +15,7 @@ from pathlib import Path
 
 import plan
 import scheduler
-from jobs import ALONE, LOGS, Count, Job
+from jobs import LOGS, Count, Job
 from scheduler import minutes
 
 FAILURE_LINES = 60
@@ -55,8 +55,8 @@ def choose_jobs(options: argparse.Namespace, isolated: bool) -> list[Job]:
             print(f"vigil test: this tier has no kind or job '{word}'; see --list and --all", file=sys.stderr)
             sys.exit(2)
     jobs = [job for job in jobs if not options.chosen or any(is_named(job, word) for word in options.chosen)]
-    # Jobs that compute go first, so that they do not compete with those that have timeouts to meet.
-    return sorted(jobs, key=lambda job: (job.load == ALONE, -job.load))
+    # Heavy jobs go first, so that they do not compete with those that have timeouts to meet.
+    return sorted(jobs, key=lambda job: -job.load)
 
 
 def retry_alone(jobs: list[Job]) -> list[str]:
