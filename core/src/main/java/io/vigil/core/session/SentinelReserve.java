@@ -6,6 +6,7 @@ import io.vigil.core.env.Timers;
 import io.vigil.core.env.Timers.Timer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -25,6 +26,9 @@ final class SentinelReserve {
   private static final int MAX_GREETING_BYTES = 2048;
   private static final Pattern GREETING =
       Pattern.compile("\r\n(" + ClientState.SENTINEL_NAME.pattern() + "|KILL)\r\n");
+  private static final String ARGUMENT = "\\$\\d+\r\n[^\r\n]*\r\n";
+  private static final Pattern LOGIN =
+      Pattern.compile("\\*[23]\r\n\\$4\r\nAUTH\r\n(" + ARGUMENT + "){1,2}");
 
   private final Sessions sessions;
   private final Timers timers;
@@ -96,9 +100,15 @@ final class SentinelReserve {
       if (connection.isEncrypted()) {
         session.secured();
       }
-      session.received(buffer, offset, length);
+      // Only the login runs before the user is known.
+      Matcher login = LOGIN.matcher(text(buffer, offset, length));
+      int loginBytes = login.lookingAt() ? login.end() : 0;
+      session.received(buffer, offset, loginBytes);
       if (session.needsAuthentication() || !session.identity().mayActAsSentinel()) {
-        session.close("too many clients");
+        sessions.refuse(connection, refusal);
+        session.closeAfterReply("too many clients");
+      } else {
+        session.received(buffer, offset + loginBytes, length - loginBytes);
       }
     }
 
@@ -120,7 +130,10 @@ final class SentinelReserve {
   }
 
   private static boolean isGreeting(byte[] buffer, int offset, int length) {
-    return length <= MAX_GREETING_BYTES
-        && GREETING.matcher(new String(buffer, offset, length, StandardCharsets.ISO_8859_1)).find();
+    return length <= MAX_GREETING_BYTES && GREETING.matcher(text(buffer, offset, length)).find();
+  }
+
+  private static String text(byte[] buffer, int offset, int length) {
+    return new String(buffer, offset, length, StandardCharsets.ISO_8859_1);
   }
 }

@@ -55,6 +55,17 @@ class SentinelReserveTest {
   }
 
   @Test
+  void anApplicationWhosePacketLooksLikeAGreetingRunsNothing() {
+    TestClient client = connect(APP + encode("SET", "signal", "KILL"));
+    client.sendRaw(encode("SET", "later", "1"));
+
+    assertThat(client.takeText()).isEqualTo("+OK\r\n" + FULL);
+    assertThat(client.isClosed()).isTrue();
+    assertThat(connect(NAME).takeText()).isEqualTo(FULL);
+    assertThat(tester.client().raw("DBSIZE")).isEqualTo(":0\r\n");
+  }
+
+  @Test
   void anApplicationCannotUseUpTheReserve() {
     for (int i = 0; i < 40; i++) {
       assertThat(connect(APP + NAME).isClosed()).isTrue();
