@@ -38,11 +38,11 @@ def parse_options() -> argparse.Namespace:
 
 
 def choose_jobs(options: argparse.Namespace, isolated: bool) -> list[Job]:
-    tiers, excluded_tags = (["fast", "slow", "tls", "replica"], []) if options.all else (["fast"], ["slow"])
+    tiers, excluded_tags = (["fast", "slow", "alone", "tls", "replica"], []) if options.all else (["fast"], ["slow"])
     if options.without_peers or "fast" in options.missing:
         tiers, excluded_tags = [], [*excluded_tags, "peer"]
     elif "slow" in options.missing:
-        tiers, excluded_tags = ["fast", "slow"], ["slow & peer"]
+        tiers, excluded_tags = ["fast", "slow", "alone"], ["slow & peer"]
     jobs = [*plan.static_jobs(bool(tiers)), *plan.junit_jobs(excluded_tags, isolated), *plan.suite_jobs(tiers, isolated)]
     if options.all and not options.without_peers and not options.missing:
         jobs += [*plan.model_jobs(), *plan.install_jobs()]

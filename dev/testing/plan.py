@@ -89,10 +89,12 @@ def suite_jobs(tiers: list[str], isolated: bool) -> Iterator[Job]:
         tier, *files = line.partition("#")[0].split() or [""]
         if tier in tiers:
             suite = files[0].partition("/")[0]
+            many_servers = suite in ("sentinel", "cluster")
+            load = MANY_SERVERS if many_servers else WAITS
             yield Job(
-                f"{suite}-suite" if suite in ("sentinel", "cluster") else "redis-suite",
+                f"{suite}-suite" if many_servers else "redis-suite",
                 " ".join(["replica", *files] if tier == "replica" else files),
                 ["tests/conformance/run", "--jobs", "1", *([f"--{tier}"] if tier in ("tls", "replica") else []), *files],
-                (MANY_SERVERS if suite == "cluster" else WAITS) if isolated else ALONE,
+                load if isolated and tier != "alone" else ALONE,
                 may_retry=tier != "fast",
             )
