@@ -158,6 +158,8 @@ async function cluster(page) {
   assert.equal(new Set(colors).size, 3);
   process.kill(pid(primary), "SIGKILL");
   await seeSteps(page, ["Last reply", "FAIL", "Election", "Vote", "Vote", "Promoted"]);
+  // The old primary follows whichever node takes its last slot, so it must be back before slots move.
+  await see(page, ".node.replica", `:${primary}`);
   ok(first + 3, "set", "secret-key{b}", "secret-value");
   ok(first + 3, "cluster", "migrateslots", "slotsrange", "3000", "3999", "node", cli(first + 1, "cluster", "myid"));
   await see(page, ".transfer", /Slots 3000-3999.*success.*sent/);

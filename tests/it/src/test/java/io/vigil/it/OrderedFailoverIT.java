@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -109,9 +110,17 @@ final class OrderedFailoverIT {
   }
 
   /** One that was not acknowledged may have been carried out as well. */
-  private static void assertCounted(DataNode node, long acknowledged) throws IOException {
-    long counted = Long.parseLong(node.call("GET", "counter"));
-    assertThat(counted).isBetween(acknowledged, acknowledged + 1);
+  private static void assertCounted(DataNode node, long acknowledged) {
+    AtomicLong counted = new AtomicLong();
+    // A stock successor may close its clients just after the Sentinel has named it.
+    Await.until(
+        "the successor answers",
+        PATIENCE,
+        () -> {
+          counted.set(Long.parseLong(node.call("GET", "counter")));
+          return true;
+        });
+    assertThat(counted.get()).isBetween(acknowledged, acknowledged + 1);
   }
 
   private static boolean knowsReplica(SentinelProcess sentinel) throws IOException {
