@@ -434,6 +434,7 @@ public final class Node implements ServerRole {
         });
     persistence.onClosed(sessions.delayedWriters()::releaseAll);
     sessions.exclusive().onChange(() -> persistence.hold(sessions.exclusive().isActive()));
+    sessions.exclusive().onBusy(loading::stopHoldingClients);
     loading.onGrown(sessions.awaitingData()::releaseAll);
     loading.onStep(nanos -> observed.steps.add(StepTimes.Kind.LOAD, nanos));
     effects.onFlushOfEverything(persistence::flushed);

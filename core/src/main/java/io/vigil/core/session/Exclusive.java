@@ -16,12 +16,18 @@ import java.util.List;
 public final class Exclusive {
   private final ArrayDeque<Session> held = new ArrayDeque<>();
   private final List<Runnable> listeners = new ArrayList<>();
+  private Runnable becameBusy = () -> {};
   private boolean active;
   private String busyError;
 
   /** Runs {@code action} when it has begun and when it has ended. */
   public void onChange(Runnable action) {
     listeners.add(action);
+  }
+
+  /** Runs {@code action} when it has taken too long. */
+  public void onBusy(Runnable action) {
+    becameBusy = action;
   }
 
   public boolean isActive() {
@@ -42,6 +48,7 @@ public final class Exclusive {
   /** It has taken too long: who waits, and who comes, is refused with {@code error}. */
   public void busy(String error) {
     busyError = error;
+    becameBusy.run();
     releaseAll();
   }
 

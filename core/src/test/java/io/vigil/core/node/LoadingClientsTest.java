@@ -1,5 +1,6 @@
 package io.vigil.core.node;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
@@ -45,6 +46,23 @@ class LoadingClientsTest {
     client.send("STRLEN", "key");
     assertThat(receivedWithin(199)).isEqualTo("+OK\r\n");
     assertThat(receivedWithin(1)).isEqualTo(LOADING);
+  }
+
+  @Test
+  void aSlowScriptInASmallAofIsReported() {
+    CommandTester node =
+        new CommandTester("appendonly yes\nbusy-reply-threshold 10\nenable-debug-command yes");
+    byte[] script = TestClient.encode("EVAL", "while true do end", "0").getBytes(US_ASCII);
+    node.disk().put("appendonlydir/appendonly.aof.1.incr.aof", script);
+    TestClient waiting = node.connect();
+    node.world().mostTurns(20);
+    node.client().send("DEBUG", "LOADAOF");
+    waiting.send("PING");
+    assertThat(waiting.takeText()).isEmpty();
+
+    node.world().passMs(11);
+    node.world().runTurns();
+    assertThat(waiting.takeText()).isEqualTo(LOADING);
   }
 
   @Test

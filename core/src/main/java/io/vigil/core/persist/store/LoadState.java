@@ -67,6 +67,14 @@ public final class LoadState {
     if (loadedBytes < youngBytes && clock.monotonicMs() - startedMs < MAX_YOUNG_MS) {
       growing = timers.schedule(YOUNG_MS, this::checkAge);
     } else {
+      stopHoldingClients();
+    }
+  }
+
+  /** The load is no longer young: clients get LOADING from now on. */
+  public void stopHoldingClients() {
+    if (isYoung()) {
+      growing.cancel();
       young = false;
       grown.run();
     }
