@@ -240,6 +240,16 @@ public final class HyperLogLog {
     bytes[VALIDITY_AT] |= (byte) 0x80;
   }
 
+  /** A copy of the string with a zeroed cached count; null if it is no HyperLogLog. */
+  public static byte[] withoutCount(byte[] array, int offset, int length) {
+    if (length < HEADER_BYTES || array[offset] != 'H' || array[offset + 1] != 'Y') {
+      return null;
+    }
+    byte[] copy = Arrays.copyOfRange(array, offset, offset + length);
+    Arrays.fill(copy, COUNT_AT, VALIDITY_AT + 1, (byte) 0);
+    return looksLike(copy, length) ? copy : null;
+  }
+
   /** The count when it was computed last. */
   public long cachedCount() {
     long count = 0;

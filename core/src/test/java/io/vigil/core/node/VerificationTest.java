@@ -49,9 +49,12 @@ class VerificationTest {
   void countingAHyperLogLogOnEitherNodeIsNoDifference() {
     replicate("PFADD visitors a b c");
     assertThat(replica.text("PFCOUNT", "visitors")).contains("3");
+    assertThat(replica.text("GET", "visitors")).isNotEqualTo(primary.text("GET", "visitors"));
     assertThat(pair.differences()).isEmpty();
     replicate("PFCOUNT visitors");
     assertThat(pair.differences()).isEmpty();
+    run(replica, "PFADD visitors d");
+    assertThat(pair.differences()).containsExactly("visitors");
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.vigil.core.rdb.RdbReader;
 import io.vigil.core.rdb.RdbValue;
 import io.vigil.core.rdb.RdbVisitor;
 import io.vigil.core.rdb.ValueVisitor;
+import io.vigil.core.structure.HyperLogLog;
 import io.vigil.core.type.DataType;
 import io.vigil.core.type.DataTypes;
 import io.vigil.core.type.Fingerprint;
@@ -118,7 +119,7 @@ final class FingerprintTarget implements SnapshotTarget, RdbVisitor {
     }
     type = ValueType.STRING;
     if (entry.value() instanceof RdbValue.Text text) {
-      fingerprint.element(text.array(), text.offset(), text.length());
+      string(text);
       elementsEnd();
       return ValueVisitor.SKIP;
     }
@@ -129,6 +130,16 @@ final class FingerprintTarget implements SnapshotTarget, RdbVisitor {
     DataType collection = types.of(entry.type(), entry.value());
     type = collection.valueType();
     return fingerprinters[type.code()];
+  }
+
+  /** PFCOUNT on a replica caches its result in the value, which is no difference. */
+  private void string(RdbValue.Text text) {
+    byte[] registers = HyperLogLog.withoutCount(text.array(), text.offset(), text.length());
+    if (registers != null) {
+      fingerprint.element(registers);
+    } else {
+      fingerprint.element(text.array(), text.offset(), text.length());
+    }
   }
 
   private boolean begin(int inDatabase, byte[] key, int offset, int length, long keyExpiryMs) {

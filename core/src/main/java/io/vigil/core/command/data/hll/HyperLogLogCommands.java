@@ -140,13 +140,12 @@ public final class HyperLogLogCommands {
       return value.cachedCount();
     }
     long count = value.count();
-    if (!call.origin().mustObey() && call.keyspace().expiryMode() != ExpiryMode.DELETE) {
-      return count; // A replica's readers must not make its bytes differ from the primary's.
-    }
-    // Reading as it is, the new count is kept in the value: a change, which replicas follow.
     write(call, 1, value);
-    call.modified(1);
-    call.dirty(1);
+    // The cached count is replicated, but what a replica's own readers cache stays out of its log.
+    if (call.origin().mustObey() || call.keyspace().expiryMode() == ExpiryMode.DELETE) {
+      call.modified(1);
+      call.dirty(1);
+    }
     return count;
   }
 
