@@ -374,7 +374,8 @@ public final class Settings {
   public final TextDirective tsIgnoreValue =
       groupWide(
           text("ts-ignore-max-val-diff", "0.000000").check(TimeSeriesDefaults::checkIgnoreValue));
-  public final NumberDirective tsThreads = with(number("ts-num-threads", 1, 16, 3), IMMUTABLE);
+  public final NumberDirective tsThreads =
+      with(number("ts-num-threads", 1, 16, 3), IMMUTABLE, HIDDEN);
   public final NumberDirective replBacklogBytes =
       bytes("repl-backlog-size", 1, LONG_MAX, 1L << 20).clamped(16 << 10, LONG_MAX);
   public final NumberDirective maxMemoryBytes = unsignedBytes("maxmemory", 0, -1, 0);
