@@ -130,7 +130,7 @@ final class Candidate implements State {
     }
     boolean groupDissolved = isCatchingUp() && node.log.isLinked() && !node.view().isActive();
     boolean late = node.nowMs() - progressMs > node.timing.attemptMs();
-    if (isRunning() && (groupDissolved || late || yieldsToWinner())) {
+    if (isRunning() && (groupDissolved || late || yieldsToWinner() || findsPrimaryAgain())) {
       giveUp();
       return;
     }
@@ -168,6 +168,22 @@ final class Candidate implements State {
             || node.peers.any(peer -> peer.has(Status.NEW) && peer.promised() == latest);
     obstacle = yields ? "another node has just been elected" : obstacle;
     return yields;
+  }
+
+  /** A nomination from inside a partition must not depose a primary that served outside it. */
+  private boolean findsPrimaryAgain() {
+    if (epoch != 0 || !isNomineeInPartition()) {
+      return false;
+    }
+    long promised = node.status().promised();
+    boolean finds =
+        node.peers.any(peer -> peer.has(Status.LEADING) && peer.position().epoch() >= promised);
+    obstacle = finds ? "the primary can be reached again" : obstacle;
+    return finds;
+  }
+
+  private boolean isNomineeInPartition() {
+    return node.selfManager == null && mayYield() && node.timing.wasJustCutOff();
   }
 
   /** An older reply may be from the primary that has handed over to this node. */
@@ -243,6 +259,11 @@ final class Candidate implements State {
     }
     if (!node.view().hasMajority(node::replies)) {
       obstacle = node.view().describeMissing(node::replies);
+      node.timing.missedMajority(node.nowMs() - startedMs);
+      if (isNomineeInPartition()) {
+        // The primary's link may heal a little after the others.
+        notBeforeMs = Math.max(notBeforeMs, node.nowMs() + 3 * POLL_MS);
+      }
       catchUp(best); // Its view may have voters that this node does not know.
       return false;
     }

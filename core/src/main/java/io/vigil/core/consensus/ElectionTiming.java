@@ -19,6 +19,9 @@ final class ElectionTiming {
   private static final int MAX_DOUBLINGS = 3;
   private static final long FORGET_FAILURES_MS = 30_000;
 
+  /** Time for a manager to see its primary again after a partition. */
+  private static final long HEALING_MS = 2_000;
+
   private final Env env;
 
   /** For how long this node keeps others waiting; its peers are presumably alike. */
@@ -29,6 +32,7 @@ final class ElectionTiming {
   private long lastRoundTripMs;
   private int failures;
   private long failedMs;
+  private long cutOffMs = Long.MIN_VALUE / 2;
 
   ElectionTiming(Env env) {
     this.env = env;
@@ -66,6 +70,17 @@ final class ElectionTiming {
   void attemptFailed() {
     failures = Math.min(failures() + 1, MAX_DOUBLINGS + 1);
     failedMs = nowMs();
+  }
+
+  /** No majority has replied to a candidate, which has been polling for this long. */
+  void missedMajority(long pollingMs) {
+    if (pollingMs > Math.max(500, 4 * stepMs())) {
+      cutOffMs = nowMs();
+    }
+  }
+
+  boolean wasJustCutOff() {
+    return nowMs() - cutOffMs < HEALING_MS;
   }
 
   /** The group has a primary that commits. */

@@ -3,6 +3,7 @@ package io.vigil.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.consensus.Consensus;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -161,6 +162,20 @@ final class StrongGroupTest {
     }
     scenario.run(600);
     assertThat(group.servers()).allMatch(each -> each.call("GET", "count").equals("90"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {4_000, 4_400, 4_800, 5_200, 7_000, 10_000})
+  void aPrimaryThatKeptItsMajorityStaysWhenAPartitionHeals(int partitionMs) {
+    SimMachine primary = start(3, DURABLE);
+    List<SimMachine> others = new ArrayList<>(group.sentinels());
+    others.add(group.server(2));
+    scenario.partition(List.of(primary, group.server(1)), others, partitionMs);
+
+    scenario.run(partitionMs + 10_000);
+
+    assertThat(group.primary()).isSameAs(primary);
+    assertThat(primary.call("SET", "key", "new")).isEqualTo("OK");
   }
 
   @Test
