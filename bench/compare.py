@@ -25,7 +25,7 @@ from durable import durable_rows
 from production import SCENARIOS, TLS_PORT_OFFSET, Scenario, create_certificate, measure
 from servers import Server
 
-PREVIOUS_RELEASE, PREVIOUS_COMMIT = "0.2.0", "55527b6a"
+PREVIOUS_RELEASE, PREVIOUS_COMMIT = "0.3.0", "a1f0ea21"
 CPU = "CPU per command, µs"
 PIPELINED = "set", "get", "incr", "lpush", "hset", "sadd", "zadd"
 

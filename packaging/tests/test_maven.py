@@ -49,6 +49,9 @@ class MavenTest(InstallTest):
     def test_the_public_api_is_compatible_with_0_2_0(self):
         self.assert_compatible("55527b6a")
 
+    def test_the_public_api_is_compatible_with_0_3_0(self):
+        self.assert_compatible("a1f0ea21")
+
     def assert_compatible(self, commit):
         """Returns the command that compares in the other direction."""
         run(

@@ -2,5 +2,5 @@ apiVersion: v2
 name: vigil
 description: A Redis-compatible data store, as a self-managed group, a Sentinel group or a cluster
 type: application
-version: 0.3.0
-appVersion: 0.3.0
+version: 0.4.0
+appVersion: 0.4.0
