@@ -44,6 +44,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <jline.version>4.4.8</jline.version>
     <awssdk.version>2.59.7</awssdk.version>
+    <jagged.version>1.0.0</jagged.version>
     <slf4j.version>1.7.36</slf4j.version>
     <archunit.version>1.5.0</archunit.version>
     <jcstress.version>0.16</jcstress.version>
@@ -144,6 +145,35 @@
             <artifactId>apache5-client</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>sts</artifactId>
+        <version>${awssdk.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.exceptionfactory.jagged</groupId>
+        <artifactId>jagged-x25519</artifactId>
+        <version>${jagged.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.exceptionfactory.jagged</groupId>
+        <artifactId>jagged-framework</artifactId>
+        <version>${jagged.version}</version>
       </dependency>
       <dependency>
         <groupId>software.amazon.awssdk</groupId>

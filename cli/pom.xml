@@ -31,10 +31,25 @@
       <groupId>org.jline</groupId>
       <artifactId>jline-terminal-ffm</artifactId>
     </dependency>
-    <!-- Only for backups to S3; optional, so that the modules that use this one do not get them. -->
+    <!-- Only for backups; optional, so that the modules that use this one do not get them. -->
+    <dependency>
+      <groupId>com.exceptionfactory.jagged</groupId>
+      <artifactId>jagged-x25519</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>com.exceptionfactory.jagged</groupId>
+      <artifactId>jagged-framework</artifactId>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>s3</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>sts</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
