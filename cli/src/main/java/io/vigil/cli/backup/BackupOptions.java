@@ -31,6 +31,7 @@ final class BackupOptions {
 
       run: archive snapshots and the replication stream until SIGTERM
         --once                    take one snapshot of each shard, expire old data and exit
+        --new-source              continue the archive of another deployment, which this one replaces
         --retention TIME          how far back restores reach (7d); units are s, m, h and d
         --snapshot-interval TIME  the age at which a snapshot is renewed (24h)
         --spool-size SIZE         the most that may wait on disk, such as 4gb (half of the free space)
@@ -38,7 +39,7 @@ final class BackupOptions {
 
       restore: replace the data of NODE's group or cluster, or write an RDB file
         --at TIME                 ISO 8601, such as 2026-03-01T14:30:00Z, or "latest"
-        --before EVENT            just before a FLUSHALL or FLUSHDB that list shows
+        --before EVENT            just before a FLUSHALL, FLUSHDB or new history that list shows
         --keys PATTERN            restore only these keys, and leave all others alone
         --include-discarded       also restore writes that a failover has or may have discarded
         --yes                     do not ask
@@ -54,6 +55,7 @@ final class BackupOptions {
           List.of(
               "--to",
               "--once",
+              "--new-source",
               "--retention",
               "--snapshot-interval",
               "--spool",
@@ -76,7 +78,8 @@ final class BackupOptions {
               "--spool",
               "--name"));
 
-  private static final List<String> FLAGS = List.of("--once", "--include-discarded", "--yes");
+  private static final List<String> FLAGS =
+      List.of("--once", "--new-source", "--include-discarded", "--yes");
   private static final List<String> NODE_FLAGS =
       List.of("--tls", "--insecure", "--askpass", "--no-auth-warning");
   private static final List<String> ADDRESS_OPTIONS = List.of("-h", "-p", "-s", "-u");

@@ -8,10 +8,14 @@ import io.vigil.cli.backup.archive.Catalog;
 import io.vigil.cli.backup.archive.Event;
 import io.vigil.cli.backup.archive.Gap;
 import io.vigil.cli.backup.archive.Interval;
+import io.vigil.cli.backup.archive.NewHistory;
+import io.vigil.cli.backup.archive.Source;
 import io.vigil.cli.backup.archive.Units;
 import io.vigil.cli.backup.store.Store;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -27,12 +31,14 @@ final class ListCommand {
     if (archive.bytes() == 0) {
       throw new IOException(store + " has no archive");
     }
+    Source source = catalog.source(Long.MAX_VALUE);
     out.println(
         store
             + ": "
             + count(catalog.snapshots().size(), "snapshot")
             + ", "
-            + Units.size(archive.bytes()));
+            + Units.size(archive.bytes())
+            + (source == null ? "" : ", from " + source));
     for (int i = 0; i < ranges.size(); i++) {
       if (i > 0) {
         Interval gap = new Interval(ranges.get(i - 1).to(), ranges.get(i).from());
@@ -47,22 +53,26 @@ final class ListCommand {
       Interval gap = new Interval(ranges.getLast().to(), endMs);
       out.println("gap         " + span(gap) + "  " + reasons(archive, gap));
     }
+    events(catalog, ranges).forEach(each -> out.println("event       " + each));
+    archive.problems().forEach(each -> out.println("damage      " + each.text()));
+    return archive.problems().isEmpty() ? 0 : 1;
+  }
+
+  /** Each begins with its time, so that they sort by it. */
+  private static List<String> events(Catalog catalog, List<Interval> ranges) {
+    List<String> lines = new ArrayList<>();
     for (List<Event> group : catalog.events()) {
       Event first = group.getFirst();
       if (!ranges.isEmpty() && first.ms() >= ranges.getFirst().from() - Catalog.MAX_LAG_MS) {
         String shards = group.size() > 1 ? " on " + count(group.size(), "shard") : "";
-        out.println(
-            "event       "
-                + time(first.ms())
-                + "  "
-                + first.id()
-                + "  "
-                + first.command()
-                + shards);
+        lines.add(time(first.ms()) + "  " + first.id() + "  " + first.command() + shards);
       }
     }
-    archive.problems().forEach(each -> out.println("damage      " + each.text()));
-    return archive.problems().isEmpty() ? 0 : 1;
+    for (NewHistory each : NewHistory.find(catalog)) {
+      lines.add(time(each.ms()) + "  " + each.id() + "  new history: " + each.describe());
+    }
+    lines.sort(Comparator.comparing(line -> line.substring(0, line.indexOf(' '))));
+    return lines;
   }
 
   private static String span(Interval time) {

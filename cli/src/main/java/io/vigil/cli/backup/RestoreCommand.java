@@ -2,6 +2,8 @@ package io.vigil.cli.backup;
 
 import static io.vigil.cli.backup.archive.Units.count;
 
+import io.vigil.cli.backup.archive.NewHistory;
+import io.vigil.cli.backup.archive.Source;
 import io.vigil.cli.backup.archive.Units;
 import io.vigil.cli.backup.restore.Dataset;
 import io.vigil.cli.backup.restore.Moment;
@@ -75,6 +77,7 @@ final class RestoreCommand {
       build(restoration, target.isValkey());
       Dataset dataset = restoration.dataset();
       target.discover(); // The replay may have taken long.
+      requireOwnData(restoration, target.identity());
       target.check(dataset);
       boolean all = !options.has("--keys");
       confirm(
@@ -108,10 +111,46 @@ final class RestoreCommand {
     boolean discarded = options.has("--include-discarded");
     restoration.build(store, new Restoration.Request(moment, pattern, discarded, forValkey));
     restoration.notes().forEach(this::say);
+    boolean empty = restoration.dataset().keys() == 0 && !options.has("--keys");
+    for (NewHistory each : restoration.newHistories().reversed()) {
+      if (empty && moment instanceof Moment.Latest && each.lastGoodMs() >= 0) {
+        throw ambiguous("the latest data are empty, after a new history", restoration, each);
+      }
+    }
+  }
+
+  /** "latest" must not give a deployment the data of one that came after it in the archive. */
+  private void requireOwnData(Restoration restoration, Source target) throws IOException {
+    Source source = restoration.source();
+    if (!(moment instanceof Moment.Latest) || source.sharesDataWith(target)) {
+      return;
+    }
+    for (NewHistory each : restoration.newHistories().reversed()) {
+      boolean wasTarget =
+          each.before().sharesDataWith(target)
+              || (each.before().isSameDeployment(target) && !source.isSameDeployment(target));
+      if (wasTarget && each.ms() <= restoration.atMs()) {
+        throw ambiguous(
+            "the latest data are those of " + source + ", not the target's", restoration, each);
+      }
+    }
+  }
+
+  private static IOException ambiguous(String why, Restoration restoration, NewHistory event) {
+    String earlier =
+        event.lastGoodMs() < 0
+            ? ""
+            : "--at " + Units.time(event.lastGoodMs()) + " restores the last good time, and ";
+    return new IOException(
+        why + ". " + earlier + "--at " + Units.time(restoration.atMs()) + " restores the latest");
   }
 
   static String describe(Restoration restoration) {
-    return count(restoration.dataset().keys(), "key") + " as of " + Units.time(restoration.atMs());
+    return "%s as of %s from %s"
+        .formatted(
+            count(restoration.dataset().keys(), "key"),
+            Units.time(restoration.atMs()),
+            restoration.source());
   }
 
   private void confirm(String what) throws IOException {

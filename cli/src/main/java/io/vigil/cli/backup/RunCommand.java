@@ -28,7 +28,8 @@ final class RunCommand {
             options.has("--spool-size")
                 ? options.size("--spool-size")
                 : Files.getFileStore(spool).getUsableSpace() / 2,
-            options.has("--once"));
+            options.has("--once"),
+            options.has("--new-source"));
     Address metrics = metricsAddress(options.text("--metrics"));
     Archiver archiver = new Archiver(store, context.connector(options), settings, context.out());
     stop.thenRun(archiver::stop);

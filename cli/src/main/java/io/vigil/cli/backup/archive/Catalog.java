@@ -21,9 +21,15 @@ public final class Catalog {
   /** By child: where a history began. */
   private final Map<String, Branch> origins = new HashMap<>();
 
+  /** By history: the deployment that last had it. */
+  private final Map<String, Source> sources = new HashMap<>();
+
   /** Summaries must come in the order of time. */
   public void add(Summary later) {
     summary.addAll(later);
+    for (Source source : later.sources()) {
+      source.processes().keySet().forEach(history -> sources.put(history, source));
+    }
     for (Branch branch : later.branches()) {
       // A shard can return to an earlier history, which undoes having left it.
       exits.remove(branch.child());
@@ -40,6 +46,27 @@ public final class Catalog {
 
   public List<Snapshot> snapshots() {
     return snapshots;
+  }
+
+  /** The deployment that a span comes from. */
+  Source source(Span span) {
+    Source recorded = sources.get(span.history());
+    if (recorded != null) {
+      return recorded;
+    }
+    // With the other shards of a cluster.
+    long middleMs = (span.time().from() + span.time().to()) / 2;
+    return Source.of(
+        summary.spans().stream().filter(each -> each.time().contains(middleMs)).toList());
+  }
+
+  /** The deployment that was being archived at a time, or last before it; null if none was. */
+  public Source source(long ms) {
+    return summary.spans().stream()
+        .filter(each -> each.time().from() <= ms)
+        .max(Comparator.comparingLong(each -> Math.min(ms, each.time().to())))
+        .map(this::source)
+        .orElse(null);
   }
 
   /** Null unless the shard has left this history. */

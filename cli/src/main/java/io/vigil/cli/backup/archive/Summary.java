@@ -1,11 +1,13 @@
 package io.vigil.cli.backup.archive;
 
 import java.io.ByteArrayOutputStream;
-import java.io.DataInput;
+import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /** What a part of the archive holds, without the data. It is the header of a segment. */
 public final class Summary {
@@ -13,6 +15,7 @@ public final class Summary {
   private final List<Branch> branches = new ArrayList<>();
   private final List<Event> events = new ArrayList<>();
   private final List<Gap> gaps = new ArrayList<>();
+  private final Set<Source> sources = new LinkedHashSet<>();
   private List<Interval> covered = List.of();
 
   public List<Span> spans() {
@@ -29,6 +32,11 @@ public final class Summary {
 
   public List<Gap> gaps() {
     return gaps;
+  }
+
+  /** The most recent last. Every segment names its own, since any other may expire. */
+  public Set<Source> sources() {
+    return sources;
   }
 
   /** The times at which the archive was keeping up with every shard. */
@@ -58,6 +66,8 @@ public final class Summary {
     branches.addAll(later.branches);
     events.addAll(later.events);
     gaps.addAll(later.gaps);
+    sources.removeAll(later.sources);
+    sources.addAll(later.sources);
   }
 
   /** True if this only carries on from {@code previous}: same shards, no gap and no event. */
@@ -65,6 +75,7 @@ public final class Summary {
     return branches.isEmpty()
         && events.isEmpty()
         && gaps.isEmpty()
+        && sources.equals(previous.sources)
         && covered.size() == 1
         && previous.covered.size() == 1
         && covered.getFirst().overlaps(previous.covered.getFirst())
@@ -81,6 +92,7 @@ public final class Summary {
           .filter(each -> each.history().equals(span.history()))
           .forEach(each -> all.add(span.through(each)));
     }
+    all.sources.addAll(first.sources);
     all.cover(new Interval(first.covered.getFirst().from(), last.covered.getFirst().to()));
     return all;
   }
@@ -93,16 +105,20 @@ public final class Summary {
     Lists.write(out, branches, Branch::write);
     Lists.write(out, events, Event::write);
     Lists.write(out, gaps, Gap::write);
+    Lists.write(out, List.copyOf(sources), Source::write);
     return bytes.toByteArray();
   }
 
-  public static Summary read(DataInput in) throws IOException {
+  public static Summary read(DataInputStream in) throws IOException {
     Summary summary = new Summary();
     summary.spans.addAll(Lists.read(in, Span::read));
     summary.covered = Lists.read(in, Interval::read);
     summary.branches.addAll(Lists.read(in, Branch::read));
     summary.events.addAll(Lists.read(in, Event::read));
     summary.gaps.addAll(Lists.read(in, Gap::read));
+    if (in.available() > 0) { // The headers of 0.3.0 end here.
+      summary.sources.addAll(Lists.read(in, Source::read));
+    }
     return summary;
   }
 }

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.vigil.cli.backup.archive.Catalog;
 import io.vigil.cli.backup.archive.Interval;
+import io.vigil.cli.backup.archive.Source;
 import io.vigil.cli.backup.archive.Span;
 import io.vigil.cli.backup.archive.Units;
 import io.vigil.cli.backup.store.Store;
@@ -53,6 +54,7 @@ public final class Archiver {
   /**
    * @param groupName chooses among a Sentinel's groups, and may be null
    * @param once whether to stop after one snapshot of each shard
+   * @param newSource whether to continue the archive of another deployment
    */
   public record Settings(
       String groupName,
@@ -60,7 +62,8 @@ public final class Archiver {
       long snapshotIntervalMs,
       Path spoolDirectory,
       long spoolBytes,
-      boolean once) {}
+      boolean once,
+      boolean newSource) {}
 
   private final Settings settings;
   private final Run run;
@@ -72,6 +75,7 @@ public final class Archiver {
   private final Coverage coverage;
   private final Snapshots snapshots;
   private final Upkeep upkeep;
+  private final Sources sources;
   private final Map<Address, Follower> followers = new LinkedHashMap<>();
   private final long startedMs;
   private volatile Set<String> liveHistories = Set.of();
@@ -102,6 +106,7 @@ public final class Archiver {
     List<Interval> ranges = catalog.ranges();
     restorableMs = ranges.isEmpty() ? startedMs : ranges.getLast().to();
     journal = new Journal(run, spool, catalog);
+    sources = new Sources(connector);
     coverage = new Coverage(journal);
     snapshots = new Snapshots(run, journal, snapshotSpace);
     upkeep = new Upkeep(run, journal, settings.retentionMs);
@@ -137,7 +142,15 @@ public final class Archiver {
   }
 
   private void archive(Monitor monitor) throws IOException {
-    upkeep.requireOwnArchive(discover(monitor));
+    List<Primary> primaries = discover(monitor);
+    Source own = sources.of(primaries);
+    if (own == null) {
+      return; // Stopped before it found a primary.
+    }
+    if (!settings.newSource) {
+      requireSameSource(own);
+    }
+    upkeep.requireOwnArchive(primaries);
     long progress = 0;
     long progressMs = startedMs;
     for (boolean last = false; !last; ) {
@@ -165,7 +178,7 @@ public final class Archiver {
         last.stream().flatMap(each -> each.nodes().stream()).map(Connector::address).toList(),
         last.stream().map(Span::history).collect(Collectors.toSet()));
     List<Primary> primaries = monitor.poll();
-    for (; primaries.isEmpty() && !stopping; primaries = monitor.poll()) {
+    for (; sources.of(primaries) == null && !stopping; primaries = monitor.poll()) {
       long waitedMs = run.nowMs() - startedMs;
       if (settings.once && waitedMs > ONCE_DISCOVERY_MS) {
         throw new IOException("cannot find a primary: " + monitor.failures());
@@ -178,8 +191,23 @@ public final class Archiver {
     return primaries;
   }
 
+  private void requireSameSource(Source own) throws IOException {
+    Source archived = journal.withCatalog(catalog -> catalog.source(Long.MAX_VALUE));
+    archived = archived == null ? own.claim(run.store) : archived;
+    if (!archived.isSameDeployment(own)) {
+      throw new IOException(
+          ("%s is the archive of %s, and %s has other data. Choose another destination, or pass"
+                  + " --new-source if this deployment replaces that one")
+              .formatted(run.store, archived, own));
+    }
+  }
+
   private void tick(Monitor monitor) throws IOException {
     List<Primary> primaries = monitor.poll();
+    Source source = sources.of(primaries);
+    if (source != null) {
+      journal.source(source);
+    }
     Pause.forMs(SETTLE_MS);
     follow(primaries);
     cover();

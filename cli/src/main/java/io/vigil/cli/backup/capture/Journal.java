@@ -7,6 +7,7 @@ import io.vigil.cli.backup.archive.Container;
 import io.vigil.cli.backup.archive.Event;
 import io.vigil.cli.backup.archive.Gap;
 import io.vigil.cli.backup.archive.Interval;
+import io.vigil.cli.backup.archive.Source;
 import io.vigil.cli.backup.archive.Span;
 import io.vigil.cli.backup.archive.Summary;
 import java.io.ByteArrayOutputStream;
@@ -32,6 +33,7 @@ final class Journal {
 
   private ByteArrayOutputStream chunks = new ByteArrayOutputStream();
   private Summary pending = new Summary();
+  private Source source;
   private boolean dropping;
 
   Journal(Run run, Spool spool, Catalog catalog) {
@@ -51,6 +53,12 @@ final class Journal {
     if (chunks.size() >= SECTION_BYTES) {
       seal();
     }
+  }
+
+  /** Names the deployment that the data come from. */
+  synchronized void source(Source latest) {
+    source = latest;
+    pending.sources().add(latest);
   }
 
   synchronized void cover(Interval time) {
@@ -76,6 +84,9 @@ final class Journal {
   synchronized void seal() {
     if (pending.spans().isEmpty()) {
       return;
+    }
+    if (source != null) {
+      pending.sources().add(source);
     }
     Summary sealed = pending;
     pending = new Summary();

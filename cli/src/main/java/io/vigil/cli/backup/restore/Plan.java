@@ -5,8 +5,10 @@ import io.vigil.cli.backup.archive.Branch;
 import io.vigil.cli.backup.archive.Catalog;
 import io.vigil.cli.backup.archive.Event;
 import io.vigil.cli.backup.archive.Interval;
+import io.vigil.cli.backup.archive.NewHistory;
 import io.vigil.cli.backup.archive.Segment;
 import io.vigil.cli.backup.archive.Snapshot;
+import io.vigil.cli.backup.archive.Source;
 import io.vigil.cli.backup.archive.Span;
 import io.vigil.cli.backup.archive.Units;
 import io.vigil.core.base.KeySlot;
@@ -29,6 +31,9 @@ final class Plan {
   /** For a shard that is cut earlier, because its last writes were discarded or unconfirmed. */
   private static final long FAR_LOOK_BACK_MS = 150_000;
 
+  /** Servers that have lost their disks may restart more than once. */
+  private static final int NOTED = 5;
+
   /** A shard's part: {@code base}, and the stream from there to {@code cut}. */
   record Part(Map<String, Long> lineage, Snapshot base, long cut, BitSet slots) {}
 
@@ -37,6 +42,8 @@ final class Plan {
   /** What the user should know about the result. */
   final List<String> notes = new ArrayList<>();
 
+  final List<NewHistory> newHistories;
+  final Source source;
   long atMs;
 
   /** Slots in key-by-key migration, whose keys may be in any part. */
@@ -55,7 +62,10 @@ final class Plan {
     this.archive = archive;
     this.catalog = archive.catalog();
     this.includesDiscarded = includesDiscarded;
+    newHistories = NewHistory.find(catalog);
     atMs = resolve(moment);
+    source = catalog.source(atMs);
+    noteNewHistories();
     requireIntact(new Interval(atMs, moment instanceof Moment.Latest ? Long.MAX_VALUE : atMs));
     List<Shard> shards = shards(LOOK_BACK_MS);
     // An event has an exact place in its own shard's stream, even if it arrived late.
@@ -99,6 +109,14 @@ final class Plan {
         yield ranges.getLast().to();
       }
       case Moment.Before before -> {
+        for (NewHistory each : newHistories) {
+          if (each.id().equals(before.event())) {
+            if (each.lastGoodMs() < 0) {
+              throw new IOException(archive + " has nothing to restore before " + each.id());
+            }
+            yield each.lastGoodMs();
+          }
+        }
         events =
             catalog.events().stream()
                 .filter(group -> group.getFirst().id().equals(before.event()))
@@ -107,6 +125,23 @@ final class Plan {
         yield events.getFirst().ms();
       }
     };
+  }
+
+  /** The nearest on each side of the moment; {@code list} has them all. */
+  private void noteNewHistories() {
+    List<NewHistory> earlier = newHistories.stream().filter(each -> each.ms() <= atMs).toList();
+    for (NewHistory each : earlier.subList(Math.max(0, earlier.size() - NOTED), earlier.size())) {
+      notes.add(
+          "Warning: a new history began at "
+              + Units.time(each.ms())
+              + ": "
+              + each.describe()
+              + ".");
+    }
+    if (earlier.size() < newHistories.size()) {
+      long laterMs = newHistories.get(earlier.size()).ms();
+      notes.add("This is before the new history that began at " + Units.time(laterMs) + ".");
+    }
   }
 
   private void requireIntact(Interval time) throws IOException {

@@ -3,7 +3,9 @@ package io.vigil.cli.backup.restore;
 import io.vigil.cli.backup.archive.Archive;
 import io.vigil.cli.backup.archive.Catalog;
 import io.vigil.cli.backup.archive.Interval;
+import io.vigil.cli.backup.archive.NewHistory;
 import io.vigil.cli.backup.archive.Segment;
+import io.vigil.cli.backup.archive.Source;
 import io.vigil.cli.backup.store.Store;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.KeySlot;
@@ -120,6 +122,15 @@ public final class Restoration implements Closeable {
 
   public long atMs() {
     return plan.atMs;
+  }
+
+  public Source source() {
+    return plan.source;
+  }
+
+  /** Those of the whole archive. */
+  public List<NewHistory> newHistories() {
+    return plan.newHistories;
   }
 
   /** What the user should know about the result. */

@@ -2,7 +2,9 @@ package io.vigil.cli.backup.restore;
 
 import static io.vigil.transport.client.RedisConnection.words;
 
+import io.vigil.cli.backup.archive.Source;
 import io.vigil.cli.backup.archive.Units;
+import io.vigil.cli.backup.capture.Sources;
 import io.vigil.cli.backup.topology.Connector;
 import io.vigil.cli.backup.topology.Primary;
 import io.vigil.core.base.KeySlot;
@@ -26,6 +28,7 @@ public final class ServerTarget implements AutoCloseable {
   private static final long FREEING_POLL_MS = 50;
 
   private final Router router;
+  private final Sources sources;
   private final List<Router.Command> batch = new ArrayList<>();
   private List<Primary> primaries;
   private int batchDatabase;
@@ -33,7 +36,8 @@ public final class ServerTarget implements AutoCloseable {
   private long expired;
   private long evictedBefore;
 
-  public ServerTarget(Connector connector, String groupName) {
+  public ServerTarget(Connector connector, String groupName) throws IOException {
+    sources = new Sources(connector);
     router = new Router(connector, groupName);
   }
 
@@ -49,6 +53,10 @@ public final class ServerTarget implements AutoCloseable {
   /** Its primaries' addresses. */
   public String name() {
     return primaries.stream().map(p -> p.address().toString()).collect(Collectors.joining(", "));
+  }
+
+  public Source identity() {
+    return sources.of(primaries);
   }
 
   public long keys() throws IOException {
