@@ -170,6 +170,17 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'vigil_group_clock_offset_seconds{instance="good", master_name="g"}', values: 0.2+0x30}
+      - {series: 'vigil_group_clock_offset_seconds{instance="bad", master_name="g"}', values: -600+0x30}
+    alert_rule_test:
+      - alertname: VigilGroupClockDiffers
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad, master_name: g}
+            exp_annotations: {summary: "The clock of bad differs from the time of g by over a second."}
+
+  - interval: 1m
+    input_series:
       - {series: 'redis_cluster_state{instance="good"}', values: 1x30}
       - {series: 'redis_cluster_state{instance="bad"}', values: 1x30}
       - {series: 'redis_cluster_slots_ok{instance="good"}', values: 16384x30}

@@ -97,6 +97,13 @@ groups:
         annotations:
           summary: "{{ $labels.master_name }} would not survive the loss of its primary. Run vigil-cli --doctor."
 
+      - alert: VigilGroupClockDiffers
+        expr: abs(vigil_group_clock_offset_seconds) > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from the time of {{ $labels.master_name }} by over a second."
+
       - alert: VigilClusterDown
         expr: redis_cluster_state == 0 or redis_cluster_slots_ok < 16384
         for: 1m

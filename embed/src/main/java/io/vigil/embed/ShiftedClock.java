@@ -15,6 +15,11 @@ record ShiftedClock(Clock real, Faults faults) implements Clock {
   }
 
   @Override
+  public long skippedMs() {
+    return faults.clockShiftMs();
+  }
+
+  @Override
   public long wallMs() {
     return real.wallMs() + faults.clockShiftMs();
   }

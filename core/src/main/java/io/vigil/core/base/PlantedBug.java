@@ -63,6 +63,8 @@ public enum PlantedBug {
   SILENT_FOUNDERS_IGNORED,
   /** A forwarded command that got no reply is sent again, although it may have been applied. */
   RELAY_RESENDS_BLINDLY,
+  /** A node of a group sets and expires TTLs by its own wall clock. */
+  OWN_CLOCK_TRUSTED,
   /** A voter does not notice that its log has become shorter. */
   STRONG_SHORT_LOG_IGNORED,
   /** A write commits with one acknowledgement less than a majority. */

@@ -150,7 +150,8 @@ final class Peers {
     private boolean isRoutine(Status before) {
       return node.selfManager != null
           && status != null
-          && status.equals(before)
+          && before != null
+          && status.withNote("").equals(before.withNote(""))
           && (node.isServing() || node.handshakes().isVoting())
           && node.selfManager.withholdsVote()
           && !node.isElecting()

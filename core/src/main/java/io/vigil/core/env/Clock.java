@@ -16,6 +16,11 @@ public interface Clock {
     return wallMicros() / 1000;
   }
 
+  /** The part of the wall time that a test has skipped on all nodes at once. */
+  default long skippedMs() {
+    return 0;
+  }
+
   /** Milliseconds of the monotonic clock. */
   default long monotonicMs() {
     return monotonicNanos() / 1_000_000;

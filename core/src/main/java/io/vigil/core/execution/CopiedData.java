@@ -201,7 +201,7 @@ public final class CopiedData implements DataCopies {
     /** The data and their copy have one clock. */
     @Override
     public void rest() {
-      keyspace.setWallMs(services.env().clock().wallMs());
+      keyspace.setWallMs(services.clock().runningMicros() / 1000);
     }
 
     @Override

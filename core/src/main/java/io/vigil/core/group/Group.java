@@ -12,6 +12,7 @@ import io.vigil.core.replication.InfoLines;
 import io.vigil.core.role.Replication;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -30,6 +31,7 @@ public final class Group {
   final PrimaryWatch watch = new PrimaryWatch(this);
   final Nomination nomination = new Nomination(this);
   final Hearsay hearsay = new Hearsay(this);
+  final ClockWatch clocks;
   final Founding founding;
   final PlannedFailover planned;
   final OutsidePrimary outside;
@@ -43,6 +45,7 @@ public final class Group {
       Services services,
       Settings settings,
       Replication replication,
+      GroupClock clock,
       BooleanSupplier hasData,
       LongSupplier fsyncMs) {
     this.env = services.env();
@@ -51,6 +54,7 @@ public final class Group {
     this.fsyncMs = fsyncMs;
     this.settings = settings;
     this.replication = replication;
+    this.clocks = new ClockWatch(this, clock);
     this.founding = new Founding(this);
     this.planned = new PlannedFailover(this);
     this.outside = new OutsidePrimary(this);
@@ -134,6 +138,17 @@ public final class Group {
     out.field("vigil_group_self", self() == null ? "" : self().joined());
     out.field("vigil_group_primary", primary() == null ? "" : primary().joined());
     out.field("vigil_group_waiting_for", waitingFor());
+    out.field("vigil_group_clock_offset_ms", clockOffsetMs());
+    int index = 0;
+    for (Map.Entry<Address, Long> each : clocks.offsetsMs().entrySet()) {
+      String node = "addr=" + each.getKey().joined() + ",offset_ms=" + each.getValue();
+      out.field("vigil_group_clock" + index++, node);
+    }
+  }
+
+  /** How far this node's wall clock is ahead of the group's time. */
+  public long clockOffsetMs() {
+    return clocks.reading().offsetMs();
   }
 
   Consensus consensus() {

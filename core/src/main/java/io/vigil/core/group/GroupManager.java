@@ -49,6 +49,7 @@ final class GroupManager implements SelfManager {
     long nowMs = group.nowMs();
     boolean stalled = hasJustStalled(nowMs);
     group.roster.refresh();
+    group.clocks.step();
     if (!stalled) {
       group.roster.reportChanges();
       if (mayAct) {
@@ -180,7 +181,8 @@ final class GroupManager implements SelfManager {
         group.founding.listDigest(),
         group.primary(),
         inGroup ? group.founding.history() : group.founding.ownData(),
-        group.outside.address());
+        group.outside.address(),
+        group.clocks.reading());
   }
 
   @Override

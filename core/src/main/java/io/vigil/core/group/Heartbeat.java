@@ -15,6 +15,7 @@ import java.util.List;
  * @param primary the one that it hears, or null
  * @param data null unless it holds data from before the group
  * @param outsidePrimary see {@link OutsidePrimary#address}
+ * @param time null from release 0.3.0
  */
 record Heartbeat(
     String runId,
@@ -24,7 +25,8 @@ record Heartbeat(
     String listDigest,
     Address primary,
     Data data,
-    Address outsidePrimary) {
+    Address outsidePrimary,
+    Time time) {
   private static final int FIELDS = 9;
   private static final String NO_DATA = "-";
 
@@ -37,6 +39,30 @@ record Heartbeat(
   record Data(long epoch, List<String> histories) {
     boolean isRelatedTo(List<String> others) {
       return !Collections.disjoint(histories, others);
+    }
+  }
+
+  /**
+   * A reading of the sender's wall clock.
+   *
+   * @param offsetMs how far it is ahead of the sender's {@link GroupClock}
+   * @param established see {@link GroupClock#isEstablished}
+   */
+  record Time(long wallMs, long offsetMs, boolean established) {
+    /** Larger times would overflow in microseconds. */
+    private static final long MAX_MS = 1L << 50;
+
+    static Time parse(String text) {
+      String[] parts = text.split("/", -1);
+      long wallMs = parts.length < 3 ? -1 : Position.number(parts[0]);
+      long groupMs = parts.length < 3 ? -1 : Position.number(parts[1]);
+      return Math.min(wallMs, groupMs) < 0 || Math.max(wallMs, groupMs) > MAX_MS
+          ? null
+          : new Time(wallMs, wallMs - groupMs, parts[2].equals("1"));
+    }
+
+    String encode() {
+      return wallMs + "/" + (wallMs - offsetMs) + (established ? "/1" : "/0");
     }
   }
 
@@ -62,7 +88,8 @@ record Heartbeat(
         fields[4],
         Address.parse(fields[5]),
         data,
-        Address.parse(fields[8]));
+        Address.parse(fields[8]),
+        fields.length > FIELDS ? Time.parse(fields[FIELDS]) : null);
   }
 
   String encode() {
@@ -73,6 +100,7 @@ record Heartbeat(
         listDigest,
         primary == null ? "" : primary.toString(),
         data == null ? NO_DATA + ";" : data.epoch() + ";" + String.join("/", data.histories()),
-        outsidePrimary == null ? "" : outsidePrimary.toString());
+        outsidePrimary == null ? "" : outsidePrimary.toString(),
+        time.encode());
   }
 }

@@ -66,7 +66,7 @@ final class Nomination {
       return group.founding.obstacle();
     }
     if (controls.hasMajority(this::wouldVote) || group.env.hasBug(PlantedBug.PRE_VOTE_SKIPPED)) {
-      return null;
+      return group.clocks.objection();
     }
     return controls.hasMajority(this::replies)
         ? "other voters still hear a primary that this node cannot reach"

@@ -27,6 +27,7 @@ import io.vigil.core.execution.ProtectedCommands;
 import io.vigil.core.execution.Statistics;
 import io.vigil.core.forwarding.Forwarding;
 import io.vigil.core.group.Group;
+import io.vigil.core.group.GroupClock;
 import io.vigil.core.info.InfoSections;
 import io.vigil.core.info.MemorySection;
 import io.vigil.core.info.PersistenceSection;
@@ -156,7 +157,8 @@ public final class Node implements ServerRole {
     observed = new Observations(config, InfoRegistry.ofServer());
     sessions = new Sessions(env.clock(), env.timers(), env.log());
     loading = new LoadState(env.clock(), env.timers());
-    CommandClock clock = new CommandClock(env.clock());
+    GroupClock groupClock = settings.vigilGroup.isSet() ? new GroupClock(env) : null;
+    CommandClock clock = new CommandClock(groupClock == null ? env.clock() : groupClock);
     Tracking tracking = new Tracking(env.timers(), env.entropy().nextLong());
     stream = new ReplicationStream(env.entropy().nextId(), settings.replBacklogBytes.get());
     propagation = new Propagation(stream);
@@ -194,9 +196,9 @@ public final class Node implements ServerRole {
     replication =
         new Replication(services, propagation, stream, persistence, aof, data, loading, execution);
     cluster = settings.clusterEnabled.get() ? new ClusterServer(this).cluster() : null;
-    group = settings.vigilGroup.isSet() ? newGroup(data) : null;
+    group = groupClock == null ? null : newGroup(data, groupClock);
     replication.fitness.bind(new Relief(services, settings, cluster, group));
-    migrate = newMigrate();
+    migrate = newMigrate(groupClock);
     shared = settings.sharesState() ? newSharedState(data) : null;
 
     forwarding = group == null ? null : newForwarding(secret);
@@ -248,11 +250,12 @@ public final class Node implements ServerRole {
         keyspace);
   }
 
-  private Group newGroup(DataSet data) {
+  private Group newGroup(DataSet data, GroupClock clock) {
     return new Group(
         services,
         settings,
         replication,
+        clock,
         () -> !data.isEmpty() || !scripting.functions().current().sources().isEmpty(),
         () -> aof.fsyncLatency().typicalMs());
   }
@@ -292,9 +295,9 @@ public final class Node implements ServerRole {
     return state;
   }
 
-  private MigrateCommand newMigrate() {
+  private MigrateCommand newMigrate(GroupClock groupClock) {
     return new MigrateCommand(
-        env,
+        groupClock == null ? env : env.withClock(groupClock),
         replication.gate,
         keyspace,
         effects,

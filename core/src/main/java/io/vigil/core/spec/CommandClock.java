@@ -32,6 +32,11 @@ public final class CommandClock implements Clock {
     return wallMicros;
   }
 
+  /** The wall time that a command would see if it began now. */
+  public long runningMicros() {
+    return clock.wallMicros();
+  }
+
   /** Reads the wall clock. */
   public void refresh() {
     // In this order, or a pause between the two would put the time ahead.

@@ -66,6 +66,7 @@ enum Check {
   FUNCTIONS_DIFFER(
       "Run FUNCTION LOAD REPLACE or FUNCTION DELETE on every primary; in a cluster, with vigil-cli"
           + " --cluster call and --cluster-only-masters."),
+  CLOCKS_DIFFER("Synchronize the clocks of all hosts, for example with chrony."),
   SAME_ZONE(
       "Run a replica in another zone. In a cluster, exchange replicas between shards with CLUSTER"
           + " REPLICATE."),

@@ -50,6 +50,7 @@ public final class Doctor {
       DifferenceChecks.acrossShards(groups, report);
     }
     new ZoneChecks(groups, report).run();
+    ClockChecks.run(found.members(), report);
     for (Member member :
         found.members().stream()
             .sorted(Comparator.comparing(Member::role).thenComparing(Member::toString))

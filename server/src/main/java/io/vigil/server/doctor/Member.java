@@ -38,6 +38,9 @@ final class Member implements AutoCloseable {
   /** Why it is unreachable; null if it replied, even with an error. */
   String failure;
 
+  /** Null unless it has reported its time. */
+  ClockChecks.Offset clock;
+
   long firstOffset;
   long writtenBytesPerSecond;
   private boolean adopted;
@@ -112,9 +115,14 @@ final class Member implements AutoCloseable {
   }
 
   private void sample() throws IOException {
+    long askedMs = System.currentTimeMillis();
     Reply reply = connection.call("INFO");
     sampledNanos = System.nanoTime();
     InfoFields fields = reply instanceof Reply.Bulk ? InfoFields.parse(reply.utf8()) : NONE;
+    if (fields.has("server_time_usec")) {
+      long itsMs = fields.number("server_time_usec") / 1000;
+      clock = new ClockChecks.Offset(itsMs - System.currentTimeMillis(), itsMs - askedMs);
+    }
     if (fields.has("run_id")) {
       info = fields;
     } else {

@@ -18,6 +18,7 @@ import java.util.List;
  *   <li>After the repair every node votes again, and in the end all hold the same data.
  *   <li>A self-managed group forms only once ({@link SingleGroupCheck}), and keeps its users,
  *       scripts and settings ({@link SharedStateCheck}).
+ *   <li>Wrong clocks on a minority of it end no TTL early ({@link ExpiryCheck}).
  *   <li>Its clients do not notice failovers ({@link SteadyWorkload}).
  * </ul>
  */
@@ -39,6 +40,7 @@ final class StrongWorld {
   private final Rng rng;
   private final StrongTotals totals;
   private final SharedStateCheck shared;
+  private final ExpiryCheck expiry;
   private StrongDeployment deployment;
   private HistoryWorkload workload;
 
@@ -59,6 +61,7 @@ final class StrongWorld {
     scenario.clockErrorPercent = rng.nextInt(3) == 0 ? MAX_CLOCK_ERROR_PERCENT : 0;
     totals = new StrongTotals(plan.group());
     shared = new SharedStateCheck(scenario);
+    expiry = new ExpiryCheck(scenario);
     if (plan.group() && rng.nextInt(3) == 0) {
       scenario.network.backOffRetransmissions();
     }
@@ -116,6 +119,7 @@ final class StrongWorld {
     }
     if (plan.group()) {
       scenario.awaitNoProblem(GROUP_RECOVERY_MS, () -> shared.problem(deployment.servers()));
+      expiry.verify(deployment.primary(deployment.activeShard()));
       totals.count(Counter.SHARED_CHANGES, shared.acknowledged());
       RelayMemoryCheck.run((SelfManagedGroup) deployment);
     }
@@ -155,6 +159,9 @@ final class StrongWorld {
     for (FaultStep step : steps) {
       if (plan.group() && rng.nextInt(2) == 0) {
         shared.change(rng.nextInt(3) == 0 ? deployment.any(shard) : deployment.primary(shard));
+      }
+      if (plan.group()) {
+        expiry.disturb(deployment.primary(shard), shard, plan.size());
       }
       await(step.moment());
       totals.count(step.fault(), round.inject(step) ? 1 : 0);

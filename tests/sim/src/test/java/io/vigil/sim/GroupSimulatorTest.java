@@ -43,6 +43,15 @@ final class GroupSimulatorTest {
   }
 
   @Test
+  void aTtlThatEndsEarlyIsRejected() {
+    StrongPlan plan = plan(3, Mode.STRONG, FaultScript.ISOLATED_PRIMARY.steps);
+    assertFailsOnlyWith(
+        PlantedBug.OWN_CLOCK_TRUSTED,
+        ExpiryCheck.EARLY,
+        (seed, planted) -> new StrongWorld(seed, plan, planted, false).run());
+  }
+
+  @Test
   void aBlindResendIsRejected() {
     StrongPlan plan = plan(3, Mode.STRONG, FaultScript.UNANSWERED_WRITES.steps);
     assertFailsOnlyWith(

@@ -290,7 +290,9 @@ public final class IntrospectionCommands {
   private static void time(Invocation in) {
     Services services = in.services();
     long micros =
-        (in.redisVersion().freezesTime() ? services.clock() : services.env().clock()).wallMicros();
+        in.redisVersion().freezesTime()
+            ? services.clock().wallMicros()
+            : services.clock().runningMicros();
     in.reply().array(2);
     in.reply().bulkInteger(micros / 1_000_000);
     in.reply().bulkInteger(micros % 1_000_000);

@@ -42,6 +42,11 @@ public final class GroupStatus {
         "1 if the nodes that this one reaches could replace the primary.",
         quorum.obstacle() == null ? 1 : 0,
         name);
+    out.gauge(
+        "vigil_group_clock_offset_seconds",
+        "How far this node's clock is ahead of the group's time; negative if it is behind.",
+        group.clockOffsetMs() / 1000.0,
+        name);
     recorder.history.addMetrics(out, name);
   }
 

@@ -166,8 +166,9 @@ public final class DataLoader {
   }
 
   void loadRdb(String path, boolean keepsExpired, DataFileLoad.Owner owner) {
-    new DataFileLoad(env, persistence, loading, path, data.loadBeside(), keepsExpired, owner)
-        .start();
+    // A group's node has yet to compare its clock with the others.
+    boolean keeps = keepsExpired || settings.vigilGroup.isSet();
+    new DataFileLoad(env, persistence, loading, path, data.loadBeside(), keeps, owner).start();
   }
 
   AppendOnlyStart appendOnly() {

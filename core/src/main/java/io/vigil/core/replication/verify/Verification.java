@@ -134,7 +134,7 @@ public final class Verification {
     if (!maySnapshot() || propagation.isSealed() || sessions.pause().isActive()) {
       throw BUSY;
     }
-    long nowMs = env.clock().wallMs();
+    long nowMs = in.nowMs();
     begin(round, nowMs);
     propagation.control("REPLCONF", "GETACK", "verify:" + round.id + ":" + nowMs);
     in.reply().integer(round.offset);
