@@ -67,6 +67,24 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
   }
 
   void start(int port) throws IOException {
+    processes.put(
+        port,
+        ServerProcess.start(
+            directory(port), new byte[0], environment, arguments(port).toArray(String[]::new)));
+  }
+
+  /** Starts a node with another server program, such as that of a {@link PreviousRelease}. */
+  void start(int port, String program) throws IOException {
+    List<String> command = arguments(port);
+    command.addFirst(program);
+    processes.put(port, ServerProcess.run(directory(port), environment, command));
+  }
+
+  private Path directory(int port) throws IOException {
+    return Files.createDirectories(folder.resolve(Integer.toString(port)));
+  }
+
+  private List<String> arguments(int port) {
     List<String> arguments = new ArrayList<>(List.of("--vigil-group"));
     ports.forEach(each -> arguments.add("127.0.0.1:" + each));
     arguments.addAll(List.of("--bind", "127.0.0.1", "--port", Integer.toString(port)));
@@ -75,10 +93,7 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
     arguments.addAll(List.of("--vigil-http-port", Integer.toString(httpPort(port))));
     arguments.addAll(port == neverElected ? List.of("--replica-priority", "0") : List.of());
     arguments.addAll(options);
-    Path directory = Files.createDirectories(folder.resolve(Integer.toString(port)));
-    processes.put(
-        port,
-        ServerProcess.start(directory, new byte[0], environment, arguments.toArray(String[]::new)));
+    return arguments;
   }
 
   static int httpPort(int port) {
@@ -87,7 +102,11 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
 
   /** Starts a proxy with its default heap. */
   ServerProcess startProxy(int port, String... more) throws IOException {
-    List<String> command = new ArrayList<>(List.of(Programs.root().resolve("vigil").toString()));
+    return startProxy(Programs.root().resolve("vigil"), port, more);
+  }
+
+  ServerProcess startProxy(Path launcher, int port, String... more) throws IOException {
+    List<String> command = new ArrayList<>(List.of(launcher.toString()));
     command.addAll(List.of("proxy", "--port", Integer.toString(port), "--group"));
     ports.forEach(each -> command.add("127.0.0.1:" + each));
     command.addAll(List.of(more));

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,14 +37,15 @@ class MigrationIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"REDIS_8", "VALKEY_9", "RELEASE_0_1_0", "RELEASE_0_2_0"})
+  @ValueSource(strings = {"REDIS_8", "VALKEY_9", "RELEASE_0_1_0", "RELEASE_0_2_0", "RELEASE_0_3_0"})
   void sentinelGroup(String origin) throws IOException {
     migrateGroup(program(origin), SERVER);
   }
 
-  @Test
-  void strongSentinelGroup() throws IOException {
-    migrateGroup(PreviousRelease.RELEASE_0_2_0.server(), STRONG);
+  @ParameterizedTest
+  @ValueSource(strings = {"RELEASE_0_2_0", "RELEASE_0_3_0"})
+  void strongSentinelGroup(String origin) throws IOException {
+    migrateGroup(program(origin), STRONG);
   }
 
   private void migrateGroup(String program, String directives) throws IOException {
@@ -69,14 +69,15 @@ class MigrationIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"REDIS_8", "VALKEY_9", "RELEASE_0_1_0", "RELEASE_0_2_0"})
+  @ValueSource(strings = {"REDIS_8", "VALKEY_9", "RELEASE_0_1_0", "RELEASE_0_2_0", "RELEASE_0_3_0"})
   void cluster(String origin) throws IOException {
     migrateCluster(program(origin), SERVER, 1);
   }
 
-  @Test
-  void strongCluster() throws IOException {
-    migrateCluster(PreviousRelease.RELEASE_0_2_0.server(), STRONG, 2);
+  @ParameterizedTest
+  @ValueSource(strings = {"RELEASE_0_2_0", "RELEASE_0_3_0"})
+  void strongCluster(String origin) throws IOException {
+    migrateCluster(program(origin), STRONG, 2);
   }
 
   private void migrateCluster(String program, String common, int replicas) throws IOException {
