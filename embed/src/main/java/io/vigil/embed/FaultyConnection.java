@@ -151,6 +151,16 @@ final class FaultyConnection implements Connection, ConnectionEvents {
   }
 
   @Override
+  public void linger() {
+    socket.linger();
+  }
+
+  @Override
+  public boolean isDelivering() {
+    return socket.isDelivering();
+  }
+
+  @Override
   public void pauseReading() {
     paused = true;
     socket.pauseReading();

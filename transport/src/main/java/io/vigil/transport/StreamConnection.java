@@ -28,6 +28,9 @@ import jdk.net.ExtendedSocketOptions;
  *        `-------------------- close, end of stream, error --------------------^
  * </pre>
  *
+ * <p>After {@link #linger}, DRAINING goes on to LINGERING, in which only the sending side is
+ * closed.
+ *
  * <p>With TLS, CONNECTING lasts until hands are shaken; an accepted connection is OPEN from the
  * start, and what is said to it waits until then.
  *
@@ -49,6 +52,7 @@ final class StreamConnection implements Connection, EventLoop.Ready {
     CONNECTING,
     OPEN,
     DRAINING,
+    LINGERING,
     CLOSING,
     CLOSED
   }
@@ -71,6 +75,10 @@ final class StreamConnection implements Connection, EventLoop.Ready {
   private SelectionKey key;
   private volatile State state;
   private volatile boolean readingPaused;
+  private volatile boolean lingers;
+  private boolean outputEnded;
+  private boolean lingerEnded;
+  private boolean discardedInput;
   private boolean writeBlocked;
   private boolean dirty;
   private boolean urgent;
@@ -219,8 +227,53 @@ final class StreamConnection implements Connection, EventLoop.Ready {
       queue();
       loop.exitCore();
     }
-    if ((operations & SelectionKey.OP_READ) != 0 && mayRead()) {
+    if ((operations & SelectionKey.OP_READ) != 0 && discardsInput()) {
+      discardInput();
+    } else if ((operations & SelectionKey.OP_READ) != 0 && mayRead()) {
       loop.read(this);
+    }
+  }
+
+  private boolean discardsInput() {
+    return lingers
+        && (state == State.DRAINING || state == State.LINGERING)
+        && !lingerEnded
+        && !isShakingHands();
+  }
+
+  private void discardInput() {
+    int count;
+    try {
+      count = channel.read(loop.encrypted.clear());
+    } catch (IOException ignored) {
+      count = -1; // The connection is being closed anyway.
+    }
+    loop.enterCore();
+    discardedInput |= count > 0;
+    lingerEnded = count < 0;
+    if (lingerEnded && state == State.LINGERING) {
+      ended(closeReason);
+    } else if (lingerEnded) {
+      updateInterest();
+    }
+    loop.exitCore();
+  }
+
+  /** Inside the core: the kernel has taken the last output. */
+  private void endOutput() {
+    if (!lingers || lingerEnded || isShakingHands()) {
+      ended(closeReason);
+      return;
+    }
+    state = State.LINGERING;
+    outputEnded = true;
+    if (tls != null) {
+      tls.end(channel);
+    }
+    try {
+      channel.shutdownOutput();
+    } catch (IOException e) {
+      ended(SystemErrors.reason(e));
     }
   }
 
@@ -376,7 +429,7 @@ final class StreamConnection implements Connection, EventLoop.Ready {
     }
     state = State.CLOSED;
     output.clear();
-    if (tls != null && channel != null) {
+    if (tls != null && channel != null && !outputEnded) {
       tls.end(channel);
     }
     closeChannel();
@@ -445,7 +498,7 @@ final class StreamConnection implements Connection, EventLoop.Ready {
 
   /** Outside the core: hands the staged slice to the kernel. */
   void writeStaged(ByteBuffer buffer) {
-    if (stagedBytes == 0 && (tls == null || writeBlocked || state == State.CLOSED)) {
+    if (stagedBytes == 0 && (tls == null || writeBlocked || outputEnded || state == State.CLOSED)) {
       return;
     }
     if (stagedBytes == 0) {
@@ -495,7 +548,7 @@ final class StreamConnection implements Connection, EventLoop.Ready {
     if (writeTicket >= 0) {
       collectWrite();
     }
-    if (state == State.CLOSED) {
+    if (state == State.CLOSED || state == State.LINGERING) {
       return;
     }
     // Another loop may have made it overflow since: it has forgotten what was written.
@@ -519,7 +572,7 @@ final class StreamConnection implements Connection, EventLoop.Ready {
         queue();
       }
     } else if (state == State.DRAINING) {
-      ended(closeReason);
+      endOutput();
     } else if (stagedBytes > 0 || owesDrained) {
       owesDrained = false;
       events.drained();
@@ -542,7 +595,7 @@ final class StreamConnection implements Connection, EventLoop.Ready {
 
   private int interest() {
     int operations = 0;
-    if (mayRead()) {
+    if (mayRead() || discardsInput()) {
       operations |= SelectionKey.OP_READ;
     }
     if (writeBlocked) {
@@ -618,6 +671,23 @@ final class StreamConnection implements Connection, EventLoop.Ready {
       updateInterest();
       queue();
     }
+  }
+
+  @Override
+  public void linger() {
+    lingers = true;
+    updateInterest();
+  }
+
+  @Override
+  public boolean isDelivering() {
+    boolean heard = discardedInput;
+    discardedInput = false;
+    if (state != State.LINGERING) {
+      return !output.isEmpty() || writeBlocked;
+    }
+    // The end of the stream counts as one byte. A unix socket has no queue apart from the peer's.
+    return heard || (!unixSocket && EpollProvider.unacknowledgedBytes(channel) > 1);
   }
 
   @Override

@@ -40,6 +40,21 @@ public interface Connection {
   void closeAfterFlush(String reason);
 
   /**
+   * Makes {@link #closeAfterFlush}, also one under way, end only the sending side and discard input
+   * until the peer closes or {@link #close} is called. A closed socket answers input with a reset,
+   * which destroys the output that the peer has not read yet.
+   */
+  default void linger() {}
+
+  /**
+   * True if output has yet to reach the peer, or if a lingering connection has discarded input
+   * since the last call.
+   */
+  default boolean isDelivering() {
+    return !written().isEmpty();
+  }
+
+  /**
    * Stops reading from the peer until {@link #resumeReading}: how a blocked or paused client is
    * held back.
    */

@@ -14,14 +14,15 @@ import java.util.Map;
 public final class Drain {
   private static final long POLL_MS = 10;
 
-  /** Closing a socket with unread input resets it, which could cost the peer its last replies. */
-  private static final long LINGER_MS = 50;
-
-  private static final long BUSY = Long.MAX_VALUE;
+  /**
+   * A pipelining client may send more while replies wait in its own socket. One that has been
+   * silent for this long is taken to be idle, like a pooled connection, which would never close.
+   */
+  private static final long QUIET_MS = 1_000;
 
   private final Env env;
 
-  /** When each client was first seen idle, or {@link #BUSY}. */
+  /** When each client was last seen active. */
   private final Map<Session, Long> clients = new LinkedHashMap<>();
 
   private final long deadlineMs;
@@ -29,15 +30,17 @@ public final class Drain {
 
   private Drain(Env env, Collection<Session> clients, long timeoutMs, Runnable done) {
     this.env = env;
-    long nowMs = env.clock().monotonicMs();
-    clients.forEach(session -> this.clients.put(session, nowMs));
-    this.deadlineMs = nowMs + timeoutMs;
+    clients.forEach(session -> this.clients.put(session, session.lastInteractionMs()));
+    this.deadlineMs = env.clock().monotonicMs() + timeoutMs;
     this.done = done;
   }
 
   /** Runs {@code done} later, once all are closed; after {@code timeoutMs} they are regardless. */
   public static void start(Env env, Collection<Session> clients, long timeoutMs, Runnable done) {
-    clients.forEach(session -> session.input().ignoreFurtherInput());
+    for (Session session : clients) {
+      session.input().ignoreFurtherInput();
+      session.connection().linger();
+    }
     env.timers().schedule(0, new Drain(env, clients, timeoutMs, done)::poll);
   }
 
@@ -46,13 +49,21 @@ public final class Drain {
     clients.keySet().removeIf(Session::isClosing);
     for (Map.Entry<Session, Long> client : clients.entrySet()) {
       Session session = client.getKey();
-      if (isBusy(session)) {
-        client.setValue(BUSY);
-        hurry(session, nowMs >= deadlineMs);
-      } else if (client.getValue() == BUSY) {
-        client.setValue(nowMs); // After a slow iteration its last reply has left only just now.
+      boolean ending = session.isClosingAfterReply();
+      boolean busy = !ending && isBusy(session);
+      if (busy) {
+        hurry(session);
+      } else {
+        session.closeAfterReply("shutdown");
       }
-      if (nowMs >= deadlineMs || nowMs - client.getValue() >= LINGER_MS) {
+      if (busy || session.connection().isDelivering()) {
+        client.setValue(nowMs);
+      }
+      if (nowMs >= deadlineMs && client.getValue() == nowMs) {
+        String address = session.connection().remoteAddress();
+        env.log().verbose("Closing the relayed client " + address + ": the drain has timed out");
+      }
+      if (nowMs >= deadlineMs || (ending && nowMs - client.getValue() >= QUIET_MS)) {
         session.close("shutdown");
       }
     }
@@ -63,12 +74,9 @@ public final class Drain {
     }
   }
 
-  private void hurry(Session session, boolean timeIsUp) {
+  private static void hurry(Session session) {
     BlockedReason reason = session.blockedReason();
-    if (timeIsUp) {
-      String address = session.connection().remoteAddress();
-      env.log().verbose("Closing the relayed client " + address + ": the drain has timed out");
-    } else if (reason == BlockedReason.KEYS || reason == BlockedReason.WAIT) {
+    if (reason == BlockedReason.KEYS || reason == BlockedReason.WAIT) {
       session.dismiss("shutdown");
     } else if (session.attachment() != null) {
       session.attachment().finish();

@@ -54,6 +54,14 @@ public abstract class EpollProvider extends SelectorProvider {
     return INSTANCE == null ? -1 : INSTANCE.descriptorOf(channel);
   }
 
+  /** What has been written but not acknowledged by the peer; 0 for the JDK's channels. */
+  public static int unacknowledgedBytes(SocketChannel channel) {
+    int descriptor = descriptor(channel);
+    return descriptor < 0 ? 0 : INSTANCE.sendQueueBytes(descriptor);
+  }
+
+  abstract int sendQueueBytes(int descriptor);
+
   abstract boolean hasNativeAccess();
 
   abstract void linkSystemCalls();

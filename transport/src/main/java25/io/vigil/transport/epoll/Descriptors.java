@@ -21,6 +21,7 @@ final class Descriptors {
 
   private static final int SOL_SOCKET = 1;
   private static final int SO_REUSEADDR = 2;
+  private static final int SIOCOUTQ = 0x5411;
   private static final int SO_ERROR = 4;
   private static final int IPPROTO_TCP = 6;
   private static final int IPPROTO_IPV6 = 41;
@@ -101,6 +102,15 @@ final class Descriptors {
       SystemCalls.require(
           SystemCalls.GETSOCKOPT, descriptor, SOL_SOCKET, SO_ERROR, value, value + Integer.BYTES);
       return SCRATCH.get(JAVA_INT, 0);
+    }
+  }
+
+  /** 0 if the kernel does not tell. */
+  static int sendQueueBytes(int descriptor) {
+    synchronized (SCRATCH) {
+      long result =
+          SystemCalls.rareCall(SystemCalls.IOCTL, descriptor, SIOCOUTQ, SCRATCH.address(), 0, 0);
+      return result < 0 ? 0 : SCRATCH.get(JAVA_INT, 0);
     }
   }
 

@@ -23,6 +23,11 @@ final class NativeEpollProvider extends EpollProvider {
   }
 
   @Override
+  int sendQueueBytes(int descriptor) {
+    return Descriptors.sendQueueBytes(descriptor);
+  }
+
+  @Override
   int descriptorOf(SocketChannel channel) {
     return channel instanceof EpollSocket socket && socket.isOpen() ? socket.descriptor() : -1;
   }

@@ -25,6 +25,7 @@ final class SystemCalls {
   static final long CLOSE = number(3, 57);
   static final long MMAP = number(9, 222);
   static final long MUNMAP = number(11, 215);
+  static final long IOCTL = number(16, 29);
   static final long SHUTDOWN = number(48, 210);
   static final long SOCKET = number(41, 198);
   static final long CONNECT = number(42, 203);
