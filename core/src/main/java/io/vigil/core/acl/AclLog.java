@@ -2,6 +2,7 @@ package io.vigil.core.acl;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -24,6 +25,8 @@ public final class AclLog {
   private final LongSupplier maximum;
   private final Map<String, Long> denied = new HashMap<>();
   private long entriesMade;
+  private List<Entry> ofOtherNodes = List.of();
+  private Runnable clearListener = () -> {};
 
   /** {@code maximum} is {@code acllog-max-len}. */
   AclLog(LongSupplier maximum) {
@@ -53,13 +56,13 @@ public final class AclLog {
     private final Context context;
     private final String object;
     private final String userName;
-    private final long createdMs;
+    private long createdMs;
     private long id;
     private String client;
     private long atMs;
     private long count = 1;
 
-    Entry(
+    public Entry(
         String reason, Context context, String object, String userName, String client, long atMs) {
       this.reason = reason;
       this.context = context;
@@ -68,6 +71,14 @@ public final class AclLog {
       this.client = beginning(client);
       this.atMs = atMs;
       this.createdMs = atMs;
+    }
+
+    /** Completes the copy of another node's entry. */
+    public Entry withHistory(long entryId, long firstMs, long denials) {
+      id = entryId;
+      createdMs = firstMs;
+      count = denials;
+      return this;
     }
 
     private static String beginning(String text) {
@@ -149,12 +160,20 @@ public final class AclLog {
 
   /** The newest {@code count} entries, or all if there are fewer. */
   public List<Entry> newest(long count) {
-    List<Entry> newest = new ArrayList<>();
-    Iterator<Entry> all = entries.iterator();
-    while (newest.size() < count && all.hasNext()) {
-      newest.add(all.next());
+    List<Entry> all = new ArrayList<>(entries);
+    if (all.addAll(ofOtherNodes)) {
+      all.sort(Comparator.comparingLong(Entry::atMs).reversed());
     }
-    return newest;
+    return all.subList(0, Math.clamp(count, 0, all.size()));
+  }
+
+  /** Until the next call, {@link #newest} includes these entries of a group's other nodes. */
+  public void showAlso(List<Entry> others) {
+    ofOtherNodes = others;
+  }
+
+  public void onClear(Runnable listener) {
+    clearListener = listener;
   }
 
   /** How often something was denied for this {@link Entry#reason} since {@link #forgetCounts}. */
@@ -173,5 +192,7 @@ public final class AclLog {
 
   public void clear() {
     entries.clear();
+    ofOtherNodes = List.of();
+    clearListener.run();
   }
 }

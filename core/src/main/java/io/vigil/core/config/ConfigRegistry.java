@@ -135,6 +135,15 @@ public final class ConfigRegistry {
    * whole error to reply, or null.
    */
   public String set(List<String> words, SetContext context) {
+    return set(words, context, true);
+  }
+
+  /** The error of {@link #set}, unless only putting the values into effect would show it. */
+  public String check(List<String> words, SetContext context) {
+    return set(words, context, false);
+  }
+
+  private String set(List<String> words, SetContext context, boolean applies) {
     List<Entry> targets = new ArrayList<>();
     String refusal = find(words, context, targets);
     if (refusal != null) {
@@ -153,7 +162,7 @@ public final class ConfigRegistry {
       }
     }
     String error = firstUnavailable(targets);
-    if (error != null) {
+    if (error != null || !applies) {
       restore(targets, before);
       return error;
     }

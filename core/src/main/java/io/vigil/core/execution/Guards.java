@@ -14,7 +14,9 @@ import static io.vigil.core.spec.CommandFlag.NO_AUTH;
 import static io.vigil.core.spec.CommandFlag.NO_MULTI;
 import static io.vigil.core.spec.CommandFlag.PROTECTED;
 import static io.vigil.core.spec.CommandFlag.READONLY;
+import static io.vigil.core.spec.CommandFlag.RUNS_QUEUE;
 import static io.vigil.core.spec.CommandFlag.RUNS_SCRIPT;
+import static io.vigil.core.spec.CommandFlag.SPANS_GROUP;
 import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandFlag.TELLS_OF_DISK;
 import static io.vigil.core.spec.CommandFlag.TELLS_OF_INPUT;
@@ -192,6 +194,10 @@ public final class Guards implements Guard {
     }
     if (refusal == null && spec.has(TELLS_OF_INPUT)) {
       refusal = in.mayBlock() && !in.session().input().isAfterInput() ? Refusal.AFTER_INPUT : null;
+    }
+    if (refusal == null && has(flags, SPANS_GROUP) && (in.mayBlock() || spec.has(RUNS_QUEUE))) {
+      boolean waits = in.services().sessions().remote().postpones(in.session(), in.arguments());
+      refusal = waits ? Refusal.DROP : null;
     }
     refusal = refusal == null ? snapshot(in, flags) : refusal;
     return refusal == null ? conditions.reserveMemory(in, flags) : refusal;

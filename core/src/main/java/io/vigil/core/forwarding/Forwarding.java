@@ -1,5 +1,6 @@
 package io.vigil.core.forwarding;
 
+import io.vigil.core.acl.AclLog;
 import io.vigil.core.acl.User;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Arguments;
@@ -74,6 +75,8 @@ public final class Forwarding
   final Restorer restorer;
   final Trackers trackers;
   final RelayedClients relayed = new RelayedClients(this);
+  final RollCall rollCall = new RollCall(this);
+  private final ConfigRegistry config;
   private final OwnClients own;
   private final Watchers watchers;
   private final Settings settings;
@@ -111,7 +114,8 @@ public final class Forwarding
     services = parts.services;
     env = services.env();
     sessions = services.sessions();
-    settings = parts.config.settings();
+    config = parts.config;
+    settings = config.settings();
     replication = parts.replication;
     propagation = parts.propagation;
     group = parts.group;
@@ -129,13 +133,25 @@ public final class Forwarding
     scripts.watch(this);
     parts.shared.relayRecords(table);
     replication.gate.observer(this);
+    sessions.remote(rollCall);
+    services.access().log().onClear(rollCall::resetAclLogs);
     sessions.onRevocation(relayed::logOutAbsent);
     sessions.exclusive().onChange(this::exclusiveChanged);
   }
 
-  /** The command table's contents, with AUTH accepting the greeting of a relay. */
+  /** The command table's contents, with AUTH and CONFIG SET as a group needs them. */
   public List<CommandSpec> adapt(List<CommandSpec> commands) {
-    return commands.stream().map(spec -> spec.name().equals("auth") ? auth(spec) : spec).toList();
+    return commands.stream().map(this::adapt).toList();
+  }
+
+  private CommandSpec adapt(CommandSpec spec) {
+    return switch (spec.name()) {
+      case "auth" -> auth(spec);
+      case "config" ->
+          spec.withSubcommands(
+              each -> each.name().equals("set") ? MixedConfigSet.adapt(this, config, each) : each);
+      default -> spec;
+    };
   }
 
   private CommandSpec auth(CommandSpec plain) {
@@ -342,6 +358,7 @@ public final class Forwarding
   private void beginServing(Leadership leadership) {
     serving = leadership;
     servingId = replication.primary.stream().id();
+    rollCall.awaitRelays();
     own.adopt();
     relay.review();
     timer = env.timers().schedule(TICK_MS, this::tick);
@@ -433,6 +450,16 @@ public final class Forwarding
   }
 
   @Override
+  public boolean isClient(Session session) {
+    return session.attachment() != PINNED && !session.isGroupPeer();
+  }
+
+  @Override
+  public AclLog aclLog() {
+    return services.access().log();
+  }
+
+  @Override
   public boolean awaitsWelcome() {
     return own.hasFrozen();
   }
@@ -468,7 +495,7 @@ public final class Forwarding
         session -> {
           boolean isClient =
               session.attachment() instanceof Journal || session.attachment() instanceof Channel;
-          if (isClient
+          if ((isClient || (session.attachment() == null && session.isClosingAfterReply()))
               && session.peer() == null
               && session.blockedReason() != BlockedReason.SHUTDOWN) {
             clients.add(session);

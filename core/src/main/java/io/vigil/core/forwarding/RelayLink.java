@@ -45,6 +45,9 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
   /** False if its clients get their ids from this node. */
   boolean numbersClients;
 
+  /** See {@link Greeting#revision}. */
+  long revision;
+
   /** Channels whose sessions have been closed. They end even if the link has no room. */
   private final ArrayDeque<RelayedConnection> ending = new ArrayDeque<>();
 
@@ -72,6 +75,17 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
   boolean isOpen(long number) {
     RelayedConnection channel = channels.get(number);
     return channel != null && !channel.session.isClosing();
+  }
+
+  /** Null unless that channel is open. */
+  Session sessionOf(long number) {
+    return isOpen(number) ? channels.get(number).session : null;
+  }
+
+  /** True if the relay may give a client this id. */
+  boolean owns(long clientId) {
+    long firstId = Greeting.firstClientId(relayId);
+    return numbersClients && clientId >>> Integer.SIZE == firstId >>> Integer.SIZE;
   }
 
   long bufferBytes() {
@@ -128,6 +142,7 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
         send(Frame.PONG, 0);
       }
       case INPUT, FINISH, ACTIVE, CLOSE -> received(frame, in.number(), in);
+      case CLIENT, DENIAL, REPORTED -> node.rollCall.received(this, frame, in);
       default -> throw new Malformed("unexpected " + frame);
     }
     return !session.isClosing();
@@ -165,9 +180,6 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
       return;
     }
     RelayedConnection channel = new RelayedConnection(node, this, number, opening);
-    long firstId = Greeting.firstClientId(relayId);
-    boolean ownId =
-        numbersClients && opening.clientId() >>> Integer.SIZE == firstId >>> Integer.SIZE;
     boolean lacksRoom =
         !trusted && node.relayed.isTableOverfull() && node.table.entry(relayId, number) == null;
     String refusal = lacksRoom ? Sessions.NO_MEMORY : node.sessions.objectionTo(channel);
@@ -179,7 +191,7 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
       return;
     }
     channels.put(number, channel);
-    Session opened = node.sessions.open(channel, ownId ? opening.clientId() : 0);
+    Session opened = node.sessions.open(channel, owns(opening.clientId()) ? opening.clientId() : 0);
     String objection = channel.resume(opened, from);
     if (objection == null) {
       node.trackers.restore(opened, from.state());
@@ -255,6 +267,9 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
       new Welcome(node.epoch(), table.generation(), table.has(relayId), table.epochEnds())
           .encode(begin());
       send(Frame.WELCOME, 0);
+      if (revision >= 1) {
+        node.rollCall.add(this);
+      }
     }
   }
 
@@ -308,6 +323,7 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
   @Override
   public void closed(String reason) {
     node.relayed.remove(this);
+    node.rollCall.remove(this);
     List<RelayedConnection> open = List.copyOf(channels.values());
     channels.clear();
     open.forEach(channel -> channel.drop(reason));

@@ -34,9 +34,6 @@ final class RelayedClients {
   private static final long GENERATION_MASK = (1L << 48) - 1;
   private static final ByteString LINK_NAME = ByteString.of("vigil-relay");
 
-  /** Their replies may hold passwords, which do not belong in the stream or in files. */
-  private static final List<String> SHOW_SECRETS = List.of("config|get", "acl|genpass");
-
   private record Closed(String relayId, long channel) {}
 
   final BlockPool blocks = new BlockPool(64);
@@ -90,6 +87,7 @@ final class RelayedClients {
     }
     RelayLink link = new RelayLink(node, session, relayId, greeting.isNode());
     link.numbersClients = greeting.isNode() || !isIdRangeTaken(relayId);
+    link.revision = greeting.revision();
     links.add(link);
     session.name(LINK_NAME);
     session.peer(link);
@@ -151,7 +149,13 @@ final class RelayedClients {
 
   void run(RelayedConnection connection, Arguments command) {
     batches++;
+    long errors = connection.session.pushWriter().errors();
     connection.run(command);
+    // A queued command can still fail in EXEC, whose effects may be recorded before it returns.
+    if ((connection.session.pushWriter().errors() != errors || connection.session.inTransaction())
+        && Secrets.inError(node.services.table(), command)) {
+      connection.showsSecret();
+    }
     batches--; // The end of the burst flushes.
     if (connection.session.blockedReason() == BlockedReason.RUNNING) {
       longRunning = connection;
@@ -167,14 +171,14 @@ final class RelayedClients {
   /** Precedes a relayed command; false if it has been refused. */
   boolean prepare(RelayedConnection connection, Arguments arguments, boolean fromNode) {
     Command command = node.services.table().find(arguments, 0);
+    if (command != null && Secrets.inReply(command)) {
+      connection.showsSecret();
+    }
     if (command == null
         || !(command.spec().group() == CommandGroup.SERVER
             || command.spec().has(CommandFlag.ADMIN)
             || command.spec().has(CommandFlag.RUNS_QUEUE))) {
       return true;
-    }
-    if (SHOW_SECRETS.contains(command.fullName())) {
-      connection.showsSecret();
     }
     // It may take a snapshot, which must not begin in the middle of a transaction.
     starting = connection;

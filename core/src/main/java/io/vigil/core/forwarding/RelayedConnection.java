@@ -200,7 +200,7 @@ final class RelayedConnection implements Connection, Attachment {
     }
   }
 
-  /** The command that is about to run may answer with a password. */
+  /** The last command that has begun may answer with a password. */
   void showsSecret() {
     secretEnd = commandEnd;
   }
@@ -487,7 +487,7 @@ final class RelayedConnection implements Connection, Attachment {
 
   @Override
   public boolean isUnixSocket() {
-    return false;
+    return remoteAddress.startsWith("/");
   }
 
   @Override

@@ -19,6 +19,14 @@ public enum Frame {
   PING(6),
   /** Channel. Its client has run a command on the relay's node, so it is not idle. */
   ACTIVE(7),
+  /**
+   * Channel or 0, age, idle time, READONLY; without a channel, last command and {@link Opening}.
+   */
+  CLIENT(13),
+  /** An entry of the node's ACL log. */
+  DENIAL(14),
+  /** Ends the answer to {@link #ROLL_CALL}. */
+  REPORTED(15),
 
   // From the primary.
   /** {@link Welcome}. */
@@ -34,7 +42,12 @@ public enum Frame {
   /** Channel, reason. */
   CLOSED(21),
   /** The generation of the reply table. */
-  PONG(22);
+  PONG(22),
+  /** Asks for every {@link #CLIENT} and {@link #DENIAL}. Needs {@link Greeting#revision} 1. */
+  ROLL_CALL(29),
+  /** The id of a client that was reported without a channel. */
+  KILL(30),
+  RESET_ACL_LOG(31);
 
   /** The most input or output in one frame, so that channels take turns. */
   public static final int CHUNK_BYTES = 32 * 1024;

@@ -12,14 +12,20 @@ import java.util.HexFormat;
  * @param secret drawn by the relay at its start. Only its hash is ever stored or shown.
  * @param epoch the latest that the relay has been welcomed in
  * @param isNode whether the relay claims to be a node of the group, whose run id is that hash
+ * @param revision which frames the relay knows: 0 in release 0.3.0, which ignores this field
  */
-public record Greeting(String secret, long epoch, boolean isNode) {
+public record Greeting(String secret, long epoch, boolean isNode, long revision) {
   /** No user can have a name with a space. */
   public static final String USER = "vigil relay";
 
   private static final String VERSION = "1";
+  private static final long REVISION = 1;
   private static final int FIELDS = 4;
   private static final int PREFIX_DIGITS = 5;
+
+  public Greeting(String secret, long epoch, boolean isNode) {
+    this(secret, epoch, isNode, REVISION);
+  }
 
   /** Null for malformed text or another version. */
   public static Greeting parse(String text) {
@@ -28,11 +34,12 @@ public record Greeting(String secret, long epoch, boolean isNode) {
       return null;
     }
     long epoch = Numbers.parseLong(fields[2]).orElse(-1);
-    return epoch < 0 ? null : new Greeting(fields[1], epoch, fields[3].equals("node"));
+    long revision = fields.length > FIELDS ? Numbers.parseLong(fields[FIELDS]).orElse(0) : 0;
+    return epoch < 0 ? null : new Greeting(fields[1], epoch, fields[3].equals("node"), revision);
   }
 
   public String encode() {
-    return VERSION + " " + secret + " " + epoch + (isNode ? " node" : " proxy");
+    return VERSION + " " + secret + " " + epoch + (isNode ? " node " : " proxy ") + revision;
   }
 
   /** The public name of the relay that has {@code secret}. */

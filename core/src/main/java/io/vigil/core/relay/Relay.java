@@ -1,5 +1,6 @@
 package io.vigil.core.relay;
 
+import io.vigil.core.acl.AclLog;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.MemoryBudget;
@@ -22,7 +23,7 @@ import java.util.Map;
 
 /**
  * Runs its clients' commands on the primary of a group, each exactly once and in order, through any
- * failover. Every client is a {@link Channel} on one link, which is dialed on first use.
+ * failover. Every client is a {@link Channel} on one link.
  */
 public final class Relay implements CommandRunner {
   /**
@@ -39,6 +40,7 @@ public final class Relay implements CommandRunner {
   private static final long AVAILABLE = Long.MAX_VALUE;
 
   final Sessions sessions;
+  final Roster roster;
   private final Env env;
   private final Site site;
   private final String secret;
@@ -94,6 +96,16 @@ public final class Relay implements CommandRunner {
       return false;
     }
 
+    /** False for a connection that another node or a proxy has opened. */
+    default boolean isClient(Session session) {
+      return true;
+    }
+
+    /** Null where no command is ever denied. */
+    default AclLog aclLog() {
+      return null;
+    }
+
     /** True if it needs a {@link Relay#welcome} even without channels. */
     default boolean awaitsWelcome() {
       return false;
@@ -106,6 +118,7 @@ public final class Relay implements CommandRunner {
     this.sessions = sessions;
     this.site = site;
     this.secret = secret;
+    this.roster = new Roster(sessions, site);
     this.unavailableSinceMs = nowMs();
     sessions.firstId(Greeting.firstClientId(Greeting.idOf(secret)));
   }
@@ -152,6 +165,15 @@ public final class Relay implements CommandRunner {
                 && session.identity().hasNoPassword());
     session.attach(channel);
     return channel;
+  }
+
+  /** Lets {@code other}, a new session, send commands as {@code client}, which has a channel. */
+  public void shareLogin(Session client, Session other) {
+    Channel original = channelOf(client);
+    other.authenticated(client.identity());
+    Channel channel = channelOf(other);
+    channel.presumed = original.presumed;
+    channel.password = original.password;
   }
 
   private boolean prefersLocal(Channel channel, Route route) {
@@ -373,7 +395,8 @@ public final class Relay implements CommandRunner {
         unavailableSinceMs = isNeeded() && !hasTimedOut() ? unavailableSinceMs : AVAILABLE;
       }
     }
-    if (stopped || (!isNeeded() && failure == null)) {
+    // Even without channels there is a link, on which the primary asks for the roster.
+    if (stopped || (primary == null && !isNeeded())) {
       return;
     }
     if (link == null && primary != null && redial == null) {

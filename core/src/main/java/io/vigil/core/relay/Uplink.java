@@ -96,6 +96,9 @@ final class Uplink extends Link implements Framing.Receiver {
         awaitsPong = false;
         relay.generation(in.number());
       }
+      case ROLL_CALL -> relay.roster.report(this, relay.nowMs());
+      case KILL -> relay.roster.kill(in.number());
+      case RESET_ACL_LOG -> relay.roster.resetAclLog();
       default -> {
         Channel channel = relay.channel(in.number());
         if (channel != null) {

@@ -130,6 +130,10 @@ public final class Replication {
     env.network().beforeOutput(gate::beforeOutput);
   }
 
+  public boolean isLoading() {
+    return loading.isActive();
+  }
+
   /** Binds strong mode; once, before the data are loaded. */
   public void consensus(Consensus value) {
     consensus = value;

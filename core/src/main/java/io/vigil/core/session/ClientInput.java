@@ -39,7 +39,7 @@ public final class ClientInput {
   private RequestParser parser;
 
   private InputRoom inputRoom;
-  private long lastInteractionMs;
+  long lastInteractionMs;
   private Dialog dialog;
 
   /** Goes on with the stream of our primary or the file; null of every client. */

@@ -23,7 +23,7 @@ public abstract class ClientState extends ClientMemory.Share {
   final Sessions sessions;
 
   private final long id;
-  private final long createdMs;
+  long createdMs;
 
   private Identity identity;
   private boolean authenticated;

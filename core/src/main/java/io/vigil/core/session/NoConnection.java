@@ -7,8 +7,20 @@ import io.vigil.core.env.Connection;
  * The connection of a session that has nobody at its other end: one in which the calls of scripts
  * run, or the commands of a file. Replies stay in it.
  */
-public final class NoConnection implements Connection {
+public class NoConnection implements Connection {
   private final OutputBuffer output = new OutputBuffer();
+  private final String remoteAddress;
+  private final String localAddress;
+
+  /** With the address that Redis shows in its slow log for a call of a script. */
+  public NoConnection() {
+    this("?:0", "?:0");
+  }
+
+  protected NoConnection(String remoteAddress, String localAddress) {
+    this.remoteAddress = remoteAddress;
+    this.localAddress = localAddress;
+  }
 
   @Override
   public OutputBuffer output() {
@@ -30,20 +42,19 @@ public final class NoConnection implements Connection {
   @Override
   public void resumeReading() {}
 
-  /** What Redis shows in its slow log for a call of a script. */
   @Override
   public String remoteAddress() {
-    return "?:0";
+    return remoteAddress;
   }
 
   @Override
   public String localAddress() {
-    return "?:0";
+    return localAddress;
   }
 
   @Override
   public boolean isUnixSocket() {
-    return false;
+    return remoteAddress.startsWith("/");
   }
 
   @Override

@@ -417,6 +417,12 @@ public final class Session extends ClientState implements ConnectionEvents {
     return input.lastInteractionMs();
   }
 
+  /** Takes the times that the client's own node or proxy has reported. */
+  public void backdate(long connectedMs, long activeMs) {
+    createdMs = connectedMs;
+    input.lastInteractionMs = activeMs;
+  }
+
   public ClientType type() {
     if (isPrimary()) {
       return ClientType.PRIMARY;

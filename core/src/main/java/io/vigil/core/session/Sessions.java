@@ -66,6 +66,7 @@ public final class Sessions {
   private IntSupplier clusterConnections;
 
   private CommandRunner runner;
+  private RemoteClients remote = RemoteClients.NONE;
   private Identity defaultIdentity = Identity.ANYTHING;
   private ReplyWriter.ErrorListener errorListener = unused -> {};
   private Consumer<Session> securedListener = unused -> {};
@@ -102,6 +103,14 @@ public final class Sessions {
   /** Says who runs commands; once, before the first connection. */
   public void runner(CommandRunner value) {
     runner = value;
+  }
+
+  public void remote(RemoteClients value) {
+    remote = value;
+  }
+
+  public RemoteClients remote() {
+    return remote;
   }
 
   /** Says how many connections a cluster takes: they count against {@code maxclients}. */
@@ -277,9 +286,14 @@ public final class Sessions {
     return new Session(this, 0, connection, clock.monotonicMs());
   }
 
+  /** The same for one of the {@link RemoteClients}, which has an id. */
+  public Session standIn(Connection connection, long id) {
+    return new Session(this, id, connection, clock.monotonicMs());
+  }
+
   void leave(Session session, String reason) {
-    if (session.id() == 0) {
-      return;
+    if (session.previous == null && session != first) {
+      return; // It is in no list.
     }
     if (session.previous == null) {
       first = session.next;

@@ -81,6 +81,7 @@ public final class Transaction {
             | CommandFlag.READONLY.mask()
             | CommandFlag.DENYOOM.mask()
             | CommandFlag.MAY_REPLICATE.mask()
+            | CommandFlag.SPANS_GROUP.mask()
             | CommandFlag.NO_ASYNC_LOADING.mask();
     return (flags | (union & joinsAny)) & (~needsAll | intersection);
   }

@@ -55,6 +55,8 @@ public enum CommandFlag {
    * read. The kernel does not say in which order the bytes of several connections have come.
    */
   TELLS_OF_INPUT(null),
+  /** In a self-managed group, it also covers the clients of the other nodes and of proxies. */
+  SPANS_GROUP(null),
   /** Runs a script, which may say what it does: it is judged by those flags. */
   RUNS_SCRIPT(null),
   /** Never enters the stream as itself: EXEC, whose effects do. */

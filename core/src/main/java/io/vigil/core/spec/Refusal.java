@@ -24,7 +24,7 @@ public record Refusal(Kind kind, String text) {
     HOLD,
     /** The command waits until all that others have sent so far is read, then starts over. */
     AFTER_INPUT,
-    /** Nothing is answered: the guard has closed the client. */
+    /** Nothing is answered: the guard has closed or suspended the client. */
     DROP
   }
 

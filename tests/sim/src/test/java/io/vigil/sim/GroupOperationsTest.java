@@ -243,9 +243,12 @@ final class GroupOperationsTest {
 
     scenario.machines().forEach(SimMachine::powerOff);
     List.of(3, 4, 5).forEach(each -> node(each).start());
-    awaitPrimary(3, 5_000);
-    node(3).require("FAILOVER", "TO", "node5", "6379");
-    awaitPrimary(5, 500);
+    // Who wins depends on what the power loss has left of each AOF.
+    scenario.await("a primary", 5_000, () -> primary() != null);
+    scenario.run(1_000);
+    int next = primary() == node(5) ? 4 : 5;
+    primary().require("FAILOVER", "TO", "node" + next, "6379");
+    awaitPrimary(next, 500);
     node(1).start();
     node(2).wipe().start();
     awaitVoters(1, 2, 3, 4, 5);

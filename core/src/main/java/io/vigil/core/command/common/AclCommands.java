@@ -10,6 +10,7 @@ import static io.vigil.core.spec.CommandFlag.BARRIER;
 import static io.vigil.core.spec.CommandFlag.LOADING;
 import static io.vigil.core.spec.CommandFlag.NOSCRIPT;
 import static io.vigil.core.spec.CommandFlag.SENTINEL;
+import static io.vigil.core.spec.CommandFlag.SPANS_GROUP;
 import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
 
@@ -298,6 +299,7 @@ public final class AclCommands {
 
   private static final CommandSpec LOG =
       admin("log", -2)
+          .flags(SPANS_GROUP)
           .arguments(oneOf("operation", arg("count", INTEGER), flag("reset", "RESET")).optional())
           .summary("Lists recent ACL denials and authentication failures.")
           .complexity("O(N) for N entries shown")

@@ -215,7 +215,7 @@ public final class ClientCommands {
 
   private static final CommandSpec LIST =
       admin("list", "2.4.0", -2)
-          .flags(TELLS_OF_INPUT)
+          .flags(TELLS_OF_INPUT, CommandFlag.SPANS_GROUP)
           .tips("nondeterministic_output")
           .history("2.8.12", "Returns the `id` of each client.")
           .history("5.0.0", "Takes `TYPE`.")
@@ -253,7 +253,7 @@ public final class ClientCommands {
 
   private static final CommandSpec KILL =
       admin("kill", "2.4.0", -3)
-          .flags(BARRIER)
+          .flags(BARRIER, CommandFlag.SPANS_GROUP)
           .history("2.8.12", "Accepts filters.")
           .history("2.8.12", "Takes `ID`.")
           .history("3.2.0", "Accepts `master` as a `TYPE`.")

@@ -113,14 +113,13 @@ final class ClientFilter {
   List<Session> select() {
     Sessions sessions = in.services().sessions();
     List<Session> selected = new ArrayList<>();
-    if (ids.isEmpty()) {
-      sessions.forEach(selected::add);
-    }
-    for (long id : ids) {
-      Session named = sessions.byId(id);
-      if (named != null) {
-        selected.add(named);
-      }
+    sessions.forEach(selected::add);
+    sessions.remote().addTo(selected);
+    if (!ids.isEmpty()) {
+      Map<Long, Session> byId = new HashMap<>();
+      selected.forEach(each -> byId.putIfAbsent(each.id(), each));
+      selected.clear();
+      ids.stream().map(byId::get).filter(Objects::nonNull).forEach(selected::add);
     }
     selected.removeIf(each -> conditions.values().stream().anyMatch(one -> !one.test(each)));
     return selected;
