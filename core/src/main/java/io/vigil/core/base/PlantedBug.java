@@ -61,6 +61,8 @@ public enum PlantedBug {
   PRIMARY_NEVER_STEPS_DOWN,
   /** A self-managed group forms although some listed nodes are silent. */
   SILENT_FOUNDERS_IGNORED,
+  /** A node dials its stored voters although its list names none of them. */
+  DISPLACED_NODE_DIALS_VOTERS,
   /** A forwarded command that got no reply is sent again, although it may have been applied. */
   RELAY_RESENDS_BLINDLY,
   /** A node of a group sets and expires TTLs by its own wall clock. */

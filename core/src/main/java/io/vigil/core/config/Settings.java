@@ -525,7 +525,7 @@ public final class Settings {
    */
   public final GroupList vigilGroup = declare(new GroupList("vigil-group"));
 
-  /** The name by which Sentinel clients ask a self-managed group for its primary. */
+  /** The name of a self-managed group, for Sentinel clients. A new node must have it to join. */
   public final TextDirective vigilGroupName =
       text("vigil-group-name", "mymaster").check(TextRules::groupName);
 

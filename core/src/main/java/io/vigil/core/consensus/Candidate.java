@@ -399,6 +399,9 @@ final class Candidate implements State {
           votes.values().stream().mapToLong(Vote::leaseEndsMs).reduce(ownLeaseEndsMs, Math::max);
       View elected =
           proposal == null ? node.view() : proposal.withSlots(node.manager.initialSlots());
+      if (node.selfManager != null) {
+        elected = node.admission.relocated(elected);
+      }
       node.elected(elected.inEpoch(epoch), leaseEndsMs);
     } else if (isSplit()) {
       withdraw();

@@ -57,6 +57,9 @@ public final class Consensus {
   private final Follower follower = new Follower(this);
   VoterState voter;
 
+  /** Null unless {@link #selfManager} is set. */
+  Admission admission;
+
   private State state = follower;
   private Tail tail = Tail.INHERITED;
   private View view = View.NONE;
@@ -104,6 +107,11 @@ public final class Consensus {
   }
 
   // ---- start, configuration and end
+
+  /** Required in a self-managed group. */
+  public void admission(Admission rules) {
+    admission = rules;
+  }
 
   /**
    * The data are loaded.
@@ -407,9 +415,16 @@ public final class Consensus {
         && resigned.group().equals(view.group());
   }
 
-  /** {@code status} as it is sent to a peer. */
-  String heartbeat(Status status) {
-    return (selfManager == null ? status : status.withNote(selfManager.note())).encode();
+  /** {@code status} as it is sent to a peer; {@code asker} is null in a request. */
+  String heartbeat(Status status, Status asker) {
+    return selfManager == null
+        ? status.encode()
+        : status.withNote(selfManager.note(), admission.introduction(asker)).encode();
+  }
+
+  /** See {@link Admission#isApart}. */
+  boolean isApart() {
+    return selfManager != null && admission.isApart();
   }
 
   boolean knowsNewWinner() {
@@ -442,7 +457,7 @@ public final class Consensus {
       addresses.addAll(log.replicas());
       addresses.addAll(handshakes.refused());
     }
-    for (View.Voter each : view.voters()) {
+    for (View.Voter each : isApart() ? List.<View.Voter>of() : view.voters()) {
       Address address = manager.addressOf(each.name());
       if ((isVoter || isHeldByRole()) && address != null && !each.id().equals(voter.id())) {
         addresses.add(address);
@@ -687,15 +702,21 @@ public final class Consensus {
     stepSoon();
   }
 
-  /** Makes this node's data the group's, with this node as the only voter. */
-  void acceptLoss() {
+  /** Makes this node the only voter of its group or, if it {@code forks}, of a new one. */
+  void acceptLoss(boolean forks) {
     long epoch = highestKnownEpoch() + FORCED_EPOCH_STEP + random().nextInt(FORCED_EPOCH_STEP);
     String group = voter.group().isEmpty() ? env.entropy().nextId() : voter.group();
     env.log()
         .warning(
-            "By operator request, this node becomes the only voter. Writes that it lacks are"
-                + " lost.");
+            forks
+                ? "By operator request, this node starts a new group with its data."
+                : "By operator request, this node becomes the only voter. Writes that it lacks are"
+                    + " lost.");
     stepDown("the operator has forced a new epoch");
+    if (forks) {
+      group = view.forkId(env.entropy().nextId());
+      log.fork();
+    }
     voter.renew(env.entropy().nextId());
     elected(
         new View(group, epoch, view.version() + 1, List.of(asVoter()), manager.initialSlots()),

@@ -80,9 +80,12 @@ public final class ConsensusRequests {
     // Outside a strong group, a replica's user must have no say in this node's role.
     boolean obeys = node.takesPart() || node.view().isActive();
     if (node.selfManager != null) {
-      obeys &= node.selfManager.accepts(sender);
+      boolean admitted = node.admission.objectionTo(sender) == null;
+      obeys &= admitted && node.selfManager.accepts(sender);
       in.session().markGroupPeer();
-      node.selfManager.askedBy(sender);
+      if (admitted) {
+        node.selfManager.askedBy(sender);
+      }
       node.peers.askedBy(sender);
     }
     if (!obeys || in.count() != 7 || !in.text(4).equals(own.id()) || !sender.isRelatedTo(own)) {
@@ -132,6 +135,6 @@ public final class ConsensusRequests {
   }
 
   private String statusFor(Status sender) {
-    return node.heartbeat(node.statusFor(sender.id()));
+    return node.heartbeat(node.statusFor(sender.id()), sender);
   }
 }

@@ -13,12 +13,14 @@ import io.vigil.core.spec.CommandSpec;
 import java.util.ArrayList;
 import java.util.List;
 
-/** CONSISTENCY: the two decisions that strong mode leaves to the operator. */
+/** CONSISTENCY: the decisions that strong mode leaves to the operator. */
 public final class ConsistencyCommand {
   private static final List<String> HELP =
       List.of(
           "ACCEPT-LOSS",
           "    Make this node the primary and only voter. Writes that it lacks are lost.",
+          "FORK",
+          "    With vigil-group, make copies of a group's nodes a new group with the same data.",
           "REMOVE <voter> [<voter> ...]",
           "    Remove a voter that is gone for good, by its id or name in INFO replication.",
           "    With vigil-group, remove any number of nodes, also running ones.");
@@ -36,6 +38,9 @@ public final class ConsistencyCommand {
             change("accept-loss", 2)
                 .summary("Forces a promotion without a majority, accepting data loss.")
                 .handler(this::acceptLoss),
+            change("fork", 2)
+                .summary("Makes copies of a self-managed group's nodes a new group.")
+                .handler(this::fork),
             declare("help", 2)
                 .flags(CommandFlag.LOADING, CommandFlag.STALE)
                 .summary("Lists the subcommands.")
@@ -75,13 +80,38 @@ public final class ConsistencyCommand {
     }
     in.reply().ok(); // First, because a promotion disconnects the clients.
     node.manager.takeOver();
-    node.acceptLoss();
+    node.acceptLoss(node.isApart());
+  }
+
+  private void fork(Invocation in) {
+    if (!node.isSelfManaged()) {
+      throw new CommandError("ERR This node has no vigil-group");
+    }
+    Leadership leadership = node.leadership();
+    if (leadership == null) {
+      requireBestSurvivor();
+      if (!node.isApart()) {
+        throw new CommandError(
+            "ERR This node is neither a primary nor a copy with a vigil-group line of its own");
+      }
+    } else if (!node.isViewFinal()) {
+      throw new CommandError(
+          "TRYAGAIN This primary does not serve yet, or its voters are changing");
+    }
+    in.reply().ok();
+    node.acceptLoss(true);
   }
 
   /** The others follow the forced epoch, so an empty or outdated node would erase their data. */
   private void requireBestSurvivor() {
-    if (node.peers.any(peer -> peer.has(Status.LEADING))) {
-      throw new CommandError("ERR This node hears an elected primary. Run the command there");
+    for (Peers.Peer peer : node.peers.members()) {
+      if (peer.status.has(Status.LEADING)) {
+        throw new CommandError(
+            "ERR This node hears an elected primary. Run the command on " + peer.address);
+      }
+    }
+    if (node.isApart() && node.manager.ownAddress() == null) {
+      throw new CommandError("ERR No address in vigil-group leads to this node. Correct the line");
     }
     Peers.Peer ahead = node.peers.furthestAhead();
     if (ahead != null) {

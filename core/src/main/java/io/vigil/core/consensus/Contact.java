@@ -11,6 +11,7 @@ import io.vigil.core.base.Address;
  * @param isGone true if the process that sent it has ended: it has closed the link and takes no new
  *     one, or another process is loading there
  * @param isMember true if that status is current and comes from another node of this group
+ * @param isStranger true if that status comes from a node that counts for nothing here
  * @param failure why the last attempt brought no status; empty if it did
  */
 public record Contact(
@@ -20,4 +21,5 @@ public record Contact(
     long heardMs,
     boolean isGone,
     boolean isMember,
+    boolean isStranger,
     String failure) {}

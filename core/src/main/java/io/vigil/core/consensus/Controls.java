@@ -39,6 +39,7 @@ public final class Controls {
   /** True if only the return of other nodes, or CONSISTENCY ACCEPT-LOSS, can restore service. */
   public boolean lacksMajority() {
     return node.view().isActive()
+        && !node.isApart()
         && !node.peers.anyRefuses()
         && !node.view().hasMajority(node::replies);
   }
@@ -102,6 +103,53 @@ public final class Controls {
   public void stepDown(String reason) {
     node.stepDown(reason);
     node.refresh();
+  }
+
+  /** False during a script. */
+  public boolean mayChangeRole() {
+    return !node.log.isBusy();
+  }
+
+  /** Stops leading or replicating. */
+  public void detach(String reason) {
+    stepDown(reason);
+    if (node.log.source() != null) {
+      node.changeSource(null);
+    }
+  }
+
+  /** Gives up this node's group and data for those of the primary that has sent this status. */
+  public void joinFork(Status primary) {
+    node.leave();
+    node.log.disown();
+    node.learnOfGroup(primary);
+  }
+
+  /** The furthest position that this run has acknowledged. */
+  public LogPosition acknowledged() {
+    return node.voter.acknowledged();
+  }
+
+  /** A peer remembers that this voter has acknowledged {@code position}. */
+  public void recall(LogPosition position, Address witness) {
+    if (node.voter.recall(position)) {
+      node.env
+          .log()
+          .warning(
+              "The files of this node have been rolled back: "
+                  + witness
+                  + " has seen it acknowledge later writes. It helps to elect no primary that lacks"
+                  + " them.");
+      stepDown("its files have been rolled back");
+      node.log.reconnect();
+      node.peers.promptAll();
+    }
+  }
+
+  /** The status from that voter's replication handshake; null unless it replicates from here. */
+  public Status replicating(String id) {
+    AttachedReplica follower = node.leadership() == null ? null : node.leadership().follower(id);
+    return follower != null && follower.link().isOpen() ? follower.status() : null;
   }
 
   /** Repeats the handshake with the primary, which learns this node's name from it. */

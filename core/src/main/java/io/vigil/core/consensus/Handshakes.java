@@ -44,6 +44,10 @@ public final class Handshakes {
 
   /** Why the replica may not synchronize from this node, or null if it may. */
   public String admit(Status replica, ReplicaLink link, Identity user) {
+    String stranger = node.selfManager == null ? null : node.admission.objectionTo(replica);
+    if (stranger != null) {
+      return stranger;
+    }
     Status own = node.status();
     String objection = replica.objectionTo(own);
     if (objection == null) {
@@ -78,7 +82,7 @@ public final class Handshakes {
     leaderEpoch = 0;
     acknowledged = 0;
     claimedId = node.takesPart() ? node.status().id() : null;
-    return claimedId == null ? null : node.status().encode();
+    return claimedId == null ? null : node.heartbeat(node.status(), null);
   }
 
   /**

@@ -2,13 +2,13 @@ package io.vigil.core.consensus;
 
 /** How far a log reaches: the epoch of its last entry, and its length in bytes. */
 public record LogPosition(long epoch, long offset) {
-  static final LogPosition START = new LogPosition(0, 0);
+  public static final LogPosition START = new LogPosition(0, 0);
 
-  boolean isAfter(LogPosition other) {
+  public boolean isAfter(LogPosition other) {
     return epoch == other.epoch ? offset > other.offset : epoch > other.epoch;
   }
 
-  LogPosition max(LogPosition other) {
+  public LogPosition max(LogPosition other) {
     return other.isAfter(this) ? other : this;
   }
 }

@@ -116,7 +116,8 @@ final class Peers {
       lastRequest = request;
       prompted = false;
       sent = node.status();
-      List<String> command = new ArrayList<>(List.of("REPLCONF", "VOTER", node.heartbeat(sent)));
+      List<String> command =
+          new ArrayList<>(List.of("REPLCONF", "VOTER", node.heartbeat(sent, null)));
       command.addAll(request);
       link.send(this::replied, command.toArray(String[]::new));
     }
@@ -176,7 +177,7 @@ final class Peers {
       statusAskedMs = askedMs;
       heardMs = repliedMs;
       if (node.selfManager != null) {
-        accepted = node.selfManager.accepts(status);
+        accepted = node.admission.replied(address, status) && node.selfManager.accepts(status);
         patienceMs = node.selfManager.patienceMs(status);
         quickRedials = QUICK_REDIALS;
       }
@@ -300,6 +301,7 @@ final class Peers {
               peer.heardMs,
               peer.gone,
               peer.hasReplied() && isMember(peer, own),
+              peer.lastStatus != null && !(peer.accepted && peer.lastStatus.isRelatedTo(own)),
               peer.failure));
     }
     return contacts;
@@ -345,7 +347,9 @@ final class Peers {
     Status own = node.status();
     return peers.values().stream()
         .filter(
-            peer -> !peer.hasReplied() || (peer.status != null && !peer.status.isRelatedTo(own)))
+            peer ->
+                !peer.hasReplied()
+                    || (peer.status != null && !(peer.accepted && peer.status.isRelatedTo(own))))
         .map(peer -> peer.address)
         .toList();
   }

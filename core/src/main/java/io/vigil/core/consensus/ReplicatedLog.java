@@ -45,6 +45,12 @@ public interface ReplicatedLog {
    */
   void beginEpoch(long epoch, boolean newHistory);
 
+  /** Gives the data the identity of a new group, which this node is about to lead. */
+  void fork();
+
+  /** Lets the data be replaced by those of another group. */
+  void disown();
+
   /** Saves the new role and disconnects the clients that used this node as a replica. */
   void finishPromotion();
 

@@ -13,6 +13,7 @@ import io.vigil.core.propagation.Position;
  * @param leaseMs for how much longer a read lease can rest on its acknowledgements
  * @param flags one letter for each of the constants that applies
  * @param note what a {@link SelfManager} adds to heartbeats, without commas; otherwise empty
+ * @param introduction the same for its {@link Admission}
  */
 public record Status(
     String id,
@@ -23,7 +24,8 @@ public record Status(
     LogPosition position,
     long leaseMs,
     String flags,
-    String note) {
+    String note,
+    String introduction) {
   /** It is configured with {@code vigil-consistency strong}. */
   static final char STRONG = 's';
 
@@ -71,7 +73,7 @@ public record Status(
       LogPosition position,
       long leaseMs,
       String flags) {
-    this(id, nodeId, origin, group, promised, position, leaseMs, flags, "");
+    this(id, nodeId, origin, group, promised, position, leaseMs, flags, "", "");
   }
 
   /** Returns null for malformed text. Fields that a later version appends are ignored. */
@@ -95,17 +97,23 @@ public record Status(
         position,
         leaseMs,
         fields[8],
-        fields.length > FIELDS ? fields[FIELDS] : "");
+        fields.length > FIELDS ? fields[FIELDS] : "",
+        fields.length > FIELDS + 1 ? fields[FIELDS + 1] : "");
   }
 
   public String encode() {
     String numbers = promised + "," + position.epoch() + "," + position.offset() + "," + leaseMs;
     return String.join(",", id, nodeId, origin, group, numbers, flags)
-        + (note.isEmpty() ? "" : "," + note);
+        + (note.isEmpty() ? "" : "," + note + "," + introduction);
   }
 
   Status withNote(String text) {
-    return new Status(id, nodeId, origin, group, promised, position, leaseMs, flags, text);
+    return withNote(text, introduction);
+  }
+
+  Status withNote(String text, String introduced) {
+    return new Status(
+        id, nodeId, origin, group, promised, position, leaseMs, flags, text, introduced);
   }
 
   /** True if the two differ in nothing that a peer should learn before the next heartbeat. */

@@ -1,9 +1,11 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.propagation.Position;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -138,6 +140,30 @@ public record View(
     return count(id::equals) > 0;
   }
 
+  /** Null unless that id is a voter's whose name is an address. */
+  public Address addressOf(String id) {
+    for (Voter voter : voters) {
+      if (voter.id().equals(id)) {
+        return Address.parse(voter.name());
+      }
+    }
+    return null;
+  }
+
+  /** The id of a fork ends with the first half of its origin's, so copies recognize it. */
+  String forkId(String random) {
+    int half = random.length() / 2;
+    return group.isEmpty() ? random : random.substring(0, half) + group.substring(0, half);
+  }
+
+  /** True if CONSISTENCY FORK has made that group from this one. */
+  public boolean isOriginOf(String other) {
+    return isActive()
+        && other.length() == group.length()
+        && !other.equals(group)
+        && other.equals(forkId(other));
+  }
+
   public boolean isRemoved(String id) {
     return removed.contains(id);
   }
@@ -157,6 +183,12 @@ public record View(
 
   View withVoters(List<Voter> next) {
     return new View(group, epoch, version + 1, List.copyOf(next), slots, removed);
+  }
+
+  public View withNames(UnaryOperator<String> byId) {
+    List<Voter> named =
+        voters.stream().map(each -> Voter.of(each.id, byId.apply(each.id))).toList();
+    return new View(group, epoch, version, named, slots, removed);
   }
 
   View without(Voter voter) {

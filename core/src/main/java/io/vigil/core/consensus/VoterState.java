@@ -43,6 +43,9 @@ final class VoterState {
   /** The furthest position acknowledged. A full sync can leave the data short of it for a while. */
   private LogPosition floor = LogPosition.START;
 
+  /** The part of that which this run has acknowledged, and which is therefore on disk. */
+  private LogPosition acknowledged = LogPosition.START;
+
   // What the file says; the mode is null if there is no file.
   private Mode savedMode;
   private String savedId = "";
@@ -75,6 +78,17 @@ final class VoterState {
 
   LogPosition floor() {
     return floor;
+  }
+
+  LogPosition acknowledged() {
+    return acknowledged;
+  }
+
+  /** Takes a peer's word for what an earlier run has acknowledged; false if that is no news. */
+  boolean recall(LogPosition position) {
+    boolean news = position.isAfter(floor);
+    floor = floor.max(position);
+    return news;
   }
 
   /** The group that this node belongs to, or belonged to before it lost its data. */
@@ -168,6 +182,7 @@ final class VoterState {
     id = newId;
     promised = 0;
     floor = LogPosition.START;
+    acknowledged = LogPosition.START;
   }
 
   /** Positions of different groups do not compare. */
@@ -175,6 +190,7 @@ final class VoterState {
     if (!group.equals(next)) {
       group = next;
       floor = LogPosition.START;
+      acknowledged = LogPosition.START;
     }
   }
 
@@ -210,6 +226,7 @@ final class VoterState {
       }
     }
     floor = floor.max(reached);
+    acknowledged = acknowledged.max(reached);
     return reached.offset();
   }
 

@@ -76,8 +76,7 @@ final class RelayedClients {
       throw new CommandError("TRYAGAIN This node is not the primary");
     }
     String relayId = Greeting.idOf(greeting.secret());
-    if (greeting.isNode()
-        && node.group.members().stream().noneMatch(each -> each.runId().equals(relayId))) {
+    if (greeting.isNode() && !node.group.knowsProcess(relayId)) {
       throw new CommandError("TRYAGAIN The primary has not heard from this node yet");
     }
     for (RelayLink earlier : List.copyOf(links)) {

@@ -106,8 +106,18 @@ final class Founding {
 
   /** A fault of the set-up that only the operator can correct, with its remedy; null if none. */
   String conflict() {
+    if (group.provenance.problem() != null) {
+      return group.provenance.problem();
+    }
+    for (Peer peer : group.roster.peers()) {
+      boolean refused = peer.replies() && peer.contact().isStranger();
+      String objection = refused ? group.identities.objectionToReply(peer.status()) : null;
+      if (objection != null) {
+        return peer.address() + " does not count as a member: " + objection;
+      }
+    }
     Status own = group.controls().status();
-    String twice = names(peer -> peer.isReachable() && isSelf(peer) && isListed(peer));
+    String twice = names(peer -> peer.replies() && isSelf(peer) && isListed(peer));
     if (group.self() != null && !twice.isEmpty() && !own.has(Status.ACTIVE)) {
       return "vigil-group names this node twice, as "
           + group.self()
@@ -115,18 +125,17 @@ final class Founding {
           + twice
           + ". List each node once";
     }
-    String copies =
-        names(peer -> peer.isReachable() && !isSelf(peer) && peer.id().equals(own.id()));
+    String copies = names(peer -> peer.replies() && !isSelf(peer) && peer.id().equals(own.id()));
     if (!copies.isEmpty()) {
       return copies + " has the same voter id as this node. Empty the copied data directory";
     }
-    String others = names(peer -> peer.isReachable() && isOtherGroup(own, peer.status()));
+    String others = names(peer -> peer.replies() && isOtherGroup(own, peer.status()));
     if (!others.isEmpty()) {
       return others
           + " belongs to another group than this node. Correct vigil-group, or empty the"
           + " data directory of the node that should join";
     }
-    String groups = names(peer -> peer.isReachable() && !mayJoin(peer.status(), peer.heartbeat()));
+    String groups = names(peer -> peer.replies() && !mayJoin(peer.status(), peer.heartbeat()));
     if (!groups.isEmpty()) {
       return "this node has data that are unrelated to those of the group at "
           + groups
@@ -134,7 +143,7 @@ final class Founding {
     }
     boolean exists =
         !group.controls().rememberedGroup().isEmpty()
-            || !names(peer -> peer.isReachable() && peer.status().has(Status.FORMED)).isEmpty();
+            || !names(peer -> peer.replies() && peer.status().has(Status.FORMED)).isEmpty();
     return exists ? null : conflictAtFormation();
   }
 
@@ -149,7 +158,7 @@ final class Founding {
       return plain + " runs without vigil-group. Start it with the same line as this node";
     }
     String differing =
-        names(peer -> peer.isReachable() && !peer.heartbeat().listDigest().equals(listDigest));
+        names(peer -> peer.replies() && !peer.heartbeat().listDigest().equals(listDigest));
     if (!differing.isEmpty()) {
       return "vigil-group differs on "
           + differing

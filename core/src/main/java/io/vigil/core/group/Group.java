@@ -3,6 +3,7 @@ package io.vigil.core.group;
 import io.vigil.core.base.Address;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.config.Settings;
+import io.vigil.core.consensus.Admission;
 import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.Controls;
 import io.vigil.core.consensus.Manager;
@@ -32,6 +33,8 @@ public final class Group {
   final Nomination nomination = new Nomination(this);
   final Hearsay hearsay = new Hearsay(this);
   final ClockWatch clocks;
+  final Identities identities = new Identities(this);
+  final Provenance provenance = new Provenance(this);
   final Founding founding;
   final PlannedFailover planned;
   final OutsidePrimary outside;
@@ -64,6 +67,11 @@ public final class Group {
   /** For this node's {@link Consensus}. */
   public Manager manager() {
     return manager;
+  }
+
+  /** Likewise. */
+  public Admission admission() {
+    return identities;
   }
 
   /** The name by which Sentinel clients ask for this group. */
@@ -99,6 +107,15 @@ public final class Group {
   /** All nodes, this one included. */
   public List<Member> members() {
     return controls().isRunning() ? roster.members() : hearsay.members();
+  }
+
+  /** True for a member's process, and for that of a removed node while it replicates from here. */
+  public boolean knowsProcess(String id) {
+    return members().stream().anyMatch(each -> each.runId().equals(id))
+        || consensus().view().removed().stream()
+            .map(controls()::replicating)
+            .map(status -> status == null ? null : Heartbeat.of(status))
+            .anyMatch(said -> said != null && said.runId().equals(id));
   }
 
   /** What this node waits for; empty while it is, or replicates from, a primary that serves. */

@@ -24,7 +24,9 @@ final class Hearsay {
   void received(Status status) {
     Address address = Address.parse(status.nodeId());
     Heartbeat heartbeat = Heartbeat.of(status);
-    if (address != null && heartbeat != null && listed().contains(address)) {
+    Introduction told = Introduction.of(status);
+    boolean stranger = told != null && (told.isCopy() || !told.name().equals(group.name()));
+    if (address != null && heartbeat != null && !stranger && listed().contains(address)) {
       heard.put(address, new Heard(address, status, heartbeat, group.nowMs()));
     }
   }

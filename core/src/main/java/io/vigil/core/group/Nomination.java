@@ -78,6 +78,9 @@ final class Nomination {
     if (!group.consensus().view().isActive()) {
       return null;
     }
+    if (group.self() == null) {
+      return "this node has yet to find itself in vigil-group";
+    }
     if (!group.consensus().isVoter()) {
       return "this node has no vote, and waits for the voters to elect a primary";
     }

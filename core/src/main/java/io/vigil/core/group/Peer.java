@@ -25,8 +25,13 @@ record Peer(Contact contact, Heartbeat heartbeat, long silentMs, long leftMs) {
     return status() == null ? "" : status().id();
   }
 
-  boolean isReachable() {
+  /** True if a node of any group replies from there. */
+  boolean replies() {
     return heartbeat != null && isAlive();
+  }
+
+  boolean isReachable() {
+    return replies() && !contact.isStranger();
   }
 
   boolean isAlive() {

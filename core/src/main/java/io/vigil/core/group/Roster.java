@@ -30,6 +30,9 @@ final class Roster {
   /** The listed address at which this process has answered itself. */
   private Address found;
 
+  /** A member has dialed this process, so the group's address for it leads here. */
+  private boolean dialed;
+
   private Address self;
   private String selfName = "";
 
@@ -43,6 +46,11 @@ final class Roster {
   /** Null until this node has found itself in the list or in its view. */
   Address self() {
     return self;
+  }
+
+  /** Null until this process has answered itself at a listed address. */
+  Address found() {
+    return found;
   }
 
   /** {@link #self} as text, or empty. */
@@ -61,7 +69,7 @@ final class Roster {
 
   /** The list is a seed. A node that it does not name can be the primary, so peers point there. */
   List<Address> addressesToDial() {
-    Set<Address> addresses = new LinkedHashSet<>(group.settings.vigilGroup.get());
+    Set<Address> addresses = new LinkedHashSet<>(group.provenance.seeds());
     for (Peer peer : peers) {
       if (peer.isMember() && peer.heartbeat().primary() != null) {
         addresses.add(peer.heartbeat().primary());
@@ -84,6 +92,7 @@ final class Roster {
    * maxclients}. That does not help a replica that cannot replicate from it.
    */
   void askedBy(Status sender) {
+    dialed |= sender.group().equals(group.consensus().view().group());
     boolean counts = !sender.has(Status.LEADING) || group.consensus().handshakes().isVoting();
     for (Peer peer : peers) {
       if (counts && peer.id().equals(sender.id()) && peer.status().tellsSameAs(sender)) {
@@ -108,6 +117,7 @@ final class Roster {
   }
 
   void refresh() {
+    group.provenance.step();
     long nowMs = group.nowMs();
     List<Peer> next = new ArrayList<>();
     for (Contact contact : group.controls().contacts()) {
@@ -129,6 +139,7 @@ final class Roster {
     peers = next;
     askedMs.keySet().removeIf(id -> !any(peer -> peer.id().equals(id)));
     identify();
+    group.provenance.followFork();
   }
 
   boolean any(Predicate<Peer> which) {
@@ -150,14 +161,11 @@ final class Roster {
     }
   }
 
+  /** For a node that cannot dial itself. Nobody dials a clone, which so stays without a name. */
   private Address nameInView() {
-    String id = group.controls().id();
-    for (View.Voter voter : group.consensus().view().voters()) {
-      if (voter.id().equals(id)) {
-        return Address.parse(voter.name());
-      }
-    }
-    return null;
+    return dialed && !group.provenance.isApart()
+        ? group.consensus().view().addressOf(group.controls().id())
+        : null;
   }
 
   void reportChanges() {
@@ -177,6 +185,9 @@ final class Roster {
   }
 
   static String cause(Peer peer) {
+    if (peer.replies() && peer.contact().isStranger()) {
+      return "the process at its address does not count as a member";
+    }
     return peer.contact().isGone()
         ? "its process has ended"
         : "no reply for " + peer.silentMs() + " ms";
@@ -186,9 +197,11 @@ final class Roster {
   List<Member> members() {
     View view = group.consensus().view();
     Set<Address> addresses = new LinkedHashSet<>();
-    view.voters().forEach(voter -> addresses.add(Address.parse(voter.name())));
-    if (!view.isActive()) {
-      addresses.addAll(group.settings.vigilGroup.get());
+    if (view.isActive() && !group.provenance.isApart()) {
+      view.voters().forEach(voter -> addresses.add(Address.parse(voter.name())));
+    } else {
+      // Clients and proxies dial these, so a copy names no voter of its original either.
+      addresses.addAll(group.provenance.seeds());
     }
     addresses.add(self);
     addresses.add(group.primary());
@@ -224,8 +237,10 @@ final class Roster {
           group.priority());
     }
     Peer peer = at(address);
-    if (peer == null || peer.heartbeat() == null) {
-      boolean votes = view.voters().stream().anyMatch(v -> v.name().equals(address.toString()));
+    if (peer == null || peer.heartbeat() == null || peer.contact().isStranger()) {
+      boolean votes =
+          group.provenance.isApart()
+              || view.voters().stream().anyMatch(v -> v.name().equals(address.toString()));
       long silentMs = peer == null ? 0 : peer.silentMs();
       return new Member(address, "", "", false, votes, isPrimary, false, silentMs, 0, 0);
     }

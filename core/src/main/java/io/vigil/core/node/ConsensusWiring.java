@@ -27,6 +27,9 @@ final class ConsensusWiring {
             manager(node, log),
             node.sessions());
     node.replication.consensus(consensus);
+    if (node.group() != null) {
+      consensus.admission(node.group().admission());
+    }
     if (cluster != null) {
       cluster.shardManager().bind(consensus, log);
     }

@@ -131,6 +131,18 @@ public final class ConsensusLog implements ReplicatedLog {
   }
 
   @Override
+  public void fork() {
+    node.lineage.makeProvisional();
+    node.lineage.join(node.env.entropy().nextId());
+  }
+
+  @Override
+  public void disown() {
+    node.lineage.makeProvisional();
+    node.lineage.synced(false);
+  }
+
+  @Override
   public void finishPromotion() {
     if (!node.lineage.isClustered()) {
       node.roleSwitch.switched();

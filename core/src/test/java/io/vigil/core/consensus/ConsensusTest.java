@@ -423,7 +423,7 @@ class ConsensusTest {
 
   @Test
   void acceptingLossMakesTheOnlyVoterInAFarLaterEpoch() {
-    a.start(null).node.acceptLoss();
+    a.start(null).node.acceptLoss(false);
     a.expectState(SERVING);
     assertThat(a.node.view().voters()).hasSize(1);
     assertThat(a.node.view().epoch()).isGreaterThan(1_000_000);

@@ -279,6 +279,12 @@ final class Trace {
     }
 
     @Override
+    public void fork() {}
+
+    @Override
+    public void disown() {}
+
+    @Override
     public void finishPromotion() {
       lines.add("finish promotion");
     }

@@ -58,7 +58,7 @@ class PagesIT {
   private static final String CHECKS =
       """
       until [ "$(primary)" ] && [ "$(primary)" != db1 ]; do
-        cli -h db1 sentinel failover mymaster >&2; sleep 2
+        cli -h db1 sentinel failover orders >&2; sleep 2
       done
       lost=$(primary)
       (unset REDISCLI_AUTH; cli -h $lost get greeting | grep -o NOAUTH)

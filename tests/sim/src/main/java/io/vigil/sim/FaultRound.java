@@ -31,6 +31,9 @@ final class FaultRound {
   /** How many more nodes of each shard may lose their state, by the shard's index. */
   private final int[] tolerance;
 
+  /** Null unless the group is self-managed. */
+  private final Outsiders outsiders;
+
   private final boolean replicated;
   private final Set<SimMachine> lost = new LinkedHashSet<>();
   private final Set<Runnable> networkRepairs = new LinkedHashSet<>();
@@ -52,6 +55,7 @@ final class FaultRound {
     this.deployment = deployment;
     scenario = deployment.scenario;
     rng = deployment.rng;
+    outsiders = deployment instanceof SelfManagedGroup group ? group.outsiders : null;
     shard = deployment.activeShard();
     primary = deployment.primary(shard);
     replicas = deployment.shuffled(shard);
@@ -111,6 +115,8 @@ final class FaultRound {
       case SET_PRIORITY ->
           deployment.send(
               machine, "CONFIG", "SET", "replica-priority", deployment.any(List.of("1", "200")));
+      case CLONE_MACHINE -> outsiders.cloneMachine(machine);
+      case CLONE_DISKS -> outsiders.cloneDisks();
       case HEAL_NETWORK -> healNetwork();
       case PAUSE -> machine.pause(durationMs);
       case SLOW_DISK -> machine.slowDisk(20 + rng.nextInt(200));
@@ -128,7 +134,7 @@ final class FaultRound {
 
   private boolean injectIfTolerated(Fault fault, SimMachine machine, long durationMs) {
     return switch (fault) {
-      case KILL, POWER_OFF, LOSE_DISK, NEW_ADDRESS -> crash(fault, machine, durationMs);
+      case KILL, POWER_OFF, LOSE_DISK, NEW_ADDRESS, STRANGER -> crash(fault, machine, durationMs);
       case DAMAGE_FILES -> damage(Deployment.oneOf(rng, DiskDamage.values()), machine, durationMs);
       case FLIP_DIGIT -> damage(DiskDamage.FLIP_DIGIT, machine, durationMs);
       case TRUNCATE_LOG -> damage(DiskDamage.TRUNCATE, machine, durationMs);
@@ -209,6 +215,9 @@ final class FaultRound {
   private void healNetwork() {
     networkRepairs.clear();
     scenario.network.heal();
+    if (outsiders != null) {
+      outsiders.hideFromClients();
+    }
   }
 
   // ---- processes and disks
@@ -232,7 +241,8 @@ final class FaultRound {
       return false;
     }
     shuttingDown.remove(machine);
-    if (fault == Fault.KILL || fault == Fault.NEW_ADDRESS) {
+    vacate(machine);
+    if (fault == Fault.KILL || fault == Fault.NEW_ADDRESS || fault == Fault.STRANGER) {
       machine.kill();
     } else {
       isolate(List.of(machine), durationMs); // A host without power resets no connection.
@@ -248,8 +258,14 @@ final class FaultRound {
       deployment.loseDisk(machine);
     } else if (fault == Fault.NEW_ADDRESS) {
       ((SelfManagedGroup) deployment).changeAddress(machine);
+    } else if (fault == Fault.STRANGER) {
+      outsiders.replace(machine);
     }
-    Runnable restart = machine::start;
+    Runnable restart =
+        () -> {
+          vacate(machine);
+          machine.start();
+        };
     restarts.put(machine, restart);
     scenario.after(
         durationMs,
@@ -259,6 +275,12 @@ final class FaultRound {
           }
         });
     return true;
+  }
+
+  private void vacate(SimMachine machine) {
+    if (outsiders != null) {
+      outsiders.vacate(machine);
+    }
   }
 
   /** A log that loses its last second right after a power cut is the one undetectable case. */
@@ -367,6 +389,9 @@ final class FaultRound {
   /** Ends every fault. */
   void repair() {
     scenario.print("--------", "repair");
+    if (outsiders != null) {
+      outsiders.stop();
+    }
     healNetwork();
     deployment.machines().stream().filter(SimMachine::isPaused).forEach(SimMachine::resume);
     for (SimMachine machine : deployment.machines()) {

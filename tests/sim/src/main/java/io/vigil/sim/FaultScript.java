@@ -96,6 +96,10 @@ enum FaultScript {
   LONELY_NEWCOMER("SOON ISOLATE PRIMARY", "NOW LOSE_DISK PRIMARY 20", "LATER HEAL_NETWORK PRIMARY"),
   /** The only node that an empty one reaches lacks committed writes. */
   EMPTY_WITNESS("SOON CUT_FROM_PRIMARY LEFT", "SOON ISOLATE PRIMARY", "NOW LOSE_DISK RIGHT 20"),
+  /** Clones run while their original fails over. */
+  CLONES("SOON CLONE_DISKS PRIMARY", "NOW CLONE_MACHINE PRIMARY", "LATER KILL PRIMARY"),
+  /** An empty node finds a stranger where the primary was. */
+  REUSED_ADDRESS("SOON STRANGER PRIMARY", "LATER LOSE_DISK LEFT 20"),
   FLAPPING_PRIMARY("SOON FLAP PRIMARY"),
   /** Forwarded writes survive the primary, which has answered none of them. */
   UNANSWERED_WRITES("SOON CUT_FROM_PRIMARY LEFT", "NOW SLOW_DISK PRIMARY", "SOON KILL PRIMARY"),

@@ -99,6 +99,12 @@ record FaultStep(Moment moment, Fault fault, Target target, long durationMs) {
     SLOW_FSYNC,
     FAIL_DNS,
     SET_PRIORITY,
+    /** A copy of the target, with its configuration file, starts at another address. */
+    CLONE_MACHINE,
+    /** Copies of all disks start with a list of their own. */
+    CLONE_DISKS,
+    /** The node is killed, and one of another group has its address until it returns. */
+    STRANGER,
     /** The proxy is killed, shut down, paused, or cut off from the target or from all nodes. */
     DISTURB_PROXY;
 

@@ -59,6 +59,11 @@ final class GroupOutages {
       case LOST_MAJORITY -> loseMajority();
       case CUT_OFF_REPLICA -> disturb(replicas.getFirst(), (2 + rng.nextInt(3)) * timeoutMs);
       case FLAPPING_REPLICA -> flap(replicas.getFirst());
+      case CLONES -> {
+        group.servers().forEach(group.outsiders::cloneMachine);
+        group.outsiders.cloneDisks();
+        scenario.run(2 * timeoutMs);
+      }
       case ROLLING_RESTART -> group.shuffled(group.endpoints()).forEach(this::restartGracefully);
       default -> throw new IllegalArgumentException(outage.name());
     }
@@ -137,6 +142,7 @@ final class GroupOutages {
   /** Brings every node back. */
   void repair() {
     scenario.print("--------", "repair");
+    group.outsiders.stop();
     scenario.network.heal();
     for (SimMachine node : group.servers()) {
       if (!node.isAlive()) {

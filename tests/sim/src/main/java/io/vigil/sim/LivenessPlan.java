@@ -79,6 +79,8 @@ record LivenessPlan(
     CUT_OFF_REPLICA,
     /** One replica comes and goes. */
     FLAPPING_REPLICA,
+    /** Copies of the machines and disks start beside the group. */
+    CLONES,
     /** Each node and proxy shuts down and starts again in turn. */
     ROLLING_RESTART;
 
@@ -112,7 +114,7 @@ record LivenessPlan(
     }
 
     boolean sparesPrimary() {
-      return this == CUT_OFF_REPLICA || this == FLAPPING_REPLICA;
+      return this == CUT_OFF_REPLICA || this == FLAPPING_REPLICA || this == CLONES;
     }
 
     boolean changesSetting() {
@@ -191,6 +193,7 @@ record LivenessPlan(
           NEW_ADDRESS,
           CUT_OFF_REPLICA,
           FLAPPING_REPLICA,
+          CLONES,
           ROLLING_RESTART ->
           ELECTION_MS;
       case FREEZE, ISOLATION, LOST_OUTPUT -> timeoutMs + ELECTION_MS;

@@ -50,6 +50,7 @@ final class Scenario {
   private final long seed;
   private final Map<String, SimMachine> machines = new LinkedHashMap<>();
   private final List<BiConsumer<SimMachine, String>> logListeners = new ArrayList<>();
+  private final List<SimMachine> outsiders = new ArrayList<>();
   private final boolean loud;
   private long processes;
   private int addresses;
@@ -84,6 +85,14 @@ final class Scenario {
   /** Starts a proxy for these nodes on port 6379 of a new machine. */
   SimMachine proxy(String address, List<Address> nodes, String... config) {
     return add(new SimMachine(this, address, false, String.join("\n", config)).proxyFor(nodes));
+  }
+
+  /** A new machine, not started yet, whose log lines reach no listener. */
+  SimMachine outsider() {
+    SimMachine machine = new SimMachine(this, newAddress(), false, "");
+    machines.put(machine.id(), machine);
+    outsiders.add(machine);
+    return machine;
   }
 
   private SimMachine add(SimMachine machine) {
@@ -203,7 +212,9 @@ final class Scenario {
     print(id, line);
     SimMachine machine = machines.get(id);
     machine.log().add(line);
-    logListeners.forEach(listener -> listener.accept(machine, line));
+    if (!outsiders.contains(machine)) {
+      logListeners.forEach(listener -> listener.accept(machine, line));
+    }
   }
 
   /** Adds a line to the printed log. */

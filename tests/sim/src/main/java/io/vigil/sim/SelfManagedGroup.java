@@ -23,6 +23,8 @@ final class SelfManagedGroup extends StrongDeployment {
   /** For how long a client waits for a primary. */
   final long timeLimitMs;
 
+  final Outsiders outsiders = new Outsiders(this);
+
   private final List<SimMachine> nodes = new ArrayList<>();
 
   /** The host by which the lists name each machine, by its id. */

@@ -66,6 +66,7 @@ final class GroupSimulatorTest {
     "PRE_VOTE_SKIPPED, 3, CUT_OFF_REPLICA, " + LivenessWorld.DEPOSED,
     "VOTE_NOT_WITHHELD, 3, FLAPPING_REPLICA, " + LivenessWorld.DEPOSED,
     "PRIMARY_NEVER_STEPS_DOWN, 5, ONE_HUB, " + LivenessWorld.TOO_LATE,
+    "DISPLACED_NODE_DIALS_VOTERS, 3, CLONES, " + Outsiders.DIALED,
     "SILENT_FOUNDERS_IGNORED, 3, LOST_MAJORITY, " + SingleGroupCheck.SECOND_GROUP
   })
   void eachRuleOfTheGroupIsNeeded(PlantedBug bug, int size, Outage outage, String violation) {

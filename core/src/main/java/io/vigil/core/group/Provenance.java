@@ -1,0 +1,216 @@
+package io.vigil.core.group;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.consensus.Status;
+import io.vigil.core.consensus.View;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps a node whose files may be a copy away from the group that they come from. It is displaced
+ * if its list names none of its stored voters: the group has moved or been cloned, and only the
+ * operator knows which. It is a copy once that group has said that the original runs.
+ */
+final class Provenance {
+  private final Group group;
+  private boolean started;
+
+  /** Where the original runs; null unless this node is a copy. */
+  private Address original;
+
+  /** The group of which this node is a copy. */
+  private String copiedGroup = "";
+
+  // Every step asks, and the view rarely changes.
+  private View judged = View.NONE;
+  private boolean displaced;
+
+  Provenance(Group group) {
+    this.group = group;
+  }
+
+  boolean isCopy() {
+    return original != null && copiedGroup.equals(view().group());
+  }
+
+  boolean isDisplaced() {
+    if (!view().equals(judged)) {
+      judged = view();
+      displaced =
+          judged.isActive()
+              && listed().stream().noneMatch(this::isStored)
+              && !group.env.hasBug(PlantedBug.DISPLACED_NODE_DIALS_VOTERS);
+    }
+    return displaced;
+  }
+
+  boolean isApart() {
+    return isCopy() || isDisplaced();
+  }
+
+  /** The listed addresses that this node may dial. */
+  List<Address> seeds() {
+    return isCopy() ? listed().stream().filter(each -> !isStored(each)).toList() : listed();
+  }
+
+  private boolean isStored(Address address) {
+    return view().voters().stream()
+        .anyMatch(voter -> voter.name().equalsIgnoreCase(address.toString()));
+  }
+
+  /** What sets this node apart, with the remedy; null if nothing does. */
+  String problem() {
+    if (view().isRemoved(group.controls().id())) {
+      return "this node has been removed from its group and cannot reach it. Use another node";
+    }
+    if (isCopy()) {
+      return "this node is a copy of the member at "
+          + original
+          + ". To make it a new group, give it a vigil-group line of its own and run CONSISTENCY"
+          + " FORK. To add it to that group, empty its data directory. To replace that member,"
+          + " stop both and delete "
+          + path()
+          + " here";
+    }
+    return isDisplaced() ? displacement() : null;
+  }
+
+  private String displacement() {
+    return "the data come from the group at "
+        + view().voters().stream().map(View.Voter::name).collect(Collectors.joining(" "))
+        + ", which this node does not contact because vigil-group names none of them. If the data"
+        + " are a copy, run CONSISTENCY FORK to make them a new group. If the group has moved, it"
+        + " resumes once most of its nodes run at the new addresses";
+  }
+
+  /** Runs first in each step, so before this node dials anyone. */
+  void step() {
+    if (!started) {
+      started = true;
+      readMark();
+      if (isDisplaced() && problem().equals(displacement())) {
+        group.log().warning("All addresses have changed: " + displacement() + ".");
+      }
+    }
+    if (original != null && !isCopy()) {
+      original = null;
+      deleteMark();
+    }
+    if (isCopy() && group.controls().mayChangeRole()) {
+      group.controls().detach("it is a copy of another node");
+    }
+  }
+
+  /** Follows CONSISTENCY FORK on this node's primary, or on a copy with the same list. */
+  void followFork() {
+    for (Peer peer : group.roster.peers()) {
+      if (peer.replies()
+          && group.controls().mayChangeRole()
+          && peer.status().has(Status.LEADING)
+          && view().isOriginOf(peer.status().group())
+          && (group.identities.wasPrimary(peer) || (isApart() && hasSameLine(peer)))) {
+        group.log().notice("Joining the new group that " + peer.address() + " has forked.");
+        group.controls().joinFork(peer.status());
+        return;
+      }
+    }
+  }
+
+  private boolean hasSameLine(Peer peer) {
+    Introduction told = Introduction.of(peer.status());
+    return peer.heartbeat().listDigest().equals(group.founding.listDigest())
+        && told != null
+        && told.name().equals(group.name());
+  }
+
+  /**
+   * Replaces all stored addresses at once. Renamed one by one, the first would make this node dial
+   * the others. An absent voter gets a listed address that no voter replies from.
+   */
+  View relocated(View view) {
+    if (!isDisplaced()) {
+      return view;
+    }
+    Map<String, Address> known = new LinkedHashMap<>();
+    if (group.self() != null) {
+      known.put(group.controls().id(), group.self());
+    }
+    for (Peer peer : group.roster.peers()) {
+      if (peer.isMember() && view.contains(peer.id())) {
+        known.putIfAbsent(peer.id(), peer.address());
+      }
+    }
+    List<Address> vacant = new ArrayList<>(listed());
+    vacant.removeAll(known.values());
+    return view.withNames(
+        id ->
+            known.containsKey(id)
+                ? known.get(id).toString()
+                : vacant.isEmpty() ? "" : vacant.removeFirst().toString());
+  }
+
+  // ---- the file that keeps a copy out even if it restarts while its original is down
+
+  void markCopy(Address holder) {
+    if (isCopy()) {
+      return;
+    }
+    original = holder;
+    copiedGroup = view().group();
+    group.log().warning("The group has refused this node: " + problem() + ".");
+    try {
+      byte[] line = (markPrefix() + holder + "\n").getBytes(StandardCharsets.ISO_8859_1);
+      group.env.disk().replace(path(), path() + ".tmp", line);
+    } catch (IOException e) {
+      group.log().warning("Cannot save " + path() + ": " + e.getMessage());
+    }
+  }
+
+  /** The mark lapses with other data or another list. */
+  private void readMark() {
+    if (!group.env.disk().exists(path())) {
+      return;
+    }
+    try {
+      String line = group.env.disk().readText(path()).strip();
+      if (line.startsWith(markPrefix())) {
+        original = Address.parse(line.substring(markPrefix().length()));
+        copiedGroup = view().group();
+      } else {
+        deleteMark();
+      }
+    } catch (IOException e) {
+      group.log().warning("Cannot read " + path() + ": " + e.getMessage());
+    }
+  }
+
+  private void deleteMark() {
+    try {
+      group.env.disk().delete(path());
+    } catch (IOException e) {
+      group.log().warning("Cannot delete " + path() + ": " + e.getMessage());
+    }
+  }
+
+  private String markPrefix() {
+    return view().group() + " " + group.founding.listDigest() + " ";
+  }
+
+  private String path() {
+    return group.settings.dbFilename.get() + ".copy";
+  }
+
+  private View view() {
+    return group.consensus().view();
+  }
+
+  private List<Address> listed() {
+    return group.settings.vigilGroup.get();
+  }
+}
