@@ -24,6 +24,9 @@ final class RollCall implements RemoteClients {
   /** How long a relay may take to report, and to find a new primary. */
   private static final long TIMEOUT_MS = 1_000;
 
+  /** How long a relay may take to replace a link that has been closed. */
+  private static final long RECONNECT_MS = 200;
+
   private static final long MIN_REPORT_BYTES = 1 << 20;
   private static final int STAND_IN_BYTES = 1024;
 
@@ -67,7 +70,9 @@ final class RollCall implements RemoteClients {
   }
 
   void remove(RelayLink link) {
-    links.remove(link);
+    if (links.remove(link)) {
+      earliestMs = Math.max(earliestMs, node.nowMs() + RECONNECT_MS);
+    }
     reported(link);
   }
 

@@ -96,6 +96,15 @@ class GroupAdministrationTest {
   }
 
   @Test
+  void aKillWaitsForARelayThatReconnects() {
+    RawClient silent = connect(proxy);
+    RawClient admin = connect(primary);
+    admin.send("CLIENT KILL NAME vigil-relay", "CLIENT KILL " + address(silent));
+    assertThat(admin.read(500)).isEqualTo(":3 +OK");
+    assertThat(silent.isClosed()).isTrue();
+  }
+
+  @Test
   void aFrozenNodeDelaysOnlyOneCommand() {
     other.pause(10_000);
     assertThat(connect(primary).send("CLIENT LIST").read(1_200)).contains("cmd=client|list");
