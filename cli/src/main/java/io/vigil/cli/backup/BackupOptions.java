@@ -34,8 +34,9 @@ final class BackupOptions {
         --new-source              continue the archive of another deployment, which this one replaces
         --retention TIME          how far back restores reach (7d); units are s, m, h and d
         --snapshot-interval TIME  the age at which a snapshot is renewed (24h)
+        --upload-interval TIME    how often the stream is uploaded, from 400ms (the default) to 1h
         --spool-size SIZE         the most that may wait on disk, such as 4gb (half of the free space)
-        --metrics [HOST:]PORT     serve Prometheus metrics at /metrics; HOST is 127.0.0.1 by default
+        --metrics [HOST:]PORT     serve /metrics, /health and /live; HOST is 127.0.0.1 by default
 
       restore: replace the data of NODE's group or cluster, or write an RDB file
         --at TIME                 ISO 8601, such as 2026-03-01T14:30:00Z, or "latest"
@@ -58,6 +59,7 @@ final class BackupOptions {
               "--new-source",
               "--retention",
               "--snapshot-interval",
+              "--upload-interval",
               "--spool",
               "--spool-size",
               "--metrics",
@@ -98,7 +100,7 @@ final class BackupOptions {
 
   private static final Pattern AMOUNT = Pattern.compile("([1-9]\\d{0,5})([a-z]+)");
   private static final Map<String, Long> TIME_UNITS =
-      Map.of("s", 1000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
+      Map.of("ms", 1L, "s", 1000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
   private static final Map<String, Long> SIZE_UNITS =
       Map.of("kb", 1L << 10, "mb", 1L << 20, "gb", 1L << 30, "tb", 1L << 40);
 

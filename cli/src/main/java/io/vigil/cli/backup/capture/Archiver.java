@@ -60,6 +60,7 @@ public final class Archiver {
       String groupName,
       long retentionMs,
       long snapshotIntervalMs,
+      long uploadIntervalMs,
       Path spoolDirectory,
       long spoolBytes,
       boolean once,
@@ -76,6 +77,7 @@ public final class Archiver {
   private final Snapshots snapshots;
   private final Upkeep upkeep;
   private final Sources sources;
+  private final Health health;
   private final Map<Address, Follower> followers = new LinkedHashMap<>();
   private final long startedMs;
   private volatile Set<String> liveHistories = Set.of();
@@ -95,7 +97,7 @@ public final class Archiver {
     streamSpace = new Spool.Space(settings.spoolDirectory, settings.spoolBytes / 4);
     snapshotSpace = new Spool.Space(settings.spoolDirectory, settings.spoolBytes / 4 * 3);
     spool = new Spool(streamSpace);
-    uploader = new StreamUploader(run, spool, MERGE_MS);
+    uploader = new StreamUploader(run, spool, MERGE_MS, settings.uploadIntervalMs);
     Catalog catalog = Upkeep.openWritable(run).catalog();
     // Otherwise "latest" would stay at the archive's old end, without the writes of this run.
     long endMs = Upkeep.endMs(catalog);
@@ -105,6 +107,7 @@ public final class Archiver {
     startedMs = clock.notBefore(Math.max(run.nowMs(), endMs + 1));
     List<Interval> ranges = catalog.ranges();
     restorableMs = ranges.isEmpty() ? startedMs : ranges.getLast().to();
+    health = new Health(run, settings.uploadIntervalMs, ranges.isEmpty() ? 0 : restorableMs);
     journal = new Journal(run, spool, catalog);
     sources = new Sources(connector);
     coverage = new Coverage(journal);
@@ -213,10 +216,13 @@ public final class Archiver {
     cover();
     long nowMs = run.nowMs();
     if (nowMs - Math.max(coverage.toMs(), startedMs) > IDLE_SEAL_MS) {
-      run.log.warning("The archive is not current" + lagging + "; " + monitor.failures());
+      run.log.problem("lag", "The archive is not current" + lagging + "; " + monitor.failures());
+    } else {
+      run.log.recovered("lag", "The archive is current again");
     }
     boolean busy = followers.values().stream().anyMatch(f -> nowMs - f.writtenMs() < BUSY_MS);
     boolean awaited = settings.once || restorableMs < newestBaseMs + BUSY_MS;
+    uploader.hurry(awaited || restorableMs <= startedMs);
     if (nowMs - sealedMs >= (busy || awaited ? BUSY_SEAL_MS : IDLE_SEAL_MS)) {
       sealedMs = nowMs;
       journal.seal();
@@ -229,6 +235,7 @@ public final class Archiver {
     if (oldestBaseMs > 0) {
       restorableMs = Math.max(restorableMs, uploader.coveredMs());
     }
+    health.observe(coverage.toMs(), oldestBaseMs > 0 ? uploader.coveredMs() : 0);
   }
 
   private void follow(List<Primary> primaries) {
@@ -286,6 +293,10 @@ public final class Archiver {
     stopping = true;
   }
 
+  public Health health() {
+    return health;
+  }
+
   /** In Prometheus's text format. Any thread may call this. */
   public String metrics() {
     long nowMs = run.nowMs();
@@ -307,6 +318,7 @@ public final class Archiver {
         "vigil_backup_uploaded_bytes_total", "Bytes stored at the destination.", run.uploadedBytes);
     metrics.counter("vigil_backup_upload_errors_total", "Uploads that failed.", run.uploadErrors);
     metrics.counter("vigil_backup_gaps_total", "Gaps recorded in the archive.", run.gaps);
+    health.addTo(metrics);
     return metrics.text();
   }
 }

@@ -78,12 +78,18 @@ final class Run {
   boolean upload(String name, byte[] content, BooleanSupplier wanted) throws IOException {
     for (long waitMs = FIRST_RETRY_MS; wanted.getAsBoolean(); ) {
       try {
-        store.put(name, content);
+        // An attempt that failed may have stored it, and a locked bucket refuses a second copy.
+        if (waitMs == FIRST_RETRY_MS) {
+          store.put(name, content);
+        } else if (!store.putIfAbsent(name, content)) {
+          throw new IOException("another object is named " + name);
+        }
         uploadedBytes.addAndGet(content.length);
+        log.recovered("upload", "Writing to " + store + " works again");
         return true;
       } catch (IOException e) {
         uploadErrors.incrementAndGet();
-        log.warning("Cannot write to " + store + ": " + e.getMessage());
+        log.problem("upload", "Cannot write to " + store + ": " + e.getMessage());
       }
       Pause.forMs(waitMs);
       waitMs = Math.min(2 * waitMs, LONGEST_RETRY_MS);

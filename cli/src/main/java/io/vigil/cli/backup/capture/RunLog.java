@@ -3,7 +3,9 @@ package io.vigil.cli.backup.capture;
 import io.vigil.cli.backup.archive.Units;
 import java.io.PrintStream;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /** The log of a run. Retries would flood it, so a warning is repeated once a minute at most. */
 final class RunLog {
@@ -11,6 +13,7 @@ final class RunLog {
 
   private final PrintStream out;
   private final Map<String, Long> warnedMs = new HashMap<>();
+  private final Set<String> problems = new HashSet<>();
   private String lastWarning = "no error was seen";
 
   RunLog(PrintStream out) {
@@ -21,12 +24,28 @@ final class RunLog {
     out.println(Units.time(System.currentTimeMillis()) + " " + message);
   }
 
-  synchronized void warning(String message) {
+  /** A warning about something that lasts until {@link #recovered} names the same topic. */
+  synchronized void problem(String topic, String message) {
+    warning(message, () -> problems.add(topic));
+  }
+
+  synchronized void recovered(String topic, String message) {
+    if (problems.remove(topic)) {
+      notice(message);
+    }
+  }
+
+  void warning(String message) {
+    warning(message, () -> {});
+  }
+
+  private synchronized void warning(String message, Runnable ifLogged) {
     long nowMs = System.currentTimeMillis();
     warnedMs.values().removeIf(ms -> nowMs - ms > REPEAT_MS);
     lastWarning = message;
     if (warnedMs.putIfAbsent(message, nowMs) == null) {
       notice("Warning: " + message);
+      ifLogged.run();
     }
   }
 

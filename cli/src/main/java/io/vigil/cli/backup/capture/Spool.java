@@ -78,14 +78,26 @@ final class Spool implements Closeable {
   /** Waits for the oldest entry; null once the spool is finished and empty. */
   synchronized byte[] take() throws IOException {
     while (bytes == 0 && !finished) {
-      try {
-        wait();
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new InterruptedIOException("interrupted");
-      }
+      await(0);
     }
     return poll();
+  }
+
+  /** Waits up to {@code ms} for an entry; false once none will be added. */
+  synchronized boolean awaitEntry(long ms) throws IOException {
+    if (bytes == 0 && !finished) {
+      await(ms);
+    }
+    return !finished;
+  }
+
+  private void await(long ms) throws IOException {
+    try {
+      wait(ms);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted");
+    }
   }
 
   /** The oldest entry, or null. */

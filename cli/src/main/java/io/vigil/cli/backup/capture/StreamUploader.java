@@ -19,9 +19,17 @@ import java.util.concurrent.CompletableFuture;
 final class StreamUploader {
   private static final int SEGMENT_BYTES = 4 << 20;
 
+  /** The journal is sealed this often during writes, so no interval can be shorter. */
+  static final long SHORTEST_INTERVAL_MS = 400;
+
+  private static final long CHECK_MS = 100;
+
   private final Run run;
   private final Spool spool;
   private final long mergeMs;
+  private final long intervalMs;
+  private long uploadedMs;
+  private volatile boolean hurried;
   private Summary previous = new Summary();
   private long number;
   private Batch unmerged = new Batch();
@@ -55,7 +63,8 @@ final class StreamUploader {
     }
   }
 
-  StreamUploader(Run run, Spool spool, long mergeMs) {
+  StreamUploader(Run run, Spool spool, long mergeMs, long intervalMs) {
+    this.intervalMs = intervalMs;
     this.run = run;
     this.spool = spool;
     this.mergeMs = mergeMs;
@@ -76,12 +85,31 @@ final class StreamUploader {
     byte[] entry = spool.take();
     while (entry != null) {
       batch.add(entry);
-      entry = batch.bytes < SEGMENT_BYTES ? spool.poll() : null;
+      entry = batch.bytes < SEGMENT_BYTES ? nextBeforeDue() : null;
     }
     if (batch.bytes > 0) {
+      uploadedMs = run.nowMs();
       upload(batch);
     }
     return batch.bytes > 0 && !abandoned;
+  }
+
+  /** Null once the upload is due and nothing more waits. */
+  private byte[] nextBeforeDue() throws IOException {
+    byte[] entry = spool.poll();
+    for (boolean open = true; entry == null && open && !isDue(); entry = spool.poll()) {
+      open = spool.awaitEntry(CHECK_MS);
+    }
+    return entry;
+  }
+
+  private boolean isDue() {
+    return hurried || intervalMs <= SHORTEST_INTERVAL_MS || run.nowMs() - uploadedMs >= intervalMs;
+  }
+
+  /** While set, uploads do not wait for the interval. */
+  void hurry(boolean wanted) {
+    hurried = wanted;
   }
 
   private void upload(Batch batch) throws IOException {

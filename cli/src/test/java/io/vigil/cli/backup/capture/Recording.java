@@ -51,7 +51,7 @@ public final class Recording implements AutoCloseable {
             store, null, new RunLog(new PrintStream(OutputStream.nullOutputStream())), () -> nowMs);
     spool = new Spool(new Spool.Space(archive.getParent(), spoolBytes));
     journal = new Journal(run, spool, new Catalog());
-    uploader = new StreamUploader(run, spool, mergeMs);
+    uploader = new StreamUploader(run, spool, mergeMs, StreamUploader.SHORTEST_INTERVAL_MS);
   }
 
   /** A replication id that consists of one letter. */
