@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,12 +25,16 @@ import java.util.Set;
 public final class Archive {
   private static final int ATTEMPTS = 4;
 
+  /** A locked bucket keeps 216,000 of them a day, more than fit in memory. */
+  private static final int MOST_REPLACED = 30_000;
+
   private final Store store;
   private final Catalog catalog = new Catalog();
   private final List<Segment> segments = new ArrayList<>();
   private final List<Segment> replaced = new ArrayList<>();
   private final Map<Snapshot, List<String>> snapshotObjects = new LinkedHashMap<>();
   private final List<Problem> problems = new ArrayList<>();
+  private final List<Long> expiryMarks = new ArrayList<>();
   private long bytes;
 
   /** An object is missing or damaged, and the writes of {@code time} depend on it. */
@@ -72,16 +77,9 @@ public final class Archive {
 
   private void load() throws IOException {
     List<Segment> listed = new ArrayList<>();
-    for (Store.Entry entry : store.list("")) {
-      Segment segment = Segment.parse(entry.name());
-      Snapshot snapshot = Snapshot.owning(entry.name());
-      if (segment != null) {
-        listed.add(segment);
-      } else if (snapshot != null) {
-        snapshotObjects.computeIfAbsent(snapshot, any -> new ArrayList<>()).add(entry.name());
-      }
-      bytes += segment == null && snapshot == null ? 0 : entry.size();
-    }
+    Map<String, Interval> lastOfRun = new HashMap<>();
+    store.scan("", entry -> enter(entry, listed, lastOfRun));
+    snapshotObjects.values().forEach(Collections::sort);
     snapshotObjects.keySet().forEach(this::checkParts);
     listed.sort(
         Comparator.comparing(Segment::run)
@@ -95,6 +93,28 @@ public final class Archive {
       summarize(sequence);
     }
     findUnexplainedHoles();
+    expiryMarks.forEach(ms -> problems.removeIf(each -> each.time.to() <= ms));
+  }
+
+  /** Drops most replaced segments at once, since they follow the merged one in a listing. */
+  private void enter(Store.Entry entry, List<Segment> listed, Map<String, Interval> lastOfRun) {
+    Segment segment = Segment.parse(entry.name());
+    Snapshot snapshot = Snapshot.owning(entry.name());
+    if (segment != null) {
+      Interval numbers = segment.numbers();
+      Interval last = lastOfRun.get(segment.run());
+      if (last == null || !last.contains(numbers.from()) || !last.contains(numbers.to())) {
+        listed.add(segment);
+        lastOfRun.put(segment.run(), numbers);
+      } else if (replaced.size() < MOST_REPLACED) {
+        replaced.add(segment);
+      }
+    } else if (snapshot != null) {
+      snapshotObjects.computeIfAbsent(snapshot, any -> new ArrayList<>()).add(entry.name());
+    } else {
+      Retention.parseMark(entry.name()).ifPresent(expiryMarks::add);
+    }
+    bytes += segment == null && snapshot == null ? 0 : entry.size();
   }
 
   /**
@@ -214,6 +234,11 @@ public final class Archive {
 
   List<Segment> replaced() {
     return replaced;
+  }
+
+  /** The times of the objects that {@link Retention#mark} names. */
+  List<Long> expiryMarks() {
+    return expiryMarks;
   }
 
   /** Complete or not. A manifest comes first. */

@@ -1,8 +1,10 @@
 package io.vigil.cli.backup.archive;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -13,6 +15,8 @@ public final class Retention {
 
   /** Until then a snapshot without a manifest may be another instance's upload. */
   private static final long ABANDONED_MS = TimeUnit.DAYS.toMillis(1);
+
+  private static final String MARK = "expired/";
 
   private Retention() {}
 
@@ -42,7 +46,48 @@ public final class Retention {
     archive.segments().stream()
         .filter(each -> each.time().to() < keepFromMs - MARGIN_MS)
         .forEach(each -> names.add(each.name()));
+    archive.expiryMarks().stream()
+        .sorted(Comparator.reverseOrder())
+        .skip(1)
+        .forEach(ms -> names.add(MARK + ms));
     return names;
+  }
+
+  /**
+   * The name of an empty object which says that holes up to a time come from expiry and are no
+   * damage. It must be stored before {@code expired} is deleted out of order.
+   */
+  public static Optional<String> mark(Archive archive, List<String> expired) {
+    Set<String> going = new HashSet<>(expired);
+    long lastMs = 0;
+    for (Segment segment : archive.segments()) {
+      lastMs = going.contains(segment.name()) ? Math.max(lastMs, segment.time().to()) : lastMs;
+    }
+    if (lastMs == 0) {
+      return Optional.empty();
+    }
+    // The last hole reaches to the first segment that stays.
+    long keptMs =
+        archive.segments().stream()
+            .filter(each -> !going.contains(each.name()))
+            .mapToLong(each -> each.time().from())
+            .findFirst()
+            .orElse(0);
+    return Optional.of(MARK + Math.max(lastMs, keptMs));
+  }
+
+  static Optional<Long> parseMark(String name) {
+    return name.startsWith(MARK) && name.matches(MARK + "\\d{1,18}")
+        ? Optional.of(Long.parseLong(name.substring(MARK.length())))
+        : Optional.empty();
+  }
+
+  /** Whether an object must stay while {@code kept} does: a manifest promises its parts. */
+  public static boolean isHeldBy(String name, String kept) {
+    Snapshot snapshot = Snapshot.owning(kept);
+    return snapshot != null
+        && kept.startsWith(snapshot.folder() + Snapshot.MANIFEST)
+        && name.startsWith(snapshot.folder());
   }
 
   /** For each span that reaches the horizon: the last base before it, and all later ones. */

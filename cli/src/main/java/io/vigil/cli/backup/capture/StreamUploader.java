@@ -5,6 +5,7 @@ import io.vigil.cli.backup.archive.Interval;
 import io.vigil.cli.backup.archive.Segment;
 import io.vigil.cli.backup.archive.Span;
 import io.vigil.cli.backup.archive.Summary;
+import io.vigil.cli.backup.store.RefusedException;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -36,6 +37,7 @@ final class StreamUploader {
   private CompletableFuture<Void> merging = CompletableFuture.completedFuture(null);
   private volatile long coveredMs;
   private volatile boolean abandoned;
+  private volatile boolean refused;
 
   /** The content of one or more segments. */
   private static final class Batch {
@@ -152,6 +154,12 @@ final class StreamUploader {
       for (Segment each : batch.segments) {
         run.store.delete(each.name());
       }
+    } catch (RefusedException e) {
+      // A locked bucket refuses this every minute; the expiry reports it and tries again.
+      if (!refused) {
+        run.log.warning("Merged segments stay until they can be deleted: " + e.getMessage());
+      }
+      refused = true;
     } catch (IOException e) {
       run.log.warning("Cannot merge segments in " + run.store + ": " + e.getMessage());
     }

@@ -6,10 +6,12 @@ import io.vigil.cli.backup.archive.Retention;
 import io.vigil.cli.backup.archive.Snapshot;
 import io.vigil.cli.backup.archive.Span;
 import io.vigil.cli.backup.archive.Units;
+import io.vigil.cli.backup.store.Store;
 import io.vigil.cli.backup.topology.Primary;
 import io.vigil.transport.client.Pause;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +22,8 @@ final class Upkeep {
 
   /** A running instance uploads at least once within this time. */
   private static final long HEARTBEAT_MS = 7000;
+
+  private static final String PROBE = "probe/";
 
   private static final String README =
       "An archive of `vigil backup run`. Read it with `vigil backup list`, `verify` and"
@@ -39,12 +43,15 @@ final class Upkeep {
 
   /** Fails now, rather than in the log, if the destination cannot be written. */
   static Archive openWritable(Run run) throws IOException {
-    byte[] text = README.getBytes(StandardCharsets.UTF_8);
-    // Rewriting it proves the right to write, but the user may have a file of that name.
-    if (run.store.putIfAbsent("README", text)) {
-      run.store.put("README", text);
-    }
     Archive archive = Archive.open(run.store);
+    // A new name, because a locked bucket refuses to replace an object.
+    run.store.put(PROBE + run.id, new byte[0]);
+    try {
+      run.store.delete(PROBE + run.id);
+    } catch (IOException e) {
+      run.log.warning("Expired data may stay at the destination: " + e.getMessage());
+    }
+    run.store.putIfAbsent("README", README.getBytes(StandardCharsets.UTF_8));
     archive.problems().forEach(each -> run.log.warning(each.text()));
     return archive;
   }
@@ -110,8 +117,11 @@ final class Upkeep {
             .filter(s -> s.time().from() < lostMs || !archive.catalog().snapshots().contains(s))
             .toList();
     journal.withCatalog(catalog -> catalog.snapshots().removeAll(useless));
-    for (String name : Retention.expired(archive, run.nowMs(), retentionMs)) {
-      run.store.delete(name);
-    }
+    List<String> expired = new ArrayList<>(Retention.expired(archive, run.nowMs(), retentionMs));
+    run.store.list(PROBE).stream()
+        .map(Store.Entry::name)
+        .filter(name -> name.matches(PROBE + "[0-9a-f]{8}"))
+        .forEach(expired::add);
+    Deletion.run(run, expired, Retention.mark(archive, expired));
   }
 }

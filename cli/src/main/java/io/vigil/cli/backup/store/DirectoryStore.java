@@ -1,6 +1,5 @@
 package io.vigil.cli.backup.store;
 
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
@@ -49,7 +48,8 @@ final class DirectoryStore implements Store {
 
   @Override
   public void put(String name, byte[] content) throws IOException {
-    write(name, content, (partial, file) -> Files.move(partial, file, ATOMIC_MOVE));
+    // Without ATOMIC_MOVE this is still a rename, but refuses a taken name.
+    write(name, content, (partial, file) -> Files.move(partial, file));
   }
 
   @Override
@@ -219,7 +219,7 @@ final class DirectoryStore implements Store {
         fsync(removeEmptyFolders(file.getParent()));
       }
     } catch (IOException e) {
-      throw failure("delete", file, e);
+      throw new RefusedException(failure("delete", file, e).getMessage(), e);
     }
   }
 

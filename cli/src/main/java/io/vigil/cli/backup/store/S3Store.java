@@ -1,5 +1,6 @@
 package io.vigil.cli.backup.store;
 
+import io.vigil.transport.client.Pause;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,14 +11,17 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.NonRetryableException;
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -37,20 +41,47 @@ final class S3Store implements Store {
   /** No archive has a larger object, and a download is held in memory. */
   private static final int MAX_OBJECT_BYTES = 32 << 20;
 
-  private static final int NOT_IMPLEMENTED = 501;
+  private static final long FIRST_RETRY_MS = 100;
 
-  private final S3Settings settings;
+  /** How providers reject a header that they do not know. */
+  private static final Set<String> UNSUPPORTED =
+      Set.of("NotImplemented", "InvalidArgument", "InvalidRequest");
+
+  /** Errors with a status of 4xx that another attempt may not get. */
+  private static final Set<String> PASSING =
+      Set.of(
+          "RequestTimeout",
+          "BadDigest",
+          "InvalidDigest",
+          "IncompleteBody",
+          "XAmzContentSHA256Mismatch",
+          "ConditionalRequestConflict",
+          "OperationAborted");
+
+  private final S3Credentials credentials;
   private final S3Client client;
+
+  /** Makes one attempt, since the SDK would repeat an upload that has arrived. */
+  private final S3Client uploader;
+
   private final String bucket;
 
   /** Empty, or ends with '/'. */
   private final String folder;
 
-  static Store open(String destination, Map<String, String> environment) throws IOException {
-    return new S3Store(destination, environment, ATTEMPT_TIMEOUT);
+  /** False once the provider has turned out to reject If-None-Match. */
+  private volatile boolean conditional = true;
+
+  static Store open(String destination, Map<String, String> environment, Consumer<String> log)
+      throws IOException {
+    return new S3Store(destination, environment, ATTEMPT_TIMEOUT, log);
   }
 
-  S3Store(String destination, Map<String, String> environment, Duration attemptTimeout)
+  S3Store(
+      String destination,
+      Map<String, String> environment,
+      Duration attemptTimeout,
+      Consumer<String> log)
       throws IOException {
     Matcher parts = DESTINATION.matcher(destination);
     if (!parts.matches()) {
@@ -58,37 +89,80 @@ final class S3Store implements Store {
     }
     bucket = parts.group(1);
     folder = parts.group(2) == null || parts.group(2).isEmpty() ? "" : parts.group(2) + "/";
-    settings = new S3Settings(environment);
-    client = settings.client(attemptTimeout);
+    Variables variables = new Variables(environment);
+    S3Settings settings = new S3Settings(variables, attemptTimeout, log);
+    credentials = new S3Credentials(variables, settings);
+    client = settings.s3(S3Settings.ATTEMPTS);
+    uploader = settings.s3(1);
   }
 
   @Override
   public void put(String name, byte[] content) throws IOException {
-    upload(name, content, null);
+    if (!create(name, content)) {
+      throw new IOException("cannot write " + this + "/" + name + ": the name is taken");
+    }
   }
 
   @Override
   public boolean putIfAbsent(String name, byte[] content) throws IOException {
     // Reading first protects the object where the provider ignores If-None-Match.
     byte[] stored = downloadOrNull(name);
-    if (stored != null) {
-      return Arrays.equals(stored, content);
+    return stored == null ? create(name, content) : Arrays.equals(stored, content);
+  }
+
+  /** Returns whether the object now has this content. */
+  private boolean create(String name, byte[] content) throws IOException {
+    boolean condition = conditional;
+    for (int attempt = 1; ; attempt++) {
+      try {
+        upload(name, content, condition ? "*" : null);
+        if (!condition) {
+          conditional = false;
+        }
+        return true;
+      } catch (IOException e) {
+        // A taken name may show as 412, 409, 403 or a closed connection; a lost reply looks alike.
+        byte[] stored = downloadAfter(e, name);
+        if (stored != null) {
+          return Arrays.equals(stored, content);
+        }
+        if (condition && isUnsupported(e.getCause())) {
+          condition = false;
+        } else if (attempt >= S3Settings.ATTEMPTS || e instanceof RefusedException) {
+          throw e;
+        } else {
+          Pause.forMs(FIRST_RETRY_MS << (attempt - 1));
+        }
+      }
     }
+  }
+
+  private byte[] downloadAfter(IOException uploadFailure, String name) throws IOException {
     try {
-      upload(name, content, "*");
+      return downloadOrNull(name);
     } catch (IOException e) {
-      // A taken name may show as 412, as 409, or as a connection closed during the upload.
-      stored = downloadOrNull(name);
-      if (stored != null) {
-        return Arrays.equals(stored, content);
-      }
-      if (!(e.getCause() instanceof S3Exception refusal
-          && refusal.statusCode() == NOT_IMPLEMENTED)) {
-        throw e;
-      }
-      put(name, content);
+      uploadFailure.addSuppressed(e);
+      throw uploadFailure;
     }
-    return true;
+  }
+
+  private static boolean isUnsupported(Throwable failure) {
+    return failure instanceof S3Exception error
+        && (error.statusCode() == 501 || UNSUPPORTED.contains(code(error)));
+  }
+
+  private static boolean isRefusal(Throwable failure) {
+    return failure instanceof S3Exception error
+        && error.statusCode() / 100 == 4
+        && error.statusCode() != 408
+        && !error.isThrottlingException()
+        && !PASSING.contains(code(error));
+  }
+
+  private static String code(S3Exception error) {
+    return error.awsErrorDetails() == null
+        ? ""
+        : String.valueOf(error.awsErrorDetails().errorCode());
   }
 
   private void upload(String name, byte[] content, String ifNoneMatch) throws IOException {
@@ -97,7 +171,7 @@ final class S3Store implements Store {
         "write",
         name,
         signed ->
-            client.putObject(
+            uploader.putObject(
                 request ->
                     request
                         .overrideConfiguration(signed)
@@ -152,20 +226,25 @@ final class S3Store implements Store {
 
   @Override
   public List<Entry> list(String prefix) throws IOException {
-    String start = folder + ObjectNames.checkPrefix(prefix);
     List<Entry> entries = new ArrayList<>();
+    scan(prefix, entries::add);
+    entries.sort(Comparator.comparing(Entry::name));
+    return entries;
+  }
+
+  @Override
+  public void scan(String prefix, Consumer<Entry> sink) throws IOException {
+    String start = folder + ObjectNames.checkPrefix(prefix);
     ListObjectsV2Response page = null;
     do {
       page = listPage(prefix, start, page == null ? null : page.nextContinuationToken());
       for (S3Object object : page.contents()) {
-        String name = object.key().substring(folder.length());
+        String name = object.key().startsWith(start) ? object.key().substring(folder.length()) : "";
         if (ObjectNames.isValid(name)) {
-          entries.add(new Entry(name, object.size()));
+          sink.accept(new Entry(name, object.size()));
         }
       }
     } while (page.isTruncated());
-    entries.sort(Comparator.comparing(Entry::name));
-    return entries;
   }
 
   private ListObjectsV2Response listPage(String prefix, String start, String token)
@@ -220,7 +299,7 @@ final class S3Store implements Store {
       throws IOException {
     AwsRequestOverrideConfiguration signed =
         AwsRequestOverrideConfiguration.builder()
-            .credentialsProvider(StaticCredentialsProvider.create(settings.credentials()))
+            .credentialsProvider(StaticCredentialsProvider.create(credentials.current()))
             .build();
     FutureTask<T> task = new FutureTask<>(() -> request.apply(signed));
     Thread.startVirtualThread(task);
@@ -228,7 +307,10 @@ final class S3Store implements Store {
     try {
       return task.get();
     } catch (ExecutionException e) {
-      throw new IOException(failure + reason(e.getCause()), e.getCause());
+      String message = failure + reason(e.getCause());
+      throw isRefusal(e.getCause())
+          ? new RefusedException(message, e.getCause())
+          : new IOException(message, e.getCause());
     } catch (InterruptedException e) {
       task.cancel(true);
       Thread.currentThread().interrupt();
@@ -236,8 +318,8 @@ final class S3Store implements Store {
     }
   }
 
-  private static String reason(Throwable failure) {
-    if (failure instanceof S3Exception refusal && refusal.awsErrorDetails() != null) {
+  static String reason(Throwable failure) {
+    if (failure instanceof AwsServiceException refusal && refusal.awsErrorDetails() != null) {
       AwsErrorDetails details = refusal.awsErrorDetails();
       return "HTTP "
           + refusal.statusCode()
@@ -250,6 +332,8 @@ final class S3Store implements Store {
   @Override
   public void close() {
     client.close();
+    uploader.close();
+    credentials.close();
   }
 
   @Override

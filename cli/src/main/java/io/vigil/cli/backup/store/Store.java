@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Where an archive is kept: named objects that are written whole. Safe for use by several threads.
@@ -19,7 +20,10 @@ public interface Store extends Closeable {
   /** An object's full name and its size in bytes. */
   record Entry(String name, long size) {}
 
-  /** Creates or replaces an object. It is durable on return. */
+  /**
+   * Creates an object, which is durable on return. The name must be new: some providers cannot
+   * refuse a taken one. After a failure, use {@link #putIfAbsent}.
+   */
   void put(String name, byte[] content) throws IOException;
 
   /**
@@ -39,7 +43,16 @@ public interface Store extends Closeable {
   /** All objects whose names start with {@code prefix}, which may be empty, sorted by name. */
   List<Entry> list(String prefix) throws IOException;
 
-  /** Deletes an object if it exists. */
+  /** As {@link #list}, but in the destination's order, and without holding all entries. */
+  default void scan(String prefix, Consumer<Entry> sink) throws IOException {
+    list(prefix).forEach(sink);
+  }
+
+  /**
+   * Deletes an object if it exists.
+   *
+   * @throws RefusedException if it is locked, or the right is missing
+   */
   void delete(String name) throws IOException;
 
   @Override

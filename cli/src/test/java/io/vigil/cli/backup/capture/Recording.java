@@ -45,11 +45,15 @@ public final class Recording implements AutoCloseable {
   }
 
   public Recording(Path archive, long spoolBytes, long mergeMs) throws IOException {
-    store = Stores.open(archive.toString());
+    this(Stores.open(archive.toString()), archive.getParent(), spoolBytes, mergeMs);
+  }
+
+  public Recording(Store store, Path spoolFolder, long spoolBytes, long mergeMs) {
+    this.store = store;
     run =
         new Run(
             store, null, new RunLog(new PrintStream(OutputStream.nullOutputStream())), () -> nowMs);
-    spool = new Spool(new Spool.Space(archive.getParent(), spoolBytes));
+    spool = new Spool(new Spool.Space(spoolFolder, spoolBytes));
     journal = new Journal(run, spool, new Catalog());
     uploader = new StreamUploader(run, spool, mergeMs, StreamUploader.SHORTEST_INTERVAL_MS);
   }

@@ -97,7 +97,7 @@ final class FaultyProxy implements AutoCloseable {
     }
   }
 
-  private static String readHeader(InputStream in) throws IOException {
+  static String readHeader(InputStream in) throws IOException {
     StringBuilder header = new StringBuilder();
     while (header.indexOf("\r\n\r\n", header.length() - 4) < 0) {
       int next = in.read();
@@ -115,7 +115,7 @@ final class FaultyProxy implements AutoCloseable {
           ? error(500, "InternalError")
           : error(501, "NotImplemented");
     }
-    if (fault == Fault.DAMAGE_REQUEST) {
+    if (fault == Fault.DAMAGE_REQUEST && body.length > 0) {
       body[body.length / 2] ^= 1;
     }
     try (Socket server = new Socket(InetAddress.getLoopbackAddress(), serverPort)) {

@@ -59,11 +59,12 @@ class S3StoreTest extends StoreContract {
 
   @Test
   void retriesInterruptedAndRefusedTransfers() throws IOException {
-    proxy.next(Fault.CUT_REQUEST, Fault.SERVER_ERROR, Fault.LOSE_RESPONSE);
+    // Each failed upload is followed by a read.
+    proxy.next(Fault.CUT_REQUEST, Fault.NONE, Fault.SERVER_ERROR, Fault.NONE, Fault.LOSE_RESPONSE);
     store.put("object", CONTENT);
     proxy.next(Fault.CUT_RESPONSE, Fault.SERVER_ERROR, Fault.CUT_RESPONSE);
     assertThat(read(store, "object")).isEqualTo(CONTENT);
-    assertThat(proxy.requests()).hasSize(8);
+    assertThat(proxy.requests()).filteredOn(line -> line.startsWith("PUT")).hasSize(3);
     proxy.next(Fault.CUT_RESPONSE);
     assertThat(store.list("")).hasSize(1);
   }
@@ -107,7 +108,7 @@ class S3StoreTest extends StoreContract {
   @Test
   void aStalledServerEndsInATimeout() throws IOException {
     proxy.always(Fault.STALL);
-    try (Store hasty = new S3Store(destination, environment, Duration.ofMillis(300))) {
+    try (Store hasty = new S3Store(destination, environment, Duration.ofMillis(300), line -> {})) {
       assertThatIOException().isThrownBy(() -> hasty.put("object", new byte[24 << 20]));
       assertThatIOException()
           .isThrownBy(() -> hasty.get("object"))

@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -76,14 +78,22 @@ final class SeaweedFs implements AutoCloseable {
 
   private void awaitWritable(Path log) throws IOException, InterruptedException {
     Instant limit = Instant.now().plus(PATIENCE);
-    try (S3Client client = new S3Settings(environment(port)).client(PATIENCE)) {
+    S3Settings settings = new S3Settings(new Variables(environment(port)), PATIENCE, line -> {});
+    AwsRequestOverrideConfiguration signed =
+        AwsRequestOverrideConfiguration.builder()
+            .credentialsProvider(() -> AwsBasicCredentials.create(KEY, SECRET))
+            .build();
+    try (S3Client client = settings.s3(1)) {
       while (true) {
         try {
-          if (client.listBuckets().buckets().isEmpty()) {
-            client.createBucket(request -> request.bucket(BUCKET));
+          if (client
+              .listBuckets(request -> request.overrideConfiguration(signed))
+              .buckets()
+              .isEmpty()) {
+            client.createBucket(request -> request.overrideConfiguration(signed).bucket(BUCKET));
           }
           client.putObject(
-              request -> request.bucket(BUCKET).key("ready"),
+              request -> request.overrideConfiguration(signed).bucket(BUCKET).key("ready"),
               RequestBody.fromBytes(new byte[1 << 20]));
           return;
         } catch (SdkException e) {

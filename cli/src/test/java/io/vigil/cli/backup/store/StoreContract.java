@@ -53,11 +53,18 @@ abstract class StoreContract {
   }
 
   @Test
-  void returnsWhatWasPutLast() throws IOException {
+  void returnsWhatWasPut() throws IOException {
     for (int length : new int[] {5, 4 << 20, 0}) {
-      store.put("a/b/object", randomBytes(length));
-      assertThat(read(store, "a/b/object")).isEqualTo(randomBytes(length));
+      store.put("a/b/" + length, randomBytes(length));
+      assertThat(read(store, "a/b/" + length)).isEqualTo(randomBytes(length));
     }
+  }
+
+  @Test
+  void neverReplacesAnObject() throws IOException {
+    store.put("object", bytes("first"));
+    assertThatThrownBy(() -> store.put("object", bytes("second"))).isInstanceOf(IOException.class);
+    assertThat(read(store, "object")).isEqualTo(bytes("first"));
   }
 
   @Test
