@@ -129,6 +129,11 @@ final class FaultyConnection implements Connection, ConnectionEvents {
   }
 
   @Override
+  public boolean inputEnded() {
+    return queue.isEmpty() && events.inputEnded();
+  }
+
+  @Override
   public void closed(String reason) {
     identifyCaller();
     if (queue.isEmpty()) {

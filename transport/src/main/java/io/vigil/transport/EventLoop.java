@@ -336,7 +336,7 @@ final class EventLoop implements Runnable {
       // It is written at once, while it is still in the processor's cache.
       hasLargeReply |= connection.writableBytes() >= OutputBuffer.LONG_REPLY_BYTES;
       core.counters.reads += core.isShared() ? 1 : 0;
-    } else {
+    } else if (failure != null || !connection.outlivesInput()) {
       connection.ended(failure == null ? StreamConnection.CLOSED_BY_PEER : failure);
     }
     exitCore();

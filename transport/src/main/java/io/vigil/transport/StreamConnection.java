@@ -75,6 +75,7 @@ final class StreamConnection implements Connection, EventLoop.Ready {
   private SelectionKey key;
   private volatile State state;
   private volatile boolean readingPaused;
+  private volatile boolean inputEnded;
   private volatile boolean lingers;
   private boolean outputEnded;
   private boolean lingerEnded;
@@ -282,7 +283,7 @@ final class StreamConnection implements Connection, EventLoop.Ready {
     if (tls != null && !tls.isEstablished()) {
       return !tls.isWorking() && state != State.CLOSED;
     }
-    return state == State.OPEN && !readingPaused;
+    return state == State.OPEN && !readingPaused && !inputEnded;
   }
 
   /** Outside the core: true for a plain connection that has been sending large values. */
@@ -420,6 +421,15 @@ final class StreamConnection implements Connection, EventLoop.Ready {
       events.received(buffer, 0, length, requests);
     }
     return state == State.OPEN && !readingPaused && events.expectsMore();
+  }
+
+  /** Inside the core, at the end of the input: true if the handler has more to write. */
+  boolean outlivesInput() {
+    inputEnded = state == State.OPEN && !isShakingHands() && events.inputEnded();
+    if (inputEnded) {
+      updateInterest();
+    }
+    return inputEnded;
   }
 
   /** Inside the core: the stream is gone. */

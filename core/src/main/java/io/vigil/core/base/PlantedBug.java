@@ -65,6 +65,10 @@ public enum PlantedBug {
   DISPLACED_NODE_DIALS_VOTERS,
   /** A forwarded command that got no reply is sent again, although it may have been applied. */
   RELAY_RESENDS_BLINDLY,
+  /** A resumed subscriber does not get the messages that it has missed. */
+  MESSAGES_NOT_REPLAYED,
+  /** A primary serves the clients of a relay that it has not heard from. */
+  RELAY_LEASE_IGNORED,
   /** A node of a group sets and expires TTLs by its own wall clock. */
   OWN_CLOCK_TRUSTED,
   /** A voter does not notice that its log has become shorter. */

@@ -37,6 +37,15 @@ public interface ConnectionEvents {
   /** Everything that was in the output has been handed to the kernel. */
   default void drained() {}
 
+  /**
+   * The peer has closed its sending side, or the whole connection: the two look the same.
+   *
+   * @return true to go on writing, and close the connection later; false to close it now
+   */
+  default boolean inputEnded() {
+    return false;
+  }
+
   /** The stream is gone, once, for {@code reason}; also called when this side closed it. */
   void closed(String reason);
 }

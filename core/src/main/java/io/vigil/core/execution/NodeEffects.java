@@ -206,6 +206,14 @@ public final class NodeEffects implements EffectSink, Effects {
     gate.beginRemoval(key, 0, key.length);
     deleted(database, key, lazyExpiry);
     event(NotifyClass.EXPIRED, "expired", database, key, 0, key.length);
+    endRemoval();
+  }
+
+  /** Only after its events, which may be effects too. */
+  private void endRemoval() {
+    if (alone) {
+      propagation.flushOutsideUnit();
+    }
     gate.end();
   }
 
@@ -213,13 +221,13 @@ public final class NodeEffects implements EffectSink, Effects {
   @Override
   public void disowned(int database, byte[] key) {
     deleted(database, key, false);
+    if (alone) {
+      propagation.flushOutsideUnit();
+    }
   }
 
   private void deleted(int database, byte[] key, boolean lazily) {
     propagation.also(database, Propagation.deletion(lazily ? "UNLINK" : "DEL", key));
-    if (alone) {
-      propagation.flushOutsideUnit();
-    }
     touched(database, key, 0, key.length);
     if (!tracking.isIdle()) {
       tracking.removed(key, 0, key.length);
@@ -239,9 +247,6 @@ public final class NodeEffects implements EffectSink, Effects {
       }
       propagation.also(database, Arguments.of(words));
     }
-    if (alone) {
-      propagation.flushOutsideUnit();
-    }
     touched(database, key, 0, key.length);
     if (!tracking.isIdle()) {
       tracking.removed(key, 0, key.length);
@@ -250,7 +255,7 @@ public final class NodeEffects implements EffectSink, Effects {
     if (all) {
       event(NotifyClass.GENERIC, "del", database, key, 0, key.length);
     }
-    gate.end();
+    endRemoval();
   }
 
   /** A key is gone to make room: replicas are told, since each keeps what its primary keeps. */
@@ -266,9 +271,6 @@ public final class NodeEffects implements EffectSink, Effects {
       byte[] copy = Arrays.copyOfRange(key, offset, offset + length);
       propagation.also(database, Propagation.deletion(lazyEviction ? "UNLINK" : "DEL", copy));
     }
-    if (alone) {
-      propagation.flushOutsideUnit();
-    }
-    gate.end();
+    endRemoval();
   }
 }

@@ -15,6 +15,7 @@ import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.group.Group;
 import io.vigil.core.link.Dialer;
+import io.vigil.core.propagation.KeyspaceEvents;
 import io.vigil.core.propagation.Propagation;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.relay.Channel;
@@ -74,6 +75,7 @@ public final class Forwarding
   final Recorder recorder;
   final Restorer restorer;
   final Trackers trackers;
+  final Subscribers subscribers;
   final RelayedClients relayed = new RelayedClients(this);
   final RollCall rollCall = new RollCall(this);
   private final ConfigRegistry config;
@@ -104,6 +106,7 @@ public final class Forwarding
       ConfigRegistry config,
       Replication replication,
       Propagation propagation,
+      KeyspaceEvents events,
       SharedState shared,
       LoadedScripts scripts,
       Group group,
@@ -122,7 +125,10 @@ public final class Forwarding
     core = parts.core;
     relayId = Greeting.idOf(parts.secret);
     routes = new Routes(services.table(), parts.config);
-    table = new ReplyTable(sessions.budget(), env.log());
+    subscribers = new Subscribers(this);
+    table =
+        new ReplyTable(
+            sessions.budget(), env.log(), propagation::transactionStart, subscribers::epochBegins);
     recorder = new Recorder(propagation, table);
     restorer = new Restorer(services);
     trackers = new Trackers(services);
@@ -132,6 +138,8 @@ public final class Forwarding
     scripts = parts.scripts;
     scripts.watch(this);
     parts.shared.relayRecords(table);
+    parts.events.recorder(subscribers);
+    replication.primary.stream().onGap(subscribers::restartAt);
     replication.gate.observer(this);
     sessions.remote(rollCall);
     services.access().log().onClear(rollCall::resetAclLogs);
@@ -139,7 +147,7 @@ public final class Forwarding
     sessions.exclusive().onChange(this::exclusiveChanged);
   }
 
-  /** The command table's contents, with AUTH and CONFIG SET as a group needs them. */
+  /** The command table's contents, with some commands as a group needs them. */
   public List<CommandSpec> adapt(List<CommandSpec> commands) {
     return commands.stream().map(this::adapt).toList();
   }
@@ -147,6 +155,7 @@ public final class Forwarding
   private CommandSpec adapt(CommandSpec spec) {
     return switch (spec.name()) {
       case "auth" -> auth(spec);
+      case "ping", "publish", "spublish" -> subscribers.adapt(spec);
       case "config" ->
           spec.withSubcommands(
               each -> each.name().equals("set") ? MixedConfigSet.adapt(this, config, each) : each);
@@ -255,7 +264,24 @@ public final class Forwarding
     return Resumption.of(opening, entry);
   }
 
+  /** Restores a connection's state after its login; returns why it cannot, or null. */
+  String restore(Session session, Resumption from) {
+    String objection = subscribers.objectionTo(from);
+    objection = objection == null ? restorer.restore(session, from.state()) : objection;
+    if (objection == null) {
+      subscribers.resume(session, from);
+    }
+    return objection;
+  }
+
   // ---- the reply gate
+
+  @Override
+  public void beforeMessage(Session receiver) {
+    if (receiver.attachment() instanceof Journal journal) {
+      journal.beforeMessage(subscribers.offsetOfNextMessage(receiver));
+    }
+  }
 
   @Override
   public void scopeBegins(Session relayedClient) {
@@ -281,6 +307,7 @@ public final class Forwarding
     Leadership leadership = replication.consensus().leadership();
     if (leadership != null && leadership != announced) {
       announced = leadership;
+      subscribers.announce();
       ReplicationStream stream = replication.primary.stream();
       EpochEnd end = new EpochEnd(leadership.inheritedOffset(), stream.id(), stream.secondId());
       ReplyTable.epochEnded(recorder.operation(), leadership.inheritedEpoch(), end);
@@ -512,6 +539,7 @@ public final class Forwarding
   public void stop() {
     stopped = true;
     relay.stop();
+    subscribers.stop();
     if (timer != null) {
       timer.cancel();
     }
@@ -524,5 +552,6 @@ public final class Forwarding
     out.field("vigil_relay_buffer_bytes", relay.bufferBytes() + relayed.bufferBytes());
     out.field("vigil_reply_table_entries", table.entries());
     out.field("vigil_reply_table_bytes", table.heapBytes());
+    out.field("vigil_message_log_bytes", subscribers.heapBytes());
   }
 }

@@ -1,12 +1,15 @@
 package io.vigil.core.forwarding;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.ByteString;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.relay.Attempts;
 import io.vigil.core.relay.ByteQueue;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.EpochEnd;
 import io.vigil.core.relay.Relay;
+import io.vigil.core.relay.Wait;
 import io.vigil.core.session.Attachment;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.Session;
@@ -23,11 +26,17 @@ import java.util.Arrays;
  */
 final class Journal implements Attachment {
   private static final byte[] PLACEHOLDER = {'\n'};
+  private static final long NOT_BEGUN = Long.MIN_VALUE;
 
   final Session session;
   private final OwnClients owner;
   private final ByteQueue input = new ByteQueue();
   private final Checkpoints answered = new Checkpoints();
+
+  /** Where messages start in the output, with their offsets as {@link Checkpoints#needs}. */
+  private final Checkpoints messages = new Checkpoints();
+
+  final Attempts attempts;
 
   /** True while {@link OwnClients} lists it to be swept. */
   boolean listed;
@@ -41,7 +50,12 @@ final class Journal implements Attachment {
   /** The replication id of that epoch. */
   private String frozenId;
 
+  private long frozenOffset;
+  private ByteString frozenResolvedCommand;
   private Replay replay;
+
+  /** Input up to here only opens a transaction again, and is no progress. */
+  private long replayedEnd;
 
   /** The last checkpoint whose output has been released. */
   private long done;
@@ -64,7 +78,8 @@ final class Journal implements Attachment {
   private long gapEnd;
 
   /** {@code replay} is null unless the connection has been resumed. */
-  Journal(OwnClients owner, Session session, Replay replay) {
+  Journal(OwnClients owner, Session session, Replay replay, Attempts attempts) {
+    this.attempts = attempts;
     this.owner = owner;
     this.session = session;
     this.state = ConnectionState.INITIAL;
@@ -74,7 +89,7 @@ final class Journal implements Attachment {
 
   @Override
   public long heapBytes() {
-    return input.heapBytes() + answered.heapBytes();
+    return input.heapBytes() + answered.heapBytes() + messages.heapBytes();
   }
 
   @Override
@@ -82,7 +97,8 @@ final class Journal implements Attachment {
     return frozenEpoch != 0;
   }
 
-  void run(Arguments command) {
+  void run(Arguments sent) {
+    Arguments command = replay == null ? sent : replay.resolve(sent);
     if (frozenEpoch != 0) {
       session.input().suspend(command, false);
       return;
@@ -94,9 +110,11 @@ final class Journal implements Attachment {
       }
       settle();
     }
+    boolean replayed = false;
     if (replay == null) {
       Replay.runOrRefuse(owner.core, session, command);
     } else {
+      replayed = replay.isMuted(end);
       replay = replay.run(owner.core, session, command);
     }
     stateIsStale = state.has(ConnectionState.SILENT) || mayChangeState(session.lastCommand());
@@ -106,6 +124,22 @@ final class Journal implements Attachment {
         || state.has(ConnectionState.SILENT)
         || !input.isEmpty()) {
       keep(command, end);
+      replayedEnd = replayed ? input.end() : replayedEnd;
+    } else {
+      attempts.clear();
+    }
+  }
+
+  /** The client has all messages before {@code offset} of the stream, and gets the next. */
+  void beforeMessage(long offset) {
+    if (messages.isEmpty() || messages.needs(messages.size() - 1) != offset) {
+      if (openFrom >= 0) {
+        settleIfFinished(); // Its reply may leave before the message does.
+      }
+      messages.add(0, 0, session.connection().written().writtenBytes(), offset, 0, null);
+      if (!listed) {
+        owner.list(this);
+      }
     }
   }
 
@@ -196,10 +230,20 @@ final class Journal implements Attachment {
         && answered.needs(0) <= committed) {
       pass();
     }
+    dropMessagesBefore(released);
+  }
+
+  private void dropMessagesBefore(long outputPosition) {
+    while (!messages.isEmpty() && messages.output(0) < outputPosition) {
+      messages.removeFirst();
+    }
   }
 
   private void pass() {
     done = answered.done(0);
+    if (done > replayedEnd) {
+      attempts.clear();
+    }
     if (doneState != answered.state(0)) {
       doneState = answered.state(0);
     }
@@ -211,13 +255,14 @@ final class Journal implements Attachment {
   boolean sweep(long committed) {
     settleIfFinished();
     trim(committed);
-    return session.isClosing() || answered.isEmpty();
+    return session.isClosing() || (answered.isEmpty() && messages.isEmpty());
   }
 
   /** Frees the buffers of an idle client. */
   void release() {
     input.release();
     answered.release();
+    messages.release();
   }
 
   // ---- when this node stops serving
@@ -227,6 +272,7 @@ final class Journal implements Attachment {
     frozenEpoch = epoch;
     frozenId = replicationId;
     frozenCommitted = committed;
+    frozenOffset = owner.offset();
     BlockedReason reason = session.blockedReason();
     if (reason == BlockedReason.RUNNING
         || (session.inTransaction() && owner.isInExec())
@@ -241,12 +287,23 @@ final class Journal implements Attachment {
       dropOpen(); // It is still in the session's own input, or concerns only this node.
     }
     if (waits) {
+      frozenResolvedCommand = Wait.resolvedCommandOf(session);
+      if (frozenResolvedCommand != null && session.connection().written().isHeld()) {
+        // Its IDs may be those of entries that do not survive, so it counts as not begun.
+        frozenResolvedCommand = null;
+        openedMs = NOT_BEGUN;
+      }
       session.cancelWait();
     }
     if (input.isEmpty()) {
       doneState = state;
     }
     trim(committed);
+    if (!answered.isEmpty()) {
+      attempts.add(epoch);
+    } else if (waits) {
+      attempts.clear();
+    }
     return null;
   }
 
@@ -290,9 +347,20 @@ final class Journal implements Attachment {
     if (gapEnd > input.start()) {
       return null;
     }
-    boolean waits = openFrom == done;
-    long waitedMs = waits ? owner.nowMs() - openedMs : 0;
-    return new Resumption(doneState, false, null, null, input.start(), done, 0, null, waitedMs);
+    dropMessagesBefore(kept);
+    long messagesFrom = Math.clamp(survivingOffset, frozenCommitted, frozenOffset);
+    if (!messages.isEmpty()) {
+      messagesFrom = Math.min(messagesFrom, messages.needs(0));
+    }
+    return new Resumption(
+        doneState, false, null, null, input.start(), done, 0, null, blocked(), messagesFrom);
+  }
+
+  private Wait blocked() {
+    if (openFrom == done && openedMs != NOT_BEGUN) {
+      return new Wait(Math.max(1, owner.nowMs() - openedMs), frozenResolvedCommand);
+    }
+    return replay == null ? Wait.NONE : replay.blocked();
   }
 
   /** After {@link #rewind}: the open transaction, followed by the unanswered commands. */

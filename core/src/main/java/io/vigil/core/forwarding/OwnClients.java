@@ -2,6 +2,7 @@ package io.vigil.core.forwarding;
 
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.PlantedBug;
+import io.vigil.core.relay.Attempts;
 import io.vigil.core.relay.ByteQueue;
 import io.vigil.core.relay.Channel;
 import io.vigil.core.relay.EpochEnd;
@@ -35,7 +36,7 @@ final class OwnClients {
   }
 
   Journal begin(Session session) {
-    Journal journal = new Journal(this, session, null);
+    Journal journal = new Journal(this, session, null, new Attempts());
     session.attach(journal);
     return journal;
   }
@@ -162,7 +163,13 @@ final class OwnClients {
       node.relay.close(session, "its command was too large to keep");
     } else {
       node.restorer.strip(session);
-      node.relay.takeOver(session, from.state(), journal.transaction(), from.waitedMs());
+      node.relay.takeOver(
+          session,
+          from.state(),
+          journal.transaction(),
+          from.blocked(),
+          from.messagesFrom(),
+          journal.attempts);
     }
   }
 
@@ -192,6 +199,7 @@ final class OwnClients {
             adopt(channel, known);
           }
         });
+    node.subscribers.catchUp();
     node.relay.channels().forEach(node.relay::remove);
     for (long channel : node.table.channelsOf(node.relayId)) {
       node.relayed.forgetLater(node.relayId, channel);
@@ -220,7 +228,7 @@ final class OwnClients {
       objection = node.restorer.logIn(session, from, true);
     }
     if (objection == null) {
-      objection = node.restorer.restore(session, from.state());
+      objection = node.restore(session, from);
     }
     if (objection == null && !readAgain(session, channel.input(), from.keepFrom())) {
       objection = "its command was too large to keep";
@@ -231,7 +239,7 @@ final class OwnClients {
     }
     node.relay.remove(channel);
     Replay replay = Replay.of(from, session.input().finishedBytes());
-    session.attach(new Journal(this, session, replay));
+    session.attach(new Journal(this, session, replay, channel.attempts()));
     node.trackers.restore(session, from.state());
   }
 }

@@ -88,11 +88,11 @@ final class Recorder {
     if (record.isEmpty()) {
       return;
     }
+    table.apply(record.array(), PREFIX.length, record.size() - PREFIX.length, true);
     command.add(PING, 0, PING.length);
     command.add(record.array(), 0, record.size());
     propagation.record(command);
     command.clear();
-    table.apply(record.array(), PREFIX.length, record.size() - PREFIX.length);
     record.restartAt(0);
   }
 }

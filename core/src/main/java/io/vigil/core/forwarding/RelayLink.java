@@ -3,7 +3,9 @@ package io.vigil.core.forwarding;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.base.PlantedBug;
 import io.vigil.core.env.Connection;
+import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.relay.ByteQueue;
 import io.vigil.core.relay.Fields;
 import io.vigil.core.relay.Fields.Malformed;
@@ -20,8 +22,10 @@ import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The primary's end of a link from a relay. Anybody may open one, so nothing in it is believed. */
 final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Receiver {
@@ -32,6 +36,10 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
   private static final long MAX_SILENCE_MS = 30_000;
 
   final String relayId;
+
+  /** See {@link Frame#REVISION}. */
+  final long revision;
+
   private final Forwarding node;
   private final Session session;
   private final boolean trusted;
@@ -39,14 +47,16 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
   private final Map<Long, RelayedConnection> channels = new LinkedHashMap<>();
   private final ArrayDeque<RelayedConnection> senders = new ArrayDeque<>();
 
+  private final RelayLease lease;
+  private final Set<RelayedConnection> awaitingLease = new LinkedHashSet<>();
+  private final long openedMs;
+  private Timer leaseTimer;
+
   /** All that earlier links have done lies before this offset; -1 until that is known. */
   private long fenceOffset = -1;
 
   /** False if its clients get their ids from this node. */
   boolean numbersClients;
-
-  /** See {@link Greeting#revision}. */
-  long revision;
 
   /** Channels whose sessions have been closed. They end even if the link has no room. */
   private final ArrayDeque<RelayedConnection> ending = new ArrayDeque<>();
@@ -55,13 +65,16 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
   private boolean wasFull;
   private long heardMs;
 
-  /** {@code trusted} if it is a node of the group, which may name its clients' users. */
-  RelayLink(Forwarding node, Session session, String relayId, boolean trusted) {
+  /** A node of the group is trusted to name its clients' users. */
+  RelayLink(Forwarding node, Session session, String relayId, Greeting greeting) {
     this.node = node;
     this.session = session;
     this.relayId = relayId;
-    this.trusted = trusted;
-    this.heardMs = node.nowMs();
+    this.trusted = greeting.isNode();
+    this.revision = greeting.revision();
+    this.lease = new RelayLease(revision);
+    this.openedMs = node.nowMs();
+    this.heardMs = openedMs;
   }
 
   boolean isTrusted() {
@@ -96,11 +109,39 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
     return session.connection();
   }
 
+  // ---- the lease
+
+  boolean holdsLease(long nowMs) {
+    return lease.isHeld(nowMs - openedMs) || node.env.hasBug(PlantedBug.RELAY_LEASE_IGNORED);
+  }
+
+  void awaitLease(RelayedConnection channel) {
+    awaitingLease.add(channel);
+  }
+
+  private void checkLease() {
+    lease.check(node.nowMs() - openedMs);
+    leaseTimer = node.env.timers().schedule(RelayLease.CHECK_MS, this::checkLease);
+  }
+
+  private void pinged(Fields in) throws Malformed {
+    long nowMs = node.nowMs();
+    lease.renew(in.numberOr(0), in.numberOr(0));
+    boolean held = holdsLease(nowMs);
+    begin().number(node.table.generation()).number(nowMs - openedMs).number(held ? 0 : 1);
+    send(Frame.PONG, 0);
+    if (held) {
+      awaitingLease.forEach(channel -> channel.leaseRenewed(nowMs - openedMs));
+      awaitingLease.clear();
+    }
+  }
+
   // ---- from the relay
 
   @Override
   public void received(byte[] buffer, int offset, int length) {
     heardMs = node.nowMs();
+    lease.heard();
     long heapBefore = heapBytes();
     node.relayed.beginBatch();
     try {
@@ -112,6 +153,7 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
       close("protocol error");
     }
     node.relayed.endBatch();
+    node.subscribers.catchUp();
     if (heapBytes() != heapBefore) {
       node.sessions.noteMemory(session);
     }
@@ -134,13 +176,13 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
     if (!welcomed) {
       throw new Malformed("a frame precedes the welcome");
     }
+    if (frame != Frame.OPEN) {
+      node.subscribers.catchUp();
+    }
     switch (frame) {
       case OPEN -> open(in.number(), Opening.decode(in, stateRoomBytes()));
       case RESUMED -> forgetUnopened();
-      case PING -> {
-        begin().number(node.table.generation());
-        send(Frame.PONG, 0);
-      }
+      case PING -> pinged(in);
       case INPUT, FINISH, ACTIVE, CLOSE -> received(frame, in.number(), in);
       case CLIENT, DENIAL, REPORTED -> node.rollCall.received(this, frame, in);
       default -> throw new Malformed("unexpected " + frame);
@@ -162,7 +204,7 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
     } else if (frame == Frame.INPUT) {
       channel.input(in);
     } else if (frame == Frame.FINISH) {
-      channel.mustNotBlock();
+      channel.mustNotBlock(in.numberOr(Long.MAX_VALUE));
     } else if (frame == Frame.ACTIVE) {
       channel.session.input().noteInteraction();
     } else {
@@ -264,9 +306,16 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
     if (fenceOffset >= 0 && committed >= fenceOffset) {
       welcomed = true;
       ReplyTable table = node.table;
-      new Welcome(node.epoch(), table.generation(), table.has(relayId), table.epochEnds())
+      new Welcome(
+              node.epoch(),
+              table.generation(),
+              table.has(relayId),
+              table.epochEnds(),
+              Frame.REVISION,
+              node.nowMs() - openedMs)
           .encode(begin());
       send(Frame.WELCOME, 0);
+      checkLease();
       if (revision >= 1) {
         node.rollCall.add(this);
       }
@@ -296,6 +345,7 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
   /** A channel's session ends; {@code reason} is null if the relay has closed it. */
   void ended(RelayedConnection channel, String reason) {
     channels.remove(channel.number);
+    awaitingLease.remove(channel);
     if (reason == null) {
       forget(channel.number);
     } else {
@@ -323,6 +373,9 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
   @Override
   public void closed(String reason) {
     node.relayed.remove(this);
+    if (leaseTimer != null) {
+      leaseTimer.cancel();
+    }
     node.rollCall.remove(this);
     List<RelayedConnection> open = List.copyOf(channels.values());
     channels.clear();

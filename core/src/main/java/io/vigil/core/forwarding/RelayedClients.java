@@ -84,9 +84,8 @@ final class RelayedClients {
         earlier.close("the relay has reconnected");
       }
     }
-    RelayLink link = new RelayLink(node, session, relayId, greeting.isNode());
+    RelayLink link = new RelayLink(node, session, relayId, greeting);
     link.numbersClients = greeting.isNode() || !isIdRangeTaken(relayId);
-    link.revision = greeting.revision();
     links.add(link);
     session.name(LINK_NAME);
     session.peer(link);

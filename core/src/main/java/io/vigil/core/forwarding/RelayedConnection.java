@@ -1,6 +1,7 @@
 package io.vigil.core.forwarding;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.ByteString;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Connection;
 import io.vigil.core.relay.ByteQueue;
@@ -9,6 +10,7 @@ import io.vigil.core.relay.Fields;
 import io.vigil.core.relay.Fields.Malformed;
 import io.vigil.core.relay.Frame;
 import io.vigil.core.relay.Opening;
+import io.vigil.core.relay.Wait;
 import io.vigil.core.session.Attachment;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.Session;
@@ -83,6 +85,17 @@ final class RelayedConnection implements Connection, Attachment {
   private long recordedDone;
   private long recordedOutput;
 
+  /** The offset of the stream in the last checkpoint of a subscriber. */
+  private long queuedOffset;
+
+  private boolean repeatsCheckpoint;
+
+  /** Its next command is suspended until the relay renews its lease. */
+  private boolean awaitsLease;
+
+  /** The link's age until which such a command may start. */
+  private long startDeadlineMs = Long.MAX_VALUE;
+
   private boolean paused;
   private boolean feedScheduled;
   private boolean mustNotBlock;
@@ -127,12 +140,15 @@ final class RelayedConnection implements Connection, Attachment {
     recordedOutput = outputEnd;
     recordedDone = from.replies() == null ? 0 : done;
     stateSince = state == from.state() ? 0 : done;
+    if (from.presumed()) {
+      stateSince = done + 1; // An AUTH may leave the state as it is, but ends the presumption.
+    }
     state = from.state();
     replay = Replay.of(from, 0);
     String objection = node.restorer.logIn(session, from, link.isTrusted());
     login = passwordLogin();
     flush();
-    return objection == null ? node.restorer.restore(session, state) : objection;
+    return objection == null ? node.restore(session, from) : objection;
   }
 
   // ---- input
@@ -178,6 +194,12 @@ final class RelayedConnection implements Connection, Attachment {
   }
 
   void run(Arguments command) {
+    if (!link.holdsLease(session.lastInteractionMs())) {
+      awaitsLease = true;
+      link.awaitLease(this);
+      session.input().suspend(command, true);
+      return;
+    }
     commandEnd = inputBase + session.input().consumedBytes();
     commandStart = commandEnd - session.parser().commandLength();
     outputBeforeCommand = output.writtenBytes();
@@ -192,12 +214,35 @@ final class RelayedConnection implements Connection, Attachment {
       if (replay == null) {
         Replay.runOrRefuse(node.core, session, command);
       } else {
-        replay = replay.run(node.core, session, command);
+        replay = replay.run(node.core, session, replay.resolve(command));
       }
     }
     if (silent) {
       needs = Long.MAX_VALUE;
     }
+  }
+
+  @Override
+  public boolean mayBeServed() {
+    if (mustNotBlock || relayHasClosed) {
+      return false;
+    }
+    boolean leased = link.holdsLease(node.nowMs());
+    if (!leased) {
+      link.awaitLease(this);
+    }
+    return leased;
+  }
+
+  void leaseRenewed(long ageMs) {
+    if (awaitsLease && ageMs > startDeadlineMs) {
+      session.dismiss("it has closed, and its commands have come late");
+    } else if (awaitsLease) {
+      session.input().resume();
+    } else if (session.waiter() != null) {
+      session.waiter().retrySoon();
+    }
+    awaitsLease = false;
   }
 
   /** The last command that has begun may answer with a password. */
@@ -248,7 +293,7 @@ final class RelayedConnection implements Connection, Attachment {
     ConnectionState next = position < done ? state : state.updatedFrom(session);
     if (next != state) {
       state = next;
-      stateSince = position;
+      stateSince = Math.max(stateSince, position);
     }
   }
 
@@ -290,6 +335,10 @@ final class RelayedConnection implements Connection, Attachment {
 
   /** Once a second: frees what an idle client holds, here and in the table. */
   void tick(boolean mayRecord) {
+    if (tracksMessages(state) && queuedOffset < node.offset() && unsent.isEmpty()) {
+      repeatsCheckpoint = true; // The logs of messages do not reach far back.
+      flush();
+    }
     if (active) {
       active = false;
       return;
@@ -333,8 +382,12 @@ final class RelayedConnection implements Connection, Attachment {
     if (waits && mustNotBlock) {
       session.dismiss("its node shuts down");
     } else if (waits && unsent.isEmpty() && waitingAt != done) {
+      ByteString resolved = Wait.resolvedCommandOf(session);
+      if (resolved != null && output.isHeld()) {
+        return false; // Its IDs may be those of entries that have not committed.
+      }
       waitingAt = done;
-      link.begin().number(number);
+      Wait.encodeResolved(link.begin().number(number), resolved);
       link.send(Frame.WAITING, 0);
     }
     if ((closesAfterFlush && unsent.isEmpty() && output.isEmpty())
@@ -350,10 +403,21 @@ final class RelayedConnection implements Connection, Attachment {
     return closesAfterFlush || session.input().isThrottled() || (!paused && inbox.isEmpty());
   }
 
+  private boolean tracksMessages(ConnectionState at) {
+    return at.subscriptions() != null && link.revision > 0;
+  }
+
+  /** A subscriber's checkpoint needs the offset before which it has all messages, and names it. */
   private void queueCheckpoint() {
     advance(false);
-    if (done > queuedDone || outputEnd > queuedOutput) {
-      unsent.add(done, keepFrom, outputEnd, needs == 0 ? 0 : node.offset(), 0, state);
+    boolean subscribes = tracksMessages(state);
+    if (subscribes && node.propagation.isInUnit() && output.isHeld()) {
+      return; // The messages of a running script are not in the stream yet.
+    }
+    if (done > queuedDone || outputEnd > queuedOutput || repeatsCheckpoint) {
+      repeatsCheckpoint = false;
+      queuedOffset = needs != 0 || subscribes ? node.offset() : 0;
+      unsent.add(done, keepFrom, outputEnd, queuedOffset, 0, state);
       queuedDone = done;
       queuedOutput = outputEnd;
       needs = session.isBlocked() ? needs : 0;
@@ -368,14 +432,20 @@ final class RelayedConnection implements Connection, Attachment {
       return false;
     }
     ByteQueue fields = link.begin().number(number);
+    Frame frame = Frame.OUTPUT;
     if (length == left) {
       ConnectionState reached = unsent.state(0);
+      frame = Frame.CHECKPOINT;
+      if (tracksMessages(reached)) {
+        frame = Frame.SUBSCRIBER_CHECKPOINT;
+        fields.number(unsent.needs(0));
+      }
       fields.number(unsent.done(0)).number(unsent.done(0) - unsent.keepFrom(0));
       fields.bytes(reached == sentState ? null : reached.encode(sentState));
       sentState = reached;
       unsent.removeFirst();
     }
-    link.send(length == left ? Frame.CHECKPOINT : Frame.OUTPUT, length);
+    link.send(frame, length);
     long end = sentBytes() + length;
     if (end > recordedOutput && end - acknowledgedOutput <= MAX_RECORDED_BYTES && mayKeep(length)) {
       unacknowledged.append(output, 0, length);
@@ -393,8 +463,9 @@ final class RelayedConnection implements Connection, Attachment {
 
   // ---- closing
 
-  /** The relay shuts down. */
-  void mustNotBlock() {
+  /** The relay shuts down, or the client's input has ended. */
+  void mustNotBlock(long deadlineMs) {
+    startDeadlineMs = deadlineMs;
     mustNotBlock = true;
     flush();
   }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 
 /**
  * How far each relayed connection has got with its writes, and the output that its relay may not
@@ -47,6 +48,8 @@ final class ReplyTable implements SharedState.RelayRecords {
   private final SortedMap<Long, EpochEnd> epochEnds = new TreeMap<>();
   private final EvalScripts scripts = new EvalScripts();
   private final Fields fields = new Fields();
+  private final LongSupplier transactionStart;
+  private final Runnable epochBegins;
   private long generation;
   private long heapBytes;
 
@@ -62,12 +65,17 @@ final class ReplyTable implements SharedState.RelayRecords {
     /** Whom a proxy's client has logged in as, or null. */
     String login;
 
+    /** The output has all messages before this offset of the stream; 0 if that is unknown. */
+    long messagesFrom;
+
     private long heapBytes() {
       return ENTRY_BYTES + output.heapBytes() + (state == null ? 0 : state.length);
     }
   }
 
-  ReplyTable(MemoryBudget budget, Log log) {
+  ReplyTable(MemoryBudget budget, Log log, LongSupplier transactionStart, Runnable epochBegins) {
+    this.transactionStart = transactionStart;
+    this.epochBegins = epochBegins;
     this.budget = budget;
     this.log = log;
   }
@@ -167,10 +175,11 @@ final class ReplyTable implements SharedState.RelayRecords {
   @Override
   public void apply(SharedRecord record) {
     byte[] bytes = String.valueOf(record.value()).getBytes(StandardCharsets.ISO_8859_1);
-    apply(bytes, 0, bytes.length);
+    apply(bytes, 0, bytes.length, record.name().equals(SharedRecord.RELAY));
   }
 
-  void apply(byte[] bytes, int offset, int length) {
+  /** {@code inStream} is false for the records of a snapshot. */
+  void apply(byte[] bytes, int offset, int length, boolean inStream) {
     Fields in = fields.view(bytes, offset, length);
     String relay = "";
     try {
@@ -178,14 +187,14 @@ final class ReplyTable implements SharedState.RelayRecords {
         switch (in.below(Byte.MAX_VALUE)) {
           case RESET -> reset(in.number());
           case RELAY -> relay = in.text();
-          case PROGRESS -> progress(relay, in);
+          case PROGRESS -> progress(relay, in, inStream ? transactionStart.getAsLong() + 1 : 0);
           case TRIM -> trim(entry(relay, in.number()));
           case LOG_OUT -> logOut(entry(relay, in.number()));
           case SCRIPT -> addScript(in.bytes());
           case FLUSH_SCRIPTS -> flushScripts();
           case FORGET -> forget(relay, in.number());
           case EXPIRE -> expire(relay, in.number());
-          case EPOCH -> epochEnded(in.number(), EpochEnd.decode(in));
+          case EPOCH -> epochEnded(in.number(), EpochEnd.decode(in), inStream);
           default -> throw new Malformed("an operation is unknown");
         }
       }
@@ -195,7 +204,7 @@ final class ReplyTable implements SharedState.RelayRecords {
     }
   }
 
-  private void progress(String relay, Fields in) throws Malformed {
+  private void progress(String relay, Fields in, long messagesFrom) throws Malformed {
     long channel = in.number();
     Entry entry = entry(relay, channel);
     if (entry == null) {
@@ -203,6 +212,7 @@ final class ReplyTable implements SharedState.RelayRecords {
       relays.computeIfAbsent(relay, absent -> new LinkedHashMap<>()).put(channel, entry);
       charge(entry.heapBytes());
     }
+    entry.messagesFrom = messagesFrom;
     long before = entry.heapBytes();
     try {
       entry.keepFrom = in.number();
@@ -253,7 +263,15 @@ final class ReplyTable implements SharedState.RelayRecords {
     generation = nextGeneration;
   }
 
-  private void epochEnded(long epoch, EpochEnd end) {
+  /** The entries have come from a file, whose offsets are not those of the stream. */
+  void forgetMessageOffsets() {
+    relays.values().forEach(channels -> channels.values().forEach(each -> each.messagesFrom = 0));
+  }
+
+  private void epochEnded(long epoch, EpochEnd end, boolean inStream) {
+    if (inStream) {
+      epochBegins.run();
+    }
     epochEnds.put(epoch, end);
     if (epochEnds.size() > EPOCHS) {
       epochEnds.remove(epochEnds.firstKey());

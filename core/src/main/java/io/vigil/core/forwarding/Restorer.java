@@ -2,7 +2,6 @@ package io.vigil.core.forwarding;
 
 import static io.vigil.core.relay.ConnectionState.IMPORT_SOURCE;
 import static io.vigil.core.relay.ConnectionState.INCOMPLETE;
-import static io.vigil.core.relay.ConnectionState.MONITOR;
 import static io.vigil.core.relay.ConnectionState.NO_EVICT;
 import static io.vigil.core.relay.ConnectionState.REPLY_OFF;
 import static io.vigil.core.relay.ConnectionState.REPLY_SKIP;
@@ -68,18 +67,13 @@ final class Restorer {
         && state.heapBytes() + state.nameBytes() > SMALL_STATE_BYTES) {
       return "it has not logged in";
     }
-    if ((state.has(MONITOR) && !mayRun(session, "monitor"))
-        || (state.has(TRACKING) && !mayRun(session, "client|tracking"))
+    if ((state.has(TRACKING) && !mayRun(session, "client|tracking"))
         || (state.has(NO_EVICT) && !mayRun(session, "client|no-evict"))
         || (state.has(IMPORT_SOURCE) && !mayRun(session, "client|import-source"))
         || !subscribe(session, state)) {
       return "its user may not do what the connection has done";
     }
     state.applySettings(session);
-    if (state.has(MONITOR)) {
-      session.monitor(true);
-      services.monitors().add(session);
-    }
     if (state.has(WATCHING)) {
       session.markDirty(); // The keys may have changed while nobody watched them.
     }

@@ -5,6 +5,7 @@ import io.vigil.core.relay.ByteQueue;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.Fields.Malformed;
 import io.vigil.core.relay.Opening;
+import io.vigil.core.relay.Wait;
 
 /**
  * Where a connection continues: at the relay's last checkpoint, or at a later one in the {@link
@@ -22,7 +23,8 @@ record Resumption(
     long done,
     long received,
     ByteQueue replies,
-    long waitedMs) {
+    Wait blocked,
+    long messagesFrom) {
 
   static final String REPLY_LOST = "its command has been applied, but the reply was not recorded";
 
@@ -39,7 +41,8 @@ record Resumption(
           opening.done(),
           opening.received(),
           null,
-          opening.waitedMs());
+          opening.blocked(),
+          opening.messagesFrom());
     }
     if (entry.output.start() > opening.received() || entry.output.end() < opening.received()) {
       return null;
@@ -54,7 +57,8 @@ record Resumption(
         entry.done,
         opening.received(),
         entry.output,
-        0);
+        Wait.NONE,
+        entry.messagesFrom);
   }
 
   void writeReplies(OutputBuffer output) {

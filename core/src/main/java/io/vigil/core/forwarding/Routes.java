@@ -11,6 +11,7 @@ import io.vigil.core.relay.Greeting;
 import io.vigil.core.relay.Route;
 import io.vigil.core.session.ClientType;
 import io.vigil.core.session.Session;
+import io.vigil.core.session.Subscriptions;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
@@ -18,6 +19,7 @@ import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.CommandTable;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Which commands a replica runs itself. docs/any-node.md lists them. */
 final class Routes {
@@ -208,6 +210,17 @@ final class Routes {
     return session.isSubscribed()
         && (session.subscriptions().channels().stream().anyMatch(Routes::isSentinelChannel)
             || session.subscriptions().patterns().stream().anyMatch(Routes::isSentinelChannel));
+  }
+
+  /** True if it also has subscriptions that no Sentinel event is known by. */
+  static boolean hearsOtherMessages(Session session) {
+    Subscriptions all = session.subscriptions();
+    return !all.shardChannels().isEmpty()
+        || !Stream.concat(all.channels().stream(), all.patterns().stream())
+            .map(ByteString::toString)
+            .allMatch(
+                name ->
+                    SentinelFacade.isEvent(name) || name.startsWith("+") || name.startsWith("-"));
   }
 
   private static boolean isSentinelChannel(ByteString name) {

@@ -267,6 +267,7 @@ public final class Node implements ServerRole {
             observed.config,
             replication,
             propagation,
+            events,
             shared,
             new LoadedScripts(scripting),
             group,

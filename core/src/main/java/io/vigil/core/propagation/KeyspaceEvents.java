@@ -14,6 +14,15 @@ public final class KeyspaceEvents {
   private final PubSub pubSub;
   private int classes;
 
+  /** Null outside a group. */
+  private Recorder recorder;
+
+  /** Takes every event of a write, since a subscriber may be on its way from another node. */
+  @FunctionalInterface
+  public interface Recorder {
+    void record(int database, byte[] channel, byte[] message, int offset, int length);
+  }
+
   public KeyspaceEvents(PubSub pubSub) {
     this.pubSub = pubSub;
   }
@@ -23,20 +32,32 @@ public final class KeyspaceEvents {
     classes = mask;
   }
 
+  public void recorder(Recorder value) {
+    recorder = value;
+  }
+
   /** Publishes an event, when its class was chosen. */
   public void event(
       NotifyClass type, String event, int database, byte[] key, int offset, int length) {
-    if ((classes & type.mask()) == 0 || !pubSub.hasListeners()) {
+    if ((classes & type.mask()) == 0 || (recorder == null && !pubSub.hasListeners())) {
       return;
     }
     byte[] word = event.getBytes(StandardCharsets.ISO_8859_1);
     if ((classes & NotifyClass.KEYSPACE.mask()) != 0) {
       byte[] name = channel("__keyspace@", database, key, offset, length);
-      pubSub.publish(ByteString.wrap(name), word, 0, word.length);
+      publish(type, database, name, word, 0, word.length);
     }
     if ((classes & NotifyClass.KEYEVENT.mask()) != 0) {
       byte[] name = channel("__keyevent@", database, word, 0, word.length);
-      pubSub.publish(ByteString.wrap(name), key, offset, length);
+      publish(type, database, name, key, offset, length);
+    }
+  }
+
+  private void publish(
+      NotifyClass type, int database, byte[] channel, byte[] message, int offset, int length) {
+    pubSub.publish(ByteString.wrap(channel), message, offset, length);
+    if (recorder != null && type != NotifyClass.KEY_MISS) {
+      recorder.record(database, channel, message, offset, length);
     }
   }
 

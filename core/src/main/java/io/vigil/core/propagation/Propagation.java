@@ -42,12 +42,14 @@ public final class Propagation {
   private byte[] scratch = new byte[16 * 1024];
   private int scratchLength;
   private int depth;
+  private boolean hasEvents;
   private MemoryBudget budget = new MemoryBudget();
   private long chargedBytes;
 
   // A batch is a transaction around the effects of several commands.
   private boolean batchWanted;
   private boolean batchOpen;
+  private long batchStart;
   private int lastDatabase;
 
   // Where the command that is being encoded goes.
@@ -171,6 +173,11 @@ public final class Propagation {
     return batchOpen;
   }
 
+  /** The offset at which the transaction starts that the next effect will be part of. */
+  public long transactionStart() {
+    return batchOpen ? batchStart : stream.offset();
+  }
+
   public void closeBatch() {
     if (batchOpen) {
       batchOpen = false;
@@ -209,6 +216,12 @@ public final class Propagation {
     also(database, words, Recipients.ALL);
   }
 
+  /** A keyspace event, which the replicas get together with the effects that it reports. */
+  public void event(int database, Arguments words) {
+    also(database, words, Recipients.REPLICAS);
+    hasEvents = !pending.isEmpty();
+  }
+
   /** After each command and each piece of housekeeping outside a unit: what is pending goes out. */
   public void flushOutsideUnit() {
     if (depth == 0 && !pending.isEmpty()) {
@@ -221,7 +234,9 @@ public final class Propagation {
    * met keys it was not asked about.
    */
   public void flushOneByOne() {
-    if (depth == 0 && !pending.isEmpty()) {
+    if (hasEvents) {
+      flushOutsideUnit();
+    } else if (depth == 0 && !pending.isEmpty()) {
       pending.forEach(effect -> write(effect.database, effect.words, effect.recipients));
       clearPending();
     }
@@ -237,6 +252,7 @@ public final class Propagation {
 
   private void clearPending() {
     pending.clear();
+    hasEvents = false;
     budget.charge(-chargedBytes);
     chargedBytes = 0;
   }
@@ -274,6 +290,7 @@ public final class Propagation {
   private void write(int database, Arguments words, Recipients recipients) {
     if (batchWanted && !batchOpen) {
       batchOpen = true;
+      batchStart = stream.offset();
       emit(database, MULTI, Recipients.ALL);
     }
     lastDatabase = database;

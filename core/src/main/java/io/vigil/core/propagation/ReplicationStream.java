@@ -3,6 +3,7 @@ package io.vigil.core.propagation;
 import io.vigil.core.base.OutputBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /**
  * The history of a data set as bytes: every effect in order, under a replication id. The one place
@@ -63,6 +64,7 @@ public final class ReplicationStream {
   /** The block before {@link #first}, at whose end a cursor may still be. */
   private Block retired;
 
+  private LongConsumer gap = from -> {};
   private Runnable appended = () -> {};
   private FileDropper dropper = file -> {};
   private long neededFrom = Long.MAX_VALUE;
@@ -202,6 +204,16 @@ public final class ReplicationStream {
     appended = action;
   }
 
+  /** Calls {@code action} with an offset before which this node has not seen all of the stream. */
+  public void onGap(LongConsumer action) {
+    gap = action;
+  }
+
+  /** The data may hold more of the stream than the offset says. */
+  public void markInexact() {
+    gap.accept(offset + 1);
+  }
+
   public String id() {
     return id;
   }
@@ -242,7 +254,7 @@ public final class ReplicationStream {
    */
   public void activate() {
     if (tail == null) {
-      restartAt(offset);
+      clearBacklog();
     }
   }
 
@@ -452,6 +464,7 @@ public final class ReplicationStream {
   public void newHistory(String newId) {
     id = newId;
     forgetSecondId();
+    markInexact();
   }
 
   /** Takes over: the history goes on under a new id, and the old one stays valid up to here. */
@@ -485,6 +498,7 @@ public final class ReplicationStream {
       block.firstOffset += fileOffset;
     }
     offset += fileOffset;
+    gap.accept(offset);
   }
 
   /**
@@ -498,10 +512,15 @@ public final class ReplicationStream {
 
   /** Forgets all history; the next byte has offset {@code lastOffset} + 1. */
   public void restartAt(long lastOffset) {
+    offset = lastOffset;
+    clearBacklog();
+    gap.accept(offset);
+  }
+
+  private void clearBacklog() {
     dropFiles();
     retired = null;
-    offset = lastOffset;
-    first = new Block(blockBytes(LARGEST_BLOCK_BYTES), lastOffset + 1);
+    first = new Block(blockBytes(LARGEST_BLOCK_BYTES), offset + 1);
     tail = first;
   }
 
@@ -522,6 +541,7 @@ public final class ReplicationStream {
   /** Sets the offset while nothing is recorded. */
   public void resumeAt(long lastOffset) {
     offset = lastOffset;
+    markInexact();
   }
 
   /**

@@ -36,6 +36,9 @@ public final class PubSub {
   private Function<Session, ReplyWriter> lateWriters = receiver -> null;
   private Consumer<Session> beforeMessage = receiver -> {};
 
+  /** Null unless a message is replayed. */
+  private Predicate<Session> replayedFor;
+
   private ByteString inspectedChannel;
   private Consumer<String> inspector;
   private ByteString reservedChannel;
@@ -283,6 +286,23 @@ public final class PubSub {
         : deliver(direct, SHARD_MESSAGE, channel, body(message, offset, length, direct.size()));
   }
 
+  /** Delivers an earlier message to those of its subscribers that have missed it. */
+  public void replay(
+      Predicate<Session> missed,
+      boolean toShard,
+      ByteString channel,
+      byte[] message,
+      int offset,
+      int length) {
+    replayedFor = missed;
+    if (toShard) {
+      publishToShard(channel, message, offset, length);
+    } else {
+      publish(channel, message, offset, length);
+    }
+    replayedFor = null;
+  }
+
   private long deliver(
       Set<Session> sessions, byte[] word, ByteString channel, Consumer<ReplyWriter> body) {
     return deliver(
@@ -297,7 +317,10 @@ public final class PubSub {
 
   private long deliver(Set<Session> sessions, Consumer<ReplyWriter> message) {
     // A copy, since a client cut at its output limit leaves the set.
-    List<Session> receivers = new ArrayList<>(sessions);
+    List<Session> receivers =
+        replayedFor == null
+            ? new ArrayList<>(sessions)
+            : sessions.stream().filter(replayedFor).toList();
     for (Session session : receivers) {
       beforeMessage.accept(session);
       ReplyWriter late = lateWriters.apply(session);

@@ -25,10 +25,15 @@ import java.util.Set;
  * </pre>
  */
 public final class Channel implements Attachment {
-  /** A command that brings down its primary must not bring down one after the other. */
-  private static final int MAX_PRIMARIES = 3;
+  static final String ABANDONED = "it has closed, and no primary was reached promptly";
 
-  private static final int OWN_BYTES = 320;
+  private static final long NO_DEADLINE = Long.MAX_VALUE;
+
+  /** Of the free memory, what a client that does not read may take for output, and for input. */
+  private static final int UNREAD_SHARE = 8;
+
+  private static final long NOT_WAITING = Long.MIN_VALUE;
+  private static final int OWN_BYTES = 380;
   private static final int PRESSURE_WINDOW_BYTES = 8 * 1024;
   private static final int ACKNOWLEDGED_BYTES = 4 * 1024;
 
@@ -40,6 +45,7 @@ public final class Channel implements Attachment {
 
   final Session session;
   private final Relay relay;
+  private final Attempts attempts;
   private final ByteQueue input = new ByteQueue();
 
   /** Output since the last checkpoint, less what had to be passed on. */
@@ -57,6 +63,7 @@ public final class Channel implements Attachment {
   boolean presumed;
   String password;
 
+  private long keepFrom;
   private long done;
   private long sent;
   private long everSent;
@@ -70,11 +77,15 @@ public final class Channel implements Attachment {
 
   private long unrepeatableEnd;
 
-  /** Since when the first unanswered command has waited, or -1. */
-  private long waitingSinceMs = -1;
+  /** Since when the first unanswered command has waited. */
+  private long waitingSinceMs = NOT_WAITING;
 
-  private int primaries;
-  private long lastEpoch;
+  private ByteString resolvedCommand;
+  private long messagesFrom;
+
+  /** Once the client's input has ended: a primary that is reached later gets none of it. */
+  private long startDeadlineMs = NO_DEADLINE;
+
   private Hold hold = Hold.NONE;
   private boolean finishing;
   private boolean active;
@@ -88,17 +99,20 @@ public final class Channel implements Attachment {
     WINDOW
   }
 
-  Channel(Relay relay, Session session, ConnectionState state) {
+  Channel(Relay relay, Session session, ConnectionState state, Attempts attempts) {
     this.relay = relay;
+    this.attempts = attempts;
     this.session = session;
     this.state = state;
   }
 
   /** Continues a connection that this process has served itself. */
-  void takeOver(byte[] transaction, long waitedMs) {
+  void takeOver(byte[] transaction, Wait blocked, long messagesFrom) {
     input.append(transaction, 0, transaction.length);
     done = input.end();
-    waitingSinceMs = waitedMs > 0 ? relay.nowMs() - waitedMs : -1;
+    waitingSinceMs = blocked.waitedMs() > 0 ? relay.nowMs() - blocked.waitedMs() : NOT_WAITING;
+    resolvedCommand = blocked.resolved();
+    this.messagesFrom = messagesFrom;
   }
 
   public Session session() {
@@ -113,6 +127,10 @@ public final class Channel implements Attachment {
     return state;
   }
 
+  public Attempts attempts() {
+    return attempts;
+  }
+
   /** The input from {@link Opening#keepFrom} on. */
   public ByteQueue input() {
     return input;
@@ -121,6 +139,22 @@ public final class Channel implements Attachment {
   /** True if some of a reply has been passed on, and the rest is missing. */
   public boolean isTorn() {
     return incomplete.start() > received;
+  }
+
+  /** True if only the present primary has some of the unanswered commands. */
+  boolean hasDroppedInput() {
+    return input.start() > keepFrom;
+  }
+
+  /** True if it waits for what comes next, and so must not be resumed with a gap. */
+  boolean listens() {
+    return state.subscriptions() != null
+        || state.has(ConnectionState.MONITOR)
+        || resolvedCommand != null;
+  }
+
+  boolean isAbandoned() {
+    return startDeadlineMs != NO_DEADLINE && relay.nowMs() > startDeadlineMs;
   }
 
   @Override
@@ -135,7 +169,8 @@ public final class Channel implements Attachment {
 
   @Override
   public long heapBytes() {
-    return OWN_BYTES + input.heapBytes() + incomplete.heapBytes() + state.heapBytes();
+    long resolved = resolvedCommand == null ? 0 : resolvedCommand.length();
+    return OWN_BYTES + input.heapBytes() + incomplete.heapBytes() + state.heapBytes() + resolved;
   }
 
   /** True if a command that changes data may have reached a primary. */
@@ -148,7 +183,22 @@ public final class Channel implements Attachment {
   boolean isWindowFull() {
     long unanswered = input.end() - done;
     return unanswered >= PRESSURE_WINDOW_BYTES
-        && (unanswered >= Frame.INPUT_WINDOW_BYTES || relay.budget().isUnderPressure());
+        && (unanswered >= Frame.INPUT_WINDOW_BYTES || relay.budget().isUnderPressure())
+        && !(isBackedUp() && input.end() - sent < PRESSURE_WINDOW_BYTES);
+  }
+
+  /**
+   * True for a client that sends more than it reads. Its input must go on to the primary, where the
+   * replies wait, or neither side could go on.
+   */
+  private boolean isBackedUp() {
+    return link != null
+        && session.connection().written().pendingBytes()
+            > Math.max(relay.outputWindow(), unreadLimitBytes());
+  }
+
+  private long unreadLimitBytes() {
+    return relay.budget().slackBytes() / UNREAD_SHARE;
   }
 
   void append(Arguments command, RequestParser parser, Route route) {
@@ -219,15 +269,16 @@ public final class Channel implements Attachment {
     if (state.has(ConnectionState.INCOMPLETE)) {
       return "its connection has state that cannot be moved";
     }
-    if (everSent <= done) {
-      return null;
+    if (hasDroppedInput()) {
+      return "its primary was lost in the middle of a large pipeline";
     }
-    if (unrepeatableEnd > done || (!repliesAreKnown && isInDoubt())) {
+    if (isAbandoned()) {
+      return ABANDONED;
+    }
+    if (everSent > done && (unrepeatableEnd > done || (!repliesAreKnown && isInDoubt()))) {
       return "the outcome of its command is unknown";
     }
-    return epoch != lastEpoch && primaries >= MAX_PRIMARIES
-        ? MAX_PRIMARIES + " primaries were lost while they had its command"
-        : null;
+    return attempts.objectionTo(epoch);
   }
 
   public Opening opening() {
@@ -241,7 +292,10 @@ public final class Channel implements Attachment {
         input.start(),
         done,
         received,
-        waitingSinceMs < 0 ? 0 : relay.nowMs() - waitingSinceMs);
+        waitingSinceMs == NOT_WAITING
+            ? Wait.NONE
+            : new Wait(Math.max(1, relay.nowMs() - waitingSinceMs), resolvedCommand),
+        messagesFrom);
   }
 
   void open(Uplink on) {
@@ -251,6 +305,17 @@ public final class Channel implements Attachment {
     outputLimit = received;
     opening().encode(link.begin().number(number));
     link.send(Frame.OPEN);
+    if (finishing) {
+      sendFinish();
+    }
+  }
+
+  private void sendFinish() {
+    ByteQueue fields = link.begin().number(number);
+    if (startDeadlineMs != NO_DEADLINE) {
+      fields.number(link.ageAt(startDeadlineMs));
+    }
+    link.send(Frame.FINISH);
   }
 
   void linkLost() {
@@ -273,20 +338,23 @@ public final class Channel implements Attachment {
     if (granted) {
       sendInput(0);
     }
+    if (sent - input.start() > PRESSURE_WINDOW_BYTES
+        && input.size() > Math.max(unreadLimitBytes(), 2 * Frame.INPUT_WINDOW_BYTES)
+        && isBackedUp()) {
+      input.dropTo(sent);
+    }
     if (sent < limit) {
       relay.addToBacklog(this);
     } else if (sent == input.end() && session.isClosing()) {
       relay.remove(this);
-    } else if (finishing) {
-      link.begin().number(number);
-      link.send(Frame.FINISH);
+    } else if (hold == Hold.WINDOW) {
+      wake();
     }
   }
 
   private void sendInput(int length) {
-    if (length > 0 && sent + length > done && (primaries == 0 || lastEpoch != relay.epoch())) {
-      primaries++;
-      lastEpoch = relay.epoch();
+    if (length > 0 && sent + length > done) {
+      attempts.add(relay.epoch());
     }
     link.begin().number(number).number(done).number(received).number(outputLimit).number(sent);
     link.send(Frame.INPUT, input.array(), input.indexOf(sent), length);
@@ -296,8 +364,8 @@ public final class Channel implements Attachment {
   }
 
   /**
-   * A slow reader's output stays on the primary, under its limits. A client that sends its whole
-   * pipeline before it reads must be buffered here, or neither side could go on.
+   * A slow reader's output stays on the primary, under its limits. That of a client that sends its
+   * whole pipeline before it reads is buffered here at first, where it survives a failover.
    *
    * @return true if the primary should learn of it even without input
    */
@@ -305,7 +373,7 @@ public final class Channel implements Attachment {
     int window = relay.outputWindow();
     boolean wanted =
         session.connection().written().pendingBytes() <= window
-            || (hold == Hold.WINDOW && !relay.budget().isUnderPressure());
+            || (hold == Hold.WINDOW && !isBackedUp());
     boolean urgent = wanted && outputLimit - incomplete.end() < window / 2;
     if (urgent) {
       outputLimit = incomplete.end() + window;
@@ -324,13 +392,28 @@ public final class Channel implements Attachment {
   public void finish() {
     if (!finishing) {
       finishing = true;
-      send();
+      if (link != null) {
+        sendFinish();
+      }
     }
   }
 
-  /** The commands of a client that has left still run, as they would on the primary. */
+  /** Its commands still run if they reach a primary promptly, as they would on one server. */
+  @Override
+  public void inputEnded() {
+    if (startDeadlineMs == NO_DEADLINE) {
+      startDeadlineMs =
+          waitingSinceMs == NOT_WAITING ? relay.startDeadlineMs(session) : waitingSinceMs - 1;
+      finishing = true;
+      if (link != null) {
+        sendFinish();
+      }
+    }
+  }
+
   @Override
   public void left() {
+    inputEnded();
     if (number != 0 && (link != null || everSent < input.end())) {
       send();
     } else {
@@ -372,11 +455,14 @@ public final class Channel implements Attachment {
   void received(Frame frame, Fields in) throws Malformed {
     switch (frame) {
       case OUTPUT -> output(in);
-      case CHECKPOINT -> checkpoint(in);
+      case CHECKPOINT -> checkpoint(0, in);
+      case SUBSCRIBER_CHECKPOINT -> checkpoint(in.number(), in);
       case CREDIT -> taken = Math.max(taken, in.number());
       case WAITING -> {
-        primaries = 0;
-        waitingSinceMs = waitingSinceMs < 0 ? relay.nowMs() : waitingSinceMs;
+        attempts.clear();
+        waitingSinceMs = waitingSinceMs == NOT_WAITING ? relay.nowMs() : waitingSinceMs;
+        ByteString resolved = Wait.decodeResolved(in);
+        resolvedCommand = resolved == null ? resolvedCommand : resolved;
       }
       case CLOSED -> relay.close(this, in.text());
       default -> throw new Malformed("unexpected " + frame);
@@ -411,12 +497,14 @@ public final class Channel implements Attachment {
     incomplete.restartAt(end);
   }
 
-  private void checkpoint(Fields in) throws Malformed {
+  private void checkpoint(long nowMessagesFrom, Fields in) throws Malformed {
     long nowDone = in.number();
-    long keepFrom = nowDone - in.number();
-    if (nowDone < done || nowDone > input.end() || keepFrom < input.start()) {
+    long nowKeepFrom = nowDone - in.number();
+    if (nowDone < done || nowDone > input.end() || nowKeepFrom < keepFrom) {
       throw new Malformed("a checkpoint lies outside the input");
     }
+    keepFrom = nowKeepFrom;
+    messagesFrom = nowMessagesFrom;
     byte[] encoded = in.bytesOrNull();
     if (encoded != null) {
       state = ConnectionState.decode(encoded, state);
@@ -426,13 +514,18 @@ public final class Channel implements Attachment {
     password = null;
     if (nowDone > done) {
       done = nowDone;
-      primaries = everSent > done ? 1 : 0;
-      waitingSinceMs = -1;
+      attempts.clear();
+      if (everSent > done) {
+        attempts.add(relay.epoch());
+      }
+      waitingSinceMs = NOT_WAITING;
+      resolvedCommand = null;
     }
     input.dropTo(keepFrom);
     sent = Math.max(sent, keepFrom);
     received = incomplete.end() + in.remaining();
     passOn(in);
     wake();
+    session.input().closeIfFinished();
   }
 }

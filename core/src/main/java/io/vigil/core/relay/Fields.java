@@ -62,6 +62,11 @@ public final class Fields {
     throw new Malformed("a number is too large");
   }
 
+  /** A field at the end, which earlier revisions of the protocol do not send. */
+  public long numberOr(long absent) throws Malformed {
+    return remaining() == 0 ? absent : number();
+  }
+
   /** A number below {@code limit}. */
   public int below(int limit) throws Malformed {
     long value = number();

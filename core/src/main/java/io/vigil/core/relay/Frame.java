@@ -12,10 +12,15 @@ public enum Frame {
   RESUMED(2),
   /** Channel, input done, output received, output limit, position, input. */
   INPUT(3),
-  /** Channel. The relay shuts down, so a command must not wait for keys. */
+  /**
+   * Channel. The relay shuts down or the client's input has ended, so a command must not wait for
+   * keys. In the latter case the link's age follows until which commands that wait for the lease
+   * may still start.
+   */
   FINISH(4),
   /** Channel. It closes once its input has been run, and is never opened again. */
   CLOSE(5),
+  /** The link's age in the last PONG or WELCOME, and the length of the lease from then on. */
   PING(6),
   /** Channel. Its client has run a command on the relay's node, so it is not idle. */
   ACTIVE(7),
@@ -37,17 +42,25 @@ public enum Frame {
   CHECKPOINT(18),
   /** Channel, input taken. */
   CREDIT(19),
-  /** Channel. Its first unanswered command waits for keys or replicas. */
+  /** Channel, resolved command or null. Its first unanswered command waits for keys or replicas. */
   WAITING(20),
   /** Channel, reason. */
   CLOSED(21),
-  /** The generation of the reply table. */
+  /** The generation of the reply table, the link's age, whether the lease has lapsed. */
   PONG(22),
+  /** Channel, {@link Opening#messagesFrom}, and the rest of a {@link #CHECKPOINT}. */
+  SUBSCRIBER_CHECKPOINT(23),
   /** Asks for every {@link #CLIENT} and {@link #DENIAL}. Needs {@link Greeting#revision} 1. */
   ROLL_CALL(29),
   /** The id of a client that was reported without a channel. */
   KILL(30),
   RESET_ACL_LOG(31);
+
+  /**
+   * Of the protocol. Release 0.3.0 has revision 0: it ignores fields at the end of a frame, and
+   * lacks the lease, the roll call and resuming without a gap.
+   */
+  public static final long REVISION = 1;
 
   /** The most input or output in one frame, so that channels take turns. */
   public static final int CHUNK_BYTES = 32 * 1024;

@@ -12,19 +12,18 @@ import java.util.HexFormat;
  * @param secret drawn by the relay at its start. Only its hash is ever stored or shown.
  * @param epoch the latest that the relay has been welcomed in
  * @param isNode whether the relay claims to be a node of the group, whose run id is that hash
- * @param revision which frames the relay knows: 0 in release 0.3.0, which ignores this field
+ * @param revision see {@link Frame#REVISION}
  */
 public record Greeting(String secret, long epoch, boolean isNode, long revision) {
   /** No user can have a name with a space. */
   public static final String USER = "vigil relay";
 
   private static final String VERSION = "1";
-  private static final long REVISION = 1;
   private static final int FIELDS = 4;
   private static final int PREFIX_DIGITS = 5;
 
   public Greeting(String secret, long epoch, boolean isNode) {
-    this(secret, epoch, isNode, REVISION);
+    this(secret, epoch, isNode, Frame.REVISION);
   }
 
   /** Null for malformed text or another version. */

@@ -11,7 +11,9 @@ import io.vigil.core.relay.Fields.Malformed;
  *     queued again without replies.
  * @param done the end of the last command that has been answered
  * @param received the end of the output that the client has been given
- * @param waitedMs for how long the next command has blocked already
+ * @param blocked concerns the next command
+ * @param messagesFrom a subscriber has been given the messages before this offset of the
+ *     replication stream, and no others; 0 if that is unknown
  */
 public record Opening(
     long clientId,
@@ -23,7 +25,8 @@ public record Opening(
     long keepFrom,
     long done,
     long received,
-    long waitedMs) {
+    Wait blocked,
+    long messagesFrom) {
 
   /** An address must not break a line of CLIENT LIST, the log or MONITOR. */
   private static final String NOT_IN_ADDRESS = "[^!-~]";
@@ -36,7 +39,9 @@ public record Opening(
   public void encode(ByteQueue out) {
     out.number(clientId).text(remoteAddress).text(localAddress);
     out.bytes(state.encode(null)).number(presumed ? 1 : 0).text(password);
-    out.number(keepFrom).number(done - keepFrom).number(received).number(waitedMs);
+    out.number(keepFrom).number(done - keepFrom).number(received).number(blocked.waitedMs());
+    Wait.encodeResolved(out, blocked.resolved());
+    out.number(messagesFrom);
   }
 
   /** A state that would take more than {@code maxStateBytes} of heap is incomplete. */
@@ -58,7 +63,8 @@ public record Opening(
         keepFrom,
         keepFrom + position(in),
         position(in),
-        in.number());
+        new Wait(in.number(), Wait.decodeResolved(in)),
+        in.numberOr(0));
   }
 
   private static long position(Fields in) throws Malformed {

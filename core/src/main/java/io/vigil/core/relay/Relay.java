@@ -39,6 +39,12 @@ public final class Relay implements CommandRunner {
   private static final int MAX_OUTPUT_WINDOW = 512 * 1024;
   private static final long AVAILABLE = Long.MAX_VALUE;
 
+  /** The lease must outlast several ticks, however short the timeout is. */
+  private static final long MIN_PROMISE_MS = 1_000;
+
+  /** For how long after it was read a command may still start, once its client may have gone. */
+  private static final long PROMPT_MS = 1_000;
+
   final Sessions sessions;
   final Roster roster;
   private final Env env;
@@ -59,6 +65,15 @@ public final class Relay implements CommandRunner {
   private String failure;
 
   private long unavailableSinceMs;
+
+  /** Until then a primary may rely on this relay to keep the clients whose commands it has. */
+  private long promisedUntilMs = Long.MIN_VALUE;
+
+  private long lastTickMs;
+
+  /** When this process last went on after a stall. */
+  private long stallEndedMs = Long.MIN_VALUE;
+
   private long redialMs = FIRST_REDIAL_MS;
   private int outputWindow = MAX_OUTPUT_WINDOW;
   private Timer redial;
@@ -120,6 +135,7 @@ public final class Relay implements CommandRunner {
     this.secret = secret;
     this.roster = new Roster(sessions, site);
     this.unavailableSinceMs = nowMs();
+    this.lastTickMs = nowMs();
     sessions.firstId(Greeting.firstClientId(Greeting.idOf(secret)));
   }
 
@@ -158,7 +174,8 @@ public final class Relay implements CommandRunner {
     if (session.attachment() instanceof Channel channel) {
       return channel;
     }
-    Channel channel = new Channel(this, session, ConnectionState.INITIAL.updatedFrom(session));
+    Channel channel =
+        new Channel(this, session, ConnectionState.INITIAL.updatedFrom(session), new Attempts());
     channel.presumed =
         session.needsAuthentication()
             || (session.identity() == sessions.defaultIdentity()
@@ -295,17 +312,31 @@ public final class Relay implements CommandRunner {
       channel.number = ++lastNumber;
       channels.put(channel.number, channel);
     }
-    if (channel.link == null && welcome() != null) {
-      channel.open(link);
+    if (channel.link == null && welcome() != null && !open(channel, true)) {
+      return;
     }
     if (channel.link != null) {
       channel.send();
     } else if (hasTimedOut()) {
       giveUp(channel);
     }
-    if (link == null || tick == null) {
+    if (link == null) {
       review();
     }
+  }
+
+  /** Opens the channel on the current link; false if its client has been closed instead. */
+  private boolean open(Channel channel, boolean repliesAreKnown) {
+    String objection = channel.objectionToResuming(epoch, repliesAreKnown);
+    if (objection == null && welcome().revision() == 0 && channel.listens()) {
+      objection = "the primary's release cannot resume it without a gap";
+    }
+    if (objection == null) {
+      channel.open(link);
+    } else {
+      close(channel, objection);
+    }
+    return objection == null;
   }
 
   /** Makes the client's own session equal to that on the primary, for local commands. */
@@ -325,13 +356,22 @@ public final class Relay implements CommandRunner {
    * Forwards the further commands of a client that this process has served as the primary.
    *
    * @param transaction the commands of its open transaction
-   * @param waitedMs for how long its next command has blocked already
+   * @param messagesFrom see {@link Opening#messagesFrom}
    */
-  public void takeOver(Session session, ConnectionState state, byte[] transaction, long waitedMs) {
-    Channel channel = new Channel(this, session, state);
-    channel.takeOver(transaction, waitedMs);
+  public void takeOver(
+      Session session,
+      ConnectionState state,
+      byte[] transaction,
+      Wait blocked,
+      long messagesFrom,
+      Attempts attempts) {
+    Channel channel = new Channel(this, session, state, attempts);
+    channel.takeOver(transaction, blocked, messagesFrom);
     session.attach(channel);
     mirror(channel);
+    if (session.input().hasEnded()) {
+      channel.inputEnded();
+    }
     if (!state.isPlain()) {
       submit(channel);
     }
@@ -395,10 +435,10 @@ public final class Relay implements CommandRunner {
         unavailableSinceMs = isNeeded() && !hasTimedOut() ? unavailableSinceMs : AVAILABLE;
       }
     }
-    // Even without channels there is a link, on which the primary asks for the roster.
-    if (stopped || (primary == null && !isNeeded())) {
+    if (stopped) {
       return;
     }
+    // Even without channels there is a link, on which the primary asks for the roster.
     if (link == null && primary != null && redial == null) {
       becomeUnavailable();
       link = new Uplink(this, env.clock(), primary, new Greeting(secret, epoch, site.isNode()));
@@ -435,17 +475,27 @@ public final class Relay implements CommandRunner {
     redialMs = FIRST_REDIAL_MS;
     unavailableSinceMs = AVAILABLE;
     updateWindow();
-    for (Channel channel : channels()) {
-      String objection = channel.objectionToResuming(epoch, known);
-      if (objection == null) {
-        channel.open(link);
-      } else {
-        close(channel, objection);
-      }
-    }
+    channels().forEach(channel -> open(channel, known));
     link.begin();
     link.send(Frame.RESUMED);
     channels().forEach(Channel::send);
+  }
+
+  /** Renews {@link #promisedUntilMs}, from which the primary derives its lease. */
+  long promise() {
+    promisedUntilMs =
+        Math.max(promisedUntilMs, nowMs() + Math.max(site.timeoutMs(), MIN_PROMISE_MS));
+    return promisedUntilMs;
+  }
+
+  /**
+   * Until when the commands of a client whose input has ended may start. What was read after a
+   * stall is of unknown age, and the client may have repeated it elsewhere.
+   */
+  long startDeadlineMs(Session session) {
+    long readMs = session.lastInteractionMs();
+    boolean afterStall = readMs - lastTickMs > PROMPT_MS || readMs <= stallEndedMs + TICK_MS;
+    return afterStall ? readMs - PROMPT_MS : readMs + PROMPT_MS;
   }
 
   void generation(long value) {
@@ -488,6 +538,8 @@ public final class Relay implements CommandRunner {
 
   private void tick() {
     tick = null;
+    stallEndedMs = nowMs() - lastTickMs > PROMPT_MS ? nowMs() : stallEndedMs;
+    lastTickMs = nowMs();
     if (link != null && nowMs() - link.lastHeardMs() > site.silenceMs()) {
       linkFailed("no reply");
     } else if (link != null) {
@@ -496,24 +548,26 @@ public final class Relay implements CommandRunner {
     updateWindow();
     boolean timedOut = hasTimedOut();
     for (Channel channel : channels()) {
-      if (timedOut) {
+      if (channel.link == null && channel.isAbandoned()) {
+        close(channel, Channel.ABANDONED);
+      } else if (timedOut) {
         giveUp(channel);
       } else {
         channel.tick(nowMs());
       }
     }
-    if (timedOut) {
+    if (timedOut && nowMs() >= promisedUntilMs) {
       epoch = 0; // Nothing is in doubt any more, and the group may be formed anew.
     }
     review();
-    if (tick == null && link != null) {
-      tick = env.timers().schedule(TICK_MS, this::tick);
-    }
   }
 
   /** An error says that a command has not been applied, so one in doubt gets none. */
   private void giveUp(Channel channel) {
-    if (channel.isInDoubt() || channel.isTorn()) {
+    if (channel.isInDoubt() && nowMs() < promisedUntilMs) {
+      return;
+    }
+    if (channel.isInDoubt() || channel.isTorn() || channel.hasDroppedInput()) {
       close(channel, "there is no primary, and the outcome of its command is unknown");
     } else if (channel.isBusy() || !channel.state.isPlain() || channel.session.isClosing()) {
       String problem =

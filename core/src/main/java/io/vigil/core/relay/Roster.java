@@ -51,7 +51,8 @@ public final class Roster {
       String remote = session.connection().remoteAddress();
       String local = session.connection().localAddress();
       ConnectionState state = ConnectionState.INITIAL.updatedFrom(session);
-      new Opening(session.id(), remote, local, state, false, null, 0, 0, 0, 0).encode(out);
+      new Opening(session.id(), remote, local, state, false, null, 0, 0, 0, Wait.NONE, 0)
+          .encode(out);
     }
     link.send(Frame.CLIENT);
   }

@@ -20,6 +20,11 @@ final class Uplink extends Link implements Framing.Receiver {
   /** Null until the primary has sent it. */
   private Welcome welcome;
 
+  /** The link's age that the primary has last reported, and when that arrived. */
+  private long reportedAgeMs;
+
+  private long reportedAtMs;
+
   Uplink(Relay relay, Clock clock, Address address, Greeting greeting) {
     super(clock);
     this.relay = relay;
@@ -51,10 +56,21 @@ final class Uplink extends Link implements Framing.Receiver {
   void ping() {
     if (welcome != null && !awaitsPong) {
       awaitsPong = true;
-      begin();
+      // A quarter is left for the difference between the rates of the two clocks.
+      begin().number(reportedAgeMs).number((relay.promise() - reportedAtMs) * 3 / 4);
       send(Frame.PING);
       expectBytes();
     }
+  }
+
+  /** About how old the primary takes the link to be at this time of our clock. */
+  long ageAt(long timeMs) {
+    return Math.max(0, reportedAgeMs + timeMs - reportedAtMs);
+  }
+
+  private void noteAge(long ageMs) {
+    reportedAgeMs = ageMs;
+    reportedAtMs = lastHeardMs();
   }
 
   @Override
@@ -90,11 +106,17 @@ final class Uplink extends Link implements Framing.Receiver {
     switch (frame) {
       case WELCOME -> {
         welcome = Welcome.decode(in);
+        noteAge(welcome.ageMs());
+        ping();
         relay.welcomed(welcome);
       }
       case PONG -> {
         awaitsPong = false;
         relay.generation(in.number());
+        noteAge(in.numberOr(0));
+        if (in.numberOr(0) != 0) {
+          ping(); // Commands wait for the lease.
+        }
       }
       case ROLL_CALL -> relay.roster.report(this, relay.nowMs());
       case KILL -> relay.roster.kill(in.number());

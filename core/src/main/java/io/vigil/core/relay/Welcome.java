@@ -12,20 +12,31 @@ import java.util.TreeMap;
  *     back
  * @param hasReplies whether the group holds any of this relay
  * @param epochEnds those of recent epochs
+ * @param revision see {@link Frame#REVISION}
+ * @param ageMs of the link, on the primary's clock
  */
 public record Welcome(
-    long epoch, long generation, boolean hasReplies, SortedMap<Long, EpochEnd> epochEnds) {
+    long epoch,
+    long generation,
+    boolean hasReplies,
+    SortedMap<Long, EpochEnd> epochEnds,
+    long revision,
+    long ageMs) {
 
   public void encode(ByteQueue out) {
     out.number(epoch).number(generation).number(hasReplies ? 1 : 0).number(epochEnds.size());
     epochEnds.forEach((ended, end) -> end.encode(out.number(ended)));
+    out.number(revision).number(ageMs);
   }
 
   static Welcome decode(Fields in) throws Malformed {
-    Welcome welcome = new Welcome(in.number(), in.number(), in.flag(), new TreeMap<>());
+    long epoch = in.number();
+    long generation = in.number();
+    boolean hasReplies = in.flag();
+    SortedMap<Long, EpochEnd> epochEnds = new TreeMap<>();
     for (long left = in.number(); left > 0; left--) {
-      welcome.epochEnds.put(in.number(), EpochEnd.decode(in));
+      epochEnds.put(in.number(), EpochEnd.decode(in));
     }
-    return welcome;
+    return new Welcome(epoch, generation, hasReplies, epochEnds, in.numberOr(0), in.numberOr(0));
   }
 }

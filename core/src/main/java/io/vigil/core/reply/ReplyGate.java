@@ -75,6 +75,9 @@ public final class ReplyGate {
 
     void scopeEnds(boolean hadEffect, boolean wrote);
 
+    /** A Pub/Sub message is about to be written. */
+    void beforeMessage(Session receiver);
+
     /** Between commands, before the AOF is written and the replicas are fed. */
     void beforeFlush();
 
@@ -171,6 +174,12 @@ public final class ReplyGate {
     }
   }
 
+  /** Opens a scope between commands, whose Pub/Sub messages wait for all earlier writes. */
+  public void beginReplay() {
+    open(null);
+    dependency = Dependency.EARLIER_WRITES;
+  }
+
   /** Classifies a command that ran in the scope, directly or inside EXEC or a script. */
   public void executed(DataInvocation call) {
     if (depth > 0) {
@@ -198,9 +207,12 @@ public final class ReplyGate {
 
   /** Call before a Pub/Sub message is written: it waits with the reply of its publisher. */
   public void beforeMessage(Session receiver) {
+    if (observer != null) {
+      observer.beforeMessage(receiver);
+    }
     if (depth > 0 && receiver != client) {
       deliveries.add(new Delivery(receiver, receiver.connection().written().writtenBytes()));
-      if (removedKey || client.connection().written().isHeld()) {
+      if (removedKey || client == null || client.connection().written().isHeld()) {
         dependency = dependency.max(Dependency.EARLIER_WRITES);
       }
     }

@@ -97,6 +97,9 @@ public final class GroupMember {
     node.replica.resumeFrom(
         exact ? stored.replicationId() : node.stream.id(), stored.offset(), database);
     node.stream.database(database);
+    if (!exact) {
+      node.stream.markInexact();
+    }
   }
 
   private void resume(Position stored) {

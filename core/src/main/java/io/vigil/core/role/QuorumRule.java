@@ -14,8 +14,10 @@ import io.vigil.core.spec.CommandSpec;
 record QuorumRule(Replication node, Leadership leadership) implements CommitRule {
   @Override
   public Dependency classify(DataInvocation call, Session client) {
-    if (client.isRelayed() && call.spec().has(CommandFlag.PUBSUB) && call.mustPropagate()) {
-      return Dependency.WRITE; // Its relay would publish it again if it did not commit.
+    if (call.spec().has(CommandFlag.PUBSUB)
+        && call.mustPropagate()
+        && client.attachment() != null) {
+      return Dependency.WRITE; // In a group, the next primary must have it for the subscribers.
     }
     Dependency found = classify(call, leadership.uncommitted());
     return found == Dependency.EARLIER_WRITES && node.env.hasBug(PlantedBug.STRONG_DIRTY_READ)

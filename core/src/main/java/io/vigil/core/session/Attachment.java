@@ -15,6 +15,14 @@ public interface Attachment {
     return false;
   }
 
+  /** False if the client may have gone, so that its blocked command must take nothing. */
+  default boolean mayBeServed() {
+    return true;
+  }
+
+  /** The client has closed its sending side, and may have gone. */
+  default void inputEnded() {}
+
   /** The process shuts down: a command that blocks elsewhere should be dropped. */
   default void finish() {}
 

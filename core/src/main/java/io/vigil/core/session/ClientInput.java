@@ -65,6 +65,9 @@ public final class ClientInput {
 
   private boolean suspendedReading;
 
+  /** The client has closed its sending side. */
+  private boolean ended;
+
   /** Takes input that is not to be parsed as commands. */
   @FunctionalInterface
   public interface Tap {
@@ -126,6 +129,7 @@ public final class ClientInput {
     sessions.noteMemory(session);
     sessions.evict();
     memory.reserveInput();
+    closeIfFinished();
   }
 
   /** Runs what has been read, as far as the client may go on now. */
@@ -251,6 +255,9 @@ public final class ClientInput {
   }
 
   private void continueAtNextTurn() {
+    if (ended) {
+      sessions.nextTurn(this::closeIfFinished);
+    }
     if (stream != null) {
       sessions.nextTurn(stream);
     } else if (!continueScheduled && parser.pendingBytes() > 0) {
@@ -291,6 +298,53 @@ public final class ClientInput {
   void endThrottle() {
     throttled = false;
     continueAtNextTurn();
+  }
+
+  // ---- the end of the input
+
+  /**
+   * Redis replies before it reads the end of the input. Replies that wait for replicas or for
+   * another node come later, so the connection stays open for them.
+   *
+   * @return false if the client is owed nothing
+   */
+  boolean end() {
+    Attachment attachment = session.attachment();
+    OutputBuffer output = connection.written();
+    ended =
+        session.peer() == null
+            && !session.isClosing()
+            && (attachment == null ? output.isHeld() : !output.isEmpty() || hasRepliesToCome());
+    if (ended && attachment != null) {
+      attachment.inputEnded();
+    }
+    closeIfFinished();
+    return ended;
+  }
+
+  public boolean hasEnded() {
+    return ended;
+  }
+
+  /** Closes a client whose input has ended, after its last reply. */
+  public void closeIfFinished() {
+    if (ended && !hasRepliesToCome()) {
+      session.dismiss("Client closed connection");
+    }
+  }
+
+  /** As in Redis, a command that waits for keys, replicas or the end of a pause is dropped. */
+  private boolean hasRepliesToCome() {
+    Attachment attachment = session.attachment();
+    if (attachment == null || attachment.isBusy()) {
+      return attachment != null;
+    }
+    return switch (session.blockedReason()) {
+      case null -> isReadingPaused();
+      case POSTPONED -> attachment.isForwarded() || !sessions.pause().isActive();
+      case RUNNING, WORK -> true;
+      case KEYS, WAIT, SHUTDOWN -> false;
+    };
   }
 
   // ---- postponed commands

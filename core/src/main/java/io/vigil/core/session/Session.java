@@ -85,6 +85,11 @@ public final class Session extends ClientState implements ConnectionEvents {
   }
 
   @Override
+  public boolean inputEnded() {
+    return input.end();
+  }
+
+  @Override
   public boolean expectsMore() {
     return !closing && parser().inLongBulk();
   }
@@ -199,6 +204,11 @@ public final class Session extends ClientState implements ConnectionEvents {
 
   public boolean isBlocked() {
     return blocked != null;
+  }
+
+  /** What keeps the client blocked, or null. */
+  public Waiter waiter() {
+    return waiter;
   }
 
   /** Why the client waits, or null. */

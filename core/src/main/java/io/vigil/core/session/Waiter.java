@@ -1,5 +1,7 @@
 package io.vigil.core.session;
 
+import io.vigil.core.base.Arguments;
+
 /** Who keeps a client blocked, and answers for it. */
 public interface Waiter {
   /**
@@ -9,4 +11,12 @@ public interface Waiter {
 
   /** The client is gone, or was unblocked with an error: forget it. Nothing may be written. */
   void forget();
+
+  /** Asks for another attempt, since one was skipped; see {@link Attachment#mayBeServed}. */
+  default void retrySoon() {}
+
+  /** The command with its arguments as they were resolved when it began, or null if none were. */
+  default Arguments resolvedCommand() {
+    return null;
+  }
 }

@@ -5,6 +5,8 @@ import static io.vigil.it.GroupProcesses.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,6 +95,49 @@ class ProxyIT {
         assertThat(peakKib * 1024).isLessThan(100_000_000);
       }
       assertThat(ask(replica, "GET", "count").utf8()).isEqualTo("" + 4 * CONNECTIONS);
+    }
+  }
+
+  /** Both the 50 MB of commands and their 100 MB of replies exceed the proxy's heap. */
+  @Test
+  void aPipelineMayBeSentBeforeAnyReplyIsRead() throws IOException {
+    int port = Ports.block(1);
+    int count = 200_000;
+    String key = "k".repeat(250);
+    String value = "x".repeat(500);
+    try (GroupProcesses group = new GroupProcesses(folder, 1).withoutPassword().withHeapMib(1024)) {
+      group.start();
+      try (ServerProcess proxy = group.startProxy(port).awaitReady();
+          Client client = new Client(port)) {
+        proxy.awaitOutput("Forwarding to the primary");
+        client.call("SET", key, value);
+        client.sendRaw(("GET " + key + "\r\n").repeat(count).getBytes(StandardCharsets.US_ASCII));
+        for (int i = 0; i < count; i++) {
+          assertThat(client.receive().utf8()).isEqualTo(value);
+        }
+      }
+    }
+  }
+
+  @Test
+  void aClientThatClosesItsSendingSideGetsItsReplies() throws IOException {
+    int port = Ports.block(1);
+    try (GroupProcesses group = new GroupProcesses(folder, 2).withoutPassword()) {
+      int replica = group.with("--vigil-group-timeout", "60000").neverElectLast();
+      group.start();
+      try (ServerProcess proxy = group.startProxy(port).awaitReady()) {
+        proxy.awaitOutput("Forwarding to the primary");
+        for (int endpoint : List.of(group.awaitWhole(), replica, port)) {
+          assertThat(Resp.text(endpoint, "SET", "n", "0")).isEqualTo("OK");
+          try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), endpoint)) {
+            socket
+                .getOutputStream()
+                .write("INCR n\r\nINCR n\r\nBLPOP l 0\r\n".getBytes(StandardCharsets.US_ASCII));
+            socket.shutdownOutput();
+            assertThat(socket.getInputStream()).hasContent(":1\r\n:2\r\n");
+          }
+        }
+      }
     }
   }
 

@@ -104,6 +104,7 @@ enum FaultScript {
   /** Forwarded writes survive the primary, which has answered none of them. */
   UNANSWERED_WRITES("SOON CUT_FROM_PRIMARY LEFT", "NOW SLOW_DISK PRIMARY", "SOON KILL PRIMARY"),
   /** The same for the clients of a primary that lives on. */
+  CUT_OFF_RELAY("SOON ISOLATE LEFT 4000"),
   DEAF_PRIMARY("SOON CUT_INCOMING PRIMARY", "ELECTION HEAL_NETWORK PRIMARY"),
   /** Clients resume at a winner that fails in turn. */
   SECOND_FAILOVER("SOON KILL PRIMARY 100", "ELECTION SLOW_DISK ACTOR", "LATER ISOLATE ACTOR");

@@ -135,6 +135,15 @@ final class PrivateKeys {
     return fixed("[subscribe, " + channel + ", 1]", "SUBSCRIBE", channel);
   }
 
+  /** Its count leaves out a subscriber that is on its way to the primary. */
+  Command publish(String channel, long number) {
+    return fixed("", "PUBLISH", channel, Long.toString(number));
+  }
+
+  Command push(String queue, String element) {
+    return fixed("1", "RPUSH", queue, element);
+  }
+
   /** Blocks until {@code element} is pushed to {@link #queue}. */
   Command await(String element) {
     return fixed("[" + queue() + ", " + element + "]", "BLPOP", queue(), "0");
@@ -160,7 +169,8 @@ final class PrivateKeys {
   void answered(Command command, String reply) {
     answered[command.database] += command.increments ? 1 : 0;
     String expected = command.expected.apply(answered[command.database]);
-    boolean isPrefix = expected.equals("-NOPERM") || expected.endsWith("[server");
+    boolean isPrefix =
+        expected.isEmpty() || expected.equals("-NOPERM") || expected.endsWith("[server");
     if (isPrefix ? !reply.startsWith(expected) : !reply.equals(expected)) {
       throw new Violation(
           "%s: %s on %s returned %s instead of %s"

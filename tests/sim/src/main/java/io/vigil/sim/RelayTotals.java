@@ -14,12 +14,14 @@ final class RelayTotals implements Totals<RelayTotals> {
     CLOSED_WITH_OWN_NODE,
     CLOSED_BY_DRAIN,
     CLOSED_AT_TIME_LIMIT,
-    // Connections closed with open requests while the client's own node lives. The last two are
-    // rare.
+    // Connections closed with open requests while the client's own node lives. The last three
+    // are rare.
     UNKNOWN_AT_TIME_LIMIT,
     UNKNOWN_AFTER_THREE_PRIMARIES,
     UNKNOWN_AFTER_TORN_AOF,
-    UNKNOWN_AFTER_OVERSIZED_REPLY
+    UNKNOWN_AFTER_OVERSIZED_REPLY,
+    /** The next primary had loaded its data, and so lacked the latest messages. */
+    SUBSCRIBER_CLOSED_AFTER_LOAD
   }
 
   private final Map<Counter, Long> counters = new EnumMap<>(Counter.class);

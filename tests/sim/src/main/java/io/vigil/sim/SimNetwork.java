@@ -385,8 +385,11 @@ final class SimNetwork {
         }
         target.received(bytes, taken);
       } else if (endWaiting) {
-        directions.remove(this);
-        target.fail("Connection reset by peer");
+        endWaiting = false;
+        if (!target.outlivesInput()) {
+          directions.remove(this);
+          target.fail("Connection reset by peer");
+        }
         return;
       }
       pump();
@@ -408,6 +411,7 @@ final class SimNetwork {
     private String closingReason;
     private boolean flushPlanned;
     private boolean paused;
+    private boolean inputEnded;
 
     SimConnection(SimProcess process, String local, String remote) {
       this.process = process;
@@ -442,6 +446,20 @@ final class SimNetwork {
       byte[] view = java.util.Arrays.copyOf(bytes, length);
       process.run(() -> events.received(view, 0, length));
       java.util.Arrays.fill(view, (byte) '#');
+    }
+
+    private boolean outlivesInput() {
+      if (inputEnded || closed || closing || !open || !process.isAlive() || events == null) {
+        return false;
+      }
+      process.run(() -> inputEnded = events.inputEnded());
+      return inputEnded;
+    }
+
+    /** Closes the sending side, after what has been written. */
+    void shutdownOutput() {
+      write();
+      outgoing.end();
     }
 
     /** The stream broke, or could not be made. */

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
 
 /**
  * One connection of an application that knows a single address. It pipelines, never times out and
@@ -35,6 +36,7 @@ final class SteadyClient {
   private final Scenario scenario;
   private final String name;
   private final SimProcess process;
+  private final long openedMs;
   private final ClientLink link;
   private final ArrayDeque<Sent> pending = new ArrayDeque<>();
   private final Map<String, Request> lastByObject = new LinkedHashMap<>();
@@ -42,7 +44,7 @@ final class SteadyClient {
   /** The endpoint has had a primary at some time since then. */
   private long servedMs;
 
-  private long lastMessage;
+  private boolean timedOut;
   private boolean open = true;
   private boolean wasRefused;
 
@@ -52,9 +54,9 @@ final class SteadyClient {
     this.name = name;
     this.endpoint = endpoint;
     process = endpoint.process();
+    openedMs = scenario.nowMs();
     keys = new PrivateKeys(name, workload.rng);
     link = new ClientLink(scenario.clients, endpoint.address(), endpoint.port(), this::closed);
-    link.onMessage(this::received);
   }
 
   boolean isOpen() {
@@ -74,14 +76,30 @@ final class SteadyClient {
     return !pending.isEmpty() && pending.getFirst().atMs <= timeMs;
   }
 
-  /** The number in the last published message that has arrived, or 0. */
-  long lastMessage() {
-    return lastMessage;
+  /** True if its node has closed it for lack of a primary, with a request open. */
+  boolean hasTimedOut() {
+    return timedOut;
+  }
+
+  void onMessage(LongConsumer listener) {
+    link.onMessage(payload -> listener.accept(Long.parseLong(payload)));
   }
 
   void send(Command command) {
+    send(command, () -> {});
+  }
+
+  /** Runs {@code served} after a reply that is no refusal. */
+  void send(Command command, Runnable served) {
     add(null, command);
-    link.send(reply -> answered(List.of(text(reply))), command.words().toArray(String[]::new));
+    link.send(
+        reply -> {
+          answered(List.of(text(reply)));
+          if (!History.isRefusal(text(reply))) {
+            served.run();
+          }
+        },
+        command.words().toArray(String[]::new));
   }
 
   /** Sends a random request for the keys that all clients share. */
@@ -159,13 +177,6 @@ final class SteadyClient {
     return scenario.nowMs() - servedMs >= workload.shortestTimeLimitMs();
   }
 
-  private void received(String payload) {
-    long number = Long.parseLong(payload);
-    Violation.check(
-        number > lastMessage, this + " got the message " + number + " after " + lastMessage);
-    lastMessage = number;
-  }
-
   private void closed() {
     scenario.print(name, "closed");
     Counter cause = cause();
@@ -175,6 +186,7 @@ final class SteadyClient {
               .formatted(SteadyWorkload.NOTICED, this, pending));
     }
     workload.totals.count(cause);
+    timedOut = cause == Counter.UNKNOWN_AT_TIME_LIMIT;
     for (Sent sent : pending) {
       if (cause == Counter.CLOSED_BY_DRAIN && sent.request != null) {
         workload.history.notApplied(sent.request);
@@ -206,6 +218,9 @@ final class SteadyClient {
     }
     if (!pending.isEmpty() && keys.hasAskedForOversized()) {
       return Counter.UNKNOWN_AFTER_OVERSIZED_REPLY;
+    }
+    if (workload.mayLackMessages(this, openedMs)) {
+      return Counter.SUBSCRIBER_CLOSED_AFTER_LOAD;
     }
     return drains ? Counter.CLOSED_BY_DRAIN : null;
   }

@@ -3,6 +3,7 @@ package io.vigil.sim;
 import io.vigil.core.base.Rng;
 import io.vigil.sim.FaultStep.Moment;
 import io.vigil.sim.history.History;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -15,12 +16,14 @@ import java.util.function.Predicate;
 
 /**
  * Applications that connect to any node or proxy of a self-managed group and stay connected through
- * failovers ({@link SteadyClient}). Besides the workers, one client subscribes and one blocks for
- * the whole run.
+ * failovers ({@link SteadyClient}). Besides the workers, one client publishes, one subscribes and
+ * one blocks for the whole run.
  */
 final class SteadyWorkload {
   static final String WRONG_REPLY = "Not applied exactly once, in order and with its true reply";
   static final String NOTICED = "A client has noticed a failover";
+
+  static final String TAKEN = "A client that its node had closed has taken an element";
 
   private static final int WORKERS = 4;
   private static final int MAX_PENDING = 6;
@@ -44,9 +47,17 @@ final class SteadyWorkload {
   private final Set<SimProcess> deposed = new LinkedHashSet<>();
   private final Set<SimMachine> loaded = new LinkedHashSet<>();
   private boolean truncated;
+  private final MessageCheck messages = new MessageCheck();
+
+  /** The queues of waiters that their nodes have closed, before and after a push. */
+  private final ArrayDeque<String> abandoned = new ArrayDeque<>();
+
+  private final List<String> filled = new ArrayList<>();
+  private SteadyClient publisher;
   private SteadyClient subscriber;
   private SteadyClient waiter;
   private long elections;
+  private long lastLoadMs = Long.MIN_VALUE;
 
   SteadyWorkload(
       SelfManagedGroup group, History history, BooleanSupplier readsOnly, RelayTotals totals) {
@@ -101,7 +112,15 @@ final class SteadyWorkload {
     return group.timeLimitMs * 100 / (101 + scenario.clockErrorPercent);
   }
 
+  /** True for the subscriber if any node has started or had a full sync since that time. */
+  boolean mayLackMessages(SteadyClient client, long sinceMs) {
+    return client == subscriber && lastLoadMs >= sinceMs;
+  }
+
   private void logged(SimMachine machine, String line) {
+    if (line.startsWith("DB loaded") || line.endsWith("sync: Finished with success")) {
+      lastLoadMs = scenario.nowMs();
+    }
     if (line.startsWith("User requested shutdown")) {
       shuttingDown.add(machine.process());
     } else if (line.endsWith("the drain has timed out")) {
@@ -122,6 +141,7 @@ final class SteadyWorkload {
 
   private void step() {
     connectListeners();
+    publish();
     int index = rng.nextInt(WORKERS);
     if (!isOpen(workers[index])) {
       workers[index] = connect();
@@ -148,14 +168,33 @@ final class SteadyWorkload {
     }
   }
 
+  private void publish() {
+    publisher = isOpen(publisher) ? publisher : connect();
+    if (publisher == null || publisher.pending() >= MAX_PENDING || readsOnly.getAsBoolean()) {
+      return;
+    }
+    String queue = abandoned.poll();
+    if (queue != null) {
+      publisher.send(publisher.keys.push(queue, WAKE), () -> filled.add(queue));
+    } else if (rng.nextInt(2) == 0) {
+      long number = messages.next();
+      publisher.send(publisher.keys.publish(CHANNEL, number), () -> messages.answered(number));
+    }
+  }
+
   private void connectListeners() {
     if (!isOpen(subscriber)) {
+      messages.replaceSubscriber();
       subscriber = connect();
       if (subscriber != null) {
-        subscriber.send(subscriber.keys.subscribe(CHANNEL));
+        subscriber.onMessage(messages::received);
+        subscriber.send(subscriber.keys.subscribe(CHANNEL), messages::subscribed);
       }
     }
     if (!isOpen(waiter)) {
+      if (waiter != null && waiter.hasTimedOut()) {
+        abandoned.add(waiter.keys.queue());
+      }
       waiter = connect();
       if (waiter != null) {
         waiter.send(waiter.keys.await(WAKE));
@@ -201,6 +240,9 @@ final class SteadyWorkload {
     awaitReplies(_ -> true, timeoutMs);
     try (SimClient client = group.primary(group.activeShard()).connect()) {
       wakeListeners(client, timeoutMs);
+      for (String queue : filled) {
+        Violation.check(client.call("LLEN", queue).equals("1"), TAKEN + " of " + queue);
+      }
       for (int database = 0; database < PrivateKeys.DATABASES; database++) {
         List<String> command = new ArrayList<>(List.of("MGET"));
         all.forEach(each -> command.add(each.keys.key));
@@ -215,22 +257,19 @@ final class SteadyWorkload {
     all.forEach(SteadyClient::close);
   }
 
-  /** Messages are delivered at most once, so they are published until one arrives. */
   private void wakeListeners(SimClient client, long timeoutMs) {
     if (isOpen(waiter) && waiter.pending() > 0) {
       client.call("RPUSH", waiter.keys.queue(), WAKE);
       scenario.awaitNoProblem(timeoutMs, () -> waiter.pending() == 0 ? null : waiter.describe());
     }
-    long[] published = {0};
-    scenario.await(
-        "a message for " + subscriber,
+    scenario.awaitNoProblem(
         timeoutMs,
-        () -> {
-          if (!isOpen(subscriber) || subscriber.wasRefused() || subscriber.lastMessage() > 0) {
-            return true;
-          }
-          client.call("PUBLISH", CHANNEL, Long.toString(++published[0]));
-          return false;
-        });
+        () -> isOpen(publisher) && publisher.pending() > 0 ? publisher.describe() : null);
+    long number = messages.next();
+    Violation.check(
+        client.call("PUBLISH", CHANNEL, Long.toString(number)).matches("\\d+"),
+        "The final PUBLISH failed");
+    messages.answered(number);
+    scenario.awaitNoProblem(timeoutMs, () -> isOpen(subscriber) ? messages.problem() : null);
   }
 }

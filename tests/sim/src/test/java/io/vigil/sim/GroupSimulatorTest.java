@@ -60,6 +60,25 @@ final class GroupSimulatorTest {
         (seed, planted) -> new StrongWorld(seed, plan, planted, false).run());
   }
 
+  @Test
+  void aGapInASubscriptionIsRejected() {
+    StrongPlan plan = plan(3, Mode.STRONG, FaultScript.UNANSWERED_WRITES.steps);
+    assertFailsOnlyWith(
+        PlantedBug.MESSAGES_NOT_REPLAYED,
+        MessageCheck.GAP,
+        (seed, planted) -> new StrongWorld(seed, plan, planted, false).run());
+  }
+
+  @Test
+  @Tag("slow")
+  void anElementForAClosedClientIsRejected() {
+    StrongPlan plan = plan(3, Mode.STRONG, FaultScript.CUT_OFF_RELAY.steps);
+    assertFailsOnlyWith(
+        PlantedBug.RELAY_LEASE_IGNORED,
+        SteadyWorkload.TAKEN,
+        (seed, planted) -> new StrongWorld(seed, plan, planted, false).run());
+  }
+
   @Tag("slow")
   @ParameterizedTest
   @CsvSource({

@@ -64,6 +64,18 @@ class ProxyTest {
   }
 
   @Test
+  void aLoginWhoseReplyWasLostStillHolds() {
+    primary.require("CONFIG", "SET", "requirepass", "secret");
+    SimMachine proxy = proxyFor(group.nodes());
+    scenario.run(300);
+    scenario.network.cut(SimNetwork.ways(primary.id(), List.of(proxy.id()), true, false), 60_000);
+    RawClient client = new RawClient(scenario, proxy);
+    client.call("AUTH secret");
+    primary.kill();
+    assertThat(client.send("INCR n").read(2_000)).isEqualTo("+OK :1");
+  }
+
+  @Test
   void itLearnsTheOtherNodesFromOneReplica() {
     replicas.getLast().kill();
     RawClient client = new RawClient(scenario, proxyFor(replicas));

@@ -59,6 +59,10 @@ final class RawClient implements ConnectionEvents {
     return send(commands).read(100);
   }
 
+  void shutdownOutput() {
+    ((SimNetwork.SimConnection) connection).shutdownOutput();
+  }
+
   boolean isClosed() {
     return closed;
   }

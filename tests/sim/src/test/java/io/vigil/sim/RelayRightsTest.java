@@ -9,6 +9,7 @@ import io.vigil.core.relay.Frame;
 import io.vigil.core.relay.Framing;
 import io.vigil.core.relay.Greeting;
 import io.vigil.core.relay.Opening;
+import io.vigil.core.relay.Wait;
 import io.vigil.core.session.SubscriptionLog;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
@@ -40,7 +41,7 @@ class RelayRightsTest {
   }
 
   private RawClient greet(String secret, boolean asNode) {
-    String greeting = new Greeting(secret, 0, asNode).encode();
+    String greeting = new Greeting(secret, 0, asNode, 0).encode();
     return new RawClient(scenario, primary)
         .write(RawClient.encode("AUTH", Greeting.USER, greeting));
   }
@@ -59,10 +60,25 @@ class RelayRightsTest {
     return link.read(50);
   }
 
+  private long offset() {
+    return primary.node().stream().offset();
+  }
+
   /** The channel's number is also the id that it asks for. */
   private void open(
       RawClient link, long number, ConnectionState state, long done, long output, String input) {
-    new Opening(number, "1.2.3.4:5", "1.2.3.4:6", state, false, null, done, done, output, 0)
+    new Opening(
+            number,
+            "1.2.3.4:5",
+            "1.2.3.4:6",
+            state,
+            false,
+            null,
+            done,
+            done,
+            output,
+            Wait.NONE,
+            offset())
         .encode(framing.begin().number(number));
     framing.send(link.connection, Frame.OPEN, 0);
     ByteQueue fields = framing.begin().number(number).number(done).number(output);
@@ -76,7 +92,7 @@ class RelayRightsTest {
     assertThat(open("a", state("admin", 0, null), 0, 0, "PING\r\n")).contains("has not logged in");
     assertThat(open("b", state("guest", 0, "private"), 0, 0, "")).contains("may not");
     assertThat(open("c", state("guest", ConnectionState.MONITOR, null), 0, 0, ""))
-        .contains("may not");
+        .contains("MONITOR would miss");
     assertThat(open("d", state("guest", 0, "public"), 0, 0, "GET a\r\n")).contains("NOPERM");
     assertThat(open("e", state(null, 0, null), 0, 0, "AUTH copy word\r\nPSYNC ? -1\r\n"))
         .contains("concerns a single node");

@@ -263,6 +263,41 @@ class ResumptionTest {
     assertThat(group.nodes()).noneMatch(ResumptionTest::runsScript);
   }
 
+  @Test
+  void theClientsOwnNodeCountsAmongThosePrimaries() {
+    SimMachine own = replicas.getFirst();
+    own.require("CONFIG", "SET", "replica-priority", "1", "vigil-group-client-timeout", "60000");
+    RawClient client = new RawClient(scenario, own);
+    assertThat(client.call("MULTI", "SET k " + "x".repeat(10_000))).isEqualTo("+OK +QUEUED");
+    scenario.run(500);
+    client.send("EXEC");
+    List<SimMachine> lost = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      for (int step = 0; step < 2_000_000 && !hasUncommittedWrite(group.primary()); step++) {
+        scenario.scheduler.runUntil(scenario.scheduler.nowNanos() + 5_000);
+      }
+      assertThat(hasUncommittedWrite(group.primary())).isTrue();
+      lost.add(group.primary());
+      List<String> others = group.others(lost.getLast()).stream().map(SimMachine::id).toList();
+      List<SimNetwork.Way> ways = SimNetwork.ways(lost.getLast().id(), others, true, true);
+      ways.forEach(scenario.network::cut);
+      scenario.awaitLog("Elected primary", 10_000);
+      ways.forEach(scenario.network::mend);
+      SimMachine former = lost.getLast();
+      scenario.await("its resignation", 100, () -> !OneLineGroup.consensus(former).isServing());
+    }
+    assertThat(lost.get(1)).isSameAs(own);
+    assertThat(client.read(6_000)).isEmpty();
+    assertThat(client.isClosed()).isTrue();
+    assertThat(group.primary().call("EXISTS", "k")).isEqualTo("0");
+  }
+
+  private static boolean hasUncommittedWrite(SimMachine node) {
+    return node != null
+        && node.node().stream().offset()
+            > OneLineGroup.consensus(node).leadership().committedOffset() + 10_000;
+  }
+
   private static boolean runsScript(SimMachine node) {
     return node != null && node.node().sessions().exclusive().isActive();
   }

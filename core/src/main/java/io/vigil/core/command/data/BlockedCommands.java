@@ -5,6 +5,7 @@ import io.vigil.core.base.ByteString;
 import io.vigil.core.keyspace.BlockedKeys;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.ValueType;
+import io.vigil.core.session.Attachment;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Waiter;
@@ -56,6 +57,9 @@ public final class BlockedCommands {
 
     final List<BlockedKeys.Key> waitsFor = new ArrayList<>();
 
+    /** True if {@link #words} have an ID in place of a {@code $} or {@code +}. */
+    boolean resolved;
+
     Waiting(
         Session session, Command command, Arguments words, ValueType type, BlockedKeys.Need need) {
       this.session = session;
@@ -83,6 +87,16 @@ public final class BlockedCommands {
       }
       waitsFor.clear();
     }
+
+    @Override
+    public void retrySoon() {
+      waitsFor.forEach(key -> keys.signal(key.database(), key.name().array()));
+    }
+
+    @Override
+    public Arguments resolvedCommand() {
+      return resolved ? words : null;
+    }
   }
 
   BlockedCommands(BlockedKeys keys, Runner runner) {
@@ -105,6 +119,7 @@ public final class BlockedCommands {
       long timeoutMs,
       BlockedKeys.Need need) {
     Waiting waiting = new Waiting(call.session(), call.command(), words, type, need);
+    waiting.resolved = refersToEnd(call.arguments(), firstKey + count);
     for (int i = firstKey; i < firstKey + count; i++) {
       ByteString name = ByteString.wrap(words.array(i)); // It may be large: no second copy.
       BlockedKeys.Key key = new BlockedKeys.Key(call.databaseIndex(), name);
@@ -112,6 +127,16 @@ public final class BlockedCommands {
       keys.add(key, waiting);
     }
     call.session().block(BlockedReason.KEYS, timeoutMs, waiting);
+  }
+
+  /** True if an argument stands for the end of a stream, as it is when the command begins. */
+  private static boolean refersToEnd(Arguments sent, int from) {
+    for (int i = from; i < sent.count(); i++) {
+      if (sent.is(i, "$") || sent.is(i, "+")) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Unblocks those whom {@code judge} objects to. To be called between commands. */
@@ -156,6 +181,10 @@ public final class BlockedCommands {
   private void serve(Waiting waiting, ByteString key) {
     // Whom an earlier one's command has unblocked, or closed, waits no longer.
     if (waiting.waitsFor.isEmpty()) {
+      return;
+    }
+    Attachment attachment = waiting.session.attachment();
+    if (attachment != null && !attachment.mayBeServed()) {
       return;
     }
     if (runner.retry(waiting.session, waiting.command, waiting.words, key)) {

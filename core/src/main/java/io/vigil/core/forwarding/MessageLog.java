@@ -1,0 +1,131 @@
+package io.vigil.core.forwarding;
+
+import io.vigil.core.base.ByteString;
+import io.vigil.core.base.Invariant;
+import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.relay.ByteQueue;
+import io.vigil.core.relay.Fields;
+import io.vigil.core.relay.Fields.Malformed;
+import java.util.ArrayDeque;
+
+/**
+ * The latest Pub/Sub messages of the replication stream, each with the offset at which its
+ * transaction starts. It is in memory only, and knows from which offset on it is complete.
+ */
+final class MessageLog {
+  private static final int SEGMENT_BYTES = 32 * 1024;
+
+  /** The log may take this fraction of the memory for buffers, up to {@link #MAX_BYTES}. */
+  private static final int SHARE = 16;
+
+  private static final long MAX_BYTES = 64 << 20;
+
+  private final MemoryBudget budget;
+  private final ArrayDeque<Segment> segments = new ArrayDeque<>();
+  private long completeFrom = 1;
+  private long heapBytes;
+
+  /** The payload is valid only during the call. */
+  @FunctionalInterface
+  interface Reader {
+    void read(long offset, boolean toShard, ByteString channel, byte[] array, int from, int length);
+  }
+
+  private static final class Segment {
+    final ByteQueue bytes = new ByteQueue();
+    long chargedBytes;
+    long lastOffset;
+    long lastMs;
+  }
+
+  MessageLog(MemoryBudget budget) {
+    this.budget = budget;
+  }
+
+  /** True if it has every message at {@code offset} and later. */
+  boolean covers(long offset) {
+    return offset >= completeFrom;
+  }
+
+  boolean isEmpty() {
+    return segments.isEmpty();
+  }
+
+  long heapBytes() {
+    return heapBytes;
+  }
+
+  void add(
+      long offset,
+      long nowMs,
+      boolean toShard,
+      byte[] channel,
+      byte[] array,
+      int from,
+      int length) {
+    long limit = Math.min(MAX_BYTES, budget.capacityBytes() / SHARE);
+    if ((long) channel.length + length > limit / 2) {
+      restartAt(offset + 1);
+      return;
+    }
+    if (segments.isEmpty() || segments.getLast().bytes.size() + length > SEGMENT_BYTES) {
+      segments.add(new Segment());
+    }
+    Segment last = segments.getLast();
+    last.bytes.number(offset).number(toShard ? 1 : 0).bytes(channel).number(length);
+    last.bytes.append(array, from, length);
+    last.lastOffset = offset;
+    last.lastMs = nowMs;
+    charge(last, last.bytes.heapBytes());
+    while (heapBytes > limit) {
+      dropOldest();
+    }
+  }
+
+  private void charge(Segment segment, long bytes) {
+    heapBytes += bytes - segment.chargedBytes;
+    budget.charge(bytes - segment.chargedBytes);
+    segment.chargedBytes = bytes;
+  }
+
+  private void dropOldest() {
+    Segment oldest = segments.remove();
+    completeFrom = Math.max(completeFrom, oldest.lastOffset + 1);
+    charge(oldest, 0);
+  }
+
+  void dropBefore(long timeMs) {
+    while (!segments.isEmpty() && segments.getFirst().lastMs < timeMs) {
+      dropOldest();
+    }
+  }
+
+  /** The messages before {@code offset} are unknown from now on. */
+  void restartAt(long offset) {
+    dropBefore(Long.MAX_VALUE);
+    completeFrom = Math.max(offset, 1);
+  }
+
+  /** Reads the messages at {@code firstOffset} and later, in order. */
+  void read(long firstOffset, Reader reader) {
+    Fields in = new Fields();
+    try {
+      for (Segment segment : segments) {
+        in.view(
+            segment.bytes.array(), 0, segment.lastOffset < firstOffset ? 0 : segment.bytes.size());
+        while (in.remaining() > 0) {
+          long offset = in.number();
+          boolean toShard = in.flag();
+          ByteString channel = ByteString.wrap(in.bytes());
+          int length = (int) in.number();
+          int from = in.skip(length);
+          if (offset >= firstOffset) {
+            reader.read(offset, toShard, channel, in.array(), from, length);
+          }
+        }
+      }
+    } catch (Malformed malformed) {
+      Invariant.check(false, "the message log cannot be read: " + malformed.getMessage());
+    }
+  }
+}

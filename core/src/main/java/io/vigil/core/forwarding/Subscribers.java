@@ -1,0 +1,227 @@
+package io.vigil.core.forwarding;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Ascii;
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.command.common.Invocation;
+import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.env.Timers.Timer;
+import io.vigil.core.propagation.KeyspaceEvents;
+import io.vigil.core.relay.ByteQueue;
+import io.vigil.core.relay.ConnectionState;
+import io.vigil.core.relay.Fields;
+import io.vigil.core.relay.Fields.Malformed;
+import io.vigil.core.session.Session;
+import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Origin;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Resumes subscribers without a gap. Every node keeps a {@link MessageLog}, and a primary gives a
+ * resumed subscriber what it has from the subscriber's offset on.
+ *
+ * <p>PUBLISH is in the stream anyway. A replica derives other keyspace events from the stream than
+ * its primary has published, so those travel with their write, in a form that other servers ignore:
+ *
+ * <pre>
+ *   MULTI   PING "vigil-event CHANNEL MESSAGE"   DEL key   EXEC
+ * </pre>
+ */
+final class Subscribers implements KeyspaceEvents.Recorder {
+  private static final String PREFIX = "vigil-event ";
+  private static final byte[] PREFIX_BYTES = Ascii.bytes(PREFIX);
+  private static final byte[] PING = Ascii.bytes("PING");
+  private static final long MIN_RETENTION_MS = 10_000;
+  private static final long TRIM_MS = 1_000;
+
+  private final Forwarding node;
+  private final MessageLog log;
+
+  /** The sessions that are subscribed again but have yet to catch up, and their offsets. */
+  private final Map<Session, Long> behind = new LinkedHashMap<>();
+
+  private boolean recordsEvents;
+  private Timer timer;
+
+  Subscribers(Forwarding node) {
+    this.node = node;
+    this.log = new MessageLog(node.sessions.budget());
+  }
+
+  long heapBytes() {
+    return log.heapBytes();
+  }
+
+  // ---- the log
+
+  /** Wraps PUBLISH, SPUBLISH or PING. */
+  CommandSpec adapt(CommandSpec plain) {
+    if (plain.name().equals("ping")) {
+      return plain.withHandler(
+          context -> {
+            if (!received((Invocation) context)) {
+              plain.handler().run(context);
+            }
+          });
+    }
+    boolean toShard = plain.name().equals("spublish");
+    return plain.withHandler(
+        context -> {
+          plain.handler().run(context);
+          published((DataInvocation) context, toShard);
+        });
+  }
+
+  private void published(DataInvocation in, boolean toShard) {
+    if (in.origin() == Origin.PRIMARY_LINK || (node.leads() && in.mustPropagate())) {
+      Arguments words = in.arguments();
+      add(toShard, words.copy(1), words.array(2), words.offset(2), words.length(2));
+    }
+  }
+
+  @Override
+  public void record(int database, byte[] channel, byte[] message, int offset, int length) {
+    if (node.leads()) {
+      ByteQueue text = new ByteQueue();
+      text.append(PREFIX_BYTES, 0, PREFIX_BYTES.length);
+      text.bytes(channel).append(message, offset, length);
+      node.propagation.event(database, Arguments.of(PING, text.copy()));
+      add(false, channel, message, offset, length);
+    }
+  }
+
+  /** Tells the replicas that this primary records its events, which release 0.3.0 does not. */
+  void announce() {
+    node.propagation.control("PING", PREFIX);
+    recordsEvents = true;
+  }
+
+  /** Takes a PING of the primary; false if it carries no event. */
+  private boolean received(Invocation in) {
+    Arguments words = in.arguments();
+    if (in.origin() != Origin.PRIMARY_LINK
+        || words.count() != 2
+        || !words.text(1, PREFIX.length()).equals(PREFIX)) {
+      return false;
+    }
+    in.reply().ok();
+    int length = words.length(1) - PREFIX.length();
+    Fields fields = new Fields().view(words.array(1), words.offset(1) + PREFIX.length(), length);
+    try {
+      if (length == 0) {
+        recordsEvents = true;
+      } else {
+        byte[] channel = fields.bytes();
+        int left = fields.remaining();
+        add(false, channel, fields.array(), fields.skip(left), left);
+      }
+    } catch (Malformed malformed) {
+      node.env.log().warning("Cannot read an event of the primary: " + malformed.getMessage());
+      restartAt(node.offset() + 1);
+    }
+    return true;
+  }
+
+  private void add(boolean toShard, byte[] channel, byte[] message, int offset, int length) {
+    log.add(
+        node.propagation.transactionStart(),
+        node.nowMs(),
+        toShard,
+        channel,
+        message,
+        offset,
+        length);
+    if (timer == null) {
+      timer = node.env.timers().schedule(TRIM_MS, this::trim);
+    }
+  }
+
+  /** A relay gives up on its subscribers after the client timeout. */
+  private void trim() {
+    log.dropBefore(node.nowMs() - Math.max(MIN_RETENTION_MS, 2 * node.timeoutMs()));
+    timer = log.isEmpty() ? null : node.env.timers().schedule(TRIM_MS, this::trim);
+  }
+
+  /** The stream has a new primary from here on. */
+  void epochBegins() {
+    if (!recordsEvents) {
+      log.restartAt(node.offset() + 1);
+    }
+    recordsEvents = false;
+    closeLocal();
+  }
+
+  /** This node has not seen the stream before {@code offset}. */
+  void restartAt(long offset) {
+    log.restartAt(offset);
+    node.table.forgetMessageOffsets();
+    closeLocal();
+  }
+
+  /** A connection that stays on this node for Sentinel events has no offset to continue from. */
+  private void closeLocal() {
+    node.sessions.forEach(
+        session -> {
+          if (Routes.hearsSentinelEvents(session)
+              && Routes.hearsOtherMessages(session)
+              && !session.isRelayed()) {
+            node.relay.close(session, "it may miss messages of the next primary");
+          }
+        });
+  }
+
+  void stop() {
+    if (timer != null) {
+      timer.cancel();
+    }
+  }
+
+  // ---- resuming
+
+  /** Why a connection cannot be resumed without a gap; null if it can. */
+  String objectionTo(Resumption from) {
+    if (from.state().has(ConnectionState.MONITOR)) {
+      return "MONITOR would miss commands";
+    }
+    boolean covered = log.covers(from.messagesFrom()) && from.messagesFrom() <= node.offset() + 1;
+    return from.state().subscriptions() == null || covered
+        ? null
+        : "it may have missed messages that the primary no longer has";
+  }
+
+  /** {@link #catchUp} must follow before any command runs. */
+  void resume(Session session, Resumption from) {
+    if (session.isSubscribed() && !node.env.hasBug(PlantedBug.MESSAGES_NOT_REPLAYED)) {
+      behind.put(session, from.messagesFrom());
+    }
+  }
+
+  /** Delivers what the resumed subscribers have missed, in one pass over the log. */
+  void catchUp() {
+    if (behind.isEmpty()) {
+      return;
+    }
+    node.replication.gate.beginReplay();
+    log.read(
+        Collections.min(behind.values()),
+        (offset, toShard, channel, array, from, length) ->
+            node.services
+                .pubSub()
+                .replay(
+                    session -> behind.getOrDefault(session, Long.MAX_VALUE) <= offset,
+                    toShard,
+                    channel,
+                    array,
+                    from,
+                    length));
+    node.replication.gate.end();
+    behind.clear();
+  }
+
+  /** An offset before which {@code session} has all messages, if it gets one now. */
+  long offsetOfNextMessage(Session session) {
+    return behind.isEmpty() ? node.propagation.transactionStart() : behind.get(session);
+  }
+}
