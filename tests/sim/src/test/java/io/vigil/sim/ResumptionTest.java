@@ -7,7 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -273,27 +275,42 @@ class ResumptionTest {
     client.send("EXEC");
     List<SimMachine> lost = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
-      for (int step = 0; step < 2_000_000 && !hasUncommittedWrite(group.primary()); step++) {
-        scenario.scheduler.runUntil(scenario.scheduler.nowNanos() + 5_000);
-      }
-      assertThat(hasUncommittedWrite(group.primary())).isTrue();
-      lost.add(group.primary());
-      List<String> others = group.others(lost.getLast()).stream().map(SimMachine::id).toList();
-      List<SimNetwork.Way> ways = SimNetwork.ways(lost.getLast().id(), others, true, true);
-      ways.forEach(scenario.network::cut);
-      scenario.awaitLog("Elected primary", 10_000);
-      ways.forEach(scenario.network::mend);
-      SimMachine former = lost.getLast();
-      scenario.await("its resignation", 100, () -> !OneLineGroup.consensus(former).isServing());
+      SimMachine next = i == 0 ? primary : awaitLeaderAfter(lost.getLast());
+      stepUntil(() -> hasUncommittedWrite(next));
+      lost.add(next);
     }
+    awaitLeaderAfter(lost.getLast());
     assertThat(lost.get(1)).isSameAs(own);
     assertThat(client.read(6_000)).isEmpty();
     assertThat(client.isClosed()).isTrue();
     assertThat(group.primary().call("EXISTS", "k")).isEqualTo("0");
   }
 
+  /** Isolates the leader until another is elected. */
+  private SimMachine awaitLeaderAfter(SimMachine leader) {
+    List<SimMachine> others = group.others(leader);
+    List<SimNetwork.Way> ways =
+        SimNetwork.ways(leader.id(), others.stream().map(SimMachine::id).toList(), true, true);
+    Predicate<SimMachine> leads =
+        node ->
+            OneLineGroup.consensus(node).view().epoch()
+                > OneLineGroup.consensus(leader).view().epoch();
+    ways.forEach(scenario.network::cut);
+    stepUntil(() -> others.stream().anyMatch(leads));
+    ways.forEach(scenario.network::mend);
+    return others.stream().filter(leads).findFirst().orElseThrow();
+  }
+
+  /** In steps that are shorter than any message takes. */
+  private void stepUntil(BooleanSupplier condition) {
+    for (int step = 0; !condition.getAsBoolean(); step++) {
+      assertThat(step).isLessThan(2_000_000);
+      scenario.scheduler.runUntil(scenario.scheduler.nowNanos() + 5_000);
+    }
+  }
+
   private static boolean hasUncommittedWrite(SimMachine node) {
-    return node != null
+    return OneLineGroup.consensus(node).isServing()
         && node.node().stream().offset()
             > OneLineGroup.consensus(node).leadership().committedOffset() + 10_000;
   }
