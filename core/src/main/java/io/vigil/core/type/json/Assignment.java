@@ -17,6 +17,9 @@ final class Assignment {
   private static final CommandError NOT_STATIC = new CommandError("Err wrong static path");
   private static final CommandError NO_ELEMENT = new CommandError("ERR array index out of range");
 
+  /** The steps of merging one member. */
+  private static final int MERGE_STEPS = 4;
+
   private final Request request;
   private final Document document;
   private final Mode mode;
@@ -77,6 +80,8 @@ final class Assignment {
   }
 
   private void checkLimits(int depth) {
+    long changes = merges() && targets.size() > 1 ? countChanges(value) : 1;
+    request.chargeForChanges(targets, changes);
     request.requireDepth(object, depth);
     for (int i = 0; i < targets.size(); i++) {
       request.requireDepth(targets.get(i).parent, depth);
@@ -92,6 +97,18 @@ final class Assignment {
       freed = targets.getFirst().parent == null ? size : targets.getFirst().totalBytes();
     }
     request.budget.requireGrowth(size, addedBytes, freed);
+    request.chargeForCopies(targets.size(), value.packedBytes(), MERGE_STEPS * (changes - 1) + 1);
+  }
+
+  /** A merge patch and its members at any depth. */
+  private static long countChanges(Value patch) {
+    long count = 1;
+    if (patch.kind() == Kind.OBJECT) {
+      for (Value member = patch.first(); member != null; member = member.next()) {
+        count += countChanges(member);
+      }
+    }
+    return count;
   }
 
   boolean changesAnything() {

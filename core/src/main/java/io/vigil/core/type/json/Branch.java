@@ -43,8 +43,16 @@ final class Branch {
 
   private long[] leaves;
 
-  /** For each leaf, the number of entries up to its end. */
+  /** For each leaf, the number of entries up to its end; see {@link #endOf}. */
   private int[] ends;
+
+  /**
+   * The ends from leaf {@code shiftedFrom} on are stored less {@code shifted}, so that a change
+   * near the previous one does not touch all later leaves.
+   */
+  private int shiftedFrom;
+
+  private int shifted;
 
   private int count;
 
@@ -72,16 +80,27 @@ final class Branch {
   }
 
   int firstPosition(int leaf) {
-    return leaf == 0 ? 0 : ends[leaf - 1];
+    return leaf == 0 ? 0 : endOf(leaf - 1);
+  }
+
+  private int endOf(int leaf) {
+    return leaf < shiftedFrom ? ends[leaf] : ends[leaf] + shifted;
+  }
+
+  private void setEnd(int leaf, int end) {
+    ends[leaf] = leaf < shiftedFrom ? end : end - shifted;
   }
 
   private int entries(int leaf) {
-    return ends[leaf] - firstPosition(leaf);
+    return endOf(leaf) - firstPosition(leaf);
   }
 
   /** The leaf that holds an existing position. */
   int leafOf(int position) {
-    int found = Arrays.binarySearch(ends, 0, count, position);
+    int found =
+        position < firstPosition(shiftedFrom)
+            ? Arrays.binarySearch(ends, 0, shiftedFrom, position)
+            : Arrays.binarySearch(ends, shiftedFrom, count, position - shifted);
     return found >= 0 ? found + 1 : -found - 1;
   }
 
@@ -119,11 +138,12 @@ final class Branch {
     System.arraycopy(leaves, leaf, leaves, leaf + 1, count - leaf);
     System.arraycopy(ends, leaf, ends, leaf + 1, count - leaf);
     count++;
+    shiftedFrom += leaf < shiftedFrom ? 1 : 0;
     long block = tree.allocate(HEADER_BYTES + bytes);
     pages.putShort(block, bytes);
     pages.copyIn(source, offset, block + HEADER_BYTES, bytes);
     leaves[leaf] = block;
-    ends[leaf] = end;
+    setEnd(leaf, end);
   }
 
   /** Drops the directory's spare capacity. */
@@ -138,9 +158,17 @@ final class Branch {
   }
 
   private void shift(int firstLeaf, int entries) {
-    for (int i = firstLeaf; i < count && entries != 0; i++) {
-      ends[i] += entries;
+    if (entries == 0) {
+      return;
     }
+    for (int i = shiftedFrom; i < firstLeaf; i++) {
+      ends[i] += shifted;
+    }
+    for (int i = firstLeaf; i < shiftedFrom; i++) {
+      ends[i] -= shifted;
+    }
+    shiftedFrom = firstLeaf;
+    shifted += entries;
   }
 
   /** Frees the leaves {@code [from, to)}. */
@@ -156,6 +184,7 @@ final class Branch {
     System.arraycopy(leaves, to, leaves, from, count - to);
     System.arraycopy(ends, to, ends, from, count - to);
     count -= to - from;
+    shiftedFrom -= Math.clamp(shiftedFrom - from, 0, to - from);
     if (count < leaves.length / 4) {
       trim();
     }
@@ -208,8 +237,8 @@ final class Branch {
     int kept = entries(leaf) / 2;
     int middle = Packed.skip(array(leaf), start(leaf), tag == Packed.OBJECT ? 2 * kept : kept);
     int moved = end(leaf) - middle;
-    insertLeaf(leaf + 1, array(leaf), middle, moved, ends[leaf]);
-    ends[leaf] = firstPosition(leaf) + kept;
+    insertLeaf(leaf + 1, array(leaf), middle, moved, endOf(leaf));
+    setEnd(leaf, firstPosition(leaf) + kept);
     resizeBlock(leaf, middle - start(leaf), moved, 0);
     for (int half = leaf + 1; half >= leaf; half--) {
       if (entries(half) > LEAF_ENTRIES || entries(half) > 1 && bytes(half) > LEAF_BYTES) {
@@ -223,7 +252,7 @@ final class Branch {
     int next = leaf + 1;
     if (leaf < 0
         || next == count
-        || ends[next] - firstPosition(leaf) > LEAF_ENTRIES * 3 / 4
+        || endOf(next) - firstPosition(leaf) > LEAF_ENTRIES * 3 / 4
         || bytes(leaf) > LEAF_BYTES / 2
         || bytes(leaf) + bytes(next) > LEAF_BYTES * 3 / 4) {
       return false;
@@ -231,7 +260,7 @@ final class Branch {
     int offset = bytes(leaf);
     resizeBlock(leaf, offset, 0, bytes(next));
     System.arraycopy(array(next), start(next), array(leaf), start(leaf) + offset, bytes(next));
-    ends[leaf] = ends[next];
+    setEnd(leaf, endOf(next));
     dropLeaves(next, next + 1);
     return true;
   }
@@ -262,6 +291,8 @@ final class Branch {
     System.arraycopy(leaves, 0, image.leaves, 0, count);
     System.arraycopy(ends, 0, image.ends, 0, count);
     image.count = count;
+    image.shiftedFrom = shiftedFrom;
+    image.shifted = shifted;
     return image;
   }
 

@@ -21,6 +21,9 @@ final class Document {
   private JsonTree tree;
   private boolean changed;
 
+  /** Where the last narrow array had an element that justifies its precision. */
+  private int shortenedAt;
+
   /**
    * {@code record} is that of the key at argument {@code key}, or 0 before {@link #replaceRoot}.
    */
@@ -146,6 +149,7 @@ final class Document {
       left -= removeSome(refresh(array), from, left);
     }
     if (narrow) {
+      shortenedAt -= Math.clamp(shortenedAt - from, 0, to - from);
       reviewPrecision(refresh(array), List.of());
     }
   }
@@ -185,9 +189,12 @@ final class Document {
   private void reviewPrecision(Value array, List<Value> added) {
     Precision precision = array.precision();
     if (added.stream()
-            .allMatch(value -> value.kind() == Kind.NUMBER && precision.holds(value.real()))
-        && precision.shortensAny(array)) {
-      return;
+        .allMatch(value -> value.kind() == Kind.NUMBER && precision.holds(value.real()))) {
+      int found = precision.findShortened(array, shortenedAt);
+      if (found >= 0) {
+        shortenedAt = found;
+        return;
+      }
     }
     if (array.hasBranch()) {
       tree.writable(array.branch()).tag = Packed.ARRAY;

@@ -69,6 +69,7 @@ final class JsonArrayCommands {
       request.requireDepth(array, depth);
     }
     request.budget.requireGrowth(document.bytes(), bytes * targets.size(), 0);
+    request.chargeForCopies(targets.size(), bytes, elements.size());
     Update.Operation<Integer> operation =
         array -> {
           int length = array.length();

@@ -135,6 +135,7 @@ final class JsonDeleteCommands {
                         ? match.first() != null
                         : match.kind().isNumeric() && match.real() != 0)
             .toList();
+    request.chargeForChanges(targets, 1);
     int allowed = countAllowed(targets, request.budget);
     CommandError error = allowed < targets.size() ? IN_NUMBER_ARRAY : null;
     int count = 0;

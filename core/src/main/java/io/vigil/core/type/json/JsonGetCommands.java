@@ -6,6 +6,7 @@ import static io.vigil.core.spec.ArgumentSpec.oneOf;
 import static io.vigil.core.spec.KeySpec.key;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.ByteString;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.ArgumentSpec.Type;
@@ -18,7 +19,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** JSON.GET and JSON.MGET. */
 final class JsonGetCommands {
@@ -203,15 +206,25 @@ final class JsonGetCommands {
     DataInvocation call = request.call;
     JsonPath path = PathParser.parseOrNull(call.arguments(), call.count() - 1);
     List<TextBuffer> texts = new ArrayList<>();
+    // A key that is named again is not searched again.
+    Map<ByteString, TextBuffer> byKey = new TreeMap<>();
     for (int i = 1; i < call.count() - 1; i++) {
       long record = call.database().lookupRead(call.arguments(), i);
-      boolean found =
-          path != null && record != 0 && call.database().type(record) == JsonValues.TYPE;
-      texts.add(
-          found
-              ? onePath(request, request.open(i, record).root(), path, JsonPrinter.Style.COMPACT)
-              : null);
+      if (path == null || record == 0 || call.database().type(record) != JsonValues.TYPE) {
+        texts.add(null);
+        continue;
+      }
+      ByteString key = ByteString.copyOf(call.arguments(), i);
+      TextBuffer text = byKey.get(key);
+      if (text != null) {
+        text.addUse();
+      } else if (!byKey.containsKey(key)) {
+        text = onePath(request, request.open(i, record).root(), path, JsonPrinter.Style.COMPACT);
+        byKey.put(key, text);
+      }
+      texts.add(text);
     }
+    byKey.clear();
     call.reply().array(texts.size());
     for (int i = 0; i < texts.size(); i++) {
       TextBuffer text = texts.set(i, null);

@@ -170,6 +170,7 @@ final class JsonScalarCommands {
     int targets = update.targets().size();
     byte[] suffix = targets == 0 ? new byte[0] : suffix(request, hasPath ? 3 : 2);
     request.budget.requireGrowth(document.bytes(), (long) targets * suffix.length, 0);
+    request.chargeForCopies(targets, suffix.length, 1);
     update.run(
         "json.strappend",
         false,

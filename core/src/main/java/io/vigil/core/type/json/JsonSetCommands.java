@@ -100,7 +100,7 @@ final class JsonSetCommands {
           .keys(key(1).range(-1, 3, 0).rw())
           .arguments(block("triplet", Request.KEY, Request.PATH, Request.VALUE).multiple())
           .summary("Sets values in several JSON documents.")
-          .handler((DataInvocation call) -> setMany(new Request(call)));
+          .handler((DataInvocation call) -> setMany(Request.ofSeveralKeys(call)));
 
   private static void setMany(Request request) {
     DataInvocation call = request.call;
@@ -116,12 +116,13 @@ final class JsonSetCommands {
       bytes += plan(request, document, index, values.getLast()).addedBytes();
     }
     request.budget.requireRoom(bytes);
+    Request again = Request.ofSeveralKeys(call);
     for (int index = 1; index < call.count(); index += 3) {
       // Planned again, because an earlier triplet may have changed the same document.
       Assignment assignment;
       try {
-        Request own = new Request(call);
-        assignment = plan(own, own.write(index), index, values.get(index / 3));
+        again.budget.release(again.budget.reservedBytes());
+        assignment = plan(again, again.write(index), index, values.get(index / 3));
       } catch (CommandError e) {
         if (index == 1) {
           throw e;

@@ -84,11 +84,16 @@ enum Precision {
 
   /** True if an element of the array prints differently with this precision than without. */
   boolean shortensAny(Value array) {
-    for (Value element = array.first(); element != null; element = element.next()) {
+    return findShortened(array, 0) >= 0;
+  }
+
+  /** The position of such an element, or -1. The search starts at {@code hint} and wraps around. */
+  int findShortened(Value array, int hint) {
+    for (Value element = array.entry(hint); element != null; element = element.next()) {
       if (shorten(element.real()) != element.real()) {
-        return true;
+        return element.position;
       }
     }
-    return false;
+    return hint == 0 ? -1 : findShortened(array, 0);
   }
 }

@@ -6,6 +6,7 @@ import static io.vigil.core.spec.CommandSpec.command;
 import static io.vigil.core.spec.KeySpec.key;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.ByteString;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.NotifyClass;
@@ -18,7 +19,10 @@ import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandSpec;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** What the JSON commands share while they run: keys, paths, values, limits and effects. */
 final class Request {
@@ -34,14 +38,33 @@ final class Request {
   static final ArgumentSpec PATH = arg("path", Type.STRING);
   static final ArgumentSpec VALUE = arg("value", Type.STRING);
 
+  /** Finding a value again after a change costs a step for each container beyond these. */
+  private static final int FREE_DEPTH = 8;
+
+  /** The steps of changing a value that the path has already matched. */
+  private static final int REPEAT_STEPS = 32;
+
+  private static final int FEW_MATCHES = 16;
+
   final DataInvocation call;
   final Budget budget;
   private final JsonValues values;
+
+  /** Null, or the document size for which each key has been allowed work. */
+  private Map<ByteString, Long> allowedBytes;
 
   Request(DataInvocation call) {
     this.call = call;
     this.budget = new Budget(call);
     this.values = JsonValues.of(call.database());
+  }
+
+  /** For a command that may name a key several times, which does not allow it more work. */
+  static Request ofSeveralKeys(DataInvocation call) {
+    Request request = new Request(call);
+    request.allowedBytes = new TreeMap<>();
+    request.budget.allowFor(call.arguments().totalBytes());
+    return request;
   }
 
   static CommandError noPathOr(String problem) {
@@ -130,7 +153,14 @@ final class Request {
       throw WRONG_KEY_TYPE;
     }
     Document document = new Document(values, call.arguments(), index, record);
-    budget.allowFor(document.exists() ? document.bytes() : 0);
+    long bytes = document.exists() ? document.bytes() : 0;
+    if (allowedBytes != null) {
+      ByteString key = ByteString.copyOf(call.arguments(), index);
+      long allowed = allowedBytes.getOrDefault(key, 0L);
+      allowedBytes.put(key, Math.max(allowed, bytes));
+      bytes = Math.max(0, bytes - allowed);
+    }
+    budget.allowFor(bytes);
     return document;
   }
 
@@ -164,6 +194,44 @@ final class Request {
     for (int i = 0; i < matches.size() && matches.size() > 1; i++) {
       budget.spend(matches.get(i).totalBytes() / Budget.BYTES_PER_STEP);
     }
+  }
+
+  /** Charges for making so many changes to each of several values. */
+  void chargeForChanges(List<Value> targets, long changes) {
+    if (targets.size() <= 1) {
+      return;
+    }
+    for (Value target : targets) {
+      budget.spend(changes * Math.max(0, target.depth() - FREE_DEPTH));
+    }
+    if (targets.size() > FEW_MATCHES) {
+      chargeForRepeats(targets, changes);
+    }
+  }
+
+  /** The size of a document bounds the number of its values, but not that of a path's matches. */
+  private void chargeForRepeats(List<Value> targets, long changes) {
+    long[] places = new long[targets.size()];
+    Arrays.setAll(places, i -> targets.get(i).placeHash());
+    Arrays.sort(places);
+    long repeats = 0;
+    for (int i = 1; i < places.length; i++) {
+      repeats += places[i] == places[i - 1] ? 1 : 0;
+    }
+    budget.spend(repeats * changes * REPEAT_STEPS);
+    // Any of them can make a narrow array be searched for an element that keeps it so.
+    int narrowLength = 0;
+    for (int i = 0; i < targets.size() && repeats > 0; i++) {
+      Value target = targets.get(i);
+      Value array = target.kind().isContainer() ? target : target.parent;
+      narrowLength = Math.max(narrowLength, Document.isNarrow(array) ? array.length() : 0);
+    }
+    budget.spend(repeats * narrowLength);
+  }
+
+  /** Charges for storing an argument, which consists of so many values, at several places. */
+  void chargeForCopies(int places, long bytes, long values) {
+    budget.spend(Math.max(0, places - 1) * (bytes / Budget.BYTES_PER_STEP + values - 1));
   }
 
   /** Checks that a value that nests {@code depth} containers may be inside {@code parent}. */

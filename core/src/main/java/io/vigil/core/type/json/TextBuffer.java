@@ -12,6 +12,7 @@ final class TextBuffer extends Buffer {
 
   private List<Piece> pieces;
   private long piecesBytes;
+  private int uses = 1;
 
   TextBuffer(Budget budget) {
     super(budget, 64);
@@ -31,17 +32,27 @@ final class TextBuffer extends Buffer {
     size = 0;
   }
 
-  /** Writes the text as a bulk string; once. */
+  /** Allows one more {@link #writeTo}, if there is memory for it in the reply. */
+  void addUse() {
+    budget.reserve(piecesBytes + size);
+    uses++;
+  }
+
+  /** Writes the text as a bulk string. The last use frees it. */
   void writeTo(ReplyWriter reply) {
+    uses--;
     if (pieces == null) {
       reply.bulk(array, 0, size);
       return;
     }
     reply.bulkHeader(piecesBytes + size);
     for (int i = 0; i < pieces.size(); i++) {
-      Piece piece = pieces.set(i, null);
+      Piece piece = pieces.get(i);
       reply.raw(piece.array, 0, piece.size);
-      budget.release(piece.array.length);
+      if (uses == 0) {
+        pieces.set(i, null);
+        budget.release(piece.array.length);
+      }
     }
     reply.raw(array, 0, size);
     reply.crlf();

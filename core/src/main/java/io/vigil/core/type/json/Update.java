@@ -39,6 +39,9 @@ final class Update<R> {
     for (int i = 0; i < matches.size(); i++) {
       results.add(null);
     }
+    if (matches.size() > 1) {
+      request.chargeForChanges(targets(), 1);
+    }
   }
 
   /** The indexes of the values, the deepest first and otherwise in their order. */

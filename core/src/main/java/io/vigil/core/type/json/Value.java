@@ -86,6 +86,15 @@ final class Value {
     return depth;
   }
 
+  /** A hash of the positions that lead to it. */
+  long placeHash() {
+    long hash = 0;
+    for (Value value = this; value != null; value = value.parent) {
+      hash = (hash ^ hash >>> 29) * 0x9e3779b97f4a7c15L + value.position + 1;
+    }
+    return hash;
+  }
+
   boolean hasBranch() {
     return branchId >= 0;
   }

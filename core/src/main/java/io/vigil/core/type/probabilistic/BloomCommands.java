@@ -7,6 +7,7 @@ import static io.vigil.core.spec.CommandFlag.FAST;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.command.data.WorkLimit;
 import io.vigil.core.keyspace.FilterSettings;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.AclCategory;
@@ -147,9 +148,14 @@ final class BloomCommands {
     BloomHeader header = options.header();
     long overflow =
         BloomHeader.scales(header.options()) ? call.count() - first - options.capacity : 0;
+    BloomLayer layer = header.layers().getFirst();
     call.requireRoom(
-        BloomFilter.size(header)
-            + BloomFilter.growthBytes(header.layers().getFirst(), header.expansion(), overflow));
+        BloomFilter.size(header) + BloomFilter.growthBytes(layer, header.expansion(), overflow));
+    long fitting = Math.min(call.count() - first, options.capacity);
+    new WorkLimit(call)
+        .spend(
+            fitting * BloomFilter.steps(layer.hashes())
+                + BloomFilter.growthSteps(layer, header.expansion(), overflow));
     Sketch sketch = create(call, header);
     Sketches.propagateHeader(call, "BF.LOADCHUNK", header::toBytes);
     return sketch;
@@ -160,9 +166,7 @@ final class BloomCommands {
     BloomFilter filter = new BloomFilter(sketch.bytes);
     int count = call.count() - first;
     if (call.dirtyCount() == 0) { // A filter that this command created has its room already.
-      long growth =
-          count > filter.vacancies() ? filter.growthBytes(absent(filter, words, first)) : 0;
-      sketch.prepareWrite(call, count * filter.writesPerItem(), growth);
+      prepare(call, sketch, filter, first);
     }
     Sketches.changed(call);
     ReplyWriter reply = call.reply();
@@ -189,6 +193,22 @@ final class BloomCommands {
     if (shortened != null) {
       reply.setArray(shortened, done);
     }
+  }
+
+  private static void prepare(DataInvocation call, Sketch sketch, BloomFilter filter, int first) {
+    int count = call.count() - first;
+    // The format bounds the work of a single item.
+    WorkLimit limit = count > 1 ? new WorkLimit(call) : null;
+    if (limit != null) {
+      filter.spendOnTests(limit, call.arguments(), first);
+    }
+    boolean mayGrow = count > filter.vacancies();
+    int added = mayGrow ? absent(filter, call.arguments(), first) : count;
+    if (limit != null) {
+      limit.spend(filter.additionSteps(added));
+    }
+    long growth = mayGrow ? filter.growthBytes(added) : 0;
+    sketch.prepareWrite(call, count * filter.writesPerItem(), growth);
   }
 
   private static int absent(BloomFilter filter, Arguments words, int first) {
@@ -274,6 +294,9 @@ final class BloomCommands {
     Arguments words = call.arguments();
     Sketch sketch = Sketches.ifPresent(call, call.database().lookupRead(words, 1), BloomType.TYPE);
     BloomFilter filter = sketch == null ? null : new BloomFilter(sketch.bytes);
+    if (many && filter != null) {
+      filter.spendOnTests(new WorkLimit(call), words, 2);
+    }
     if (many) {
       call.reply().array(call.count() - 2);
     }

@@ -1,6 +1,7 @@
 package io.vigil.core.type.probabilistic;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.command.data.WorkLimit;
 import io.vigil.core.structure.Murmur;
 import java.util.ArrayList;
 import java.util.List;
@@ -164,6 +165,58 @@ final class BloomFilter {
     return size;
   }
 
+  /**
+   * Spends the steps of testing the arguments from {@code first} on. They are only counted if the
+   * worst case exceeds the limit, since most tests end after a few bits of each sub-filter.
+   */
+  void spendOnTests(WorkLimit limit, Arguments words, int first) {
+    long worst = 0;
+    for (long at = newest(); at != 0; at = bytes.getLong(at + PREVIOUS)) {
+      worst += steps(bytes.getInt(at + HASHES));
+    }
+    if (limit.covers(worst * (words.count() - first))) {
+      return;
+    }
+    for (int i = first; i < words.count(); i++) {
+      long hash = hash(words, i, SEED);
+      long step = hash(words, i, hash);
+      boolean found = false;
+      for (long at = newest(); at != 0 && !found; at = bytes.getLong(at + PREVIOUS)) {
+        int set = setProbes(at, hash, step);
+        limit.spend(steps(set));
+        found = set == bytes.getInt(at + HASHES);
+      }
+    }
+  }
+
+  /** The steps of adding so many new items, beyond {@link #spendOnTests}. */
+  long additionSteps(long newItems) {
+    long at = newest();
+    long fitting = Math.min(newItems, vacancies());
+    long steps = fitting * steps(bytes.getInt(at + HASHES));
+    return fitting < newItems && scales()
+        ? steps + growthSteps(layer(at), bytes.getLong(EXPANSION), newItems - fitting)
+        : steps;
+  }
+
+  /** The same for {@code overflow} items in the sub-filters after {@code newest}. */
+  static long growthSteps(BloomLayer newest, long expansion, long overflow) {
+    long steps = 0;
+    long left = overflow;
+    BloomLayer layer = left > 0 ? newest.next(expansion) : null;
+    for (int older = 1; left > 0 && layer != null; older++) {
+      steps += Math.min(left, layer.capacity()) * (older + steps(layer.hashes()));
+      left -= layer.capacity();
+      layer = layer.next(expansion);
+    }
+    return steps;
+  }
+
+  /** The {@link WorkLimit} steps of probing so many bits of one sub-filter. */
+  static long steps(long probes) {
+    return 1 + probes / 2;
+  }
+
   boolean contains(Arguments words, int index) {
     long first = hash(words, index, SEED);
     return contains(newest(), first, hash(words, index, first));
@@ -206,24 +259,26 @@ final class BloomFilter {
   /** Tests the sub-filter at {@code from} and the older ones. */
   private boolean contains(long from, long first, long step) {
     for (long at = from; at != 0; at = bytes.getLong(at + PREVIOUS)) {
-      if (layerContains(at, first, step)) {
+      if (setProbes(at, first, step) == bytes.getInt(at + HASHES)) {
         return true;
       }
     }
     return false;
   }
 
-  private boolean layerContains(long at, long first, long step) {
+  /** How many of an item's bits are set in a sub-filter before the first that is not. */
+  private int setProbes(long at, long first, long step) {
     long modulus = modulus(at);
     long reciprocal = bytes.getLong(at + RECIPROCAL);
+    int hashes = bytes.getInt(at + HASHES);
     long probe = first;
-    for (int left = bytes.getInt(at + HASHES); left > 0; left--, probe += step) {
+    for (int set = 0; set < hashes; set++, probe += step) {
       long bit = SketchBytes.remainder(probe, modulus, reciprocal);
       if ((bytes.getByte(at + LAYER_BYTES + (bit >>> 3)) & 1 << (bit & 7)) == 0) {
-        return false;
+        return set;
       }
     }
-    return true;
+    return hashes;
   }
 
   private long modulus(long at) {

@@ -5,8 +5,10 @@ import static io.vigil.core.spec.ArgumentSpec.block;
 import static io.vigil.core.spec.ArgumentSpec.keyArg;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.ByteString;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.command.data.WorkLimit;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.ArgumentSpec.Type;
@@ -16,6 +18,8 @@ import io.vigil.core.spec.KeyFlag;
 import io.vigil.core.spec.KeyPositions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
@@ -111,6 +115,8 @@ final class CountMinCommands {
     }
     CountMinSketch counters = new CountMinSketch(sketch.bytes);
     int items = call.count() / 2 - 1;
+    new WorkLimit(call)
+        .spend(CountMinSketch.placementSteps(words, 2, counters.dimensions().depth()));
     sketch.prepareWrite(call, SketchBytes.times(items, counters.dimensions().depth()) + 1, 0);
     Sketches.changed(call);
     call.reply().array(items);
@@ -133,6 +139,8 @@ final class CountMinCommands {
 
   private static void query(DataInvocation call) {
     CountMinSketch counters = forReading(call, 1);
+    long depth = counters.dimensions().depth();
+    new WorkLimit(call).spend(CountMinSketch.placementSteps(call.arguments(), 1, depth));
     call.reply().array(call.count() - 2);
     for (int i = 2; i < call.count(); i++) {
       call.reply().integer(counters.estimate(call.arguments(), i));
@@ -186,13 +194,16 @@ final class CountMinCommands {
   private static void merge(DataInvocation call) {
     CountMinSketch.Dimensions dimensions = new CountMinSketch(forWriting(call).bytes).dimensions();
     long[] weights = weights(call);
+    Set<ByteString> distinct = new TreeSet<>();
     for (int i = 0; i < weights.length; i++) {
-      call.useBuffer(0);
+      call.useBuffer(call.arguments().length(FIRST_SOURCE + i));
+      distinct.add(ByteString.copyOf(call.arguments(), FIRST_SOURCE + i));
       if (!forReading(call, FIRST_SOURCE + i).dimensions().equals(dimensions)) {
         throw new CommandError("CMS: width/depth is not equal");
       }
     }
     long cells = dimensions.width() * dimensions.depth();
+    new WorkLimit(call).spend(SketchBytes.times(cells, weights.length - distinct.size()));
     List<CountMinSketch> sources = sources(call, weights.length);
     long total = sum(sources, weights, CountMinSketch::total, Long.MAX_VALUE);
     for (long cell = 0; cell < cells; cell++) {

@@ -14,6 +14,8 @@ final class CountMinSketch {
   static final int HEADER_BYTES = 24;
   static final long MAX_COUNT = 0xffff_ffffL;
 
+  private static final int HASHED_BYTES_PER_STEP = 32;
+
   private static final int WIDTH = 0;
   private static final int DEPTH = 8;
   private static final int TOTAL = 16;
@@ -64,6 +66,12 @@ final class CountMinSketch {
     int hash =
         Murmur.hash32(words.array(index), words.offset(index), words.length(index), (int) row);
     return row * width + Integer.toUnsignedLong(hash) % width;
+  }
+
+  /** The steps of finding the cells of every {@code stride}th argument after the key. */
+  static long placementSteps(Arguments words, int stride, long depth) {
+    long perRow = (words.count() - 2) / stride + words.totalBytes() / HASHED_BYTES_PER_STEP;
+    return SketchBytes.times(perRow, depth);
   }
 
   long estimate(Arguments words, int index) {

@@ -10,6 +10,7 @@ import static io.vigil.core.spec.CommandFlag.WRITE;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.command.data.WorkLimit;
 import io.vigil.core.keyspace.FilterSettings;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.AclCategory;
@@ -215,9 +216,25 @@ final class CuckooCommands {
     Sketch sketch = openOrCreate(call, options);
     CuckooFilter filter = new CuckooFilter(sketch.bytes);
     byte[] results = new byte[call.count() - options.firstItem];
+    // The cost shows only as items are added. A new filter stays, as when it cannot grow.
+    CuckooHeader before = call.dirtyCount() == 0 && results.length > 1 ? filter.header() : null;
+    if (before != null) {
+      call.requireBuffer((long) results.length * Long.BYTES);
+      filter.keepAdditions(results.length);
+    }
     sketch.prepareWrite(call, results.length * filter.writesPerItem(), 0);
     Arrays.fill(results, FULL);
+    WorkLimit limit = new WorkLimit(call);
     for (int i = 0; i < results.length; i++) {
+      limit.count(filter.takeSteps());
+      if (limit.isExceeded() && before != null) {
+        filter.undo(sketch, before);
+        call.dirty(-call.dirtyCount());
+        throw WorkLimit.EXCEEDED;
+      } else if (limit.isExceeded()) {
+        propagateUpTo(call, options.firstItem, options.firstItem + i);
+        break;
+      }
       long hash = CuckooFilter.hash(call.arguments(), options.firstItem + i);
       if (unique && filter.contains(hash)) {
         results[i] = PRESENT;
@@ -302,6 +319,7 @@ final class CuckooCommands {
     long hash = CuckooFilter.hash(call.arguments(), 2);
     boolean found = filter.contains(hash);
     if (found) {
+      call.requireBuffer(filter.compactsAfterDelete() ? filter.compactionBytes() : 0);
       sketch.prepareWrite(call, filter.compactsAfterDelete() ? Long.MAX_VALUE : 2, 0);
       filter.delete(sketch, hash);
     }
@@ -326,6 +344,7 @@ final class CuckooCommands {
     }
     Sketch sketch = existing(call, "Cuckoo filter was not found");
     CuckooFilter filter = new CuckooFilter(sketch.bytes);
+    call.requireBuffer(filter.compactionBytes());
     sketch.prepareWrite(call, filter.filters() > 1 ? Long.MAX_VALUE : 1, 0);
     filter.compact(sketch, true);
     Sketches.changed(call);

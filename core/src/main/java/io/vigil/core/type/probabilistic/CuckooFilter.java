@@ -27,11 +27,22 @@ final class CuckooFilter {
   private static final int ITERATIONS = 32;
   private static final int EXPANSION = 36;
 
+  /** A compaction that would scan more slots than this for each item keeps cursors instead. */
+  private static final int SCANNED_SLOTS = 64;
+
   private final SketchBytes bytes;
   private final int bucketSize;
 
   /** The base 2 logarithm of the expansion. */
   private final int shift;
+
+  /** The buckets that searches and additions have visited. */
+  private long visits;
+
+  /** For {@link #undo}: the slot that each addition has filled, and its number of moves. */
+  private long[] additions;
+
+  private int additionCount;
 
   CuckooFilter(SketchBytes bytes) {
     this.bytes = bytes;
@@ -112,7 +123,24 @@ final class CuckooFilter {
 
   // ---- Searching ----
 
+  /** The most {@code WorkLimit} steps that looking for one item takes. */
+  long searchSteps() {
+    return 2L * filters() * bucketSteps();
+  }
+
+  /** The steps that this view has taken since the last call. */
+  long takeSteps() {
+    long steps = visits * bucketSteps();
+    visits = 0;
+    return steps;
+  }
+
+  private int bucketSteps() {
+    return 1 + bucketSize / 8;
+  }
+
   private long findInBucket(long bucket, int wanted) {
+    visits++;
     for (long at = bucket; at < bucket + bucketSize; at++) {
       if (bytes.getByte(at) == wanted) {
         return at;
@@ -167,6 +195,7 @@ final class CuckooFilter {
     long free = find(hash, 0);
     if (free != NONE) {
       bytes.putByte(free, fingerprint(hash));
+      remember(free, 0);
     } else if (!displace(hash)) {
       return false;
     }
@@ -186,14 +215,53 @@ final class CuckooFilter {
       long free = findInBucket(bucket(newest, index), 0);
       if (free != NONE) {
         bytes.putByte(free, carried);
+        remember(free, round + 1);
         return true;
       }
     }
-    for (int round = rounds - 1; round >= 0; round--) {
+    moveBack(index, carried, rounds);
+    return false;
+  }
+
+  /** Reverses the moves that have brought a fingerprint to a bucket of the newest sub-filter. */
+  private void moveBack(long lastIndex, int lastCarried, int moves) {
+    int newest = filters() - 1;
+    long index = lastIndex;
+    int carried = lastCarried;
+    for (int round = moves - 1; round >= 0; round--) {
       index = alternate(index, carried);
       carried = exchange(bucket(newest, index) + round % bucketSize, carried);
     }
-    return false;
+    visits += moves;
+  }
+
+  /** Makes up to so many of the next additions reversible. */
+  void keepAdditions(int most) {
+    additions = new long[most];
+  }
+
+  private void remember(long slot, int moves) {
+    if (additions != null) {
+      additions[additionCount++] = slot << Character.SIZE | moves;
+    }
+  }
+
+  /** Reverses the additions since {@link #keepAdditions}, when the header was {@code before}. */
+  void undo(Sketch owner, CuckooHeader before) {
+    while (additionCount > 0) {
+      long addition = additions[--additionCount];
+      long slot = addition >>> Character.SIZE;
+      int moves = (char) addition;
+      // Moves stay within the sub-filter that was the newest, so any later ones are empty by now.
+      while (moves > 0 && slot < start(filters() - 1)) {
+        bytes.putInt(FILTERS, filters() - 1L);
+      }
+      moveBack((slot - start(filters() - 1)) / bucketSize, exchange(slot, 0), moves);
+    }
+    initialize(bytes, before);
+    if (bytes.length() > size(before)) {
+      owner.resize(size(before));
+    }
   }
 
   private int exchange(long at, int fingerprint) {
@@ -236,8 +304,10 @@ final class CuckooFilter {
    * @param thorough whether to continue after a sub-filter that cannot be emptied
    */
   void compact(Sketch owner, boolean thorough) {
+    long cursorBytes = compactionBytes();
+    char[] cursors = cursorBytes == 0 ? null : new char[(int) (cursorBytes / Character.BYTES)];
     for (int filter = filters() - 1; filter > 0; filter--) {
-      boolean emptied = drain(filter);
+      boolean emptied = drain(filter, cursors);
       if (emptied && filter == filters() - 1) {
         bytes.putInt(FILTERS, filter);
         owner.resize(start(filter));
@@ -248,7 +318,26 @@ final class CuckooFilter {
     bytes.putLong(DELETES, 0);
   }
 
-  private boolean drain(int filter) {
+  /** The heap that {@link #compact} needs. */
+  long compactionBytes() {
+    long buckets = buckets(filters() - 1);
+    boolean scans = (filters() - 1L) * bucketSize <= SCANNED_SLOTS || buckets > 1 << 30;
+    return scans ? 0 : buckets * Character.BYTES;
+  }
+
+  /**
+   * The oldest sub-filter with room in the bucket for a hash, or {@code filter}. A compaction only
+   * fills older sub-filters, so each bucket's cursor never has to go back.
+   */
+  private int firstWithRoom(char[] cursors, int filter, long hash) {
+    int index = (int) (hash & buckets(filter) - 1);
+    while (cursors[index] < filter && findInBucket(bucket(cursors[index], index), 0) == NONE) {
+      cursors[index]++;
+    }
+    return cursors[index];
+  }
+
+  private boolean drain(int filter, char[] cursors) {
     FilterChunks.Span slots = slots(filter);
     boolean emptied = true;
     for (long slot = 0; slot < slots.length(); slot++) {
@@ -257,8 +346,15 @@ final class CuckooFilter {
         continue;
       }
       long free = NONE;
-      for (int older = 0; older < filter && free == NONE; older++) {
-        free = findInFilter(older, slot / bucketSize, fingerprint, 0);
+      long index = slot / bucketSize;
+      int older =
+          cursors == null
+              ? 0
+              : Math.min(
+                  firstWithRoom(cursors, filter, index),
+                  firstWithRoom(cursors, filter, alternate(index, fingerprint)));
+      for (; older < filter && free == NONE; older++) {
+        free = findInFilter(older, index, fingerprint, 0);
       }
       if (free == NONE) {
         emptied = false;

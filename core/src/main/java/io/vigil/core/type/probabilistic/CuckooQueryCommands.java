@@ -6,6 +6,7 @@ import static io.vigil.core.spec.CommandFlag.FAST;
 import static io.vigil.core.spec.CommandFlag.READONLY;
 
 import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.command.data.WorkLimit;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.ArgumentSpec.Type;
@@ -60,6 +61,9 @@ final class CuckooQueryCommands {
 
   private static void exists(DataInvocation call, boolean many) {
     CuckooFilter filter = ifPresent(call);
+    if (many && filter != null) {
+      new WorkLimit(call).spend((call.count() - 2) * filter.searchSteps());
+    }
     if (many) {
       call.reply().array(call.count() - 2);
     }

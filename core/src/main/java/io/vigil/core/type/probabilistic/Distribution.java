@@ -1,5 +1,7 @@
 package io.vigil.core.type.probabilistic;
 
+import java.util.function.IntPredicate;
+
 /**
  * Estimates from a compressed t-digest. Half of a centroid's weight lies on each side of its mean,
  * and the estimate is linear between neighbours. A centroid of weight 1 is an exact observation.
@@ -13,12 +15,51 @@ final class Distribution {
   /** The index of the highest merged centroid; -1 if there is none. */
   private final int last;
 
+  /** For each centroid, the weight of those before it. Weights are integers, so this is exact. */
+  private final double[] below;
+
+  /** For each centroid, the rank of its mean. */
+  private final double[] centers;
+
+  /** For each centroid, the highest mean so far: rounding can leave the means out of order. */
+  private final double[] highest;
+
+  /** For each centroid, the first one after it with another mean. */
+  private final int[] tieEnds;
+
   Distribution(Centroids digest) {
     this.digest = digest;
     this.means = digest.means;
     this.weights = digest.weights;
     this.total = digest.totalWeight;
     this.last = digest.merged - 1;
+    below = new double[last + 2];
+    centers = new double[last + 1];
+    highest = new double[last + 1];
+    tieEnds = new int[last + 1];
+    for (int i = 0; i <= last; i++) {
+      below[i + 1] = below[i] + weights[i];
+      centers[i] = i == 0 ? weights[0] / 2 : centers[i - 1] + (weights[i - 1] + weights[i]) / 2;
+      highest[i] = i == 0 ? means[0] : Math.max(highest[i - 1], means[i]);
+    }
+    for (int i = last; i >= 0; i--) {
+      tieEnds[i] = i < last && means[i + 1] == means[i] ? tieEnds[i + 1] : i + 1;
+    }
+  }
+
+  /** The first centroid from {@code start} on that passes a monotonic test, or the end. */
+  private int first(int start, IntPredicate test) {
+    int low = start;
+    int high = last + 1;
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (test.test(middle)) {
+        high = middle;
+      } else {
+        low = middle + 1;
+      }
+    }
+    return low;
   }
 
   /** The value below which a fraction of the observations lies. */
@@ -39,15 +80,10 @@ final class Distribution {
     if (weights[last] > 2 && total - rank <= weights[last] / 2) {
       return digest.max - (total - rank - 1) / (weights[last] / 2 - 1) * (digest.max - means[last]);
     }
-    double reached = weights[0] / 2;
-    for (int i = 0; i < last; i++) {
-      double next = reached + (weights[i] + weights[i + 1]) / 2;
-      if (next > rank) {
-        return between(i, rank - reached, next - rank);
-      }
-      reached = next;
-    }
-    return digest.max;
+    int next = first(1, i -> centers[i] > rank);
+    return next > last
+        ? digest.max
+        : between(next - 1, rank - centers[next - 1], centers[next] - rank);
   }
 
   /** The value at these distances in rank from centroid {@code i} and from the next. */
@@ -89,30 +125,18 @@ final class Distribution {
     if (value > means[last]) {
       return 1 - tail(digest.max - value, digest.max - means[last], weights[last]);
     }
-    double before = 0;
-    for (int i = 0; i < last; i++) {
-      if (means[i] == value) {
-        return (before + weightAt(i, value) / 2) / total;
-      }
-      if (value < means[i + 1]) {
-        return rankBetween(i, before, value) / total;
-      }
-      before += weights[i];
+    int next = first(0, i -> highest[i] >= value);
+    if (means[next] > value) {
+      return rankBetween(next - 1, below[next - 1], value) / total;
     }
-    return 1 - 0.5 / total;
+    return next == last
+        ? 1 - 0.5 / total
+        : (below[next] + (below[tieEnds[next]] - below[next]) / 2) / total;
   }
 
   /** The fraction between an extreme and a value that lies before the outermost centroid. */
   private double tail(double distance, double width, double weight) {
     return (distance == 0 ? 0.5 : 1 + distance / width * (weight / 2 - 1)) / total;
-  }
-
-  private double weightAt(int first, double value) {
-    double weight = 0;
-    for (int i = first; i <= last && means[i] == value; i++) {
-      weight += weights[i];
-    }
-    return weight;
   }
 
   private double rankBetween(int i, double before, double value) {

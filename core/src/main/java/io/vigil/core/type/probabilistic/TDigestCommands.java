@@ -6,13 +6,17 @@ import static io.vigil.core.spec.ArgumentSpec.keyArg;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Ascii;
+import io.vigil.core.base.ByteString;
 import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.command.data.WorkLimit;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.ArgumentSpec.Type;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.KeySpec;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Commands that change a t-digest. */
 final class TDigestCommands {
@@ -26,6 +30,9 @@ final class TDigestCommands {
 
   /** The heap that a centroid may take while it is copied, sorted and merged. */
   private static final int WORKING_BYTES = 4 * TDigest.CENTROID_BYTES;
+
+  /** The {@link WorkLimit} steps of loading, sorting and merging a centroid. */
+  private static final int CENTROID_STEPS = 8;
 
   private TDigestCommands() {}
 
@@ -219,11 +226,13 @@ final class TDigestCommands {
       compression = new TDigest(Sketches.reopen(call, 1, TDigestType.TYPE).bytes).compression();
     }
     Centroids merged = new Centroids(compression, 0);
+    WorkLimit limit = new WorkLimit(call);
+    Set<ByteString> seen = new TreeSet<>();
     if (keepsOld) {
-      mergeOne(call, merged, 1);
+      mergeOne(call, merged, 1, limit, seen);
     }
     for (int i = 0; i < options.sources; i++) {
-      mergeOne(call, merged, FIRST_SOURCE + i);
+      mergeOne(call, merged, FIRST_SOURCE + i, limit, seen);
     }
     if (exists) {
       store(call, Sketches.reopen(call, 1, TDigestType.TYPE), merged);
@@ -233,8 +242,15 @@ final class TDigestCommands {
     call.reply().ok();
   }
 
-  private static void mergeOne(DataInvocation call, Centroids merged, int key) {
+  private static void mergeOne(
+      DataInvocation call, Centroids merged, int key, WorkLimit limit, Set<ByteString> seen) {
     Sketch source = Sketches.reopen(call, key, TDigestType.TYPE);
+    long steps = (long) CENTROID_STEPS * new TDigest(source.bytes).centroids();
+    if (seen.add(ByteString.copyOf(call.arguments(), key))) {
+      call.useBuffer(call.arguments().length(key));
+      limit.allow(2 * steps);
+    }
+    limit.spend(steps + merged.size);
     Centroids digest = load(call, source).compress();
     if (merged.totalWeight + digest.totalWeight >= Centroids.MAX_WEIGHT) {
       throw OVERFLOW;

@@ -15,7 +15,8 @@ import java.util.function.DoubleUnaryOperator;
 
 /** Commands that read a t-digest. */
 final class TDigestQueryCommands {
-  private static final String COST = "O(C log C), plus O(C) per argument, for a compression of C.";
+  private static final String COST =
+      "O(C log C), plus O(log C) per argument, for a compression of C.";
 
   /** What Redis counts for a digest, beside the capacity for its centroids. */
   private static final int REPORTED_BYTES = 80;

@@ -1,7 +1,12 @@
 package io.vigil.core.type.probabilistic;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.command.data.WorkLimit;
 import io.vigil.core.structure.Murmur;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 
 /**
  * The HeavyKeeper algorithm (Gong et al., 2018): rows of counting buckets, and a min-heap of the k
@@ -28,6 +33,9 @@ final class TopK {
 
   /** Dead names may take this much more than the live ones. */
   private static final int SLACK_BYTES = 256;
+
+  /** The {@link WorkLimit} steps of one random draw. */
+  private static final int DECAY_STEPS = 8;
 
   private static final int K = 0;
   private static final int WIDTH = 4;
@@ -62,6 +70,14 @@ final class TopK {
   private final SketchBytes bytes;
   private final long heap;
   private final long positions;
+
+  /** Null, or each used heap entry as its fingerprint followed by its index. */
+  private NavigableSet<Long> byFingerprint;
+
+  /** The decay generator's state while buckets are being changed. */
+  private long random;
+
+  private long draws;
 
   TopK(SketchBytes bytes) {
     this.bytes = bytes;
@@ -99,6 +115,10 @@ final class TopK {
 
   private void put(long index, Entry entry) {
     long at = heap + index * ENTRY_BYTES;
+    if (byFingerprint != null) {
+      byFingerprint.remove(indexKey(bytes.getInt(at), index));
+      addToIndex(index, entry);
+    }
     bytes.putInt(at, entry.fingerprint);
     bytes.putInt(at + ENTRY_LENGTH, entry.length);
     bytes.putInt(at + ENTRY_COUNT, entry.count);
@@ -136,18 +156,47 @@ final class TopK {
     return left + 1 < shape.k && count(left) > count(left + 1) ? left + 1 : left;
   }
 
+  /** Spares the searches of many items a scan of the heap each. */
+  void buildIndex() {
+    byFingerprint = new TreeSet<>();
+    for (long index = 0; index < shape.k; index++) {
+      addToIndex(index, entry(index));
+    }
+  }
+
+  private void addToIndex(long index, Entry entry) {
+    if (entry.isUsed()) {
+      byFingerprint.add(indexKey(entry.fingerprint, index));
+    }
+  }
+
+  private static long indexKey(int fingerprint, long index) {
+    return (long) fingerprint << Integer.SIZE | index;
+  }
+
   private long find(Arguments words, int item, int fingerprint) {
-    for (long index = shape.k - 1; index >= 0; index--) {
-      if (bytes.getInt(heap + index * ENTRY_BYTES) == fingerprint) {
-        Entry entry = entry(index);
-        if (entry.isUsed()
-            && entry.length == words.length(item)
-            && bytes.matches(entry.position, words.array(item), words.offset(item), entry.length)) {
-          return index;
+    if (byFingerprint != null) {
+      Long key = byFingerprint.floor(indexKey(fingerprint, MAX_DIMENSION));
+      for (; key != null && key >> Integer.SIZE == fingerprint; key = byFingerprint.lower(key)) {
+        if (holds(key & MAX_DIMENSION, words, item)) {
+          return key & MAX_DIMENSION;
         }
+      }
+      return NONE;
+    }
+    for (long index = shape.k - 1; index >= 0; index--) {
+      if (bytes.getInt(heap + index * ENTRY_BYTES) == fingerprint && holds(index, words, item)) {
+        return index;
       }
     }
     return NONE;
+  }
+
+  private boolean holds(long index, Arguments words, int item) {
+    Entry entry = entry(index);
+    return entry.isUsed()
+        && entry.length == words.length(item)
+        && bytes.matches(entry.position, words.array(item), words.offset(item), entry.length);
   }
 
   // ---- Queries ----
@@ -186,9 +235,14 @@ final class TopK {
   Entry add(Sketch owner, Arguments words, int item, long increment) {
     int fingerprint = fingerprint(words, item);
     long best = 0;
+    random = bytes.getLong(heap + ENTRY_UNUSED);
     for (long row = 0; row < shape.depth; row++) {
-      best = Math.max(best, addToBucket(bucket(words, item, row), fingerprint, increment));
+      long at = bucket(words, item, row);
+      long bucket = added(bytes.getLong(at), fingerprint, increment);
+      bytes.putLong(at, bucket);
+      best = Math.max(best, (int) bucket == fingerprint ? bucket >>> Integer.SIZE : 0);
     }
+    bytes.putLong(heap + ENTRY_UNUSED, random);
     if (best < count(0)) {
       return null;
     }
@@ -206,24 +260,50 @@ final class TopK {
     return expelled.isUsed() ? expelled : null;
   }
 
-  /** Returns the item's count in the bucket; 0 if another item keeps it. */
-  private long addToBucket(long at, int fingerprint, long increment) {
-    long count = bytes.getUnsigned(at + BUCKET_COUNT);
+  /** The most steps that decay can take while so many units are added. */
+  long mostDecaySteps(long units) {
+    return shape.decay == 1 ? 0 : SketchBytes.times(units * DECAY_STEPS, shape.depth);
+  }
+
+  /** Adds items to copies of their buckets, to find what decay will cost. */
+  final class Trial {
+    private final Map<Long, Long> buckets = new LinkedHashMap<>();
+
+    Trial() {
+      random = bytes.getLong(heap + ENTRY_UNUSED);
+    }
+
+    void add(Arguments words, int item, long increment, WorkLimit limit) {
+      int fingerprint = fingerprint(words, item);
+      for (long row = 0; row < shape.depth; row++) {
+        long at = bucket(words, item, row);
+        draws = 0;
+        buckets.put(at, added(buckets.getOrDefault(at, bytes.getLong(at)), fingerprint, increment));
+        limit.spend(draws * DECAY_STEPS);
+      }
+    }
+  }
+
+  /** A bucket, read as one number, after an item has been added. Another item may keep it. */
+  private long added(long bucket, int fingerprint, long increment) {
+    long count = bucket >>> Integer.SIZE;
     long left = increment;
-    if (count > 0 && bytes.getInt(at) != fingerprint) {
+    if (count > 0 && (int) bucket != fingerprint) {
+      if (shape.decay == 1) {
+        long certain = Math.min(count - 1, left);
+        count -= certain;
+        left -= certain;
+      }
       while (count > 0 && (left -= failuresBeforeDecay(count)) > 0) {
         count--;
         left -= count > 0 ? 1 : 0; // The unit that empties the bucket also claims it.
       }
       if (count > 0) {
-        bytes.putInt(at + BUCKET_COUNT, count);
-        return 0;
+        return count << Integer.SIZE | Integer.toUnsignedLong((int) bucket);
       }
     }
     count = Math.min(CountMinSketch.MAX_COUNT, count + left);
-    bytes.putInt(at, fingerprint);
-    bytes.putInt(at + BUCKET_COUNT, count);
-    return count;
+    return count << Integer.SIZE | Integer.toUnsignedLong(fingerprint);
   }
 
   /**
@@ -241,8 +321,9 @@ final class TopK {
 
   /** SplitMix64 (Steele, Lea and Flood, 2014), as a number strictly between 0 and 1. */
   private double nextRandom() {
-    long state = bytes.getLong(heap + ENTRY_UNUSED) + 0x9e3779b97f4a7c15L;
-    bytes.putLong(heap + ENTRY_UNUSED, state);
+    draws++;
+    random += 0x9e3779b97f4a7c15L;
+    long state = random;
     state = (state ^ state >>> 30) * 0xbf58476d1ce4e5b9L;
     state = (state ^ state >>> 27) * 0x94d049bb133111ebL;
     return (((state ^ state >>> 31) >>> 12) + 0.5) * 0x1p-52;

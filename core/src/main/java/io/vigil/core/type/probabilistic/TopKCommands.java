@@ -8,6 +8,7 @@ import static io.vigil.core.spec.ArgumentSpec.keyArg;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.command.data.WorkLimit;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.ArgumentSpec.Type;
@@ -30,6 +31,15 @@ final class TopKCommands {
 
   /** A bound on the heap entries, positions and other places that one item changes. */
   private static final int HEAP_WRITES = 100;
+
+  // With more heap entries and more items than these, an index is faster than a scan per item.
+  private static final int SCANNED_ENTRIES = 4096;
+  private static final int SCANNING_ITEMS = 128;
+
+  private static final int TRIAL_STEPS_PER_BUCKET = 8;
+
+  /** The heap that an entry takes in the index, or a bucket in a trial. */
+  private static final int COPY_BYTES = 96;
 
   private TopKCommands() {}
 
@@ -116,6 +126,7 @@ final class TopKCommands {
     int items = (end - 2) / stride;
     TopK topK = new TopK(sketch.bytes);
     if (items > 0) {
+      requireBoundedWork(call, topK, stride, end);
       prepare(call, sketch, topK, items);
     }
     ReplyWriter reply = call.reply();
@@ -131,6 +142,38 @@ final class TopKCommands {
     if (end < call.count()) {
       Sketches.itemError(call, BAD_INCREMENT);
     }
+  }
+
+  private static void requireBoundedWork(DataInvocation call, TopK topK, int stride, int end) {
+    Arguments words = call.arguments();
+    WorkLimit limit = prepareSearches(call, topK, stride, topK.shape.depth());
+    long units = 0;
+    for (int i = 2; i < end; i += stride) {
+      units += increment(words, i, stride);
+    }
+    if (limit.covers(topK.mostDecaySteps(units))) {
+      return;
+    }
+    long items = (end - 2) / stride;
+    long buckets = SketchBytes.times(Math.min(items, topK.shape.width()), topK.shape.depth());
+    limit.spend(buckets * TRIAL_STEPS_PER_BUCKET);
+    call.requireBuffer(buckets * COPY_BYTES);
+    TopK.Trial trial = topK.new Trial();
+    for (int i = 2; i < end; i += stride) {
+      trial.add(words, i, increment(words, i, stride), limit);
+    }
+  }
+
+  /** Spends the steps of finding the items in so many rows, and indexes a large heap. */
+  private static WorkLimit prepareSearches(DataInvocation call, TopK topK, int stride, long rows) {
+    WorkLimit limit = new WorkLimit(call);
+    limit.spend(CountMinSketch.placementSteps(call.arguments(), stride, rows));
+    long k = topK.shape.k();
+    if (k > SCANNED_ENTRIES && (call.count() - 2) / stride > SCANNING_ITEMS) {
+      call.requireBuffer(k * COPY_BYTES);
+      topK.buildIndex();
+    }
+    return limit;
   }
 
   private static void prepare(DataInvocation call, Sketch sketch, TopK topK, int items) {
@@ -164,6 +207,7 @@ final class TopKCommands {
 
   private static void query(DataInvocation call) {
     TopK topK = new TopK(forReading(call));
+    prepareSearches(call, topK, 1, 0);
     call.reply().array(call.count() - 2);
     for (int i = 2; i < call.count(); i++) {
       call.reply().bool(topK.contains(call.arguments(), i));
@@ -179,6 +223,7 @@ final class TopKCommands {
 
   private static void count(DataInvocation call) {
     TopK topK = new TopK(forReading(call));
+    prepareSearches(call, topK, 1, topK.shape.depth());
     call.reply().array(call.count() - 2);
     for (int i = 2; i < call.count(); i++) {
       call.reply().integer(topK.estimate(call.arguments(), i));

@@ -18,6 +18,7 @@ import java.util.Arrays;
 final class Chunk {
   static final int HEADER_BYTES = 72;
   static final int RAW_SAMPLE_BYTES = 16;
+  private static final int GROWTH_BYTES = 32;
 
   /** Unused bytes after the stream, so that a sample can be read and written in whole words. */
   static final int PADDING = 40;
@@ -72,6 +73,13 @@ final class Chunk {
 
   boolean fits() {
     return bytes() <= size;
+  }
+
+  /** Grows a chunk that a late sample has overfilled. */
+  void growToFit() {
+    while (!fits()) {
+      size += compressed ? GROWTH_BYTES : RAW_SAMPLE_BYTES;
+    }
   }
 
   /** Appends a sample, whether or not it {@link #fits}. */

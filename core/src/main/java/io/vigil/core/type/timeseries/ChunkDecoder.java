@@ -1,7 +1,7 @@
 package io.vigil.core.type.timeseries;
 
 /** Reads the samples of a whole {@link Chunk}, oldest first. */
-final class ChunkDecoder {
+final class ChunkDecoder extends ChunkCursor {
   private final Chunk chunk;
   private int index;
   private int position;
@@ -9,14 +9,11 @@ final class ChunkDecoder {
   private int leading = Chunk.INITIAL_ZEROS;
   private int trailing = Chunk.INITIAL_ZEROS;
 
-  long timestamp;
-  long value;
-
   ChunkDecoder(Chunk chunk) {
     this.chunk = chunk;
   }
 
-  /** A decoder that continues from the same sample. */
+  @Override
   ChunkDecoder copy() {
     ChunkDecoder copy = new ChunkDecoder(chunk);
     copy.index = index;
@@ -34,6 +31,7 @@ final class ChunkDecoder {
     return position <= chunk.bits && trailing >= 0;
   }
 
+  @Override
   boolean next() {
     if (index == chunk.count) {
       return false;

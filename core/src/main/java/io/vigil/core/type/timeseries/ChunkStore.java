@@ -5,6 +5,8 @@ import io.vigil.core.keyspace.Structure;
 import io.vigil.core.memory.Allocator;
 import io.vigil.core.memory.BigBytes;
 import io.vigil.core.memory.Pages;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /**
  * The chunks of one series in paged memory, ordered by their first timestamps. None is empty.
@@ -29,6 +31,12 @@ final class ChunkStore {
 
   /** The bytes of that block that are in use. */
   private int tailBytes;
+
+  /** Set after the first late sample of a TS.MADD until the command ends. */
+  Backfill backfill;
+
+  /** Null, or the open chunks by the IDs of their blocks, which are out of date meanwhile. */
+  private NavigableMap<Long, OpenChunk> open;
 
   ChunkStore(Structure owner, Chunk scratch) {
     this.owner = owner;
@@ -61,7 +69,65 @@ final class ChunkStore {
   /** A copy of a whole chunk. */
   Chunk load(long block) {
     Chunk chunk = header(block);
+    if (backfill != null) {
+      backfill.limit.count(chunk.count);
+    }
     return withStream(block, chunk, chunk.bytes());
+  }
+
+  /** A cursor over a chunk, which may start as late as {@code from}. */
+  ChunkCursor cursor(long block, long from) {
+    OpenChunk chunk = opened(block);
+    return chunk == null ? new ChunkDecoder(load(block)) : chunk.cursor(from);
+  }
+
+  /** The first timestamp of a chunk. */
+  long first(long block) {
+    OpenChunk chunk = opened(block);
+    return chunk == null ? row.ms(block) : chunk.first();
+  }
+
+  /** Null unless the chunk is open. */
+  OpenChunk opened(long block) {
+    return open == null ? null : open.get(row.ms(block));
+  }
+
+  /** The chunk for a timestamp, which this opens if it can. Invalidates places and cursors. */
+  OpenChunk open(long timestamp) {
+    if (backfill == null) {
+      return null;
+    }
+    OpenChunk chunk = opened(row.block(placeOf(timestamp)));
+    if (chunk == null && backfill.admit(header(row.block(placeOf(timestamp))).count)) {
+      long block = row.block(placeOf(timestamp));
+      chunk = new OpenChunk(load(block), backfill);
+      if (open == null) {
+        open = new TreeMap<>();
+        backfill.hasOpenChunks(this);
+      }
+      open.put(row.ms(block), chunk);
+    }
+    return chunk;
+  }
+
+  /** Stores the chunk for a timestamp if it is open. */
+  void close(long timestamp) {
+    if (open != null) {
+      long place = placeOf(timestamp);
+      OpenChunk chunk = open.remove(row.ms(row.block(place)));
+      Chunk changed = chunk == null ? null : chunk.close();
+      if (changed != null) {
+        remove(place);
+        add(changed);
+      }
+    }
+  }
+
+  void closeAll() {
+    while (open != null && !open.isEmpty()) {
+      close(open.lastKey());
+    }
+    open = null;
   }
 
   /** The same with zeros up to the chunk's size, as files have it. */

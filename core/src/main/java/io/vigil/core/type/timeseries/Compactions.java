@@ -41,8 +41,8 @@ final class Compactions {
     }
   }
 
-  /** A sample was updated, or added before the last one. */
-  void updated(long timestamp) {
+  /** A sample was updated, or added before the last one. {@code backfill} may be null. */
+  void updated(long timestamp, Backfill backfill) {
     for (Rule rule : source.rules()) {
       if (rule.buckets.last(timestamp) >= source.lastTimestamp()) {
         rule.recompute(source, timestamp);
@@ -51,6 +51,9 @@ final class Compactions {
         Series destination = destination(rule);
         if (destination != null) {
           rewriteBucket(rule, destination, timestamp);
+          if (backfill != null) {
+            destination.join(backfill);
+          }
           call.modifiedUnnamed(rule.destination.array());
         }
       }

@@ -2,6 +2,7 @@ package io.vigil.core.type.timeseries;
 
 import io.vigil.core.base.ByteString;
 import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.command.data.WorkLimit;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.spec.CommandError;
 import java.util.ArrayList;
@@ -16,6 +17,9 @@ final class LabelFilter {
   private static final CommandError MALFORMED = new CommandError("ERR TSDB: failed parsing labels");
   private static final CommandError NO_MATCHER =
       new CommandError("ERR TSDB: please provide at least one matcher");
+
+  /** So many conditions can be tested on any number of series. */
+  private static final int FREE_CONDITIONS = 32;
 
   /**
    * Holds if a series has the label with one of the values, or else if it has not.
@@ -113,8 +117,11 @@ final class LabelFilter {
             .min(Comparator.comparingLong(condition -> condition.size(index)))
             .orElseThrow();
     Set<Series> found = new TreeSet<>(Comparator.comparing(Series::key));
+    WorkLimit limit = new WorkLimit(call);
+    long charged = Math.max(0, conditions.size() - FREE_CONDITIONS);
     for (Set<Series> members : narrowest.members(index)) {
       for (Series series : members) {
+        limit.spend(charged * series.indexedLabels().size());
         if (matches(series.indexedLabels()) && isVisible(database, series)) {
           call.useBuffer(0);
           found.add(series);

@@ -16,6 +16,9 @@ final class LabelIndex {
   /** Working state for appending to any series of the data set. */
   final Chunk scratch = new Chunk(true, 0);
 
+  /** False while no series has had a compaction rule. */
+  boolean hasHadRules;
+
   private final Map<Label, Set<Series>> byLabel = new TreeMap<>();
 
   static LabelIndex of(Contents contents) {

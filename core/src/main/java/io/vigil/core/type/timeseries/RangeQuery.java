@@ -1,6 +1,7 @@
 package io.vigil.core.type.timeseries;
 
 import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.command.data.WorkLimit;
 import io.vigil.core.spec.CommandError;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,6 +14,9 @@ final class RangeQuery {
 
   /** The least that a row takes in a reply. */
   private static final int ROW_BYTES = 12;
+
+  /** The {@link WorkLimit} steps of one value of a row. */
+  private static final int VALUE_STEPS = 16;
 
   private static final CommandError BAD_AGGREGATION =
       new CommandError("ERR TSDB: Couldn't parse AGGREGATION");
@@ -245,15 +249,17 @@ final class RangeQuery {
   }
 
   /**
-   * Refuses a query whose empty buckets could not fit in memory: two samples can have any number
-   * between them. Call before replying.
+   * Refuses a query whose empty buckets exceed the memory or the cost limit: two samples can have
+   * any number between them. Call before replying.
    */
   void requireRoom(DataInvocation call, List<SeriesView> views) {
     if (!empty) {
       return;
     }
     double rows = 0;
+    long stored = 0;
     for (SeriesView view : views) {
+      stored += view.series().sampleCount();
       Samples oldest = view.samples(0, Long.MAX_VALUE, false);
       if (oldest.next()) {
         long span = Math.min(to, view.lastTimestamp()) - Math.max(from, oldest.timestamp);
@@ -261,6 +267,8 @@ final class RangeQuery {
       }
     }
     call.requireBuffer((long) Math.min(rows * ROW_BYTES, 0x1p56));
+    new WorkLimit(call)
+        .spend((long) (Math.max(0, rows - stored) * aggregators.size() * VALUE_STEPS));
   }
 
   /** Passes on up to COUNT rows, and returns their number. */

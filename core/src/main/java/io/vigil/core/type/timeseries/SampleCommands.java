@@ -9,6 +9,7 @@ import io.vigil.core.base.Ascii;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.command.data.WorkLimit;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.NotifyClass;
 import io.vigil.core.spec.CommandError;
@@ -43,6 +44,9 @@ final class SampleCommands {
 
   /** What TS.MADD reserves per sample. It refuses single samples if it needs more than is left. */
   private static final int SAMPLE_BYTES = 64;
+
+  /** With no more rules than these, one change is within the allowance for its series. */
+  private static final int FEW_RULES = 16;
 
   private SampleCommands() {}
 
@@ -79,11 +83,12 @@ final class SampleCommands {
     } else {
       override = SeriesOptions.parsePolicy(call, SeriesOptions.find(call, 4, "ON_DUPLICATE"), null);
       requireRoom(call, series);
+      requireCheapRules(call, series, timestamp);
     }
     DuplicatePolicy policy = override == null ? policy(call, series) : override;
     long stored;
     try {
-      stored = put(call, 1, series, timestamp, value, policy);
+      stored = put(call, 1, series, timestamp, value, policy, null);
     } finally {
       // As in Redis, also for a refused sample.
       call.event(NotifyClass.MODULE, "ts.add", 1);
@@ -130,12 +135,16 @@ final class SampleCommands {
     int samples = call.count() / 3;
     call.requireRoom((long) samples * SAMPLE_BYTES);
     Arguments accepted = call.keepsEffects() ? named(TS_MADD) : null;
+    WorkLimit limit = new WorkLimit(call);
+    limit.allow(estimateRules(call));
     call.reply().array(samples);
-    for (int i = 1; i < call.count(); i += 3) {
-      try {
-        call.reply().integer(addOne(call, i, accepted));
-      } catch (CommandError refusal) {
-        call.reply().error(refusal.getMessage());
+    try (Backfill backfill = new Backfill(limit, call.budget().availableBytes())) {
+      for (int i = 1; i < call.count(); i += 3) {
+        try {
+          call.reply().integer(addOne(call, i, accepted, backfill));
+        } catch (CommandError refusal) {
+          call.reply().error(refusal.getMessage());
+        }
       }
     }
     for (int i = 1; i < call.count(); i += 3) {
@@ -148,8 +157,34 @@ final class SampleCommands {
     }
   }
 
+  /** The steps that compactions will take. Refuses the command if they are too many. */
+  private static long estimateRules(DataInvocation call) {
+    Database database = call.database();
+    if (call.origin().mustObey() || !LabelIndex.of(database.contents()).hasHadRules) {
+      return 0;
+    }
+    CompactionCost cost = new CompactionCost(call);
+    for (int i = 1; i < call.count(); i += 3) {
+      Series series = SeriesValues.of(database, database.peek(call.arguments(), i));
+      if (series != null && !series.rules().isEmpty()) {
+        if (isNow(call, i + 1)) {
+          cost.add(series, call.nowMs());
+        } else if (call.isInteger(i + 1)) {
+          cost.add(series, call.integer(i + 1));
+        }
+      }
+    }
+    return cost.steps();
+  }
+
+  private static void requireCheapRules(DataInvocation call, Series series, long timestamp) {
+    if (series.rules().size() > FEW_RULES && timestamp <= series.lastTimestamp()) {
+      new CompactionCost(call).add(series, timestamp);
+    }
+  }
+
   /** Adds the sample at argument {@code at}, and appends it to {@code accepted} unless null. */
-  private static long addOne(DataInvocation call, int at, Arguments accepted) {
+  private static long addOne(DataInvocation call, int at, Arguments accepted, Backfill backfill) {
     double value = value(call, at + 2);
     long timestamp = timestamp(call, at + 1);
     Database database = call.database();
@@ -162,7 +197,19 @@ final class SampleCommands {
     }
     DuplicatePolicy policy = policy(call, series);
     long changes = call.dirtyCount();
-    long stored = put(call, at, series, timestamp, value, policy);
+    boolean late = !series.isEmpty() && timestamp <= series.lastTimestamp();
+    if (late && backfill.limit.isExceeded()) {
+      throw WorkLimit.EXCEEDED;
+    }
+    long stored;
+    try {
+      stored = put(call, at, series, timestamp, value, policy, backfill);
+    } finally {
+      // Only now, since opening a chunk does not pay for a single late sample.
+      if (late) {
+        series.join(backfill);
+      }
+    }
     if (accepted == null || call.dirtyCount() == changes) {
       return stored;
     }
@@ -220,9 +267,10 @@ final class SampleCommands {
       throw new CommandError("ERR TSDB: cannot increment/decrement NaN value");
     } else {
       requireRoom(call, series);
+      requireCheapRules(call, series, timestamp);
     }
     double value = series.lastValue() + sign * amount;
-    long stored = put(call, 1, series, timestamp, value, DuplicatePolicy.LAST);
+    long stored = put(call, 1, series, timestamp, value, DuplicatePolicy.LAST, null);
     call.event(NotifyClass.MODULE, call.spec().name(), 1);
     if (call.keepsEffects()) {
       Arguments command = named(name);
@@ -260,6 +308,8 @@ final class SampleCommands {
       }
     }
     long oldLast = series.lastTimestamp();
+    requireCheapRules(call, series, Math.min(from, oldLast));
+    requireCheapRules(call, series, Math.min(to, oldLast));
     long deleted = series.delete(from, to);
     call.dirty(1);
     if (deleted > 0) {
@@ -279,7 +329,8 @@ final class SampleCommands {
       Series series,
       long timestamp,
       double value,
-      DuplicatePolicy policy) {
+      DuplicatePolicy policy,
+      Backfill backfill) {
     if (timestamp < series.retainedFrom()) {
       throw TOO_OLD;
     }
@@ -297,7 +348,7 @@ final class SampleCommands {
     if (hasRules && appends) {
       new Compactions(call, series).appended(timestamp, stored);
     } else if (hasRules) {
-      new Compactions(call, series).updated(timestamp);
+      new Compactions(call, series).updated(timestamp, backfill);
     }
     call.modified(key);
     return timestamp;
@@ -317,7 +368,7 @@ final class SampleCommands {
       Series series, long timestamp, double value, DuplicatePolicy policy) {
     double old = series.lastValue();
     if (timestamp < series.lastTimestamp()) {
-      Samples existing = series.samples(timestamp, timestamp, false);
+      Samples existing = series.sampleAt(timestamp);
       if (!existing.next()) {
         return value;
       }

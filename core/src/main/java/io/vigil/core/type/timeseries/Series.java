@@ -24,8 +24,6 @@ final class Series extends Structure {
   /** A chunk is split before an update once it has grown beyond this multiple of its size. */
   private static final double SPLIT_FACTOR = 1.2;
 
-  private static final int GROWTH_BYTES = 32;
-
   private final LabelIndex index;
   private final ChunkStore chunks;
   private ByteString key = ByteString.EMPTY;
@@ -192,6 +190,7 @@ final class Series extends Structure {
     preserves();
     source = newSource;
     rules = List.copyOf(newRules);
+    index.hasHadRules |= !rules.isEmpty();
     recharge();
   }
 
@@ -230,7 +229,9 @@ final class Series extends Structure {
   void put(long timestamp, double value) {
     preserves();
     long bits = Double.doubleToLongBits(value);
-    if (isEmpty() || timestamp > lastTimestamp) {
+    if (chunks.backfill != null && putInOpenChunk(timestamp, bits)) {
+      lastTimestamp = Math.max(lastTimestamp, timestamp);
+    } else if (isEmpty() || timestamp > lastTimestamp) {
       if (isEmpty() || !chunks.writeLast(timestamp, bits, false)) {
         dropExpiredChunks();
         Chunk chunk = options.newChunk();
@@ -245,6 +246,63 @@ final class Series extends Structure {
     if (timestamp == lastTimestamp) {
       lastValue = Double.longBitsToDouble(bits);
     }
+  }
+
+  /** Returns false, with the chunk closed, where the sample may start or split a chunk. */
+  private boolean putInOpenChunk(long timestamp, long value) {
+    if (isEmpty()) {
+      return false;
+    }
+    boolean late = timestamp < lastTimestamp;
+    OpenChunk chunk =
+        late ? chunks.open(timestamp) : chunks.opened(chunks.row.block(chunks.row.last()));
+    if (chunk == null || (late ? isOvergrown(chunk.size()) : !chunk.hasRoomAtEnd())) {
+      chunks.close(timestamp);
+      return false;
+    }
+    sampleCount -= chunk.count();
+    chunk.put(timestamp, value);
+    sampleCount += chunk.count();
+    return true;
+  }
+
+  private boolean isOvergrown(int size) {
+    return size > SPLIT_FACTOR * options.chunkSize();
+  }
+
+  /** Until the backfill ends, the series keeps the chunks of its late samples open. */
+  void join(Backfill backfill) {
+    backfill.join(chunks, sampleCount);
+  }
+
+  /** A cursor over the sample with a timestamp, if there is one. */
+  Samples sampleAt(long timestamp) {
+    chunks.open(timestamp);
+    return samples(timestamp, timestamp, false);
+  }
+
+  long sampleCount() {
+    return sampleCount;
+  }
+
+  /** The number of samples between two timestamps, if each chunk's were evenly spaced. */
+  long estimateCount(long from, long to) {
+    long count = 0;
+    IdRow row = chunks.row;
+    long place = chunks.placeOf(from);
+    for (; place != IdRow.NONE && row.ms(row.block(place)) <= to; place = row.next(place)) {
+      Chunk chunk = chunks.header(row.block(place));
+      count += share(chunk.count, chunk.first, chunk.last, from, to);
+    }
+    return count;
+  }
+
+  /**
+   * How many of the samples from {@code first} to {@code last} lie in a range, if evenly spaced.
+   */
+  static long share(long count, long first, long last, long from, long to) {
+    double overlap = Math.min(to, last) - Math.max(from, first) + 1.0;
+    return (long) (count * Math.max(0, overlap) / (last - first + 1.0));
   }
 
   @Override
@@ -265,6 +323,10 @@ final class Series extends Structure {
     long from = retainedFrom();
     long place = chunks.row.first();
     while (from > 0 && place != IdRow.NONE) {
+      if (chunks.opened(chunks.row.block(place)) != null) {
+        chunks.close(0);
+        place = chunks.row.first();
+      }
       Chunk chunk = chunks.header(chunks.row.block(place));
       if (chunk.last >= from) {
         return;
@@ -278,7 +340,7 @@ final class Series extends Structure {
     long place = chunks.placeOf(timestamp);
     Chunk old = chunks.load(chunks.row.block(place));
     chunks.remove(place);
-    if (old.size > SPLIT_FACTOR * options.chunkSize() && old.count > 1) {
+    if (isOvergrown(old.size) && old.count > 1) {
       ChunkDecoder samples = new ChunkDecoder(old);
       Chunk lower = take(samples, old.compressed, old.count - old.count / 2);
       Chunk upper = take(samples, old.compressed, old.count / 2);
@@ -312,15 +374,14 @@ final class Series extends Structure {
   }
 
   private void addGrown(Chunk chunk) {
-    while (!chunk.fits()) {
-      chunk.size += chunk.compressed ? GROWTH_BYTES : Chunk.RAW_SAMPLE_BYTES;
-    }
+    chunk.growToFit();
     chunks.add(chunk);
   }
 
   /** Deletes the samples between two timestamps, inclusive, and returns their number. */
   long delete(long from, long to) {
     preserves();
+    chunks.closeAll();
     long before = sampleCount;
     IdRow row = chunks.row;
     long place = from > to ? IdRow.NONE : chunks.placeOf(from);

@@ -14,10 +14,10 @@ final class StoredSamples extends Samples {
   private final long to;
   private final boolean reverse;
   private long place;
-  private ChunkDecoder decoder;
+  private ChunkCursor decoder;
 
   /** Decoders at the first sample of each window that remains of the current chunk. */
-  private List<ChunkDecoder> windows;
+  private List<ChunkCursor> windows;
 
   /** Timestamps and values, in turn. */
   private long[] window;
@@ -51,10 +51,10 @@ final class StoredSamples extends Samples {
         }
       }
       decoder = null;
-      if (place == IdRow.NONE || chunks.row.ms(chunks.row.block(place)) > to) {
+      if (place == IdRow.NONE || chunks.first(chunks.row.block(place)) > to) {
         return false;
       }
-      decoder = new ChunkDecoder(chunks.load(chunks.row.block(place)));
+      decoder = chunks.cursor(chunks.row.block(place), from);
       place = chunks.row.next(place);
     }
   }
@@ -66,7 +66,7 @@ final class StoredSamples extends Samples {
       } else if (place == IdRow.NONE) {
         return false;
       } else {
-        findWindows(chunks.load(chunks.row.block(place)));
+        findWindows(chunks.row.block(place));
       }
     }
     value = Double.longBitsToDouble(window[--left]);
@@ -74,9 +74,9 @@ final class StoredSamples extends Samples {
     return true;
   }
 
-  private void findWindows(Chunk chunk) {
-    place = chunk.first <= from ? IdRow.NONE : chunks.row.previous(place);
-    ChunkDecoder samples = new ChunkDecoder(chunk);
+  private void findWindows(long block) {
+    place = chunks.first(block) <= from ? IdRow.NONE : chunks.row.previous(place);
+    ChunkCursor samples = chunks.cursor(block, from);
     int found = 0;
     while (samples.next() && samples.timestamp <= to) {
       if (samples.timestamp >= from && found++ % WINDOW == 0) {
@@ -85,7 +85,7 @@ final class StoredSamples extends Samples {
     }
   }
 
-  private void fill(ChunkDecoder samples) {
+  private void fill(ChunkCursor samples) {
     do {
       window[left++] = samples.timestamp;
       window[left++] = samples.value;
