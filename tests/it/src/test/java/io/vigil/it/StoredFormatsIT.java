@@ -3,6 +3,7 @@ package io.vigil.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,6 +23,9 @@ class StoredFormatsIT {
 
   /** The first port of the strong group, whose AOFs name its voters by address. */
   private static final int STRONG_PORT = 7861;
+
+  /** The same for the self-managed group. */
+  private static final int GROUP_PORT = 7871;
 
   @TempDir Path folder;
   private int port = Ports.block(9);
@@ -87,6 +91,78 @@ class StoredFormatsIT {
         process.close();
       }
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"rdb", "aof"})
+  void nodeOfFormat3(String fixture) throws IOException {
+    install("format-3/" + fixture);
+    assertOpens("node.conf");
+  }
+
+  @Test
+  void aofChecksumsOfFormat3AreStillVerified() throws IOException {
+    install("format-3/aof");
+    Path file = folder.resolve("appendonlydir/appendonly.aof.2.incr.aof");
+    String commands = Files.readString(file, StandardCharsets.ISO_8859_1);
+    Files.writeString(file, commands.replace("late", "lAte"), StandardCharsets.ISO_8859_1);
+    try (ServerProcess server = ServerProcess.start(folder, "node.conf")) {
+      assertThat(server.awaitExit()).isNotZero();
+      assertThat(server.output()).containsIgnoringCase("checksum");
+    }
+  }
+
+  @Test
+  void backupOfFormat3() throws IOException {
+    install("format-3/backup");
+    assertOpens("--preload-file", "aof:" + folder.resolve("appendonly.aof.manifest"));
+  }
+
+  @Test
+  void backupArchive() throws IOException {
+    install("format-3/archive");
+    try (BackupTool tool = new BackupTool(folder)) {
+      tool.call("verify").expect(0);
+      String event = tool.call("list").expect(0).replaceAll("(?s).*\\s(\\S+)\\s+FLUSHALL.*", "$1");
+      tool.call("restore", "--before", event, "--rdb", folder.resolve("dump.rdb")).expect(0);
+    }
+    assertOpens();
+  }
+
+  /** One node is behind, and can only catch up without a full sync from the backlog files. */
+  @Test
+  void selfManagedGroup() throws IOException {
+    port = GROUP_PORT;
+    assertThat(IntStream.range(port, port + 3)).as("free ports").allMatch(Ports::isFree);
+    install("format-3/group");
+    List<ServerProcess> processes = new ArrayList<>();
+    try {
+      for (int i = 0; i < 3; i++) {
+        processes.add(ServerProcess.start(folder.resolve("node-" + i), "node.conf"));
+      }
+      Await.until(
+          () -> "a primary with three voters" + outputs(processes),
+          TestGroup.PATIENCE,
+          () -> groupField("vigil_voters_online").contains("3"));
+      assertThat(groupField("sync_full")).as(outputs(processes)).containsOnly("0");
+      for (int node = port; node < port + 3; node++) {
+        assertReplies(node, folder);
+      }
+      assertThat(Resp.askWith("example-password", port, "SET", "new", "write").utf8())
+          .isEqualTo("OK");
+    } finally {
+      for (ServerProcess process : processes) {
+        process.close();
+      }
+    }
+  }
+
+  private List<String> groupField(String name) throws IOException {
+    List<String> values = new ArrayList<>();
+    for (int node = port; node < port + 3; node++) {
+      values.add(Resp.field(Resp.askWith("example-password", node, "INFO").utf8(), name));
+    }
+    return values;
   }
 
   private static String outputs(List<ServerProcess> processes) {
