@@ -144,7 +144,17 @@ final class Founding {
     boolean exists =
         !group.controls().rememberedGroup().isEmpty()
             || !names(peer -> peer.replies() && peer.status().has(Status.FORMED)).isEmpty();
-    return exists ? null : conflictAtFormation();
+    return exists ? lockout() : conflictAtFormation();
+  }
+
+  /** A node that was removed while it was down learns nothing more if the password has changed. */
+  private String lockout() {
+    String refusing = names(peer -> peer.contact().failure().matches(".*(WRONGPASS|NOAUTH).*"));
+    return refusing.isEmpty() || group.roster.any(Peer::isMember)
+        ? null
+        : "this node cannot log in to "
+            + refusing
+            + ". It has been removed from the group, or lacks the current password";
   }
 
   private static boolean isOtherGroup(Status own, Status peer) {

@@ -20,9 +20,9 @@ record Peer(Contact contact, Heartbeat heartbeat, long silentMs, long leftMs) {
     return contact.status();
   }
 
-  /** Its voter id, or empty. */
+  /** Its voter id; empty if it has not replied, or counts for nothing here. */
   String id() {
-    return status() == null ? "" : status().id();
+    return status() == null || contact.isStranger() ? "" : status().id();
   }
 
   /** True if a node of any group replies from there. */

@@ -215,6 +215,18 @@ final class GroupIdentityTest {
     awaitVoters(List.of(a, b, next));
   }
 
+  @Test
+  void aCopyThatHasReplacedAFrozenMemberKeepsItsPlace() {
+    SimMachine moved = copyOf(a);
+    a.pause(4_000);
+    moved.config(listing(List.of(moved, b, c))).start();
+    awaitVoters(List.of(moved, b, c)).require("SET", "key", "after");
+    scenario.run(8_000);
+
+    assertThat(a.info("vigil_group_waiting_for")).contains("this node's identity, at " + moved);
+    assertThat(awaitVoters(List.of(moved, b, c)).call("GET", "key")).isEqualTo("after");
+  }
+
   // ---- a disk that is rolled back
 
   @Test
@@ -337,5 +349,16 @@ final class GroupIdentityTest {
     scenario.partition(List.of(d), List.of(b, c), 60_000);
     scenario.run(3_000);
     assertThat(d.call("GET", "count")).contains("MASTERDOWN", "removed from its group");
+  }
+
+  @Test
+  void aNodeThatMissedItsRemovalAndANewPasswordSaysSo() {
+    c.kill();
+    scenario.run(100);
+    a.require("CONSISTENCY", "REMOVE", "node3.sim:6379");
+    a.require("CONFIG", "SET", "requirepass", "example");
+    scenario.run(1_000);
+    c.config(c.config() + "vigil-group-client-timeout 1000\n").start();
+    assertThat(c.call("GET", "key")).contains("MASTERDOWN", "removed from the group");
   }
 }
