@@ -19,8 +19,11 @@ import io.vigil.transport.GuestHost;
 import io.vigil.transport.SystemText;
 import io.vigil.transport.Transport;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -102,25 +105,37 @@ public final class ScratchNode implements Log {
   }
 
   /**
-   * What MIGRATE would send for a key that exists. Unlike DUMP's payload, it keeps links to other
-   * keys, such as the compaction rules of a time series.
+   * Writes the type and value of a key that exists, and returns their RDB version. Unlike DUMP, it
+   * keeps links to other keys, such as the compaction rules of a time series.
    */
-  public byte[] migrationPayload(int index, byte[] key) throws IOException {
-    CompletableFuture<byte[]> result = new CompletableFuture<>();
+  public int serialize(int index, byte[] key, OutputStream out) throws IOException {
+    CompletableFuture<Integer> result = new CompletableFuture<>();
+    Consumer<OutputBuffer> drain =
+        buffer -> {
+          try {
+            buffer.writeTo(out::write);
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+          buffer.consume(buffer.pendingBytes());
+        };
     transport.execute(
         () -> {
           Database database = served.node().keyspace().database(index);
           PersistenceSettings settings = served.node().persistence().settings();
           long record = database.peekStored(key, 0, key.length);
-          OutputBuffer payload =
-              DumpCommands.payload(
-                  database, record, settings, settings.fieldTtls, Integer.MAX_VALUE, true);
-          byte[] bytes = new byte[(int) payload.pendingBytes()];
-          payload.peek(bytes, 0, bytes.length);
-          result.complete(bytes);
+          try {
+            result.complete(DumpCommands.serialize(database, record, settings, drain));
+          } catch (UncheckedIOException e) {
+            result.completeExceptionally(e.getCause());
+          }
         });
-    if (CompletableFuture.anyOf(result, stopped).join() == null) {
-      throw new IOException("the scratch node has stopped");
+    try {
+      if (CompletableFuture.anyOf(result, stopped).join() == null) {
+        throw new IOException("the scratch node has stopped");
+      }
+    } catch (CompletionException e) {
+      throw new IOException(e.getCause().getMessage(), e);
     }
     return result.join();
   }

@@ -24,7 +24,7 @@ final class BackupOptions {
       usage: vigil backup run --to DEST [NODE] [OPTION...]
              vigil backup list --from DEST
              vigil backup verify --from DEST [--at TIME]
-             vigil backup restore --from DEST (--at TIME | --before EVENT) (NODE | --rdb FILE) [OPTION...]
+             vigil backup restore --from DEST (--at TIME | --before EVENT) (NODE | --rdb FILE | --dir DIR) [OPTION...]
 
       DEST is a directory or s3://BUCKET/PREFIX. NODE is any one server or Sentinel, named as for vigil-cli:
       -h, -p, -s, -u, -a, --user, --askpass, --tls, --cacert, --cert, --key and the like.
@@ -42,6 +42,8 @@ final class BackupOptions {
         --at TIME                 ISO 8601, such as 2026-03-01T14:30:00Z, or "latest"
         --before EVENT            just before a FLUSHALL, FLUSHDB or new history that list shows
         --keys PATTERN            restore only these keys, and leave all others alone
+        --dir DIR                 write the data directory that a new server or group starts from
+        --with LIST               also restore users, scripts or settings, such as users,scripts
         --include-discarded       also restore writes that a failover has or may have discarded
         --yes                     do not ask
 
@@ -74,6 +76,8 @@ final class BackupOptions {
               "--at",
               "--before",
               "--rdb",
+              "--dir",
+              "--with",
               "--keys",
               "--include-discarded",
               "--yes",

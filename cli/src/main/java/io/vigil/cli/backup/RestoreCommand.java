@@ -5,6 +5,7 @@ import static io.vigil.cli.backup.archive.Units.count;
 import io.vigil.cli.backup.archive.NewHistory;
 import io.vigil.cli.backup.archive.Source;
 import io.vigil.cli.backup.archive.Units;
+import io.vigil.cli.backup.restore.DataDirectory;
 import io.vigil.cli.backup.restore.Dataset;
 import io.vigil.cli.backup.restore.Moment;
 import io.vigil.cli.backup.restore.Progress;
@@ -13,10 +14,13 @@ import io.vigil.cli.backup.restore.Restoration;
 import io.vigil.cli.backup.restore.ServerTarget;
 import io.vigil.cli.backup.store.Store;
 import io.vigil.cli.client.InputLine;
+import io.vigil.core.shared.SharedValues;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** {@code vigil backup restore}. */
 final class RestoreCommand {
@@ -25,6 +29,8 @@ final class RestoreCommand {
   private final Context context;
   private final Moment moment;
   private final Progress progress;
+  private final List<String> with;
+  private final SharedValues shared = new SharedValues();
   private boolean changing;
 
   private RestoreCommand(BackupOptions options, Store store, Context context) {
@@ -33,6 +39,10 @@ final class RestoreCommand {
     this.context = context;
     this.moment = options.moment();
     this.progress = context.progress();
+    with = options.has("--with") ? List.of(options.text("--with").split(",", -1)) : List.of();
+    if (!List.of("users", "scripts", "settings").containsAll(with)) {
+      throw BackupOptions.mistake("--with takes users, scripts and settings, separated by commas");
+    }
   }
 
   static int run(BackupOptions options, Store store, Context context) throws IOException {
@@ -40,22 +50,41 @@ final class RestoreCommand {
       throw BackupOptions.mistake("restore needs either --at TIME or --before EVENT");
     }
     // Data are never replaced at a default address.
-    if (options.has("--rdb") == options.namesAddress) {
-      throw BackupOptions.mistake("restore needs either --rdb FILE or a node, such as -p 6379");
+    if (Stream.of(options.has("--rdb"), options.has("--dir"), options.namesAddress)
+            .filter(given -> given)
+            .count()
+        != 1) {
+      throw BackupOptions.mistake(
+          "restore needs either --rdb FILE, --dir DIR or a node, such as -p 6379");
     }
     RestoreCommand command = new RestoreCommand(options, store, context);
     try (Restoration restoration = new Restoration(context.spool(options), command.progress)) {
       if (options.has("--rdb")) {
         command.toFile(restoration, Path.of(options.text("--rdb")).toAbsolutePath());
+      } else if (options.has("--dir")) {
+        command.toDirectory(restoration, Path.of(options.text("--dir")).toAbsolutePath());
       } else {
         command.toServer(restoration);
       }
     } catch (IOException e) {
       String state =
-          command.changing ? "The restore is incomplete: run it again." : "Nothing was changed.";
+          command.changing
+              ? "The restore is incomplete. Correct the cause, and run it again."
+              : "Nothing was changed.";
       throw new IOException(BackupMain.describe(e) + "\n" + state, e);
     }
     return 0;
+  }
+
+  private void toDirectory(Restoration restoration, Path directory) throws IOException {
+    DataDirectory.requireUnused(directory);
+    build(restoration, false);
+    DataDirectory.write(restoration.dataset(), shared, directory, progress);
+    say("Wrote " + describeAll(restoration) + " to " + directory + ".");
+    say("Start a server with this dir. In a group, start the other nodes with empty ones.");
+    if (!with.isEmpty()) {
+      say("Outside a group, --with needs vigil-shared-state yes.");
+    }
   }
 
   private void toFile(Restoration restoration, Path file) throws IOException {
@@ -64,28 +93,28 @@ final class RestoreCommand {
     }
     build(restoration, false);
     if (Files.exists(file)) {
-      confirm("This replaces " + file + " with " + describe(restoration) + ".");
+      confirm("This replaces " + file + " with " + describeAll(restoration) + ".");
     }
-    int version = RdbFile.write(restoration.dataset(), file, progress);
-    say("Wrote " + describe(restoration) + " to " + file + ", in RDB version " + version + ".");
+    int version = RdbFile.write(restoration.dataset(), shared, file, progress);
+    say("Wrote " + describeAll(restoration) + " to " + file + ", in RDB version " + version + ".");
   }
 
   private void toServer(Restoration restoration) throws IOException {
     try (ServerTarget target =
-        new ServerTarget(context.connector(options), options.text("--name"))) {
+        new ServerTarget(context.connector(options), options.text("--name"), this::say)) {
       target.discover();
       build(restoration, target.isValkey());
       Dataset dataset = restoration.dataset();
       target.discover(); // The replay may have taken long.
       requireOwnData(restoration, target.identity());
-      target.check(dataset);
       boolean all = !options.has("--keys");
+      target.check(dataset, shared, all);
       confirm(
           all
               ? "This deletes %s and all functions on %s, and restores %s."
-                  .formatted(count(target.keys(), "key"), target.name(), describe(restoration))
+                  .formatted(count(target.keys(), "key"), target.name(), describeAll(restoration))
               : "This restores %s on %s, replacing keys of the same names. Other keys stay."
-                  .formatted(describe(restoration), target.name()));
+                  .formatted(describeAll(restoration), target.name()));
       if (all) {
         target.checkDeletion();
       }
@@ -111,12 +140,46 @@ final class RestoreCommand {
     boolean discarded = options.has("--include-discarded");
     restoration.build(store, new Restoration.Request(moment, pattern, discarded, forValkey));
     restoration.notes().forEach(this::say);
+    chooseShared(restoration.dataset().shared);
     boolean empty = restoration.dataset().keys() == 0 && !options.has("--keys");
     for (NewHistory each : restoration.newHistories().reversed()) {
       if (empty && moment instanceof Moment.Latest && each.lastGoodMs() >= 0) {
         throw ambiguous("the latest data are empty, after a new history", restoration, each);
       }
     }
+  }
+
+  private void chooseShared(SharedValues archived) throws IOException {
+    if (!with.isEmpty() && archived.users.isEmpty()) {
+      throw new IOException(
+          "the archive has no users, scripts or settings at that time: its source was neither a"
+              + " self-managed group nor had vigil-shared-state yes");
+    }
+    if (with.contains("users")) {
+      shared.users.putAll(archived.users);
+      // Its old password would lock out the operator and the other nodes.
+      String rules = shared.users.remove("default");
+      if (rules != null) {
+        say("The default user is not restored. It was: " + rules.replaceAll(" #\\w+", ""));
+      }
+    }
+    if (with.contains("scripts")) {
+      shared.scripts.putAll(archived.scripts);
+    }
+    if (with.contains("settings")) {
+      shared.settings.putAll(archived.settings);
+    }
+  }
+
+  private String describeAll(Restoration restoration) {
+    return describe(restoration)
+        + (with.isEmpty()
+            ? ""
+            : ", with %s, %s and %s"
+                .formatted(
+                    count(shared.users.size(), "user"),
+                    count(shared.scripts.size(), "script"),
+                    count(shared.settings.size(), "setting")));
   }
 
   /** "latest" must not give a deployment the data of one that came after it in the archive. */

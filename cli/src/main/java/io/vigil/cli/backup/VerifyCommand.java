@@ -44,7 +44,11 @@ final class VerifyCommand {
         throw new IOException(store + " has " + Units.count(command.damage.size(), "problem"));
       }
       restoration.build(store, new Restoration.Request(moment, new byte[] {'*'}, false, false));
-      RdbFile.write(restoration.dataset(), restoration.directory().resolve("dump.rdb"), progress);
+      RdbFile.write(
+          restoration.dataset(),
+          restoration.dataset().shared,
+          restoration.directory().resolve("dump.rdb"),
+          progress);
       restoration.notes().forEach(context.out()::println);
       context.out().println("Every checksum matches, in " + Units.size(bytes) + ".");
       context.out().println("Restored and checked " + RestoreCommand.describe(restoration) + ".");

@@ -99,6 +99,19 @@ class RestoreTest {
   }
 
   @Test
+  void aRestartFromAnOldFileIsANewHistory() throws IOException {
+    long savedOffset = feed.offset();
+    feed.write("SET unsaved 1");
+    recording.tick(0);
+    feed.branch('b', savedOffset, false).write("SET new 1");
+    recording.tick(0);
+    String id = tool.list().replaceAll("(?s).* (\\S+)  new history.*", "$1");
+    assertThat(tool.restore("--at", "latest")).containsExactly("new=1", "old=1");
+    assertThat(tool.output).contains("Warning: a new history", "the last good time is");
+    assertThat(tool.restore("--before", id)).containsExactly("old=1", "unsaved=1");
+  }
+
+  @Test
   void writesThatAFailoverDiscardedAreRestoredAtNoTime() throws IOException {
     long sharedOffset = feed.write("SET shared 1").offset();
     feed.write("SET lost 1").snapshot("old", "1", "shared", "1", "lost", "1").write("FLUSHALL");
@@ -429,7 +442,7 @@ class RestoreTest {
   @Test
   void mistakesInTheCommandLineAreNamed() {
     assertThat(tool.run("restore", "--at", "latest")).isEqualTo(2);
-    assertThat(tool.output).contains("either --rdb FILE or a node");
+    assertThat(tool.output).contains("either --rdb FILE, --dir DIR or a node");
     assertThat(tool.run("restore", "--at", "yesterday", "--rdb", "x")).isEqualTo(2);
     assertThat(tool.output).contains("not 'yesterday'");
     assertThat(tool.run("list", "--once")).isEqualTo(2);

@@ -21,6 +21,7 @@ import io.vigil.core.persist.aof.RewriteCommand;
 import io.vigil.core.persist.backup.BackupCommands;
 import io.vigil.core.persist.load.DataReload;
 import io.vigil.core.persist.store.DumpCommands;
+import io.vigil.core.persist.store.RestorePartsCommand;
 import io.vigil.core.persist.store.SaveCommands;
 import io.vigil.core.role.ReplicationCommands;
 import io.vigil.core.spec.CommandSpec;
@@ -59,6 +60,7 @@ final class NodeCommands {
     specs.add(new RewriteCommand(node.aof).spec());
     specs.add(new BackupCommands(node.backup).backup());
     specs.addAll(new DumpCommands(node.persistence.settings()).all());
+    specs.add(RestorePartsCommand.spec(node.persistence.settings().types));
     specs.addAll(new ReplicationCommands(node.replication).all());
     specs.add(node.migrate.spec());
     specs.addAll(

@@ -20,6 +20,7 @@ public final class RdbEncoder {
   /** Null unless the encoder streams. */
   private OutputBuffer sink;
 
+  private Runnable drained = () -> {};
   private long longestPacked = Long.MAX_VALUE;
 
   /**
@@ -53,6 +54,11 @@ public final class RdbEncoder {
     longestPacked = longestPackedBytes;
   }
 
+  /** Calls {@code listener} whenever bytes have gone to the target of {@link #streamTo}. */
+  public void onDrain(Runnable listener) {
+    drained = listener;
+  }
+
   /** True if a string of this length should be written in parts rather than copied whole. */
   public boolean streams(long length) {
     return length > longestPacked;
@@ -62,6 +68,7 @@ public final class RdbEncoder {
   public OutputBuffer drain() {
     sink.write(buffer, 0, size);
     size = 0;
+    drained.run();
     return sink;
   }
 

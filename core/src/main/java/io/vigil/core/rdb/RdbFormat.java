@@ -78,6 +78,9 @@ public final class RdbFormat {
   /** A packed string must save at least this, or it is stored as it is. */
   static final int PACKING_SAVES_BYTES = 4;
 
+  /** The first auxiliary field of a file that {@code vigil backup restore} wrote. */
+  public static final String SEED_FIELD = "vigil-seed";
+
   private RdbFormat() {}
 
   /** The newest version that both a reader of {@code one} and a reader of {@code other} read. */

@@ -5,7 +5,7 @@ import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.rdb.RdbFormat;
 
 /** Copies a module value field by field, in its own encoding version. */
-class ModuleConverter extends ValueConverter {
+public class ModuleConverter extends ValueConverter {
   private final ModuleWriter fields;
   private long pieceBytes;
   private byte[] supplement;

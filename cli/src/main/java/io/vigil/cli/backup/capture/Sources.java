@@ -34,7 +34,7 @@ public final class Sources {
       Sample sample = primary.sample();
       addresses.add(text(primary.address()));
       if (sample != null) {
-        name = sample.info().has("vigil_group_name") ? sample.info().text("vigil_group_name") : "";
+        name = sample.info().text("vigil_group_name");
         primary.members().forEach(each -> addresses.add(text(each.address())));
         ids.addAll(List.of(sample.history(), sample.previousHistory()));
         if (sample.info().has("vigil_group_id")) {

@@ -1,34 +1,123 @@
 package io.vigil.cli.backup.restore;
 
+import static io.vigil.cli.backup.restore.LargeValue.bytes;
+
+import io.vigil.core.base.KeySlot;
+import io.vigil.core.rdb.DumpPayload;
+import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.rdb.RdbFormat;
+import io.vigil.core.rdb.RdbWriter;
+import io.vigil.core.shared.SharedValues;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The restored keys, in a scratch file, and the function libraries. */
+/** The restored keys, in scratch files, with the function libraries and the shared state. */
 public final class Dataset implements Closeable {
   /** A DUMP payload ends with its RDB version and a checksum. */
   static final int FOOTER_BYTES = 10;
 
   /** The type, and the length-encoded id of the module. */
-  private static final int MODULE_HEAD_BYTES = 10;
+  static final int HEAD_BYTES = 10;
 
-  /** {@code expiryMs} is -1 for none; {@code payload} is what DUMP returns. */
-  record Entry(int database, byte[] key, long expiryMs, byte[] payload) {
+  /**
+   * @param expiryMs -1 for none
+   * @param memoryBytes what MEMORY USAGE said after the replay
+   * @param payload what DUMP returns; of a large value only the first {@link #HEAD_BYTES}
+   * @param file null, or the type and value of a large one
+   */
+  record Entry(
+      int database, byte[] key, long expiryMs, long memoryBytes, byte[] payload, ValueFile file) {
+    Entry with(byte[] newPayload, ValueFile newFile) {
+      return new Entry(database, key, expiryMs, memoryBytes, newPayload, newFile);
+    }
+
+    boolean isLarge() {
+      return file != null;
+    }
+
+    boolean isCollection() {
+      return payload[0] != RdbFormat.TYPE_STRING && payload[0] != RdbFormat.TYPE_MODULE_2;
+    }
+
+    int slot() {
+      return KeySlot.of(key, 0, key.length);
+    }
+
     int version() {
-      return payload[payload.length - FOOTER_BYTES] & 0xff;
+      return isLarge() ? file.version : payload[payload.length - FOOTER_BYTES] & 0xff;
+    }
+
+    /** Its type, encoding and RDB version. */
+    String kind() {
+      int head = payload[0] == RdbFormat.TYPE_MODULE_2 ? HEAD_BYTES : 1;
+      return version() + ":" + HexFormat.of().formatHex(payload, 0, head);
+    }
+
+    long serializedBytes() {
+      return isLarge() ? file.bytes : payload.length - FOOTER_BYTES;
+    }
+
+    /** The command that creates it under a name, with another expiry time. */
+    List<byte[]> restore(byte[] name, long atMs) throws IOException {
+      byte[] whole = payload;
+      if (isLarge()) {
+        RdbEncoder encoder = new RdbEncoder(false);
+        encoder.raw(Files.readAllBytes(file.path), 0, Math.toIntExact(file.bytes));
+        whole = DumpPayload.of(encoder, file.version);
+      }
+      byte[] ttl = bytes(Math.max(0, atMs));
+      return List.of(bytes("RESTORE"), name, ttl, whole, bytes("REPLACE"), bytes("ABSTTL"));
+    }
+
+    /** Writes its type, a name and its value. */
+    void writeTo(RdbWriter writer, byte[] name) throws IOException {
+      writer.entry().octet(payload[0] & 0xff);
+      writer.entry().string(name, 0, name.length);
+      if (!isLarge()) {
+        writer.entry().raw(payload, 1, payload.length - 1 - FOOTER_BYTES);
+        writer.entryDone();
+        return;
+      }
+      try (InputStream in = Files.newInputStream(file.path)) {
+        in.skipNBytes(1);
+        byte[] buffer = new byte[32 << 10];
+        for (int length = in.read(buffer); length > 0; length = in.read(buffer)) {
+          writer.entry().raw(buffer, 0, length);
+          writer.flush();
+        }
+      }
+    }
+
+    @Override
+    public String toString() {
+      return "the key '" + new String(key, StandardCharsets.UTF_8) + "'";
+    }
+  }
+
+  record ValueFile(Path path, long bytes, int version) {}
+
+  /** The keys of one kind whose sizes are within a factor of two. */
+  static final class Stratum {
+    final Entry sample;
+    long memoryBytes;
+
+    private Stratum(Entry sample) {
+      this.sample = sample;
     }
   }
 
@@ -36,13 +125,21 @@ public final class Dataset implements Closeable {
     void accept(Entry entry) throws IOException;
   }
 
+  /** The users, scripts and settings of the source, if it replicated them. */
+  public final SharedValues shared = new SharedValues();
+
   private final Path file;
   private final DataOutputStream out;
+  private final List<Entry> large = new ArrayList<>();
   private final Map<String, byte[]> libraries = new TreeMap<>();
   private final Map<String, Entry> samples = new TreeMap<>();
-  private long keys;
-  private long bytes;
+  private final Map<String, Stratum> strata = new TreeMap<>();
+  private final long[] slotBytes = new long[KeySlot.COUNT];
+  private long smallKeys;
   private int lastDatabase;
+  private int version = RdbFormat.WRITTEN_VERSION;
+  private double overheadRatio = 1;
+  private long unusedSlabBytes;
 
   Dataset(Path file) throws IOException {
     this.file = file;
@@ -50,20 +147,33 @@ public final class Dataset implements Closeable {
   }
 
   void add(Entry entry) throws IOException {
-    out.writeInt(entry.database);
-    out.writeInt(entry.key.length);
-    out.write(entry.key);
-    out.writeLong(entry.expiryMs);
-    out.writeInt(entry.payload.length);
-    out.write(entry.payload);
-    keys++;
-    bytes += entry.key.length + entry.payload.length - FOOTER_BYTES;
+    String kind = entry.kind();
+    if (entry.isLarge()) {
+      large.add(entry);
+    } else {
+      out.writeInt(entry.database);
+      out.writeInt(entry.key.length);
+      out.write(entry.key);
+      out.writeLong(entry.expiryMs);
+      out.writeLong(entry.memoryBytes);
+      out.writeInt(entry.payload.length);
+      out.write(entry.payload);
+      smallKeys++;
+      samples.merge(
+          kind, entry, (one, other) -> one.payload.length <= other.payload.length ? one : other);
+    }
     lastDatabase = Math.max(lastDatabase, entry.database);
-    int head = entry.payload[0] == RdbFormat.TYPE_MODULE_2 ? MODULE_HEAD_BYTES : 1;
-    samples.merge(
-        entry.version() + ":" + HexFormat.of().formatHex(entry.payload, 0, head),
-        entry,
-        (one, other) -> one.payload.length <= other.payload.length ? one : other);
+    version = Math.max(version, entry.version());
+    if (!isExpired(entry)) {
+      slotBytes[entry.slot()] += entry.memoryBytes;
+      String stratum = kind + (entry.expiryMs < 0) + Long.numberOfLeadingZeros(entry.memoryBytes);
+      strata.computeIfAbsent(stratum, any -> new Stratum(entry)).memoryBytes += entry.memoryBytes;
+    }
+  }
+
+  /** True if its TTL has passed since the restore time. */
+  static boolean isExpired(Entry entry) {
+    return entry.expiryMs >= 0 && entry.expiryMs <= System.currentTimeMillis();
   }
 
   /** Every shard has the same libraries, or should: the first of each name is kept. */
@@ -73,38 +183,73 @@ public final class Dataset implements Closeable {
   }
 
   void forEach(Sink sink) throws IOException {
+    forEachSmall(sink);
+    for (Entry entry : large) {
+      sink.accept(entry);
+    }
+  }
+
+  void forEachSmall(Sink sink) throws IOException {
     out.flush();
     try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
-      for (long i = 0; i < keys; i++) {
-        sink.accept(new Entry(in.readInt(), bytes(in), in.readLong(), bytes(in)));
+      for (long i = 0; i < smallKeys; i++) {
+        sink.accept(
+            new Entry(in.readInt(), read(in), in.readLong(), in.readLong(), read(in), null));
       }
     }
   }
 
-  private static byte[] bytes(DataInputStream in) throws IOException {
+  private static byte[] read(DataInputStream in) throws IOException {
     byte[] bytes = new byte[in.readInt()];
     in.readFully(bytes);
     return bytes;
   }
 
-  public long keys() {
-    return keys;
+  List<Entry> large() {
+    return large;
   }
 
-  /** Less than any server needs for them. */
-  long bytes() {
-    return bytes;
+  public long keys() {
+    return smallKeys + large.size();
+  }
+
+  /** Of the keys in these slots that have not expired, by MEMORY USAGE. */
+  long memoryBytes(BitSet slots) {
+    return slots.stream().mapToLong(slot -> slotBytes[slot]).sum();
+  }
+
+  /** Takes what a replayed shard needed beyond the MEMORY USAGE of its keys. */
+  void noteOverhead(double ratio, long slabBytes) {
+    overheadRatio = Math.max(overheadRatio, ratio);
+    unusedSlabBytes = Math.max(unusedSlabBytes, slabBytes);
+  }
+
+  double overheadRatio() {
+    return overheadRatio;
+  }
+
+  long unusedSlabBytes() {
+    return unusedSlabBytes;
+  }
+
+  Collection<Stratum> strata() {
+    return strata.values();
   }
 
   int lastDatabase() {
     return lastDatabase;
   }
 
+  /** The oldest RDB version that holds every value. */
+  int version() {
+    return version;
+  }
+
   public List<byte[]> libraries() {
     return new ArrayList<>(libraries.values());
   }
 
-  /** The smallest value of each type and encoding. */
+  /** The smallest value of each kind, unless that is large. */
   Collection<Entry> samples() {
     return samples.values();
   }

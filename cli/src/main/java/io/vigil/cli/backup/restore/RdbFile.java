@@ -1,12 +1,13 @@
 package io.vigil.cli.backup.restore;
 
-import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.rdb.RdbEntry;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbFormat;
 import io.vigil.core.rdb.RdbReader;
+import io.vigil.core.rdb.RdbVisitor;
 import io.vigil.core.rdb.RdbWriter;
 import io.vigil.core.rdb.ValueVisitor;
+import io.vigil.core.shared.SharedValues;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Writes a dataset as an RDB file, in the oldest version that holds it. */
@@ -27,17 +29,17 @@ public final class RdbFile {
   }
 
   /** Creates or replaces {@code file}, once it is complete and reads back. Returns its version. */
-  public static int write(Dataset dataset, Path file, Progress progress) throws IOException {
-    int version =
-        dataset.samples().stream()
-            .mapToInt(Dataset.Entry::version)
-            .reduce(RdbFormat.WRITTEN_VERSION, Math::max);
+  public static int write(Dataset dataset, SharedValues shared, Path file, Progress progress)
+      throws IOException {
+    int version = dataset.version();
     Path temporary = Files.createTempFile(file.toAbsolutePath().getParent(), "temp-", ".rdb");
     try (FileOutputStream out = new FileOutputStream(temporary.toFile())) {
       RdbFile rdb = new RdbFile(new RdbWriter(out::write, true, true, version));
       progress.begin("Writing the RDB file", dataset.keys());
       // No replication id: a server that loads this must not resume anyone's history.
-      rdb.writer.begin(Map.of());
+      Map<String, String> fields = new LinkedHashMap<>(Map.of(RdbFormat.SEED_FIELD, "1"));
+      fields.putAll(shared.fields());
+      rdb.writer.begin(fields);
       for (byte[] library : dataset.libraries()) {
         rdb.writer.library(library);
       }
@@ -62,22 +64,25 @@ public final class RdbFile {
       database = entry.database();
       writer.database(database, 0, 0);
     }
-    byte[] payload = entry.payload();
-    RdbEncoder out = writer.entry();
-    out.metadata(entry.expiryMs(), RdbEntry.NONE, (int) RdbEntry.NONE);
-    out.octet(payload[0] & 0xff);
-    out.string(entry.key(), 0, entry.key().length);
-    out.raw(payload, 1, payload.length - 1 - Dataset.FOOTER_BYTES);
-    writer.entryDone();
+    writer.entry().metadata(entry.expiryMs(), RdbEntry.NONE, (int) RdbEntry.NONE);
+    entry.writeTo(writer, entry.key());
   }
 
   private void check(Path file, long keys) throws IOException {
     RdbReader reader =
         new RdbReader(
             BuiltinTypes.ALL,
-            entry -> {
-              keysRead++;
-              return ValueVisitor.SKIP;
+            new RdbVisitor() {
+              @Override
+              public boolean takesStringParts() {
+                return true;
+              }
+
+              @Override
+              public ValueVisitor entry(RdbEntry entry) {
+                keysRead++;
+                return ValueVisitor.SKIP;
+              }
             },
             Integer.MAX_VALUE,
             true);

@@ -1,5 +1,6 @@
 package io.vigil.cli.backup.restore;
 
+import static io.vigil.cli.backup.restore.LargeValue.bytes;
 import static io.vigil.cli.backup.topology.Connector.checked;
 import static io.vigil.transport.client.RedisConnection.words;
 
@@ -8,8 +9,10 @@ import io.vigil.core.base.ByteString;
 import io.vigil.core.base.Quote;
 import io.vigil.core.config.ConfigError;
 import io.vigil.core.env.Clock;
+import io.vigil.core.memory.Pages;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.rdb.DumpPayload;
+import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbFormat;
 import io.vigil.core.resp.Reply;
@@ -17,8 +20,13 @@ import io.vigil.server.ScratchNode;
 import io.vigil.transport.SystemText;
 import io.vigil.transport.client.Address;
 import io.vigil.transport.client.RedisConnection;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -38,7 +46,9 @@ final class Replay implements Closeable {
 
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final ScratchNode node;
+  private final Path values;
   private RedisConnection connection;
+  private long usageBytes;
   private volatile String problem = "";
 
   private record StoppedClock(Clock system, long atMs) implements Clock {
@@ -53,7 +63,8 @@ final class Replay implements Closeable {
     }
   }
 
-  private Replay(long atMs) {
+  private Replay(long atMs, Path values) {
+    this.values = values;
     node =
         new ScratchNode(
             0,
@@ -62,9 +73,13 @@ final class Replay implements Closeable {
             failure -> problem = failure.toString());
   }
 
-  /** {@code forValkey} chooses the format of hash field TTLs. */
-  static Replay load(ReplayFiles files, long atMs, boolean forValkey) throws IOException {
-    Replay replay = new Replay(atMs);
+  /**
+   * @param forValkey chooses the format of hash field TTLs
+   * @param values the directory for the files of large values
+   */
+  static Replay load(ReplayFiles files, long atMs, boolean forValkey, Path values)
+      throws IOException {
+    Replay replay = new Replay(atMs, values);
     Path socket = files.directory.resolve("s");
     String configuration =
         String.join(
@@ -171,20 +186,75 @@ final class Replay implements Closeable {
   private void dump(int database, List<Reply> keys, Dataset.Sink sink) throws IOException {
     List<List<byte[]>> commands = new ArrayList<>();
     for (Reply key : keys) {
-      commands.add(List.of(words("DUMP").getFirst(), key.bytes()));
-      commands.add(List.of(words("PEXPIRETIME").getFirst(), key.bytes()));
+      commands.add(List.of(bytes("MEMORY"), bytes("USAGE"), key.bytes()));
+      commands.add(List.of(bytes("PEXPIRETIME"), key.bytes()));
     }
     connection.sendAll(commands);
-    for (Reply key : keys) {
-      Reply value = checked(connection.read());
-      long expiryMs = ((Reply.Int) checked(connection.read())).value();
-      if (value instanceof Reply.Bulk payload) {
-        // Only module types refer to other keys.
-        boolean linked = payload.bytes()[0] == RdbFormat.TYPE_MODULE_2;
-        byte[] whole = linked ? node.migrationPayload(database, key.bytes()) : payload.bytes();
-        sink.accept(new Dataset.Entry(database, key.bytes(), expiryMs, whole));
+    List<Reply> replies = new ArrayList<>();
+    while (replies.size() < commands.size()) {
+      replies.add(checked(connection.read()));
+    }
+    List<Dataset.Entry> small = new ArrayList<>();
+    long smallBytes = 0;
+    for (int i = 0; i < keys.size(); i++) {
+      if (replies.get(2 * i) instanceof Reply.Int size) {
+        long expiryMs = ((Reply.Int) replies.get(2 * i + 1)).value();
+        byte[] key = keys.get(i).bytes();
+        var entry = new Dataset.Entry(database, key, expiryMs, size.value(), null, null);
+        usageBytes += size.value();
+        if (size.value() > LargeValue.PART_BYTES) {
+          sink.accept(toFile(entry));
+        } else {
+          small.add(entry);
+          smallBytes += size.value();
+        }
+      }
+      if (smallBytes > LargeValue.PART_BYTES || i == keys.size() - 1) {
+        dumpSmall(small, sink);
+        small.clear();
+        smallBytes = 0;
       }
     }
+  }
+
+  private void dumpSmall(List<Dataset.Entry> entries, Dataset.Sink sink) throws IOException {
+    connection.sendAll(entries.stream().map(each -> List.of(bytes("DUMP"), each.key())).toList());
+    for (Dataset.Entry entry : entries) {
+      if (checked(connection.read()) instanceof Reply.Bulk reply) {
+        byte[] payload = reply.bytes();
+        if (payload[0] == RdbFormat.TYPE_MODULE_2) { // Only these refer to other keys.
+          ByteArrayOutputStream value = new ByteArrayOutputStream();
+          int version = node.serialize(entry.database(), entry.key(), value);
+          RdbEncoder encoder = new RdbEncoder(false);
+          encoder.raw(value.toByteArray(), 0, value.size());
+          payload = DumpPayload.of(encoder, version);
+        }
+        boolean large = payload.length > LargeValue.PART_BYTES;
+        sink.accept(large ? toFile(entry) : entry.with(payload, null));
+      }
+    }
+  }
+
+  private Dataset.Entry toFile(Dataset.Entry entry) throws IOException {
+    Path path = Files.createTempFile(values, "value-", "");
+    int version;
+    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(path))) {
+      version = node.serialize(entry.database(), entry.key(), out);
+    }
+    try (InputStream in = Files.newInputStream(path)) {
+      return entry.with(
+          in.readNBytes(Dataset.HEAD_BYTES),
+          new Dataset.ValueFile(path, Files.size(path), version));
+    }
+  }
+
+  /** Once every key is exported: tells the dataset what they take beyond their MEMORY USAGE. */
+  void noteOverhead(Dataset dataset) throws IOException {
+    InfoFields memory = InfoFields.parse(call(words("INFO", "memory")).utf8());
+    long used = memory.number("allocator_allocated");
+    // More than this is left over from keys that the replay deleted.
+    long unused = Math.min(memory.number("allocator_active") - used, used / 64 + Pages.PAGE_BYTES);
+    dataset.noteOverhead(usageBytes < Pages.PAGE_BYTES ? 1 : (double) used / usageBytes, unused);
   }
 
   private Reply call(List<byte[]> command) throws IOException {

@@ -4,6 +4,14 @@ import io.vigil.cli.backup.archive.Archive;
 import io.vigil.cli.backup.archive.Chunk;
 import io.vigil.cli.backup.archive.CommandScanner;
 import io.vigil.cli.backup.archive.Interval;
+import io.vigil.core.base.SharedRecord;
+import io.vigil.core.rdb.RdbEntry;
+import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.RdbReader;
+import io.vigil.core.rdb.RdbVisitor;
+import io.vigil.core.rdb.ValueVisitor;
+import io.vigil.core.shared.SharedValues;
+import io.vigil.core.type.builtin.BuiltinTypes;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -19,6 +27,9 @@ import java.util.List;
 /** Turns one shard's part of the archive into an AOF that a node outside any cluster can load. */
 final class ReplayFiles {
   static final String MANIFEST = "replay.manifest";
+
+  /** How a command that may carry a {@link SharedRecord} begins. */
+  private static final String PING = "*2\r\n$4\r\nPING\r\n";
 
   /** Deletes the keys of the slot ranges in ARGV, which only a cluster node has a command for. */
   private static final String DELETE_SLOTS =
@@ -51,6 +62,7 @@ final class ReplayFiles {
 
   final Path directory;
   final Plan.Part part;
+  final SharedValues shared = new SharedValues();
   int databases;
 
   private final Path raw;
@@ -94,6 +106,7 @@ final class ReplayFiles {
     try (OutputStream base = Files.newOutputStream(directory.resolve("base.rdb"))) {
       databases = archive.read(part.base(), base);
     }
+    readSharedState(directory.resolve("base.rdb"));
     try (InputStream ahead = Files.newInputStream(raw);
         InputStream in = new BufferedInputStream(Files.newInputStream(raw));
         OutputStream out =
@@ -113,12 +126,57 @@ final class ReplayFiles {
         directory.resolve(MANIFEST), "file base.rdb seq 1 type b\nfile stream.aof seq 1 type i\n");
   }
 
+  /** It is in the auxiliary fields, which precede the keys. */
+  private void readSharedState(Path rdb) throws IOException {
+    boolean[] atKeys = {false};
+    RdbVisitor visitor =
+        new RdbVisitor() {
+          @Override
+          public void aux(String name, String value) {
+            apply(SharedRecord.ofField(name, value));
+          }
+
+          @Override
+          public void database(int index) {
+            atKeys[0] = true;
+          }
+
+          @Override
+          public ValueVisitor entry(RdbEntry entry) {
+            return ValueVisitor.SKIP;
+          }
+        };
+    RdbReader reader = new RdbReader(BuiltinTypes.ALL, visitor, Integer.MAX_VALUE, false);
+    try (InputStream in = Files.newInputStream(rdb)) {
+      byte[] buffer = new byte[4096];
+      for (int length = in.read(buffer); length > 0 && !atKeys[0]; length = in.read(buffer)) {
+        reader.feed(buffer, 0, length);
+      }
+    } catch (RdbException e) {
+      throw new IOException("cannot replay " + part.base().folder() + ": " + e.getMessage(), e);
+    }
+  }
+
+  private void apply(SharedRecord record) {
+    if (record != null) {
+      shared.apply(record);
+    }
+  }
+
   /** {@code in} is at the start of the command. */
-  private static void translate(
-      CommandScanner command, InputStream in, OutputStream out, byte[] buffer) throws IOException {
+  private void translate(CommandScanner command, InputStream in, OutputStream out, byte[] buffer)
+      throws IOException {
     long length = command.offset() - command.commandStart();
     switch (command.kind()) {
-      case MESSAGE -> {}
+      case MESSAGE -> {
+        String head = LargeValue.text(in.readNBytes((int) Math.min(length, PING.length())));
+        length -= head.length();
+        if (head.equalsIgnoreCase(PING)) {
+          String rest = LargeValue.text(in.readNBytes(Math.toIntExact(length)));
+          apply(SharedRecord.parse(rest.substring(rest.indexOf('\n') + 1, rest.length() - 2)));
+          length = 0;
+        }
+      }
       case TRIMSLOTS ->
           deleteSlots(out, command.arguments().subList(2, command.arguments().size()));
       case CLUSTER -> {

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -58,9 +59,13 @@ public final class Restoration implements Closeable {
       for (ReplayFiles files : shards) {
         progress.begin(
             "Replaying shard " + (shards.indexOf(files) + 1) + " of " + shards.size(), 1);
-        try (Replay replay = Replay.load(files, plan.atMs, request.forValkey)) {
+        try (Replay replay = Replay.load(files, plan.atMs, request.forValkey, directory)) {
+          dataset.shared.merge(files.shared);
           replay.libraries().forEach(dataset::addLibrary);
           replay.export(request.pattern, entry -> sort(entry, files.part, seen, strays), progress);
+          if (Arrays.equals(request.pattern, new byte[] {'*'})) {
+            replay.noteOverhead(dataset);
+          }
         }
         delete(files.directory);
       }

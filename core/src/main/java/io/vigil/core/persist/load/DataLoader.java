@@ -133,8 +133,9 @@ public final class DataLoader {
             done.accept(facts == null ? null : facts.position());
           }
         };
-    if (settings.vigilGroup.isSet()) {
-      new GroupFiles(env, settings, aof, this).load(!isReplica && !owner.isVoter(), rdbOwner, done);
+    GroupFiles files = new GroupFiles(env, settings, aof, this);
+    if (settings.vigilGroup.isSet() || (settings.appendOnly.get() && files.hasOnlySeed())) {
+      files.load(!isReplica && !owner.isVoter(), rdbOwner, done);
     } else if (settings.appendOnly.get()) {
       appendOnly().run(done, rdbOwner);
     } else if (appendOnly().findFiles(rdbOwner)) {

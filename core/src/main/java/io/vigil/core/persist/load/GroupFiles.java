@@ -1,13 +1,16 @@
 package io.vigil.core.persist.load;
 
 import io.vigil.core.config.Settings;
+import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
 import io.vigil.core.persist.aof.AofScan;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.aof.Manifest;
 import io.vigil.core.persist.store.FileFacts;
 import io.vigil.core.propagation.Position;
+import io.vigil.core.rdb.RdbFormat;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
 /**
@@ -35,6 +38,25 @@ record GroupFiles(Env env, Settings settings, AppendOnlyFile aof, DataLoader loa
     } catch (IOException e) {
       stop("Fatal error: can't read the data directory: " + e.getMessage());
     }
+  }
+
+  /**
+   * True for the directory that {@code vigil backup restore} wrote, which any server starts from.
+   */
+  boolean hasOnlySeed() {
+    String rdb = settings.dbFilename.get();
+    byte[] head = new byte[RdbFormat.SIGNATURE_BYTES + 2 + RdbFormat.SEED_FIELD.length()];
+    try {
+      if (!env.disk().exists(rdb) || hasAof()) {
+        return false;
+      }
+      try (DiskFile file = env.disk().open(rdb)) {
+        file.readFully(head, 0, head.length);
+      }
+    } catch (IOException e) {
+      return false; // The usual start reports it.
+    }
+    return new String(head, StandardCharsets.ISO_8859_1).endsWith(RdbFormat.SEED_FIELD);
   }
 
   private boolean hasAof() throws IOException {

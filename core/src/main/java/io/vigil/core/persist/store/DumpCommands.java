@@ -34,11 +34,11 @@ import io.vigil.core.type.DataTypes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** DUMP and RESTORE. How a value is packed is a node's setting, so a node makes its own. */
 public final class DumpCommands {
-  private static final CommandError BUSY_KEY =
-      new CommandError("BUSYKEY Target key name already exists.");
+  static final CommandError BUSY_KEY = new CommandError("BUSYKEY Target key name already exists.");
   private static final CommandError WRONG_PAYLOAD =
       new CommandError("ERR DUMP payload version or checksum are wrong");
   private static final CommandError BAD_FORMAT = new CommandError("ERR Bad data format");
@@ -51,6 +51,8 @@ public final class DumpCommands {
 
   /** A payload of a newer version is encoded again for replicas, in up to three formats. */
   private static final long REENCODING_COPIES = 8;
+
+  private static final int PIECE_BYTES = 256 * 1024;
 
   private static final byte[] DEL = bytes("DEL");
   private static final byte[] ABSTTL = bytes("ABSTTL");
@@ -129,6 +131,21 @@ public final class DumpCommands {
     return payload;
   }
 
+  /**
+   * As {@link #payload} for MIGRATE, but without the footer. {@code drain} takes the bytes out of
+   * the buffer as they come, so a value of any size needs little memory. Returns the RDB version.
+   */
+  public static int serialize(
+      Database database, long record, PersistenceSettings settings, Consumer<OutputBuffer> drain) {
+    OutputBuffer buffer = new OutputBuffer();
+    RdbEncoder out = new RdbEncoder(settings.packsStrings);
+    out.streamTo(buffer, PIECE_BYTES);
+    out.onDrain(() -> drain.accept(buffer));
+    int version = encode(out, settings.types, database, record, settings.fieldTtls, true);
+    out.drain();
+    return version;
+  }
+
   /** The size of a record's serialized type and value, measured without keeping them. */
   public static long serializedBytes(
       DataTypes types, Database database, long record, long freeBytes) {
@@ -159,7 +176,11 @@ public final class DumpCommands {
       long length = database.strings().length(record);
       if (out.streams(length)) {
         out.length(length);
-        database.strings().writeTo(record, 0, length, out.drain());
+        for (long from = 0; from < length; from += PIECE_BYTES) {
+          database
+              .strings()
+              .writeTo(record, from, Math.min(PIECE_BYTES, length - from), out.drain());
+        }
       } else {
         out.string(database.strings().bytes(record), 0, (int) length);
       }
