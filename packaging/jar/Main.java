@@ -1,6 +1,7 @@
 package io.vigil.jar;
 
 import io.vigil.cli.CliMain;
+import io.vigil.cli.StatusMain;
 import io.vigil.cli.backup.BackupMain;
 import io.vigil.cli.check.CheckAofMain;
 import io.vigil.cli.check.CheckRdbMain;
@@ -15,8 +16,8 @@ import java.util.Arrays;
 public final class Main {
   private static final int OLDEST_JAVA = 21;
   private static final String USAGE =
-      "usage: java -jar vigil.jar server|sentinel|cli|up|join|proxy|backup|check-aof|check-rdb"
-          + " [ARGUMENT...]";
+      "usage: java -jar vigil.jar"
+          + " server|sentinel|cli|up|join|status|proxy|backup|check-aof|check-rdb [ARGUMENT...]";
 
   private Main() {}
 
@@ -53,6 +54,9 @@ public final class Main {
         break;
       case "join":
         JoinMain.main(arguments);
+        break;
+      case "status":
+        StatusMain.main(arguments);
         break;
       case "proxy":
         ProxyMain.main(arguments);

@@ -51,6 +51,8 @@ class JarTest(InstallTest):
         connect(6379).set("key", "value")
         eventually("replication", lambda: connect(6380).get("key") == "value")
         self.assertEqual(connect(26379).sentinel_master("mymaster")["port"], 6379)
+        status = subprocess.run([*vigil(JAVA_21), "status"], capture_output=True, text=True, check=False)
+        self.assertRegex(status.stdout, r"127.0.0.1:6380 +replica")
         up.terminate()
         up.wait(TIMEOUT_SECONDS)
 

@@ -148,6 +148,10 @@ final class CliOptions {
             tlsCipherSuites));
   }
 
+  boolean isJson() {
+    return output == Output.JSON || output == Output.QUOTED_JSON;
+  }
+
   ReplyFormat format() {
     return switch (output) {
       case STANDARD -> new StandardFormat();

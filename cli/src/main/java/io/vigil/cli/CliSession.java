@@ -6,6 +6,7 @@ import io.vigil.core.resp.Reply;
 import io.vigil.transport.TlsClient;
 import io.vigil.transport.client.Address;
 import io.vigil.transport.client.RedisConnection;
+import io.vigil.transport.client.TlsRequiredException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -104,7 +105,7 @@ final class CliSession {
     try {
       return authenticate(connection) && select() && switchProtocol();
     } catch (IOException e) {
-      err.println("\nI/O error");
+      err.println(ioError(e));
       disconnect();
       return false;
     }
@@ -115,7 +116,7 @@ final class CliSession {
       tls = options.tlsClient();
     }
     if (tls == null) {
-      return RedisConnection.open(options.address());
+      return RedisConnection.openWithoutTls(options.address(), 0);
     }
     if (options.address() instanceof Address.Tcp tcp) {
       return RedisConnection.open(tcp, tls);
@@ -472,5 +473,10 @@ final class CliSession {
 
   static String reason(IOException e) {
     return e.getMessage() != null ? e.getMessage() : e.getClass().getSimpleName();
+  }
+
+  /** redis-cli's text, which gives no reason, unless there is a remedy. */
+  static String ioError(IOException e) {
+    return e instanceof TlsRequiredException ? "Error: " + e.getMessage() : "\nI/O error";
   }
 }

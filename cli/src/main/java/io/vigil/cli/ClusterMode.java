@@ -49,7 +49,9 @@ final class ClusterMode {
     }
     TlsClient tls = options.tlsClient();
     Access.Connector connector =
-        tls == null ? RedisConnection::open : address -> RedisConnection.open(address, tls);
+        tls == null
+            ? address -> RedisConnection.openWithoutTls(address, 0)
+            : address -> RedisConnection.open(address, tls);
     boolean colours = environment.getOrDefault("TERM", "").contains("xterm");
     return new ClusterManager(
             cluster,

@@ -27,9 +27,8 @@ final class DoctorMode {
     } catch (IOException e) {
       throw new CliExit(CANNOT_RUN, "Error: " + Reasons.of(e));
     }
-    boolean json =
-        options.output == CliOptions.Output.JSON || options.output == CliOptions.Output.QUOTED_JSON;
-    out.write((json ? report.json() + "\n" : report.text()).getBytes(StandardCharsets.UTF_8));
+    out.write(
+        (options.isJson() ? report.json() + "\n" : report.text()).getBytes(StandardCharsets.UTF_8));
     return report.exitCode();
   }
 

@@ -138,7 +138,7 @@ abstract class KeySurvey {
     try {
       return exchange.run();
     } catch (IOException e) {
-      throw new CliExit(1, "\nI/O error");
+      throw new CliExit(1, CliSession.ioError(e));
     }
   }
 

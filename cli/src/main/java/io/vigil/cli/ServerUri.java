@@ -8,10 +8,12 @@ import java.util.regex.Pattern;
 
 /**
  * {@code redis[s]://[[user]:password@][host[:port]][/database]}, with percent escapes in user and
- * password. The scheme may also be {@code valkey[s]}.
+ * password. The scheme may also be {@code valkey[s]}, and the host an IPv6 address in brackets.
  */
 final class ServerUri {
   private static final Pattern SCHEME = Pattern.compile("(?i)(?:redis|valkey)(s)?://");
+  private static final Pattern ADDRESS =
+      Pattern.compile("(?:\\[([^\\]]+)]|([^:\\[]*))(?::([^:]*))?");
 
   private ServerUri() {}
 
@@ -31,14 +33,23 @@ final class ServerUri {
     int slash = rest.indexOf('/');
     String hostAndPort = slash >= 0 ? rest.substring(0, slash) : rest;
     if (!hostAndPort.isEmpty()) {
-      int colon = hostAndPort.indexOf(':');
-      options.host = colon >= 0 ? hostAndPort.substring(0, colon) : hostAndPort;
-      if (colon >= 0) {
-        options.port = (int) Numbers.leadingLong(hostAndPort.substring(colon + 1));
-      }
+      address(hostAndPort, options);
     }
     if (slash >= 0 && slash + 1 < rest.length()) {
       options.database = (int) Numbers.leadingLong(rest.substring(slash + 1));
+    }
+  }
+
+  private static void address(String text, CliOptions options) {
+    Matcher parts = ADDRESS.matcher(text);
+    if (!parts.matches()) {
+      throw new CliExit(
+          1, "Invalid address in the URI. Write an IPv6 address in brackets: redis://[::1]:6379");
+    }
+    // The % before a zone is itself escaped.
+    options.host = parts.group(1) != null ? parts.group(1).replace("%25", "%") : parts.group(2);
+    if (parts.group(3) != null) {
+      options.port = (int) Numbers.leadingLong(parts.group(3));
     }
   }
 

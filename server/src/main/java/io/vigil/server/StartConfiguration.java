@@ -91,10 +91,14 @@ final class StartConfiguration {
         settings.appendOnly.get()
             || settings.clusterEnabled.get()
             || !settings.savePoints.get().isEmpty();
-    if (!sentinel && saves && !Files.isWritable(resolve(""))) {
+    Path aof = resolve(settings.appendDirname.get());
+    boolean aofOnly =
+        Files.isWritable(resolve("")) && settings.appendOnly.get() && Files.exists(aof);
+    Path directory = aofOnly ? aof : resolve("");
+    if (!sentinel && saves && !Files.isWritable(directory)) {
       log.warning(
           "The data directory "
-              + host.workingDirectory()
+              + directory
               + " is not writable, so nothing can be saved. Give this user write access, or choose"
               + " another with --dir.");
     }

@@ -256,8 +256,8 @@ class LauncherTest {
     Process process = start(scratch, Map.of(), root.resolve("vigil").toString(), "start");
     assertThat(errors(process))
         .containsExactly(
-            "vigil: unknown command 'start'; the commands are up, join, proxy, backup, build, dist,"
-                + " test, check-consistency, help and --version");
+            "vigil: unknown command 'start'; the commands are up, join, status, proxy, backup,"
+                + " build, dist, test, check-consistency, help and --version");
     assertThat(process.exitValue()).isEqualTo(2);
   }
 

@@ -4,6 +4,7 @@ import io.vigil.core.env.TlsOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
@@ -12,6 +13,7 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SNIServerName;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -23,6 +25,9 @@ import javax.net.ssl.TrustManager;
  * certificate decides, and not the name in it.
  */
 public final class TlsClient {
+  private static final int ALERT_RECORD = 21;
+  private static final int HANDSHAKE_RECORD = 22;
+
   /** Where systems keep the authorities that OpenSSL trusts by itself: Debian's way, Red Hat's. */
   private static final List<String> SYSTEM_AUTHORITIES =
       List.of("/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt");
@@ -68,6 +73,17 @@ public final class TlsClient {
     } catch (IllegalArgumentException e) {
       throw new IOException("no host name: " + options.serverName(), e);
     }
+  }
+
+  /** Sends a ClientHello on a new connection; true if a TLS record comes back. */
+  public static boolean isSpokenOn(Socket connection) throws IOException {
+    SSLEngine engine = TlsFiles.context(null, FixedTrust.anybody()).createSSLEngine();
+    engine.setUseClientMode(true);
+    ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+    engine.wrap(ByteBuffer.allocate(0), hello);
+    connection.getOutputStream().write(hello.array(), 0, hello.position());
+    int type = connection.getInputStream().read();
+    return type == HANDSHAKE_RECORD || type == ALERT_RECORD;
   }
 
   private static TrustManager trust(Options options, TlsFiles files) throws IOException {

@@ -13,6 +13,7 @@ import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -157,8 +158,12 @@ record TlsFiles(Function<String, Path> locate) {
       }
       return new AuthorityTrust(authorities);
     } catch (IOException | GeneralSecurityException e) {
+      String paths =
+          file == null || directory == null
+              ? Objects.toString(file, directory)
+              : file + " and " + directory;
       throw new IOException(
-          "Failed to configure CA certificate(s) file/directory: " + reason(e), e);
+          "Failed to configure CA certificate(s) file/directory: " + paths + ": " + reason(e), e);
     }
   }
 

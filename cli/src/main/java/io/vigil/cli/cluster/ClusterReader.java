@@ -2,6 +2,7 @@ package io.vigil.cli.cluster;
 
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.resp.Reply;
+import io.vigil.transport.client.TlsRequiredException;
 import java.io.IOException;
 import java.util.List;
 
@@ -61,6 +62,9 @@ final class ClusterReader {
     try {
       info = links.ask(node, "INFO");
     } catch (IOException e) {
+      if (e.getCause() instanceof TlsRequiredException) {
+        throw e;
+      }
       info = Reply.NIL; // what closes the connection is no node either
     }
     if (info instanceof Reply.Failure failure) {

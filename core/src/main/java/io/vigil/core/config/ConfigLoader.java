@@ -12,6 +12,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * Reads configuration at start: a file, the standard input and the options of the command line, one
@@ -304,7 +306,9 @@ public final class ConfigLoader {
   private static void assign(Directive directive, List<String> values) throws Malformed {
     boolean multiple = directive.has(Rule.MULTIPLE);
     if (!multiple && values.size() != 1) {
-      throw new Malformed("wrong number of arguments");
+      throw new Malformed(
+          DurationUnit.explain(
+              "wrong number of arguments", directive.name(), String.join(" ", values)));
     }
     List<String> words = values;
     if (multiple && values.size() == 1 && !values.getFirst().isEmpty()) {
@@ -315,7 +319,9 @@ public final class ConfigLoader {
     }
     String error = directive.assign(words);
     if (error != null) {
-      throw new Malformed(error);
+      boolean lacksUnit = directive instanceof NumberDirective number && !number.hasOwnErrors();
+      throw new Malformed(
+          lacksUnit ? DurationUnit.explain(error, directive.name(), words.getFirst()) : error);
     }
   }
 
@@ -332,14 +338,25 @@ public final class ConfigLoader {
       loadModule(words, place);
     } else if (name.equals("sentinel")) {
       sentinelLine(words.subList(1, count), place);
-    } else if (name.contains(".")) {
+    } else if (name.contains(".") && suggestion(name).isEmpty()) {
       throw new Malformed(
           count < 2
               ? "Module config specified without value"
               : Settings.missing(place.line(), "modules"));
     } else {
-      throw new Malformed("Bad directive or wrong number of arguments");
+      throw new Malformed("Bad directive or wrong number of arguments" + suggestion(name));
     }
+  }
+
+  private String suggestion(String name) {
+    Stream<String> known =
+        Stream.concat(
+            settings.all().stream().flatMap(each -> Stream.of(each.name(), each.alias())),
+            Stream.of("include", "rename-command", "user", "loadmodule", "sentinel"));
+    String nearest = Spelling.nearest(name, known.filter(Objects::nonNull));
+    return nearest == null || nearest.equals(name) || FORGOTTEN.contains(name)
+        ? ""
+        : ". Did you mean '" + nearest + "'?";
   }
 
   /** Accepts the lines with which Redis 8 and Redis Stack load what Vigil has built in. */

@@ -94,7 +94,19 @@ public final class NumberDirective extends Directive {
 
   @Override
   String assign(List<String> words) {
-    OptionalLong parsed = parse(words.getFirst());
+    String error = assign(words.getFirst());
+    return error != null && hasOwnErrors()
+        ? DurationUnit.explain(error, name(), words.getFirst())
+        : error;
+  }
+
+  /** For the directives of Redis, CONFIG SET has to fail with its texts. */
+  boolean hasOwnErrors() {
+    return name().startsWith("vigil-");
+  }
+
+  private String assign(String word) {
+    OptionalLong parsed = parse(word);
     if (parsed.isEmpty()) {
       return switch (form) {
         case INTEGER -> "argument couldn't be parsed into an integer";

@@ -2,10 +2,8 @@ package io.vigil.core.config;
 
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.SplitArguments;
-import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Names lines that a Sentinel accepts, as Redis's does, but that do not do what they say. */
@@ -20,8 +18,6 @@ final class SentinelHints {
 
   private static final Pattern TIME_OPTION =
       Pattern.compile(".*-(milliseconds|timeout|down-after-period)");
-  private static final Pattern TIME_WITH_UNIT =
-      Pattern.compile("(?i)(\\d{1,9}(?:\\.\\d{1,2})?) ?(ms|s|sec|secs|seconds?|m|min|minutes?)");
 
   private SentinelHints() {}
 
@@ -79,9 +75,9 @@ final class SentinelHints {
   }
 
   private static String ofTime(String option, String value) {
-    Matcher time = TIME_WITH_UNIT.matcher(value);
+    String converted = DurationUnit.MILLISECONDS.convert(value.toLowerCase(Locale.ROOT));
     boolean oneArgument = !value.contains(" ");
-    if (!time.matches() && (!oneArgument || isInteger(value))) {
+    if (converted == null && (!oneArgument || isInteger(value))) {
       return null;
     }
     // Redis has no forget-after-milliseconds, so that one is refused instead of cut short.
@@ -91,13 +87,7 @@ final class SentinelHints {
         + value
         + "'"
         + (cutShort ? reading(value) : ".")
-        + (time.matches() ? " Write " + milliseconds(time) + "." : "");
-  }
-
-  private static long milliseconds(Matcher time) {
-    String unit = time.group(2).toLowerCase(Locale.ROOT);
-    long factor = unit.equals("ms") ? 1 : unit.startsWith("s") ? 1_000 : 60_000;
-    return new BigDecimal(time.group(1)).multiply(BigDecimal.valueOf(factor)).longValue();
+        + (converted == null ? "" : " Write " + converted + ".");
   }
 
   private static boolean isInteger(String text) {

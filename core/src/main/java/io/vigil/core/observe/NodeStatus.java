@@ -52,7 +52,7 @@ public final class NodeStatus {
   }
 
   /** The lower of {@code maxmemory} and what the heap allows; 0 if there is no limit. */
-  static long memoryLimitBytes(InfoFields info) {
+  public static long memoryLimitBytes(InfoFields info) {
     return Stream.of("maxmemory", "vigil_maxmemory_effective")
         .mapToLong(info::number)
         .filter(bytes -> bytes > 0)

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.vigil.core.config.ConfigLoader.SentinelLine;
+import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ConfigLoaderTest {
@@ -237,6 +239,60 @@ class ConfigLoaderTest {
       ConfigLoader loader = load(text, "", name.startsWith("sentinel"));
       assertThat(settings.daemonize.get()).isTrue();
       assertThat(loader.sentinelLines()).hasSize(name.startsWith("sentinel") ? 8 : 0);
+    }
+  }
+
+  @Test
+  void anUnknownDirectiveSuggestsTheNearest() {
+    Map.of(
+            "vigil_group a:1", "vigil-group",
+            "vigil-groups a:1", "vigil-group",
+            "VIGIL.GROUP a:1", "vigil-group",
+            "vigil_group_client_timeout 1", "vigil-group-client-timeout",
+            "prot 1", "port",
+            "slave-of a 1", "slaveof",
+            "inclde a", "include")
+        .forEach(
+            (line, name) ->
+                assertError(
+                    line,
+                    1,
+                    line,
+                    "Bad directive or wrong number of arguments. Did you mean '" + name + "'?"));
+  }
+
+  @Test
+  void aDurationNamesItsUnit() {
+    String notInteger = "argument couldn't be parsed into an integer. ";
+    String unit = "vigil-group-timeout is a number of milliseconds";
+    Map.of(
+            "vigil-group-timeout 5s", notInteger + unit + ": write 5000.",
+            "vigil-group-timeout 1.5 s", "wrong number of arguments. " + unit + ": write 1500.",
+            "vigil-group-timeout 5",
+                "argument must be between 100 and 3600000 inclusive. " + unit + ".",
+            "repl-timeout 2m", notInteger + "repl-timeout is a number of seconds: write 120.",
+            "timeout 500ms", notInteger + "timeout is a number of seconds.")
+        .forEach((line, error) -> assertError(line, 1, line, error));
+
+    ConfigRegistry.SetContext context = new ConfigRegistry.SetContext(false, true);
+    assertThat(registry.set(List.of("vigil-group-timeout", "5s"), context)).contains(unit);
+    assertThat(registry.set(List.of("timeout", "5s"), context)).endsWith("into an integer");
+  }
+
+  @Test
+  void everyDurationHasItsUnit() throws IllegalAccessException {
+    Map<String, DurationUnit> bySuffix =
+        Map.of(
+            "Micros", DurationUnit.MICROSECONDS,
+            "Ms", DurationUnit.MILLISECONDS,
+            "Seconds", DurationUnit.SECONDS,
+            "Minutes", DurationUnit.MINUTES);
+    for (Field field : Settings.class.getFields()) {
+      if (field.get(registry.settings()) instanceof NumberDirective directive) {
+        assertThat(DurationUnit.of(directive.name()))
+            .as("the DurationUnit of %s", directive.name())
+            .isEqualTo(bySuffix.get(field.getName().replaceAll(".*(?=[A-Z])", "")));
+      }
     }
   }
 }

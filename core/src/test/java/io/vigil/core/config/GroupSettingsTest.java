@@ -194,4 +194,12 @@ class GroupSettingsTest {
             LOCAL, "appendonly yes", "vigil-redis-version 7", "vigil-hand-over-at-shutdown no")
         .doesNotContain("replicaof", "appendfsync", "vigil-consistency");
   }
+
+  @Test
+  void aPortThatIsNotListedIsPointedOut() throws ConfigError {
+    assertThat(load(SECURED, "port 7000"))
+        .singleElement()
+        .asString()
+        .contains("listens on port 7000", "a:6379 b:6379 c:6379", "forwarded");
+  }
 }

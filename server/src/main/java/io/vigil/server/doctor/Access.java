@@ -48,6 +48,22 @@ public record Access(
     return sentinel ? List.of(sentinelLogin) : Stream.of(login, sentinelLogin).distinct().toList();
   }
 
+  /** Why a node says NOAUTH, and what to do. */
+  String loginProblem() {
+    return login.password == null
+        ? "It needs a password. Pass it with -a, --askpass or REDISCLI_AUTH."
+        : "It refused the login. Check the password and --user.";
+  }
+
+  private RedisConnection connect(Address address, int timeoutMs) throws IOException {
+    if (tls != null && address instanceof Address.Tcp tcp) {
+      return RedisConnection.open(tcp, tls, timeoutMs);
+    }
+    return insider == null
+        ? RedisConnection.openWithoutTls(address, timeoutMs)
+        : RedisConnection.open(address, timeoutMs);
+  }
+
   /** A refused login shows at the first command, since some members may need no password. */
   public RedisConnection open(Address address, boolean sentinel) throws IOException {
     return open(address, sentinel, TIMEOUT_MS);
@@ -55,10 +71,7 @@ public record Access(
 
   /** With another timeout for connecting and for each read. */
   public RedisConnection open(Address address, boolean sentinel, int timeoutMs) throws IOException {
-    RedisConnection connection =
-        tls != null && route(address) instanceof Address.Tcp tcp
-            ? RedisConnection.open(tcp, tls, timeoutMs)
-            : RedisConnection.open(route(address), timeoutMs);
+    RedisConnection connection = connect(route(address), timeoutMs);
     try {
       for (Login each : logins(address, sentinel)) {
         if (each.password != null

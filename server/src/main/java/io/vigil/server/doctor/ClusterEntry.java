@@ -7,16 +7,21 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A line of CLUSTER NODES. {@code openSlots} are being migrated key by key. */
+/**
+ * A line of CLUSTER NODES. {@code pongMs} is the Unix time of its last reply, or 0; {@code
+ * openSlots} are being migrated key by key.
+ */
 record ClusterEntry(
     String id,
     Address address,
     List<String> flags,
     String primaryId,
+    long pongMs,
     BitSet slots,
     List<String> openSlots) {
   private static final Pattern LINE =
-      Pattern.compile("(?m)^(\\w+) ([^ @]*):(\\d{1,5})\\S* (\\S+) (\\S+)(?: \\S+){4}(.*)$");
+      Pattern.compile(
+          "(?m)^(\\w+) ([^ @]*):(\\d{1,5})\\S* (\\S+) (\\S+) \\S+ (\\d{1,18})(?: \\S+){2}(.*)$");
   private static final Pattern RANGE = Pattern.compile(" (\\d{1,5})(?:-(\\d{1,5}))?");
   private static final Pattern OPEN = Pattern.compile("\\[(\\d+)-");
 
@@ -29,11 +34,17 @@ record ClusterEntry(
           flags.contains("myself") && line.group(2).isEmpty()
               ? source
               : Member.address(line.group(2), Long.parseLong(line.group(3)));
-      List<String> open = OPEN.matcher(line.group(6)).results().map(each -> each.group(1)).toList();
+      List<String> open = OPEN.matcher(line.group(7)).results().map(each -> each.group(1)).toList();
       if (!flags.contains("handshake")) {
         entries.add(
             new ClusterEntry(
-                line.group(1), address, flags, line.group(5), slots(line.group(6)), open));
+                line.group(1),
+                address,
+                flags,
+                line.group(5),
+                Long.parseLong(line.group(6)),
+                slots(line.group(7)),
+                open));
       }
     }
     return entries;

@@ -49,13 +49,7 @@ final class Discovery implements AutoCloseable {
       List<Member> wave = next.stream().map(Member::new).toList();
       opened.addAll(wave);
       inParallel(wave, each -> each.read(access, sentinelAddresses.contains(each.address)));
-      for (Member member : wave) {
-        byAddress.put(
-            member.address,
-            member.isKnown()
-                ? byRunId.computeIfAbsent(member.info.text("run_id"), id -> member)
-                : member);
-      }
+      wave.forEach(this::register);
       Insider insider = access.insider();
       at(seed).watches.stream()
           .map(Watch::name)
@@ -71,6 +65,17 @@ final class Discovery implements AutoCloseable {
           .completeOnTimeout(null, SAMPLE_MS, TimeUnit.MILLISECONDS)
           .join();
       inParallel(dataNodes(), Member::resample);
+    }
+  }
+
+  /** A group's node goes by its own address, not that of a proxy or tunnel that leads to it. */
+  private void register(Member member) {
+    Member known =
+        member.isKnown() ? byRunId.putIfAbsent(member.info.text("run_id"), member) : null;
+    byAddress.put(member.address, known == null ? member : known);
+    if (known != null && member.address.equals(member.groupAddress())) {
+      byRunId.put(member.info.text("run_id"), member);
+      byAddress.replaceAll((address, each) -> each == known ? member : each);
     }
   }
 
@@ -118,12 +123,10 @@ final class Discovery implements AutoCloseable {
       if (member.peers.isEmpty()) {
         found.addAll(member.listed());
       }
-      if (!member.isClustered()) {
-        // Port 0 is a tool such as redis-cli --rdb.
-        member.info.replicas().stream()
-            .filter(each -> each.number("port") != 0)
-            .forEach(each -> found.add(Member.address(each)));
+      if (member.groupAddress() != null) {
+        found.add(member.groupAddress());
       }
+      found.addAll(otherReplicas(member));
       if (member.isReplica()) {
         found.add(member.source());
       }
@@ -135,6 +138,22 @@ final class Discovery implements AutoCloseable {
     found.addAll(sentinelAddresses);
     found.removeAll(byAddress.keySet());
     return List.copyOf(found);
+  }
+
+  /**
+   * The replicas that only INFO names. It has their source addresses, which behind NAT lead nowhere
+   * and which a console may not dial, so a group's nodes are found by their own addresses instead.
+   */
+  private List<Address> otherReplicas(Member node) {
+    // Port 0 is a tool such as redis-cli --rdb.
+    List<Address> replicas =
+        node.info.replicas().stream()
+            .filter(each -> each.number("port") != 0)
+            .map(Member::address)
+            .toList();
+    boolean arePeers =
+        !node.peers.isEmpty() && (access.insider() != null || replicas.size() <= node.peers.size());
+    return node.isClustered() || arePeers ? List.of() : replicas;
   }
 
   static void inParallel(List<Member> members, Consumer<Member> task) {

@@ -30,12 +30,21 @@ public final class Doctor {
       found.explore(seed);
       Doctor doctor = new Doctor(found, access.insider());
       new CertificateChecks(access, doctor.report).run(found.members());
-      return doctor.run(found.at(seed));
+      return doctor.run(found.at(seed), doctor.groups(found.at(seed)));
     }
   }
 
-  private Report run(Member seed) {
-    List<Group> groups = groups(seed);
+  /** As {@link #examine}, for an overview of the members. */
+  public static Status status(Address seed, Access access) throws IOException {
+    try (Discovery found = new Discovery(access)) {
+      found.explore(seed);
+      Doctor doctor = new Doctor(found, null);
+      List<Group> groups = doctor.groups(found.at(seed));
+      return new Status(found, groups, doctor.run(found.at(seed), groups));
+    }
+  }
+
+  private Report run(Member seed, List<Group> groups) {
     for (Group group : groups) {
       if (!group.watches().isEmpty()) {
         new SentinelChecks(found, group, report).run();

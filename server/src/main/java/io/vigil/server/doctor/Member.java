@@ -42,6 +42,7 @@ final class Member implements AutoCloseable {
   ClockChecks.Offset clock;
 
   long firstOffset;
+  long firstTimeMs;
   long writtenBytesPerSecond;
   private boolean adopted;
   private long sampledNanos;
@@ -61,10 +62,14 @@ final class Member implements AutoCloseable {
       connection = access.open(address, expectSentinel);
       sample();
       firstOffset = offset();
+      firstTimeMs = info.number("server_time_usec") / 1000;
     } catch (IOException e) {
       failure = String.valueOf(e.getMessage());
     }
     Insider insider = access.insider();
+    if (insider == null && gaps.removeIf(gap -> gap.startsWith("INFO failed: NOAUTH"))) {
+      gaps.add("INFO failed: NOAUTH. " + access.loginProblem());
+    }
     LocalView view = insider != null && address.equals(insider.self) ? insider.view : null;
     if (!isKnown() && view != null) {
       adopt(view);
@@ -266,6 +271,13 @@ final class Member implements AutoCloseable {
 
   String groupName() {
     return info.text("vigil_group_name");
+  }
+
+  /** Its address in its self-managed group; null if it has none. */
+  Address groupAddress() {
+    io.vigil.core.base.Address own =
+        io.vigil.core.base.Address.parse(info.text("vigil_group_self"));
+    return own == null ? null : address(own.host(), own.port());
   }
 
   /** The addresses in its {@code vigil-group}. */

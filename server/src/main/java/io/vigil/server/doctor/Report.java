@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -95,6 +96,22 @@ public final class Report {
     return findings.keySet().stream().mapToInt(Finding::level).max().orElse(0);
   }
 
+  /** True if the critical findings are only about the doctor's own access. */
+  boolean isBlind() {
+    return exitCode() == 2
+        && findings.keySet().stream()
+            .filter(each -> each.level == 2)
+            .allMatch(each -> each.check == Check.UNCHECKED || each.check == Check.UNREACHABLE);
+  }
+
+  /** The matching findings, each as its subjects and message. */
+  List<String> messages(BiPredicate<Check, Boolean> checkAndCritical) {
+    return worstFirst().stream()
+        .filter(each -> checkAndCritical.test(each.check, each.level == 2))
+        .map(each -> String.join(", ", findings.get(each)) + ": " + each.message)
+        .toList();
+  }
+
   private List<Finding> worstFirst() {
     return findings.keySet().stream().sorted(Comparator.comparingInt(each -> -each.level)).toList();
   }
@@ -119,7 +136,10 @@ public final class Report {
     }
     lines.add("");
     notes.forEach(note -> lines.add("Note: " + note));
-    lines.add(VERDICTS.get(exitCode()));
+    lines.add(
+        isBlind()
+            ? "Nothing could be examined, so this says nothing about a failover."
+            : VERDICTS.get(exitCode()));
     String condition = exitCode() == 2 ? ", once the critical findings are fixed:" : ":";
     guarantees.forEach(
         (text, groups) -> {
@@ -127,7 +147,11 @@ public final class Report {
           lines.add("Guarantee for " + String.join(", ", groups) + condition);
           Stream.of(text.split("(?<=\\.) ", -1)).forEach(sentence -> lines.add("  " + sentence));
         });
-    // Names come from the servers and must not control the terminal.
+    return printable(lines);
+  }
+
+  /** Names come from the servers and must not control the terminal. */
+  static String printable(List<String> lines) {
     return lines.stream()
         .map(line -> line.replaceAll("\\p{Cc}", "?").stripTrailing() + "\n")
         .collect(Collectors.joining());
@@ -171,7 +195,7 @@ public final class Report {
                 .toList());
   }
 
-  private static JsonObject json(Member member) {
+  static JsonObject json(Member member) {
     return new JsonObject()
         .put("address", member.toString())
         .put("role", member.role())

@@ -54,6 +54,8 @@ class PagesIT {
       trap 'tail -n 15 db?/vigil/vigil.log >&2' EXIT
       """;
 
+  private static final String VIGIL = "vigil() { \"$bin/launch\" \"$@\"; }\n";
+
   /** Follows the page's last block. The primary is never the machine that runs it. */
   private static final String CHECKS =
       """
@@ -96,7 +98,88 @@ class PagesIT {
       vigil-cli config get maxmemory-policy
       """;
 
+  /**
+   * Gives each machine a container network as Docker does, with the same private address. That of
+   * db3 cannot reach its own published port.
+   */
+  private static final String NAT =
+      """
+      export REDISCLI_AUTH=PASSWORD
+      for n in 1 2 3; do
+        ip netns add c$n
+        ip -n db$n link add docker0 type veth peer name eth0 netns c$n
+        ip -n db$n address add 172.17.0.1/24 dev docker0
+        ip -n c$n address add 172.17.0.2/24 dev eth0
+        ip -n db$n link set docker0 up
+        ip -n c$n link set eth0 up
+        ip -n c$n link set lo up
+        ip -n c$n route add default via 172.17.0.1
+        publish="tcp dport 7000 dnat to 172.17.0.2:6379"
+        if [ $n = 3 ]; then publish="iif eth0 tcp dport 7000 dnat to 172.17.0.2:7000"; fi
+        nsenter --net=/run/netns/db$n sh -ec "echo 1 > /proc/sys/net/ipv4/ip_forward; nft 'table ip nat {
+          chain in { type nat hook prerouting priority -100; ip daddr 198.18.1.$n $publish; }
+          chain out { type nat hook postrouting priority 100; masquerade; }
+        }'"
+      done
+      sed 's/.* db3/127.0.0.1 db3/' hosts > hosts3
+      start="vigil-server vigil.conf --daemonize yes --logfile vigil.log --vigil-http-port 9121"
+      for n in 1 2 3; do mkdir db$n/vigil; cp vigil.conf db$n/vigil; done
+      for n in 1 2; do (cd db$n/vigil; nsenter --net=/run/netns/c$n $start); done
+      (cd db3/vigil; nsenter --net=/run/netns/c3 unshare --mount sh -ec \\
+        "mount --bind $machines/hosts3 /etc/hosts; $start --port 7000")
+      whole() { until vigil status -h db1 -p 7000 >&2; do sleep 1; done; }
+      primary() { vigil-cli -h db1 -p 7000 sentinel get-master-addr-by-name mymaster | head -1; }
+      whole
+      first=$(primary)
+      vigil-cli -h db2 -p 7000 incr n
+      vigil-cli -h db1 -p 7000 sentinel failover mymaster
+      until [ "$(primary)" ] && [ "$(primary)" != $first ]; do sleep 1; done
+      whole
+      vigil-cli -h db3 -p 7000 incr n
+      until vigil-cli -h db1 -p 7000 --doctor > report; do cat report >&2; done
+      grep -cE '^(primary|replica) +db.:7000' report
+      for n in 1 2 3; do
+        until nsenter --net=/run/netns/c$n curl -s localhost:9121/console/status |
+          tee -a /dev/stderr | grep -o '"findings":..,"unchecked":[^,]*'; do sleep 1; done
+      done
+      """;
+
+  private static final String IPV6 =
+      """
+      export REDISCLI_AUTH=PASSWORD
+      ip address add fd00::ff/64 dev switch nodad
+      for n in 1 2 3; do
+        ip -n db$n address add fd00::$n/64 dev eth0 nodad
+        on db$n start
+      done
+      until vigil status -h fd00::1 >&2; do sleep 1; done
+      """;
+
   @TempDir Path folder;
+
+  /** The console's doctor must also examine every node, although the list has host names. */
+  @Test
+  void theNatRecipeWorks() throws IOException {
+    Page page = Page.read("docs/group-operations.md");
+    Files.writeString(folder.resolve("vigil.conf"), page.block("NAT and mapped ports", "text"));
+    String clean = "\"findings\":[],\"unchecked\":[]";
+
+    assertThat(run(NETWORK + VIGIL + NAT))
+        .containsExactly("1", "OK", "2", "3", clean, clean, clean);
+  }
+
+  @Test
+  void theIpv6RecipeWorks() throws IOException {
+    Page page = Page.read("docs/group-operations.md");
+    Files.writeString(
+        folder.resolve("start"),
+        "mkdir vigil && cd vigil && cat > vigil.conf <<'END'\n"
+            + page.block("IPv6", "text")
+            + "END\nvigil-server vigil.conf --daemonize yes --logfile vigil.log\n");
+
+    assertThat(run(NETWORK + VIGIL + IPV6 + page.block("IPv6", "sh")))
+        .containsExactly("OK", "hello");
+  }
 
   @Test
   void theGroupPageLeadsToASecuredGroup() throws IOException {

@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
 import java.net.UnixDomainSocketAddress;
@@ -32,11 +33,15 @@ import jdk.net.ExtendedSocketOptions;
 public final class RedisConnection implements Closeable {
   private static final int KEEP_ALIVE_SECONDS = 15;
   private static final int MARK_BYTES = 40;
+  private static final int TLS_PROBE_MS = 3000;
 
   private final Closeable transport;
   private final ReplyStream replies;
   private final OutputStream out;
   private final ByteArrayOutputStream request = new ByteArrayOutputStream(256);
+
+  /** Until the first reply, where to look for TLS if the connection fails; otherwise null. */
+  private volatile Address.Tcp mayNeedTls;
 
   private RedisConnection(Closeable transport, InputStream in, OutputStream out) {
     this.transport = transport;
@@ -61,6 +66,16 @@ public final class RedisConnection implements Closeable {
     return address instanceof Address.Tcp tcp
         ? over(connect(tcp, timeoutMs))
         : openUnix((Address.Unix) address);
+  }
+
+  /**
+   * As {@link #open(Address, int)}, for a tool with a {@code --tls} option that was not given. If
+   * that is why the first reply fails, it does so with a {@link TlsRequiredException}.
+   */
+  public static RedisConnection openWithoutTls(Address address, int timeoutMs) throws IOException {
+    RedisConnection connection = open(address, timeoutMs);
+    connection.mayNeedTls = address instanceof Address.Tcp tcp ? tcp : null;
+    return connection;
   }
 
   /**
@@ -188,7 +203,27 @@ public final class RedisConnection implements Closeable {
 
   /** Waits for the next reply. */
   public Reply read() throws IOException {
-    return replies.read();
+    try {
+      Reply reply = replies.read();
+      mayNeedTls = null;
+      return reply;
+    } catch (IOException e) {
+      throw explained(e);
+    }
+  }
+
+  private IOException explained(IOException failure) {
+    Address.Tcp address = mayNeedTls;
+    mayNeedTls = null;
+    if (address == null || failure instanceof SocketTimeoutException) {
+      return failure;
+    }
+    try (Socket socket = connect(address, TLS_PROBE_MS)) {
+      return TlsClient.isSpokenOn(socket) ? new TlsRequiredException(address, failure) : failure;
+    } catch (IOException probe) {
+      failure.addSuppressed(probe);
+      return failure;
+    }
   }
 
   /**
@@ -203,9 +238,14 @@ public final class RedisConnection implements Closeable {
   /** Waits for a line of the replication handshake that is not empty. */
   public String nextLine() throws IOException {
     String line = "";
-    while (line.isEmpty()) {
-      line = replies.readLine();
+    try {
+      while (line.isEmpty()) {
+        line = replies.readLine();
+      }
+    } catch (IOException e) {
+      throw explained(e);
     }
+    mayNeedTls = null;
     return line;
   }
 
@@ -247,6 +287,7 @@ public final class RedisConnection implements Closeable {
 
   @Override
   public void close() throws IOException {
+    mayNeedTls = null;
     transport.close();
   }
 

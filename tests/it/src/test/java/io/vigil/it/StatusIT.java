@@ -1,0 +1,146 @@
+package io.vigil.it;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.cli.StatusMain;
+import io.vigil.embed.VigilCluster;
+import io.vigil.embed.VigilGroup;
+import io.vigil.embed.VigilServer;
+import io.vigil.transport.client.RedisConnection;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import org.json.JSONObject;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code vigil status} on each kind of deployment. */
+class StatusIT {
+  private static final String MEASURES = " +\\d.* \\w?i?B.* [+-]?[\\d.]+ m?s +[\\d.]+ m?s ago";
+
+  private static Tool status(int port, String options) {
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    PrintStream out = new PrintStream(output, true, UTF_8);
+    String[] words = ("-p " + port + " --no-auth-warning " + options).strip().split(" ", -1);
+    int code =
+        StatusMain.run(
+            RedisConnection.words(words), Map.of(), InputStream.nullInputStream(), out, out);
+    return new Tool(code, output.toString(UTF_8));
+  }
+
+  private static String await(int code, int port, String options) {
+    AtomicReference<Tool> last = new AtomicReference<>();
+    Await.until(
+        () -> "exit status " + code + " instead of " + last.get(),
+        Await.PATIENCE,
+        () -> {
+          last.set(status(port, options));
+          return last.get().exitCode() == code;
+        });
+    return last.get().output();
+  }
+
+  @Test
+  void aGroupThatLosesItsNodes() {
+    try (VigilGroup group =
+        VigilGroup.builder()
+            .selfManaged()
+            .downAfterMs(TestGroup.DOWN_AFTER_MS)
+            .set("availability-zone", "west")
+            .start()) {
+      VigilServer primary = group.primary();
+      VigilServer first = group.replicas().getFirst();
+      VigilServer second = group.replicas().getLast();
+      assertThat(await(0, first.port(), ""))
+          .containsPattern(primary.address() + " +primary +yes +west +Vigil \\S+ +-" + MEASURES)
+          .containsPattern(second.address() + " +replica +yes +west +Vigil \\S+" + MEASURES)
+          .endsWith("Can lose a node now: yes\n");
+
+      first.kill();
+      assertThat(await(1, second.port(), ""))
+          .containsPattern(first.address() + " +unreachable +yes .* ago")
+          .contains("Can lose a node now: no\n", "1 of 3 voters remain");
+
+      second.kill();
+      JSONObject json = new JSONObject(await(2, primary.port(), "--json"));
+      assertThat(json.toMap()).containsEntry("status", "down").containsEntry("canLoseNode", false);
+      assertThat(json.getJSONArray("members")).hasSize(3);
+    }
+  }
+
+  @Test
+  void whatCannotBeExaminedIsUnknown() throws IOException {
+    assertThat(status(Ports.block(1), "").expect(3)).contains("unknown", "Connection refused");
+    assertThat(status(1, "--jsn").expect(3)).contains("--jsn");
+    assertThat(status(1, "db1").expect(3)).contains("-h and -p");
+    assertThat(status(1, "--help").expect(0)).startsWith("Usage: vigil status");
+    try (VigilServer server = VigilServer.builder().set("requirepass", "right").start()) {
+      assertThat(status(server.port(), "").expect(3)).contains("It needs a password");
+      assertThat(status(server.port(), "-a wrong").expect(3)).contains("It refused the login");
+      assertThat(Diagnosis.of(server.port(), null).text())
+          .contains("It needs a password", "Nothing could be examined")
+          .doesNotContain("would fail");
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aSentinelDeployment() {
+    try (VigilGroup group = VigilGroup.builder().downAfterMs(20_000).start()) {
+      assertThat(await(0, group.replicas().getFirst().port(), ""))
+          .containsPattern(group.primary().address() + " +primary +no .*" + MEASURES)
+          .containsPattern(group.sentinels().getLast().address() + " +sentinel +yes .* ago");
+      group.sentinels().get(1).kill();
+      group.sentinels().get(2).kill();
+      assertThat(await(1, group.sentinels().getFirst().port(), ""))
+          .containsPattern("unreachable +yes")
+          .contains("1 of 3 Sentinels can vote");
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aCluster() {
+    try (VigilCluster cluster =
+        VigilCluster.builder().primaries(3).replicas(1).nodeTimeoutMs(20_000).start()) {
+      VigilServer first = cluster.primaryOf("");
+      VigilServer other = cluster.primaryOf("a");
+      assertThat(await(0, first.port(), ""))
+          .containsPattern(other.address() + " +primary +yes .*" + MEASURES)
+          .containsPattern("replica +no .* ago +shard " + first.address());
+      other.kill();
+      assertThat(await(2, first.port(), "")).contains("No reachable primary serves slots");
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aProxyLeadsToTheNodes(@TempDir Path folder) throws IOException {
+    try (GroupProcesses group = new GroupProcesses(folder)) {
+      group.start();
+      int port = Ports.block(1);
+      try (ServerProcess proxy = group.startProxy(port)) {
+        proxy.awaitReady();
+        await(0, port, "-a " + GroupProcesses.PASSWORD);
+        String text =
+            Tool.run(
+                    folder,
+                    Programs.root().resolve("vigil"),
+                    "status",
+                    "-p",
+                    port,
+                    "-a",
+                    GroupProcesses.PASSWORD)
+                .expect(0);
+        group.ports.forEach(each -> assertThat(text).contains("127.0.0.1:" + each));
+        assertThat(text).doesNotContain(":" + port);
+      }
+    }
+  }
+}
