@@ -210,6 +210,11 @@ final class FaultyConnection implements Connection, ConnectionEvents {
   }
 
   @Override
+  public void whileBusy(byte[] message) {
+    socket.whileBusy(message);
+  }
+
+  @Override
   public String remoteAddress() {
     return socket.remoteAddress();
   }

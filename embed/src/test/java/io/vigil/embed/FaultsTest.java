@@ -76,6 +76,19 @@ class FaultsTest {
   }
 
   @Test
+  void aSelfManagedGroupsTimeAdvancesAtOnce() {
+    try (VigilGroup group = VigilGroup.builder().selfManaged().start();
+        Jedis primary = connect(group.primary())) {
+      primary.mset("hour", "1", "day", "1");
+      primary.expire("hour", 3600);
+      primary.expire("day", 24 * 3600);
+      group.advanceClock(Duration.ofHours(2));
+      assertThat(primary.get("hour")).isNull();
+      assertThat(primary.ttl("day")).isBetween(21 * 3600L, 22 * 3600L + 1);
+    }
+  }
+
+  @Test
   void theClockSurvivesARestartAndIsResetByClear() {
     try (VigilServer server = VigilServer.start()) {
       long tomorrow = System.currentTimeMillis() / 1000 + 24 * 3600;

@@ -16,6 +16,7 @@ import java.nio.channels.spi.SelectorProvider;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -61,6 +62,8 @@ final class EventLoop implements Runnable {
           64,
           BlockPool.DEFAULT_BLOCKS);
 
+  private static final long WAITING = Long.MIN_VALUE;
+
   /** What a selection key is for. Called outside the core. */
   interface Ready {
     void ready(SelectionKey key);
@@ -100,6 +103,8 @@ final class EventLoop implements Runnable {
   /** Shared by all loops; set before the start. */
   HandshakePool handshakes;
 
+  BusySignal busySignal;
+
   /** Set before the start. */
   Log log;
 
@@ -111,6 +116,9 @@ final class EventLoop implements Runnable {
 
   /** An iteration ends outside the core's lock, so the next one adds its time to the counters. */
   private long lastCycleNanos;
+
+  /** When the current iteration began, or {@link #WAITING}. */
+  private final AtomicLong iterationStartNanos = new AtomicLong(WAITING);
 
   private volatile boolean stopped;
   private volatile Thread thread;
@@ -195,6 +203,7 @@ final class EventLoop implements Runnable {
       selector.select(collect, Math.max(waitMs, 0));
     }
     long startNanos = System.nanoTime();
+    iterationStartNanos.setRelease(startNanos);
     serveReady();
     readAgain();
     if (timers != null) {
@@ -219,6 +228,17 @@ final class EventLoop implements Runnable {
       exitCore();
     }
     lastCycleNanos = System.nanoTime() - startNanos;
+    iterationStartNanos.setRelease(WAITING);
+  }
+
+  /** From any thread: for how long the current iteration has lasted; 0 between two. */
+  long iterationNanos() {
+    long startNanos = iterationStartNanos.get();
+    return startNanos == WAITING ? 0 : System.nanoTime() - startNanos;
+  }
+
+  Thread thread() {
+    return thread;
   }
 
   private void serveReady() throws IOException {

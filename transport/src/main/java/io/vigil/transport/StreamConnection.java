@@ -112,6 +112,11 @@ final class StreamConnection implements Connection, EventLoop.Ready {
   /** A long piece of the output that is written from where it lies, instead of the stage. */
   private ByteBuffer inPlace;
 
+  // Null unless whileBusy was called. The staged message is null if more output follows the slice.
+  private byte[] busyMessage;
+  private byte[] stagedBusyMessage;
+  private BusySignal.Outlet outlet;
+
   // A TLS record in the ring's batch.
   private ByteBuffer recordStage;
   private int recordBytes;
@@ -268,6 +273,9 @@ final class StreamConnection implements Connection, EventLoop.Ready {
     }
     state = State.LINGERING;
     outputEnded = true;
+    if (outlet != null) {
+      outlet.close();
+    }
     if (tls != null) {
       tls.end(channel);
     }
@@ -293,6 +301,11 @@ final class StreamConnection implements Connection, EventLoop.Ready {
 
   /** Outside the core: reads once; bytes, or -1 at the end of the stream. */
   int read(ByteBuffer buffer) throws IOException {
+    if (tls != null && outlet != null) {
+      synchronized (outlet) {
+        return tls.read(channel, loop.encrypted, buffer);
+      }
+    }
     if (tls != null) {
       return tls.read(channel, loop.encrypted, buffer);
     }
@@ -439,6 +452,9 @@ final class StreamConnection implements Connection, EventLoop.Ready {
     }
     state = State.CLOSED;
     output.clear();
+    if (outlet != null) {
+      outlet.close();
+    }
     if (tls != null && channel != null && !outputEnded) {
       tls.end(channel);
     }
@@ -484,12 +500,16 @@ final class StreamConnection implements Connection, EventLoop.Ready {
       return true;
     }
     int wanted = (int) Math.min(pending, tls == null ? stage.buffer.capacity() : TLS_WRITE_BYTES);
+    if (busyMessage != null && outlet == null) {
+      outlet = loop.busySignal.open(channel, tls);
+    }
     if (wanted >= OutputBuffer.LONG_REPLY_BYTES
         && tls == null
         && loop.usesHeapDirectly()
         && output.headLength() >= wanted) {
       inPlace = ByteBuffer.wrap(output.headArray(), output.headOffset(), wanted);
       stagedBytes = wanted;
+      stagedBusyMessage = null;
       return true;
     }
     if (stage.remaining() < wanted) {
@@ -498,16 +518,39 @@ final class StreamConnection implements Connection, EventLoop.Ready {
     stagedFrom = stage.size();
     output.listSendable(wanted, stage);
     stagedBytes = stage.size() - stagedFrom;
-    padded =
-        tls != null && !urgent && loop.ring != null && stage.remaining() >= RECORD_PADDING.length;
+    stagedBusyMessage = stagedBytes == output.pendingBytes() ? busyMessage : null;
+    padded = tls != null && mayBatch() && stage.remaining() >= RECORD_PADDING.length;
     if (padded) {
       stage.accept(RECORD_PADDING, 0, RECORD_PADDING.length);
     }
     return true;
   }
 
+  /** A batch is written last, and outside the outlet's lock. */
+  private boolean mayBatch() {
+    return !urgent && outlet == null && loop.ring != null;
+  }
+
   /** Outside the core: hands the staged slice to the kernel. */
   void writeStaged(ByteBuffer buffer) {
+    if (outlet == null) {
+      write(buffer);
+      return;
+    }
+    synchronized (outlet) {
+      writeFailure = outlet.failure();
+      if (writeFailure == null) {
+        write(buffer);
+      }
+      // Not left to settle, which may have to wait for another loop's slow command.
+      if (stagedBytes > 0) {
+        boolean complete = writtenBytes == stagedBytes && (tls == null || !tls.hasKeptOutput());
+        outlet.offer(complete ? stagedBusyMessage : null);
+      }
+    }
+  }
+
+  private void write(ByteBuffer buffer) {
     if (stagedBytes == 0 && (tls == null || writeBlocked || outputEnded || state == State.CLOSED)) {
       return;
     }
@@ -519,8 +562,7 @@ final class StreamConnection implements Connection, EventLoop.Ready {
         writtenBytes = channel.write(inPlace);
         return;
       }
-      // A batch is written last, so what must go first stays out of it.
-      if (tls == null && !urgent && loop.ring != null) {
+      if (tls == null && mayBatch()) {
         writeTicket = loop.ring.queueWrite(channel, buffer, stagedFrom, stagedBytes);
         if (writeTicket >= 0) {
           return;
@@ -655,6 +697,11 @@ final class StreamConnection implements Connection, EventLoop.Ready {
   @Override
   public void writeFirst() {
     urgent = true;
+  }
+
+  @Override
+  public void whileBusy(byte[] message) {
+    busyMessage = message;
   }
 
   /** Inside the core: whether this is written to before others. */

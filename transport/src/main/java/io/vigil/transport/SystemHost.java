@@ -176,7 +176,7 @@ public final class SystemHost implements Host {
   public void stall(long micros) {
     long end = System.nanoTime() + micros * 1000;
     for (long left = micros * 1000; left > 0; left = end - System.nanoTime()) {
-      LockSupport.parkNanos(left);
+      LockSupport.parkNanos(this, left);
     }
   }
 

@@ -28,6 +28,7 @@ public final class Transport {
   private final EventLoop[] loops;
   private final OffloadPool offload;
   private final HandshakePool handshakes;
+  private final BusySignal busySignal;
   private final Consumer<Throwable> onFailure;
   private final SystemDisk disk;
   private final Env env;
@@ -55,8 +56,10 @@ public final class Transport {
     EventLoop first = this.loops[0];
     offload = new OffloadPool(first, onFailure);
     handshakes = new HandshakePool(onFailure);
+    busySignal = new BusySignal(this.loops, onFailure);
     for (EventLoop loop : this.loops) {
       loop.handshakes = handshakes;
+      loop.busySignal = busySignal;
       loop.log = log;
     }
     releaseBlocks(timers);
@@ -124,6 +127,7 @@ public final class Transport {
     }
     guard(loops[0]);
     others.forEach(Transport::awaitEnd);
+    busySignal.stop();
     offload.stop();
     handshakes.stop();
     try {
@@ -136,7 +140,7 @@ public final class Transport {
     }
   }
 
-  private static Thread start(String name, Runnable task) {
+  static Thread start(String name, Runnable task) {
     Thread thread = new Thread(task, name);
     thread.setDaemon(true);
     thread.start();
@@ -144,7 +148,7 @@ public final class Transport {
   }
 
   /** Not cut short by an interrupt: what the loop uses is closed next. */
-  private static void awaitEnd(Thread thread) {
+  static void awaitEnd(Thread thread) {
     boolean interrupted = false;
     while (thread.isAlive()) {
       try {

@@ -50,6 +50,7 @@ public final class Consensus {
   final Confirmation confirmation = new Confirmation(this);
   final Formation formation = new Formation(this);
   final ElectionTiming timing;
+  private final OwnStalls stalls = new OwnStalls();
   final Availability availability;
   private final Storage storage;
   private final ClientPause pause;
@@ -796,6 +797,7 @@ public final class Consensus {
     steppedOffset = log.offset();
     boolean selfManaged = selfManager != null && takesPart();
     if (selfManaged) {
+      stalls.running(nowMs(), selfManager.heartbeatMs());
       selfManager.step(!log.isBusy());
     }
     if (!log.isBusy()) {
@@ -855,6 +857,11 @@ public final class Consensus {
 
   long nowMs() {
     return env.clock().monotonicMs();
+  }
+
+  /** What is left of a timeout for a peer. In a group, this node's own stalls hardly count. */
+  long leftMs(long timeoutMs, long sinceMs) {
+    return stalls.leftMs(timeoutMs, sinceMs, nowMs());
   }
 
   public boolean hasBug(PlantedBug which) {

@@ -86,6 +86,9 @@ public final class ConsensusRequests {
       if (admitted) {
         node.selfManager.askedBy(sender);
       }
+      if (!sender.note().isEmpty()) {
+        in.session().connection().whileBusy(Peers.BUSY_SIGNAL);
+      }
       node.peers.askedBy(sender);
     }
     if (!obeys || in.count() != 7 || !in.text(4).equals(own.id()) || !sender.isRelatedTo(own)) {

@@ -32,6 +32,16 @@ public final class Controls {
     return node.peers.contacts();
   }
 
+  /** See {@link Consensus#leftMs}. */
+  public long leftMs(long timeoutMs, long sinceMs) {
+    return node.leftMs(timeoutMs, sinceMs);
+  }
+
+  /** When the node of this id last signalled that it is busy; long ago if it never has. */
+  public long busyMs(String id) {
+    return node.peers.busyMs(id);
+  }
+
   public boolean hasMajority(Predicate<String> byId) {
     return node.view().hasMajority(byId);
   }

@@ -278,15 +278,18 @@ public final class Leadership {
   /** True if the node of this id is acknowledging entries of this epoch. */
   boolean isOnline(String id) {
     if (id.equals(node.voter.id())) {
-      return keepsUp(ownOffset);
+      return keepsUp(id, ownOffset);
     }
     return isAttached(id)
-        && keepsUp(followers.get(id).link().acknowledgedOffset())
-        && silentMs(id) < node.timing.silenceMs();
+        && keepsUp(id, followers.get(id).link().acknowledgedOffset())
+        && isHeardWithin(node.timing.silenceMs(), id);
   }
 
-  private boolean keepsUp(long acknowledged) {
-    boolean stalled = waitingSinceMs != NOT_WAITING && node.nowMs() - waitingSinceMs > STALL_MS;
+  /** A voter that is busy may be applying a slow write. */
+  private boolean keepsUp(String id, long acknowledged) {
+    boolean stalled =
+        waitingSinceMs != NOT_WAITING
+            && node.leftMs(STALL_MS, Math.max(waitingSinceMs, node.peers.busyMs(id))) < 0;
     return acknowledged >= markerOffset && (!stalled || acknowledged > committed);
   }
 
@@ -311,7 +314,27 @@ public final class Leadership {
 
   /** Since that voter last sent anything on its replication link, or else since the election. */
   public long silentMs(String id) {
+    return node.nowMs() - heardMs(id);
+  }
+
+  /** As {@link #silentMs}, but slow commands here or there are no silence. */
+  public boolean isHeardWithin(long timeoutMs, String id) {
+    return node.leftMs(timeoutMs, Math.max(heardMs(id), node.peers.busyMs(id))) > 0;
+  }
+
+  /** What is left of a wait for replicas to acknowledge {@code offset}; slow commands pause it. */
+  public long leftMs(long timeoutMs, long sinceMs, long offset) {
+    long fromMs = sinceMs;
+    for (AttachedReplica each : followers.values()) {
+      if (each.link().acknowledgedOffset() < offset) {
+        fromMs = Math.max(fromMs, node.peers.busyMs(each.status().id()));
+      }
+    }
+    return node.leftMs(timeoutMs, fromMs);
+  }
+
+  private long heardMs(String id) {
     AttachedReplica follower = followers.get(id);
-    return node.nowMs() - (follower == null ? electedMs : follower.link().lastHeardMs());
+    return follower == null ? electedMs : follower.link().lastHeardMs();
   }
 }

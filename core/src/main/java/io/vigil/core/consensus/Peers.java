@@ -1,6 +1,7 @@
 package io.vigil.core.consensus;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.Ascii;
 import io.vigil.core.link.Link;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
@@ -31,6 +32,11 @@ final class Peers {
   /** A peer that has closed its link and lives is connected again by then. */
   private static final long RECONNECT_MS = 100;
 
+  /** In the form of a Pub/Sub message, which a link takes at any time and release 0.3.0 ignores. */
+  static final byte[] BUSY_SIGNAL = Ascii.bytes("*3\r\n$7\r\nmessage\r\n$4\r\nbusy\r\n$0\r\n\r\n");
+
+  private static final long LONG_AGO = Long.MIN_VALUE / 2;
+
   private final Consensus node;
   private final Map<Address, Peer> peers = new LinkedHashMap<>();
   private long polledMs;
@@ -54,6 +60,7 @@ final class Peers {
     private boolean accepted = true;
     private long patienceMs;
     private int quickRedials;
+    private long busyMs = LONG_AGO;
 
     /** The peer has news, so it is asked without waiting for the next heartbeat. */
     private boolean prompted;
@@ -85,7 +92,7 @@ final class Peers {
           link = node.log.connect(address, policy, this);
         }
       } else if (!link.isOpen() || link.pendingReplies() > 0) {
-        if (link.isStale(policy, sinceMs)) {
+        if (node.leftMs(policy.silenceMs(), Math.max(askedMs, busyMs)) < 0) {
           close();
           failure = "no reply";
         }
@@ -127,6 +134,15 @@ final class Peers {
       send(List.of());
     }
 
+    /** The peer cannot reply, but still works; see {@link #BUSY_SIGNAL}. */
+    @Override
+    public void message(String channel, String payload) {
+      if (node.selfManager != null && status != null && channel.equals("busy")) {
+        busyMs = node.nowMs();
+        heardMs = busyMs;
+      }
+    }
+
     private void replied(Reply reply) {
       Status before = status;
       repliedMs = node.nowMs();
@@ -162,7 +178,7 @@ final class Peers {
     /** A group's peer reports how slow it is, so a later reply was held up by an outage. */
     private void recordRoundTrip() {
       long afterMs = repliedMs - askedMs;
-      if (node.selfManager == null || afterMs <= patienceMs) {
+      if (node.selfManager == null || (afterMs <= patienceMs && busyMs < askedMs)) {
         node.timing.replied(afterMs, isVoteRequest());
       }
     }
@@ -289,6 +305,16 @@ final class Peers {
     peers.values().forEach(Peer::prompt);
   }
 
+  long busyMs(String id) {
+    long lastMs = LONG_AGO;
+    for (Peer peer : peers.values()) {
+      if (peer.status != null && peer.accepted && peer.status.id().equals(id)) {
+        lastMs = Math.max(lastMs, peer.busyMs);
+      }
+    }
+    return lastMs;
+  }
+
   List<Contact> contacts() {
     Status own = node.status();
     List<Contact> contacts = new ArrayList<>();
@@ -364,6 +390,9 @@ final class Peers {
   }
 
   void closeIfIdle() {
+    if (node.selfManager != null) {
+      return; // Its links are idle only during its own stalls.
+    }
     boolean awaitsVote = peers.values().stream().anyMatch(Peer::awaitsVote);
     if (node.nowMs() - polledMs > Math.max(IDLE_MS, node.timing.replyTimeoutMs(awaitsVote))) {
       close();

@@ -8,6 +8,8 @@ import java.util.List;
  * writes the {@link OutputBuffer#sendableBytes} after the burst.
  */
 public interface Connection {
+  int MAX_BUSY_MESSAGE_BYTES = 8 * 1024;
+
   /** Where the core appends what is to be sent. */
   OutputBuffer output();
 
@@ -29,6 +31,12 @@ public interface Connection {
    * as one thread writes to both.
    */
   default void writeFirst() {}
+
+  /**
+   * From the next write on, {@code message} is sent several times a second while the core computes
+   * without a break, as in a slow command. It may overtake output, but never splits a message.
+   */
+  default void whileBusy(byte[] message) {}
 
   /**
    * Closes now; output not yet written is lost. {@link ConnectionEvents#closed} follows, not from

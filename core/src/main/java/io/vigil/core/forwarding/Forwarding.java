@@ -451,6 +451,11 @@ public final class Forwarding
   }
 
   @Override
+  public boolean isPrimaryBusy() {
+    return group.isPrimaryBusy();
+  }
+
+  @Override
   public String problem() {
     return group.waitingFor();
   }

@@ -67,11 +67,14 @@ final class Watchers {
       }
       boolean open = settings.vigilGroupOpenDiscovery.get() || !session.needsAuthentication();
       String group = node.replication.consensus().view().group();
-      new NodeReport(
+      NodeReport report =
+          new NodeReport(
               group == null || group.isEmpty() ? "" : Greeting.idOf(group),
               ledEpoch(),
-              open ? node.group.members().stream().map(Member::address).toList() : List.of())
-          .write(session.pushWriter());
+              open ? node.group.members().stream().map(Member::address).toList() : List.of(),
+              false);
+      report.write(session.pushWriter());
+      session.connection().whileBusy(report.encodeAsBusy());
       session.connection().flush();
     }
 

@@ -89,6 +89,11 @@ public final class Group {
     return primary() != null ? primary() : outside.address();
   }
 
+  /** See {@link PrimaryWatch#isPrimaryBusy}. */
+  public boolean isPrimaryBusy() {
+    return watch.isPrimaryBusy();
+  }
+
   /** The primary that this group will succeed; null unless this node follows one. */
   public Member outsidePrimary() {
     return outside.member();

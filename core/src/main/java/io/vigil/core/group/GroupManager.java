@@ -24,16 +24,9 @@ final class GroupManager implements SelfManager {
 
   private static final long LOG_AGAIN_MS = 60_000;
 
-  private static final int MAX_EXCUSED_STALLS = 4;
-
   private final Group group;
   private Timer timer;
   private long dueMs = Long.MAX_VALUE;
-
-  /** Until then, replies that arrived while this node did not run are still being read. */
-  private long stalledUntilMs = Long.MIN_VALUE;
-
-  private int stallsInARow;
 
   private String waitingFor = "";
   private long waitingSinceMs;
@@ -47,16 +40,13 @@ final class GroupManager implements SelfManager {
   @Override
   public void step(boolean mayAct) {
     long nowMs = group.nowMs();
-    boolean stalled = hasJustStalled(nowMs);
     group.roster.refresh();
     group.clocks.step();
-    if (!stalled) {
-      group.roster.reportChanges();
-      if (mayAct) {
-        group.watch.requireMajority();
-      }
+    group.roster.reportChanges();
+    if (mayAct) {
+      group.watch.requireMajority();
     }
-    group.watch.observe(stalled);
+    group.watch.observe();
     group.outside.step();
     if (mayAct) {
       group.watch.follow();
@@ -67,17 +57,6 @@ final class GroupManager implements SelfManager {
     long untilMs = Math.min(heartbeatMs(), group.watch.leftMs());
     long wakeMs = Math.min(nowMs + untilMs, group.nomination.dueMs());
     wakeAt(wakeMs > nowMs ? wakeMs : nowMs + heartbeatMs(), nowMs);
-  }
-
-  /** A node that is always this slow must judge its peers all the same. */
-  private boolean hasJustStalled(long nowMs) {
-    if (dueMs != Long.MAX_VALUE && nowMs - dueMs > group.timeoutMs() / 2) {
-      stalledUntilMs = nowMs + 2 * heartbeatMs();
-      stallsInARow++;
-    } else if (nowMs >= stalledUntilMs + group.timeoutMs()) {
-      stallsInARow = 0;
-    }
-    return nowMs < stalledUntilMs && stallsInARow <= MAX_EXCUSED_STALLS;
   }
 
   private void wakeAt(long wakeMs, long nowMs) {
@@ -109,14 +88,14 @@ final class GroupManager implements SelfManager {
 
   @Override
   public void elected() {
-    group.watch.observe(false);
+    group.watch.observe();
   }
 
   @Override
   public void review() {
     // A primary stops naming itself the moment that it steps down.
     if (group.consensus().leadership() != null || namesThisNode()) {
-      group.watch.observe(false);
+      group.watch.observe();
     }
   }
 

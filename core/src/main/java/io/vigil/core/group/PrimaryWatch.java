@@ -7,7 +7,7 @@ import io.vigil.core.consensus.Status;
 /**
  * The failure detector: whether this node hears a primary, and whether a primary hears a majority.
  * Only silence waits for the timeout. A primary whose process has ended, or that says it has
- * stepped down, is lost at once.
+ * stepped down, is lost at once. One that signals that it is busy is not silent.
  */
 final class PrimaryWatch {
   /** How often a replica that is not attached dials its primary again, beyond its own retries. */
@@ -65,12 +65,14 @@ final class PrimaryWatch {
     return leader == null ? Long.MAX_VALUE : leader.leftMs();
   }
 
-  /**
-   * Updates the verdict.
-   *
-   * @param stalled whether this node has just not run, so that others' silence proves nothing
-   */
-  void observe(boolean stalled) {
+  /** True if another node is the primary, and is in a slow command or has just ended one. */
+  boolean isPrimaryBusy() {
+    return leader != null
+        && group.controls().leftMs(group.timeoutMs(), group.controls().busyMs(leader.id())) > 0;
+  }
+
+  /** Updates the verdict. */
+  void observe() {
     if (group.consensus().leadership() != null) {
       leader = null;
       found(group.self(), group.consensus().view().epoch(), group.consensus().isServing());
@@ -79,8 +81,7 @@ final class PrimaryWatch {
     Status own = group.controls().status();
     Peer best = null;
     for (Peer peer : group.roster.peers()) {
-      boolean excused = stalled && isLeader(peer) && !peer.contact().isGone();
-      if ((peer.isReachable() || excused) && leads(peer, own) && isBetter(peer, best)) {
+      if (peer.isReachable() && leads(peer, own) && isBetter(peer, best)) {
         best = peer;
       }
     }
@@ -196,6 +197,6 @@ final class PrimaryWatch {
   private boolean isHeard(String id) {
     return id.equals(group.controls().id())
         || group.roster.any(peer -> peer.id().equals(id) && peer.leftMs() > 0)
-        || group.consensus().leadership().silentMs(id) < group.timeoutMs();
+        || group.consensus().leadership().isHeardWithin(group.timeoutMs(), id);
   }
 }

@@ -132,8 +132,8 @@ final class Roster {
         if (status != null) {
           heardMs = Math.max(heardMs, askedMs.getOrDefault(status.id(), heardMs));
         }
-        long silentMs = nowMs - heardMs;
-        next.add(new Peer(contact, heartbeat, silentMs, patienceMs(heartbeat) - silentMs));
+        long leftMs = group.controls().leftMs(patienceMs(heartbeat), heardMs);
+        next.add(new Peer(contact, heartbeat, nowMs - heardMs, leftMs));
       }
     }
     peers = next;

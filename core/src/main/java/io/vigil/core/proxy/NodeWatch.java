@@ -18,6 +18,7 @@ final class NodeWatch extends Link {
   private NodeReport report;
   private String failure;
   private boolean awaitsReport = true;
+  private long busyUntilMs = Long.MIN_VALUE;
 
   NodeWatch(Clock clock, Address address, Consumer<NodeWatch> onChange) {
     super(clock);
@@ -33,6 +34,11 @@ final class NodeWatch extends Link {
   /** Null until the link has failed. */
   String failure() {
     return failure;
+  }
+
+  /** True during a slow command on that node, and briefly after it. */
+  boolean isBusy(long nowMs) {
+    return report != null && nowMs < busyUntilMs;
   }
 
   void tick(long nowMs) {
@@ -65,6 +71,7 @@ final class NodeWatch extends Link {
     awaitsReport = false;
     report = NodeReport.of(reply);
     if (report != null) {
+      busyUntilMs = report.busy() ? lastHeardMs() + PING_MS : busyUntilMs;
       onChange.accept(this);
     } else if (reply instanceof Reply.Failure error && error.text().startsWith("DENIED")) {
       abort("it is in protected mode");

@@ -47,6 +47,11 @@ final class PrimaryFinder {
     return primary;
   }
 
+  boolean isPrimaryBusy() {
+    NodeWatch watch = watches.get(primary);
+    return watch != null && watch.isBusy(env.clock().monotonicMs());
+  }
+
   /** Why there is no primary. */
   String problem() {
     return failures.entrySet().stream()

@@ -94,6 +94,11 @@ public final class Proxy implements Relay.Site {
   }
 
   @Override
+  public boolean isPrimaryBusy() {
+    return finder.isPrimaryBusy();
+  }
+
+  @Override
   public String problem() {
     return finder.problem();
   }

@@ -1,6 +1,7 @@
 package io.vigil.core.relay;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.Ascii;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.resp.ReplyWriter;
 import java.util.ArrayList;
@@ -13,8 +14,9 @@ import java.util.List;
  * @param group a hash of the group's id; empty until the group has formed
  * @param epoch the one that this node leads, or 0
  * @param nodes the group's addresses; empty if only authenticated clients may know them
+ * @param busy true for the repetitions during a slow command
  */
-public record NodeReport(String group, long epoch, List<Address> nodes) {
+public record NodeReport(String group, long epoch, List<Address> nodes, boolean busy) {
   public static final String REQUEST = "watch";
 
   public boolean leads() {
@@ -27,6 +29,18 @@ public record NodeReport(String group, long epoch, List<Address> nodes) {
     out.integer(epoch);
     out.array(nodes.size());
     nodes.forEach(node -> out.bulk(node.joined()));
+  }
+
+  /** This report with a fourth element, which makes it {@link #busy}. */
+  public byte[] encodeAsBusy() {
+    StringBuilder text = new StringBuilder("*4\r\n" + bulk(group) + ":" + epoch + "\r\n");
+    text.append('*').append(nodes.size()).append("\r\n");
+    nodes.forEach(node -> text.append(bulk(node.joined())));
+    return Ascii.bytes(text + ":1\r\n");
+  }
+
+  private static String bulk(String text) {
+    return "$" + text.length() + "\r\n" + text + "\r\n";
   }
 
   /** Null for any other reply. Further elements are left for later versions. */
@@ -46,6 +60,8 @@ public record NodeReport(String group, long epoch, List<Address> nodes) {
       }
       nodes.add(node);
     }
-    return new NodeReport(group.text(), epoch.value(), nodes);
+    boolean busy =
+        fields.size() > 3 && fields.get(3) instanceof Reply.Int flag && flag.value() == 1;
+    return new NodeReport(group.text(), epoch.value(), nodes, busy);
   }
 }

@@ -74,6 +74,7 @@ public final class Relay implements CommandRunner {
   /** When this process last went on after a stall. */
   private long stallEndedMs = Long.MIN_VALUE;
 
+  private long primaryBusyMs = Long.MIN_VALUE;
   private long redialMs = FIRST_REDIAL_MS;
   private int outputWindow = MAX_OUTPUT_WINDOW;
   private Timer redial;
@@ -94,6 +95,9 @@ public final class Relay implements CommandRunner {
     default long silenceMs() {
       return LinkPolicy.RELAY.silenceMs();
     }
+
+    /** True while {@link #primary} is in a slow command. Neither timeout runs then. */
+    boolean isPrimaryBusy();
 
     /** For the error that they then get: why {@link #primary} is null. */
     String problem();
@@ -540,7 +544,11 @@ public final class Relay implements CommandRunner {
     tick = null;
     stallEndedMs = nowMs() - lastTickMs > PROMPT_MS ? nowMs() : stallEndedMs;
     lastTickMs = nowMs();
-    if (link != null && nowMs() - link.lastHeardMs() > site.silenceMs()) {
+    if (site.isPrimaryBusy()) {
+      primaryBusyMs = nowMs();
+      unavailableSinceMs = Math.max(unavailableSinceMs, primaryBusyMs);
+    }
+    if (link != null && nowMs() - Math.max(link.lastHeardMs(), primaryBusyMs) > site.silenceMs()) {
       linkFailed("no reply");
     } else if (link != null) {
       link.ping();

@@ -107,7 +107,8 @@ public final class ReplyGate {
 
     boolean holdsLease();
 
-    long timeoutMs();
+    /** For how much longer output that was held at {@code sinceMs} may wait for that offset. */
+    long leftMs(long sinceMs, long offset);
   }
 
   /** {@code commandNanos} supplies a monotonic time after the running command was received. */
@@ -357,7 +358,7 @@ public final class ReplyGate {
     held.passSynced(policy::awaitsFsync);
     for (HeldOutput.Hold hold = held.oldest(); hold != null; hold = held.oldest()) {
       if (!hold.session.isClosing() && !policy.isCommitted(hold.offset)) {
-        long leftMs = hold.sinceMs + policy.timeoutMs() - env.clock().monotonicMs();
+        long leftMs = policy.leftMs(hold.sinceMs, hold.offset);
         if (leftMs > 0) {
           checkAgainIn(leftMs);
           return;

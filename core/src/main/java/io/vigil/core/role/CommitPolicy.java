@@ -78,8 +78,12 @@ final class CommitPolicy implements ReplyGate.Policy, PrimarySide.Group {
   }
 
   @Override
-  public long timeoutMs() {
-    return 1000L * Math.max(1, node.settings.minReplicasMaxLagSeconds);
+  public long leftMs(long sinceMs, long offset) {
+    long timeoutMs = 1000L * Math.max(1, node.settings.minReplicasMaxLagSeconds);
+    Leadership current = leadership();
+    return current == null
+        ? sinceMs + timeoutMs - node.nowMs()
+        : current.leftMs(timeoutMs, sinceMs, offset);
   }
 
   @Override

@@ -111,6 +111,7 @@ final class FaultRound {
         repairAfter(durationMs, () -> scenario.network.knowNames(machine.id()));
       }
       case SLOW_CPU -> machine.slowCpu(1 + rng.nextInt(100));
+      case SLOW_COMMAND -> machine.compute(1 + rng.nextInt(3_000));
       case SLOW_FSYNC -> machine.slowFsync(1 + rng.nextInt(300));
       case SET_PRIORITY ->
           deployment.send(

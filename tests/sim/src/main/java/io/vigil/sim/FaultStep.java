@@ -96,6 +96,7 @@ record FaultStep(Moment moment, Fault fault, Target target, long durationMs) {
     /** The node's links go down and up again several times. */
     FLAP,
     SLOW_CPU,
+    SLOW_COMMAND,
     SLOW_FSYNC,
     FAIL_DNS,
     SET_PRIORITY,

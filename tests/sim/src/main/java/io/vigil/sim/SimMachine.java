@@ -142,6 +142,12 @@ final class SimMachine {
     process.stall(durationMs);
   }
 
+  /** Runs a command that takes so long. */
+  void compute(long durationMs) {
+    scenario.print(id, "-- a command takes " + durationMs + " ms");
+    process.compute(durationMs);
+  }
+
   /** Slows the background disk work of the running process; 0 ends that. */
   void slowDisk(long delayMs) {
     process.delayJobs(delayMs);

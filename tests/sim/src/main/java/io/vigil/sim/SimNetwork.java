@@ -412,6 +412,7 @@ final class SimNetwork {
     private boolean flushPlanned;
     private boolean paused;
     private boolean inputEnded;
+    private byte[] busyMessage;
 
     SimConnection(SimProcess process, String local, String remote) {
       this.process = process;
@@ -502,6 +503,17 @@ final class SimNetwork {
     public void flush() {
       if (!flushPlanned && !closed) {
         planWrite();
+      }
+    }
+
+    @Override
+    public void whileBusy(byte[] message) {
+      busyMessage = message;
+    }
+
+    void signalBusy() {
+      if (busyMessage != null && open) {
+        outgoing.send(busyMessage);
       }
     }
 

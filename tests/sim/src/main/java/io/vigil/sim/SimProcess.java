@@ -27,6 +27,7 @@ import java.util.function.Supplier;
  */
 final class SimProcess {
   private static final long WALL_START_MICROS = 1_700_000_000_000_000L;
+  private static final long BUSY_SIGNAL_NANOS = 50_000_000;
   static final long DATA_LIMIT_BYTES = 256L << 20;
 
   /** Set before a node starts in this process. */
@@ -136,6 +137,28 @@ final class SimProcess {
     long durationNanos = durationMs * 1_000_000;
     stalledUntilNanos = Math.max(stalledUntilNanos, scheduler.nowNanos() + durationNanos);
     scheduler.after(durationNanos, network::resume);
+  }
+
+  /** Occupies the event loop, as a slow command does. */
+  void compute(long durationMs) {
+    run(
+        () -> {
+          loop.block(durationMs * 1_000_000);
+          signalBusyUntil(loop.nowNanos());
+        });
+  }
+
+  private void signalBusyUntil(long endNanos) {
+    scheduler.after(
+        BUSY_SIGNAL_NANOS,
+        () -> {
+          if (alive && scheduler.nowNanos() < endNanos) {
+            if (!isStalled()) {
+              connections.forEach(SimNetwork.SimConnection::signalBusy);
+            }
+            signalBusyUntil(endNanos);
+          }
+        });
   }
 
   boolean isStalled() {
