@@ -3,6 +3,7 @@ package io.vigil.cli.backup.restore;
 import static io.vigil.cli.backup.restore.LargeValue.bytes;
 
 import io.vigil.core.base.KeySlot;
+import io.vigil.core.memory.Pages;
 import io.vigil.core.rdb.DumpPayload;
 import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.rdb.RdbFormat;
@@ -139,7 +140,8 @@ public final class Dataset implements Closeable {
   private int lastDatabase;
   private int version = RdbFormat.WRITTEN_VERSION;
   private double overheadRatio = 1;
-  private long unusedSlabBytes;
+  private long fixedSlackBytes;
+  private double slackRatio;
 
   Dataset(Path file) throws IOException {
     this.file = file;
@@ -218,18 +220,26 @@ public final class Dataset implements Closeable {
     return slots.stream().mapToLong(slot -> slotBytes[slot]).sum();
   }
 
-  /** Takes what a replayed shard needed beyond the MEMORY USAGE of its keys. */
-  void noteOverhead(double ratio, long slabBytes) {
+  /** Takes how much more a replayed shard needed than the MEMORY USAGE of its keys. */
+  void noteOverhead(double ratio) {
     overheadRatio = Math.max(overheadRatio, ratio);
-    unusedSlabBytes = Math.max(unusedSlabBytes, slabBytes);
   }
 
   double overheadRatio() {
     return overheadRatio;
   }
 
-  long unusedSlabBytes() {
-    return unusedSlabBytes;
+  /** Takes the bytes of a replayed shard's data, and of the pages that held them. */
+  void notePages(long used, long pages) {
+    // More than this is left over from keys that the replay deleted.
+    long slack = Math.min(pages - used, used / 16 + Pages.PAGE_BYTES);
+    fixedSlackBytes = Math.max(fixedSlackBytes, Math.min(slack, Pages.PAGE_BYTES));
+    slackRatio = Math.max(slackRatio, (double) (slack - Pages.PAGE_BYTES) / Math.max(1, used));
+  }
+
+  /** What stays empty in the pages that hold so many bytes of these data. */
+  long slackBytes(long bytes) {
+    return fixedSlackBytes + (long) (bytes * slackRatio);
   }
 
   Collection<Stratum> strata() {

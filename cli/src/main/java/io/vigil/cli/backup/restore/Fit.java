@@ -113,7 +113,7 @@ final class Fit {
     long limit = limit(memory);
     if (isBoundByHeap(memory) && memory.is("maxmemory_policy", "noeviction")) {
       // The limit is on whole pages, in which each size of value leaves a slab partly empty.
-      return limit / Pages.PAGE_BYTES * Pages.PAGE_BYTES - dataset.unusedSlabBytes() - MARGIN_BYTES;
+      return limit / Pages.PAGE_BYTES * Pages.PAGE_BYTES - dataset.slackBytes(need) - MARGIN_BYTES;
     }
     InfoFields replication = primary.sample().info();
     long backlog =
@@ -214,7 +214,7 @@ final class Fit {
             }
           });
       if (!sample.isCollection() || taken[0] == 0 || taken[0] > 2 * SAMPLE_BYTES) {
-        return sample.memoryBytes(); // Mostly bytes, which take the same anywhere.
+        return Math.max(sample.memoryBytes(), sample.serializedBytes()); // Mostly plain bytes.
       }
       share = (double) taken[0] / value.commandBytes;
     } else {

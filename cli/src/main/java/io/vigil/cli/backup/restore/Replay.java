@@ -248,13 +248,18 @@ final class Replay implements Closeable {
     }
   }
 
-  /** Once every key is exported: tells the dataset what they take beyond their MEMORY USAGE. */
-  void noteOverhead(Dataset dataset) throws IOException {
+  /**
+   * Tells the dataset what keys take beyond their MEMORY USAGE.
+   *
+   * @param exportedAll whether every key has been exported, and so measured
+   */
+  void noteOverhead(Dataset dataset, boolean exportedAll) throws IOException {
     InfoFields memory = InfoFields.parse(call(words("INFO", "memory")).utf8());
     long used = memory.number("allocator_allocated");
-    // More than this is left over from keys that the replay deleted.
-    long unused = Math.min(memory.number("allocator_active") - used, used / 64 + Pages.PAGE_BYTES);
-    dataset.noteOverhead(usageBytes < Pages.PAGE_BYTES ? 1 : (double) used / usageBytes, unused);
+    dataset.notePages(used, memory.number("allocator_active"));
+    if (exportedAll && usageBytes > Pages.PAGE_BYTES) {
+      dataset.noteOverhead((double) used / usageBytes);
+    }
   }
 
   private Reply call(List<byte[]> command) throws IOException {

@@ -63,9 +63,7 @@ public final class Restoration implements Closeable {
           dataset.shared.merge(files.shared);
           replay.libraries().forEach(dataset::addLibrary);
           replay.export(request.pattern, entry -> sort(entry, files.part, seen, strays), progress);
-          if (Arrays.equals(request.pattern, new byte[] {'*'})) {
-            replay.noteOverhead(dataset);
-          }
+          replay.noteOverhead(dataset, Arrays.equals(request.pattern, new byte[] {'*'}));
         }
         delete(files.directory);
       }

@@ -6,6 +6,7 @@ import io.vigil.cli.backup.archive.Source;
 import io.vigil.cli.backup.capture.Sources;
 import io.vigil.cli.backup.topology.Connector;
 import io.vigil.cli.backup.topology.Primary;
+import io.vigil.cli.backup.topology.Sample;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.rdb.DumpPayload;
 import io.vigil.core.shared.SharedValues;
@@ -166,11 +167,14 @@ public final class ServerTarget implements AutoCloseable {
 
   /** Outside strong mode, a new primary may lack acknowledged writes. */
   private boolean mayHaveLostWrites(List<Primary> before) throws IOException {
-    List<String> histories =
-        router.discover().stream().map(each -> each.sample().history()).toList();
+    List<String> now = router.discover().stream().map(each -> incarnation(each.sample())).toList();
     return before.stream()
         .map(Primary::sample)
-        .anyMatch(old -> !old.isStrong() && !histories.contains(old.history()));
+        .anyMatch(old -> !old.isStrong() && !now.contains(incarnation(old)));
+  }
+
+  private static String incarnation(Sample primary) {
+    return primary.runId() + primary.history();
   }
 
   /** So that a failover right after the restore does not undo its end. */

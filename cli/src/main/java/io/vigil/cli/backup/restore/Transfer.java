@@ -34,7 +34,12 @@ record Transfer(LargeValue value, Way way) {
     long longest = value.longestCommandBytes > 2 << 20 ? value.longestCommandBytes : 0;
     return switch (way) {
       case COMMANDS -> 2 * longest; // The request, and its copy for replicas.
-      case PARTS -> serialized + serialized / 16 + 2 * longest;
+      case PARTS -> {
+        // The server first makes sure of room for the serialized size, which may exceed the
+        // value's.
+        long reserved = Math.max(0, serialized - entry().memoryBytes());
+        yield serialized + serialized / 16 + reserved + 2 * longest;
+      }
       case WHOLE -> 3 * serialized;
     };
   }
