@@ -104,6 +104,20 @@ class GroupClockTest {
   }
 
   @Test
+  void aFounderWhoseClockIsAheadLoadsAllOfItsRdbFile() {
+    OneLineGroup next = new OneLineGroup(new Scenario(2));
+    SimMachine founder = next.add();
+    founder.jumpClock(BEHIND);
+    lock(founder, "before");
+    founder.save();
+    // Its next process is ahead of the two others, and of the first.
+    founder.kill().config(founder.config() + OneLineGroup.line(3)).start();
+    next.add(OneLineGroup.line(3)).jumpClock(BEHIND);
+    next.add(OneLineGroup.line(3)).jumpClock(BEHIND);
+    next.awaitWhole().nodes().forEach(node -> assertHeld(node, "before"));
+  }
+
+  @Test
   void theTimeFollowsAMajority() {
     lock(primary, "before");
     List.of(first, second).forEach(node -> node.jumpClock(AHEAD));
