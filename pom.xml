@@ -53,6 +53,7 @@
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
     <redisson.version>4.7.0</redisson.version>
     <spring-data-redis.version>4.1.1</spring-data-redis.version>
+    <spring-session.version>4.1.2</spring-session.version>
     <langchain4j.version>1.13.0</langchain4j.version>
     <jackson.version>2.21.1</jackson.version>
     <errorprone.version>2.50.0</errorprone.version>
@@ -214,6 +215,11 @@
         <groupId>org.springframework.data</groupId>
         <artifactId>spring-data-redis</artifactId>
         <version>${spring-data-redis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.session</groupId>
+        <artifactId>spring-session-data-redis</artifactId>
+        <version>${spring-session.version}</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>

@@ -37,6 +37,33 @@ const connect = {
     let number = 0;
     return async () => (await queue.add("work", { number: ++number })).data.number;
   },
+  // One server broadcasts, and a browser on the other reports what reaches it.
+  async "socket.io"(key, report) {
+    const { once } = require("node:events");
+    const { createServer } = require("node:http");
+    const { createAdapter } = require("@socket.io/redis-adapter");
+    const { Server } = require("socket.io");
+    const { io } = require("socket.io-client");
+    const Redis = require("ioredis");
+    // The adapter leaves a failed PUBLISH to the process.
+    process.on("unhandledRejection", (error) => report("error", error));
+    async function serve() {
+      const [publisher, subscriber] = [0, 1].map(() => new Redis(ioredisOptions).on("error", console.error));
+      const http = createServer().listen(0, "127.0.0.1");
+      const server = new Server(http, { adapter: createAdapter(publisher, subscriber, { key }) });
+      await Promise.all([once(http, "listening"), subscriber.ping()]);
+      return { server, publisher, port: http.address().port };
+    }
+    const [sender, receiver] = [await serve(), await serve()];
+    const browser = io(`http://127.0.0.1:${receiver.port}`).on("news", (number) => report("done", number));
+    await new Promise((connected) => browser.once("connect", connected));
+    let number = 0;
+    return async () => {
+      sender.server.emit("news", ++number);
+      await sender.publisher.ping(); // Its reply follows that of the PUBLISH.
+      return number;
+    };
+  },
 };
 
 async function run(library) {

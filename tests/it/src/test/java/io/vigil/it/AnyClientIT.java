@@ -33,7 +33,10 @@ class AnyClientIT {
           "glide",
           "glide-5s",
           "celery",
-          "bullmq");
+          "bullmq",
+          "socket.io",
+          "celery-results",
+          "spring-session");
 
   @TempDir Path folder;
 

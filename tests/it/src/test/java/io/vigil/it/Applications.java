@@ -26,8 +26,8 @@ import redis.clients.jedis.RedisSentinelClient;
 import redis.clients.jedis.UnifiedJedis;
 
 /**
- * One application per client library, with default settings. Each increments its own key or
- * enqueues a job, pauses for 50 ms, and carries on after errors.
+ * One application per client library, with default settings. Each increments its own key or sends
+ * something numbered, pauses for 50 ms, and carries on after errors.
  *
  * <p>Those in other languages are scripts with the arguments {@code LIBRARY[,LIBRARY] PREFIX
  * PASSWORD SENTINEL_GROUP PORT...}. They print lines of {@code LIBRARY acknowledged|done|error
@@ -39,6 +39,10 @@ final class Applications implements AutoCloseable {
 
   private static final List<String> NODE_JS =
       List.of("ioredis", "node-redis", "glide", "glide-5s", "bullmq");
+
+  /** These report the delivery of each numbered job, message, result or event. */
+  private static final List<String> DELIVERING =
+      List.of("bullmq", "celery", "socket.io", "celery-results", "spring-session");
 
   final String label;
   final Map<String, Tally> tallies = new LinkedHashMap<>();
@@ -58,8 +62,7 @@ final class Applications implements AutoCloseable {
   }
 
   void start(List<String> libraries) throws IOException {
-    libraries.forEach(
-        library -> tallies.put(library, new Tally(List.of("bullmq", "celery").contains(library))));
+    libraries.forEach(library -> tallies.put(library, new Tally(DELIVERING.contains(library))));
     String nodeJs = String.join(",", libraries.stream().filter(NODE_JS::contains).toList());
     script("node", "applications.js", nodeJs);
     Path python = Programs.root().resolve(".build/packages/redis-py/bin/python");
@@ -70,7 +73,9 @@ final class Applications implements AutoCloseable {
         case "redisson" -> count(library, redisson().getAtomicLong(key(library))::incrementAndGet);
         case "redisson-rlock" -> countUnderLock(library);
         case "redis-py" -> script(python.toString(), "applications.py", library);
-        case "celery" -> script("/usr/bin/python3", "applications.py", library);
+        case "socket.io" -> script("node", "applications.js", library);
+        case "spring-session" -> expireSessions(library);
+        case "celery", "celery-results" -> script("/usr/bin/python3", "applications.py", library);
         default -> {}
       }
     }
@@ -104,7 +109,7 @@ final class Applications implements AutoCloseable {
     return () -> client.incr(key("jedis"));
   }
 
-  private LongSupplier lettuce() {
+  private RedisURI lettuceUri() {
     RedisURI.Builder uri = RedisURI.builder().withPassword(PASSWORD);
     if (sentinelGroup.isEmpty()) {
       uri.withHost("127.0.0.1").withPort(ports.getFirst());
@@ -112,7 +117,18 @@ final class Applications implements AutoCloseable {
       uri.withSentinelMasterId(sentinelGroup);
       ports.forEach(port -> uri.withSentinel("127.0.0.1", port, null));
     }
-    var client = io.lettuce.core.RedisClient.create(uri.build());
+    return uri.build();
+  }
+
+  private void expireSessions(String library) {
+    SpringSessions sessions =
+        new SpringSessions(lettuceUri(), key(library), tallies.get(library)::done);
+    closers.add(sessions::close);
+    count(library, sessions::create);
+  }
+
+  private LongSupplier lettuce() {
+    var client = io.lettuce.core.RedisClient.create(lettuceUri());
     closers.add(client::shutdown);
     var commands = client.connect().sync();
     return () -> commands.incr(key("lettuce"));
