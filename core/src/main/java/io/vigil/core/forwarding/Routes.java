@@ -146,7 +146,9 @@ final class Routes {
         for (int i = 2; i + 1 < arguments.count(); i += 2) {
           ClientType type =
               arguments.is(i, "TYPE") ? ClientType.named(arguments.text(i + 1)) : null;
-          if (type != null && !type.isClient()) {
+          if (type != null
+              ? !type.isClient()
+              : arguments.is(i, "TYPE") && arguments.is(i + 1, "PRIMARY")) {
             return Route.LOCAL;
           }
         }

@@ -104,6 +104,12 @@ class GroupAdministrationTest {
     assertThat(silent.isClosed()).isTrue();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"master", "primary"})
+  void aReplicaKillsItsOwnReplicationLink(String type) {
+    assertThat(call(replica, "CLIENT KILL TYPE " + type)).isEqualTo(":1");
+  }
+
   @Test
   void aFrozenNodeDelaysOnlyOneCommand() {
     other.pause(10_000);
