@@ -2,7 +2,6 @@ package io.vigil.cli.backup.restore;
 
 import static io.vigil.cli.backup.restore.LargeValue.bytes;
 
-import io.vigil.core.type.stream.StreamId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,9 +14,22 @@ import java.util.TreeSet;
 final class PendingEntries {
   private final byte[] key;
   private final LargeValue.Sink sink;
-  private final TreeSet<StreamId> claimed = new TreeSet<>();
-  private final List<StreamId> placeholders = new ArrayList<>();
+  private final TreeSet<Id> claimed = new TreeSet<>();
+  private final List<Id> placeholders = new ArrayList<>();
   private List<byte[]> setId;
+
+  private record Id(long ms, long sequence) implements Comparable<Id> {
+    @Override
+    public int compareTo(Id other) {
+      return ms == other.ms
+          ? Long.compareUnsigned(sequence, other.sequence)
+          : Long.compareUnsigned(ms, other.ms);
+    }
+
+    byte[] bytes() {
+      return LargeValue.bytes(Long.toUnsignedString(ms) + "-" + Long.toUnsignedString(sequence));
+    }
+  }
 
   PendingEntries(byte[] key, LargeValue.Sink sink) {
     this.key = key;
@@ -48,9 +60,9 @@ final class PendingEntries {
   }
 
   /** All that are left if {@code next} is null. */
-  private void addPlaceholdersBefore(StreamId next) throws IOException {
+  private void addPlaceholdersBefore(Id next) throws IOException {
     while (!claimed.isEmpty() && (next == null || claimed.first().compareTo(next) <= 0)) {
-      StreamId id = claimed.pollFirst();
+      Id id = claimed.pollFirst();
       if (!id.equals(next)) {
         placeholders.add(id);
         sink.accept(List.of(bytes("XADD"), key, id.bytes(), bytes(""), bytes("")));
@@ -59,13 +71,14 @@ final class PendingEntries {
   }
 
   void finish() throws IOException {
-    for (StreamId id : placeholders) {
+    for (Id id : placeholders) {
       sink.accept(List.of(bytes("XDEL"), key, id.bytes()));
     }
     sink.accept(setId);
   }
 
-  private static StreamId id(byte[] text) {
-    return StreamId.parse(text, 0, text.length, 0);
+  private static Id id(byte[] text) {
+    String[] parts = LargeValue.text(text).split("-", 2);
+    return new Id(Long.parseUnsignedLong(parts[0]), Long.parseUnsignedLong(parts[1]));
   }
 }
