@@ -161,7 +161,9 @@ final class StrongWorld {
         shared.change(rng.nextInt(3) == 0 ? deployment.any(shard) : deployment.primary(shard));
       }
       if (plan.group()) {
-        expiry.disturb(deployment.primary(shard), shard, plan.size());
+        // After a removal, five voters may shrink to three.
+        int fewestVoters = plan.has(FaultStep.Fault.REMOVE_REPLICA) ? 3 : plan.size();
+        expiry.disturb(deployment.primary(shard), shard, fewestVoters);
       }
       await(step.moment());
       totals.count(step.fault(), round.inject(step) ? 1 : 0);
