@@ -1,8 +1,8 @@
 package io.vigil.server;
 
 import io.vigil.core.config.Settings;
-import io.vigil.core.env.Host;
 import io.vigil.core.env.Log;
+import io.vigil.core.session.ClientSettings;
 
 /**
  * Fits {@code maxclients} to the descriptors this process may open. The JVM has raised the soft
@@ -14,11 +14,12 @@ final class DescriptorLimit {
   /** False when not even one client would fit, which has been logged. */
   static boolean adjust(Log log, Settings settings, long limit) {
     long asked = settings.maxClients.get();
-    long needed = asked + Host.FILES_BESIDE_CLIENTS;
+    long reserved = ClientSettings.reservedFiles(settings, limit);
+    long needed = asked + reserved;
     if (limit >= needed) {
       return true;
     }
-    if (limit <= Host.FILES_BESIDE_CLIENTS) {
+    if (limit <= reserved) {
       log.warning(
           "Your current 'ulimit -n' of "
               + limit
@@ -28,7 +29,7 @@ final class DescriptorLimit {
               + ". Exiting.");
       return false;
     }
-    settings.maxClients.adjust(limit - Host.FILES_BESIDE_CLIENTS);
+    settings.maxClients.adjust(limit - reserved);
     log.warning(
         "You requested maxclients of "
             + asked

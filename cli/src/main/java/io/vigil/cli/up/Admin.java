@@ -1,8 +1,11 @@
 package io.vigil.cli.up;
 
 import io.vigil.core.link.Credentials;
+import io.vigil.core.link.NodeProof;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.shared.SharedState;
+import io.vigil.transport.client.Address;
+import io.vigil.transport.client.NodeLogin;
 import io.vigil.transport.client.RedisConnection;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -50,10 +53,12 @@ final class Admin {
   private static boolean acceptsOwnKey(Member member, RedisConnection connection)
       throws IOException {
     Path file = member.directory().resolve("dump.rdb.shared");
-    String key =
-        Files.isReadable(file)
-            ? SharedState.nodeKeyIn(Files.readString(file, StandardCharsets.ISO_8859_1))
-            : null;
+    String text = Files.isReadable(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+    NodeProof.Secrets own = SharedState.ownLoginIn(text);
+    if (own != null && member.address() instanceof Address.Tcp address) {
+      return NodeLogin.prove(connection, address, own).isAdmitted();
+    }
+    String key = SharedState.nodeKeyIn(text);
     return key != null && "OK".equals(connection.call("AUTH", Credentials.NODE_USER, key).utf8());
   }
 

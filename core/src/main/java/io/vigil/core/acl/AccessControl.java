@@ -223,11 +223,16 @@ public final class AccessControl {
     if (accepted) {
       session.authenticated(user);
     } else {
-      AclLog.Context context =
-          session.inTransaction() ? AclLog.Context.MULTI : AclLog.Context.TOPLEVEL;
-      record("auth", context, command, name, session);
+      denyLogin(session, name, command);
     }
     return accepted;
+  }
+
+  /** Logs a failed login. */
+  public void denyLogin(Session session, String name, String command) {
+    AclLog.Context context =
+        session.inTransaction() ? AclLog.Context.MULTI : AclLog.Context.TOPLEVEL;
+    record("auth", context, command, name, session);
   }
 
   /**

@@ -561,6 +561,12 @@ public final class Settings {
       groupWide(flag("vigil-group-open-discovery", true));
 
   /**
+   * Whether this node of a self-managed group sends its password to peers that cannot prove that
+   * they know it. Needed only to add a node to a group of 0.3.0, or to go back to that release.
+   */
+  public final FlagDirective vigilGroupLegacyAuth = flag("vigil-group-legacy-auth", false);
+
+  /**
    * Replicates ACL users, loaded scripts and group-wide settings, so that they survive a failover.
    * Always on with {@code vigil-group}.
    */

@@ -382,7 +382,7 @@ final class Peers {
 
   /** True if a peer replies with errors, so that it may be a voter with its data. */
   boolean anyRefuses() {
-    return peers.values().stream().anyMatch(peer -> peer.refuses);
+    return peers.values().stream().anyMatch(peer -> peer.refuses) || node.log.isRefusedByPeer();
   }
 
   int size() {

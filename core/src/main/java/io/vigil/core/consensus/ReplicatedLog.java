@@ -86,4 +86,9 @@ public interface ReplicatedLog {
 
   /** Connects and authenticates to another data node with this node's replication settings. */
   RespLink connect(Address peer, LinkPolicy policy, RespLink.Events events);
+
+  /** True if a peer is reachable, but the login between the two nodes fails. */
+  default boolean isRefusedByPeer() {
+    return false;
+  }
 }

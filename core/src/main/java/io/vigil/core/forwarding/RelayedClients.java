@@ -69,7 +69,7 @@ final class RelayedClients {
         || session.isSubscribed()
         || session.isMonitor()
         || session.cacheMode() != null
-        || session.connection().written().writtenBytes() > 0) {
+        || (session.connection().written().writtenBytes() > 0 && !session.isNodeLink())) {
       throw new CommandError("ERR This is not the greeting of a relay of this version");
     }
     if (!node.leads() || node.epoch() < greeting.epoch()) {
@@ -78,6 +78,12 @@ final class RelayedClients {
     String relayId = Greeting.idOf(greeting.secret());
     if (greeting.isNode() && !node.group.knowsProcess(relayId)) {
       throw new CommandError("TRYAGAIN The primary has not heard from this node yet");
+    }
+    // A removed node, or whoever has read the traffic, may know a node's secret.
+    if (node.group.knowsProcess(relayId)
+        && !session.isNodeLink()
+        && !node.dialer().prover().acceptsLegacyAuth()) {
+      throw new CommandError("NOAUTH A node of the group must log in before it forwards clients");
     }
     for (RelayLink earlier : List.copyOf(links)) {
       if (earlier.relayId.equals(relayId)) {

@@ -22,6 +22,8 @@ import java.util.function.Consumer;
  *        +-------------------^
  * </pre>
  *
+ * <p>Between the nodes of a group, a {@link NodeProof} precedes {@link #onOpened}.
+ *
  * <p>A link is used once. After it has closed no hook runs, and commands are dropped. A dialed link
  * that stays silent after a network outage ends with {@link #AFTER_OUTAGE}; see {@link
  * OutageWatch}.
@@ -38,12 +40,22 @@ public abstract class Link implements ConnectionEvents {
 
   static final byte[] CRLF = {'\r', '\n'};
 
+  private static final int MAX_PROOF_LINE = 2048;
+
   private final Clock clock;
   private final long createdMs;
   private long lastHeardMs;
   private Connection connection;
   private ReplyReader reader;
   private OutageWatch watch;
+  private Prover prover;
+  private Address dialed;
+
+  /** Both are null unless a proof is under way. */
+  private NodeProof proof;
+
+  private StringBuilder proofLine;
+  private boolean skipsAuth;
   private boolean opened;
   private boolean closed;
 
@@ -65,6 +77,11 @@ public abstract class Link implements ConnectionEvents {
   /** The connection could not be made or has ended, other than by {@link #close}. */
   protected abstract void onClosed(String reason);
 
+  /** True if a 0.3.0 peer takes this link's request only as the first command. */
+  protected boolean speaksFirst() {
+    return false;
+  }
+
   /** How long the open link may be silent, since {@link #expectBytes} or the last bytes. */
   protected long toleratedSilenceMs() {
     return UNLIMITED;
@@ -84,6 +101,8 @@ public abstract class Link implements ConnectionEvents {
             dialer.bindAddress(),
             policy.connectTimeoutMs(),
             dialer.tls());
+    prover = dialer.prover();
+    dialed = peer;
     connection = dialer.env().network().connect(target, this);
     if (policy.probeMs() > 0 && !dialer.env().hasBug(PlantedBug.SILENT_LINK_NOT_REDIALLED)) {
       watch = new OutageWatch(this, dialer, peer, policy.probeMs());
@@ -104,6 +123,16 @@ public abstract class Link implements ConnectionEvents {
 
   public final boolean isOpen() {
     return opened && !closed;
+  }
+
+  /** True between the connection and {@link #onOpened}. */
+  protected final boolean isProving() {
+    return proof != null;
+  }
+
+  /** True if a proof has taken the place of AUTH. */
+  protected final boolean skipsAuth() {
+    return skipsAuth;
   }
 
   public final boolean wasOpened() {
@@ -175,15 +204,16 @@ public abstract class Link implements ConnectionEvents {
 
   /** Sends the node key if there is one; true if so, and then a reply follows. */
   public final boolean sendNodeKey(Credentials credentials) {
-    if (credentials.nodeKey() != null) {
-      sendCommand(credentials.command(), Credentials.NODE_USER, credentials.nodeKey());
+    if (skipsAuth || credentials.nodeKey() == null) {
+      return false;
     }
-    return credentials.nodeKey() != null;
+    sendCommand(credentials.command(), Credentials.NODE_USER, credentials.nodeKey());
+    return true;
   }
 
   /** Sends AUTH if there is a password; true if so, and then a reply follows. */
   public final boolean sendAuth(Credentials credentials) {
-    if (credentials.password() == null) {
+    if (skipsAuth || credentials.password() == null) {
       return false;
     }
     if (credentials.user() == null) {
@@ -258,7 +288,40 @@ public abstract class Link implements ConnectionEvents {
       opened = true;
       stopWatch();
       heard();
+      proof =
+          prover == null ? null : prover.begin(dialed, connection.remoteAddress(), speaksFirst());
       expectBytes();
+      if (proof == null) {
+        onOpened();
+      } else {
+        proofLine = new StringBuilder();
+        sendCommand("AUTH", Credentials.NODE_USER, proof.hello());
+      }
+    }
+  }
+
+  /** Each reply is one line, and nothing may follow it before the next request. */
+  private void readProof(byte[] buffer, int offset, int length) {
+    int taken = Math.min(length, MAX_PROOF_LINE);
+    proofLine.append(new String(buffer, offset, taken, StandardCharsets.ISO_8859_1));
+    int end = proofLine.indexOf("\r\n");
+    if (end < 0 && proofLine.length() < MAX_PROOF_LINE) {
+      return;
+    }
+    String next = proof.next(end > 0 ? proofLine.substring(0, end) : "-Protocol error");
+    proofLine.setLength(0);
+    if (next != null) {
+      sendCommand("AUTH", Credentials.NODE_USER, next);
+      return;
+    }
+    NodeProof ended = proof;
+    proof = null;
+    proofLine = null;
+    Prover.Outcome outcome = prover.ended(dialed, ended);
+    if (outcome == Prover.Outcome.REJECTED) {
+      abort(ended.problem());
+    } else {
+      skipsAuth = outcome == Prover.Outcome.READY;
       onOpened();
     }
   }
@@ -267,7 +330,11 @@ public abstract class Link implements ConnectionEvents {
   public final void received(byte[] buffer, int offset, int length) {
     if (!closed) {
       heard();
-      onReceived(buffer, offset, length);
+      if (proof != null) {
+        readProof(buffer, offset, length);
+      } else {
+        onReceived(buffer, offset, length);
+      }
     }
   }
 

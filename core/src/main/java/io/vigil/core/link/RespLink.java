@@ -64,7 +64,7 @@ public final class RespLink extends Link {
 
   /** Requests whose replies have not come yet. */
   public int pendingReplies() {
-    return isClosed() ? 0 : expected.size();
+    return isClosed() ? 0 : expected.size() + (isProving() ? 1 : 0);
   }
 
   /** Sends AUTH if there is a password. */
@@ -99,7 +99,7 @@ public final class RespLink extends Link {
 
   @Override
   protected long toleratedSilenceMs() {
-    return expected.isEmpty() ? UNLIMITED : REPLY_OVERDUE_MS;
+    return pendingReplies() == 0 ? UNLIMITED : REPLY_OVERDUE_MS;
   }
 
   /** Sends a request around a long argument, which is moved out of {@code payload}. */

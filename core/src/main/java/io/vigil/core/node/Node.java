@@ -26,6 +26,7 @@ import io.vigil.core.execution.NodeEffects;
 import io.vigil.core.execution.ProtectedCommands;
 import io.vigil.core.execution.Statistics;
 import io.vigil.core.forwarding.Forwarding;
+import io.vigil.core.forwarding.ReserveRules;
 import io.vigil.core.group.Group;
 import io.vigil.core.group.GroupClock;
 import io.vigil.core.info.InfoSections;
@@ -352,6 +353,9 @@ public final class Node implements ServerRole {
       observed.info.section("replication", out -> group.writeInfo(out::field));
       observed.info.section("clients", out -> forwarding.writeInfo(out::field));
     }
+    if (shared != null) {
+      observed.info.section("replication", out -> shared.writeInfo(out::field));
+    }
     observed.onReset(keyspace.stats()::reset);
     observed.onReset(io::reset);
     observed.onReset(defragTime::reset);
@@ -404,6 +408,9 @@ public final class Node implements ServerRole {
 
   private void bindClients(Aftermath aftermath) {
     sessions.runner(forwarding == null ? core : forwarding);
+    if (group != null) {
+      sessions.reserveFor(new ReserveRules(services.table()));
+    }
     sessions.onError(observed.errors::count);
     sessions.onCutShort(statistics::cutShort);
     sessions.onDeparture(services.pubSub()::forget);

@@ -3,6 +3,7 @@ package io.vigil.core.replication;
 import io.vigil.core.env.Env;
 import io.vigil.core.link.Credentials;
 import io.vigil.core.link.Dialer;
+import io.vigil.core.link.Prover;
 
 /** What the configuration says of replication: plain values that the node keeps up to date. */
 public final class ReplicationSettings {
@@ -51,6 +52,9 @@ public final class ReplicationSettings {
 
   /** {@code masteruser} and {@code masterauth}. */
   public Credentials primaryCredentials = Credentials.NONE;
+
+  /** Null outside a self-managed group. */
+  public Prover prover;
 
   /** {@code port}, or {@code replica-announce-port} where that is set. */
   public int announcedPort = 6379;
@@ -103,6 +107,6 @@ public final class ReplicationSettings {
 
   /** How this node connects to other data nodes. */
   public Dialer dialer(Env env) {
-    return new Dialer(env, bindSourceAddress, tls);
+    return new Dialer(env, bindSourceAddress, tls, prover);
   }
 }

@@ -221,6 +221,11 @@ public final class ConsensusLog implements ReplicatedLog {
         events);
   }
 
+  @Override
+  public boolean isRefusedByPeer() {
+    return node.settings.prover != null && node.settings.prover.hasRefusals();
+  }
+
   record Link(Replica replica) implements ReplicaLink {
     @Override
     public boolean isOpen() {

@@ -148,6 +148,11 @@ public final class Replication {
     return consensus.isSelfManaged() && !entry.followsOutsider();
   }
 
+  /** True if this node has {@code vigil-group}, but still follows a primary outside the group. */
+  public boolean followsOutsider() {
+    return entry.followsOutsider();
+  }
+
   /** This node's id in strong mode. */
   public String voterId() {
     return consensus.id();

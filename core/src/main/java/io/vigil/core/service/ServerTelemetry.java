@@ -5,7 +5,9 @@ import io.vigil.core.base.JsonObject;
 import io.vigil.core.cluster.ClusterStatus;
 import io.vigil.core.config.Settings;
 import io.vigil.core.link.Credentials;
+import io.vigil.core.link.NodeProof;
 import io.vigil.core.link.Peers;
+import io.vigil.core.link.Prover;
 import io.vigil.core.node.Node;
 import io.vigil.core.observe.ChartSample;
 import io.vigil.core.observe.CommandLog;
@@ -133,10 +135,16 @@ final class ServerTelemetry implements Telemetry {
     for (Address member : members) {
       logins.put(member, login);
     }
+    Prover prover = node.replication().settings.prover;
+    NodeProof.Secrets secrets = prover == null ? null : prover.secrets();
     List<JsonObject> sentinels = new ArrayList<>();
     node.sessions().forEach(session -> addSentinel(session, sentinels));
     return new LocalView(
-        new Peers(members.getFirst(), logins), "", text, clusterNodes, !sentinels.isEmpty());
+        new Peers(members.getFirst(), logins, secrets),
+        "",
+        text,
+        clusterNodes,
+        !sentinels.isEmpty());
   }
 
   @Override

@@ -143,7 +143,12 @@ public final class ClientMemory {
     share.countsOutput = outputBytes > 0;
     share.type = session.type();
     boolean limited = share.type == ClientType.NORMAL || share.type == ClientType.PUBSUB;
-    share.evictable = limited && !session.isNoEvict() && !session.isSentinel();
+    share.evictable =
+        limited
+            && !session.isNoEvict()
+            && !session.isSentinel()
+            && !session.isNodeLink()
+            && !session.sessions.reserve().holds(session);
     share.awaitedBytes = limited ? session.parser().awaitedBytes() : 0;
     bytesByType[share.type.ordinal()] += share.bytes;
     evictableBytes += share.evictable ? share.bytes : 0;

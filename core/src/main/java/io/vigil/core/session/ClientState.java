@@ -35,6 +35,7 @@ public abstract class ClientState extends ClientMemory.Share {
   private boolean monitor;
   private boolean sentinel;
   private boolean groupPeer;
+  private boolean provedNode;
   private boolean sentReplicaOf;
   private boolean noEvict;
   private boolean noTouch;
@@ -97,6 +98,15 @@ public abstract class ClientState extends ClientMemory.Share {
   /** True for the connection on which another node of a self-managed group sends heartbeats. */
   public final boolean isGroupPeer() {
     return groupPeer;
+  }
+
+  /** True for any link on which a node of a self-managed group has logged in. */
+  public final boolean isNodeLink() {
+    return (provedNode || groupPeer) && identity.mayRun("psync");
+  }
+
+  public final void markProvedNode() {
+    provedNode = true;
   }
 
   public final void markGroupPeer() {

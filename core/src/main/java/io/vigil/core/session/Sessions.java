@@ -46,7 +46,7 @@ public final class Sessions {
   private boolean evictionScheduled;
   private final Watches watches = new Watches();
   private final ClientPause pause;
-  private final SentinelReserve reserve;
+  private final ConnectionReserve reserve;
   private final WaitingLine delayedWriters = new WaitingLine();
   private final WaitingLine awaitingData = new WaitingLine();
   private final Exclusive exclusive = new Exclusive();
@@ -66,6 +66,7 @@ public final class Sessions {
   private IntSupplier clusterConnections;
 
   private CommandRunner runner;
+  private CommandRunner guardedRunner;
   private RemoteClients remote = RemoteClients.NONE;
   private Identity defaultIdentity = Identity.ANYTHING;
   private ReplyWriter.ErrorListener errorListener = unused -> {};
@@ -88,7 +89,7 @@ public final class Sessions {
     this.log = log;
     this.misdirected = new MisdirectedReplies(log, clock);
     this.pause = new ClientPause(clock, timers);
-    this.reserve = new SentinelReserve(this, timers);
+    this.reserve = new ConnectionReserve(this, timers);
   }
 
   /** Replies that commands of a replica of ours made. */
@@ -103,6 +104,12 @@ public final class Sessions {
   /** Says who runs commands; once, before the first connection. */
   public void runner(CommandRunner value) {
     runner = value;
+    guardedRunner = reserve.guard(value);
+  }
+
+  /** Says what a group's node runs above its limits; once, before the first connection. */
+  public void reserveFor(ConnectionReserve.Rules rules) {
+    reserve.rules(rules);
   }
 
   public void remote(RemoteClients value) {
@@ -203,13 +210,17 @@ public final class Sessions {
     connection.flush();
   }
 
-  SentinelReserve reserve() {
+  ConnectionReserve reserve() {
     return reserve;
   }
 
-  /** Counts a new connection; returns the error line that refuses it, or null. */
+  /**
+   * Counts a forwarded connection; returns the error line that refuses it, or null. Above the
+   * limits, {@link #open} leaves that to the reserve.
+   */
   public String objectionTo(Connection connection) {
-    String refusal = refusal(connection);
+    String refusal =
+        reserve.hasRules() && !isProtectedFrom(connection) ? null : refusal(connection);
     if (refusal == null) {
       counters.connectionsReceived++;
     } else {
@@ -219,14 +230,20 @@ public final class Sessions {
   }
 
   private String refusal(Connection connection) {
-    if (count + clusterConnections() >= limits.maxClients) {
+    String shortage = shortage();
+    return shortage == null && isProtectedFrom(connection) ? ProtectedMode.REFUSAL : shortage;
+  }
+
+  /** The error line for one more client; null if there is room. */
+  String shortage() {
+    if (count - reserve.restrictedSessions() + clusterConnections() >= limits.maxClients) {
       return clusterConnections == null ? TOO_MANY : TOO_MANY_IN_CLUSTER;
     }
     // Data stop growing at two floors, so a node that is merely full still accepts connections.
     if (memory.connectionBytes() > budget.capacityBytes() / 3 && budget.availableBytes() < 0) {
       return NO_MEMORY;
     }
-    return isProtectedFrom(connection) ? ProtectedMode.REFUSAL : null;
+    return null;
   }
 
   private boolean isProtectedFrom(Connection connection) {
@@ -255,6 +272,7 @@ public final class Sessions {
 
   /** The same for a client that keeps the id that its relay has given it, unless that is 0. */
   public Session open(Connection connection, long id) {
+    String shortage = reserve.hasRules() && connection.carrier() != null ? shortage() : null;
     Session session = new Session(this, id == 0 ? nextId++ : id, connection, clock.monotonicMs());
     session.previous = last;
     if (last == null) {
@@ -264,6 +282,9 @@ public final class Sessions {
     }
     last = session;
     count++;
+    if (shortage != null) {
+      reserve.hold(session, shortage);
+    }
     memory.update(session);
     return session;
   }
@@ -306,6 +327,7 @@ public final class Sessions {
       session.next.previous = session.previous;
     }
     count--;
+    reserve.left(session);
     memory.forget(session);
     long sent = session.connection().written().consumedBytes();
     if (session.isReplicationLink()) {
@@ -431,7 +453,7 @@ public final class Sessions {
   }
 
   CommandRunner runner() {
-    return runner;
+    return reserve.restrictedSessions() == 0 ? runner : guardedRunner;
   }
 
   Arguments arguments() {

@@ -73,6 +73,9 @@ public record Access(
   public RedisConnection open(Address address, boolean sentinel, int timeoutMs) throws IOException {
     RedisConnection connection = connect(route(address), timeoutMs);
     try {
+      if (insider != null && insider.proves(address, connection)) {
+        return connection;
+      }
       for (Login each : logins(address, sentinel)) {
         if (each.password != null
             && connection.call(RedisConnection.authentication(each.user, each.password))

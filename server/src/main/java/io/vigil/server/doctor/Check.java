@@ -84,6 +84,9 @@ enum Check {
   STALE_GROUP_LIST("List the current nodes in its configuration file, for its next start."),
   STALE_PASSWORD(
       "Put the current requirepass or masterauth into its configuration, and restart it."),
+  FILE_EDIT(
+      "If that was intended, update the applications and the other nodes' files. Otherwise correct"
+          + " this node's file and restart it."),
   NEEDLESS_SENTINEL("Give clients the data nodes as their Sentinel addresses, then stop it."),
   STOCK_SENTINEL("Replace it with vigil-sentinel."),
   UNCOVERED_SLOTS("Restore their primary, or assign them with vigil-cli --cluster fix."),

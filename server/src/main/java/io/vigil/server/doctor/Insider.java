@@ -2,8 +2,11 @@ package io.vigil.server.doctor;
 
 import io.vigil.core.config.Settings;
 import io.vigil.core.link.Credentials;
+import io.vigil.core.link.NodeProof;
 import io.vigil.core.service.LocalView;
 import io.vigil.transport.client.Address;
+import io.vigil.transport.client.NodeLogin;
+import io.vigil.transport.client.RedisConnection;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -11,8 +14,8 @@ import java.util.Map;
 
 /**
  * The doctor's position inside a node, for its console. Anyone who can open the console starts it,
- * so it follows no announced address: it dials only the node's own peers, each with the password
- * that the node would send there anyway.
+ * so it follows no announced address: it dials only the node's own peers, each with the login that
+ * the node would use there anyway.
  */
 public final class Insider {
   /** Bounds the memory and the connections that a large cluster costs. */
@@ -82,6 +85,16 @@ public final class Insider {
   /** Null for an address that must not be dialled. */
   Access.Login loginFor(Address address) {
     return logins.get(address);
+  }
+
+  /** Logs in to another node of a self-managed group; false if that takes a password instead. */
+  boolean proves(Address address, RedisConnection connection) throws IOException {
+    NodeProof.Secrets secrets = view.peers().secrets();
+    if (secrets == null || address.equals(self) || !(address instanceof Address.Tcp peer)) {
+      return false;
+    }
+    NodeLogin.prove(connection, peer, secrets); // A refusal shows at the first command.
+    return true;
   }
 
   /** A node may be unable to reach the address that it announces. */

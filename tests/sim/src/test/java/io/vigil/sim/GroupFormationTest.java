@@ -232,6 +232,7 @@ class GroupFormationTest {
     List<SimMachine> founders = List.copyOf(formed.nodes());
     formed.add(OneLineGroup.line(4));
     formed.awaitWhole();
+    scenario.run(100); // The primary logs in to the new voter and learns its priority.
     formed.node(0).require("FAILOVER", "TO", formed.node(3).address(), "6379");
     formed.awaitSuccessor(formed.node(0), 1_000);
     founders.forEach(SimMachine::kill);

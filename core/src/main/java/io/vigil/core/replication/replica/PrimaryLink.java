@@ -122,8 +122,12 @@ final class PrimaryLink extends Link implements SyncSource {
     log().notice("Non blocking connect for SYNC fired the event.");
     phase = Phase.LINES;
     side.enter(this, LinkState.HANDSHAKE);
-    expected.add(Step.PING);
-    send("PING");
+    if (skipsAuth()) {
+      introduce(); // The proof has shown that the primary replies.
+    } else {
+      expected.add(Step.PING);
+      send("PING");
+    }
     expectBytes();
   }
 
@@ -250,6 +254,10 @@ final class PrimaryLink extends Link implements SyncSource {
       return;
     }
     log().notice("Master replied to PING, replication can continue...");
+    introduce();
+  }
+
+  private void introduce() {
     ReplicationSettings settings = side.settings;
     if (sendNodeKey(settings.primaryCredentials)) {
       expected.add(Step.NODE_KEY);
@@ -569,6 +577,9 @@ final class PrimaryLink extends Link implements SyncSource {
   /** A full sync is not worth starting again, and a PSYNC FAILOVER must not be repeated. */
   @Override
   protected long toleratedSilenceMs() {
+    if (isProving()) {
+      return REPLY_OVERDUE_MS;
+    }
     if (phase == Phase.STREAM) {
       return KEEPALIVE_OVERDUE_MS + (getsKeepalives ? 0 : side.settings.pingPeriodSeconds * 1000L);
     }

@@ -9,6 +9,7 @@ import io.vigil.core.env.Env;
 import io.vigil.core.env.Log.Level;
 import io.vigil.core.link.Dialer;
 import io.vigil.core.link.LinkPolicy;
+import io.vigil.core.link.PasswordSigner;
 import io.vigil.core.link.RespLink;
 import io.vigil.core.sentinel.config.ConfigurationStore;
 import io.vigil.core.sentinel.config.SentinelException;
@@ -17,7 +18,6 @@ import io.vigil.core.sentinel.config.Timings;
 import io.vigil.core.sentinel.events.ScriptRunner;
 import io.vigil.core.sentinel.events.SentinelEvents;
 import io.vigil.core.sentinel.net.HelloMessage;
-import io.vigil.core.sentinel.net.HelloSigner;
 import io.vigil.core.sentinel.net.HostNames;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -49,7 +49,7 @@ public final class LocalSentinel {
   private final ConfigurationStore store;
 
   private final HostNames names;
-  final HelloSigner signer = new HelloSigner();
+  final PasswordSigner signer = new PasswordSigner("vigil sentinel hello");
 
   private BiConsumer<String, Boolean> helloReceiver;
   private Supplier<List<List<String>>> configuration;

@@ -1,4 +1,4 @@
-package io.vigil.core.sentinel.net;
+package io.vigil.core.link;
 
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -11,17 +11,21 @@ import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Signs text with a password, by HMAC-SHA-256. Applications can read the signatures, so the key is
+ * Signs text with a password, by HMAC-SHA-256. Others can read the signatures, so the key is
  * stretched with PBKDF2 to slow down guessing.
  */
-public final class HelloSigner {
+public final class PasswordSigner {
   private static final String MAC = "HmacSHA256";
-  private static final byte[] SALT = bytes("vigil sentinel hello");
   private static final int ITERATIONS = 4096;
   private static final int KEY_BITS = 256;
   private static final int MOST_KEYS = 1024;
 
   private final LinkedHashMap<String, SecretKeySpec> keys = new LinkedHashMap<>();
+  private final byte[] salt;
+
+  public PasswordSigner(String purpose) {
+    salt = bytes(purpose);
+  }
 
   /** The signature in hexadecimal. */
   public String sign(String password, String text) {
@@ -41,7 +45,7 @@ public final class HelloSigner {
   private SecretKeySpec key(String password) throws GeneralSecurityException {
     SecretKeySpec key = keys.get(password);
     if (key == null) {
-      PBEKeySpec spec = new PBEKeySpec(password.toCharArray(), SALT, ITERATIONS, KEY_BITS);
+      PBEKeySpec spec = new PBEKeySpec(password.toCharArray(), salt, ITERATIONS, KEY_BITS);
       SecretKeyFactory factory = SecretKeyFactory.getInstance("PBKDF2With" + MAC);
       key = new SecretKeySpec(factory.generateSecret(spec).getEncoded(), MAC);
       keys.put(password, key);

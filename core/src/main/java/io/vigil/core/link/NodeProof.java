@@ -1,0 +1,137 @@
+package io.vigil.core.link;
+
+import io.vigil.core.acl.PortableUsers;
+import io.vigil.core.base.Address;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The dialing end of the mutual authentication between a group's nodes (ADR 24). Each message is
+ * the last argument of {@code AUTH "vigil node"}.
+ *
+ * <pre>
+ *   hello nonce dialed-address socket-address keys user
+ *                                       +CHALLENGE nonce your-key-that-I-trust keys
+ *   proof your-key-that-I-trust mac     if both ends trust a key of the other
+ *   proof - client-proof                otherwise, with the password
+ *                                       +PROVED mac
+ * </pre>
+ */
+public final class NodeProof {
+  /** Stands for an absent field. */
+  public static final String NONE = "-";
+
+  /** A list of public keys, newest first. */
+  public static final String KEYS = "[0-9a-f]{64}(?:,[0-9a-f]{64}){0,15}";
+
+  private static final Pattern CHALLENGE =
+      Pattern.compile("\\+CHALLENGE \\S+ (\\S+) (" + KEYS + ")");
+  private static final int SHOWN_CHARACTERS = 300;
+
+  /**
+   * What a node proves and checks with.
+   *
+   * @param password null if it has none that is current
+   * @param own its keys, newest first; a peer that has been down may know only an older one
+   * @param trusted the public keys of the other nodes
+   */
+  public record Secrets(String user, String password, List<NodeKey> own, Set<String> trusted) {
+    /** Omits the password. */
+    @Override
+    public String toString() {
+      return user;
+    }
+  }
+
+  private final Secrets secrets;
+  private final ProofKeys crypto;
+  private final String hello;
+  private boolean challenged;
+
+  /** The reply that only a member can give; null if none can. */
+  private String expected;
+
+  private String problem;
+  private boolean admitted;
+
+  /** {@code socketAddress} is the numeric address that {@code dialed} has led to. */
+  public NodeProof(
+      Secrets secrets, ProofKeys crypto, String nonce, Address dialed, String socketAddress) {
+    this.secrets = secrets;
+    this.crypto = crypto;
+    this.hello =
+        String.join(
+            " ", "hello", nonce, dialed.toString(), socketAddress, list(secrets.own), secrets.user);
+  }
+
+  public static String list(List<NodeKey> keys) {
+    return keys.stream().map(NodeKey::publicKey).collect(Collectors.joining(","));
+  }
+
+  /** Null if {@code publicKey} is none of these. */
+  public static NodeKey find(List<NodeKey> keys, String publicKey) {
+    return keys.stream().filter(key -> key.publicKey().equals(publicKey)).findAny().orElse(null);
+  }
+
+  /** The first message. */
+  public String hello() {
+    return hello;
+  }
+
+  /** Takes a reply line with its type byte; returns the next message, or null at the end. */
+  public String next(String reply) {
+    Matcher challenge = CHALLENGE.matcher(reply);
+    if (!challenged && challenge.matches()) {
+      challenged = true;
+      return prove(challenge, hello + "\n" + reply.substring(1));
+    }
+    admitted = challenged && reply.startsWith("+PROVED ");
+    problem = ProofKeys.matches(expected, reply) ? null : describe(reply);
+    return null;
+  }
+
+  private String prove(Matcher challenge, String transcript) {
+    NodeKey own = find(secrets.own, challenge.group(1));
+    for (String other : challenge.group(2).split(",", -1)) {
+      String mac =
+          own != null && secrets.trusted.contains(other)
+              ? crypto.sign(own, other, ProofKeys.DIALER + transcript)
+              : null;
+      if (mac != null) {
+        expected = "+PROVED " + crypto.sign(own, other, ProofKeys.ACCEPTOR + transcript);
+        return "proof " + other + " " + mac;
+      }
+    }
+    if (secrets.password == null) {
+      return "proof " + NONE + " " + NONE;
+    }
+    String hash = PortableUsers.hash(secrets.password);
+    expected = "+PROVED " + crypto.sign(hash, ProofKeys.ACCEPTOR + transcript);
+    return "proof " + NONE + " " + crypto.clientProof(secrets.password, hash, transcript);
+  }
+
+  private String describe(String reply) {
+    if (challenged && !reply.startsWith("-")) {
+      return "it cannot prove that it knows this node's password";
+    }
+    if (!challenged && (reply.equals("+UNKNOWN") || reply.startsWith("-WRONGPASS"))) {
+      return "it runs without vigil-group, or Vigil 0.3.0, which needs vigil-group-legacy-auth yes"
+          + " on this node";
+    }
+    String shown = reply.substring(1, Math.min(reply.length(), SHOWN_CHARACTERS));
+    return shown.replaceAll("[^ -~]", "?");
+  }
+
+  /** At the end: true if the peer has let this end in, with or without a proof of its own. */
+  public boolean isAdmitted() {
+    return admitted;
+  }
+
+  /** At the end: why the peer is not known to be a member; null if it is. */
+  public String problem() {
+    return problem;
+  }
+}

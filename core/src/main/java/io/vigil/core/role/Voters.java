@@ -1,0 +1,24 @@
+package io.vigil.core.role;
+
+import io.vigil.core.consensus.Controls;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** A group's voters, for the layers that do not see consensus. */
+public record Voters(Replication node) {
+  /** Their addresses by voter id; empty until the group has formed. */
+  public Map<String, String> names() {
+    Map<String, String> names = new LinkedHashMap<>();
+    node.consensus().view().voters().forEach(voter -> names.put(voter.id(), voter.name()));
+    return names;
+  }
+
+  public boolean isRemoved(String voterId) {
+    return node.consensus().view().isRemoved(voterId);
+  }
+
+  /** This node's address in its group, or empty while that is unknown. */
+  public String ownName() {
+    return new Controls(node.consensus()).status().nodeId();
+  }
+}

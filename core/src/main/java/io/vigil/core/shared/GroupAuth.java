@@ -1,0 +1,76 @@
+package io.vigil.core.shared;
+
+import io.vigil.core.acl.AccessControl;
+import io.vigil.core.command.common.Invocation;
+import io.vigil.core.command.common.Services;
+import io.vigil.core.config.Settings;
+import io.vigil.core.link.Credentials;
+import io.vigil.core.role.Replication;
+import io.vigil.core.session.Session;
+import io.vigil.core.spec.CommandSpec;
+import java.util.List;
+
+/** Connects the parts with which the nodes of a self-managed group authenticate each other. */
+final class GroupAuth {
+  final VoterKeys keys;
+  final NodeLogins logins;
+
+  private final NodeProver prover;
+  private final AccessControl access;
+  private final Replication node;
+
+  GroupAuth(
+      NodeFile file, Entries entries, Services services, Settings settings, Replication node) {
+    this.access = services.access();
+    this.node = node;
+    keys = new VoterKeys(file, entries, access, node, services.env().entropy());
+    prover = new NodeProver(keys, file, services, settings, node);
+    logins = new NodeLogins(keys, prover, services, node);
+    node.settings.prover = prover;
+  }
+
+  /** The command table's contents, with AUTH accepting proofs. */
+  List<CommandSpec> adapt(List<CommandSpec> commands, NodeKeys legacy) {
+    return commands.stream()
+        .map(spec -> spec.name().equals("auth") ? auth(spec, legacy) : spec)
+        .toList();
+  }
+
+  private CommandSpec auth(CommandSpec plain, NodeKeys legacy) {
+    return plain.withHandler(
+        context -> {
+          Invocation in = (Invocation) context;
+          if (in.count() == 3 && in.text(1).equals(Credentials.NODE_USER) && logins.run(in)) {
+            return;
+          }
+          plain.handler().run(context);
+          Session session = in.session();
+          if (legacy.hasPresentedKey(session)
+              && !session.needsAuthentication()
+              && session.identity().name().equals(prover.user())) {
+            prover.dialedByLegacyNode();
+          }
+        });
+  }
+
+  String selfName() {
+    return prover.selfName();
+  }
+
+  boolean acceptsLegacyAuth() {
+    return prover.acceptsLegacyAuth();
+  }
+
+  /** {@code inEffect}: the shared entries are complete and loaded. */
+  void tick(boolean inEffect) {
+    if (inEffect) {
+      keys.step(access.user(prover.user()));
+    }
+    if (node.role.isReplica()) {
+      keys.forgetOffers();
+    }
+    prover.reviewPassword();
+    logins.closeOutdated(false);
+    keys.save();
+  }
+}

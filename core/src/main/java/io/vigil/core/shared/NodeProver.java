@@ -1,0 +1,170 @@
+package io.vigil.core.shared;
+
+import io.vigil.core.acl.AccessControl;
+import io.vigil.core.acl.PortableUsers;
+import io.vigil.core.acl.User;
+import io.vigil.core.base.Address;
+import io.vigil.core.command.common.Services;
+import io.vigil.core.config.Settings;
+import io.vigil.core.env.Env;
+import io.vigil.core.link.NodeProof;
+import io.vigil.core.link.ProofKeys;
+import io.vigil.core.link.Prover;
+import io.vigil.core.role.Replication;
+import io.vigil.core.role.Voters;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/** What a group's node proves on the links that it dials, and when it may use plain AUTH. */
+final class NodeProver implements Prover {
+  /** The digest of the configured password, once the links' user has had it. */
+  private static final String ACCEPTED = "accepted-password";
+
+  /** Longer than the interval between two attempts. */
+  private static final long REFUSAL_VALID_MS = 3_000;
+
+  final ProofKeys crypto = new ProofKeys();
+
+  private final VoterKeys keys;
+  private final NodeFile file;
+  private final AccessControl access;
+  private final Env env;
+  private final Settings settings;
+  private final Replication node;
+
+  /** Begins this process's nonces, so that it recognizes a connection from itself. */
+  private final String noncePrefix;
+
+  /** The peers whose last proof has ended in plain AUTH. */
+  private final Set<Address> legacyPeers = new LinkedHashSet<>();
+
+  /** The peers whose refusal has been logged. */
+  private final Set<Address> logged = new LinkedHashSet<>();
+
+  private long refusedMs = Long.MIN_VALUE / 2;
+  private boolean dialedByLegacyNode;
+
+  NodeProver(
+      VoterKeys keys, NodeFile file, Services services, Settings settings, Replication node) {
+    this.keys = keys;
+    this.file = file;
+    this.access = services.access();
+    this.env = services.env();
+    this.settings = settings;
+    this.node = node;
+    this.noncePrefix = env.entropy().nextId();
+  }
+
+  @Override
+  public NodeProof begin(Address dialed, String socketAddress, boolean speaksFirst) {
+    boolean isOutsider = node.followsOutsider() && dialed.equals(node.role.primary());
+    if (isOutsider || (speaksFirst && legacyPeers.remove(dialed) && sendsLegacyAuth())) {
+      return null;
+    }
+    return new NodeProof(
+        ownSecrets(), crypto, noncePrefix + env.entropy().nextId(), dialed, socketAddress);
+  }
+
+  @Override
+  public Outcome ended(Address dialed, NodeProof proof) {
+    legacyPeers.remove(dialed);
+    if (proof.problem() == null || (isOpen() && proof.isAdmitted())) {
+      logged.remove(dialed);
+      return Outcome.READY;
+    }
+    boolean isFull = proof.problem().startsWith("ERR max number of clients");
+    if (!isFull && sendsLegacyAuth()) {
+      legacyPeers.add(dialed);
+      return Outcome.LEGACY;
+    }
+    if (!isFull && isOpen()) {
+      return Outcome.READY;
+    }
+    refusedMs = env.clock().monotonicMs();
+    if (logged.add(dialed)) {
+      env.log().warning("Cannot log in to the node at " + dialed + ": " + proof.problem());
+    }
+    return Outcome.REJECTED;
+  }
+
+  @Override
+  public boolean hasRefusals() {
+    return env.clock().monotonicMs() - refusedMs < REFUSAL_VALID_MS;
+  }
+
+  /** Without a password there is nothing to prove. */
+  private boolean isOpen() {
+    User user = access.user(user());
+    return user != null && user.hasNoPassword();
+  }
+
+  @Override
+  public NodeProof.Secrets secrets() {
+    return sendsLegacyAuth() ? null : ownSecrets();
+  }
+
+  private NodeProof.Secrets ownSecrets() {
+    return new NodeProof.Secrets(user(), currentPassword(), keys.own(), keys.trusted());
+  }
+
+  /** The user that this node's links authenticate as. */
+  String user() {
+    return Objects.requireNonNullElse(node.settings.primaryCredentials.user(), "default");
+  }
+
+  /** Null if the group has retired the configured one, which a removed node would know too. */
+  private String currentPassword() {
+    String password = node.settings.primaryCredentials.password();
+    boolean retired =
+        password != null
+            && !isAccepted(password)
+            && digest(password).equals(file.notes.get(ACCEPTED));
+    return retired ? null : password;
+  }
+
+  /** Remembers that the configured password is valid, to tell later that it has been retired. */
+  void reviewPassword() {
+    String password = node.settings.primaryCredentials.password();
+    if (password != null && isAccepted(password)) {
+      file.notes.put(ACCEPTED, digest(password));
+    }
+  }
+
+  private boolean isAccepted(String password) {
+    User user = access.user(user());
+    return user != null && user.passwords().contains(PortableUsers.hash(password));
+  }
+
+  private List<String> digest(String password) {
+    return List.of(file.digest(user() + " " + password));
+  }
+
+  boolean hasDrawn(String nonce) {
+    return nonce.startsWith(noncePrefix);
+  }
+
+  /** This node's address in its group, or empty while that is unknown. */
+  String selfName() {
+    return new Voters(node).ownName();
+  }
+
+  // ---- the logins of 0.3.0
+
+  private boolean sendsLegacyAuth() {
+    return settings.vigilGroupLegacyAuth.get()
+        || keys.isUpgrading()
+        || (dialedByLegacyNode && !keys.isKeyed());
+  }
+
+  @Override
+  public boolean acceptsLegacyAuth() {
+    return settings.vigilGroupLegacyAuth.get() || !keys.isKeyed();
+  }
+
+  /** A node that knows the password has logged in as 0.3.0 does, so an empty node may answer. */
+  void dialedByLegacyNode() {
+    dialedByLegacyNode = true;
+  }
+}
