@@ -129,19 +129,37 @@ async function selfManaged(page) {
   await see(page, ".node", "voter", 2);
   const primary = Number(cli(first, "sentinel", "get-master-addr-by-name", "mymaster").split("\n")[1]);
   await see(page, "#doctor", "No findings at");
-  for (const port of [first, first + 1, first + 2]) ok(port, "config", "set", "maxmemory", "2mb");
-  write(primary);
-  await polls(page, 6);
+  for (const port of [first, first + 1, first + 2]) ok(port, "config", "set", "maxmemory", "64mb");
   const survivors = [first, first + 1, first + 2].filter((port) => port !== primary);
+  write(survivors[0]);
+  background("redis-cli", "-p", survivors[1], "-r", "-1", "-i", "0.002", "lrange", "secret-key", "0", "9");
+  cli(survivors[0], "eval", "for i = 1, 3e7 do end", "0");
+  await see(page, "#busiest", "RPUSH");
+  await see(page, "#slowlog tr", new RegExp(`EVAL.*:${primary}`));
+  await see(page, "#charts", /Client latency, p99\d.*p50 \d/);
+  await polls(page, 15);
   process.kill(pid(primary), "SIGKILL");
-  for (const port of survivors) {
-    await openNode(page, port);
-    await seeSteps(page, ["Primary lost", "Promoted"]);
-    await see(page, ".reason", "A majority voted");
-  }
+  await openNode(page, survivors[0]);
   await see(page, ".finding", `${primary}`);
-  await see(page, "#charts", "of 2 MiB maxmemory");
+  await see(page, ".badge", "3 of 3 nodes up");
+  // The restarted node has not seen the failover itself.
+  const timelines = new Set();
+  for (const port of [survivors[1], primary]) {
+    await page.click(`#consoles a:has-text(":${port}")`);
+    await see(page, "#footer", `:${port}`);
+    await see(page, ".badge", "writes resumed in");
+    await seeSteps(page, ["Primary lost", "Promoted", "Serving"]);
+    await see(page, ".reason", "A majority voted");
+    await see(page, "#slowlog", "EVAL");
+    timelines.add(await page.innerText("#failovers"));
+  }
+  assert.equal(timelines.size, 1);
+  await see(page, "#charts", "of 64 MiB maxmemory");
+  ok(primary, "config", "set", "maxmemory", "64mb");
+  await polls(page, 15);
+  await see(page, "#doctor", "No findings at");
   await capture(page, "self-managed");
+  await capture(page, "self-managed-narrow", "dark", { width: 360, height: 700 });
   await seeHistory(page);
 }
 

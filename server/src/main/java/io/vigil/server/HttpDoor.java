@@ -325,11 +325,17 @@ final class HttpDoor {
   }
 
   private Answer history(String group) {
-    return inCore(() -> history.of(telemetry.shownGroup(group)))
-        .map(samples -> samples.stream().map(ChartSample::toJson).toList())
+    return inCore(() -> chartPoints(group))
+        .map(Supplier::get)
         .map(samples -> new JsonObject().put("samples", samples).toString())
         .map(json -> new Answer(200, "application/json", json))
         .orElse(TIMEOUT);
+  }
+
+  private Supplier<List<JsonObject>> chartPoints(String group) {
+    List<ChartSample> own = history.of(telemetry.shownGroup(group));
+    return Objects.requireNonNullElse(
+        telemetry.groupPoints(), () -> own.stream().map(ChartSample::toJson).toList());
   }
 
   private Answer check(Supplier<Health> check, String role) {

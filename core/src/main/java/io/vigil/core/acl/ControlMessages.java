@@ -50,7 +50,9 @@ final class ControlMessages {
     if (words.is(index, "VOTER") || words.is(index, "REDIAL")) {
       return user.mayRun("psync") ? null : Denial.lacking("psync");
     }
-    if (words.is(index, "SHARED-CHECK") || words.is(index, "VERIFY")) {
+    if (words.is(index, "SHARED-CHECK")
+        || words.is(index, "VERIFY")
+        || words.is(index, "HISTORY")) {
       return user.mayRun("psync") ? null : Denial.lacking("psync");
     }
     if (words.is(index, "SHARED")) {

@@ -230,7 +230,9 @@ final class Founding {
       return conflict;
     }
     if (group.self() == null) {
-      return "waiting to find this node in vigil-group; no reply from " + describe(silent);
+      return "waiting to find this node in vigil-group; no reply from "
+          + describe(silent)
+          + portHint(silent);
     }
     if (!group.controls().rememberedGroup().isEmpty()
         || !names(peer -> peer.isMember() && isInGroup(peer.status())).isEmpty()) {
@@ -255,6 +257,13 @@ final class Founding {
       return "listening for members of an existing group";
     }
     return null;
+  }
+
+  private String portHint(List<Peer> silent) {
+    int port = group.settings.linkPort();
+    return silent.stream().allMatch(peer -> peer.address().port() == port)
+        ? ""
+        : ". This node listens on port " + port + ", which its entry must have or be forwarded to";
   }
 
   private static boolean isInGroup(Status peer) {

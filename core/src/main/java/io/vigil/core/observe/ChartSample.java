@@ -49,7 +49,7 @@ public record ChartSample(
   }
 
   /** On a quiet server, these would dominate the mean. */
-  private static boolean isSentByConsole(String command) {
+  public static boolean isSentByConsole(String command) {
     return switch (command) {
       case "info", "config|get", "function|list" -> true;
       default -> command.startsWith("acl|");

@@ -47,6 +47,10 @@ public final class FailoverTimeline {
     reason = text;
   }
 
+  public String from() {
+    return from;
+  }
+
   /** The new primary; null before the promotion. */
   public String to() {
     return to;
@@ -59,7 +63,7 @@ public final class FailoverTimeline {
     leaderSteps.forEach(step -> add(step.atMs, step.label, step.detail));
   }
 
-  JsonObject toJson() {
+  public JsonObject toJson() {
     return new JsonObject()
         .putBytes("from", from)
         .putBytes("to", to)

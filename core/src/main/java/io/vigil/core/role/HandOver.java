@@ -74,6 +74,11 @@ public final class HandOver {
     return waiting || isHandingOver();
   }
 
+  /** When this hand-over paused the writes; null if there is none, or it has not yet. */
+  public Long pausedSinceMs() {
+    return pause().isActive(ClientPause.Purpose.FAILOVER) ? Long.valueOf(pausedMs) : null;
+  }
+
   private boolean isHandingOver() {
     return node.role.state() == NodeRole.State.HANDING_OVER;
   }

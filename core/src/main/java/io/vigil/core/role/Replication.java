@@ -1,5 +1,6 @@
 package io.vigil.core.role;
 
+import io.vigil.core.command.common.Invocation;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.config.ConfigRewriter;
 import io.vigil.core.consensus.Consensus;
@@ -23,6 +24,7 @@ import io.vigil.core.reply.ReplyGate;
 import io.vigil.core.session.CommandRunner;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -46,6 +48,8 @@ public final class Replication {
   private final CommitPolicy commits;
 
   public final HandOver handOver = new HandOver(this);
+  Consumer<Invocation> historyRequests;
+  private Runnable afterRelease;
   final Fence fence = new Fence(this);
   final RestoreTakeover takeover = new RestoreTakeover(this);
   final RoleSwitch roleSwitch;
@@ -127,7 +131,24 @@ public final class Replication {
     gate = new ReplyGate(env, propagation, stream, commits, execution.commandNanos());
     aof.onSynced(commits::synced);
     services.pubSub().beforeMessage(gate::beforeMessage);
-    env.network().beforeOutput(gate::beforeOutput);
+    env.network().beforeOutput(this::beforeOutput);
+  }
+
+  private void beforeOutput() {
+    gate.beforeOutput();
+    if (afterRelease != null) {
+      afterRelease.run();
+    }
+  }
+
+  /** The listener runs whenever the gate has released what it can, and must not write. */
+  public void afterRelease(Runnable listener) {
+    afterRelease = listener;
+  }
+
+  /** Binds the handler of REPLCONF HISTORY, on a node of a group. */
+  public void historyRequests(Consumer<Invocation> handler) {
+    historyRequests = handler;
   }
 
   public boolean isLoading() {

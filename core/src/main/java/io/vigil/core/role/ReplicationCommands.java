@@ -238,6 +238,10 @@ public final class ReplicationCommands {
       lease(in);
       return;
     }
+    if (in.count() == 3 && in.is(1, "HISTORY") && node.historyRequests != null) {
+      node.historyRequests.accept(in);
+      return;
+    }
     if (in.count() == 5 && in.is(1, "REDIAL") && in.is(3, "FROM")) {
       in.reply().bulk(primary.redial().isSafe(in.text(2), in.integer(4)) ? "yes" : "no");
       return;

@@ -9,6 +9,7 @@ import io.vigil.core.env.Env;
 import io.vigil.core.env.Network.Acceptor;
 import io.vigil.core.group.status.GroupStatus;
 import io.vigil.core.lifecycle.ShutdownSequence;
+import io.vigil.core.node.ConsoleWiring;
 import io.vigil.core.node.Node;
 import io.vigil.core.persist.load.StaleFiles;
 import io.vigil.core.role.ServiceState;
@@ -47,7 +48,7 @@ public final class ServedNode implements Served {
     this.node = new Node(env, from.registry());
     node.keyspace().memory().setLimitBytes(node.keyspace().memory().limitBytes() - tableBytes);
     this.staleFiles = new StaleFiles(env, from.registry().settings());
-    this.groupStatus = node.group() == null ? null : new GroupStatus(node.group(), env.clock());
+    this.groupStatus = node.group() == null ? null : ConsoleWiring.bind(node);
     rename();
     node.access().loadAtStart();
     if (node.cluster() != null) {

@@ -23,6 +23,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -105,7 +106,22 @@ final class ServerTelemetry implements Telemetry {
   }
 
   @Override
+  public void requestSamples() {
+    if (served.groupStatus != null) {
+      served.groupStatus.activity.start();
+    }
+  }
+
+  @Override
+  public Supplier<List<JsonObject>> groupPoints() {
+    return served.groupStatus == null ? null : served.groupStatus.activity.points();
+  }
+
+  @Override
   public Map<String, ChartSample> samples() {
+    if (served.groupStatus != null) {
+      return Collections.emptyMap();
+    }
     return Collections.singletonMap("", ChartSample.of(self(), consoleInfo(), nowMs()));
   }
 

@@ -2,6 +2,8 @@ package io.vigil.core.service;
 
 import io.vigil.core.base.JsonObject;
 import io.vigil.core.observe.Metrics;
+import java.util.List;
+import java.util.function.Supplier;
 
 /** What the HTTP port reports of a process. Called in the core. */
 public interface Telemetry extends ChartHistory.Source {
@@ -27,6 +29,14 @@ public interface Telemetry extends ChartHistory.Source {
 
   /** For a group that {@link #shownGroup} has named; null if there is nothing to examine. */
   LocalView localView(String group);
+
+  /**
+   * On a node of a group, the points of the group's charts, for use outside the core. Elsewhere
+   * null, and the charts come from {@link #samples}.
+   */
+  default Supplier<List<JsonObject>> groupPoints() {
+    return null;
+  }
 
   /** Writes what the web console shows. A Sentinel shows the named group, or else its first. */
   void writeStatus(JsonObject out, String group);

@@ -19,28 +19,36 @@ function limitName({ memoryLimitBytes, maxMemoryBytes }) {
   return memoryLimitBytes === maxMemoryBytes ? "maxmemory" : "that the heap allows";
 }
 
+/** A group's nodes supply finished points; other nodes supply counters. */
+const isGroup = (sample) => sample.timeMs !== undefined;
+
+const percentiles = ({ p50, p999 }) => (p50 === undefined ? "no commands" : `p50 ${micros(p50)} (dotted) · p99.9 ${micros(p999)}`);
+
 const charts = [
   {
     title: "Throughput",
     color: "#4c7bf4",
     format: count,
-    note: (now) => `commands/s on ${address(now.source)}`,
-    value: (now, before) => ratio(now, before, "commands", "atMs", 1000),
+    note: (now) => (isGroup(now) ? "commands/s in the whole group" : `commands/s on ${address(now.source)}`),
+    value: (now, before) => (isGroup(now) ? now.commandsPerMinute / 60 : ratio(now, before, "commands", "atMs", 1000)),
   },
   {
     title: "Latency",
     color: "#9a6cf0",
     format: micros,
-    note: () => "mean execution time",
-    value: (now, before) => ratio(now, before, "micros", "calls"),
+    note: (now) => (isGroup(now) ? percentiles(now) : "mean execution time"),
+    value: (now, before) => (isGroup(now) ? (now.p99 ?? null) : ratio(now, before, "micros", "calls")),
+    median: (now) => now.p50,
+    groupTitle: "Client latency, p99",
   },
   {
     title: "Memory",
     color: "#14a38b",
     format: bytes,
-    note: (now) => `${usage(now.memoryBytes, now.memoryLimitBytes)} ${limitName(now)}`,
+    note: (now) => (now.memoryBytes === undefined ? "no primary" : `${usage(now.memoryBytes, now.memoryLimitBytes)} ${limitName(now)}`),
     limit: (now) => now.memoryLimitBytes || null,
-    value: (now) => now.memoryBytes,
+    value: (now) => now.memoryBytes ?? null,
+    groupTitle: "Primary's memory",
   },
   {
     title: "Replication lag",
@@ -55,16 +63,18 @@ let points = [];
 let previous;
 
 function createChart(spec) {
+  const heading = el("h2", spec.title);
   const figure = el("strong", "–");
   const caption = el("div.caption.muted");
   const area = el("div.plot");
-  byId("charts").append(el("section", el("div.spread", el("h2", spec.title), figure), caption, area));
+  byId("charts").append(el("section", el("div.spread", heading, figure), caption, area));
   const axis = { stroke: "#7d8799", font: "11px system-ui, sans-serif", ticks: { show: false } };
   const showValue = ({ cursor, data }) => {
     const value = data[1].at(cursor.idx ?? -1) ?? null;
     figure.textContent = value === null ? "–" : spec.format(value);
   };
   const limitLine = { stroke: "#cc2f3d", width: 1, dash: [4, 4], points: { show: false } };
+  const medianLine = { stroke: spec.color, width: 1.5, dash: [2, 3], points: { show: false } };
   const dots = { show: true, size: 5, fill: spec.color, filter: isolatedPoints };
   const options = {
     width: area.clientWidth,
@@ -88,11 +98,11 @@ function createChart(spec) {
         ...(spec.format === bytes && { incrs: BINARY_STEPS }),
       },
     ],
-    series: [{}, { stroke: spec.color, fill: `${spec.color}22`, width: 1.5, points: dots }, limitLine],
+    series: [{}, { stroke: spec.color, fill: `${spec.color}22`, width: 1.5, points: dots }, limitLine, medianLine],
   };
-  const plot = new uPlot(options, [[], [], []], area);
+  const plot = new uPlot(options, [[], [], [], []], area);
   new ResizeObserver(() => plot.setSize({ width: area.clientWidth, height: HEIGHT })).observe(area);
-  return { ...spec, plot, caption };
+  return { ...spec, plot, heading, caption };
 }
 
 /** A value between two gaps has no line, so it gets a dot. */
@@ -119,6 +129,7 @@ function addPoint(time, sample) {
     time,
     values: charts.map((chart) => (sample ? chart.value(sample, previous) : null)),
     limits: charts.map((chart) => (sample && chart.limit?.(sample)) ?? null),
+    medians: charts.map((chart) => (sample && chart.median?.(sample)) ?? null),
   });
   previous = sample;
 }
@@ -136,6 +147,7 @@ function draw() {
   const shown = points.filter((each) => each.time > end - byId("window").value);
   charts.forEach((chart, index) => {
     const limit = previous && chart.limit?.(previous);
+    if (previous) chart.heading.textContent = (isGroup(previous) && chart.groupTitle) || chart.title;
     render(
       chart.caption,
       el("span", previous ? chart.note(previous) : "no data"),
@@ -145,7 +157,7 @@ function draw() {
     // A distant limit would flatten the curve; the meter still shows it.
     const reach = 10 * Math.max(0, ...values);
     const limits = shown.map(({ limits }) => (limits[index] <= reach ? limits[index] : null));
-    chart.plot.setData([shown.map((each) => each.time), values, limits]);
+    chart.plot.setData([shown.map((each) => each.time), values, limits, shown.map((each) => each.medians[index])]);
   });
 }
 
@@ -154,8 +166,19 @@ export function clearCharts() {
   previous = undefined;
 }
 
+/** Replaces the points from the first of these on: a node's share may have arrived late. */
+function addGroupPoints(samples) {
+  if (samples.length > 0) points = points.filter((each) => each.time < samples[0].timeMs / 1000);
+  for (const sample of samples) {
+    const time = sample.timeMs / 1000;
+    if (time - points.at(-1)?.time > GAP_MS / 1000) addPoint(time - 1, undefined);
+    addPoint(time, sample);
+  }
+}
+
 /** Points from before the node's history stay: it may have restarted. */
 export function addHistory(samples, status) {
+  if (status.activity) return addGroupPoints(samples);
   const startMs = status.wallMs - status.nowMs + (samples[0]?.atMs ?? status.nowMs);
   points = points.filter((each) => each.time < startMs / 1000 - 1);
   previous = undefined;
@@ -165,7 +188,8 @@ export function addHistory(samples, status) {
 
 /** Without a status, the node is not answering. */
 export function addSample(status) {
-  if (status?.sample) add(status.sample, status);
+  if (status?.activity) addGroupPoints(status.activity.points);
+  else if (status?.sample) add(status.sample, status);
   else if (points.length > 0) addPoint(status ? status.wallMs / 1000 : points.at(-1).time + 1, undefined);
   draw();
 }

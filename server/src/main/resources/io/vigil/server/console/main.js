@@ -1,3 +1,4 @@
+import { showActivity, showConsoles } from "./activity.js";
 import { addHistory, addSample, clearCharts } from "./charts.js";
 import { showDetails } from "./details.js";
 import { doctorBadge, showDoctor } from "./doctor.js";
@@ -75,6 +76,8 @@ function show({ status, history }) {
   document.body.className = status.nodes.length > 16 ? "large" : "";
   showHeader(status);
   showTopology(status);
+  showConsoles(status);
+  showActivity(status);
   showDoctor(status);
   showDetails(status);
   showTransfers(status);

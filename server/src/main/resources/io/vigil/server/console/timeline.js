@@ -20,7 +20,8 @@ const TONES = {
 /** Failovers that the user has opened or closed. By default only the newest is open. */
 const expanded = new Map();
 
-function outcomeBadge({ outcome, steps }, nowMs) {
+function outcomeBadge({ outcome, steps, outageMs }, nowMs) {
+  if (outageMs !== undefined) return el("span.badge.good", `writes resumed in ${millis(outageMs)}`);
   if (outcome === "running") return el("span.badge.warn", `running for ${millis(nowMs - steps[0].atMs)}`);
   if (outcome === "abandoned") return el("span.badge", "abandoned");
   const index = steps.findIndex((step) => step.label === "Promoted");
@@ -41,13 +42,13 @@ function stepRow(step, index, steps) {
 }
 
 function timeline(failover, index, { nowMs, wallMs }) {
-  const { from, to, steps, reason, leader } = failover;
-  const startedAt = wallMs - nowMs + steps[0].atMs;
-  const key = `${from} ${steps[0].atMs}`;
+  const { from, to, steps, reason, leader, recorder, startedMs } = failover;
+  const startedAt = startedMs ?? wallMs - nowMs + steps[0].atMs;
+  const key = `${from} ${startedMs ?? steps[0].atMs}`;
   const when = `${new Date(startedAt).toLocaleDateString([], { dateStyle: "medium" })}, ${clock(startedAt)}`;
   const summary = el(
     "summary",
-    el("span", el("b", to ? `${from} → ${to}` : from), el("span.muted", when, leader && ` · recorded by the leader, ${leader}`)),
+    el("span", el("b", to ? `${from} → ${to}` : from), el("span.muted", when, leader && ` · recorded by the leader, ${leader}`, recorder && ` · recorded by ${recorder}`)),
     outcomeBadge(failover, nowMs),
   );
   const details = el(
@@ -67,6 +68,8 @@ export function showFailovers(status) {
   const empty =
     status.mode === "standalone"
       ? "Sentinels record failovers. Open a Sentinel's console to see them and the whole group."
-      : "None since this node started.";
+      : status.activity
+        ? "None that a running node remembers."
+        : "None since this node started.";
   render(byId("failovers"), timelines.length > 0 ? timelines : el("p.muted", empty));
 }

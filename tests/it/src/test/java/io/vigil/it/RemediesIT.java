@@ -68,4 +68,15 @@ class RemediesIT {
           .doesNotContain("would fail");
     }
   }
+
+  @Test
+  void aPortThatBelongsToAnotherEntryIsPointedOut() throws IOException {
+    int port = Ports.block(2);
+    String list = "127.0.0.1:" + (port + 1) + " 127.0.0.2:" + port;
+    String options = "--bind 127.0.0.1 --port " + port + " --vigil-group " + list;
+    try (ServerProcess server = ServerProcess.start(folder, options.split(" ", -1))) {
+      assertThat(server.awaitOutput("This node listens on port " + port).output())
+          .contains("no reply from 127.0.0.1:" + (port + 1));
+    }
+  }
 }

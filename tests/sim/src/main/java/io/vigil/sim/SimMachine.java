@@ -21,6 +21,7 @@ import io.vigil.core.service.ServedNode;
 import io.vigil.core.service.ServedProxy;
 import io.vigil.core.service.ServedSentinel;
 import io.vigil.core.service.StartedFrom;
+import io.vigil.core.service.Telemetry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -296,6 +297,10 @@ final class SimMachine {
   /** The server that runs here, or ran last. */
   Node node() {
     return ((ServedNode) served).node();
+  }
+
+  Telemetry telemetry() {
+    return Telemetry.of(served);
   }
 
   /** The proxy that runs here, or ran last. */

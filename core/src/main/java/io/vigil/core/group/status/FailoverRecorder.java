@@ -6,23 +6,36 @@ import io.vigil.core.group.GroupEvent;
 import io.vigil.core.group.Member;
 import io.vigil.core.observe.FailoverHistory;
 import io.vigil.core.observe.FailoverTimeline;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Builds failover timelines from what this node sees of its group. It influences no decision. */
 final class FailoverRecorder {
+  static final String HAND_OVER = "Hand-over";
+
+  /** Of a longer timeline, the other nodes get the start and the end. */
+  private static final int SHARED_STEPS = 32;
+
   final FailoverHistory history = new FailoverHistory();
   private final Supplier<List<Member>> members;
   private final Clock clock;
+  private final Supplier<Long> pausedMs;
+  private final BiConsumer<Long, Map<String, Object>> finished;
 
   /** Null while the group forms or this node joins it, neither of which is a failover. */
   private Address primary;
 
   private FailoverTimeline open;
 
-  /** The latest completed timeline, until its primary serves. */
+  /** The timeline of the latest election, until its winner serves. */
   private FailoverTimeline promoted;
+
+  private long epoch;
 
   /** Taken at the first step: by the promotion, the offsets have converged. */
   private String candidates;
@@ -30,7 +43,17 @@ final class FailoverRecorder {
   private boolean contested;
   private boolean ownElection;
 
-  FailoverRecorder(Supplier<List<Member>> members, Clock clock) {
+  /**
+   * @param pausedMs since when this node has paused writes for a hand-over, or null
+   * @param finished gets the start and the fields of each failover that has ended
+   */
+  FailoverRecorder(
+      Supplier<List<Member>> members,
+      Clock clock,
+      Supplier<Long> pausedMs,
+      BiConsumer<Long, Map<String, Object>> finished) {
+    this.pausedMs = pausedMs;
+    this.finished = finished;
     this.members = members;
     this.clock = clock;
   }
@@ -43,7 +66,7 @@ final class FailoverRecorder {
       case MEMBER_DOWN, MEMBER_UP -> memberChanged(event);
       case PRIMARY_LOST -> add("Primary lost", withDetail(primary.joined(), event));
       case ELECTION_STARTED -> electionStarted(event);
-      case PRIMARY_ELECTED -> elected(event.node());
+      case PRIMARY_ELECTED -> elected(event.node(), event.epoch());
       case PRIMARY_SERVING -> serving();
     }
   }
@@ -64,7 +87,12 @@ final class FailoverRecorder {
     ownElection = isSelf(event.node());
   }
 
-  private void elected(Address winner) {
+  private void elected(Address winner, long itsEpoch) {
+    finish(false);
+    epoch = itsEpoch;
+    if (primary != null && !primary.equals(winner) && open == null && pausedMs.get() != null) {
+      begin();
+    }
     if (primary != null && !primary.equals(winner)) {
       FailoverTimeline timeline = open == null ? history.begin(primary.joined()) : open;
       timeline.reason(open == null ? "" : reason());
@@ -73,6 +101,7 @@ final class FailoverRecorder {
     } else if (open != null) {
       add("Recovered", "The primary keeps its role");
       history.abandon(open, contested);
+      promoted = contested ? open : null;
     }
     endOwnElection(winner);
     primary = winner;
@@ -89,9 +118,43 @@ final class FailoverRecorder {
 
   private void serving() {
     if (promoted != null) {
-      promoted.add(clock.monotonicMs(), "Serving", promoted.to() + " accepts writes");
-      promoted = null;
+      promoted.add(clock.monotonicMs(), "Serving", name(primary) + " accepts writes");
+      finish(true);
     }
+  }
+
+  private void finish(boolean serves) {
+    if (promoted == null) {
+      return;
+    }
+    List<FailoverTimeline.Step> steps = new ArrayList<>(promoted.steps());
+    if (steps.size() > SHARED_STEPS) {
+      steps.subList(SHARED_STEPS / 2, steps.size() - SHARED_STEPS / 2).clear();
+    }
+    long startMs = steps.getFirst().atMs();
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("epoch", epoch);
+    fields.put("from", promoted.from());
+    if (promoted.to() != null) {
+      fields.put("to", promoted.to());
+      fields.put("reason", promoted.reason());
+    }
+    // A node that missed the start cannot say how long it took.
+    if (serves && !steps.getFirst().label().equals(FailoverTimeline.PROMOTED)) {
+      fields.put("outageMs", steps.getLast().atMs() - startMs);
+    }
+    for (int i = 0; i < steps.size(); i++) {
+      fields.put("at" + i, steps.get(i).atMs() - startMs);
+      fields.put("label" + i, steps.get(i).label());
+      fields.put("detail" + i, steps.get(i).detail());
+    }
+    promoted = null;
+    finished.accept(startMs, fields);
+  }
+
+  /** The failover that this node is in the middle of, or null. */
+  FailoverTimeline unfinished() {
+    return open == null ? promoted : open;
   }
 
   private void add(String label, String detail) {
@@ -102,8 +165,11 @@ final class FailoverRecorder {
   }
 
   private void begin() {
+    finish(false);
     open = history.begin(primary.joined());
-    promoted = null;
+    if (pausedMs.get() != null) {
+      open.add(pausedMs.get(), HAND_OVER, primary.joined() + " pauses writes");
+    }
     List<Member> all = members.get();
     for (Member member : all) {
       if (member.address().equals(primary) && !member.isReachable()) {

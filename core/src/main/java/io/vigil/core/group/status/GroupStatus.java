@@ -9,18 +9,22 @@ import io.vigil.core.group.Quorum;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.observe.Metrics;
 import io.vigil.core.observe.NodeStatus;
+import io.vigil.core.role.HandOver;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
 /** This node's view of its group, for the web console and metrics. */
 public final class GroupStatus {
+  public final GroupActivity activity;
   private final Group group;
   private final FailoverRecorder recorder;
 
-  public GroupStatus(Group group, Clock clock) {
+  public GroupStatus(Group group, Clock clock, HandOver handOver, GroupActivity activity) {
     this.group = group;
-    this.recorder = new FailoverRecorder(group::members, clock);
+    this.activity = activity;
+    this.recorder =
+        new FailoverRecorder(group::members, clock, handOver::pausedSinceMs, activity::failedOver);
     group.onEvent(recorder::happened);
   }
 
@@ -70,14 +74,27 @@ public final class GroupStatus {
         .putBytes("group", group.name())
         .put("quorum", quorum.needed())
         .putBytes("obstacle", quorum.obstacle())
-        .put("nodes", members.stream().map(each -> describe(each, primary, info)).toList())
+        .put(
+            "nodes",
+            members.stream()
+                .map(each -> activity.describe(describe(each, primary, info), each.address()))
+                .toList())
         .put(
             "consensus",
             new JsonObject().put("voters", quorum.voters()).put("online", quorum.reachable()))
-        .put("failovers", recorder.history.toJson());
+        .put("activity", activity.recent())
+        .put("failovers", failovers());
     if (!group.waitingFor().isEmpty()) {
       out.putBytes("problem", group.waitingFor());
     }
+  }
+
+  private List<JsonObject> failovers() {
+    List<JsonObject> all = new ArrayList<>(activity.failovers());
+    if (recorder.unfinished() != null) {
+      all.addFirst(recorder.unfinished().toJson().put("outcome", "running"));
+    }
+    return all;
   }
 
   private static JsonObject describe(Member member, Member primary, InfoFields info) {

@@ -8,7 +8,9 @@ import io.vigil.core.group.GroupEvent.Kind;
 import io.vigil.core.group.Member;
 import io.vigil.core.node.CommandTester;
 import io.vigil.core.node.ManualEnv;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class FailoverRecorderTest {
@@ -17,6 +19,7 @@ class FailoverRecorderTest {
   private static final Address C = new Address("c", 1);
 
   private final ManualEnv clock = new CommandTester().world();
+  private final List<Map<String, Object>> finished = new ArrayList<>();
   private final FailoverRecorder recorder =
       new FailoverRecorder(
           () ->
@@ -24,7 +27,9 @@ class FailoverRecorderTest {
                   new Member(A, "a", "a", false, true, false, false, 1000, 70, 100),
                   new Member(B, "b", "b", true, true, false, true, 0, 70, 100),
                   new Member(C, "c", "c", false, true, false, true, 5, 60, 200)),
-          clock);
+          clock,
+          () -> null,
+          (startMs, fields) -> finished.add(fields));
 
   private void report(Kind kind, Address node) {
     clock.passMs(10);
@@ -56,6 +61,8 @@ class FailoverRecorderTest {
         .containsOnlyOnce("\"from\":\"a:1\",\"to\":\"b:1\",\"outcome\":\"completed\"")
         .contains("c:1 had priority 200 and offset 60")
         .containsSubsequence("Last reply", "Primary lost", "Election", "Promoted", "Serving");
+    assertThat(finished).hasSize(1);
+    assertThat(finished.getFirst()).containsEntry("outageMs", 1030L);
   }
 
   @Test

@@ -1,0 +1,162 @@
+package io.vigil.core.group.status;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.base.JsonObject;
+import io.vigil.core.command.common.Invocation;
+import io.vigil.core.config.Settings;
+import io.vigil.core.env.Env;
+import io.vigil.core.group.Group;
+import io.vigil.core.group.Member;
+import io.vigil.core.group.status.Observation.Kind;
+import io.vigil.core.link.LinkPolicy;
+import io.vigil.core.link.RespLink;
+import io.vigil.core.observe.ChartSample;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * The group's load and failovers, for the console. It measures and exchanges nothing until this
+ * node or another has an HTTP port.
+ */
+public final class GroupActivity {
+  private static final long TICK_MS = 1_000;
+  private static final long SAMPLE_MS = 5_000;
+  private static final long KEPT_MS = 3_600_000;
+  private static final long RECENT_MS = 60_000;
+
+  /** By then, every node's sample has been fetched. */
+  private static final long SETTLED_MS = 2_000;
+
+  private final Group group;
+  private final Env env;
+  private final Settings settings;
+  private final Probes probes;
+  private final GroupHistory history = new GroupHistory();
+  private final HistoryExchange exchange;
+
+  /** Null until {@link #start}. */
+  private Workload workload;
+
+  private long period;
+  private long sampledMs;
+
+  /** The node's instruments and links. */
+  public interface Probes {
+    /** Begins to measure commands. */
+    Workload attach();
+
+    /** Called once a second from then on. */
+    void tick();
+
+    ChartSample gauges();
+
+    RespLink connect(Address peer, LinkPolicy policy, RespLink.Events events);
+  }
+
+  public GroupActivity(Group group, Env env, Settings settings, Probes probes) {
+    this.group = group;
+    this.env = env;
+    this.settings = settings;
+    this.probes = probes;
+    this.exchange =
+        new HistoryExchange(
+            history,
+            env.clock(),
+            (peer, events) -> probes.connect(peer, HistoryExchange.POLICY, events));
+  }
+
+  public void start() {
+    if (workload == null) {
+      workload = probes.attach();
+      period = nowMs() / SAMPLE_MS;
+      sampledMs = env.clock().monotonicMs();
+      schedule();
+    }
+  }
+
+  /** Handles REPLCONF HISTORY. */
+  public void answer(Invocation in) {
+    start();
+    exchange.answer(in, console());
+  }
+
+  /** The scheme and port of this node's console, as in {@code https:9121}, or empty. */
+  private String console() {
+    long port = settings.vigilHttpPort.get();
+    return port == 0 ? "" : (settings.vigilHttpTls.get() ? "https:" : "http:") + port;
+  }
+
+  private long nowMs() {
+    return env.clock().wallMs() - group.clockOffsetMs();
+  }
+
+  /** All nodes sample at the start of a second, and ask each other half a second later. */
+  private void schedule() {
+    long halfMs = TICK_MS / 2;
+    long waitMs = halfMs - Math.floorMod(nowMs(), halfMs);
+    env.timers().schedule(waitMs, this::tick);
+  }
+
+  private void tick() {
+    schedule();
+    if (group.self() == null) {
+      return;
+    }
+    long nowMs = nowMs();
+    String self = group.self().joined();
+    if (nowMs / SAMPLE_MS > period || nowMs / SAMPLE_MS < period - 1) {
+      period = nowMs / SAMPLE_MS;
+      long durationMs = env.clock().monotonicMs() - sampledMs;
+      sampledMs += durationMs;
+      workload.sample(period * SAMPLE_MS, self, durationMs, probes.gauges()).forEach(history::add);
+      history.dropBefore(Kind.SAMPLE, nowMs - KEPT_MS);
+    }
+    if (nowMs % TICK_MS >= TICK_MS / 2) {
+      probes.tick();
+      workload.slowCommands(self, group.clockOffsetMs()).forEach(history::add);
+      exchange.poll(
+          group.members().stream()
+              .filter(each -> each.isReachable() && !each.isSelf())
+              .map(Member::address)
+              .toList());
+    }
+  }
+
+  /** Adds a failover that began at a time of this node's monotonic clock. */
+  void failedOver(long startedMs, Map<String, Object> fields) {
+    if (group.self() != null) {
+      long timeMs = nowMs() - (env.clock().monotonicMs() - startedMs);
+      history.add(Observation.of(Kind.FAILOVER, timeMs, group.self().joined(), fields));
+    }
+  }
+
+  List<JsonObject> failovers() {
+    return HistoryView.failovers(history.all(Kind.FAILOVER));
+  }
+
+  /** Adds what is known of a node's console. */
+  JsonObject describe(JsonObject node, Address address) {
+    String console = address.equals(group.self()) ? console() : exchange.consoleOf(address);
+    return node.put("console", console.matches("https?:\\d+") ? console : null)
+        .put("unmeasured", exchange.isRefusedBy(address) ? true : null);
+  }
+
+  private List<Observation> last(long durationMs, Kind kind) {
+    long toMs = nowMs() - SETTLED_MS;
+    return history.between(kind, toMs - durationMs, toMs);
+  }
+
+  JsonObject recent() {
+    return new JsonObject()
+        .put("points", HistoryView.points(last(RECENT_MS, Kind.SAMPLE)))
+        .put("busiest", HistoryView.busiest(last(RECENT_MS, Kind.COMMANDS)))
+        .put("slowLog", HistoryView.slowLog(history.all(Kind.SLOW_COMMAND)));
+  }
+
+  /** The charts' points of the last hour. The result may be called outside the core. */
+  public Supplier<List<JsonObject>> points() {
+    List<Observation> samples = last(KEPT_MS, Kind.SAMPLE);
+    return () -> HistoryView.points(samples);
+  }
+}
