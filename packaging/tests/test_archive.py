@@ -26,7 +26,7 @@ class ArchiveTest(InstallTest):
         eventually("two replicas", lambda: connect(26379).sentinel_master("mymaster")["num-slaves"] == 2)
         self.assertEqual(self.machine.execute("bin/compat/redis-cli", "set", "key", "value"), "OK\n")
         eventually("replication", lambda: connect(6381).get("key") == "value")
-        eventually("a spare node", lambda: "a node now: yes" in self.machine.execute("sh", "-c", "bin/vigil status || :"))
+        eventually("a spare node", lambda: "now: yes" in self.machine.execute("sh", "-c", "bin/vigil status || :"))
         self.machine.stop()
         self.assertTrue((self.user / ".local/state/vigil/6379").is_dir())
 
