@@ -239,7 +239,9 @@ tests:
       - {series: 'up{instance="good"}', values: 1x30}
       - {series: 'up{instance="dead"}', values: 1x3 0+0x26}
       - {series: 'up{instance="other"}', values: 0+0x30}
-      - {series: 'vigil_backup_gaps_total{instance="good"}', values: 2x30}
+      - {series: 'vigil_backup_gaps_total{instance="good"}', values: 0x30}
+      - {series: 'vigil_backup_archive_age_seconds{instance="hourly"}', values: 0+60x30}
+      - {series: 'vigil_backup_upload_interval_seconds{instance="hourly"}', values: 3600x30}
       - {series: 'vigil_backup_gaps_total{instance="bad"}', values: 0+0x10 1x19}
     alert_rule_test:
       - alertname: VigilBackupBehind
@@ -257,3 +259,33 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations: {summary: "The archive of bad has a new gap. Run vigil backup list."}
+
+  # Pods that are replaced after ten minutes, and a process that restarts under the same name.
+  - interval: 1m
+    input_series:
+      - {series: 'vigil_backup_archive_age_seconds{job="crashing", instance="a"}', values: 1x9 stale}
+      - {series: 'up{job="crashing", instance="b"}', values: _x10 0x120}
+      - {series: 'vigil_backup_archive_age_seconds{job="pending", instance="c"}', values: 1x9 stale}
+      - {series: 'vigil_backup_archive_age_seconds{job="late", instance="d"}', values: 1x9 stale}
+      - {series: 'vigil_backup_archive_age_seconds{job="late", instance="e"}', values: _x13 1x120}
+      - {series: 'vigil_backup_gaps_total{job="late", instance="e"}', values: _x13 1x120}
+      - {series: 'vigil_backup_gaps_total{instance="f"}', values: 1x130}
+      - {series: 'vigil_backup_uptime_seconds{instance="f"}', values: 0+60x100 0+60x30}
+    alert_rule_test:
+      - alertname: VigilBackupMissing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: crashing}
+            exp_annotations: {summary: "The job crashing no longer has a running backup."}
+          - exp_labels: {severity: critical, job: pending}
+            exp_annotations: {summary: "The job pending no longer has a running backup."}
+      - alertname: VigilBackupGap
+        eval_time: 65m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: late, instance: e}
+            exp_annotations: {summary: "The archive of e has a new gap. Run vigil backup list."}
+      - alertname: VigilBackupGap
+        eval_time: 110m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: f}
+            exp_annotations: {summary: "The archive of f has a new gap. Run vigil backup list."}

@@ -132,7 +132,7 @@ groups:
           summary: "{{ $labels.instance }} is rejecting connections."
 
       - alert: VigilBackupBehind
-        expr: vigil_backup_archive_age_seconds > 60
+        expr: vigil_backup_archive_age_seconds > 60 unless vigil_backup_archive_age_seconds - vigil_backup_upload_interval_seconds <= 60
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -145,8 +145,23 @@ groups:
         annotations:
           summary: "The backup {{ $labels.instance }} does not answer scrapes."
 
+      # A replaced pod is a new instance, and one that is pending is no target at all.
+      - alert: VigilBackupMissing
+        expr: >-
+          group by (job, namespace, service) (last_over_time(vigil_backup_archive_age_seconds[7d]))
+          unless on (job, namespace, service)
+          (vigil_backup_archive_age_seconds or (up == 0 and on (job, instance) last_over_time(vigil_backup_archive_age_seconds[7d])))
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The job {{ $labels.job }} no longer has a running backup."
+
+      # A process may count a gap before its first scrape, which increase() does not see.
       - alert: VigilBackupGap
-        expr: increase(vigil_backup_gaps_total[1h]) > 0
+        expr: >-
+          increase(vigil_backup_gaps_total[1h]) > 0
+          or (vigil_backup_gaps_total > 0 and vigil_backup_uptime_seconds < 3600)
+          or (vigil_backup_gaps_total > 0 unless last_over_time(vigil_backup_gaps_total[1d] offset 1h))
         labels: {severity: warning}
         annotations:
           summary: "The archive of {{ $labels.instance }} has a new gap. Run vigil backup list."

@@ -102,7 +102,7 @@ class Pod:
 
     def start(self):
         self._attach()
-        env = {variable["name"]: self._value(variable["valueFrom"]) for variable in self.main["env"]}
+        env = {each["name"]: each.get("value") or self._value(each["valueFrom"]) for each in self.main["env"]}
         command = [
             re.sub(r"\$\((\w+)\)", lambda name: env[name[1]], text) for text in self.main["command"] + self.main["args"]
         ]
@@ -140,6 +140,10 @@ class Pod:
         if "emptyDir" in volume or "persistentVolumeClaim" in volume:
             return directory
         if "secret" in volume:
+            if rendered := self.release.objects.get(("Secret", volume["secret"]["secretName"])):
+                for file, data in rendered["data"].items():
+                    (directory / file).write_bytes(base64.b64decode(data))
+                return directory
             return self.release.secrets[volume["secret"]["secretName"]]
         for file, text in self.release.objects["ConfigMap", volume["configMap"]["name"]]["data"].items():
             (directory / file).write_text(text)

@@ -15,7 +15,15 @@ PASSWORD = 'a "quoted" $ecret'
 TLS = "tls.enabled=true,tls.existingSecret=certificates,tls.authClients=true"
 
 EXTRAS = {
-    "backup": {"enabled": True, "bucket": "s3://archive/orders", "existingSecret": "aws"},
+    "backup": {
+        "enabled": True,
+        "bucket": "s3://archive/orders",
+        "existingSecret": "aws",
+        "env": {"AWS_REGION": "eu-west-1"},
+        "serviceAccount": {"annotations": {"eks.amazonaws.com/role-arn": "arn:aws:iam::123456789012:role/backup"}},
+        "recipients": ["age1" + "q" * 58],
+        "uploadInterval": "1m",
+    },
     "networkPolicy": {"enabled": True, "monitoring": []},
     "server": {"usersSecret": "users"},
     "priorityClassName": "stores",
@@ -75,6 +83,25 @@ class ManifestTest(InstallTest):
         own, clients = items["NetworkPolicy", "vigil"]["spec"]["ingress"]
         self.assertEqual(own["from"], [{"podSelector": items["NetworkPolicy", "vigil"]["spec"]["podSelector"]}])
         self.assertEqual(clients, {"from": [{"podSelector": {}}], "ports": [{"port": "redis"}]})
+
+    def test_the_backup_pod_has_a_role_keys_and_probes(self):
+        items = render(values=EXTRAS)
+        annotations = items["ServiceAccount", "vigil-backup"]["metadata"]["annotations"]
+        self.assertEqual(annotations, EXTRAS["backup"]["serviceAccount"]["annotations"])
+        pod = items["Deployment", "vigil-backup"]["spec"]["template"]["spec"]
+        self.assertEqual(pod["serviceAccountName"], "vigil-backup")
+        (container,) = pod["containers"]
+        self.assertIn({"name": "AWS_REGION", "value": "eu-west-1"}, container["env"])
+        self.assertRegex(" ".join(container["args"]), "--recipient age1q+ .*--upload-interval 1m")
+        self.assertEqual(container["readinessProbe"]["httpGet"]["path"], "/health")
+        for name in "", "existing":
+            items = render(f"--set=backup.enabled=true,backup.bucket=s3://b,backup.serviceAccount.name={name}")
+            self.assertNotIn("ServiceAccount", [kind for kind, _ in items])
+            pod = items["Deployment", "vigil-backup"]["spec"]["template"]["spec"]
+            self.assertEqual(pod.get("serviceAccountName", ""), name)
+
+    def test_an_existing_secret_makes_rendering_repeatable(self):
+        self.assertEqual(*(render("--set=auth.existingSecret=login", values=EXTRAS) for _ in range(2)))
 
     def test_scaling_changes_no_pod(self):
         for mode, larger in (
@@ -267,8 +294,8 @@ class PodTest(InstallTest):
         """Runs the backup pod during `fault`, and restores what was acknowledged afterwards."""
         backup = Pod(self.release, self.release.objects["Deployment", "vigil-backup"]["spec"], "vigil-backup-0")
         backup.start()
-        archive = self.scratch / backup.name / "archive"
-        eventually("a snapshot", lambda: any(archive.rglob("manifest-*")))
+        eventually("a restorable archive", backup.is_ready)
+        self.assertTrue(backup.probe("livenessProbe"))
         fault()
         self.sentinel_client().set("marker", "after the fault")
         dump = self.scratch / backup.name / "spool/dump.rdb"

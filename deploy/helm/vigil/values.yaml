@@ -17,6 +17,7 @@ image:
 auth:
   enabled: true
   # A Secret with the key "password". Without one the chart creates it, with a random password unless one is given.
+  # Argo CD and `helm template` need one of the two, or each rendering makes a new password.
   existingSecret: ""
   password: ""
 
@@ -82,8 +83,20 @@ backup:
   existingClaim: ""
   # A Secret whose keys become environment variables: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION, AWS_ENDPOINT_URL.
   existingSecret: ""
+  # Variables that are no secret, such as AWS_REGION and HTTPS_PROXY.
+  env: {}
+  # For a role instead of keys. create: auto does so if there are annotations, such as eks.amazonaws.com/role-arn.
+  serviceAccount:
+    create: auto
+    # Of the new or an existing account. A new one is named after the Deployment by default.
+    name: ""
+    annotations: {}
+  # Public age keys (age1...) to encrypt the archive to.
+  recipients: []
   retention: 7d
   snapshotInterval: 24h
+  # From 400ms, the default, to 1h. A longer one makes fewer requests, and a lost site loses more.
+  uploadInterval: ""
   # Local disk for what the destination has not taken yet. It should hold a compressed snapshot of every shard.
   spoolGiB: 8
   resources:
