@@ -4,7 +4,6 @@ import io.vigil.cli.CliExit;
 import io.vigil.cli.Environment;
 import io.vigil.cli.Reasons;
 import io.vigil.cli.backup.store.Store;
-import io.vigil.cli.backup.store.Stores;
 import io.vigil.transport.ProcessList;
 import io.vigil.transport.SystemText;
 import java.io.IOException;
@@ -47,7 +46,7 @@ public final class BackupMain {
     }
     try {
       BackupOptions options = new BackupOptions(arguments);
-      try (Store store = Stores.open(options.destination(), context.environment())) {
+      try (Store store = context.store(options)) {
         return switch (options.command) {
           case "run" -> RunCommand.run(options, store, context, stop);
           case "list" -> ListCommand.run(store, context);

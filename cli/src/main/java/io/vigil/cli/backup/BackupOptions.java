@@ -27,7 +27,7 @@ final class BackupOptions {
              vigil backup restore --from DEST (--at TIME | --before EVENT) (NODE | --rdb FILE | --dir DIR) [OPTION...]
 
       DEST is a directory or s3://BUCKET/PREFIX. NODE is any one server or Sentinel, named as for vigil-cli:
-      -h, -p, -s, -u, -a, --user, --askpass, --tls, --cacert, --cert, --key and the like.
+      -h, -p, -s, -u, -a, --user, --askpass, --tls, --cacert, --cert, --key and the like. -h takes a list: db1,db2:6380.
 
       run: archive snapshots and the replication stream until SIGTERM
         --once                    take one snapshot of each shard, expire old data and exit
@@ -35,6 +35,8 @@ final class BackupOptions {
         --retention TIME          how far back restores reach (7d); units are s, m, h and d
         --snapshot-interval TIME  the age at which a snapshot is renewed (24h)
         --upload-interval TIME    how often the stream is uploaded, from 400ms (the default) to 1h
+        --recipient KEY           encrypt to this public age key; can be repeated
+        --recipients-file FILE    the same for the keys in a file, which is reloaded when it changes
         --spool-size SIZE         the most that may wait on disk, such as 4gb (half of the free space)
         --metrics [HOST:]PORT     serve /metrics, /health and /live; HOST is 127.0.0.1 by default
 
@@ -50,6 +52,7 @@ final class BackupOptions {
       run, verify and restore:
         --spool DIR               where to keep temporary files ($TMPDIR, or /var/tmp)
         --name GROUP              the group, if a Sentinel watches several
+        --identity FILE           secret age keys, to verify or restore an encrypted archive; can be repeated
       """;
 
   private static final Map<String, List<String>> OPTIONS =
@@ -62,6 +65,8 @@ final class BackupOptions {
               "--retention",
               "--snapshot-interval",
               "--upload-interval",
+              "--recipient",
+              "--recipients-file",
               "--spool",
               "--spool-size",
               "--metrics",
@@ -69,12 +74,13 @@ final class BackupOptions {
           "list",
           List.of("--from"),
           "verify",
-          List.of("--from", "--at", "--spool"),
+          List.of("--from", "--at", "--identity", "--spool"),
           "restore",
           List.of(
               "--from",
               "--at",
               "--before",
+              "--identity",
               "--rdb",
               "--dir",
               "--with",
@@ -86,6 +92,8 @@ final class BackupOptions {
 
   private static final List<String> FLAGS =
       List.of("--once", "--new-source", "--include-discarded", "--yes");
+  private static final List<String> REPEATABLE =
+      List.of("--recipient", "--recipients-file", "--identity");
   private static final List<String> NODE_FLAGS =
       List.of("--tls", "--insecure", "--askpass", "--no-auth-warning");
   private static final List<String> ADDRESS_OPTIONS = List.of("-h", "-p", "-s", "-u");
@@ -116,6 +124,7 @@ final class BackupOptions {
   boolean namesAddress;
 
   private final Map<String, byte[]> values = new HashMap<>();
+  private final Map<String, List<String>> repeated = new HashMap<>();
 
   BackupOptions(List<byte[]> arguments) {
     command = text(arguments.getFirst());
@@ -140,6 +149,8 @@ final class BackupOptions {
       namesAddress |= ADDRESS_OPTIONS.contains(name);
       if (forNode) {
         node.addAll(arguments.subList(i, i + (flag ? 1 : 2)));
+      } else if (REPEATABLE.contains(name)) {
+        repeated.computeIfAbsent(name, any -> new ArrayList<>()).add(text(arguments.get(i + 1)));
       } else if (values.put(name, arguments.get(flag ? i : i + 1)) != null) {
         throw mistake(name + " is given twice");
       }
@@ -153,6 +164,11 @@ final class BackupOptions {
 
   boolean has(String name) {
     return values.containsKey(name);
+  }
+
+  /** The values of an option that can be repeated. */
+  List<String> all(String name) {
+    return repeated.getOrDefault(name, List.of());
   }
 
   /** Null if not given. */

@@ -1,13 +1,20 @@
 package io.vigil.cli.backup;
 
 import io.vigil.cli.NodeOptions;
+import io.vigil.cli.Reloaded;
+import io.vigil.cli.backup.archive.EncryptedStore;
+import io.vigil.cli.backup.archive.Keys;
+import io.vigil.cli.backup.archive.Units;
 import io.vigil.cli.backup.restore.Progress;
+import io.vigil.cli.backup.store.Store;
+import io.vigil.cli.backup.store.Stores;
 import io.vigil.cli.backup.topology.Connector;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /** What a command gets from its process. */
@@ -18,9 +25,28 @@ public record Context(
     PrintStream err,
     boolean terminal) {
 
+  Store store(BackupOptions options) throws IOException {
+    String destination = options.destination();
+    List<Path> files = options.all("--recipients-file").stream().map(Path::of).toList();
+    Reloaded<List<String>> recipients =
+        new Reloaded<>(
+            "the recipients",
+            files,
+            () -> Keys.recipients(options.all("--recipient"), files),
+            this::log);
+    Map<String, String> identities =
+        Keys.identities(options.all("--identity").stream().map(Path::of).toList());
+    return new EncryptedStore(
+        Stores.open(destination, environment, this::log), recipients, identities);
+  }
+
   Connector connector(BackupOptions options) throws IOException {
-    NodeOptions node = NodeOptions.parse(options.node, environment, in, err);
-    return new Connector(node.address(), node.access());
+    NodeOptions node = NodeOptions.parse(options.node, environment, in, err, this::log);
+    return new Connector(Connector.addresses(node.address()), node.access());
+  }
+
+  private void log(String line) {
+    err.println(Units.time(System.currentTimeMillis()) + " " + line);
   }
 
   /** /tmp is often in memory. */

@@ -34,8 +34,8 @@ class FormatTest {
   void aLaterVersionIsRefused() throws IOException {
     String name = "stream/1700000000000-1700000000001-run-0-0-n";
     Files.createDirectories(folder.resolve("archive/stream"));
-    Files.writeString(folder.resolve("archive/" + name), "VIGILBK\2...");
+    Files.writeString(folder.resolve("archive/" + name), "VIGILBK\3...");
     assertThat(new Restores(folder, folder.resolve("archive")).refusal("latest"))
-        .contains(name + " has format version 2");
+        .contains(name + " has format version 3");
   }
 }

@@ -24,10 +24,13 @@ import java.util.zip.InflaterInputStream;
  *   section   length:i32 crc32c:i32 zlib data
  *   the first section holds the object's name, the number of further sections, and a header
  * </pre>
+ *
+ * {@link EncryptedStore} converts between this and version 2.
  */
 public final class Container implements Closeable {
   private static final byte[] MAGIC = "VIGILBK".getBytes(StandardCharsets.US_ASCII);
   private static final int VERSION = 1;
+  private static final int ENCRYPTED_VERSION = 2;
   private static final int SECTION_PREFIX_BYTES = 8;
 
   private final String name;
@@ -55,6 +58,25 @@ public final class Container implements Closeable {
         .putInt(section.length - SECTION_PREFIX_BYTES)
         .putInt(checksum(section, SECTION_PREFIX_BYTES));
     return section;
+  }
+
+  /** The first bytes of an object. */
+  static byte[] signature(boolean encrypted) {
+    byte[] signature = Arrays.copyOf(MAGIC, MAGIC.length + 1);
+    signature[MAGIC.length] = (byte) (encrypted ? ENCRYPTED_VERSION : VERSION);
+    return signature;
+  }
+
+  /** Writes a section without compressing it. */
+  static void writeFrame(byte[] data, DataOutputStream out) throws IOException {
+    out.writeInt(data.length);
+    out.writeInt(checksum(data, 0));
+    out.write(data);
+  }
+
+  /** Reads and verifies a section without decompressing it. */
+  static byte[] readFrame(String name, InputStream in) throws IOException {
+    return new Container(name, in).readFrame();
   }
 
   /** A whole object; {@code sections} are results of {@link #section}. */
@@ -92,7 +114,7 @@ public final class Container implements Closeable {
     int version = exactly(1)[0] & 0xff;
     if (version != VERSION) {
       throw new DamagedArchiveException(
-          name, "has format version " + version + "; this release reads version " + VERSION);
+          name, "has format version " + version + "; this release reads 1 and 2");
     }
     header = new DataInputStream(new ByteArrayInputStream(readSection()));
     String written = header.readUTF();
@@ -118,13 +140,17 @@ public final class Container implements Closeable {
     return null;
   }
 
-  private byte[] readSection() throws IOException {
+  private byte[] readFrame() throws IOException {
     ByteBuffer prefix = ByteBuffer.wrap(exactly(SECTION_PREFIX_BYTES));
     byte[] stored = exactly(prefix.getInt());
     if (checksum(stored, 0) != prefix.getInt() || stored.length == 0) {
       throw damage("a checksum does not match");
     }
-    try (InputStream zlib = new InflaterInputStream(new ByteArrayInputStream(stored))) {
+    return stored;
+  }
+
+  private byte[] readSection() throws IOException {
+    try (InputStream zlib = new InflaterInputStream(new ByteArrayInputStream(readFrame()))) {
       return zlib.readAllBytes();
     }
   }

@@ -1,6 +1,7 @@
 package io.vigil.cli.backup.capture;
 
 import io.vigil.cli.backup.archive.Catalog;
+import io.vigil.cli.backup.archive.EncryptedStore;
 import io.vigil.cli.backup.archive.Snapshot;
 import io.vigil.cli.backup.archive.Span;
 import java.io.IOException;
@@ -20,6 +21,8 @@ final class Snapshots {
   private final Spool.Space space;
   private final Map<Follower, Shard> shards = new HashMap<>();
   private int failures;
+  private int keyChanges;
+  private long keysChangedMs = 1;
 
   private static final class Shard {
     SnapshotJob job;
@@ -38,6 +41,12 @@ final class Snapshots {
 
   /** Snapshots from before {@code dueMs} are replaced. */
   void tick(Collection<Follower> followers, long dueMs) {
+    // New keys are of no use while a restore must start from a snapshot that they cannot open.
+    if (run.store instanceof EncryptedStore store && store.keyChanges() != keyChanges) {
+      keyChanges = store.keyChanges();
+      keysChangedMs = run.nowMs();
+      run.log.notice("The recipients have changed; taking new snapshots");
+    }
     for (Follower gone : List.copyOf(shards.keySet())) {
       // An upload outlives a failover, since the snapshot may still serve.
       if (!followers.contains(gone) && !isRunning(shards.get(gone))) {
@@ -54,7 +63,10 @@ final class Snapshots {
         continue;
       }
       shard.baseMs = baseMs;
-      if (baseMs < Math.max(1, dueMs) && !running && nowMs >= shard.notBeforeMs && mayStart()) {
+      if (baseMs < Math.max(keysChangedMs, dueMs)
+          && !running
+          && nowMs >= shard.notBeforeMs
+          && mayStart()) {
         shard.job = new SnapshotJob(run, space, follower.address(), position, nowMs);
         run.start("snapshot", shard.job::run);
       }

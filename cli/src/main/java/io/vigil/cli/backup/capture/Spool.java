@@ -78,26 +78,25 @@ final class Spool implements Closeable {
   /** Waits for the oldest entry; null once the spool is finished and empty. */
   synchronized byte[] take() throws IOException {
     while (bytes == 0 && !finished) {
-      await(0);
+      awaitEntry(Integer.MAX_VALUE);
     }
     return poll();
   }
 
   /** Waits up to {@code ms} for an entry; false once none will be added. */
   synchronized boolean awaitEntry(long ms) throws IOException {
-    if (bytes == 0 && !finished) {
-      await(ms);
+    long startNanos = System.nanoTime();
+    long leftMs = ms;
+    while (bytes == 0 && !finished && leftMs > 0) {
+      try {
+        wait(leftMs);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("interrupted");
+      }
+      leftMs = ms - (System.nanoTime() - startNanos) / 1_000_000;
     }
     return !finished;
-  }
-
-  private void await(long ms) throws IOException {
-    try {
-      wait(ms);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted");
-    }
   }
 
   /** The oldest entry, or null. */

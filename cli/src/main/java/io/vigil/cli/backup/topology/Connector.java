@@ -5,10 +5,15 @@ import io.vigil.server.doctor.Access;
 import io.vigil.transport.client.Address;
 import io.vigil.transport.client.RedisConnection;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 
-/** Opens authenticated connections to the nodes of the deployment that {@code seed} is part of. */
-public record Connector(Address seed, Access access) {
+/**
+ * Opens authenticated connections to the nodes of the deployment that {@code seeds} are part of.
+ */
+public record Connector(List<Address> seeds, Supplier<Access> access) {
   /** For replies that may follow a fork, an fsync or a large value. */
   private static final int TIMEOUT_MS = 60_000;
 
@@ -30,8 +35,32 @@ public record Connector(Address seed, Access access) {
     }
   }
 
+  /** The first address that the user gave. */
+  public Address seed() {
+    return seeds.getFirst();
+  }
+
+  /** Splits a host of the form {@code HOST[:PORT],...}, where the address's port is the default. */
+  public static List<Address> addresses(Address given) throws IOException {
+    if (!(given instanceof Address.Tcp tcp)) {
+      return List.of(given);
+    }
+    List<Address> all = new ArrayList<>();
+    for (String each : tcp.host().strip().split("\\s*,\\s*", -1)) {
+      Address address =
+          each.matches("([^:]*|\\[.*]):[^:]*")
+              ? address(each)
+              : new Address.Tcp(each.replaceAll("[\\[\\]]", ""), tcp.port());
+      if (address == null || each.isEmpty()) {
+        throw new IOException("-h must look like db1 or db1,db2:6380, not '" + tcp.host() + "'");
+      }
+      all.add(address);
+    }
+    return all.stream().distinct().toList();
+  }
+
   public RedisConnection open(Address address) throws IOException {
-    return access.open(address, false, TIMEOUT_MS);
+    return access.get().open(address, false, TIMEOUT_MS);
   }
 
   /** Returns a reply that is not an error. */

@@ -3,6 +3,7 @@ package io.vigil.cli.backup.topology;
 import io.vigil.core.base.KeySlot;
 import io.vigil.transport.client.Address;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -21,15 +22,16 @@ final class GroupLayout implements Layout {
 
   private static final String NO_HISTORY = "0".repeat(40);
 
-  private final Address seed;
+  private final Set<Address> seeds;
+  private final Set<Address> reachedDirectly = new HashSet<>();
   private final Set<String> histories;
   private final Map<Address, Long> namedMs = new LinkedHashMap<>();
   private final BitSet allSlots = new BitSet();
   private Sample current;
 
   /** {@code histories} are those that the group is known to have had. */
-  GroupLayout(Address seed, Set<String> histories) {
-    this.seed = seed;
+  GroupLayout(List<Address> seeds, Set<String> histories) {
+    this.seeds = new HashSet<>(seeds);
     this.histories = new HashSet<>(histories);
     allSlots.set(0, KeySlot.COUNT);
   }
@@ -47,7 +49,7 @@ final class GroupLayout implements Layout {
             .filter(Objects::nonNull)
             .max(Comparator.comparingLong(Sample.Watch::epoch))
             .orElse(null);
-    List<Sample> nodes = trusted(samples, watch, nowMs);
+    List<Sample> nodes = withoutDetours(trusted(samples, watch, nowMs));
     Address named = watch == null ? null : watch.primary();
     Sample best =
         nodes.stream()
@@ -66,6 +68,10 @@ final class GroupLayout implements Layout {
               .filter(each -> isCurrent(each) && each.isPrimary() && each.runId().equals(runId))
               .findAny()
               .orElse(best);
+      List<Address> answering = samples.stream().map(Sample::address).toList();
+      if (current == null && !Collections.disjoint(seeds, answering)) {
+        seeds.retainAll(answering); // One that comes up later must show that it belongs.
+      }
       current = best;
       namedMs.put(best.address(), nowMs);
       namedMs.values().removeIf(ms -> nowMs - ms > FORGET_MS);
@@ -75,8 +81,20 @@ final class GroupLayout implements Layout {
         : List.of(new Primary(current.address(), best, nodes, 0, allSlots, new BitSet(), true));
   }
 
+  /**
+   * A proxy answers INFO as the primary does, but carries no replication stream. Another address
+   * counts only for a node that has never answered at its own, as behind a port mapping.
+   */
+  private List<Sample> withoutDetours(List<Sample> nodes) {
+    nodes.stream().map(Sample::address).forEach(reachedDirectly::add);
+    return nodes.stream()
+        .filter(
+            each -> each.address().equals(each.self()) || !reachedDirectly.contains(each.self()))
+        .toList();
+  }
+
   private List<Sample> trusted(List<Sample> samples, Sample.Watch watch, long nowMs) {
-    Set<Address> vouched = new HashSet<>(List.of(seed));
+    Set<Address> vouched = new HashSet<>(seeds);
     if (watch != null) {
       vouched.add(watch.primary());
       vouched.addAll(watch.replicas());
@@ -84,7 +102,7 @@ final class GroupLayout implements Layout {
       watch.peers().forEach(each -> namedMs.put(each, nowMs));
     }
     samples.stream()
-        .filter(each -> each.address().equals(seed))
+        .filter(each -> seeds.contains(each.address()))
         .forEach(each -> vouched.add(each.source()));
     List<Sample> nodes =
         samples.stream()

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +37,7 @@ public final class Monitor implements AutoCloseable {
     this.clock = clock;
   }
 
-  /** Where the deployment was last seen, in case the seed is down or was deposed. */
+  /** Where the deployment was last seen, in case the seeds are down or were deposed. */
   public void remember(List<Address> nodes, Set<String> knownHistories) {
     remembered = nodes;
     histories = knownHistories;
@@ -45,34 +46,49 @@ public final class Monitor implements AutoCloseable {
   /**
    * Asks every node, and returns the primaries; none while they are unknown.
    *
-   * @throws IOException if the seed refuses the first contact, which waiting would not change
+   * @throws IOException if no seed answers and one refuses the first contact, which waiting would
+   *     not change, or if the seeds are not one deployment
    */
   public List<Primary> poll() throws IOException {
-    Probe seed = probes.get(connector.seed());
-    IOException failure = seed == null ? null : seed.failure();
-    if (layout == null && failure instanceof Connector.Refusal refusal && !refusal.isPassing()) {
-      throw new IOException(connector.seed() + ": " + failure.getMessage(), failure);
+    List<Probe> seeds =
+        connector.seeds().stream().map(probes::get).filter(Objects::nonNull).toList();
+    boolean failing = seedsFail();
+    if (layout == null && failing && seeds.stream().anyMatch(Monitor::refuses)) {
+      throw new IOException(failures());
     }
-    Set<Address> wanted = new LinkedHashSet<>(List.of(connector.seed()));
-    if (!found && (failure != null || isFamiliar(seed))) {
+    Set<Address> wanted = new LinkedHashSet<>(connector.seeds());
+    if (!found && (failing || seeds.stream().anyMatch(this::isFamiliar))) {
       wanted.addAll(remembered);
     }
     wanted.addAll(layout == null ? Set.of() : layout.members());
     wanted.remove(null);
     List<Sample> samples = ask(wanted);
+    if (!found) {
+      Seeds.requireOneDeployment(connector.seeds(), samples);
+    }
     if (layout == null && !samples.isEmpty()) {
       boolean cluster = !samples.getFirst().clusterNodes().isEmpty();
-      layout = cluster ? new ClusterLayout() : new GroupLayout(connector.seed(), histories);
+      layout = cluster ? new ClusterLayout() : new GroupLayout(connector.seeds(), histories);
     }
     List<Primary> primaries =
         layout == null ? List.of() : layout.primaries(samples, clock.getAsLong());
     // The first answer may come from a deposed primary, so its neighbours are heard too.
-    found |= seed != null && !primaries.isEmpty() && wanted.containsAll(layout.members());
+    found |= !seeds.isEmpty() && !primaries.isEmpty() && wanted.containsAll(layout.members());
     return found ? primaries : List.of();
   }
 
+  private boolean seedsFail() {
+    return connector.seeds().stream()
+        .map(probes::get)
+        .allMatch(each -> each != null && each.failure() != null);
+  }
+
+  private static boolean refuses(Probe seed) {
+    return seed.failure() instanceof Connector.Refusal refusal && !refusal.isPassing();
+  }
+
   private boolean isFamiliar(Probe seed) {
-    Sample sample = seed == null ? null : seed.sample();
+    Sample sample = seed.sample();
     return sample != null
         && (histories.contains(sample.history()) || histories.contains(sample.previousHistory()));
   }
@@ -104,7 +120,7 @@ public final class Monitor implements AutoCloseable {
       if (!primaries.isEmpty() && primaries.stream().allMatch(each -> each.sample() != null)) {
         return primaries;
       }
-      boolean unreachable = layout == null && probes.get(connector.seed()).failure() != null;
+      boolean unreachable = layout == null && seedsFail();
       if (unreachable || clock.getAsLong() > deadlineMs) {
         throw new IOException("cannot find every primary: " + failures());
       }

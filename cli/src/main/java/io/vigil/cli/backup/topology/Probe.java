@@ -60,7 +60,7 @@ final class Probe {
   private void ask() {
     try {
       if (connection == null) {
-        connection = connector.access().open(address, false);
+        connection = connector.access().get().open(address, false);
         InfoFields server = InfoFields.parse(checked(connection.call(INFO)).utf8());
         mode = server.text(server.has("redis_mode") ? "redis_mode" : "server_mode");
       }

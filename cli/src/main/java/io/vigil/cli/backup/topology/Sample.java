@@ -57,6 +57,11 @@ public record Sample(Address address, long ms, InfoFields info, String clusterNo
     return Connector.address(replica.text("ip") + ":" + replica.text("port"));
   }
 
+  /** Its address in its self-managed group, whichever way it was reached; null for another node. */
+  Address self() {
+    return Connector.address(info.text("vigil_group_self"));
+  }
+
   /** The node that this one replicates, or null. */
   Address source() {
     return Connector.address(info.text("master_host") + ":" + info.text("master_port"));

@@ -1,6 +1,7 @@
 package io.vigil.cli.backup.topology;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.vigil.core.observe.InfoFields;
 import io.vigil.transport.client.Address;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class LayoutTest {
   private static final String FOLLOWS = "role:slave master_link_status:up master_replid:";
 
-  private final Layout group = new GroupLayout(new Address.Tcp("n", 1), Set.of());
+  private final Layout group = new GroupLayout(List.of(new Address.Tcp("n", 1)), Set.of());
 
   private static Sample node(int port, String fields, String... clusterLines) {
     InfoFields info = InfoFields.parse(("run_id:" + port + " " + fields).replace(' ', '\n'));
@@ -45,6 +46,37 @@ class LayoutTest {
     primaries(group, primary(1, "a", "z"));
     assertThat(primaries(group, primary(2, "x", "y"), node(3, FOLLOWS + "x")))
         .containsExactly("n:1 down");
+  }
+
+  @Test
+  void aProxyIsLeftOnceThePrimaryAnswersItself() throws IOException {
+    String info = "role:master master_replid:a master_replid2:z vigil_group_self:n:2";
+    assertThat(primaries(group, node(1, info))).containsExactly("n:1");
+    assertThat(
+            primaries(
+                group,
+                node(1, info),
+                node(2, info + " vigil_voters:1 vigil_consensus_state:serving")))
+        .containsExactly("n:2");
+    assertThat(primaries(group, node(1, info))).containsExactly("n:2 down");
+  }
+
+  @Test
+  void aListOfAddressesNamesOneDeployment() throws IOException {
+    List<Address> seeds = Connector.addresses(new Address.Tcp("n,n:2, [::1]:3,::1", 1));
+    assertThat(seeds).map(Address::toString).containsExactly("n:1", "n:2", "[::1]:3", "[::1]:1");
+    assertThatIOException().isThrownBy(() -> Connector.addresses(new Address.Tcp("n,n:x", 1)));
+
+    Seeds.requireOneDeployment(seeds, List.of(primary(1, "a", "z"), primary(2, "b", "a")));
+    List<Sample> strangers = List.of(primary(1, "a", "0"), primary(2, "x", "0"));
+    assertThatIOException()
+        .isThrownBy(() -> Seeds.requireOneDeployment(seeds, strangers))
+        .withMessage("n:1 and n:2 belong to different deployments");
+
+    Layout several = new GroupLayout(seeds, Set.of());
+    assertThat(primaries(several, strangers.getLast())).containsExactly("n:2");
+    assertThat(primaries(several, strangers.getFirst(), node(3, FOLLOWS + "a")))
+        .containsExactly("n:2 down");
   }
 
   @Test
