@@ -161,11 +161,15 @@ final class Roster {
     }
   }
 
-  /** For a node that cannot dial itself. Nobody dials a clone, which so stays without a name. */
+  /**
+   * For a node that cannot dial itself. Nobody dials a clone, which so stays without a name. A node
+   * whose file has taken the nodes' rights away refuses every caller, itself included.
+   */
   private Address nameInView() {
-    return dialed && !group.provenance.isApart()
-        ? group.consensus().view().addressOf(group.controls().id())
-        : null;
+    Address named = group.consensus().view().addressOf(group.controls().id());
+    boolean refuses =
+        any(peer -> peer.address().equals(named) && peer.contact().failure().contains("NOPERM"));
+    return (dialed || refuses) && !group.provenance.isApart() ? named : null;
   }
 
   void reportChanges() {

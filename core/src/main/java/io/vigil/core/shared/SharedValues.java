@@ -2,20 +2,20 @@ package io.vigil.core.shared;
 
 import io.vigil.core.base.SharedRecord;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /** The users, scripts and settings that a sequence of records leads to, outside a node. */
 public final class SharedValues {
   /** By name, their rules. */
-  public final SortedMap<String, String> users = new TreeMap<>();
+  public final NavigableMap<String, String> users = new TreeMap<>();
 
   /** By digest, their sources. */
-  public final SortedMap<String, String> scripts = new TreeMap<>();
+  public final NavigableMap<String, String> scripts = new TreeMap<>();
 
-  public final SortedMap<String, String> settings = new TreeMap<>();
+  public final NavigableMap<String, String> settings = new TreeMap<>();
 
-  private final SortedMap<Kind, SortedMap<String, String>> kinds = new TreeMap<>();
+  private final NavigableMap<Kind, NavigableMap<String, String>> kinds = new TreeMap<>();
 
   public SharedValues() {
     kinds.put(Kind.USER, users);
@@ -43,8 +43,8 @@ public final class SharedValues {
   }
 
   /** Auxiliary RDB fields. They do not claim to be complete, so a node keeps its other values. */
-  public SortedMap<String, String> fields() {
-    SortedMap<String, String> fields = new TreeMap<>();
+  public NavigableMap<String, String> fields() {
+    NavigableMap<String, String> fields = new TreeMap<>();
     kinds.forEach(
         (kind, values) ->
             values.forEach(
