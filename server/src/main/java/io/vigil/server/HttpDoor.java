@@ -9,7 +9,6 @@ import io.vigil.core.base.Version;
 import io.vigil.core.config.ConfigRegistry;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
-import io.vigil.core.env.Host;
 import io.vigil.core.env.Log;
 import io.vigil.core.observe.ChartSample;
 import io.vigil.core.observe.Exposition;
@@ -19,6 +18,7 @@ import io.vigil.core.service.Health;
 import io.vigil.core.service.LocalView;
 import io.vigil.core.service.Served;
 import io.vigil.core.service.Telemetry;
+import io.vigil.core.session.ClientSettings;
 import io.vigil.server.doctor.Insider;
 import java.io.IOException;
 import java.net.BindException;
@@ -91,8 +91,9 @@ final class HttpDoor {
    * Lets HTTP use the file descriptors that clients and data files do not need. A connection that
    * has sent nothing holds no buffer. Must be called before the first listener opens.
    */
-  static void limitConnections(long openFilesLimit, long maxClients) {
-    long spare = openFilesLimit - maxClients - Host.FILES_BESIDE_CLIENTS;
+  static void limitConnections(long openFilesLimit, Settings settings) {
+    long reserved = ClientSettings.reservedFiles(settings, openFilesLimit);
+    long spare = openFilesLimit - settings.maxClients.get() - reserved;
     System.setProperty(
         "jdk.httpserver.maxConnections", Integer.toString(Math.clamp(spare, 200, 8192)));
   }

@@ -156,7 +156,7 @@ final class ServerProcess {
     log.notice("monotonic clock: POSIX clock_gettime");
     doors = new Doors(configuration.registry, env, served);
     shutdown = new ShutdownSequence(env, served.owner(this::stopListening));
-    HttpDoor.limitConnections(host.openFilesLimit(), settings.maxClients.get());
+    HttpDoor.limitConnections(host.openFilesLimit(), settings);
     httpDoor =
         new HttpDoor(
             configuration.registry, env, served, transport::execute, transport::httpsEngine);

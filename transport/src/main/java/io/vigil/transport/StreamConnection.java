@@ -301,8 +301,9 @@ final class StreamConnection implements Connection, EventLoop.Ready {
 
   /** Outside the core: reads once; bytes, or -1 at the end of the stream. */
   int read(ByteBuffer buffer) throws IOException {
-    if (tls != null && outlet != null) {
-      synchronized (outlet) {
+    BusySignal.Outlet shared = outlet;
+    if (tls != null && shared != null) {
+      synchronized (shared) {
         return tls.read(channel, loop.encrypted, buffer);
       }
     }
@@ -533,19 +534,20 @@ final class StreamConnection implements Connection, EventLoop.Ready {
 
   /** Outside the core: hands the staged slice to the kernel. */
   void writeStaged(ByteBuffer buffer) {
-    if (outlet == null) {
+    BusySignal.Outlet shared = outlet;
+    if (shared == null) {
       write(buffer);
       return;
     }
-    synchronized (outlet) {
-      writeFailure = outlet.failure();
+    synchronized (shared) {
+      writeFailure = shared.failure();
       if (writeFailure == null) {
         write(buffer);
       }
       // Not left to settle, which may have to wait for another loop's slow command.
       if (stagedBytes > 0) {
         boolean complete = writtenBytes == stagedBytes && (tls == null || !tls.hasKeptOutput());
-        outlet.offer(complete ? stagedBusyMessage : null);
+        shared.offer(complete ? stagedBusyMessage : null);
       }
     }
   }
