@@ -1,6 +1,6 @@
 apiVersion: v2
 name: vigil
-description: A Redis-compatible data store, as a self-managed group, a Sentinel group or a cluster
+description: A Redis-compatible data store, as a group, a Sentinel deployment or a cluster
 type: application
 version: 0.4.0
 appVersion: 0.4.0

@@ -25,7 +25,7 @@ class ConfigurationPageTest {
 
       ## Vigil directives
 
-      | Directive | Default | Range | CONFIG SET | [Scope](shared-state.md) | Meaning |
+      | Directive | Default | Range | CONFIG SET | [Scope](adr/0029-shared-state.md) | Meaning |
       |---|---|---|---|---|---|
       """;
   private static final String REDIS_HEADING =
@@ -36,7 +36,7 @@ class ConfigurationPageTest {
       These mean what they do in `redis.conf` or `valkey.conf`, apart from the exceptions above.
       Changing a protected directive at runtime requires `enable-protected-configs`.
 
-      | Directive | Default | Range | CONFIG SET | [Scope](shared-state.md) |
+      | Directive | Default | Range | CONFIG SET | [Scope](adr/0029-shared-state.md) |
       |---|---|---|---|---|
       """;
 

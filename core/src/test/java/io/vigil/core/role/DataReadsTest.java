@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** A new command must either wait for the writes that it shows, or be listed here. */
 class DataReadsTest {
-  /** The limits in docs/consistency.md name these. A container stands for its subcommands. */
+  /** The limits in ADR 10 name these. A container stands for its subcommands. */
   private static final String EXCEPTIONS =
       """
       info role monitor debug slowlog commandlog latency hotkeys client|list client|info

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Unchanged clients through failovers. The output has the table of docs/any-node.md;
+ * Unchanged clients through failovers. The output has the table of bench/RESULTS.md;
  * VIGIL_FAULT_ROUNDS sets how often each fault occurs.
  */
 @Tag("slow")

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an application can do to its primary, as docs/security.md states it. */
+/** What an application can do to its primary, as ADR 28 states it. */
 @Tag("slow")
 class ApplicationFailoverIT {
   private static final String ENDLESS = "while true do end";

@@ -32,6 +32,13 @@ record Page(String path, String text) {
         .toList();
   }
 
+  /** What stands under a second-level heading. */
+  Page section(String heading) {
+    int start = text.indexOf("## " + heading + "\n");
+    int end = text.indexOf("\n## ", start);
+    return new Page(path, text.substring(start, end < 0 ? text.length() : end));
+  }
+
   /** The first block in that language after a heading. */
   String block(String heading, String language) {
     String rest = text.substring(text.indexOf("# " + heading + "\n"));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PagesIT {
   private static final List<String> MACHINES = List.of("db1", "db2", "db3");
   private static final Pattern LISTED_PAGE =
-      Pattern.compile("(?m)^\\| \\[.+?]\\((docs/.+?\\.md)\\)");
+      Pattern.compile("]\\((docs/[\\w-]+\\.md)\\)");
   private static final String COLOUR = "\\e\\[[\\d;]*m";
   private static final Pattern STARTS_A_SERVER = Pattern.compile("(?m)(^| )bin/vigil-server ");
   private static final Pattern ERROR_REPLY =
@@ -160,7 +160,7 @@ class PagesIT {
   /** The console's doctor must also examine every node, although the list has host names. */
   @Test
   void theNatRecipeWorks() throws IOException {
-    Page page = Page.read("docs/group-operations.md");
+    Page page = Page.read("docs/group.md");
     Files.writeString(folder.resolve("vigil.conf"), page.block("NAT and mapped ports", "text"));
     String clean = "\"findings\":[],\"unchecked\":[]";
 
@@ -170,7 +170,7 @@ class PagesIT {
 
   @Test
   void theIpv6RecipeWorks() throws IOException {
-    Page page = Page.read("docs/group-operations.md");
+    Page page = Page.read("docs/group.md");
     Files.writeString(
         folder.resolve("start"),
         "mkdir vigil && cd vigil && cat > vigil.conf <<'END'\n"
@@ -183,7 +183,7 @@ class PagesIT {
 
   @Test
   void theGroupPageLeadsToASecuredGroup() throws IOException {
-    List<Page.Block> blocks = Page.read("docs/group.md").blocks("sh");
+    List<Page.Block> blocks = Page.read("docs/group.md").section("Set it up").blocks("sh");
     StringBuilder script = new StringBuilder(NETWORK);
     List<String> expected = new ArrayList<>();
     for (int i = 0; i < blocks.size(); i++) {
@@ -217,7 +217,7 @@ class PagesIT {
       }
       script.append("ss -Hltn | (! grep .)\n");
     }
-    assertThat(expected).containsSubsequence("docs/replication.md", "docs/sentinel.md");
+    assertThat(expected).containsSubsequence("docs/backup.md", "docs/sentinel.md", "docs/persistence.md");
 
     // A page gives only the code of an error that it expects.
     List<String> output = run(script.toString());
@@ -233,7 +233,7 @@ class PagesIT {
 
   private static List<Page> taskPages() throws IOException {
     List<Page> pages = new ArrayList<>();
-    String readme = Page.read("README.md").text();
+    String readme = Page.read("README.md").section("Documentation").text();
     for (String path : LISTED_PAGE.matcher(readme).results().map(row -> row.group(1)).toList()) {
       Page page = Page.read(path);
       if (page.blocks("sh").stream()
@@ -251,8 +251,8 @@ class PagesIT {
     writeStart("cache", page, "Cache");
     writeStart("queue", page, "Queue");
     writeStart("record", page, "System of record");
-    Files.writeString(folder.resolve("haproxy.cfg"), page.block("HAProxy", "text"));
-    Files.writeString(folder.resolve("whole"), page.block("Upgrades", "sh"));
+    Files.writeString(folder.resolve("haproxy.cfg"), Page.read("docs/any-node.md").block("HAProxy", "text"));
+    Files.writeString(folder.resolve("whole"), Page.read("docs/group-operations.md").block("Restart or upgrade", "sh"));
 
     assertThat(run(NETWORK + PROFILES))
         .containsSubsequence("OK", "allkeys-lfu", "vigil.log", "1", "2", "3", "4", "noeviction")

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the README's walkthrough in a terminal and compares the output with the page. No other test
+ * Runs the walkthroughs of {@code vigil up} in a terminal and compares the output with the pages. No other test
  * uses the default ports; if something else on the machine does, all ports are shifted.
  */
 @Tag("alone") // `vigil up` uses short timeouts, which a busy neighbour can trip
@@ -40,8 +40,11 @@ class ReadmeIT {
   void theWalkthroughWorksAsWritten() throws Exception {
     copyLaunchers();
     String readme = Page.read("README.md").text();
-    List<MatchResult> steps =
-        STEP.matcher(readme.substring(readme.indexOf("\n## "))).results().toList();
+    String pages =
+        readme.substring(readme.indexOf("\n## "))
+            + Page.read("docs/sentinel.md").text()
+            + Page.read("docs/cluster.md").text();
+    List<MatchResult> steps = STEP.matcher(pages).results().toList();
     assertThat(steps).as("the group, Sentinel and cluster steps").hasSize(3);
 
     try (RunningUp group = up(steps.getFirst().group(1))) {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The table of control messages in docs/security.md, tried with the documented users. */
+/** The table of control messages in ADR 28, tried with the documented users. */
 class ControlRightsTest {
   private static final String ID = "a".repeat(40);
   private static final String APP = "user app on >secret ~* &* +@all -@dangerous";
