@@ -153,7 +153,7 @@ final class RestoreCommand {
     if (!with.isEmpty() && archived.users.isEmpty()) {
       throw new IOException(
           "the archive has no users, scripts or settings at that time: its source was neither a"
-              + " self-managed group nor had vigil-shared-state yes");
+              + " group nor had vigil-shared-state yes");
     }
     if (with.contains("users")) {
       shared.users.putAll(archived.users);

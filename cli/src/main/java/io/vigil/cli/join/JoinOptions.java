@@ -38,7 +38,7 @@ record JoinOptions(
         Starts one node, which learns its role from its peers. Data and state go to the current directory.
         --self HOST:PORT   this node, as it appears in one of the lists
         --servers LIST     all data nodes: HOST:PORT,HOST:PORT,... in the same order everywhere
-        --sentinels LIST   all Sentinels (not for a cluster or a self-managed group)
+        --sentinels LIST   all Sentinels (not for a cluster or a group)
         --name NAME        the group's master name (default mymaster)
         --replicas N       replicas per shard (default 1); consecutive servers form a shard,
                            unless that would put two of them in one availability-zone

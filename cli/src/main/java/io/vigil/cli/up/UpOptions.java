@@ -41,7 +41,7 @@ record UpOptions(
         Starts a primary, its replicas and Sentinels on this machine, as separate processes. Reports failover events
         and restarts processes that die. Ctrl-C stops everything.
 
-        --group         start a self-managed group: three nodes with strong consistency, and no Sentinels
+        --group         start a group (recommended): three nodes with strong consistency, and no Sentinels
         --cluster N     start a cluster of N primaries (3 to 33) with their replicas, and no Sentinels
         --replicas N    replicas of each primary (0 to 99, default 2, in a cluster 1)
         --sentinels N   Sentinels (0 to 99, default 3); at least 3 are needed to tolerate the loss of one

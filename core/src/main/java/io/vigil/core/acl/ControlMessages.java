@@ -9,8 +9,8 @@ import java.util.List;
 
 /**
  * The rights that control messages need beyond the command that carries them. Every replica's user
- * has REPLCONF and most applications have PUBLISH, so neither may be enough to change a role.
- * docs/security.md lists the messages.
+ * has REPLCONF and most applications have PUBLISH, so neither may be enough to change a role. ADR
+ * 28 lists the messages.
  */
 final class ControlMessages {
   private static final List<String> FROM_SENTINELS =

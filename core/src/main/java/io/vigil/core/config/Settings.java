@@ -520,16 +520,16 @@ public final class Settings {
       choice("vigil-consistency", "async", "async", "strong");
 
   /**
-   * The nodes of a self-managed group as host:port, this one included. They elect their primary
-   * without Sentinels.
+   * The nodes of a group as host:port, this one included. They elect their primary without
+   * Sentinels.
    */
   public final GroupList vigilGroup = declare(new GroupList("vigil-group"));
 
-  /** The name of a self-managed group, for Sentinel clients. A new node must have it to join. */
+  /** The name of a group, for Sentinel clients. A new node must have it to join. */
   public final TextDirective vigilGroupName =
       text("vigil-group-name", "mymaster").check(TextRules::groupName);
 
-  /** Milliseconds of silence after which a self-managed group replaces its primary. */
+  /** Milliseconds of silence after which a group replaces its primary. */
   public final NumberDirective vigilGroupTimeoutMs =
       number("vigil-group-timeout", 100, 3_600_000, 1000);
 
@@ -548,21 +548,21 @@ public final class Settings {
       text("vigil-group-primary-for", "Glide* SE.Redis*");
 
   /**
-   * Whether the primary of a self-managed group hands over to a node with a better {@code
-   * replica-priority} once that has been in sync for 10 seconds.
+   * Whether the primary of a group hands over to a node with a better {@code replica-priority} once
+   * that has been in sync for 10 seconds.
    */
   public final FlagDirective vigilGroupFailback = flag("vigil-group-failback", false);
 
   /**
-   * Whether Sentinel clients may look up the nodes of a self-managed group, and subscribe to its
-   * events, without a password.
+   * Whether Sentinel clients may look up the nodes of a group, and subscribe to its events, without
+   * a password.
    */
   public final FlagDirective vigilGroupOpenDiscovery =
       groupWide(flag("vigil-group-open-discovery", true));
 
   /**
-   * Whether this node of a self-managed group sends its password to peers that cannot prove that
-   * they know it. Needed only to add a node to a group of 0.3.0, or to go back to that release.
+   * Whether this node of a group sends its password to peers that cannot prove that they know it.
+   * Needed only to add a node to a group of 0.3.0, or to go back to that release.
    */
   public final FlagDirective vigilGroupLegacyAuth = flag("vigil-group-legacy-auth", false);
 

@@ -39,7 +39,7 @@ public final class ConsistencyCommand {
                 .summary("Forces a promotion without a majority, accepting data loss.")
                 .handler(this::acceptLoss),
             change("fork", 2)
-                .summary("Makes copies of a self-managed group's nodes a new group.")
+                .summary("Makes copies of a group's nodes a new group.")
                 .handler(this::fork),
             declare("help", 2)
                 .flags(CommandFlag.LOADING, CommandFlag.STALE)
@@ -47,7 +47,7 @@ public final class ConsistencyCommand {
                 .handler((Invocation in) -> Help.reply(in, HELP)),
             change("remove", -3)
                 .arguments(arg("voter", STRING).multiple())
-                .summary("Removes an offline voter, or any nodes of a self-managed group.")
+                .summary("Removes an offline voter, or any nodes of a group.")
                 .handler(this::remove));
   }
 

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Which commands a replica runs itself. docs/any-node.md lists them. */
+/** Which commands a replica runs itself. ADR 16 lists them. */
 final class Routes {
   /** Besides the reads of keys, what READONLY makes local. */
   private static final List<String> ALSO_LOCAL =

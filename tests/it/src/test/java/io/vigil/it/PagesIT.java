@@ -21,8 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("peer")
 class PagesIT {
   private static final List<String> MACHINES = List.of("db1", "db2", "db3");
-  private static final Pattern LISTED_PAGE =
-      Pattern.compile("]\\((docs/[\\w-]+\\.md)\\)");
+  private static final Pattern LISTED_PAGE = Pattern.compile("]\\((docs/[\\w-]+\\.md)\\)");
   private static final String COLOUR = "\\e\\[[\\d;]*m";
   private static final Pattern STARTS_A_SERVER = Pattern.compile("(?m)(^| )bin/vigil-server ");
   private static final Pattern ERROR_REPLY =
@@ -217,7 +216,8 @@ class PagesIT {
       }
       script.append("ss -Hltn | (! grep .)\n");
     }
-    assertThat(expected).containsSubsequence("docs/backup.md", "docs/sentinel.md", "docs/persistence.md");
+    assertThat(expected)
+        .containsSubsequence("docs/backup.md", "docs/sentinel.md", "docs/persistence.md");
 
     // A page gives only the code of an error that it expects.
     List<String> output = run(script.toString());
@@ -251,8 +251,11 @@ class PagesIT {
     writeStart("cache", page, "Cache");
     writeStart("queue", page, "Queue");
     writeStart("record", page, "System of record");
-    Files.writeString(folder.resolve("haproxy.cfg"), Page.read("docs/any-node.md").block("HAProxy", "text"));
-    Files.writeString(folder.resolve("whole"), Page.read("docs/group-operations.md").block("Restart or upgrade", "sh"));
+    Files.writeString(
+        folder.resolve("haproxy.cfg"), Page.read("docs/any-node.md").block("HAProxy", "text"));
+    Files.writeString(
+        folder.resolve("whole"),
+        Page.read("docs/group-operations.md").block("Restart or upgrade", "sh"));
 
     assertThat(run(NETWORK + PROFILES))
         .containsSubsequence("OK", "allkeys-lfu", "vigil.log", "1", "2", "3", "4", "noeviction")

@@ -16,8 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the walkthroughs of {@code vigil up} in a terminal and compares the output with the pages. No other test
- * uses the default ports; if something else on the machine does, all ports are shifted.
+ * Runs the walkthroughs of {@code vigil up} in a terminal and compares the output with the pages.
+ * No other test uses the default ports; if something else on the machine does, all ports are
+ * shifted.
  */
 @Tag("alone") // `vigil up` uses short timeouts, which a busy neighbour can trip
 class ReadmeIT {
