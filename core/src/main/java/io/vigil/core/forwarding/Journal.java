@@ -26,7 +26,6 @@ import java.util.Arrays;
  */
 final class Journal implements Attachment {
   private static final byte[] PLACEHOLDER = {'\n'};
-  private static final long NOT_BEGUN = Long.MIN_VALUE;
 
   final Session session;
   private final OwnClients owner;
@@ -51,7 +50,6 @@ final class Journal implements Attachment {
   private String frozenId;
 
   private long frozenOffset;
-  private ByteString frozenResolvedCommand;
   private Replay replay;
 
   /** Input up to here only opens a transaction again, and is no progress. */
@@ -73,6 +71,9 @@ final class Journal implements Attachment {
 
   private long openEndInSession;
   private long openedMs;
+
+  /** That command is an XREAD with {@code $}, which is still kept as it was sent. */
+  private boolean unresolved;
 
   /** Input up to here has a command that was too large to keep. */
   private long gapEnd;
@@ -181,9 +182,26 @@ final class Journal implements Attachment {
     long bytes = command.totalBytes();
     if (bytes <= MemoryBudget.SMALL_BYTES || owner.hasRoomFor(bytes + input.size())) {
       input.appendCommand(command, session.parser());
+      unresolved = session.waiter() != null && session.waiter().resolvedCommand() != null;
+      resolveOpen();
     } else {
       input.append(PLACEHOLDER, 0, PLACEHOLDER.length);
       gapEnd = input.end();
+    }
+  }
+
+  /**
+   * Keeps the IDs that it waits for, once they have committed. It may be served by an entry that
+   * does not survive, and must then wait from the same place again.
+   */
+  private void resolveOpen() {
+    if (unresolved && !(session.isBlocked() && session.connection().written().isHeld())) {
+      unresolved = false;
+      ByteString resolved = openFrom < 0 ? null : Wait.resolvedCommandOf(session);
+      if (resolved != null) {
+        input.truncate(openFrom);
+        input.append(resolved.array(), 0, resolved.length());
+      }
     }
   }
 
@@ -253,9 +271,10 @@ final class Journal implements Attachment {
 
   /** Between commands: true if no finished command is left. */
   boolean sweep(long committed) {
+    resolveOpen();
     settleIfFinished();
     trim(committed);
-    return session.isClosing() || (answered.isEmpty() && messages.isEmpty());
+    return session.isClosing() || (answered.isEmpty() && messages.isEmpty() && !unresolved);
   }
 
   /** Frees the buffers of an idle client. */
@@ -287,12 +306,7 @@ final class Journal implements Attachment {
       dropOpen(); // It is still in the session's own input, or concerns only this node.
     }
     if (waits) {
-      frozenResolvedCommand = Wait.resolvedCommandOf(session);
-      if (frozenResolvedCommand != null && session.connection().written().isHeld()) {
-        // Its IDs may be those of entries that do not survive, so it counts as not begun.
-        frozenResolvedCommand = null;
-        openedMs = NOT_BEGUN;
-      }
+      resolveOpen();
       session.cancelWait();
     }
     if (input.isEmpty()) {
@@ -357,8 +371,8 @@ final class Journal implements Attachment {
   }
 
   private Wait blocked() {
-    if (openFrom == done && openedMs != NOT_BEGUN) {
-      return new Wait(Math.max(1, owner.nowMs() - openedMs), frozenResolvedCommand);
+    if (openFrom == done) {
+      return new Wait(Math.max(1, owner.nowMs() - openedMs), null);
     }
     return replay == null ? Wait.NONE : replay.blocked();
   }
