@@ -69,7 +69,7 @@ final class Availability {
     hold(ClientPause.Purpose.NO_QUORUM, interrupted && node.log.source() == null);
     hold(ClientPause.Purpose.ELECTION, interrupted && !expired);
     // A self-managed node without a primary logs what it waits for.
-    boolean explains = node.selfManager == null || node.leadership() != null;
+    boolean explains = !node.manager.nominatesItself() || node.leadership() != null;
     if (expired && explains && (logged == null || nowMs - loggedMs > LOG_EVERY_MS)) {
       logProblem(nowMs);
     }

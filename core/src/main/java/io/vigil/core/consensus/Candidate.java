@@ -156,7 +156,7 @@ final class Candidate implements State {
 
   /** A manager that has not heard of a winner yet nominates the next replica. */
   private boolean yieldsToWinner() {
-    if (node.selfManager != null) {
+    if (node.manager.nominatesItself()) {
       return hearsPrimary();
     }
     if (!mayYield() || epoch != 0) {
@@ -183,7 +183,7 @@ final class Candidate implements State {
   }
 
   private boolean isNomineeInPartition() {
-    return node.selfManager == null && mayYield() && node.timing.wasJustCutOff();
+    return !node.manager.nominatesItself() && mayYield() && node.timing.wasJustCutOff();
   }
 
   /** An older reply may be from the primary that has handed over to this node. */
@@ -275,7 +275,7 @@ final class Candidate implements State {
   }
 
   private boolean hasTurn() {
-    if (node.selfManager != null) {
+    if (node.manager.nominatesItself()) {
       return nominated && node.nowMs() >= notBeforeMs && passesPreVote();
     }
     boolean contested = node.ballot.isPending() || node.peers.any(peer -> peer.has(Status.BUSY));
@@ -283,7 +283,7 @@ final class Candidate implements State {
   }
 
   private boolean passesPreVote() {
-    String objection = node.selfManager.objectionToStanding();
+    String objection = node.manager.objectionToStanding();
     obstacle = objection == null ? obstacle : objection;
     return objection == null;
   }
@@ -350,7 +350,8 @@ final class Candidate implements State {
     // Split votes do not extend a nomination, but the time for the first fsync is not counted.
     // Nobody else ends a self-managed node's nomination, so each attempt gets its full time.
     boolean counted =
-        (hasStood && node.selfManager == null) || node.hasBug(PlantedBug.ELECTION_TIMEOUTS_FIXED);
+        (hasStood && !node.manager.nominatesItself())
+            || node.hasBug(PlantedBug.ELECTION_TIMEOUTS_FIXED);
     progressMs = nominated && counted ? progressMs : node.nowMs();
     hasStood = true;
     epoch = next;
@@ -399,10 +400,7 @@ final class Candidate implements State {
           votes.values().stream().mapToLong(Vote::leaseEndsMs).reduce(ownLeaseEndsMs, Math::max);
       View elected =
           proposal == null ? node.view() : proposal.withSlots(node.manager.initialSlots());
-      if (node.selfManager != null) {
-        elected = node.admission.relocated(elected);
-      }
-      node.elected(elected.inEpoch(epoch), leaseEndsMs);
+      node.elected(node.manager.relocated(elected).inEpoch(epoch), leaseEndsMs);
     } else if (isSplit()) {
       withdraw();
     } else if (hasVoteAhead() || !own.has(Status.COMPLETE)) {

@@ -41,10 +41,6 @@ public final class Consensus {
   final Env env;
   final ReplicatedLog log;
   final Manager manager;
-
-  /** The same as {@link #manager} in a self-managed group, and otherwise null. */
-  final SelfManager selfManager;
-
   final Peers peers = new Peers(this);
   final Ballot ballot = new Ballot(this);
   final Confirmation confirmation = new Confirmation(this);
@@ -57,9 +53,6 @@ public final class Consensus {
   private final Handshakes handshakes;
   private final Follower follower = new Follower(this);
   VoterState voter;
-
-  /** Null unless {@link #selfManager} is set. */
-  Admission admission;
 
   private State state = follower;
   private Tail tail = Tail.INHERITED;
@@ -100,7 +93,6 @@ public final class Consensus {
     this.log = log;
     this.storage = storage;
     this.manager = manager;
-    this.selfManager = manager instanceof SelfManager own ? own : null;
     this.pause = sessions.pause();
     this.timing = new ElectionTiming(env);
     this.availability = new Availability(this, sessions);
@@ -108,11 +100,6 @@ public final class Consensus {
   }
 
   // ---- start, configuration and end
-
-  /** Required in a self-managed group. */
-  public void admission(Admission rules) {
-    admission = rules;
-  }
 
   /**
    * The data are loaded.
@@ -142,7 +129,7 @@ public final class Consensus {
   /** Takes part from now on; the stream is at the loaded position. */
   public void start() {
     running = true;
-    if (strong && (selfManager != null || (view.group().isEmpty() && !voter.group().isEmpty()))) {
+    if (strong && (manager.nominatesItself() || hasLostView())) {
       log.endRestartCheck();
     }
     warnIfVolatile();
@@ -195,9 +182,7 @@ public final class Consensus {
   public void stop() {
     running = false;
     peers.close();
-    if (selfManager != null) {
-      selfManager.stop();
-    }
+    manager.stop();
     if (voter != null) {
       voter.close();
     }
@@ -226,11 +211,6 @@ public final class Consensus {
     return strong;
   }
 
-  /** True in a group that elects its primary without Sentinels or a cluster. */
-  public boolean isSelfManaged() {
-    return selfManager != null;
-  }
-
   boolean isRunning() {
     return running;
   }
@@ -241,7 +221,11 @@ public final class Consensus {
   }
 
   private boolean knowsFormedGroup() {
-    return view.isFormed() || (view.group().isEmpty() && !voter.group().isEmpty());
+    return view.isFormed() || hasLostView();
+  }
+
+  private boolean hasLostView() {
+    return view.group().isEmpty() && !voter.group().isEmpty();
   }
 
   /** True if this node takes part only because it was its group's primary. */
@@ -384,19 +368,17 @@ public final class Consensus {
     identify();
     LogPosition held = position();
     boolean granted = ballot.isFor(asker);
-    boolean lostView = view.group().isEmpty() && !voter.group().isEmpty();
     StringBuilder flags = new StringBuilder();
     flag(flags, Status.STRONG, strong);
     flag(flags, Status.ACTIVE, view.isActive());
-    flag(flags, Status.FORMED, view.isFormed() || lostView);
+    flag(flags, Status.FORMED, knowsFormedGroup());
     flag(flags, Status.COMPLETE, log.isIntact() && !voter.floor().isAfter(held));
     flag(flags, Status.LEADING, state instanceof Leader);
     flag(flags, Status.RESIGNED, hasResigned(held.max(voter.floor()).epoch()));
     flag(flags, Status.NEW, knowsNewWinner());
     flag(flags, Status.REQUESTING, state instanceof Candidate each && each.isRequesting());
     flag(flags, Status.BUSY, !granted && (ballot.isPending() || isElecting()));
-    flag(flags, Status.WITHHOLDS, selfManager != null && selfManager.withholdsVote());
-    flag(flags, Status.SERVING, selfManager != null && isServing());
+    flags.append(manager.flags());
     flag(flags, Status.GRANTED, granted);
     long promised = Math.max(voter.promised(), view.isActive() ? view.epoch() : 0);
     return new Status(
@@ -414,18 +396,6 @@ public final class Consensus {
     return resigned.isActive()
         && resigned.epoch() == epoch
         && resigned.group().equals(view.group());
-  }
-
-  /** {@code status} as it is sent to a peer; {@code asker} is null in a request. */
-  String heartbeat(Status status, Status asker) {
-    return selfManager == null
-        ? status.encode()
-        : status.withNote(selfManager.note(), admission.introduction(asker)).encode();
-  }
-
-  /** See {@link Admission#isApart}. */
-  boolean isApart() {
-    return selfManager != null && admission.isApart();
   }
 
   boolean knowsNewWinner() {
@@ -458,7 +428,7 @@ public final class Consensus {
       addresses.addAll(log.replicas());
       addresses.addAll(handshakes.refused());
     }
-    for (View.Voter each : isApart() ? List.<View.Voter>of() : view.voters()) {
+    for (View.Voter each : manager.isApart() ? List.<View.Voter>of() : view.voters()) {
       Address address = manager.addressOf(each.name());
       if ((isVoter || isHeldByRole()) && address != null && !each.id().equals(voter.id())) {
         addresses.add(address);
@@ -484,9 +454,7 @@ public final class Consensus {
 
   /** Asks the peers for their status, unless they were asked within the period. */
   void pollPeers(long periodMs) {
-    if (selfManager != null) {
-      peers.promptAll();
-    }
+    peers.promptAll();
     peers.poll(periodMs, state::request);
   }
 
@@ -594,16 +562,17 @@ public final class Consensus {
 
   /** The elected primary at {@code address} asks this node to follow it. */
   void winnerAnnounced(Status winner, Address address) {
+    boolean chained = !isVoter && log.isLinked() && view.epoch() == winner.position().epoch();
+    if (!chained) {
+      follow(winner, address);
+    }
+  }
+
+  void follow(Status winner, Address address) {
     boolean attached =
         handshakes.leaderEpoch() == winner.position().epoch()
             && (log.isLinked() || log.isTransferring());
-    // A self-managed node is never chained by choice, and gets its vote only at the primary.
-    boolean chained =
-        selfManager == null
-            && !isVoter
-            && log.isLinked()
-            && view.epoch() == winner.position().epoch();
-    if (attached || chained || isElecting() || log.isBusy() || !status().mayFollow(winner)) {
+    if (attached || isElecting() || log.isBusy() || !status().mayFollow(winner)) {
       return;
     }
     if (!address.equals(log.source())) {
@@ -645,9 +614,7 @@ public final class Consensus {
     }
     if (state instanceof Candidate candidate) {
       candidate.nominate();
-      if (selfManager != null) {
-        peers.promptAll(); // A successor may not have heard yet that its primary has stepped down.
-      }
+      peers.promptAll(); // A successor may not have heard yet that its primary has stepped down.
       stepSoon();
     }
   }
@@ -693,9 +660,7 @@ public final class Consensus {
                 + marker.voters().size()
                 + " voters.");
     refresh();
-    if (selfManager != null) {
-      selfManager.elected();
-    }
+    manager.elected();
     if (promoted) {
       log.finishPromotion();
     }
@@ -731,7 +696,7 @@ public final class Consensus {
       log.abandonOutput("the epoch ended before its replies were committed");
       become(follower);
       manager.review();
-      if (selfManager != null) {
+      if (peers.haveHeartbeats()) {
         stepSoon(); // Tells the peers.
       }
     }
@@ -795,10 +760,10 @@ public final class Consensus {
     }
     checkLeader();
     steppedOffset = log.offset();
-    boolean selfManaged = selfManager != null && takesPart();
-    if (selfManaged) {
-      stalls.running(nowMs(), selfManager.heartbeatMs());
-      selfManager.step(!log.isBusy());
+    boolean beats = peers.haveHeartbeats() && takesPart();
+    if (beats) {
+      stalls.running(nowMs(), manager.heartbeatMs());
+      manager.step(!log.isBusy());
     }
     if (!log.isBusy()) {
       refresh();
@@ -807,7 +772,7 @@ public final class Consensus {
       manager.review();
       afterStep.run();
     }
-    if (selfManaged) {
+    if (beats) {
       peers.poll(TICK_MS, state::request);
     }
     if (!takesPart()) {

@@ -59,9 +59,9 @@ public final class ConsensusRequests {
   private void overhear(Invocation in) {
     boolean isHeartbeat =
         in.is(1, "VOTER") && in.count() == 3 && in.arguments().totalBytes() <= MAX_ARGUMENT_BYTES;
-    Status sender = node.selfManager != null && isHeartbeat ? Status.parse(in.text(2)) : null;
+    Status sender = isHeartbeat ? Status.parse(in.text(2)) : null;
     if (sender != null) {
-      node.selfManager.askedWhileLoading(sender);
+      node.manager.askedWhileLoading(sender);
     }
   }
 
@@ -79,18 +79,7 @@ public final class ConsensusRequests {
     }
     // Outside a strong group, a replica's user must have no say in this node's role.
     boolean obeys = node.takesPart() || node.view().isActive();
-    if (node.selfManager != null) {
-      boolean admitted = node.admission.objectionTo(sender) == null;
-      obeys &= admitted && node.selfManager.accepts(sender);
-      in.session().markGroupPeer();
-      if (admitted) {
-        node.selfManager.askedBy(sender);
-      }
-      if (!sender.note().isEmpty()) {
-        in.session().connection().whileBusy(Peers.BUSY_SIGNAL);
-      }
-      node.peers.askedBy(sender);
-    }
+    obeys &= node.manager.askedBy(sender, in.session());
     if (!obeys || in.count() != 7 || !in.text(4).equals(own.id()) || !sender.isRelatedTo(own)) {
       in.reply().bulk(statusFor(sender));
     } else if (in.is(3, "ELECT")) {
@@ -138,6 +127,6 @@ public final class ConsensusRequests {
   }
 
   private String statusFor(Status sender) {
-    return node.heartbeat(node.statusFor(sender.id()), sender);
+    return node.manager.annotate(node.statusFor(sender.id()), sender).encode();
   }
 }

@@ -75,22 +75,22 @@ public final class ConsistencyCommand {
     if (node.handshakes().isVoting() && node.log.isSourceResponsive()) {
       throw new CommandError("ERR This replica is connected to its primary. Run the command there");
     }
-    if (node.isSelfManaged()) {
+    if (node.manager.nominatesItself()) {
       requireBestSurvivor();
     }
     in.reply().ok(); // First, because a promotion disconnects the clients.
     node.manager.takeOver();
-    node.acceptLoss(node.isApart());
+    node.acceptLoss(node.manager.isApart());
   }
 
   private void fork(Invocation in) {
-    if (!node.isSelfManaged()) {
+    if (!node.manager.nominatesItself()) {
       throw new CommandError("ERR This node has no vigil-group");
     }
     Leadership leadership = node.leadership();
     if (leadership == null) {
       requireBestSurvivor();
-      if (!node.isApart()) {
+      if (!node.manager.isApart()) {
         throw new CommandError(
             "ERR This node is neither a primary nor a copy with a vigil-group line of its own");
       }
@@ -110,7 +110,7 @@ public final class ConsistencyCommand {
             "ERR This node hears an elected primary. Run the command on " + peer.address);
       }
     }
-    if (node.isApart() && node.manager.ownAddress() == null) {
+    if (node.manager.isApart() && node.manager.ownAddress() == null) {
       throw new CommandError("ERR No address in vigil-group leads to this node. Correct the line");
     }
     Peers.Peer ahead = node.peers.furthestAhead();
@@ -120,7 +120,7 @@ public final class ConsistencyCommand {
               + ahead.address
               + " has newer data. Run the command there, or stop that node to give them up");
     }
-    if (node.leadership() == null && node.selfManager.withholdsVote()) {
+    if (node.leadership() == null && node.status().has(Status.WITHHOLDS)) {
       throw new CommandError("TRYAGAIN This node is still looking for the other nodes");
     }
     if (!node.view().isActive() && node.peers.anyRefuses()) {

@@ -3,10 +3,13 @@ package io.vigil.core.consensus;
 import io.vigil.core.base.Address;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
+import io.vigil.core.session.Session;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** What a {@link SelfManager} may see and do of {@link Consensus}, beyond its public methods. */
+/**
+ * What a group's {@link Manager} may see and do of {@link Consensus}, beyond its public methods.
+ */
 public final class Controls {
   private final Consensus node;
 
@@ -32,6 +35,14 @@ public final class Controls {
     return node.peers.contacts();
   }
 
+  /** A peer has sent a heartbeat on this session. */
+  public void askedBy(Status peer, Session session) {
+    if (!peer.note().isEmpty()) {
+      session.connection().whileBusy(Peers.BUSY_SIGNAL);
+    }
+    node.peers.askedBy(peer);
+  }
+
   /** See {@link Consensus#leftMs}. */
   public long leftMs(long timeoutMs, long sinceMs) {
     return node.leftMs(timeoutMs, sinceMs);
@@ -49,7 +60,7 @@ public final class Controls {
   /** True if only the return of other nodes, or CONSISTENCY ACCEPT-LOSS, can restore service. */
   public boolean lacksMajority() {
     return node.view().isActive()
-        && !node.isApart()
+        && !node.manager.isApart()
         && !node.peers.anyRefuses()
         && !node.view().hasMajority(node::replies);
   }
@@ -102,7 +113,7 @@ public final class Controls {
   /** Replicates from the primary that has sent this status, unless this node already does. */
   public void follow(Status primary, Address address) {
     node.learnOfGroup(primary);
-    node.winnerAnnounced(primary, address);
+    node.follow(primary, address);
   }
 
   /** Connects and authenticates to another node of the group. */

@@ -44,7 +44,7 @@ public final class Handshakes {
 
   /** Why the replica may not synchronize from this node, or null if it may. */
   public String admit(Status replica, ReplicaLink link, Identity user) {
-    String stranger = node.selfManager == null ? null : node.admission.objectionTo(replica);
+    String stranger = node.manager.objectionTo(replica);
     if (stranger != null) {
       return stranger;
     }
@@ -82,7 +82,7 @@ public final class Handshakes {
     leaderEpoch = 0;
     acknowledged = 0;
     claimedId = node.takesPart() ? node.status().id() : null;
-    return claimedId == null ? null : node.heartbeat(node.status(), null);
+    return claimedId == null ? null : node.manager.annotate(node.status(), null).encode();
   }
 
   /**

@@ -2,13 +2,14 @@ package io.vigil.core.consensus;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.command.common.Invocation;
+import io.vigil.core.session.Session;
 import io.vigil.core.spec.Refusal;
 import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The Sentinels or the cluster, which know where the data nodes are and nominate a primary. Every
- * difference between them is a method here.
+ * The Sentinels, the cluster or a group, which know where the data nodes are and nominate a
+ * primary. Every difference between them is a method here.
  */
 public interface Manager {
   /** The other data nodes that may belong to this group. */
@@ -21,7 +22,9 @@ public interface Manager {
   String ownName();
 
   /** Where to reach the voter of this name, or null if {@link #peers} is all there is to try. */
-  Address addressOf(String name);
+  default Address addressOf(String name) {
+    return Address.parse(name);
+  }
 
   /** False if the manager itself makes replicas follow a new primary, and FOLLOW is not used. */
   boolean needsAnnouncements();
@@ -45,7 +48,9 @@ public interface Manager {
   Address ownAddress();
 
   /** False for an empty cluster primary, which may be about to become a replica. */
-  boolean needsGroup();
+  default boolean needsGroup() {
+    return true;
+  }
 
   /**
    * Why this primary may not form a new group yet, or null if it may.
@@ -61,7 +66,9 @@ public interface Manager {
   boolean namesThisNode();
 
   /** True if the operator has taken the voter of this name out of the group. */
-  boolean hasLeft(String name);
+  default boolean hasLeft(String name) {
+    return false;
+  }
 
   /**
    * True if the view is the only record of who belongs to the group. Silence then does not shrink
@@ -72,11 +79,82 @@ public interface Manager {
   }
 
   /** {@link View#slots} for a group that is formed or forced now. */
-  String initialSlots();
+  default String initialSlots() {
+    return "";
+  }
 
-  /** Claims the primary's role without an election, for CONSISTENCY ACCEPT-LOSS. */
-  void takeOver();
+  /** For CONSISTENCY ACCEPT-LOSS, unless the manager adopts whichever node leads the last epoch. */
+  default void takeOver() {}
 
   /** The view, its commit or this node's leadership may have changed. */
-  void review();
+  default void review() {}
+
+  // ---- for a manager inside the data nodes; the defaults suit one outside
+
+  /** True if Raft's election timer replaces nominations from outside. */
+  default boolean nominatesItself() {
+    return false;
+  }
+
+  /** The pre-vote: why a node that has nominated itself must not request votes now, or null. */
+  default String objectionToStanding() {
+    return null;
+  }
+
+  /** How often each peer is asked for its status; 0 if only when an election needs it. */
+  default long heartbeatMs() {
+    return 0;
+  }
+
+  /** For how long the sender of this heartbeat may be silent before it counts as failed. */
+  default long patienceMs(Status peer) {
+    return 0;
+  }
+
+  /** {@link Status#WITHHOLDS} and {@link Status#SERVING}, as far as they apply. */
+  default String flags() {
+    return "";
+  }
+
+  /** This node's status as it is sent to a peer; {@code asker} is null in a request. */
+  default Status annotate(Status own, Status asker) {
+    return own;
+  }
+
+  /** A peer has sent its status. False if it must not get a vote. */
+  default boolean askedBy(Status peer, Session session) {
+    return true;
+  }
+
+  /** A peer has sent a heartbeat that this node cannot answer yet. */
+  default void askedWhileLoading(Status peer) {}
+
+  /** A peer has replied. False if this node must neither copy from it nor count it. */
+  default boolean replied(Address from, Status reply) {
+    return true;
+  }
+
+  /** Why that node must not replicate from this one; null if it may. */
+  default String objectionTo(Status replica) {
+    return null;
+  }
+
+  /** True if this node must not contact the voters that its view names. */
+  default boolean isApart() {
+    return false;
+  }
+
+  /** The view with which this node, having won an election, begins its epoch. */
+  default View relocated(View view) {
+    return view;
+  }
+
+  /** Runs before each step of {@link Consensus}; during a script it must not change the role. */
+  default void step(boolean mayAct) {}
+
+  /** This node has won an election. Its clients are still connected. */
+  default void elected() {}
+
+  /** Cancels the timers. */
+  default void stop() {}
 }

@@ -102,7 +102,7 @@ final class Peers {
     }
 
     private boolean hasNews(Status own) {
-      return node.selfManager != null && (prompted || !own.tellsSameAs(sent));
+      return haveHeartbeats() && (prompted || !own.tellsSameAs(sent));
     }
 
     private void prompt() {
@@ -124,7 +124,7 @@ final class Peers {
       prompted = false;
       sent = node.status();
       List<String> command =
-          new ArrayList<>(List.of("REPLCONF", "VOTER", node.heartbeat(sent, null)));
+          new ArrayList<>(List.of("REPLCONF", "VOTER", node.manager.annotate(sent, null).encode()));
       command.addAll(request);
       link.send(this::replied, command.toArray(String[]::new));
     }
@@ -137,7 +137,7 @@ final class Peers {
     /** The peer cannot reply, but still works; see {@link #BUSY_SIGNAL}. */
     @Override
     public void message(String channel, String payload) {
-      if (node.selfManager != null && status != null && channel.equals("busy")) {
+      if (status != null && channel.equals("busy")) {
         busyMs = node.nowMs();
         heardMs = busyMs;
       }
@@ -165,12 +165,11 @@ final class Peers {
 
     /** True for a heartbeat that changes nothing in a working group, which the next tick reads. */
     private boolean isRoutine(Status before) {
-      return node.selfManager != null
-          && status != null
+      return status != null
           && before != null
           && status.withNote("").equals(before.withNote(""))
           && (node.isServing() || node.handshakes().isVoting())
-          && node.selfManager.withholdsVote()
+          && node.status().has(Status.WITHHOLDS)
           && !node.isElecting()
           && !hasNews(node.status());
     }
@@ -178,7 +177,7 @@ final class Peers {
     /** A group's peer reports how slow it is, so a later reply was held up by an outage. */
     private void recordRoundTrip() {
       long afterMs = repliedMs - askedMs;
-      if (node.selfManager == null || (afterMs <= patienceMs && busyMs < askedMs)) {
+      if (!haveHeartbeats() || (afterMs <= patienceMs && busyMs < askedMs)) {
         node.timing.replied(afterMs, isVoteRequest());
       }
     }
@@ -192,16 +191,14 @@ final class Peers {
       lastStatus = status;
       statusAskedMs = askedMs;
       heardMs = repliedMs;
-      if (node.selfManager != null) {
-        accepted = node.admission.replied(address, status) && node.selfManager.accepts(status);
-        patienceMs = node.selfManager.patienceMs(status);
-        quickRedials = QUICK_REDIALS;
-      }
+      accepted = node.manager.replied(address, status);
+      patienceMs = node.manager.patienceMs(status);
+      quickRedials = QUICK_REDIALS;
     }
 
     @Override
     public void closed(String reason) {
-      if (node.selfManager != null) {
+      if (haveHeartbeats()) {
         redial(reason == null ? "connection closed" : reason);
       }
       forget();
@@ -249,13 +246,17 @@ final class Peers {
     }
 
     private boolean hasReplied() {
-      long validMs = node.selfManager == null ? node.timing.replyValidMs() : patienceMs;
+      long validMs = haveHeartbeats() ? patienceMs : node.timing.replyValidMs();
       return (status != null || unsupported) && node.nowMs() - repliedMs < validMs;
     }
   }
 
   Peers(Consensus node) {
     this.node = node;
+  }
+
+  boolean haveHeartbeats() {
+    return node.manager.heartbeatMs() > 0;
   }
 
   /**
@@ -266,7 +267,7 @@ final class Peers {
   void poll(long periodMs, Function<Status, List<String>> request) {
     polledMs = node.nowMs();
     // A little less than the heartbeat, whose timer would otherwise often come just too early.
-    long everyMs = node.selfManager == null ? periodMs : node.selfManager.heartbeatMs() * 3 / 4;
+    long everyMs = haveHeartbeats() ? node.manager.heartbeatMs() * 3 / 4 : periodMs;
     Set<Address> addresses = node.peerAddresses();
     for (Iterator<Peer> each = peers.values().iterator(); each.hasNext(); ) {
       Peer peer = each.next();
@@ -302,7 +303,9 @@ final class Peers {
 
   /** Asks all peers without waiting for the next heartbeat. */
   void promptAll() {
-    peers.values().forEach(Peer::prompt);
+    if (haveHeartbeats()) {
+      peers.values().forEach(Peer::prompt);
+    }
   }
 
   long busyMs(String id) {
@@ -390,7 +393,7 @@ final class Peers {
   }
 
   void closeIfIdle() {
-    if (node.selfManager != null) {
+    if (haveHeartbeats()) {
       return; // Its links are idle only during its own stalls.
     }
     boolean awaitsVote = peers.values().stream().anyMatch(Peer::awaitsVote);

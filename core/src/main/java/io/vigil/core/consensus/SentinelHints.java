@@ -76,11 +76,6 @@ public final class SentinelHints implements Manager {
   }
 
   @Override
-  public Address addressOf(String name) {
-    return Address.parse(name);
-  }
-
-  @Override
   public boolean needsAnnouncements() {
     return true;
   }
@@ -111,11 +106,6 @@ public final class SentinelHints implements Manager {
   }
 
   @Override
-  public boolean needsGroup() {
-    return true;
-  }
-
-  @Override
   public String objectionToForming(boolean requested) {
     if (requested) {
       return null;
@@ -135,25 +125,5 @@ public final class SentinelHints implements Manager {
   public boolean namesThisNode() {
     List<Hint> naming = current().stream().filter(Hint::primary).toList();
     return !naming.isEmpty() && naming.stream().allMatch(hint -> naming.size() >= hint.majority());
-  }
-
-  @Override
-  public boolean hasLeft(String name) {
-    return false;
-  }
-
-  @Override
-  public String initialSlots() {
-    return "";
-  }
-
-  @Override
-  public void takeOver() {
-    // The Sentinels' next failover adopts the node that serves.
-  }
-
-  @Override
-  public void review() {
-    // Sentinels poll INFO.
   }
 }

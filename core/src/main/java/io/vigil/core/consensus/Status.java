@@ -12,8 +12,8 @@ import io.vigil.core.propagation.Position;
  * @param position at least as far as anything it has acknowledged
  * @param leaseMs for how much longer a read lease can rest on its acknowledgements
  * @param flags one letter for each of the constants that applies
- * @param note what a {@link SelfManager} adds to heartbeats, without commas; otherwise empty
- * @param introduction the same for its {@link Admission}
+ * @param note what a {@link Manager} adds to heartbeats, without commas; otherwise empty
+ * @param introduction the same, to tell members from their copies
  */
 public record Status(
     String id,
@@ -111,7 +111,7 @@ public record Status(
     return withNote(text, introduction);
   }
 
-  Status withNote(String text, String introduced) {
+  public Status withNote(String text, String introduced) {
     return new Status(
         id, nodeId, origin, group, promised, position, leaseMs, flags, text, introduced);
   }

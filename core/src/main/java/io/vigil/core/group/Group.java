@@ -3,7 +3,6 @@ package io.vigil.core.group;
 import io.vigil.core.base.Address;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.config.Settings;
-import io.vigil.core.consensus.Admission;
 import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.Controls;
 import io.vigil.core.consensus.Manager;
@@ -67,11 +66,6 @@ public final class Group {
   /** For this node's {@link Consensus}. */
   public Manager manager() {
     return manager;
-  }
-
-  /** Likewise. */
-  public Admission admission() {
-    return identities;
   }
 
   /** The name by which Sentinel clients ask for this group. */

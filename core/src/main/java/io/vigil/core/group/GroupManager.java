@@ -4,16 +4,18 @@ import io.vigil.core.base.Address;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.consensus.Consensus;
-import io.vigil.core.consensus.SelfManager;
+import io.vigil.core.consensus.Manager;
 import io.vigil.core.consensus.Status;
+import io.vigil.core.consensus.View;
 import io.vigil.core.env.Timers.Timer;
+import io.vigil.core.session.Session;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.Refusal;
 import java.util.List;
 import java.util.function.Consumer;
 
 /** Runs a group's parts on each step of {@link Consensus}, and answers its questions. */
-final class GroupManager implements SelfManager {
+final class GroupManager implements Manager {
   private static final long MAX_HEARTBEAT_MS = 100;
 
   /** Ordinary elections and start-up races end before their state is worth a line. */
@@ -165,8 +167,8 @@ final class GroupManager implements SelfManager {
   }
 
   @Override
-  public String note() {
-    return heartbeat().encode();
+  public Status annotate(Status own, Status asker) {
+    return own.withNote(heartbeat().encode(), group.identities.introduction(asker));
   }
 
   @Override
@@ -179,16 +181,32 @@ final class GroupManager implements SelfManager {
     return group.roster.patienceMs(group.roster.heartbeatOf(peer));
   }
 
-  @Override
-  public boolean accepts(Status peer) {
+  private boolean accepts(Status peer) {
     Heartbeat said = group.roster.heartbeatOf(peer);
     return said != null && group.founding.mayJoin(peer, said);
   }
 
   @Override
-  public void askedBy(Status peer) {
-    group.roster.askedBy(peer);
-    group.founding.askedBy(peer);
+  public boolean replied(Address from, Status reply) {
+    return group.identities.replied(from, reply) && accepts(reply);
+  }
+
+  @Override
+  public boolean askedBy(Status peer, Session session) {
+    boolean admitted = objectionTo(peer) == null;
+    boolean accepted = admitted && accepts(peer);
+    session.markGroupPeer();
+    if (admitted) {
+      group.roster.askedBy(peer);
+      group.founding.askedBy(peer);
+    }
+    group.controls().askedBy(peer, session);
+    return accepted;
+  }
+
+  @Override
+  public String objectionTo(Status peer) {
+    return group.identities.objectionTo(peer);
   }
 
   @Override
@@ -199,8 +217,26 @@ final class GroupManager implements SelfManager {
   // ---- elections
 
   @Override
-  public boolean withholdsVote() {
-    return group.watch.withholdsVote() && !group.env.hasBug(PlantedBug.VOTE_NOT_WITHHELD);
+  public boolean nominatesItself() {
+    return true;
+  }
+
+  @Override
+  public String flags() {
+    boolean withholds =
+        group.watch.withholdsVote() && !group.env.hasBug(PlantedBug.VOTE_NOT_WITHHELD);
+    return (withholds ? "" + Status.WITHHOLDS : "")
+        + (group.consensus().isServing() ? Status.SERVING : "");
+  }
+
+  @Override
+  public boolean isApart() {
+    return group.provenance.isApart();
+  }
+
+  @Override
+  public View relocated(View view) {
+    return group.provenance.relocated(view);
   }
 
   @Override
@@ -218,11 +254,6 @@ final class GroupManager implements SelfManager {
   @Override
   public boolean namesThisNode() {
     return group.self() != null && group.self().equals(group.primary());
-  }
-
-  @Override
-  public void takeOver() {
-    // The others follow whichever node leads the latest epoch.
   }
 
   // ---- members
@@ -254,11 +285,6 @@ final class GroupManager implements SelfManager {
   }
 
   @Override
-  public Address addressOf(String name) {
-    return Address.parse(name);
-  }
-
-  @Override
   public boolean needsAnnouncements() {
     return false;
   }
@@ -269,28 +295,13 @@ final class GroupManager implements SelfManager {
   }
 
   @Override
-  public boolean needsGroup() {
-    return true;
-  }
-
-  @Override
   public boolean mayDissolve() {
-    return false;
-  }
-
-  @Override
-  public boolean hasLeft(String name) {
     return false;
   }
 
   @Override
   public boolean keepsMembersInView() {
     return true;
-  }
-
-  @Override
-  public String initialSlots() {
-    return "";
   }
 
   // ---- clients

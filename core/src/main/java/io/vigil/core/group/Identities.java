@@ -2,7 +2,6 @@ package io.vigil.core.group;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.PlantedBug;
-import io.vigil.core.consensus.Admission;
 import io.vigil.core.consensus.Contact;
 import io.vigil.core.consensus.LogPosition;
 import io.vigil.core.consensus.Status;
@@ -17,7 +16,7 @@ import java.util.Map;
  * that replies at its address in the view. That process may restart, but not with less than it has
  * acknowledged. Any other node must have this group's name.
  */
-final class Identities implements Admission {
+final class Identities {
   private static final int MAX_REFUSED = 16;
 
   /** The last reply of a member, and the most that it has acknowledged under that id. */
@@ -36,18 +35,8 @@ final class Identities implements Admission {
     this.group = group;
   }
 
-  @Override
-  public boolean isApart() {
-    return group.provenance.isApart();
-  }
-
-  @Override
-  public View relocated(View view) {
-    return group.provenance.relocated(view);
-  }
-
-  @Override
-  public String introduction(Status asker) {
+  /** {@code asker} is the node that this one replies to, or null in a request. */
+  String introduction(Status asker) {
     boolean judges = asker != null && isOtherProcess(asker);
     return new Introduction(
             group.name(),
@@ -58,8 +47,8 @@ final class Identities implements Admission {
         .encode();
   }
 
-  @Override
-  public String objectionTo(Status sender) {
+  /** Why the sender of this request must neither get a vote nor replicate; null if it may. */
+  String objectionTo(Status sender) {
     String objection = objection(sender);
     if (objection != null && sender.isRelatedTo(group.controls().status())) {
       noteRefusal(sender, objection);
@@ -86,8 +75,8 @@ final class Identities implements Admission {
     }
   }
 
-  @Override
-  public boolean replied(Address from, Status reply) {
+  /** Handles the reply to a heartbeat. False if its sender counts for nothing. */
+  boolean replied(Address from, Status reply) {
     if (!isOtherProcess(reply)) {
       return true;
     }

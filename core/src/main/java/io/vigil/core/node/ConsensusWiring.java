@@ -27,9 +27,6 @@ final class ConsensusWiring {
             manager(node, log),
             node.sessions());
     node.replication.consensus(consensus);
-    if (node.group() != null) {
-      consensus.admission(node.group().admission());
-    }
     if (cluster != null) {
       cluster.shardManager().bind(consensus, log);
     }

@@ -4,6 +4,11 @@ package io.vigil.core.role;
 public interface GroupEntry {
   GroupEntry NONE = new GroupEntry() {};
 
+  /** True with {@code vigil-group}. */
+  default boolean hasGroup() {
+    return this != NONE;
+  }
+
   /** While it does, that primary and its Sentinels decide on this node's role. */
   default boolean followsOutsider() {
     return false;

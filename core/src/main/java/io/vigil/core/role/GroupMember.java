@@ -218,7 +218,7 @@ public final class GroupMember {
   /** A node may have copied a founder whose attempt failed, and with it nothing but an id. */
   private boolean isEmptyFounder(Position theirs) {
     return theirs.has(Position.EMPTY)
-        && node.consensus().isSelfManaged()
+        && node.entry.hasGroup()
         && node.consensus().leadership() != null;
   }
 

@@ -197,7 +197,7 @@ public final class NodeRole implements Role {
 
   private boolean movesClients(Cause cause) {
     return !cause.has(Step.ONLY_IF_WATCHED)
-        || node.consensus().isSelfManaged()
+        || node.entry.hasGroup()
         || (node.lineage.isWatched() && !node.env.hasBug(PlantedBug.HANDOVER_NOT_FINISHED));
   }
 

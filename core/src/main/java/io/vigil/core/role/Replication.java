@@ -166,7 +166,7 @@ public final class Replication {
 
   /** True if only the other nodes of its group have a say in this node's role. */
   boolean isSelfDirected() {
-    return consensus.isSelfManaged() && !entry.followsOutsider();
+    return entry.hasGroup() && !entry.followsOutsider();
   }
 
   /** True if this node has {@code vigil-group}, but still follows a primary outside the group. */

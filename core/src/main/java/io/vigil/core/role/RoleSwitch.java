@@ -178,7 +178,7 @@ final class RoleSwitch {
     // A pause that prepared the failover would now stall replication or the new primary.
     node.sessions.pause().resume(ClientPause.Purpose.CLIENT_COMMAND);
     ConfigRewriter file = rewriter.get();
-    if (file == null || node.consensus().isSelfManaged()) {
+    if (file == null || node.entry.hasGroup()) {
       return;
     }
     try {
