@@ -19,10 +19,12 @@
     <module>lua</module>
     <module>core</module>
     <module>transport</module>
+    <module>admin</module>
     <module>server</module>
     <module>embed</module>
     <module>junit</module>
     <module>cli</module>
+    <module>backup</module>
     <module>tests/sim</module>
     <module>tests/arch</module>
     <module>tests/it</module>
@@ -36,6 +38,8 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- Tests tagged "peer" need programs that ./vigil test installs. -->
     <vigil.excludedTags>slow,peer</vigil.excludedTags>
+    <!-- The flags of test JVMs, as a property so that JaCoCo can add its agent. -->
+    <argLine>-ea -Xmx2g -XX:+UseCompactObjectHeaders --enable-native-access=ALL-UNNAMED</argLine>
     <!-- The product runs on Java 21; tests and development tools use 25. -->
     <vigil.release>21</vigil.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
@@ -79,6 +83,11 @@
       </dependency>
       <dependency>
         <groupId>io.vigil</groupId>
+        <artifactId>admin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vigil</groupId>
         <artifactId>server</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -95,6 +104,11 @@
       <dependency>
         <groupId>io.vigil</groupId>
         <artifactId>cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vigil</groupId>
+        <artifactId>backup</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -348,7 +362,6 @@
         <version>3.6.1</version>
         <configuration>
           <excludedGroups>${vigil.excludedTags}</excludedGroups>
-          <argLine>-ea -Xmx2g -XX:+UseCompactObjectHeaders --enable-native-access=ALL-UNNAMED</argLine>
           <includes>
             <include>**/*Test.java</include>
             <include>**/*Tests.java</include>
@@ -479,6 +492,33 @@
                   <sources>
                     <source>src/main/java25</source>
                   </sources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- Records what the tests execute; tests/arch writes the report. -->
+    <profile>
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.15</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <includes>
+                    <include>io.vigil.*</include>
+                  </includes>
+                  <append>false</append>
                 </configuration>
               </execution>
             </executions>

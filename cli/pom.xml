@@ -21,6 +21,10 @@
     </dependency>
     <dependency>
       <groupId>io.vigil</groupId>
+      <artifactId>admin</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.vigil</groupId>
       <artifactId>server</artifactId>
     </dependency>
     <dependency>
@@ -30,39 +34,6 @@
     <dependency>
       <groupId>org.jline</groupId>
       <artifactId>jline-terminal-ffm</artifactId>
-    </dependency>
-    <!-- Only for backups; optional, so that the modules that use this one do not get them. -->
-    <dependency>
-      <groupId>com.exceptionfactory.jagged</groupId>
-      <artifactId>jagged-x25519</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>com.exceptionfactory.jagged</groupId>
-      <artifactId>jagged-framework</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>s3</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>sts</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>url-connection-client</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <!-- Without a binding, the SDK's logger prints a warning at every start. -->
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-nop</artifactId>
-      <scope>runtime</scope>
-      <optional>true</optional>
     </dependency>
   </dependencies>
 
@@ -82,22 +53,6 @@
             <configuration>
               <includeGroupIds>org.jline,org.bouncycastle</includeGroupIds>
               <outputDirectory>${project.build.directory}/libraries</outputDirectory>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- A folder of their own, which only `vigil backup` has on its class path. -->
-            <id>s3</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <excludeGroupIds>io.vigil,org.jline,org.bouncycastle</excludeGroupIds>
-              <!-- An upgrade then replaces each jar, and leaves no older one on the class path. -->
-              <stripVersion>true</stripVersion>
-              <overWriteReleases>true</overWriteReleases>
-              <outputDirectory>${project.build.directory}/libraries/s3</outputDirectory>
             </configuration>
           </execution>
         </executions>

@@ -4,10 +4,20 @@
 #                            on reading the jars it began with; the last three are kept
 #   target/built             its time is the start of the build, its lines are that folder and the JDK; replaced in one step
 
+# The modules whose jars bin/launch runs, bottom-up.
+shipped=(lua core transport admin server cli backup)
+
 # The same question that bin/launch asks.
 is_built() {
   [ -e target/built ] && [ "$(tail -n 1 target/built)" = "$jdk" ] || return 1
-  [ -z "$(find pom.xml bin/launch {lua,core,transport,server,cli}/src/main -newer target/built -print -quit 2> /dev/null)" ]
+  [ -z "$(find pom.xml bin/launch bin/jvm "${shipped[@]/%//src/main}" -newer target/built -print -quit 2> /dev/null)" ]
+}
+
+# The jars and libraries that Maven has built, one per line.
+maven_output() {
+  local module
+  for module in "${shipped[@]}"; do echo "$module/target/$module.jar"; done
+  printf '%s\n' cli/target/libraries/*.jar backup/target/libraries/s3
 }
 
 # assemble STARTED JAR-OR-FOLDER...   STARTED is a file touched when the build began: what is saved since then is newer than the build.

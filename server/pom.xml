@@ -31,6 +31,10 @@
       <groupId>io.vigil</groupId>
       <artifactId>transport</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.vigil</groupId>
+      <artifactId>admin</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

@@ -1,8 +1,8 @@
 package io.vigil.jar;
 
+import io.vigil.backup.BackupMain;
 import io.vigil.cli.CliMain;
 import io.vigil.cli.StatusMain;
-import io.vigil.cli.backup.BackupMain;
 import io.vigil.cli.check.CheckAofMain;
 import io.vigil.cli.check.CheckRdbMain;
 import io.vigil.cli.join.JoinMain;

@@ -10,11 +10,6 @@
   <artifactId>it</artifactId>
   <description>Integration tests: real processes, stock clients, stock peers</description>
 
-  <properties>
-    <!-- These tests start bin/, which Maven does not assemble. ./vigil test runs them, each in its own network namespace. -->
-    <skipTests>true</skipTests>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.vigil</groupId>
@@ -27,6 +22,10 @@
     <dependency>
       <groupId>io.vigil</groupId>
       <artifactId>cli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.vigil</groupId>
+      <artifactId>backup</artifactId>
     </dependency>
     <dependency>
       <groupId>io.vigil</groupId>
@@ -71,6 +70,13 @@
 
   <build>
     <plugins>
+      <!-- These tests start bin/, so they run only in the profile "it" or through ./vigil test. -->
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <skipTests>true</skipTests>
+        </configuration>
+      </plugin>
       <!-- LangChain4j's store needs Jedis 7, so JsonClientIT loads both apart from the class path. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -104,4 +110,55 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>it</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <version>3.6.4</version>
+            <executions>
+              <execution>
+                <phase>pre-integration-test</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${maven.multiModuleProjectDirectory}/dev/build</executable>
+                  <commandlineArgs>--assemble</commandlineArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <version>3.6.1</version>
+            <configuration>
+              <excludedGroups>${vigil.excludedTags}</excludedGroups>
+              <includes>
+                <include>**/*Test.java</include>
+                <include>**/*IT.java</include>
+              </includes>
+              <!-- As in the fast tier: one JVM per class, and servers that do not warm up. -->
+              <reuseForks>false</reuseForks>
+              <environmentVariables>
+                <VIGIL_HEAP>240</VIGIL_HEAP>
+              </environmentVariables>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

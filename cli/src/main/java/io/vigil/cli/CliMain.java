@@ -1,8 +1,8 @@
 package io.vigil.cli;
 
+import io.vigil.admin.client.RedisConnection;
 import io.vigil.transport.ProcessList;
 import io.vigil.transport.SystemText;
-import io.vigil.transport.client.RedisConnection;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;

@@ -1,9 +1,9 @@
 package io.vigil.cli;
 
+import io.vigil.admin.client.Address;
 import io.vigil.cli.cluster.ClusterOptions;
 import io.vigil.core.env.TlsOptions;
 import io.vigil.transport.TlsClient;
-import io.vigil.transport.client.Address;
 import java.io.IOException;
 import java.util.List;
 

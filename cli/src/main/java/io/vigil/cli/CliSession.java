@@ -1,12 +1,12 @@
 package io.vigil.cli;
 
+import io.vigil.admin.client.Address;
+import io.vigil.admin.client.RedisConnection;
+import io.vigil.admin.client.TlsRequiredException;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.resp.Reply;
 import io.vigil.transport.TlsClient;
-import io.vigil.transport.client.Address;
-import io.vigil.transport.client.RedisConnection;
-import io.vigil.transport.client.TlsRequiredException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,12 +1,12 @@
 package io.vigil.cli;
 
+import io.vigil.admin.client.RedisConnection;
 import io.vigil.cli.cluster.Access;
 import io.vigil.cli.cluster.ClusterManager;
 import io.vigil.cli.cluster.ClusterOptions;
 import io.vigil.cli.cluster.Surroundings;
 import io.vigil.core.resp.Reply;
 import io.vigil.transport.TlsClient;
-import io.vigil.transport.client.RedisConnection;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

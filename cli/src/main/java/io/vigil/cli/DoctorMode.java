@@ -1,8 +1,8 @@
 package io.vigil.cli;
 
-import io.vigil.server.doctor.Access;
-import io.vigil.server.doctor.Doctor;
-import io.vigil.server.doctor.Report;
+import io.vigil.admin.doctor.Access;
+import io.vigil.admin.doctor.Doctor;
+import io.vigil.admin.doctor.Report;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

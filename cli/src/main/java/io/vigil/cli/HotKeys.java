@@ -1,8 +1,8 @@
 package io.vigil.cli;
 
+import io.vigil.admin.client.RedisConnection;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.resp.Reply;
-import io.vigil.transport.client.RedisConnection;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;

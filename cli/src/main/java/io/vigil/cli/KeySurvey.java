@@ -1,8 +1,8 @@
 package io.vigil.cli;
 
+import io.vigil.admin.client.RedisConnection;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.resp.Reply;
-import io.vigil.transport.client.RedisConnection;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.vigil.cli;
 
-import io.vigil.server.doctor.Access;
-import io.vigil.transport.client.Address;
+import io.vigil.admin.client.Address;
+import io.vigil.admin.doctor.Access;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;

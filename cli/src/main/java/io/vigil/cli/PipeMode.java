@@ -1,7 +1,7 @@
 package io.vigil.cli;
 
+import io.vigil.admin.client.RedisConnection;
 import io.vigil.core.resp.Reply;
-import io.vigil.transport.client.RedisConnection;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,6 +1,6 @@
 package io.vigil.cli;
 
-import io.vigil.transport.client.RedisConnection;
+import io.vigil.admin.client.RedisConnection;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,7 +1,7 @@
 package io.vigil.cli;
 
-import io.vigil.server.doctor.Doctor;
-import io.vigil.server.doctor.Status;
+import io.vigil.admin.doctor.Doctor;
+import io.vigil.admin.doctor.Status;
 import io.vigil.transport.ProcessList;
 import io.vigil.transport.SystemText;
 import java.io.IOException;

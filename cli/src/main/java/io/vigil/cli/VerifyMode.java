@@ -1,12 +1,12 @@
 package io.vigil.cli;
 
-import io.vigil.cli.backup.topology.Connector;
+import io.vigil.admin.client.Address;
+import io.vigil.admin.client.RedisConnection;
+import io.vigil.admin.doctor.Access;
+import io.vigil.admin.doctor.Deployment;
+import io.vigil.admin.topology.Connector;
 import io.vigil.cli.verify.Verifier;
 import io.vigil.core.observe.InfoFields;
-import io.vigil.server.doctor.Access;
-import io.vigil.server.doctor.Deployment;
-import io.vigil.transport.client.Address;
-import io.vigil.transport.client.RedisConnection;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;

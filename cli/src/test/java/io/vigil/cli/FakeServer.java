@@ -1,7 +1,7 @@
 package io.vigil.cli;
 
+import io.vigil.admin.client.ReplyStream;
 import io.vigil.core.resp.Reply;
-import io.vigil.transport.client.ReplyStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,8 +2,8 @@ package io.vigil.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.transport.client.Address;
-import io.vigil.transport.client.RedisConnection;
+import io.vigil.admin.client.Address;
+import io.vigil.admin.client.RedisConnection;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

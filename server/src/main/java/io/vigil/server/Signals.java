@@ -8,12 +8,18 @@ import sun.misc.SignalHandler;
  * Signals of the process. A shutdown hook would not do: SIGTERM may be refused (the data set cannot
  * be saved) and the process must then live on and take the next one.
  */
-final class Signals {
+public final class Signals {
   private Signals() {}
 
   /** Told of SIGTERM and SIGINT, on a thread of its own. */
   interface OnShutdown {
     void requested(boolean interrupt);
+  }
+
+  /** Runs {@code stop} on SIGTERM and SIGINT, instead of ending the process. */
+  public static void onTermination(Runnable stop) {
+    Signal.handle(new Signal("TERM"), unused -> stop.run());
+    Signal.handle(new Signal("INT"), unused -> stop.run());
   }
 
   /**

@@ -50,7 +50,12 @@ class LauncherTest {
     jdk = root.resolve("jdk");
     script(
         jdk.resolve("bin/java"),
-        "echo pid=$$; echo folder=$PWD; for a in \"$@\"; do echo \"$a\"; done");
+        """
+        echo pid=$$; echo folder=$PWD
+        for a in "$@"; do
+          case $a in @*) grep -v '^#' "${a#@}" | tr -s ' ' '\\n' ;; *) echo "$a" ;; esac
+        done\
+        """);
     script(root.resolve("dev/build"), "echo built \"$@\"; " + writeBuilt());
     markBuilt(Instant.now().plusSeconds(5));
   }

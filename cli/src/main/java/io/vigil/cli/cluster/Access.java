@@ -1,7 +1,7 @@
 package io.vigil.cli.cluster;
 
-import io.vigil.transport.client.Address;
-import io.vigil.transport.client.RedisConnection;
+import io.vigil.admin.client.Address;
+import io.vigil.admin.client.RedisConnection;
 import java.io.IOException;
 
 /**

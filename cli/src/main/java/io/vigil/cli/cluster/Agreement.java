@@ -1,5 +1,6 @@
 package io.vigil.cli.cluster;
 
+import io.vigil.admin.topology.NodeLine;
 import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.util.ArrayList;

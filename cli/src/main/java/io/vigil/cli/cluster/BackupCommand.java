@@ -1,6 +1,6 @@
 package io.vigil.cli.cluster;
 
-import io.vigil.transport.client.RedisConnection;
+import io.vigil.admin.client.RedisConnection;
 import java.io.FileNotFoundException;
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -1,8 +1,9 @@
 package io.vigil.cli.cluster;
 
+import io.vigil.admin.client.TlsRequiredException;
+import io.vigil.admin.topology.NodeLine;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.resp.Reply;
-import io.vigil.transport.client.TlsRequiredException;
 import java.io.IOException;
 import java.util.List;
 

@@ -1,8 +1,8 @@
 package io.vigil.cli.cluster;
 
+import io.vigil.admin.client.Libraries;
+import io.vigil.admin.client.RedisConnection;
 import io.vigil.core.resp.Reply;
-import io.vigil.transport.client.Libraries;
-import io.vigil.transport.client.RedisConnection;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.vigil.cli.cluster;
 
+import io.vigil.admin.client.Address;
+import io.vigil.admin.client.RedisConnection;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.resp.Reply;
-import io.vigil.transport.client.Address;
-import io.vigil.transport.client.RedisConnection;
 import java.io.IOException;
 import java.util.List;
 

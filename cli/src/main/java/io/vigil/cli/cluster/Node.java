@@ -1,5 +1,6 @@
 package io.vigil.cli.cluster;
 
+import io.vigil.admin.topology.NodeLine;
 import io.vigil.core.base.KeySlot;
 import java.util.ArrayList;
 import java.util.BitSet;

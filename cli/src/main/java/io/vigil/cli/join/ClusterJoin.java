@@ -1,10 +1,10 @@
 package io.vigil.cli.join;
 
+import io.vigil.admin.client.Address.Tcp;
+import io.vigil.admin.client.Libraries;
 import io.vigil.core.cluster.NewCluster;
 import io.vigil.core.env.Log;
 import io.vigil.core.observe.InfoFields;
-import io.vigil.transport.client.Address.Tcp;
-import io.vigil.transport.client.Libraries;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.vigil.cli.join;
 
+import io.vigil.admin.client.Address.Tcp;
 import io.vigil.cli.Reasons;
 import io.vigil.core.config.ConfigError;
 import io.vigil.core.env.Log;
@@ -7,7 +8,6 @@ import io.vigil.server.SentinelMain;
 import io.vigil.server.ServerMain;
 import io.vigil.transport.SystemHost;
 import io.vigil.transport.SystemText;
-import io.vigil.transport.client.Address.Tcp;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.security.Security;

@@ -1,6 +1,6 @@
 package io.vigil.cli.join;
 
-import io.vigil.transport.client.Address.Tcp;
+import io.vigil.admin.client.Address.Tcp;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;

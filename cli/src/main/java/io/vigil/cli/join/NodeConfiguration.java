@@ -1,5 +1,6 @@
 package io.vigil.cli.join;
 
+import io.vigil.admin.client.Address.Tcp;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Quote;
 import io.vigil.core.config.ConfigError;
@@ -13,7 +14,6 @@ import io.vigil.core.env.Log;
 import io.vigil.transport.Platform;
 import io.vigil.transport.SystemDisk;
 import io.vigil.transport.SystemHost;
-import io.vigil.transport.client.Address.Tcp;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

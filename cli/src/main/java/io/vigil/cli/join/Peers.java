@@ -1,11 +1,11 @@
 package io.vigil.cli.join;
 
+import io.vigil.admin.client.Address.Tcp;
+import io.vigil.admin.client.RedisConnection;
+import io.vigil.admin.doctor.NodeTls;
 import io.vigil.core.config.Settings;
 import io.vigil.core.resp.Reply;
-import io.vigil.server.doctor.NodeTls;
 import io.vigil.transport.TlsClient;
-import io.vigil.transport.client.Address.Tcp;
-import io.vigil.transport.client.RedisConnection;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 

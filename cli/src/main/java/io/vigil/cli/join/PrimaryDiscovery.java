@@ -1,7 +1,7 @@
 package io.vigil.cli.join;
 
+import io.vigil.admin.client.Address.Tcp;
 import io.vigil.core.resp.Reply;
-import io.vigil.transport.client.Address.Tcp;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

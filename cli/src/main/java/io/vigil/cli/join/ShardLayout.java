@@ -1,6 +1,6 @@
 package io.vigil.cli.join;
 
-import io.vigil.transport.client.Address.Tcp;
+import io.vigil.admin.client.Address.Tcp;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,12 +1,12 @@
 package io.vigil.cli.up;
 
+import io.vigil.admin.client.Address;
+import io.vigil.admin.client.NodeLogin;
+import io.vigil.admin.client.RedisConnection;
 import io.vigil.core.link.Credentials;
 import io.vigil.core.link.NodeProof;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.shared.SharedState;
-import io.vigil.transport.client.Address;
-import io.vigil.transport.client.NodeLogin;
-import io.vigil.transport.client.RedisConnection;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

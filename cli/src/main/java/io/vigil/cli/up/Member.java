@@ -1,6 +1,6 @@
 package io.vigil.cli.up;
 
-import io.vigil.transport.client.Address;
+import io.vigil.admin.client.Address;
 import java.nio.file.Path;
 
 /**

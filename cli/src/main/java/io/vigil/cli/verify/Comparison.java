@@ -1,9 +1,9 @@
 package io.vigil.cli.verify;
 
+import io.vigil.admin.client.Address;
+import io.vigil.admin.doctor.Deployment;
 import io.vigil.cli.verify.Peer.Prints;
 import io.vigil.core.replication.verify.KeyPrint;
-import io.vigil.server.doctor.Deployment;
-import io.vigil.transport.client.Address;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.BitSet;

@@ -1,12 +1,12 @@
 package io.vigil.cli.verify;
 
+import io.vigil.admin.client.Address;
+import io.vigil.admin.client.Pause;
+import io.vigil.admin.client.RedisConnection;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.replication.verify.KeyPrint;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.type.Fingerprint;
-import io.vigil.transport.client.Address;
-import io.vigil.transport.client.Pause;
-import io.vigil.transport.client.RedisConnection;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,9 +1,9 @@
 package io.vigil.cli.verify;
 
+import io.vigil.admin.client.Address;
 import io.vigil.cli.verify.Peer.Prints;
 import io.vigil.core.base.Quote;
 import io.vigil.core.replication.verify.KeyPrint;
-import io.vigil.transport.client.Address;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.vigil.cli.verify;
 
-import io.vigil.server.doctor.Deployment;
-import io.vigil.transport.client.Address;
+import io.vigil.admin.client.Address;
+import io.vigil.admin.doctor.Deployment;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package io.vigil.cli.cluster;
 
+import io.vigil.admin.client.Address;
+import io.vigil.admin.client.RedisConnection;
+import io.vigil.admin.client.ReplyStream;
 import io.vigil.core.resp.Reply;
-import io.vigil.transport.client.Address;
-import io.vigil.transport.client.RedisConnection;
-import io.vigil.transport.client.ReplyStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -2,6 +2,7 @@ package io.vigil.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.admin.topology.NodeLine;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

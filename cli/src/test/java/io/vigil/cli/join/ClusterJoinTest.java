@@ -2,9 +2,9 @@ package io.vigil.cli.join;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.admin.client.Address.Tcp;
 import io.vigil.core.env.Log;
 import io.vigil.core.resp.Reply;
-import io.vigil.transport.client.Address.Tcp;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

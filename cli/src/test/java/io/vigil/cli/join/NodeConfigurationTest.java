@@ -2,9 +2,9 @@ package io.vigil.cli.join;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.admin.client.Address.Tcp;
 import io.vigil.core.env.Log;
 import io.vigil.transport.SystemHost;
-import io.vigil.transport.client.Address.Tcp;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;

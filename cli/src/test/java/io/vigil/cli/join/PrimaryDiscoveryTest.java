@@ -3,8 +3,8 @@ package io.vigil.cli.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vigil.admin.client.Address.Tcp;
 import io.vigil.core.resp.Reply;
-import io.vigil.transport.client.Address.Tcp;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

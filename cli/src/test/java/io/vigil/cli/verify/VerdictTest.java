@@ -2,9 +2,9 @@ package io.vigil.cli.verify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.admin.client.Address;
 import io.vigil.cli.verify.Peer.Prints;
 import io.vigil.core.replication.verify.KeyPrint;
-import io.vigil.transport.client.Address;
 import java.nio.LongBuffer;
 import java.util.BitSet;
 import java.util.List;

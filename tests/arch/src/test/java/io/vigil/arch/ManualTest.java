@@ -80,7 +80,7 @@ class ManualTest {
   @Test
   void theMessagesToLookUpAreThoseOfTheCode() throws IOException {
     StringBuilder sources = new StringBuilder();
-    for (String module : List.of("core", "lua", "server")) {
+    for (String module : List.of("core", "lua", "admin", "server")) {
       for (Path file : files(CLONE.resolve(module).resolve("src/main/java"))) {
         sources.append(Files.readString(file));
       }

@@ -201,7 +201,9 @@ final class Rules {
 
   static ArchRule sentinelAndCliSeeNoData(String root) {
     return noClasses()
-        .that(resideInAnyPackage(root + ".core.sentinel..", root + ".cli.."))
+        .that(
+            resideInAnyPackage(
+                root + ".core.sentinel..", root + ".admin..", root + ".cli..", root + ".backup.."))
         .should()
         .dependOnClassesThat(
             resideInAnyPackage(root + ".core.keyspace..", root + ".core.command.data.."))

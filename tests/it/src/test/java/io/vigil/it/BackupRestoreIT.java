@@ -4,7 +4,7 @@ import static io.vigil.it.GroupProcesses.PASSWORD;
 import static io.vigil.it.GroupProcesses.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.cli.backup.archive.Units;
+import io.vigil.backup.archive.Units;
 import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,13 +2,13 @@ package io.vigil.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.cli.backup.BackupMain;
-import io.vigil.cli.backup.Context;
-import io.vigil.cli.backup.archive.Archive;
-import io.vigil.cli.backup.archive.Interval;
-import io.vigil.cli.backup.store.Store;
-import io.vigil.cli.backup.store.Stores;
-import io.vigil.transport.client.RedisConnection;
+import io.vigil.admin.client.RedisConnection;
+import io.vigil.backup.BackupMain;
+import io.vigil.backup.Context;
+import io.vigil.backup.archive.Archive;
+import io.vigil.backup.archive.Interval;
+import io.vigil.backup.store.Store;
+import io.vigil.backup.store.Stores;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

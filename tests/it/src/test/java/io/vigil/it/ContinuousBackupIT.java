@@ -2,7 +2,7 @@ package io.vigil.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.cli.backup.archive.Units;
+import io.vigil.backup.archive.Units;
 import io.vigil.it.TestCluster.Maker;
 import java.io.IOException;
 import java.io.InputStream;

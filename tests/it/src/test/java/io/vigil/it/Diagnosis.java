@@ -2,10 +2,10 @@ package io.vigil.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.server.doctor.Access;
-import io.vigil.server.doctor.Doctor;
-import io.vigil.server.doctor.Report;
-import io.vigil.transport.client.Address;
+import io.vigil.admin.client.Address;
+import io.vigil.admin.doctor.Access;
+import io.vigil.admin.doctor.Doctor;
+import io.vigil.admin.doctor.Report;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

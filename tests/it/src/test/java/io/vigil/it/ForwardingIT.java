@@ -3,8 +3,8 @@ package io.vigil.it;
 import static io.vigil.it.GroupProcesses.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.transport.client.Address;
-import io.vigil.transport.client.RedisConnection;
+import io.vigil.admin.client.Address;
+import io.vigil.admin.client.RedisConnection;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;

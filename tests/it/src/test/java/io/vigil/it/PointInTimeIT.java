@@ -3,12 +3,12 @@ package io.vigil.it;
 import static io.vigil.it.TestCluster.expectOk;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.cli.backup.archive.Interval;
-import io.vigil.cli.backup.archive.Units;
+import io.vigil.admin.client.Address;
+import io.vigil.admin.client.RedisConnection;
+import io.vigil.backup.archive.Interval;
+import io.vigil.backup.archive.Units;
 import io.vigil.core.resp.Reply;
 import io.vigil.it.TestCluster.Maker;
-import io.vigil.transport.client.Address;
-import io.vigil.transport.client.RedisConnection;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

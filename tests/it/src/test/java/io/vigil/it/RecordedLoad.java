@@ -2,10 +2,10 @@ package io.vigil.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.cli.backup.topology.Connector;
+import io.vigil.admin.client.Address;
+import io.vigil.admin.client.RedisConnection;
+import io.vigil.admin.topology.Connector;
 import io.vigil.core.resp.Reply;
-import io.vigil.transport.client.Address;
-import io.vigil.transport.client.RedisConnection;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

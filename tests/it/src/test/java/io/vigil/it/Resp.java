@@ -1,8 +1,8 @@
 package io.vigil.it;
 
+import io.vigil.admin.client.Address;
+import io.vigil.admin.client.RedisConnection;
 import io.vigil.core.resp.Reply;
-import io.vigil.transport.client.Address;
-import io.vigil.transport.client.RedisConnection;
 import java.io.IOException;
 
 /** Single questions to a server on loopback, each on a connection of its own. */

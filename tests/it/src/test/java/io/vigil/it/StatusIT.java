@@ -3,11 +3,11 @@ package io.vigil.it;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.admin.client.RedisConnection;
 import io.vigil.cli.StatusMain;
 import io.vigil.embed.VigilCluster;
 import io.vigil.embed.VigilGroup;
 import io.vigil.embed.VigilServer;
-import io.vigil.transport.client.RedisConnection;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

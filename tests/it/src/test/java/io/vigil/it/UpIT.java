@@ -3,9 +3,9 @@ package io.vigil.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.vigil.admin.client.Address;
+import io.vigil.admin.client.RedisConnection;
 import io.vigil.core.resp.Reply;
-import io.vigil.transport.client.Address;
-import io.vigil.transport.client.RedisConnection;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;

@@ -3,13 +3,13 @@ package io.vigil.it;
 import static io.vigil.it.Diagnosis.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.admin.client.Address;
+import io.vigil.admin.doctor.Access;
+import io.vigil.admin.doctor.Deployment;
 import io.vigil.cli.verify.Verifier;
 import io.vigil.embed.VigilCluster;
 import io.vigil.embed.VigilGroup;
 import io.vigil.embed.VigilServer;
-import io.vigil.server.doctor.Access;
-import io.vigil.server.doctor.Deployment;
-import io.vigil.transport.client.Address;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

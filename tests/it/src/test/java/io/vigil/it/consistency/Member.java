@@ -1,8 +1,8 @@
 package io.vigil.it.consistency;
 
+import io.vigil.admin.client.Address;
+import io.vigil.admin.client.RedisConnection;
 import io.vigil.core.resp.Reply;
-import io.vigil.transport.client.Address;
-import io.vigil.transport.client.RedisConnection;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;

@@ -1,0 +1,107 @@
+package io.vigil.admin.doctor;
+
+import java.util.Locale;
+
+/** The kinds of finding, each with its remedy. Their codes are part of the JSON output. */
+enum Check {
+  UNREACHABLE(
+      "Start the node, or correct replica-announce-ip/-port, sentinel announce-ip/-port or"
+          + " cluster-announce-*. Check bind, firewalls and the TLS options."),
+  UNCHECKED(
+      "Run the doctor with credentials that allow this. For Sentinels with their own password, set"
+          + " VIGIL_SENTINEL_AUTH."),
+  NO_SENTINELS(
+      "Monitor the primary with three Sentinels on separate hosts. If there are some, check their"
+          + " auth-pass and run the doctor against one of them."),
+  NO_QUORUM("Restore or add Sentinels, or lower the quorum with SENTINEL SET <group> quorum."),
+  NO_MAJORITY(
+      "Restore the missing Sentinels. If they are gone for good, run SENTINEL RESET <group> on each"
+          + " remaining one."),
+  NO_SPARE_SENTINEL(
+      "Run at least three Sentinels on separate hosts, with a quorum below their number."),
+  DEAD_SENTINEL(
+      "Restart it, or correct its announced address and sentinel-pass. If it is gone for good, run"
+          + " SENTINEL RESET <group> on each remaining one."),
+  SENTINELS_DISAGREE(
+      "Align the settings with SENTINEL SET. Give a Sentinel that names the wrong primary SENTINEL"
+          + " REMOVE and SENTINEL MONITOR."),
+  SENTINEL_CANNOT_SAVE("Make its configuration file and directory writable, and free disk space."),
+  SENTINEL_TILT(
+      "Find what stalls the process or moves its clock. TILT ends 30 seconds after the last"
+          + " stall."),
+  SEEN_AS_DOWN(
+      "Check the network between these nodes, the announced address (and bus port), and the"
+          + " Sentinels' auth-user and auth-pass."),
+  NO_PRIMARY("Restart the primary, or fix the other findings so that a failover can finish."),
+  MASTERAUTH(
+      "Set masterauth and masteruser on every data node, the primary included, to an account that"
+          + " all of them accept. Then run CONFIG REWRITE."),
+  ACL_RIGHTS(
+      "Grant them with ACL SETUSER on every data node, and save the ACL. Users are not"
+          + " replicated by default, except in a vigil-group."),
+  NO_PROMOTABLE_REPLICA(
+      "Add or repair a replica: it must be in sync, with a replica-priority above 0 or, in a"
+          + " cluster, cluster-replica-no-failover no."),
+  REPLICATION_DOWN(
+      "Wait for a running sync. Otherwise see the replica's log, and check replicaof and"
+          + " masterauth."),
+  LAG("Look for slow commands or CLIENT PAUSE on the replica, and for a saturated network."),
+  SMALL_BACKLOG("Raise repl-backlog-size on every data node."),
+  NO_PERSISTENCE("Set appendonly yes, or configure save points."),
+  PERSISTENCE_FAILING(
+      "Free disk space and check the permissions of dir. The node's log has the error."),
+  REPLICA_MEMORY("Give every data node the same maxmemory, heap and RAM."),
+  WRITES_WOULD_STOP("Add replicas or Vigil Sentinels, or lower that setting."),
+  SETTINGS_DIFFER("Set it to the same value on every data node, and run CONFIG REWRITE."),
+  DATABASES_DIFFER(
+      "Give every data node the same databases, or cluster-databases in a cluster, and restart"
+          + " those that change."),
+  PERSISTENCE_DIFFERS(
+      "Give every data node the same appendonly, appendfsync and save, and run CONFIG REWRITE."),
+  VERSIONS_DIFFER(
+      "Finish the upgrade or migration, and set the same vigil-redis-version on every node."),
+  USERS_DIFFER(
+      "Compare ACL GETUSER on both, repeat ACL SETUSER or DELUSER on every data node, and save the"
+          + " ACL. vigil-shared-state yes replicates users within a group or shard."),
+  FUNCTIONS_DIFFER(
+      "Run FUNCTION LOAD REPLACE or FUNCTION DELETE on every primary; in a cluster, with vigil-cli"
+          + " --cluster call and --cluster-only-masters."),
+  CLOCKS_DIFFER("Synchronize the clocks of all hosts, for example with chrony."),
+  SAME_ZONE(
+      "Run a replica in another zone. In a cluster, exchange replicas between shards with CLUSTER"
+          + " REPLICATE."),
+  ZONE_MAJORITY(
+      "Spread them over three zones. In a cluster, CLUSTER FAILOVER on a replica moves the primary"
+          + " to its zone."),
+  NO_VOTER_MAJORITY(
+      "Run at least three data nodes with vigil-consistency strong or vigil-group. Restore dead"
+          + " voters, or replace them."),
+  VOTER_NOT_DURABLE("Set appendonly yes, appendfsync always and no-appendfsync-on-rewrite no."),
+  GROUP_WAITING("Start the missing nodes, with the same vigil-group and password. See its log."),
+  GROUP_LINK_DOWN(
+      "Check that it resolves and reaches that address, and that both have the same password and"
+          + " TLS settings."),
+  STALE_GROUP_LIST("List the current nodes in its configuration file, for its next start."),
+  STALE_PASSWORD(
+      "Put the current requirepass or masterauth into its configuration, and restart it."),
+  FILE_EDIT(
+      "If that was intended, update the applications and the other nodes' files. Otherwise correct"
+          + " this node's file and restart it."),
+  NEEDLESS_SENTINEL("Give clients the data nodes as their Sentinel addresses, then stop it."),
+  STOCK_SENTINEL("Replace it with vigil-sentinel."),
+  UNCOVERED_SLOTS("Restore their primary, or assign them with vigil-cli --cluster fix."),
+  OPEN_SLOTS("Let the resharding finish, or run vigil-cli --cluster fix."),
+  NO_CLUSTER_MAJORITY("Run at least three primaries with slots, and restore those that are down."),
+  CERTIFICATE_EXPIRY(
+      "Renew it. Reload a data node's with CONFIG SET tls-cert-file, and restart a Sentinel.");
+
+  final String remedy;
+
+  Check(String remedy) {
+    this.remedy = remedy;
+  }
+
+  String code() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

@@ -1,0 +1,159 @@
+package io.vigil.admin.doctor;
+
+import io.vigil.admin.client.Address;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reports what would break or lose data in a failover. It sends only commands that read. */
+public final class Doctor {
+  private final Discovery found;
+  private final Insider insider;
+  private final Report report;
+
+  private Doctor(Discovery found, Insider insider) {
+    this.insider = insider;
+    this.report = new Report(insider != null);
+    this.found = found;
+  }
+
+  /**
+   * Examines the deployment that the server, Sentinel or cluster node at {@code seed} belongs to.
+   */
+  public static Report examine(Address seed, Access access) throws IOException {
+    try (Discovery found = new Discovery(access)) {
+      found.explore(seed);
+      Doctor doctor = new Doctor(found, access.insider());
+      new CertificateChecks(access, doctor.report).run(found.members());
+      return doctor.run(found.at(seed), doctor.groups(found.at(seed)));
+    }
+  }
+
+  /** As {@link #examine}, for an overview of the members. */
+  public static Status status(Address seed, Access access) throws IOException {
+    try (Discovery found = new Discovery(access)) {
+      found.explore(seed);
+      Doctor doctor = new Doctor(found, null);
+      List<Group> groups = doctor.groups(found.at(seed));
+      return new Status(found, groups, doctor.run(found.at(seed), groups));
+    }
+  }
+
+  private Report run(Member seed, List<Group> groups) {
+    for (Group group : groups) {
+      if (!group.watches().isEmpty()) {
+        new SentinelChecks(found, group, report).run();
+      }
+      new ReplicationChecks(found, group, report).run();
+      new DurabilityChecks(group, report).run();
+      new AccessChecks(group, report).run();
+      DifferenceChecks.within(group, report);
+      report.guarantee(group, Guarantee.of(group));
+    }
+    if (!seed.clusterView.isEmpty()) {
+      DifferenceChecks.acrossShards(groups, report);
+    }
+    new ZoneChecks(groups, report).run();
+    ClockChecks.run(found.members(), report);
+    for (Member member :
+        found.members().stream()
+            .sorted(Comparator.comparing(Member::role).thenComparing(Member::toString))
+            .toList()) {
+      report.examined(member);
+      if (!member.isReachable()) {
+        report.add(
+            member == seed,
+            Check.UNREACHABLE,
+            member,
+            "Cannot reach this address: " + member.failure + ".");
+      }
+      member.gaps.forEach(gap -> report.unchecked(groups.isEmpty(), member, gap));
+    }
+    return report;
+  }
+
+  private List<Group> groups(Member seed) {
+    if (!seed.clusterView.isEmpty()) {
+      return new ClusterChecks(found, report).run();
+    }
+    SelfManagedChecks selfManaged = new SelfManagedChecks(found, report);
+    if (!selfManaged.nodes().isEmpty()) {
+      return selfManaged.run();
+    }
+    if (!found.watches().isEmpty()) {
+      return found.watches().stream()
+          .collect(Collectors.groupingBy(Watch::name, TreeMap::new, Collectors.toList()))
+          .values()
+          .stream()
+          .map(this::monitored)
+          .toList();
+    }
+    if (seed.isSentinel() && seed.gaps.isEmpty()) {
+      report.critical(Check.NO_SENTINELS, seed, "This Sentinel monitors no group.");
+    }
+    return seed.isDataNode() && !seed.isClustered() ? List.of(unmonitored(seed)) : List.of();
+  }
+
+  /** The primary is the one named in the highest epoch, and then by the most Sentinels. */
+  private Group monitored(List<Watch> watches) {
+    Watch newest =
+        watches.stream()
+            .max(
+                Comparator.comparingLong((Watch each) -> each.primary().number("config-epoch"))
+                    .thenComparingLong(
+                        each ->
+                            watches.stream()
+                                .filter(
+                                    other -> found.at(other.primary()) == found.at(each.primary()))
+                                .count()))
+            .orElseThrow();
+    Member primary = found.at(newest.primary());
+    Stream<Member> listed =
+        watches.stream().flatMap(each -> each.replicas().stream()).map(found::at);
+    return new Group(
+        newest.name(),
+        primary,
+        Stream.concat(listed, replicasOf(primary))
+            .filter(each -> each != primary)
+            .distinct()
+            .toList(),
+        watches);
+  }
+
+  private Group unmonitored(Member seed) {
+    Member primary = seed;
+    for (Set<Member> visited = new LinkedHashSet<>();
+        primary.isReplica() && visited.add(primary); ) {
+      primary = found.at(primary.source());
+    }
+    boolean hidden =
+        found.dataNodes().stream()
+                .allMatch(each -> each.gaps.stream().anyMatch(gap -> gap.startsWith("SUBSCRIBE")))
+            || found.dataNodes().stream()
+                .flatMap(each -> each.hellos.keySet().stream())
+                .anyMatch(each -> !found.at(each).gaps.isEmpty());
+    if (insider == null ? !hidden : !insider.view.monitored()) {
+      report.critical(
+          Check.NO_SENTINELS,
+          primary,
+          "No reachable Sentinel monitors this primary, so nothing would promote a replica.");
+    }
+    Stream<Member> listed =
+        primary.info.replicas().stream().filter(each -> each.number("port") != 0).map(found::at);
+    return new Group(
+        primary.toString(),
+        primary,
+        Stream.concat(listed, replicasOf(primary)).distinct().toList(),
+        List.of());
+  }
+
+  private Stream<Member> replicasOf(Member primary) {
+    return found.dataNodes().stream()
+        .filter(each -> each.isReplica() && found.at(each.source()) == primary);
+  }
+}

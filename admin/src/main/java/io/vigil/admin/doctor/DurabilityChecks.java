@@ -1,0 +1,102 @@
+package io.vigil.admin.doctor;
+
+import io.vigil.core.observe.InfoFields;
+import java.util.List;
+
+/** Persistence, strong mode's voters, and safeguards that a failover would switch off. */
+record DurabilityChecks(Group group, Report report) {
+  private static final List<String> SAFEGUARDS =
+      List.of("vigil-min-replicas-to-answer", "vigil-min-sentinels-to-write");
+
+  void run() {
+    group.nodes().forEach(this::persistence);
+    if (group.isStrong()) {
+      voters();
+    } else {
+      group.nodes().forEach(this::safeguards);
+    }
+  }
+
+  static boolean hasNoPersistence(Member node) {
+    return node.info.is("aof_enabled", "0")
+        && node.config.has("save")
+        && node.config.is("save", "");
+  }
+
+  static boolean cannotPersist(Member node) {
+    return node.info.is("rdb_last_bgsave_status", "err")
+        || node.info.is("aof_last_write_status", "err");
+  }
+
+  private void persistence(Member node) {
+    if (hasNoPersistence(node)) {
+      report.warning(
+          Check.NO_PERSISTENCE,
+          node,
+          "It has neither an AOF nor save points, so it restarts empty."
+              + (node.isStock() ? " As a primary it would then wipe its replicas." : ""));
+    }
+    if (cannotPersist(node)) {
+      report.warning(
+          Check.PERSISTENCE_FAILING,
+          node,
+          "Its last snapshot or AOF write failed. As a primary it may refuse writes.");
+    }
+  }
+
+  private void safeguards(Member node) {
+    Member primary = group.primary();
+    for (String directive : SAFEGUARDS) {
+      if (node.config.has("save")
+          && node.config.number(directive) < primary.config.number(directive)) {
+        report.warning(
+            Check.SETTINGS_DIFFER,
+            node,
+            "Its "
+                + directive
+                + " is lower than the primary's, so promoting it weakens the guarantee.");
+      }
+    }
+    if (node.info.is("vigil_consistency", "strong")) {
+      report.warning(
+          Check.SETTINGS_DIFFER,
+          node,
+          "It has vigil-consistency strong, but its primary does not.");
+    }
+  }
+
+  private void voters() {
+    List<Member> voting =
+        group.nodes().stream().filter(each -> each.info.is("vigil_is_voter", "1")).toList();
+    InfoFields primary = group.primary().info;
+    long voters =
+        primary.has("vigil_voters")
+            ? primary.number("vigil_voters")
+            : group.nodes().getFirst().info.number("vigil_voters");
+    long left = voting.stream().filter(each -> each != group.primary()).count();
+    // A replica that could not be examined may well vote.
+    left += group.replicas().stream().filter(each -> each.isReachable() && !each.isKnown()).count();
+    if (primary.has("vigil_voters_online")) {
+      left = Math.min(left, primary.number("vigil_voters_online") - 1);
+    }
+    if (2 * left <= voters) {
+      report.critical(
+          Check.NO_VOTER_MAJORITY,
+          group,
+          "Without the primary, "
+              + left
+              + " of "
+              + voters
+              + " voters remain, which is no majority.");
+    }
+    for (Member node : voting) {
+      if (!node.info.is("vigil_voter_durable", "1")) {
+        report.warning(
+            Check.VOTER_NOT_DURABLE,
+            node,
+            "It loses its state in a crash. If a majority crashes together, the group stops until"
+                + " CONSISTENCY ACCEPT-LOSS.");
+      }
+    }
+  }
+}

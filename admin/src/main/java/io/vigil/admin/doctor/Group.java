@@ -1,0 +1,40 @@
+package io.vigil.admin.doctor;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A primary and the replicas that could replace it: a group of either kind, a shard, or neither.
+ */
+record Group(String name, Member primary, List<Member> replicas, List<Watch> watches) {
+  /** The data nodes that could be examined. */
+  List<Member> nodes() {
+    return Stream.concat(Stream.of(primary), replicas.stream()).filter(Member::isDataNode).toList();
+  }
+
+  boolean isStrong() {
+    return (primary.isKnown() ? List.of(primary) : nodes())
+        .stream().anyMatch(each -> each.info.is("vigil_consistency", "strong"));
+  }
+
+  boolean isShard() {
+    return nodes().stream().anyMatch(Member::isClustered);
+  }
+
+  /** The lowest value of a directive, which is all that holds after any failover. */
+  long weakest(String directive) {
+    return nodes().stream().mapToLong(each -> each.config.number(directive)).min().orElse(0);
+  }
+
+  long knownSentinels() {
+    return watches.stream()
+        .mapToLong(each -> each.primary().number("num-other-sentinels") + 1)
+        .max()
+        .orElse(0);
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

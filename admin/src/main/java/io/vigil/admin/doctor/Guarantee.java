@@ -1,0 +1,86 @@
+package io.vigil.admin.doctor;
+
+import java.util.List;
+
+/** States which acknowledged writes a group can lose, following docs/guarantees.md. */
+final class Guarantee {
+  private Guarantee() {}
+
+  static String of(Group group) {
+    if (group.nodes().isEmpty()) {
+      return "Unknown: no data node could be examined.";
+    }
+    return failover(group) + " " + powerLoss(group.nodes());
+  }
+
+  private static String failover(Group group) {
+    if (group.isStrong()) {
+      return "Strong consistency: commands on the primary are linearizable. No acknowledged write"
+          + " is lost while a majority of the voters keeps its state.";
+    }
+    if (group.replicas().isEmpty()) {
+      return "One copy: losing this node's disk loses everything.";
+    }
+    boolean leases =
+        !group.watches().isEmpty()
+            && 2 * group.weakest("vigil-min-sentinels-to-write") > group.knownSentinels();
+    boolean fenced =
+        group.isShard()
+            || (leases && group.watches().stream().allMatch(each -> each.sentinel().isVigil()));
+    if (fenced && group.weakest("vigil-min-replicas-to-answer") > 0) {
+      return "Replica acknowledgements: no acknowledged write is lost if one node fails or is"
+          + " isolated. If the primary and replicas fail together, writes that only they had"
+          + " are lost. Reads can be stale.";
+    }
+    String restart =
+        group.nodes().stream().anyMatch(Member::isStock)
+            ? " A Redis or Valkey primary that restarts with older data overwrites its replicas."
+            : "";
+    return "Asynchronous replication: a failover loses the writes that the promoted replica has not"
+        + " received. An isolated primary acknowledges writes that will be lost "
+        + isolation(group, leases)
+        + "."
+        + restart;
+  }
+
+  private static String isolation(Group group, boolean leases) {
+    if (group.isShard()) {
+      return "for about cluster-node-timeout";
+    }
+    if (leases) {
+      return "until its lease expires";
+    }
+    if (group.weakest("vigil-min-replicas-to-answer") > 0) {
+      return "only if replicas are isolated with it";
+    }
+    return group.weakest("min-replicas-to-write") > 0 && group.weakest("min-replicas-max-lag") > 0
+        ? "for min-replicas-max-lag seconds, or longer if replicas are isolated with it"
+        : "until the partition ends (split brain)";
+  }
+
+  /** The weakest node decides, since it may be the one that returns as the primary. */
+  private static String powerLoss(List<Member> nodes) {
+    if (!nodes.stream().allMatch(each -> each.config.has("save"))) {
+      return "The persistence settings could not be read.";
+    }
+    String loss;
+    if (nodes.stream().anyMatch(DurabilityChecks::hasNoPersistence)) {
+      loss = "can lose everything";
+    } else if (nodes.stream()
+        .anyMatch(
+            each -> each.info.is("aof_enabled", "0") || DurabilityChecks.cannotPersist(each))) {
+      loss = "can lose the writes since the last successful save";
+    } else if (nodes.stream()
+        .anyMatch(
+            each ->
+                each.config.is("appendfsync", "no")
+                    || each.config.is("no-appendfsync-on-rewrite", "yes"))) {
+      loss = "can lose what the kernel has not flushed";
+    } else if (nodes.stream().anyMatch(each -> each.config.is("appendfsync", "everysec"))) {
+      loss = "can lose about one second of writes";
+    } else {
+      loss = "loses nothing more";
+    }
+    return "A power cut of all nodes " + loss + ".";
+  }
+}

@@ -1,0 +1,113 @@
+package io.vigil.admin.doctor;
+
+import io.vigil.core.observe.InfoFields;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What only a {@code vigil-group} needs: an elected primary, and nodes that reach each other. */
+record SelfManagedChecks(Discovery found, Report report) {
+  private static final String WAITING = "vigil_group_waiting_for";
+  private static final List<String> SAME_EVERYWHERE =
+      List.of("vigil-group-name", "vigil-group-timeout");
+
+  /** Leaves out nodes that still replicate from a server outside the group, on their way in. */
+  List<Member> nodes() {
+    return found.dataNodes().stream()
+        .filter(each -> each.isSelfManaged() && !followsOutsider(each))
+        .toList();
+  }
+
+  private boolean followsOutsider(Member node) {
+    return node.isReplica()
+        && found.at(node.source()).isDataNode()
+        && !found.at(node.source()).isSelfManaged();
+  }
+
+  /** Returns the group for the checks that all groups get, or none if it has no primary. */
+  List<Group> run() {
+    List<Member> nodes = nodes();
+    String name = nodes.getFirst().groupName();
+    for (Member node : nodes) {
+      if (!node.info.is(WAITING, "")) {
+        report.warning(
+            Check.GROUP_WAITING, node, "It is not ready: " + node.info.text(WAITING) + ".");
+      }
+      links(node);
+      seeds(node);
+    }
+    SAME_EVERYWHERE.forEach(directive -> compare(directive, name, nodes));
+    for (Watch watch : found.watches()) {
+      report.warning(
+          Check.NEEDLESS_SENTINEL,
+          watch.sentinel(),
+          "It monitors a group that elects its own primary, and may name the wrong one.");
+    }
+    Member primary = primary(nodes);
+    if (primary == null) {
+      report.critical(Check.NO_PRIMARY, name, "No node knows of an elected primary.");
+      return List.of();
+    }
+    List<Member> replicas =
+        Stream.concat(
+                nodes.stream(), nodes.stream().flatMap(each -> each.peers.stream()).map(found::at))
+            .filter(each -> each != primary)
+            .distinct()
+            .toList();
+    return List.of(new Group(name, primary, replicas, List.of()));
+  }
+
+  /** The node that serves, or else the one that the most advanced replica follows. */
+  private Member primary(List<Member> nodes) {
+    return nodes.stream()
+        .filter(each -> each.info.is("vigil_consensus_state", "serving"))
+        .findFirst()
+        .or(
+            () ->
+                nodes.stream()
+                    .filter(each -> each.isReplica() && !each.info.is("vigil_group_primary", ""))
+                    .max(Comparator.comparingLong(Member::offset))
+                    .map(each -> found.at(each.source())))
+        .orElse(null);
+  }
+
+  /** Two replicas that cannot reach each other replicate well, but cannot elect a primary. */
+  private void links(Member node) {
+    for (InfoFields peer : node.peers) {
+      if (Watch.isDown(peer) && found.at(peer).hasReplied()) {
+        report.warning(
+            Check.GROUP_LINK_DOWN,
+            node,
+            "It gets no reply from " + found.at(peer) + ", which the doctor can reach.");
+      }
+    }
+  }
+
+  /**
+   * The voters are stored with the data, so after the loss of its disk a node has only its list.
+   */
+  private void seeds(Member node) {
+    boolean namesPeer = node.peers.stream().map(Member::address).anyMatch(node.listed()::contains);
+    if (!node.listed().isEmpty() && !node.peers.isEmpty() && !namesPeer) {
+      report.warning(
+          Check.STALE_GROUP_LIST,
+          node,
+          "Its vigil-group has no current address of another node, so it may be unable to"
+              + " rejoin without its disk.");
+    }
+  }
+
+  private void compare(String directive, String group, List<Member> nodes) {
+    List<Member> readable = nodes.stream().filter(each -> each.config.has(directive)).toList();
+    if (readable.stream().map(each -> each.config.text(directive)).distinct().count() > 1) {
+      report.warning(
+          Check.SETTINGS_DIFFER,
+          group,
+          readable.stream()
+              .map(each -> each + " has " + each.config.text(directive))
+              .sorted()
+              .collect(Collectors.joining(", ", "The nodes differ on " + directive + ": ", ".")));
+    }
+  }
+}

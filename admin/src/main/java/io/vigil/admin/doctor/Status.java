@@ -1,0 +1,153 @@
+package io.vigil.admin.doctor;
+
+import io.vigil.core.base.JsonObject;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** A deployment's members, and whether it can lose one of them now, as text or JSON. */
+public final class Status {
+  /** The exit code when the answer could not be found. */
+  public static final int UNKNOWN = Verdict.UNKNOWN.exitCode;
+
+  private static final Set<Check> OUTAGES = Set.of(Check.NO_PRIMARY, Check.UNCOVERED_SLOTS);
+
+  private enum Verdict {
+    OK(0, "yes"),
+    DEGRADED(1, "no"),
+    DOWN(2, "no, and it is not serving"),
+    UNKNOWN(3, "unknown");
+
+    final int exitCode;
+    final String answer;
+
+    Verdict(int exitCode, String answer) {
+      this.exitCode = exitCode;
+      this.answer = answer;
+    }
+  }
+
+  private final Discovery found;
+  private final List<Group> groups;
+  private final List<StatusRow> rows;
+  private final List<String> reasons = new ArrayList<>();
+  private final Verdict verdict;
+
+  Status(Discovery found, List<Group> groups, Report report) {
+    this.found = found;
+    this.groups = groups.stream().sorted(Comparator.comparing(Group::name)).toList();
+    this.rows = rows();
+    this.verdict = judge(report);
+  }
+
+  /** Each primary with its replicas, and then the other members. */
+  private List<StatusRow> rows() {
+    Comparator<Member> byAddress = Comparator.comparing(Member::toString);
+    Map<Member, StatusRow> all = new LinkedHashMap<>();
+    for (Group group : groups) {
+      all.putIfAbsent(group.primary(), new StatusRow(found, group.primary(), group));
+      group.replicas().stream()
+          .sorted(byAddress)
+          .forEach(each -> all.putIfAbsent(each, new StatusRow(found, each, group)));
+    }
+    found.members().stream()
+        .sorted(byAddress)
+        .forEach(each -> all.putIfAbsent(each, new StatusRow(found, each, null)));
+    return List.copyOf(all.values());
+  }
+
+  private Verdict judge(Report report) {
+    if (report.isBlind()) {
+      reasons.addAll(report.messages((check, critical) -> critical));
+      return Verdict.UNKNOWN;
+    }
+    // Replicas that cannot reach each other cannot elect one of them.
+    List<String> obstacles =
+        report.messages((check, critical) -> critical || check == Check.GROUP_LINK_DOWN);
+    for (StatusRow row : rows) {
+      Member member = row.member();
+      if (member.isReachable() && !member.isKnown() && row.group() != null) {
+        reasons.add(member + ": " + String.join(" ", member.gaps));
+      } else if (!member.isReachable() && !obstacles.isEmpty() && isHeardByOthers(row)) {
+        reasons.add(member + ": The others hear it, but not this machine: " + member.failure + ".");
+      }
+    }
+    if (!reasons.isEmpty()) {
+      return Verdict.UNKNOWN;
+    }
+    boolean down = !report.messages((check, critical) -> OUTAGES.contains(check)).isEmpty();
+    for (Group group : groups) {
+      Member primary = group.primary();
+      if (primary.isKnown() && !primary.isReplica() && !servesWrites(primary)) {
+        reasons.add(primary + ": It refuses writes: " + primary.info.text("vigil_writes") + ".");
+        down = true;
+      }
+    }
+    reasons.addAll(obstacles);
+    return down ? Verdict.DOWN : reasons.isEmpty() ? Verdict.OK : Verdict.DEGRADED;
+  }
+
+  private static boolean servesWrites(Member primary) {
+    return !primary.info.has("vigil_writes") || primary.info.is("vigil_writes", "ok");
+  }
+
+  /** As through a tunnel to one node. Only a group's heartbeats are frequent enough to tell. */
+  private boolean isHeardByOthers(StatusRow row) {
+    return found.dataNodes().stream()
+        .flatMap(node -> node.peers.stream())
+        .anyMatch(peer -> found.at(peer) == row.member() && !Watch.isDown(peer));
+  }
+
+  public int exitCode() {
+    return verdict.exitCode;
+  }
+
+  public String text() {
+    boolean named = groups.size() > 1;
+    List<List<String>> table = new ArrayList<>();
+    table.add(withGroup(StatusRow.HEADINGS, "GROUP", named));
+    rows.forEach(
+        row ->
+            table.add(
+                withGroup(row.cells(), row.group() == null ? "-" : row.group().name(), named)));
+    List<String> lines = aligned(table);
+    lines.add("");
+    lines.add("Can lose a node now: " + verdict.answer);
+    reasons.forEach(reason -> lines.add("  " + reason));
+    return Report.printable(lines);
+  }
+
+  private static List<String> withGroup(List<String> cells, String group, boolean named) {
+    List<String> all = new ArrayList<>(cells);
+    if (named) {
+      all.add(group);
+    }
+    return all;
+  }
+
+  private static List<String> aligned(List<List<String>> table) {
+    String format =
+        IntStream.range(0, table.getFirst().size())
+            .map(i -> table.stream().mapToInt(cells -> cells.get(i).length()).max().orElseThrow())
+            .mapToObj(width -> "%-" + width + "s")
+            .collect(Collectors.joining("  "));
+    return table.stream()
+        .map(cells -> String.format(format, cells.toArray()))
+        .collect(Collectors.toCollection(ArrayList::new));
+  }
+
+  public String json() {
+    return new JsonObject()
+        .put("status", verdict.name().toLowerCase(Locale.ROOT))
+        .put("canLoseNode", verdict == Verdict.OK)
+        .put("reasons", reasons)
+        .put("members", rows.stream().map(StatusRow::json).toList())
+        .toString();
+  }
+}

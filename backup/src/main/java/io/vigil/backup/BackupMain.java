@@ -1,0 +1,69 @@
+package io.vigil.backup;
+
+import io.vigil.backup.store.Store;
+import io.vigil.cli.CliExit;
+import io.vigil.cli.Environment;
+import io.vigil.cli.Reasons;
+import io.vigil.server.Signals;
+import io.vigil.transport.ProcessList;
+import io.vigil.transport.SystemText;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** The entry point. Exit code 1 is a failure, and 2 a mistake in the command line. */
+public final class BackupMain {
+  private BackupMain() {}
+
+  public static void main(String[] args) {
+    try {
+      ProcessList.hide(args, Set.of("-a", "--pass", "-u")::contains, false);
+    } catch (IOException e) {
+      System.err.println("Warning: " + e.getMessage());
+    }
+    CompletableFuture<Void> stop = new CompletableFuture<>();
+    if (args.length > 0 && args[0].equals("run")) {
+      Signals.onTermination(() -> stop.complete(null));
+    }
+    Context context =
+        new Context(
+            System.getenv(), System.in, System.out, System.err, Environment.isOutputTerminal());
+    System.exit(run(SystemText.argumentBytes(args), context, stop));
+  }
+
+  /** Runs a command and returns its exit code. Completing {@code stop} ends {@code run}. */
+  public static int run(List<byte[]> arguments, Context context, CompletableFuture<Void> stop) {
+    List<String> words =
+        arguments.stream().map(a -> new String(a, StandardCharsets.UTF_8)).toList();
+    // Further back, "help" is an option's value.
+    List<String> asking = words.size() <= 2 ? List.of("--help", "-h", "help") : List.of("--help");
+    if (words.isEmpty() || asking.contains(words.getLast())) {
+      (words.isEmpty() ? context.err() : context.out()).print(BackupOptions.USAGE);
+      return words.isEmpty() ? 2 : 0;
+    }
+    try {
+      BackupOptions options = new BackupOptions(arguments);
+      try (Store store = context.store(options)) {
+        return switch (options.command) {
+          case "run" -> RunCommand.run(options, store, context, stop);
+          case "list" -> ListCommand.run(store, context);
+          case "verify" -> VerifyCommand.run(options, store, context);
+          default -> RestoreCommand.run(options, store, context);
+        };
+      }
+    } catch (CliExit exit) {
+      context.err().println(exit.getMessage());
+      return exit.code();
+    } catch (IOException e) {
+      context.err().println("vigil backup: " + describe(e));
+      return 1;
+    }
+  }
+
+  static String describe(IOException e) {
+    return (e instanceof FileSystemException file ? file.getFile() + ": " : "") + Reasons.of(e);
+  }
+}

@@ -1,0 +1,242 @@
+package io.vigil.backup;
+
+import io.vigil.backup.restore.Moment;
+import io.vigil.cli.CliExit;
+import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.TemporalAccessor;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The command line of {@code vigil backup}. A mistake in it is a {@link CliExit} with code 2. */
+final class BackupOptions {
+  static final String USAGE =
+      """
+      usage: vigil backup run --to DEST [NODE] [OPTION...]
+             vigil backup list --from DEST
+             vigil backup verify --from DEST [--at TIME]
+             vigil backup restore --from DEST (--at TIME | --before EVENT) (NODE | --rdb FILE | --dir DIR) [OPTION...]
+
+      DEST is a directory or s3://BUCKET/PREFIX. NODE is any one server or Sentinel, named as for vigil-cli:
+      -h, -p, -s, -u, -a, --user, --askpass, --tls, --cacert, --cert, --key and the like. -h takes a list: db1,db2:6380.
+
+      run: archive snapshots and the replication stream until SIGTERM
+        --once                    take one snapshot of each shard, expire old data and exit
+        --new-source              continue the archive of another deployment, which this one replaces
+        --retention TIME          how far back restores reach (7d); units are s, m, h and d
+        --snapshot-interval TIME  the age at which a snapshot is renewed (24h)
+        --upload-interval TIME    how often the stream is uploaded, from 400ms (the default) to 1h
+        --recipient KEY           encrypt to this public age key; can be repeated
+        --recipients-file FILE    the same for the keys in a file, which is reloaded when it changes
+        --spool-size SIZE         the most that may wait on disk, such as 4gb (half of the free space)
+        --metrics [HOST:]PORT     serve /metrics, /health and /live; HOST is 127.0.0.1 by default
+
+      restore: replace the data of NODE's group or cluster, or write an RDB file
+        --at TIME                 ISO 8601, such as 2026-03-01T14:30:00Z, or "latest"
+        --before EVENT            just before a FLUSHALL, FLUSHDB or new history that list shows
+        --keys PATTERN            restore only these keys, and leave all others alone
+        --dir DIR                 write the data directory that a new server or group starts from
+        --with LIST               also restore users, scripts or settings, such as users,scripts
+        --include-discarded       also restore writes that a failover has or may have discarded
+        --yes                     do not ask
+
+      run, verify and restore:
+        --spool DIR               where to keep temporary files ($TMPDIR, or /var/tmp)
+        --name GROUP              the group, if a Sentinel watches several
+        --identity FILE           secret age keys, to verify or restore an encrypted archive; can be repeated
+      """;
+
+  private static final Map<String, List<String>> OPTIONS =
+      Map.of(
+          "run",
+          List.of(
+              "--to",
+              "--once",
+              "--new-source",
+              "--retention",
+              "--snapshot-interval",
+              "--upload-interval",
+              "--recipient",
+              "--recipients-file",
+              "--spool",
+              "--spool-size",
+              "--metrics",
+              "--name"),
+          "list",
+          List.of("--from"),
+          "verify",
+          List.of("--from", "--at", "--identity", "--spool"),
+          "restore",
+          List.of(
+              "--from",
+              "--at",
+              "--before",
+              "--identity",
+              "--rdb",
+              "--dir",
+              "--with",
+              "--keys",
+              "--include-discarded",
+              "--yes",
+              "--spool",
+              "--name"));
+
+  private static final List<String> FLAGS =
+      List.of("--once", "--new-source", "--include-discarded", "--yes");
+  private static final List<String> REPEATABLE =
+      List.of("--recipient", "--recipients-file", "--identity");
+  private static final List<String> NODE_FLAGS =
+      List.of("--tls", "--insecure", "--askpass", "--no-auth-warning");
+  private static final List<String> ADDRESS_OPTIONS = List.of("-h", "-p", "-s", "-u");
+  private static final List<String> NODE_OPTIONS =
+      List.of(
+          "-a",
+          "--pass",
+          "--user",
+          "--sni",
+          "--cacert",
+          "--cacertdir",
+          "--cert",
+          "--key",
+          "--tls-ciphers",
+          "--tls-ciphersuites");
+
+  private static final Pattern AMOUNT = Pattern.compile("([1-9]\\d{0,5})([a-z]+)");
+  private static final Map<String, Long> TIME_UNITS =
+      Map.of("ms", 1L, "s", 1000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
+  private static final Map<String, Long> SIZE_UNITS =
+      Map.of("kb", 1L << 10, "mb", 1L << 20, "gb", 1L << 30, "tb", 1L << 40);
+
+  final String command;
+
+  /** The options that vigil-cli has too. */
+  final List<byte[]> node = new ArrayList<>();
+
+  boolean namesAddress;
+
+  private final Map<String, byte[]> values = new HashMap<>();
+  private final Map<String, List<String>> repeated = new HashMap<>();
+
+  BackupOptions(List<byte[]> arguments) {
+    command = text(arguments.getFirst());
+    List<String> own = OPTIONS.get(command);
+    if (own == null) {
+      throw mistake("unknown command '" + command + "'; use run, list, verify or restore");
+    }
+    boolean connects = own.contains("--name");
+    for (int i = 1; i < arguments.size(); i++) {
+      String name = text(arguments.get(i));
+      boolean flag = FLAGS.contains(name) || NODE_FLAGS.contains(name);
+      boolean forNode =
+          NODE_FLAGS.contains(name)
+              || NODE_OPTIONS.contains(name)
+              || ADDRESS_OPTIONS.contains(name);
+      if (!own.contains(name) && !(connects && forNode)) {
+        throw mistake(command + " has no option '" + name + "'");
+      }
+      if (!flag && i + 1 == arguments.size()) {
+        throw mistake(name + " needs a value");
+      }
+      namesAddress |= ADDRESS_OPTIONS.contains(name);
+      if (forNode) {
+        node.addAll(arguments.subList(i, i + (flag ? 1 : 2)));
+      } else if (REPEATABLE.contains(name)) {
+        repeated.computeIfAbsent(name, any -> new ArrayList<>()).add(text(arguments.get(i + 1)));
+      } else if (values.put(name, arguments.get(flag ? i : i + 1)) != null) {
+        throw mistake(name + " is given twice");
+      }
+      i += flag ? 0 : 1;
+    }
+  }
+
+  static CliExit mistake(String message) {
+    return new CliExit(2, "vigil backup: " + message + " (see vigil backup --help)");
+  }
+
+  boolean has(String name) {
+    return values.containsKey(name);
+  }
+
+  /** The values of an option that can be repeated. */
+  List<String> all(String name) {
+    return repeated.getOrDefault(name, List.of());
+  }
+
+  /** Null if not given. */
+  byte[] bytes(String name) {
+    return values.get(name);
+  }
+
+  /** Null if not given. */
+  String text(String name) {
+    return has(name) ? text(values.get(name)) : null;
+  }
+
+  private static String text(byte[] bytes) {
+    return new String(bytes, StandardCharsets.UTF_8);
+  }
+
+  String destination() {
+    String name = command.equals("run") ? "--to" : "--from";
+    if (!has(name)) {
+      throw mistake(command + " needs " + name + " DEST");
+    }
+    return text(name);
+  }
+
+  long milliseconds(String name, String otherwise) {
+    return amount(name, has(name) ? text(name) : otherwise, TIME_UNITS, "90m, 24h or 7d");
+  }
+
+  long size(String name) {
+    return amount(name, text(name), SIZE_UNITS, "500mb or 4gb");
+  }
+
+  private static long amount(String name, String text, Map<String, Long> units, String examples) {
+    Matcher parts = AMOUNT.matcher(text.toLowerCase(Locale.ROOT));
+    if (!parts.matches() || !units.containsKey(parts.group(2))) {
+      throw mistake(name + " must look like " + examples + ", not '" + text + "'");
+    }
+    return Long.parseLong(parts.group(1)) * units.get(parts.group(2));
+  }
+
+  /** The latest, unless an option says otherwise. A time without an offset is local. */
+  Moment moment() {
+    if (has("--before")) {
+      return new Moment.Before(text("--before"));
+    }
+    String time = text("--at");
+    if (time == null || time.equals("latest")) {
+      return new Moment.Latest();
+    }
+    try {
+      TemporalAccessor parsed =
+          DateTimeFormatter.ISO_DATE_TIME.parseBest(
+              time.replaceFirst(" (?=[+-])", "")
+                  .replaceFirst("(?i) ?UTC$", "Z")
+                  .replace(' ', 'T')
+                  .replace(',', '.')
+                  .replaceFirst("(:.*[+-]\\d\\d)$", "$1:00")
+                  .replaceFirst("([+-]\\d\\d)(\\d\\d)$", "$1:$2"),
+              OffsetDateTime::from,
+              LocalDateTime::from);
+      OffsetDateTime exact =
+          parsed instanceof LocalDateTime local
+              ? local.atZone(ZoneId.systemDefault()).toOffsetDateTime()
+              : (OffsetDateTime) parsed;
+      return new Moment.At(exact.toInstant().toEpochMilli());
+    } catch (DateTimeException | ArithmeticException e) {
+      throw mistake(
+          "--at must be \"latest\" or look like 2026-03-01T14:30:00Z, not '" + time + "'");
+    }
+  }
+}

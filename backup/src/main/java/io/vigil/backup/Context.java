@@ -1,0 +1,69 @@
+package io.vigil.backup;
+
+import io.vigil.admin.topology.Connector;
+import io.vigil.backup.archive.EncryptedStore;
+import io.vigil.backup.archive.Keys;
+import io.vigil.backup.archive.Units;
+import io.vigil.backup.restore.Progress;
+import io.vigil.backup.store.Store;
+import io.vigil.backup.store.Stores;
+import io.vigil.cli.NodeOptions;
+import io.vigil.cli.Reloaded;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** What a command gets from its process. */
+public record Context(
+    Map<String, String> environment,
+    InputStream in,
+    PrintStream out,
+    PrintStream err,
+    boolean terminal) {
+
+  Store store(BackupOptions options) throws IOException {
+    String destination = options.destination();
+    List<Path> files = options.all("--recipients-file").stream().map(Path::of).toList();
+    Reloaded<List<String>> recipients =
+        new Reloaded<>(
+            "the recipients",
+            files,
+            () -> Keys.recipients(options.all("--recipient"), files),
+            this::log);
+    Map<String, String> identities =
+        Keys.identities(options.all("--identity").stream().map(Path::of).toList());
+    return new EncryptedStore(
+        Stores.open(destination, environment, this::log), recipients, identities);
+  }
+
+  Connector connector(BackupOptions options) throws IOException {
+    NodeOptions node = NodeOptions.parse(options.node, environment, in, err, this::log);
+    return new Connector(Connector.addresses(node.address()), node.access());
+  }
+
+  private void log(String line) {
+    err.println(Units.time(System.currentTimeMillis()) + " " + line);
+  }
+
+  /** /tmp is often in memory. */
+  Path spool(BackupOptions options) throws IOException {
+    String usual = Files.isWritable(Path.of("/var/tmp")) ? "/var/tmp" : "/tmp";
+    Path directory =
+        Path.of(
+            options.has("--spool")
+                ? options.text("--spool")
+                : environment.getOrDefault("TMPDIR", usual));
+    if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
+      throw new IOException(directory + " is not a writable directory; name one with --spool");
+    }
+    return directory;
+  }
+
+  Progress progress() {
+    return new Progress(err, terminal);
+  }
+}

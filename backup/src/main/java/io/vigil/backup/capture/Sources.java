@@ -1,0 +1,63 @@
+package io.vigil.backup.capture;
+
+import io.vigil.admin.client.Address;
+import io.vigil.admin.topology.Connector;
+import io.vigil.admin.topology.Primary;
+import io.vigil.admin.topology.Sample;
+import io.vigil.backup.archive.Source;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Works out the {@link Source} of a running deployment. */
+public final class Sources {
+  private final Connector connector;
+  private final String machine;
+
+  public Sources(Connector connector) throws IOException {
+    this.connector = connector;
+    machine = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+  }
+
+  /** Null if no primary answers. */
+  public Source of(List<Primary> primaries) {
+    String name = "";
+    Set<String> addresses = new TreeSet<>(List.of(text(connector.seed())));
+    Set<String> ids = new TreeSet<>();
+    Map<String, String> processes = new TreeMap<>();
+    for (Primary primary : primaries) {
+      Sample sample = primary.sample();
+      addresses.add(text(primary.address()));
+      if (sample != null) {
+        name = sample.info().text("vigil_group_name");
+        primary.members().forEach(each -> addresses.add(text(each.address())));
+        ids.addAll(List.of(sample.history(), sample.previousHistory()));
+        if (sample.info().has("vigil_group_id")) {
+          ids.add(sample.info().text("vigil_group_id"));
+        }
+        processes.put(sample.history(), sample.runId());
+      }
+    }
+    ids.removeIf(id -> id.chars().allMatch(each -> each == '0'));
+    return processes.isEmpty()
+        ? null
+        : new Source(name, List.copyOf(addresses), List.copyOf(ids), processes);
+  }
+
+  private String text(Address address) {
+    if (address instanceof Address.Tcp tcp) {
+      if (tcp.host().equals("localhost") || tcp.host().equals("::1")) {
+        return Source.local("127.0.0.1:" + tcp.port(), machine);
+      }
+      if (!tcp.host().startsWith("127.")) {
+        return tcp.toString();
+      }
+    }
+    return Source.local(address.toString(), machine);
+  }
+}

@@ -1,0 +1,2 @@
+/** {@code vigil backup}: continuous backup and point-in-time restore. See docs/backup.md. */
+package io.vigil.backup;

@@ -1,0 +1,178 @@
+package io.vigil.backup.restore;
+
+import io.vigil.backup.archive.Archive;
+import io.vigil.backup.archive.Catalog;
+import io.vigil.backup.archive.Interval;
+import io.vigil.backup.archive.NewHistory;
+import io.vigil.backup.archive.Segment;
+import io.vigil.backup.archive.Source;
+import io.vigil.backup.store.Store;
+import io.vigil.core.base.ByteString;
+import io.vigil.core.base.KeySlot;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The data of one moment, rebuilt in a private scratch directory that closing deletes. */
+public final class Restoration implements Closeable {
+  /**
+   * @param pattern a glob for the keys
+   * @param includesDiscarded whether to restore writes that a failover has or may have discarded
+   * @param forValkey whether hash field TTLs should have Valkey's format
+   */
+  public record Request(
+      Moment moment, byte[] pattern, boolean includesDiscarded, boolean forValkey) {}
+
+  private record Place(int database, ByteString key) {
+    Place(Dataset.Entry entry) {
+      this(entry.database(), ByteString.copyOf(entry.key(), 0, entry.key().length));
+    }
+  }
+
+  private final Path directory;
+  private final Progress progress;
+  private final Dataset dataset;
+  private final Thread cleaner = new Thread(this::cleanUpAtExit);
+  private Plan plan;
+
+  public Restoration(Path scratchParent, Progress progress) throws IOException {
+    this.progress = progress;
+    directory = Files.createTempDirectory(scratchParent.toAbsolutePath(), "vigil-restore-");
+    dataset = new Dataset(directory.resolve("keys"));
+    Runtime.getRuntime().addShutdownHook(cleaner);
+  }
+
+  /** Reads and replays. Throws if the moment cannot be restored, naming what is damaged. */
+  public void build(Store store, Request request) throws IOException {
+    List<ReplayFiles> shards = Archive.withRetry(store, archive -> download(archive, request));
+    // A key of an open slot belongs to the slot's owner if that has it, as clients would find.
+    Set<Place> seen = new HashSet<>();
+    try (Dataset strays = new Dataset(directory.resolve("strays"))) {
+      for (ReplayFiles files : shards) {
+        progress.begin(
+            "Replaying shard " + (shards.indexOf(files) + 1) + " of " + shards.size(), 1);
+        try (Replay replay = Replay.load(files, plan.atMs, request.forValkey, directory)) {
+          dataset.shared.merge(files.shared);
+          replay.libraries().forEach(dataset::addLibrary);
+          replay.export(request.pattern, entry -> sort(entry, files.part, seen, strays), progress);
+          replay.noteOverhead(dataset, Arrays.equals(request.pattern, new byte[] {'*'}));
+        }
+        delete(files.directory);
+      }
+      strays.forEach(
+          entry -> {
+            if (seen.add(new Place(entry))) {
+              dataset.add(entry);
+            }
+          });
+    }
+    progress.end();
+  }
+
+  private void sort(Dataset.Entry entry, Plan.Part part, Set<Place> seen, Dataset strays)
+      throws IOException {
+    int slot = KeySlot.of(entry.key(), 0, entry.key().length);
+    if (part.slots().get(slot)) {
+      dataset.add(entry);
+      if (plan.open.get(slot)) {
+        seen.add(new Place(entry));
+      }
+    } else if (plan.open.get(slot)) {
+      strays.add(entry);
+    }
+  }
+
+  private List<ReplayFiles> download(Archive archive, Request request) throws IOException {
+    plan = new Plan(archive, request.moment, request.includesDiscarded);
+    Path parent = directory.resolve("r");
+    delete(parent);
+    Files.createDirectory(parent);
+    List<ReplayFiles> shards = new ArrayList<>();
+    long fromMs = plan.atMs;
+    for (Plan.Part part : plan.parts) {
+      shards.add(new ReplayFiles(parent.resolve(Integer.toString(shards.size())), part));
+      fromMs = Math.min(fromMs, part.base().time().from());
+    }
+    long slackMs = Catalog.MAX_LAG_MS;
+    List<Segment> segments = plan.segments(new Interval(fromMs - slackMs, plan.atMs + 1));
+    progress.begin("Reading the stream", segments.size());
+    // The newest first, since a running tool will soon merge those.
+    for (Segment segment : segments.reversed()) {
+      archive.read(
+          segment,
+          chunk -> {
+            for (ReplayFiles shard : shards) {
+              shard.accept(chunk);
+            }
+          });
+      progress.advance(1);
+    }
+    progress.begin("Reading snapshots", shards.size());
+    for (ReplayFiles shard : shards) {
+      shard.finish(archive);
+      progress.advance(1);
+    }
+    return shards;
+  }
+
+  public long atMs() {
+    return plan.atMs;
+  }
+
+  public Source source() {
+    return plan.source;
+  }
+
+  /** Those of the whole archive. */
+  public List<NewHistory> newHistories() {
+    return plan.newHistories;
+  }
+
+  /** What the user should know about the result. */
+  public List<String> notes() {
+    return plan.notes;
+  }
+
+  public Dataset dataset() {
+    return dataset;
+  }
+
+  public Path directory() {
+    return directory;
+  }
+
+  private static void delete(Path tree) throws IOException {
+    if (Files.exists(tree)) {
+      try (Stream<Path> files = Files.walk(tree)) {
+        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+          Files.deleteIfExists(file);
+        }
+      }
+    }
+  }
+
+  private void cleanUpAtExit() {
+    try {
+      delete(directory);
+    } catch (IOException e) {
+      System.err.println("Cannot delete " + directory + ": " + e.getMessage());
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    progress.end();
+    Runtime.getRuntime().removeShutdownHook(cleaner);
+    try (dataset) {
+      delete(directory);
+    }
+  }
+}

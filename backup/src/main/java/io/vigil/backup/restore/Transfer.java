@@ -1,0 +1,121 @@
+package io.vigil.backup.restore;
+
+import static io.vigil.backup.restore.LargeValue.bytes;
+
+import io.vigil.core.base.KeySlot;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.IntPredicate;
+
+/** The way in which one large value gets to the target. */
+record Transfer(LargeValue value, Way way) {
+  /** Parts that an interrupted restore leaves behind expire. */
+  private static final String PART_TTL_SECONDS = "21600";
+
+  enum Way {
+    /** With the commands of its type. */
+    COMMANDS,
+    /** As temporary keys, which RESTORE-PARTS joins. */
+    PARTS,
+    /** With one RESTORE. */
+    WHOLE
+  }
+
+  Dataset.Entry entry() {
+    return value.entry;
+  }
+
+  /** The memory that the target needs meanwhile, besides that of the value. */
+  long extraBytes() {
+    long serialized = entry().serializedBytes();
+    long longest = value.longestCommandBytes > 2 << 20 ? value.longestCommandBytes : 0;
+    return switch (way) {
+      case COMMANDS -> 2 * longest; // The request, and its copy for replicas.
+      case PARTS -> {
+        // The server first makes sure of room for the serialized size, which may exceed the
+        // value's.
+        long reserved = Math.max(0, serialized - entry().memoryBytes());
+        yield serialized + serialized / 16 + reserved + 2 * longest;
+      }
+      case WHOLE -> 3 * serialized;
+    };
+  }
+
+  /** A name that no application uses, in one of the slots. */
+  static String unusedKey(IntPredicate slots) {
+    String prefix = "vigil-restore-" + UUID.randomUUID() + "-";
+    for (int i = 0; ; i++) {
+      byte[] key = bytes(prefix + i);
+      if (slots.test(KeySlot.of(key, 0, key.length))) {
+        return prefix + i;
+      }
+    }
+  }
+
+  /** The commands that are not those of its type, as they would be sent. */
+  static List<List<byte[]>> examples(Way way, byte[] key) {
+    List<List<byte[]>> commands = new ArrayList<>();
+    if (way != Way.WHOLE) {
+      commands.add(List.of(bytes("DEL"), key));
+      commands.add(List.of(bytes("PEXPIREAT"), key, bytes(1)));
+    }
+    if (way == Way.PARTS) {
+      commands.add(List.of(bytes("SET"), key, key));
+      commands.add(List.of(bytes("RESTORE-PARTS"), key, key));
+    }
+    return commands;
+  }
+
+  /** Replaces the key. After a failure it starts over, since RPUSH and the like must not repeat. */
+  void run(Router router) throws IOException {
+    byte[] key = entry().key();
+    String tag = way == Way.PARTS ? unusedKey(slot -> slot == entry().slot()) : "";
+    router.retry(
+        () -> {
+          Batch batch = new Batch(router, false);
+          LargeValue.Sink sink = command -> batch.add(entry(), command);
+          if (way == Way.WHOLE) {
+            sink.accept(entry().restore(key, entry().expiryMs()));
+          } else {
+            sink.accept(List.of(bytes("DEL"), key));
+            if (way == Way.COMMANDS) {
+              value.commands(key, sink);
+            } else {
+              sendParts(tag, sink);
+            }
+            if (entry().expiryMs() >= 0) {
+              sink.accept(List.of(bytes("PEXPIREAT"), key, bytes(entry().expiryMs())));
+            }
+          }
+          batch.send();
+        });
+  }
+
+  private void sendParts(String tag, LargeValue.Sink sink) throws IOException {
+    List<byte[]> names = new ArrayList<>();
+    ByteArrayOutputStream part = new ByteArrayOutputStream();
+    Router.Task store =
+        () -> {
+          names.add(bytes("{" + tag + "}" + names.size()));
+          byte[] ttl = bytes(PART_TTL_SECONDS);
+          sink.accept(List.of(bytes("SET"), names.getLast(), part.toByteArray(), bytes("EX"), ttl));
+          part.reset();
+        };
+    value.writeRdb(
+        (bytes, offset, length) -> {
+          if (part.size() + length > LargeValue.PART_BYTES) {
+            store.run();
+          }
+          part.write(bytes, offset, length);
+        });
+    store.run();
+    List<byte[]> join = new ArrayList<>(List.of(bytes("RESTORE-PARTS"), entry().key()));
+    join.addAll(names);
+    sink.accept(join);
+    names.addFirst(bytes("DEL"));
+    sink.accept(names);
+  }
+}

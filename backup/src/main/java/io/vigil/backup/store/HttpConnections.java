@@ -1,0 +1,152 @@
+package io.vigil.backup.store;
+
+import io.vigil.cli.Reasons;
+import io.vigil.cli.Reloaded;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.Authenticator;
+import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.net.PasswordAuthentication;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManagerFactory;
+import software.amazon.awssdk.core.exception.NonRetryableException;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionFactory;
+
+/**
+ * Opens the SDK's connections. Its own factory reads only {@code HTTP_PROXY}, knows no domains in
+ * {@code NO_PROXY}, and cannot reload CAs.
+ */
+final class HttpConnections implements UrlConnectionFactory {
+  private static final int CONNECT_TIMEOUT_MS = 5000;
+  private static final int READ_TIMEOUT_MS = 30_000;
+  private static final String NO_TUNNEL_LOGIN = "jdk.http.auth.tunneling.disabledSchemes";
+
+  static {
+    // By default the JDK does not send a proxy's password with CONNECT.
+    System.getProperties().putIfAbsent(NO_TUNNEL_LOGIN, "");
+  }
+
+  private final Variables variables;
+  private final Supplier<SSLSocketFactory> tls;
+
+  /** The JDK reuses a connection only with the same authenticator. */
+  private final Map<String, Authenticator> logins = new ConcurrentHashMap<>();
+
+  HttpConnections(Variables variables, Consumer<String> log) throws IOException {
+    this.variables = variables;
+    Path bundle = variables.first("AWS_CA_BUNDLE").map(Path::of).orElse(null);
+    tls =
+        bundle == null
+            ? HttpsURLConnection::getDefaultSSLSocketFactory
+            : new Reloaded<>("AWS_CA_BUNDLE", List.of(bundle), () -> trusting(bundle), log);
+  }
+
+  @Override
+  public HttpURLConnection createConnection(URI target) {
+    URI proxy = proxyFor(target);
+    HttpURLConnection connection;
+    try {
+      connection = (HttpURLConnection) target.toURL().openConnection(route(proxy));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    if (proxy != null && proxy.getUserInfo() != null) {
+      connection.setAuthenticator(logins.computeIfAbsent(proxy.getUserInfo(), ProxyLogin::new));
+    }
+    if (connection instanceof HttpsURLConnection https) {
+      https.setSSLSocketFactory(tls.get());
+    }
+    connection.setConnectTimeout(CONNECT_TIMEOUT_MS);
+    connection.setReadTimeout(READ_TIMEOUT_MS);
+    return connection;
+  }
+
+  private static Proxy route(URI proxy) {
+    if (proxy == null) {
+      return Proxy.NO_PROXY;
+    }
+    int port = proxy.getPort() < 0 ? 80 : proxy.getPort();
+    return new Proxy(Proxy.Type.HTTP, InetSocketAddress.createUnresolved(proxy.getHost(), port));
+  }
+
+  /** Null for a direct connection. */
+  private URI proxyFor(URI target) {
+    Optional<String> text =
+        target.getScheme().equals("https")
+            ? variables.first("https_proxy", "HTTPS_PROXY", "http_proxy", "HTTP_PROXY")
+            : variables.first("http_proxy", "HTTP_PROXY");
+    if (text.isEmpty()
+        || NoProxy.covers(variables.first("no_proxy", "NO_PROXY").orElse(""), target)) {
+      return null;
+    }
+    String problem =
+        "HTTPS_PROXY and HTTP_PROXY must have the form http://[USER:PASSWORD@]HOST:PORT";
+    try {
+      URI proxy = new URI(text.get().contains("://") ? text.get() : "http://" + text.get());
+      if (proxy.getHost() == null || !"http".equalsIgnoreCase(proxy.getScheme())) {
+        throw NonRetryableException.create(problem);
+      }
+      return proxy;
+    } catch (URISyntaxException e) {
+      throw NonRetryableException.create(problem); // The cause would show the password.
+    }
+  }
+
+  private static final class ProxyLogin extends Authenticator {
+    private final String[] parts;
+
+    ProxyLogin(String userInfo) {
+      parts = userInfo.split(":", 2);
+    }
+
+    @Override
+    protected PasswordAuthentication getPasswordAuthentication() {
+      return getRequestorType() == RequestorType.PROXY
+          ? new PasswordAuthentication(parts[0], (parts.length > 1 ? parts[1] : "").toCharArray())
+          : null;
+    }
+  }
+
+  private static SSLSocketFactory trusting(Path bundle) throws IOException {
+    String problem = "cannot read AWS_CA_BUNDLE " + bundle + ": ";
+    try (InputStream pem = Files.newInputStream(bundle)) {
+      KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
+      authorities.load(null, null);
+      for (Certificate ca : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
+        authorities.setCertificateEntry("ca" + authorities.size(), ca);
+      }
+      if (authorities.size() == 0) {
+        throw new IOException("it has no certificate");
+      }
+      TrustManagerFactory factory =
+          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      factory.init(authorities);
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, factory.getTrustManagers(), null);
+      return context.getSocketFactory();
+    } catch (IOException e) {
+      throw new IOException(problem + Reasons.of(e), e);
+    } catch (GeneralSecurityException e) {
+      throw new IOException(problem + e.getMessage(), e);
+    }
+  }
+}

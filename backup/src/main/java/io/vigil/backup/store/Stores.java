@@ -1,0 +1,38 @@
+package io.vigil.backup.store;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Opens the store that a destination names. */
+public final class Stores {
+  private Stores() {}
+
+  /** Opens a destination with the settings in the process's environment. */
+  public static Store open(String destination) throws IOException {
+    return open(destination, System.getenv());
+  }
+
+  public static Store open(String destination, Map<String, String> environment) throws IOException {
+    return open(destination, environment, System.err::println);
+  }
+
+  /**
+   * Opens a destination without contacting or creating it.
+   *
+   * @param log gets a line when a file of the settings is reloaded
+   * @throws IOException with a message for the user, if the destination or its settings are invalid
+   */
+  public static Store open(
+      String destination, Map<String, String> environment, Consumer<String> log)
+      throws IOException {
+    if (destination.startsWith("s3:")) {
+      return S3Store.open(destination, environment, log);
+    }
+    if (destination.isEmpty() || destination.contains("://")) {
+      throw new IOException("the destination must be a directory or s3://BUCKET[/PREFIX]");
+    }
+    return new DirectoryStore(Path.of(destination));
+  }
+}

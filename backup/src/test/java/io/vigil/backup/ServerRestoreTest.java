@@ -1,0 +1,305 @@
+package io.vigil.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.admin.client.Address;
+import io.vigil.admin.client.RedisConnection;
+import io.vigil.admin.topology.Connector;
+import io.vigil.backup.capture.Recording;
+import io.vigil.core.acl.PortableUsers;
+import io.vigil.core.base.SharedRecord;
+import io.vigil.core.config.ConfigError;
+import io.vigil.core.observe.InfoFields;
+import io.vigil.core.rdb.RdbFormat;
+import io.vigil.core.rdb.RdbWriter;
+import io.vigil.core.resp.Reply;
+import io.vigil.server.ScratchNode;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Restores into a node in this process that cannot simply take the data. */
+class ServerRestoreTest {
+  private static final String LIBRARY =
+      "#!lua name=lib\nredis.register_function('f', function() return 7 end)";
+
+  @TempDir Path folder;
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private final ScratchNode node =
+      new ScratchNode(0, UnaryOperator.identity(), warning -> {}, ended::completeExceptionally);
+  private Restores tool;
+  private Recording recording;
+  private Recording.Feed feed;
+  private String socket;
+  private RedisConnection client;
+
+  @BeforeEach
+  void start() throws IOException {
+    tool = new Restores(folder, folder.resolve("archive"));
+    recording = new Recording(tool.archive);
+    feed = recording.follow('a', 100).snapshot("old", "1");
+    recording.settle();
+    socket = folder.resolve("s").toString();
+    Thread.ofPlatform().daemon().start(this::serve);
+    assertThat(node.awaitLoaded()).isTrue();
+    client = RedisConnection.open(new Address.Unix(socket));
+  }
+
+  private void serve() {
+    try {
+      node.open(folder, "port 0\nsave \"\"\nenable-debug-command yes\nunixsocket " + socket, false);
+    } catch (IOException | ConfigError e) {
+      ended.completeExceptionally(e);
+      node.stop();
+    }
+    node.run();
+    ended.complete(null);
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    node.stop();
+    ended.join();
+    client.close();
+    recording.close();
+  }
+
+  private int restore(String... options) throws IOException {
+    recording.tick(0);
+    List<String> all = new ArrayList<>(List.of("--at", "latest", "-s", socket));
+    all.addAll(List.of(options));
+    return tool.run("restore", all.toArray(String[]::new));
+  }
+
+  private void limitMemory(long roomBytes) throws IOException {
+    long used = InfoFields.parse(client.call("INFO", "memory").utf8()).number("used_memory");
+    assertThat(client.call("CONFIG", "SET", "maxmemory", "" + (used + roomBytes)).asText())
+        .isEqualTo("OK");
+  }
+
+  @Test
+  void withoutAnAnswerOrTheRightToFlushNothingIsChanged() throws IOException {
+    client.call("FUNCTION", "LOAD", LIBRARY);
+    assertThat(restore()).isOne();
+    assertThat(tool.output).contains("--yes", "Nothing was changed.");
+
+    client.call("ACL", "SETUSER", "default", "-flushall");
+    assertThat(restore("--yes")).isOne();
+    assertThat(tool.output).contains("refuses FLUSHALL", "Nothing was changed.");
+    assertThat(client.call("FCALL", "f", "0")).isEqualTo(new Reply.Int(7));
+  }
+
+  @Test
+  void theDocumentedRightsAreEnough() throws IOException {
+    client.call("SET", "other", "1");
+    client.call(
+        "ACL SETUSER u on nopass ~* +info +select +restore +flushall +function|restore".split(" "));
+    String[] login = {"--user", "u", "-a", "x", "--no-auth-warning", "--yes"};
+    assertThat(restore(login)).as(tool.output).isZero();
+    assertThat(client.call("KEYS", "*").elements()).map(Reply::utf8).containsExactly("old");
+  }
+
+  @Test
+  void aFullServerIsEmptiedAndRestored() throws IOException {
+    feed.writeWords(List.of("FUNCTION", "LOAD", LIBRARY));
+    client.call("SETRANGE", "filler", "8000000", "x");
+    limitMemory(-4_000_000);
+    assertThat(restore("--yes")).as(tool.output).isZero();
+    assertThat(client.call("KEYS", "*").elements()).map(Reply::utf8).containsExactly("old");
+    assertThat(client.call("FCALL", "f", "0")).isEqualTo(new Reply.Int(7));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"noeviction", "allkeys-lru"})
+  void dataThatAreSmallOnlyWhenCompressedAreRefusedBeforeAnythingIsDeleted(String policy)
+      throws IOException {
+    for (int i = 0; i < 80; i++) {
+      feed.write("SETRANGE k" + i + " 100000 x");
+    }
+    client.call("SET", "own", "1");
+    client.call("CONFIG", "SET", "maxmemory-policy", policy);
+    limitMemory(7_000_000);
+    assertThat(restore("--yes")).as(tool.output).isOne();
+    assertThat(tool.output).contains("the restore needs", "Nothing was changed.");
+    assertThat(client.call("KEYS", "*").elements()).map(Reply::utf8).containsExactly("own");
+
+    limitMemory(11_000_000);
+    assertThat(restore("--yes")).as(tool.output).isZero();
+    assertThat(client.call("DBSIZE")).isEqualTo(new Reply.Int(81));
+  }
+
+  @Test
+  void chosenKeysMustFitBesideThoseThatStay() throws IOException {
+    feed.write("SETRANGE big 6000000 x");
+    client.call("SETRANGE", "other", "6000000", "x");
+    limitMemory(3_000_000);
+    assertThat(restore("--yes", "--keys", "big")).as(tool.output).isOne();
+    assertThat(tool.output).contains("the restore needs", "Nothing was changed.");
+
+    client.call("RENAME", "other", "big");
+    assertThat(restore("--yes", "--keys", "big")).as(tool.output).isZero();
+  }
+
+  /** Runs a command on the target too, which then has what the archive has. */
+  private void both(Object... arguments) throws IOException {
+    List<String> command = Stream.of(arguments).map(Object::toString).toList();
+    feed.writeWords(command);
+    assertThat(client.call(command.toArray(String[]::new))).isNotInstanceOf(Reply.Failure.class);
+  }
+
+  private static String noise(Random random, int length) {
+    return random
+        .ints(length, 'a', 'z' + 1)
+        .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+        .toString();
+  }
+
+  @Test
+  void valuesOfEveryTypeAboveTheBulkLimitAreRestored() throws IOException {
+    Random random = new Random(1);
+    client.call("SET", "old", "1");
+    both("JSON.SET", "json", "$", "[]");
+    for (int i = 1; i <= 60; i++) {
+      String text = noise(random, 20_000);
+      both("RPUSH", "list", text);
+      both("SADD", "set", text);
+      both("HSET", "hash", "f" + i, text);
+      both("ZADD", "zset", i / 7.0, text);
+      both("XADD", "stream", i + "-1", "f", text);
+      both("ARSET", "array", i * 1000, text);
+      both("APPEND", "string", text);
+      both("JSON.ARRAPPEND", "json", "$", '"' + text + '"');
+    }
+    both("RPUSH", "long-element", "a", noise(random, 1_200_000));
+    both("HPEXPIREAT", "hash", 4_000_000_000_000L, "FIELDS", 1, "f7");
+    both("XGROUP", "CREATE", "stream", "g", 0);
+    both("XREADGROUP", "GROUP", "g", "c", "COUNT", 5, "STREAMS", "stream", ">");
+    both("XDEL", "stream", "1-1", "3-1");
+    both("BF.RESERVE", "bloom", 0.001, 1_000_000);
+    both("BF.ADD", "bloom", "a");
+    both("CF.RESERVE", "cuckoo", 2_000_000);
+    both("CF.ADD", "cuckoo", "a");
+    both("CMS.INITBYDIM", "sketch", 100_000, 4);
+    both("CMS.INCRBY", "sketch", "a", 3);
+    both("TOPK.RESERVE", "top", 5, 50_000, 4, 0.9);
+    both("TOPK.ADD", "top", "a");
+    both("TS.CREATE", "series", "ENCODING", "UNCOMPRESSED");
+    both("TS.CREATE", "sums");
+    both("TS.CREATERULE", "series", "sums", "AGGREGATION", "sum", 1_000_000);
+    for (int i = 0; i < 80; i++) {
+      List<Object> add = new ArrayList<>(List.of("TS.MADD"));
+      for (int j = 0; j < 1000; j++) {
+        add.addAll(List.of("series", i * 1000 + j, random.nextInt()));
+      }
+      both(add.toArray());
+    }
+    both("PEXPIREAT", "list", 4_000_000_000_000L);
+    both("PEXPIREAT", "json", 4_000_000_000_000L);
+    List<String[]> questions =
+        Stream.of(
+                "DEBUG DIGEST",
+                "DBSIZE",
+                "PEXPIRETIME list",
+                "PEXPIRETIME json",
+                "HPEXPIRETIME hash FIELDS 1 f7",
+                "XPENDING stream g",
+                "XINFO GROUPS stream",
+                "TS.GET sums LATEST")
+            .map(each -> each.split(" "))
+            .toList();
+    List<Reply> before = new ArrayList<>();
+    for (String[] question : questions) {
+      before.add(Connector.checked(client.call(question)));
+    }
+
+    client.call("CONFIG", "SET", "proto-max-bulk-len", "1mb");
+    client.call("FLUSHALL");
+    assertThat(restore("--yes")).as(tool.output).isZero();
+    for (int i = 0; i < questions.size(); i++) {
+      assertThat(client.call(questions.get(i))).as(questions.get(i)[0]).isEqualTo(before.get(i));
+    }
+  }
+
+  @Test
+  void aUserWithoutTheRightsForPartsRestoresLargeValuesWholeOrNotAtAll() throws IOException {
+    feed.write("SET big " + noise(new Random(1), 1_500_000));
+    client.call(
+        "ACL SETUSER u on nopass ~* +info +select +restore +flushall +function|restore".split(" "));
+    String[] login = {"--user", "u", "-a", "x", "--no-auth-warning", "--yes"};
+    assertThat(restore(login)).as(tool.output).isZero();
+    assertThat(client.call("STRLEN", "big")).isEqualTo(new Reply.Int(1_500_000));
+
+    client.call("CONFIG", "SET", "proto-max-bulk-len", "1mb");
+    assertThat(restore(login)).as(tool.output).isOne();
+    assertThat(tool.output).contains("'big'", "proto-max-bulk-len", "NOPERM", "Nothing was");
+  }
+
+  @Test
+  void badPartsCreateNoKey() throws IOException {
+    ByteArrayOutputStream rdb = new ByteArrayOutputStream();
+    RdbWriter writer = new RdbWriter(rdb::write, false, true, RdbFormat.WRITTEN_VERSION);
+    writer.begin(Map.of());
+    writer.entry().octet(RdbFormat.TYPE_STRING);
+    writer.entry().string("");
+    writer.entry().string("v".repeat(300_000));
+    writer.finish();
+    String good = rdb.toString(StandardCharsets.ISO_8859_1);
+    for (String bad : List.of("", "junk", good.substring(0, 200_000), good.replace("vv", "vw"))) {
+      client.call(RedisConnection.rawWords("SET", "part", bad));
+      assertThat(client.call("RESTORE-PARTS", "k", "part").toString()).contains("Bad data format");
+      assertThat(client.call("EXISTS", "k")).isEqualTo(new Reply.Int(0));
+    }
+    client.call(RedisConnection.rawWords("SET", "part", good));
+    assertThat(client.call("RESTORE-PARTS", "k", "part", "part").toString()).contains("follow");
+    assertThat(client.call("RESTORE-PARTS", "k", "absent").toString()).contains("no such key");
+    assertThat(client.call("RESTORE-PARTS", "part", "part").toString()).contains("BUSYKEY");
+    assertThat(client.call("RESTORE-PARTS", "k", "part").asText()).isEqualTo("OK");
+  }
+
+  private void share(String name, String value) throws IOException {
+    feed.writeWords(List.of("PING", new SharedRecord(name, value).text()));
+  }
+
+  @Test
+  void usersScriptsAndSettingsAreRestoredOnRequest() throws IOException {
+    assertThat(restore("--yes", "--with", "users")).isOne();
+    assertThat(tool.output).contains("vigil-shared-state", "Nothing was changed.");
+    assertThat(restore("--yes", "--with", "user")).isEqualTo(2);
+
+    String digest = client.call("SCRIPT", "LOAD", "return 5").utf8();
+    client.call("SCRIPT", "FLUSH");
+    share("user:default", "on #" + PortableUsers.hash("old") + " ~* &* +@all");
+    share("user:app", "on #" + PortableUsers.hash("pw") + " ~a:* -@all +get (~b:* -@all +set)");
+    share("user:gone", "on nopass");
+    share("user:gone", null);
+    share("script:" + digest, "return 5");
+    share("config:maxmemory-policy", "volatile-ttl");
+    share("config:of-a-later-release", "1");
+    assertThat(restore("--yes", "--with", "scripts")).as(tool.output).isZero();
+    assertThat(client.call("EVALSHA", digest, "0")).isEqualTo(new Reply.Int(5));
+    assertThat(client.call("ACL", "USERS").elements()).hasSize(1);
+
+    assertThat(restore("--yes", "--with", "users,settings")).as(tool.output).isZero();
+    assertThat(tool.output).contains("1 user", "default user is not", "of-a-later-release");
+    assertThat(client.call("CONFIG", "GET", "maxmemory-policy").toString()).contains("-ttl");
+    assertThat(client.call("ACL", "USERS").elements()).hasSize(2);
+    assertThat(client.call("AUTH", "default", "any").asText()).isEqualTo("OK");
+    assertThat(client.call("AUTH", "app", "pw").asText()).isEqualTo("OK");
+    assertThat(client.call("SET", "b:1", "1").asText()).isEqualTo("OK");
+    assertThat(client.call("SET", "a:1", "1").toString()).contains("NOPERM");
+  }
+}

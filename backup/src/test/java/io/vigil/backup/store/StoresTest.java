@@ -1,0 +1,54 @@
+package io.vigil.backup.store;
+
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Destinations and settings that are refused before anything is contacted. */
+class StoresTest {
+  private final Map<String, String> environment = new HashMap<>();
+
+  private void assertRefused(String destination, String message) {
+    assertThatIOException()
+        .isThrownBy(() -> Stores.open(destination, environment))
+        .withMessageContaining(message)
+        .withMessageNotContaining("hunter2");
+  }
+
+  @Test
+  void refusesMalformedDestinations() {
+    assertRefused("", "must be a directory or s3://");
+    assertRefused("gs://bucket", "must be a directory or s3://");
+    assertRefused("s3:/bucket", "s3://BUCKET[/PREFIX]");
+    assertRefused("s3://key:hunter2@bucket", "s3://BUCKET[/PREFIX]");
+  }
+
+  @Test
+  void needsARegionOrAnEndpoint() {
+    assertRefused("s3://bucket", "set AWS_REGION");
+    environment.put("AWS_ENDPOINT_URL", "localhost:9000");
+    assertRefused("s3://bucket", "http[s]://HOST[:PORT]");
+  }
+
+  @Test
+  void takesNothingButKeysAsCredentials(@TempDir Path home) throws IOException {
+    environment.put("AWS_ENDPOINT_URL", "http://127.0.0.1:1");
+    environment.put("HOME", home.toString());
+    assertRefused("s3://bucket", "/.aws/credentials: No such file or directory");
+
+    Path file = Files.createDirectory(home.resolve(".aws")).resolve("credentials");
+    Files.writeString(file, "[default]\ncredential_process = false\n");
+    assertRefused("s3://bucket", "no access key and secret in [default]");
+    Files.writeString(file, "hunter2\n");
+    assertRefused("s3://bucket", "line 1");
+
+    environment.put("AWS_SECRET_ACCESS_KEY", "hunter2");
+    assertRefused("s3://bucket", "set both");
+  }
+}

@@ -1,2 +1,0 @@
-/** The archive's format, and what its objects say about times and histories. See ADR 17. */
-package io.vigil.cli.backup.archive;

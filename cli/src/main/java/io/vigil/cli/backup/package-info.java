@@ -1,2 +1,0 @@
-/** {@code vigil backup}: continuous backup and point-in-time restore. See docs/backup.md. */
-package io.vigil.cli.backup;

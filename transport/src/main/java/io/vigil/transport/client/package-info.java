@@ -1,2 +1,0 @@
-/** A blocking client, for the tools and the doctor. */
-package io.vigil.transport.client;
