@@ -175,11 +175,8 @@ final class Life {
     ConfigLoader loader = new ConfigLoader(registry, disk, host, log, blueprint.sentinel());
     loader.load(file, null, file == null ? String.join("\n", blueprint.lines()) : "");
     Settings settings = registry.settings();
-    log.level(settings.logLevel.get());
-    registry.afterChange("loglevel", () -> log.level(settings.logLevel.get()));
-    Runnable hide = () -> log.hideUserData(settings.hideUserDataFromLog.get());
-    hide.run();
-    registry.afterChange("hide-user-data-from-log", hide);
+    registry.follow(() -> log.level(settings.logLevel.get()));
+    registry.follow(() -> log.hideUserData(settings.hideUserDataFromLog.get()));
     host.maxMemory(settings.maxMemoryBytes.get());
     transport = new Transport(host, log, settings.ioThreads.getInt(), this::failed);
     Watches watches = new Watches();

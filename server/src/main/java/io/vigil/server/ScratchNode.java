@@ -11,7 +11,6 @@ import io.vigil.core.env.Log;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.lifecycle.ShutdownSequence;
 import io.vigil.core.persist.store.DumpCommands;
-import io.vigil.core.persist.store.PersistenceSettings;
 import io.vigil.core.service.Doors;
 import io.vigil.core.service.ServedNode;
 import io.vigil.core.service.StartedFrom;
@@ -122,10 +121,10 @@ public final class ScratchNode implements Log {
     transport.execute(
         () -> {
           Database database = served.node().keyspace().database(index);
-          PersistenceSettings settings = served.node().persistence().settings();
           long record = database.peekStored(key, 0, key.length);
           try {
-            result.complete(DumpCommands.serialize(database, record, settings, drain));
+            result.complete(
+                DumpCommands.serialize(database, record, served.node().persistence(), drain));
           } catch (UncheckedIOException e) {
             result.completeExceptionally(e.getCause());
           }

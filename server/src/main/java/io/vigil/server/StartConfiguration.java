@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 
 /** The configuration of a process as it starts: arguments, standard input, file, settings. */
 final class StartConfiguration {
@@ -62,12 +61,8 @@ final class StartConfiguration {
       fromInput = new String(standardInput, StandardCharsets.ISO_8859_1);
     }
     loader.load(file, fromInput, commandLine.options());
-    configure(log);
+    registry.follow(() -> configure(log));
     log.file(settings.logFile.isSet() ? resolve(settings.logFile.get()).toString() : "");
-    for (String name :
-        List.of("loglevel", "log-format", "log-timestamp-format", "hide-user-data-from-log")) {
-      registry.afterChange(name, () -> configure(log));
-    }
     if (settings.syslogEnabled.get()) {
       if (Runtime.version().feature() < 25) {
         throw ConfigLoader.fatal(null, "'syslog-enabled yes' needs Java 25");

@@ -91,7 +91,7 @@ final class Users {
     Map<String, User> next = new LinkedHashMap<>();
     next.put(DEFAULT, initialDefault);
     fresh.forEach(user -> next.put(user.name(), user));
-    boolean keepsClients = sessions.limits().redisVersion.keepsClientsOnAclLoad();
+    boolean keepsClients = sessions.settings().redisVersion().keepsClientsOnAclLoad();
     List<User> removed = new ArrayList<>(byName.values());
     removed.removeIf(user -> user == defaultUser || keepsClients && next.containsKey(user.name()));
     for (User user : removed) {

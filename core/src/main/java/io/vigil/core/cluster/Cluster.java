@@ -8,7 +8,6 @@ import io.vigil.core.cluster.bus.BusMessage;
 import io.vigil.core.cluster.commands.ClusterCommands;
 import io.vigil.core.cluster.commands.SlotUsage;
 import io.vigil.core.cluster.failover.Failover;
-import io.vigil.core.cluster.gossip.Announcement;
 import io.vigil.core.cluster.gossip.Health;
 import io.vigil.core.cluster.gossip.Membership;
 import io.vigil.core.cluster.local.ClusterContext;
@@ -317,8 +316,7 @@ public final class Cluster {
 
   /** Keeps what others are told of this node in step with its configuration. */
   public void announceFrom(ConfigRegistry config) {
-    Announcement.DIRECTIVES.forEach(
-        name -> config.afterChange(name, membership.announcement()::follow));
+    config.follow(membership.announcement()::followChanges);
   }
 
   /** What CLUSTER INFO answers. */

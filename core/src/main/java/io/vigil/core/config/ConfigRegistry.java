@@ -39,6 +39,7 @@ public final class ConfigRegistry {
   private final Map<String, Entry> entries = new LinkedHashMap<>();
   private final Map<String, ChangeHook> hooks = new LinkedHashMap<>();
   private final Map<String, Runnable> lastActions = new LinkedHashMap<>();
+  private final List<Runnable> followers = new ArrayList<>();
 
   public ConfigRegistry(Settings settings) {
     this.settings = settings;
@@ -99,6 +100,15 @@ public final class ConfigRegistry {
    */
   public void afterChange(String name, Runnable action) {
     lastActions.put(name, action);
+  }
+
+  /**
+   * Runs {@code derive} now and after every CONFIG SET, so that it need not name the directives
+   * that it reads. It must change nothing if they have not changed.
+   */
+  public void follow(Runnable derive) {
+    followers.add(derive);
+    derive.run();
   }
 
   // ---- CONFIG GET
@@ -258,6 +268,7 @@ public final class ConfigRegistry {
         return failed(call.getValue(), error);
       }
     }
+    followers.forEach(Runnable::run);
     last.forEach(Runnable::run);
     return null;
   }

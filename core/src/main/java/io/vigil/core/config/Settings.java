@@ -25,6 +25,9 @@ import java.util.List;
  * #refuseWhatIsMissing}). Some have no meaning on a Java virtual machine (the defragmenter,
  * jemalloc, transparent huge pages); they are kept and shown, and docs/configuration.md lists them.
  *
+ * <p>Read a directive where it is used. For a value that is costly to derive, use {@link
+ * ConfigRegistry#follow}.
+ *
  * <p>One instance per node, read and changed inside the core only.
  */
 public final class Settings {
@@ -682,6 +685,11 @@ public final class Settings {
    */
   public int linkPort() {
     return tlsReplication.get() && tlsPort.getInt() != 0 ? tlsPort.getInt() : port.getInt();
+  }
+
+  /** The port that this node reports to its primary. */
+  public int announcedPort() {
+    return replicaAnnouncePort.get() != 0 ? replicaAnnouncePort.getInt() : linkPort();
   }
 
   // ---- what this version does not have

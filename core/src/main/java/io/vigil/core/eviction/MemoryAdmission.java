@@ -222,7 +222,7 @@ public final class MemoryAdmission {
     if (spec.growth() == null) {
       return 0;
     }
-    long longest = in.services().sessions().limits().maxBulkBytes;
+    long longest = in.services().sessions().settings().protoMaxBulkBytes.get();
     long bytes =
         spec.growth()
             .bytes(queued.command(), queued.arguments(), keyspace.database(database), longest);

@@ -437,7 +437,7 @@ public final class Forwarding
 
   @Override
   public Dialer dialer() {
-    return replication.settings.dialer(env);
+    return replication.links.dialer();
   }
 
   @Override

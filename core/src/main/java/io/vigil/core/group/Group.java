@@ -183,7 +183,7 @@ public final class Group {
   }
 
   int priority() {
-    return replication.settings.replicaPriority;
+    return replication.settings.replicaPriority.getInt();
   }
 
   long offset() {

@@ -1,10 +1,10 @@
 package io.vigil.core.group;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.config.Settings;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
 import io.vigil.core.observe.InfoFields;
-import io.vigil.core.replication.ReplicationSettings;
 import io.vigil.core.resp.Reply;
 import java.util.stream.Stream;
 
@@ -63,10 +63,10 @@ final class InterruptedMove implements RespLink.Events {
   }
 
   private boolean followsThisNode(InfoFields info) {
-    ReplicationSettings settings = group.replication.settings;
-    return Stream.of(link.localHost(), settings.announcedAddress, group.self().host())
+    Settings settings = group.replication.settings;
+    return Stream.of(link.localHost(), settings.replicaAnnounceIp.orNull(), group.self().host())
             .anyMatch(host -> info.is("master_host", host))
-        && info.number("master_port") == settings.announcedPort
+        && info.number("master_port") == settings.announcedPort()
         && info.is("master_failover_state", "no-failover");
   }
 

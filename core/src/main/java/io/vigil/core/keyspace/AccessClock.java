@@ -64,10 +64,10 @@ final class AccessClock {
   /** The counter after its decay since the last use. */
   int frequency(int clock) {
     int counter = clock & 0xff;
-    if (settings.lfuDecayMinutes == 0) {
+    if (settings.config.lfuDecayMinutes.getInt() == 0) {
       return counter;
     }
-    return Math.max(0, counter - idleMinutes(clock) / settings.lfuDecayMinutes);
+    return Math.max(0, counter - idleMinutes(clock) / settings.config.lfuDecayMinutes.getInt());
   }
 
   /** One more use counts with a chance that falls with the counter. */
@@ -76,7 +76,7 @@ final class AccessClock {
       return counter;
     }
     int above = Math.max(0, counter - INITIAL_FREQUENCY);
-    double chance = 1.0 / ((double) above * settings.lfuLogFactor + 1);
+    double chance = 1.0 / ((double) above * settings.config.lfuLogFactor.get() + 1);
     return rng.nextDouble() < chance ? counter + 1 : counter;
   }
 

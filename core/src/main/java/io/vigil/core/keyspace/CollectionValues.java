@@ -2,6 +2,7 @@ package io.vigil.core.keyspace;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Invariant;
+import io.vigil.core.config.Settings;
 import io.vigil.core.memory.Pages;
 import io.vigil.core.structure.Intset;
 import io.vigil.core.structure.Listpack;
@@ -56,6 +57,10 @@ public abstract class CollectionValues {
 
   protected final KeyspaceSettings settings() {
     return database.keyspace().settings();
+  }
+
+  protected final Settings config() {
+    return database.keyspace().config();
   }
 
   /**

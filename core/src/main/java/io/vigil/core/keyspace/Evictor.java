@@ -136,7 +136,7 @@ public final class Evictor {
   }
 
   private Outcome evictBest() {
-    int wanted = Math.min(keyspace.settings().evictionSamples, MOST_SAMPLES);
+    int wanted = Math.min(keyspace.config().maxMemorySamples.getInt(), MOST_SAMPLES);
     int batch = Math.max(1, POOL / wanted);
     boolean batchDue = --batchLeft <= 0 || pooled == 0;
     if (batchDue) {

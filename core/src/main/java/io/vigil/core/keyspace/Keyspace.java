@@ -4,6 +4,7 @@ import io.vigil.core.base.Invariant;
 import io.vigil.core.base.KeyHash;
 import io.vigil.core.base.Lzf;
 import io.vigil.core.base.Rng;
+import io.vigil.core.config.Settings;
 import io.vigil.core.memory.MemoryAccount;
 import io.vigil.core.memory.SlabPool;
 import java.util.Arrays;
@@ -108,8 +109,8 @@ public final class Keyspace {
   public int storedTypes;
 
   /** A keyspace for strings and the given collection types. */
-  public Keyspace(List<ValueType> collections, Options options) {
-    this(collections, options, new KeyspaceSettings());
+  public Keyspace(Settings config, List<ValueType> collections, Options options) {
+    this(collections, options, new KeyspaceSettings(config));
   }
 
   private Keyspace(List<ValueType> collections, Options options, KeyspaceSettings settings) {
@@ -180,6 +181,10 @@ public final class Keyspace {
       size += database.size();
     }
     return size;
+  }
+
+  public Settings config() {
+    return settings.config;
   }
 
   public KeyspaceSettings settings() {

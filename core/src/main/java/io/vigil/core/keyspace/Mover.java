@@ -1,5 +1,6 @@
 package io.vigil.core.keyspace;
 
+import io.vigil.core.config.Settings;
 import io.vigil.core.memory.Allocator;
 import io.vigil.core.memory.BigBytes;
 import io.vigil.core.memory.MemoryAccount;
@@ -133,8 +134,13 @@ public final class Mover {
     if (!allocator.canAllocate(Math.max(CRAMPED_BYTES, allocator.usedBytes() / 100))) {
       return Math.max(CRAMPED_BYTES, allocator.usedBytes() / 1000 * PERCENT);
     }
-    long percent = Math.min(PERCENT, keyspace.settings().movePercent);
-    long floor = Math.min(FLOOR_BYTES, keyspace.settings().moveFloorBytes);
+    long percent = PERCENT;
+    long floor = FLOOR_BYTES;
+    Settings config = keyspace.config();
+    if (config.activeDefrag.get()) { // Records move in any case; with this, perhaps for less.
+      percent = Math.min(percent, config.activeDefragThresholdLower.get());
+      floor = Math.min(floor, config.activeDefragIgnoreBytes.get());
+    }
     return Math.max(floor, allocator.usedBytes() / 100 * percent);
   }
 

@@ -29,8 +29,7 @@ public record PeriodicTasks(
     Replication replication,
     SnapshotThrottle throttle,
     MemoryUse memory,
-    StatsSection stats,
-    Runnable refreshPort)
+    StatsSection stats)
     implements Housekeeper.Tasks {
   @Override
   public int runsPerSecond() {
@@ -104,7 +103,6 @@ public record PeriodicTasks(
 
   @Override
   public void everySecond() {
-    refreshPort.run();
     services.env().host().holds(memory.heldBytes());
   }
 }

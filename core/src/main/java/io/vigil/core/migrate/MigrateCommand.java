@@ -19,7 +19,7 @@ import io.vigil.core.command.data.EffectSink;
 import io.vigil.core.env.Env;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.link.Credentials;
-import io.vigil.core.persist.store.PersistenceSettings;
+import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.persist.store.SaveState;
 import io.vigil.core.reply.ReplyGate;
 import io.vigil.core.session.ClientPause;
@@ -49,7 +49,7 @@ public final class MigrateCommand {
   final Keyspace keyspace;
   final EffectSink effects;
   final SaveState saveState;
-  final PersistenceSettings settings;
+  final Persistence persistence;
   final ClientPause pause;
   final MigrateLinks links;
 
@@ -68,8 +68,7 @@ public final class MigrateCommand {
       ReplyGate gate,
       Keyspace keyspace,
       EffectSink effects,
-      SaveState saveState,
-      PersistenceSettings settings,
+      Persistence persistence,
       ClientPause pause,
       BooleanSupplier encrypted,
       boolean clustered) {
@@ -77,8 +76,8 @@ public final class MigrateCommand {
     this.gate = gate;
     this.keyspace = keyspace;
     this.effects = effects;
-    this.saveState = saveState;
-    this.settings = settings;
+    this.saveState = persistence.state();
+    this.persistence = persistence;
     this.pause = pause;
     this.links = new MigrateLinks(env, encrypted);
     this.restore = clustered ? "RESTORE-ASKING" : "RESTORE";

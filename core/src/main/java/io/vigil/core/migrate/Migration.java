@@ -91,7 +91,7 @@ final class Migration implements RespLink.Events {
     if (kept.database != request.database()) {
       link.send(this::preludeReply, "SELECT", Long.toString(request.database()));
     }
-    sendKeys(link, request.keys(), command.settings.fieldTtls);
+    sendKeys(link, request.keys(), command.persistence.fieldTtls());
     if (left == 0) {
       finish();
     }
@@ -110,14 +110,14 @@ final class Migration implements RespLink.Events {
       long ttl = deadlineMs == Database.NO_DEADLINE ? 0 : Math.max(1, deadlineMs - nowMs);
       OutputBuffer payload =
           DumpCommands.payload(
-              database, record, command.settings, ttls, budget.availableBytes(), true);
+              database, record, command.persistence, ttls, budget.availableBytes(), true);
       if (payload.isOverflown()) {
         error = budget.refusal();
         return;
       }
       left++;
       boolean hasOtherFormat =
-          ttls == command.settings.fieldTtls
+          ttls == command.persistence.fieldTtls()
               && database.expiry().earliestFieldMs(record) != Long.MAX_VALUE;
       link.send(
           answer -> restored(key, answer, hasOtherFormat),
@@ -148,7 +148,7 @@ final class Migration implements RespLink.Events {
     if (problem == null) {
       moved.add(key);
     } else if (hasOtherFormat && problem.startsWith("ERR DUMP payload version")) {
-      boolean sentRedis = command.settings.fieldTtls == FieldTtlFormat.REDIS;
+      boolean sentRedis = command.persistence.fieldTtls() == FieldTtlFormat.REDIS;
       sendKeys(kept.link(), List.of(key), sentRedis ? FieldTtlFormat.VALKEY : FieldTtlFormat.REDIS);
     } else if (error == null) {
       error = "ERR Target instance replied with error: " + problem;

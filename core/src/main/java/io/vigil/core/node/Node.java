@@ -58,7 +58,6 @@ import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.persist.store.KeyspaceSnapshot;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.persist.store.Persistence;
-import io.vigil.core.persist.store.PersistenceSettings;
 import io.vigil.core.persist.store.SaveState;
 import io.vigil.core.propagation.KeyspaceEvents;
 import io.vigil.core.propagation.Propagation;
@@ -156,14 +155,14 @@ public final class Node implements ServerRole {
     this.env = env;
     settings = config.settings();
     observed = new Observations(config, InfoRegistry.ofServer());
-    sessions = new Sessions(env.clock(), env.timers(), env.log());
+    sessions = new Sessions(settings, env.clock(), env.timers(), env.log());
     loading = new LoadState(env.clock(), env.timers());
     GroupClock groupClock = settings.vigilGroup.isSet() ? new GroupClock(env) : null;
     CommandClock clock = new CommandClock(groupClock == null ? env.clock() : groupClock);
     Tracking tracking = new Tracking(env.timers(), env.entropy().nextLong());
     stream = new ReplicationStream(env.entropy().nextId(), settings.replBacklogBytes.get());
     propagation = new Propagation(stream);
-    keyspace = new Keyspace(types.valueTypes(), keyspaceOptions());
+    keyspace = new Keyspace(settings, types.valueTypes(), keyspaceOptions());
     keyspace.memory().setSource(env.host()::newArray);
     conditions = new NodeConditions(sessions.exclusive(), loading);
     String secret = env.entropy().nextId();
@@ -210,7 +209,8 @@ public final class Node implements ServerRole {
     outOfMemoryScore = new OutOfMemoryScore(env.host(), env.log(), settings, role()::isReplica);
     roleEffects =
         new RoleEffects(settings, sessions, role(), core, effects, migrate, outOfMemoryScore);
-    housekeeper = newHousekeeper(new NodeSettings(this), registerInfo());
+    NodeSettings.bind(this);
+    housekeeper = newHousekeeper(registerInfo());
     lifecycle = newLifecycle();
 
     bindClients(aftermath);
@@ -243,7 +243,8 @@ public final class Node implements ServerRole {
   private Persistence newPersistence(DataTypes types) {
     return new Persistence(
         env,
-        new PersistenceSettings(types),
+        settings,
+        types,
         new SaveState(),
         () -> new KeyspaceSnapshot(keyspace, scripting.functions().current().sources()),
         () -> scripting.functions().current().sources(),
@@ -303,8 +304,7 @@ public final class Node implements ServerRole {
         replication.gate,
         keyspace,
         effects,
-        persistence.state(),
-        persistence.settings(),
+        persistence,
         sessions.pause(),
         settings.tlsCluster::get,
         isClustered());
@@ -366,7 +366,7 @@ public final class Node implements ServerRole {
     return stats;
   }
 
-  private Housekeeper newHousekeeper(NodeSettings nodeSettings, StatsSection stats) {
+  private Housekeeper newHousekeeper(StatsSection stats) {
     PeriodicTasks tasks =
         new PeriodicTasks(
             services,
@@ -381,8 +381,7 @@ public final class Node implements ServerRole {
             replication,
             throttle,
             memory,
-            stats,
-            nodeSettings::applyPort);
+            stats);
     return new Housekeeper(services, keyspace, observed.steps, stats.movingTime(), tasks);
   }
 

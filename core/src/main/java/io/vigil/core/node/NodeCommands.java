@@ -41,7 +41,7 @@ final class NodeCommands {
     specs.addAll(IntrospectionCommands.all());
     specs.addAll(PubSubCommands.all());
     specs.add(ShutdownCommand.SHUTDOWN);
-    specs.addAll(DataCommands.all(node.persistence.settings().types));
+    specs.addAll(DataCommands.all(node.persistence.types()));
     specs.addAll(new MemoryCommands(node.memory::facts).all());
     specs.addAll(DebugCommands.all(new NodeLevers(node, reload)));
     StatusCommands status = new StatusCommands(node.observed);
@@ -59,8 +59,8 @@ final class NodeCommands {
     specs.addAll(new SaveCommands(node.persistence).all());
     specs.add(new RewriteCommand(node.aof).spec());
     specs.add(new BackupCommands(node.backup).backup());
-    specs.addAll(new DumpCommands(node.persistence.settings()).all());
-    specs.add(RestorePartsCommand.spec(node.persistence.settings().types));
+    specs.addAll(new DumpCommands(node.persistence).all());
+    specs.add(RestorePartsCommand.spec(node.persistence.types()));
     specs.addAll(new ReplicationCommands(node.replication).all());
     specs.add(node.migrate.spec());
     specs.addAll(

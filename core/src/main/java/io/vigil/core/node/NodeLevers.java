@@ -37,7 +37,7 @@ record NodeLevers(Node node, DataReload dataReload) implements DebugCommands.Lev
 
   @Override
   public void skipChecksums(boolean skip) {
-    node.persistence.settings().skipsChecksums = skip;
+    node.persistence.skipsChecksums = skip;
   }
 
   @Override
@@ -83,7 +83,7 @@ record NodeLevers(Node node, DataReload dataReload) implements DebugCommands.Lev
   public long serializedBytes(Database database, long record) {
     MemoryAccount memory = database.keyspace().memory();
     long freeBytes = memory.limitBytes() - memory.committedBytes();
-    DataTypes types = node.persistence.settings().types;
+    DataTypes types = node.persistence.types();
     return DumpCommands.serializedBytes(types, database, record, freeBytes) - 1; // without the type
   }
 }

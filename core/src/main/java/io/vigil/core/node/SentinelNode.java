@@ -34,7 +34,6 @@ import io.vigil.core.sentinel.SentinelService;
 import io.vigil.core.sentinel.configfile.ConfigurationReader.Refused;
 import io.vigil.core.sentinel.configfile.ConfigurationReader.Statement;
 import io.vigil.core.sentinel.configfile.SentinelConfigFile;
-import io.vigil.core.session.ClientSettings;
 import io.vigil.core.session.CommandRunner;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
@@ -71,8 +70,7 @@ public final class SentinelNode implements ServerRole {
   public SentinelNode(Env env, ConfigRegistry config, String configPath, List<String> fileLines) {
     Settings settings = config.settings();
     CommandClock clock = new CommandClock(env.clock());
-    this.sessions = new Sessions(env.clock(), env.timers(), env.log());
-    ClientSettings.apply(settings, sessions.limits());
+    this.sessions = new Sessions(settings, env.clock(), env.timers(), env.log());
     PubSub pubSub = new PubSub();
     Monitors monitors = new Monitors();
     CommandTable table = new CommandTable(new Guards(new Conditions() {}, (in, spec) -> null));

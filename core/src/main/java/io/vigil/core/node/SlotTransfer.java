@@ -87,7 +87,7 @@ final class SlotTransfer {
     }
     persistence.startSlots(
         KeyspaceSnapshot.ofSlots(keyspace, slots),
-        new Pieces(persistence.settings().types, receiver).translator,
+        new Pieces(persistence.types(), receiver).translator,
         (failure, cancelled) ->
             receiver.ended(
                 cancelled ? "it was cancelled" : failure == null ? null : failure.getMessage()));
@@ -152,7 +152,7 @@ final class SlotTransfer {
   }
 
   long mostUnsentBytes() {
-    long hard = sessions.limits().output(ClientType.REPLICA).hardBytes();
+    long hard = sessions.outputLimit(ClientType.REPLICA).hardBytes();
     long room = Math.max(sessions.budget().reserveBytes() / 2, sessions.budget().freeBytes() / 2);
     return hard == 0 ? room : Math.min(hard, room);
   }

@@ -8,7 +8,6 @@ import io.vigil.core.link.Dialer;
 import io.vigil.core.relay.Drain;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Route;
-import io.vigil.core.session.ClientSettings;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.Command;
@@ -42,9 +41,8 @@ public final class Proxy implements Relay.Site {
     this.settings = settings;
     this.commands = commands;
     dialer = new Dialer(env, settings.bindSourceAddr.orNull(), settings.tlsReplication.get());
-    sessions = new Sessions(env.clock(), env.timers(), env.log());
-    ClientSettings.apply(settings, sessions.limits());
-    sessions.limits().protectedMode = false; // The primary applies its own to each client.
+    sessions = new Sessions(settings, env.clock(), env.timers(), env.log());
+    settings.protectedMode.adjust(false); // The primary applies its own to each client.
     BufferMemory memory = new BufferMemory(sessions, env.host().dataLimitBytes());
     sessions.budget().bind(memory);
     sessions.backpressure().supply(memory);

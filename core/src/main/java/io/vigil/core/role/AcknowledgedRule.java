@@ -60,7 +60,9 @@ final class AcknowledgedRule implements CommitRule {
 
   @Override
   public long requiredOffset(Dependency total, long startOffset, long nowMs, boolean abandoned) {
-    if (total == Dependency.WRITE && node.settings.minReplicasToAnswer > 0 && !abandoned) {
+    if (total == Dependency.WRITE
+        && node.settings.vigilMinReplicasToAnswer.getInt() > 0
+        && !abandoned) {
       uncommittedWriteOffset = node.stream.offset();
     }
     return total.compareTo(Dependency.READ) <= 0 ? NO_OFFSET : uncommittedWriteOffset;
@@ -90,7 +92,7 @@ final class AcknowledgedRule implements CommitRule {
   }
 
   boolean isCommitted(long offset) {
-    int replicas = node.settings.minReplicasToAnswer;
+    int replicas = node.settings.vigilMinReplicasToAnswer.getInt();
     return offset == NO_OFFSET || replicas == 0 || node.primary.acknowledgedBy(offset) >= replicas;
   }
 

@@ -36,7 +36,8 @@ final class CommitPolicy implements ReplyGate.Policy, PrimarySide.Group {
 
   @Override
   public boolean holdsOutput() {
-    boolean configured = node.settings.minReplicasToAnswer > 0 || node.lease.needed() > 0;
+    boolean configured =
+        node.settings.vigilMinReplicasToAnswer.getInt() > 0 || node.lease.needed() > 0;
     return (configured && !node.role.isReplica())
         || leadership() != null
         || fsync == Fsync.BEFORE_REPLY;
@@ -79,7 +80,7 @@ final class CommitPolicy implements ReplyGate.Policy, PrimarySide.Group {
 
   @Override
   public long leftMs(long sinceMs, long offset) {
-    long timeoutMs = 1000L * Math.max(1, node.settings.minReplicasMaxLagSeconds);
+    long timeoutMs = 1000L * Math.max(1, node.settings.minReplicasMaxLagSeconds.getInt());
     Leadership current = leadership();
     return current == null
         ? sinceMs + timeoutMs - node.nowMs()
@@ -121,7 +122,8 @@ final class CommitPolicy implements ReplyGate.Policy, PrimarySide.Group {
     if (node.consensus().isMember()) {
       return Fsync.BEFORE_ACKNOWLEDGEMENT;
     }
-    boolean waitsForReplicas = node.settings.minReplicasToAnswer > 0 && !node.role.isReplica();
+    boolean waitsForReplicas =
+        node.settings.vigilMinReplicasToAnswer.getInt() > 0 && !node.role.isReplica();
     return waitsForReplicas && node.aof.isComplete() ? Fsync.BEFORE_REPLY : Fsync.ON_LOOP;
   }
 

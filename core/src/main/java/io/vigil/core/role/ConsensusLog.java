@@ -37,16 +37,16 @@ public final class ConsensusLog implements ReplicatedLog {
 
   /** The announced address, else the one that a replica has dialled; null without either. */
   private Address ownAddress() {
-    String announced = node.settings.announcedAddress;
+    String announced = node.settings.replicaAnnounceIp.get();
     Optional<String> host =
-        announced != null && !announced.isEmpty()
+        !announced.isEmpty()
             ? Optional.of(announced)
             : node.primary.replicas().stream()
                 .map(each -> Address.parse(each.session().connection().localAddress()))
                 .filter(Objects::nonNull)
                 .map(Address::host)
                 .findFirst();
-    return host.map(each -> new Address(each, node.settings.announcedPort)).orElse(null);
+    return host.map(each -> new Address(each, node.settings.announcedPort())).orElse(null);
   }
 
   @Override
@@ -214,16 +214,16 @@ public final class ConsensusLog implements ReplicatedLog {
   @Override
   public RespLink connect(Address peer, LinkPolicy policy, RespLink.Events events) {
     return RespLink.connect(
-        node.settings.dialer(node.env),
+        node.links.dialer(),
         peer,
         policy,
-        () -> node.settings.primaryCredentials.orPassword(ownPassword.get()),
+        () -> node.links.credentials().orPassword(ownPassword.get()),
         events);
   }
 
   @Override
   public boolean isRefusedByPeer() {
-    return node.settings.prover != null && node.settings.prover.hasRefusals();
+    return node.links.prover != null && node.links.prover.hasRefusals();
   }
 
   record Link(Replica replica) implements ReplicaLink {

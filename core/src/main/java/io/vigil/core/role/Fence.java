@@ -40,7 +40,7 @@ final class Fence {
 
   /** Several nodes may share a directory. */
   private String path() {
-    return "vigil-epoch-" + node.settings.announcedPort;
+    return "vigil-epoch-" + node.settings.announcedPort();
   }
 
   void load() {

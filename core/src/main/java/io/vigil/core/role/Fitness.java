@@ -180,7 +180,7 @@ public final class Fitness {
       lagTimer.cancel();
       lagTimer = null;
     }
-    if (next == Trouble.SLOW_DISK && node.settings.minReplicasToAnswer > 0) {
+    if (next == Trouble.SLOW_DISK && node.settings.vigilMinReplicasToAnswer.getInt() > 0) {
       measureLag();
     }
   }

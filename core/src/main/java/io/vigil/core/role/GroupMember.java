@@ -92,7 +92,8 @@ public final class GroupMember {
   /** In strong mode even a primary keeps its replication id until it has been elected. */
   private void resumeUnchanged(Position stored) {
     boolean exact =
-        stored.has(Position.EXACT) && stored.database() < node.persistence.settings().databases;
+        stored.has(Position.EXACT)
+            && stored.database() < node.persistence.settings().databases.getInt();
     int database = exact ? stored.database() : 0;
     node.replica.resumeFrom(
         exact ? stored.replicationId() : node.stream.id(), stored.offset(), database);
@@ -105,7 +106,8 @@ public final class GroupMember {
   private void resume(Position stored) {
     ReplicationStream stream = node.stream;
     boolean exact =
-        stored.has(Position.EXACT) && stored.database() < node.persistence.settings().databases;
+        stored.has(Position.EXACT)
+            && stored.database() < node.persistence.settings().databases.getInt();
     if (exact && node.role.isReplica()) {
       node.replica.resumeFrom(stored.replicationId(), stored.offset(), stored.database());
     } else if (exact) {

@@ -3,6 +3,7 @@ package io.vigil.core.role;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.config.ConfigRewriter;
+import io.vigil.core.config.Settings;
 import io.vigil.core.consensus.Consensus;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
@@ -12,8 +13,8 @@ import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.propagation.Propagation;
 import io.vigil.core.propagation.ReplicationStream;
+import io.vigil.core.replication.NodeLinks;
 import io.vigil.core.replication.ReplicationCounters;
-import io.vigil.core.replication.ReplicationSettings;
 import io.vigil.core.replication.backlog.BacklogFile;
 import io.vigil.core.replication.primary.PrimarySide;
 import io.vigil.core.replication.replica.Lineage;
@@ -31,7 +32,8 @@ import java.util.function.Supplier;
 
 /** Creates and connects the parts that keep a node's data replicated and decide on its role. */
 public final class Replication {
-  public final ReplicationSettings settings = new ReplicationSettings();
+  public final Settings settings;
+  public final NodeLinks links;
   public final ReplicationCounters counters = new ReplicationCounters();
   public final NodeRole role = new NodeRole(this);
   public final ServiceState service = new ServiceState(this);
@@ -92,6 +94,8 @@ public final class Replication {
       Execution execution) {
     this.env = services.env();
     this.sessions = services.sessions();
+    this.settings = sessions.settings();
+    this.links = new NodeLinks(env, settings);
     this.propagation = propagation;
     this.stream = stream;
     this.persistence = persistence;
@@ -114,7 +118,7 @@ public final class Replication {
         new ReplicaSide(
             new SyncTarget.Store(env, persistence, data, loading, sessions.budget()),
             primary,
-            settings,
+            links,
             counters,
             aof,
             sessions,
@@ -127,7 +131,7 @@ public final class Replication {
     repair = new Repair(lineage);
     verification = new Verification(env, sessions, propagation, stream, persistence, data, loading);
     lease = new WriteLease(env.clock(), services.runId());
-    backlogFile = new BacklogFile(env, stream, aof, () -> persistence.settings().dataFileName);
+    backlogFile = new BacklogFile(env, stream, aof, () -> persistence.settings().dbFilename.get());
     gate = new ReplyGate(env, propagation, stream, commits, execution.commandNanos());
     aof.onSynced(commits::synced);
     services.pubSub().beforeMessage(gate::beforeMessage);

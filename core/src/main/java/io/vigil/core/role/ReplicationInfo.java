@@ -1,9 +1,9 @@
 package io.vigil.core.role;
 
+import io.vigil.core.config.Settings;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.replication.InfoLines;
 import io.vigil.core.replication.ReplicationCounters;
-import io.vigil.core.replication.ReplicationSettings;
 import io.vigil.core.replication.primary.PrimarySide;
 import io.vigil.core.replication.primary.Replica;
 import io.vigil.core.replication.replica.LinkInfo;
@@ -14,7 +14,7 @@ import java.util.Locale;
 public final class ReplicationInfo {
   private final Replication node;
   private final PrimarySide primary;
-  private final ReplicationSettings settings;
+  private final Settings settings;
   private final ReplicationCounters counters;
   private final WriteLease lease;
 
@@ -32,13 +32,16 @@ public final class ReplicationInfo {
       // Stock Sentinels do not know that a replica without its damaged files has nothing to offer.
       // Nor must they promote a node that would then form a group of its own.
       int priority =
-          node.repair.isPending() || node.entry.followsOutsider() ? 0 : settings.replicaPriority;
+          node.repair.isPending() || node.entry.followsOutsider()
+              ? 0
+              : settings.replicaPriority.getInt();
       new LinkInfo(node.replica).write(out, priority);
     }
     List<Replica> replicas = primary.replicas();
     replicas.addAll(node.restart.replicasAhead());
     out.field("connected_slaves", replicas.size());
-    if (settings.minReplicasToWrite > 0 && settings.minReplicasMaxLagSeconds > 0) {
+    if (settings.minReplicasToWrite.getInt() > 0
+        && settings.minReplicasMaxLagSeconds.getInt() > 0) {
       out.field("min_slaves_good_slaves", primary.goodReplicas());
     }
     int number = 0;
@@ -74,7 +77,7 @@ public final class ReplicationInfo {
       out.field("vigil_lending_sentinels", lease.lenders());
       out.field("vigil_outlived_leases", node.gate.expiredLeases());
     }
-    if (settings.minReplicasToAnswer > 0) {
+    if (settings.vigilMinReplicasToAnswer.getInt() > 0) {
       out.field("vigil_held_answers", node.gate.heldCount());
       out.field("vigil_unanswered_writes", node.gate.timeouts());
     }

@@ -169,12 +169,13 @@ public final class ServiceState {
 
   /** This replica has lost its primary, and must not serve what it has. */
   public boolean isStale() {
-    return node.replica.isStale() && (!node.settings.servesStaleData || node.repair.isPending());
+    return node.replica.isStale()
+        && (!node.settings.replicaServeStaleData.get() || node.repair.isPending());
   }
 
   /** A local write would become part of the data if a voter were elected. */
   public boolean isReadOnly() {
-    return node.role.isReplica() && (node.settings.replicaReadOnly || mirrorsExactly());
+    return node.role.isReplica() && (node.settings.replicaReadOnly.get() || mirrorsExactly());
   }
 
   public boolean lacksLease() {

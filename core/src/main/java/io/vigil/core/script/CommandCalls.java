@@ -191,7 +191,7 @@ final class CommandCalls {
           access.judge(run.caller(), session.database(), command, words, AclLog.Context.SCRIPT);
       if (denial != null) {
         return denial.errorInScript(
-            command, run.caller().identity(), sessions.limits().redisVersion);
+            command, run.caller().identity(), sessions.settings().redisVersion());
       }
     }
     if ((flags & WRITES) != 0) {

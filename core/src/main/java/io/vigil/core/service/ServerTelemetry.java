@@ -151,7 +151,7 @@ final class ServerTelemetry implements Telemetry {
     for (Address member : members) {
       logins.put(member, login);
     }
-    Prover prover = node.replication().settings.prover;
+    Prover prover = node.replication().links.prover;
     NodeProof.Secrets secrets = prover == null ? null : prover.secrets();
     List<JsonObject> sentinels = new ArrayList<>();
     node.sessions().forEach(session -> addSentinel(session, sentinels));

@@ -111,7 +111,7 @@ public final class ClientInput {
     inputRoom.used(parser.pendingBytes(), lastInteractionMs);
     runBurst(index);
     retainInput();
-    if (parser.pendingBytes() > sessions.limits().queryBufferBytes
+    if (parser.pendingBytes() > sessions.settings().clientQueryBufferLimitBytes.get()
         && !session.isPrimary()
         && !session.isClosing()) {
       sessions.queryBufferExceeded(session, parser.pendingCopy());
@@ -249,8 +249,8 @@ public final class ClientInput {
   }
 
   private void readLimits() {
-    parser.maxBulkBytes(sessions.limits().maxBulkBytes);
-    parser.maxCommandBytes(sessions.limits().queryBufferBytes);
+    parser.maxBulkBytes(sessions.settings().protoMaxBulkBytes.get());
+    parser.maxCommandBytes(sessions.settings().clientQueryBufferLimitBytes.get());
     parser.unauthenticated(session.needsAuthentication());
   }
 

@@ -2,6 +2,7 @@ package io.vigil.core.session;
 
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.config.OutputLimits.Limit;
 import io.vigil.core.env.Connection;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.CommandFlag;
@@ -158,12 +159,12 @@ public final class ClientOutput implements OutputBuffer.Bound {
 
   long hardLimitBytes() {
     ClientType type = session.type();
-    long hard = session.sessions.limits().output(type).hardBytes();
+    long hard = session.sessions.outputLimit(type).hardBytes();
     if (hard == 0 || session.peer() != null && !session.peer().isLimited()) {
       return Long.MAX_VALUE;
     }
     return type == ClientType.REPLICA
-        ? Math.max(hard, session.sessions.limits().backlogBytes)
+        ? Math.max(hard, session.sessions.settings().replBacklogBytes.get())
         : hard;
   }
 
@@ -175,7 +176,7 @@ public final class ClientOutput implements OutputBuffer.Bound {
     if (bytes >= hardLimitBytes()) {
       return true;
     }
-    OutputLimits limit = session.sessions.limits().output(session.type());
+    Limit limit = session.sessions.outputLimit(session.type());
     if (limit.softBytes() == 0 || bytes < limit.softBytes()) {
       softLimitSinceMs = -1;
       return false;

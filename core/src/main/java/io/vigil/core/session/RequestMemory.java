@@ -90,7 +90,9 @@ public final class RequestMemory {
   }
 
   private long nextInputCapacity() {
-    return Math.min(session.parser().nextCapacity() - 1, sessions.limits().queryBufferBytes)
+    return Math.min(
+            session.parser().nextCapacity() - 1,
+            sessions.settings().clientQueryBufferLimitBytes.get())
         + 1
         + readSlackBytes();
   }

@@ -4,6 +4,9 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.base.Quote;
+import io.vigil.core.config.OutputLimits;
+import io.vigil.core.config.OutputLimits.Limit;
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Clock;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
@@ -38,7 +41,7 @@ public final class Sessions {
   private final Clock clock;
   private final Timers timers;
   private final Log log;
-  private final SessionLimits limits = new SessionLimits();
+  private final Settings settings;
   private final SessionCounters counters = new SessionCounters();
   private final MemoryBudget budget = new MemoryBudget();
   private final Backpressure backpressure = new Backpressure(this, budget);
@@ -83,7 +86,8 @@ public final class Sessions {
     void left(Session session);
   }
 
-  public Sessions(Clock clock, Timers timers, Log log) {
+  public Sessions(Settings settings, Clock clock, Timers timers, Log log) {
+    this.settings = settings;
     this.clock = clock;
     this.timers = timers;
     this.log = log;
@@ -198,8 +202,8 @@ public final class Sessions {
 
   Session admit(Connection connection) {
     counters.connectionsReceived++;
-    if (limits.keepAliveSeconds > 0 && !connection.isUnixSocket()) {
-      connection.keepAlive(limits.keepAliveSeconds);
+    if (settings.tcpKeepaliveSeconds.getInt() > 0 && !connection.isUnixSocket()) {
+      connection.keepAlive(settings.tcpKeepaliveSeconds.getInt());
     }
     return open(connection);
   }
@@ -236,7 +240,7 @@ public final class Sessions {
 
   /** The error line for one more client; null if there is room. */
   String shortage() {
-    if (count - reserve.restrictedSessions() + clusterConnections() >= limits.maxClients) {
+    if (count - reserve.restrictedSessions() + clusterConnections() >= settings.maxClients.get()) {
       return clusterConnections == null ? TOO_MANY : TOO_MANY_IN_CLUSTER;
     }
     // Data stop growing at two floors, so a node that is merely full still accepts connections.
@@ -247,7 +251,7 @@ public final class Sessions {
   }
 
   private boolean isProtectedFrom(Connection connection) {
-    return limits.protectedMode && defaultIdentity.hasNoPassword() && !isLocal(connection);
+    return settings.protectedMode.get() && defaultIdentity.hasNoPassword() && !isLocal(connection);
   }
 
   /** True for a unix socket and for a connection over the loopback device. */
@@ -377,8 +381,16 @@ public final class Sessions {
     return count;
   }
 
-  public SessionLimits limits() {
-    return limits;
+  public Settings settings() {
+    return settings;
+  }
+
+  /** {@code client-output-buffer-limit}; a primary counts as a normal client. */
+  public Limit outputLimit(ClientType type) {
+    OutputLimits limits = settings.outputLimits;
+    return type == ClientType.REPLICA
+        ? limits.replica()
+        : type == ClientType.PUBSUB ? limits.pubsub() : limits.normal();
   }
 
   public SessionCounters counters() {
@@ -503,8 +515,8 @@ public final class Sessions {
   /** One regular look at a client: timeouts and limits. */
   public void inspect(Session session) {
     long idleMs = nowMs() - session.lastInteractionMs();
-    if (limits.idleTimeoutSeconds > 0
-        && idleMs / 1000 > limits.idleTimeoutSeconds
+    if (settings.timeoutSeconds.get() > 0
+        && idleMs / 1000 > settings.timeoutSeconds.get()
         && session.type() == ClientType.NORMAL
         && !session.connection().written().isHeld()
         && (session.attachment() == null || !session.attachment().isForwarded())
@@ -529,7 +541,7 @@ public final class Sessions {
       return;
     }
     memory.update(session);
-    if (memory.exceeds(limits.clientMemoryBytes) && !evictionScheduled) {
+    if (memory.exceeds(ClientSettings.memoryLimitBytes(settings)) && !evictionScheduled) {
       evictionScheduled = true;
       nextTurn(this::evictAtNextTurn);
     }
@@ -545,8 +557,8 @@ public final class Sessions {
    */
   void evict() {
     backpressure.update();
-    if (memory.exceeds(limits.clientMemoryBytes)
-        && !memory.evict(this, limits.clientMemoryBytes, this::evictClient)) {
+    if (memory.exceeds(ClientSettings.memoryLimitBytes(settings))
+        && !memory.evict(this, ClientSettings.memoryLimitBytes(settings), this::evictClient)) {
       log.warning("Over client maxmemory after evicting all evictable clients");
     }
   }

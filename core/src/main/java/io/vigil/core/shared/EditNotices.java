@@ -69,9 +69,10 @@ final class EditNotices {
   /** Accepts an edit of the primary's own files. */
   void acceptOwn(SharedRecord edit) {
     String self = state.auth == null ? "" : state.auth.selfName();
-    String host = Objects.requireNonNullElse(node.settings.announcedAddress, "");
+    String host = node.settings.replicaAnnounceIp.get();
     if (self.isEmpty()) {
-      self = new Address(host.isEmpty() ? "primary" : host, node.settings.announcedPort).toString();
+      self =
+          new Address(host.isEmpty() ? "primary" : host, node.settings.announcedPort()).toString();
     }
     around(edit, self, () -> state.accept(edit));
   }

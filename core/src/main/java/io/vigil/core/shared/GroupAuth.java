@@ -26,7 +26,7 @@ final class GroupAuth {
     keys = new VoterKeys(file, entries, access, node, services.env().entropy());
     prover = new NodeProver(keys, file, services, settings, node);
     logins = new NodeLogins(keys, prover, services, node);
-    node.settings.prover = prover;
+    node.links.prover = prover;
   }
 
   /** The command table's contents, with AUTH accepting proofs. */

@@ -111,12 +111,12 @@ final class NodeProver implements Prover {
 
   /** The user that this node's links authenticate as. */
   String user() {
-    return Objects.requireNonNullElse(node.settings.primaryCredentials.user(), "default");
+    return Objects.requireNonNullElse(node.links.credentials().user(), "default");
   }
 
   /** Null if the group has retired the configured one, which a removed node would know too. */
   private String currentPassword() {
-    String password = node.settings.primaryCredentials.password();
+    String password = node.links.credentials().password();
     boolean retired =
         password != null
             && !isAccepted(password)
@@ -126,7 +126,7 @@ final class NodeProver implements Prover {
 
   /** Remembers that the configured password is valid, to tell later that it has been retired. */
   void reviewPassword() {
-    String password = node.settings.primaryCredentials.password();
+    String password = node.links.credentials().password();
     if (password != null && isAccepted(password)) {
       file.notes.put(ACCEPTED, digest(password));
     }

@@ -30,7 +30,7 @@ class AccessControlTest {
     for (String name : List.of("get", "set")) {
       table.add(CommandSpec.command(name).arity(-2).handler(_ -> {}));
     }
-    Sessions sessions = new Sessions(env.clock(), env.timers(), env.log());
+    Sessions sessions = new Sessions(settings, env.clock(), env.timers(), env.log());
     AccessControl access = new AccessControl(env, settings, table, sessions);
     access.loadAtStart();
     return access;

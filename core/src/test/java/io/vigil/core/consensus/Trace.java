@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.command.common.Invocation;
+import io.vigil.core.config.Settings;
 import io.vigil.core.link.Dialer;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
@@ -45,7 +46,13 @@ final class Trace {
 
   Trace(MemoryDisk disk) {
     this.disk = disk;
-    node = new Consensus(world.env(disk), log, storage, manager, new Sessions(world, world, world));
+    node =
+        new Consensus(
+            world.env(disk),
+            log,
+            storage,
+            manager,
+            new Sessions(new Settings(world), world, world, world));
     node.configure(true);
   }
 

@@ -3,12 +3,14 @@ package io.vigil.core.keyspace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Rng;
+import io.vigil.core.config.Settings;
+import io.vigil.core.node.ManualEnv;
 import org.junit.jupiter.api.Test;
 
 class AccessClockTest {
   private static final long START_MS = 1_700_000_000_000L;
 
-  private final KeyspaceSettings settings = new KeyspaceSettings();
+  private final KeyspaceSettings settings = new KeyspaceSettings(new Settings(new ManualEnv()));
   private final AccessClock clock = new AccessClock(settings, new Rng(1));
 
   AccessClockTest() {
@@ -35,9 +37,9 @@ class AccessClockTest {
     assertThat(clock.frequency(then)).isEqualTo(2);
     clock.setWallMs(START_MS + 60 * 60_000);
     assertThat(clock.frequency(then)).isZero();
-    settings.lfuDecayMinutes = 0;
+    settings.config.lfuDecayMinutes.adjust(0);
     assertThat(clock.frequency(then)).isEqualTo(5);
-    settings.lfuDecayMinutes = 30;
+    settings.config.lfuDecayMinutes.adjust(30);
     assertThat(clock.frequency(then)).isEqualTo(3);
   }
 

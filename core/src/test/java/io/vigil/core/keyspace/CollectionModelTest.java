@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Rng;
+import io.vigil.core.config.Settings;
+import io.vigil.core.node.ManualEnv;
 import io.vigil.core.structure.Listpack;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import io.vigil.core.type.hash.HashValues;
@@ -50,6 +52,7 @@ class CollectionModelTest {
     World(long seed, int fields, boolean bySlot) {
       keyspace =
           new Keyspace(
+              new Settings(new ManualEnv()),
               BuiltinTypes.ALL.valueTypes(),
               new Keyspace.Options(DATABASES, seed, Long.MAX_VALUE, true, bySlot));
       keyspace.setWallMs(1_700_000_000_000L);

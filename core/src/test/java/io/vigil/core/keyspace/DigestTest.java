@@ -2,6 +2,8 @@ package io.vigil.core.keyspace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.config.Settings;
+import io.vigil.core.node.ManualEnv;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -13,7 +15,9 @@ import org.junit.jupiter.api.Test;
 class DigestTest {
   private final Keyspace keyspace =
       new Keyspace(
-          BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(16, 1, Long.MAX_VALUE, true));
+          new Settings(new ManualEnv()),
+          BuiltinTypes.ALL.valueTypes(),
+          new Keyspace.Options(16, 1, Long.MAX_VALUE, true));
 
   private void set(int database, String key, String value) {
     byte[] keyBytes = bytes(key);

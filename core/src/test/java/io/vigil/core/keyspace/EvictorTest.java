@@ -2,6 +2,8 @@ package io.vigil.core.keyspace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.config.Settings;
+import io.vigil.core.node.ManualEnv;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ class EvictorTest {
 
   private final Keyspace keyspace =
       new Keyspace(
+          new Settings(new ManualEnv()),
           BuiltinTypes.ALL.valueTypes(),
           new Keyspace.Options(3, 5, Long.MAX_VALUE, true, bySlot()));
   private final List<String> evicted = new ArrayList<>();
@@ -143,7 +146,7 @@ class EvictorTest {
   @Test
   void moreSamplesComeCloserToTheTrueOrder() {
     policy(EvictionPolicy.ALLKEYS_LRU);
-    keyspace.settings().evictionSamples = 200;
+    keyspace.config().maxMemorySamples.adjust(200);
     for (int i = 0; i < KEYS; i++) {
       set(0, "k:" + i, Database.NO_DEADLINE);
       advanceSeconds(1);
@@ -155,7 +158,7 @@ class EvictorTest {
   @Test
   void aKeyUsedSinceItWasFoundIdleIsKept() {
     policy(EvictionPolicy.ALLKEYS_LRU);
-    keyspace.settings().evictionSamples = 10;
+    keyspace.config().maxMemorySamples.adjust(10);
     for (int i = 0; i < 20; i++) {
       set(0, "k:" + i, Database.NO_DEADLINE);
     }
@@ -173,7 +176,7 @@ class EvictorTest {
         use(0, "k:" + i);
       }
     }
-    keyspace.settings().evictionSamples = 100;
+    keyspace.config().maxMemorySamples.adjust(100);
     evicted.clear();
     evict(1);
     assertThat(evicted).containsExactly("0:" + kept);
@@ -197,7 +200,7 @@ class EvictorTest {
   @Test
   void ofKeysUsedEquallySeldomTheOlderGoes() {
     policy(EvictionPolicy.ALLKEYS_LFU);
-    keyspace.settings().lfuDecayMinutes = 0;
+    keyspace.config().lfuDecayMinutes.adjust(0);
     for (int i = 0; i < 600; i++) {
       set(0, "k:" + i, Database.NO_DEADLINE);
       advanceSeconds(60);
@@ -257,7 +260,7 @@ class EvictorTest {
     }
     evict(5);
     policy(EvictionPolicy.ALLKEYS_LRU);
-    keyspace.settings().evictionSamples = 200;
+    keyspace.config().maxMemorySamples.adjust(200);
     advanceSeconds(10);
     Set<String> used = new HashSet<>();
     for (int i = 0; i < 100; i++) {

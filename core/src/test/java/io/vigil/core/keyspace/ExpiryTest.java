@@ -3,6 +3,8 @@ package io.vigil.core.keyspace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Rng;
+import io.vigil.core.config.Settings;
+import io.vigil.core.node.ManualEnv;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -14,6 +16,7 @@ class ExpiryTest {
 
   private final Keyspace keyspace =
       new Keyspace(
+          new Settings(new ManualEnv()),
           BuiltinTypes.ALL.valueTypes(),
           new Keyspace.Options(2, 5, Long.MAX_VALUE, true, bySlot()));
   private final Database database = keyspace.database(0);

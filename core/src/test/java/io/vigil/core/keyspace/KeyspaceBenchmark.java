@@ -3,6 +3,8 @@ package io.vigil.core.keyspace;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.base.Rng;
+import io.vigil.core.config.Settings;
+import io.vigil.core.node.ManualEnv;
 import io.vigil.core.resp.RequestIndex;
 import io.vigil.core.resp.RequestParser;
 import io.vigil.core.resp.UpcomingKeys;
@@ -41,6 +43,7 @@ public final class KeyspaceBenchmark {
   private KeyspaceBenchmark(int keys, boolean bySlot) {
     this.keyspace =
         new Keyspace(
+            new Settings(new ManualEnv()),
             BuiltinTypes.ALL.valueTypes(),
             new Keyspace.Options(1, 42, Long.MAX_VALUE, false, bySlot));
     this.database = keyspace.database(0);

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Rng;
+import io.vigil.core.config.Settings;
+import io.vigil.core.node.ManualEnv;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -43,6 +45,7 @@ class KeyspaceModelTest {
     Model(long seed, int keys, boolean bySlot) {
       this.keyspace =
           new Keyspace(
+              new Settings(new ManualEnv()),
               BuiltinTypes.ALL.valueTypes(),
               new Keyspace.Options(3, seed, Long.MAX_VALUE, true, bySlot));
       this.tagged = seed % 3 == 0;
@@ -274,6 +277,7 @@ class KeyspaceModelTest {
   void growsAndShrinksOverManySegments() {
     Keyspace keyspace =
         new Keyspace(
+            new Settings(new ManualEnv()),
             BuiltinTypes.ALL.valueTypes(),
             new Keyspace.Options(1, 7, Long.MAX_VALUE, false, bySlot()));
     Database database = keyspace.database(0);

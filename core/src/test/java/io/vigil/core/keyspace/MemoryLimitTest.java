@@ -3,6 +3,8 @@ package io.vigil.core.keyspace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.KeySlot;
+import io.vigil.core.config.Settings;
+import io.vigil.core.node.ManualEnv;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
@@ -12,7 +14,9 @@ class MemoryLimitTest {
 
   private final Keyspace keyspace =
       new Keyspace(
-          BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 5, LIMIT_BYTES, false, bySlot()));
+          new Settings(new ManualEnv()),
+          BuiltinTypes.ALL.valueTypes(),
+          new Keyspace.Options(1, 5, LIMIT_BYTES, false, bySlot()));
   private final Database database = keyspace.database(0);
 
   /** True when keys are kept by hash slot: {@link KeyspaceBySlotTest}. */

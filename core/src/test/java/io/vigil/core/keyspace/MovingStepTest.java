@@ -3,8 +3,10 @@ package io.vigil.core.keyspace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.config.Settings;
 import io.vigil.core.memory.Allocator;
 import io.vigil.core.memory.BigBytes;
+import io.vigil.core.node.ManualEnv;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import io.vigil.core.type.hash.HashValues;
 import io.vigil.core.type.zset.ZsetValues;
@@ -30,7 +32,9 @@ class MovingStepTest {
 
   private final Keyspace keyspace =
       new Keyspace(
-          BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 3, Long.MAX_VALUE, false));
+          new Settings(new ManualEnv()),
+          BuiltinTypes.ALL.valueTypes(),
+          new Keyspace.Options(1, 3, Long.MAX_VALUE, false));
   private final Database database = keyspace.database(0);
   private final byte[] key = bytes("big");
 

@@ -2,7 +2,9 @@ package io.vigil.core.keyspace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.config.Settings;
 import io.vigil.core.memory.Pages;
+import io.vigil.core.node.ManualEnv;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -15,7 +17,9 @@ class PrefetcherTest {
   void readsEveryRecordOfFullPagesHoweverTheyAreBatched(int valueBytes) {
     Keyspace keyspace =
         new Keyspace(
-            BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 5, Long.MAX_VALUE, true, false));
+            new Settings(new ManualEnv()),
+            BuiltinTypes.ALL.valueTypes(),
+            new Keyspace.Options(1, 5, Long.MAX_VALUE, true, false));
     Database database = keyspace.database(0);
     byte[] value = new byte[valueBytes];
     Arrays.fill(value, (byte) 'v');

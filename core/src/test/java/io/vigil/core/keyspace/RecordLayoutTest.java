@@ -2,6 +2,8 @@ package io.vigil.core.keyspace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.config.Settings;
+import io.vigil.core.node.ManualEnv;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -10,7 +12,10 @@ import org.junit.jupiter.api.Test;
 /** The bytes of records, frozen: a change here is a change of format. */
 class RecordLayoutTest {
   private final Keyspace keyspace =
-      new Keyspace(BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 1, Long.MAX_VALUE, true));
+      new Keyspace(
+          new Settings(new ManualEnv()),
+          BuiltinTypes.ALL.valueTypes(),
+          new Keyspace.Options(1, 1, Long.MAX_VALUE, true));
   private final Database database = keyspace.database(0);
 
   RecordLayoutTest() {

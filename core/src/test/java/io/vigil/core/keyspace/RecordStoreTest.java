@@ -3,6 +3,8 @@ package io.vigil.core.keyspace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.config.Settings;
+import io.vigil.core.node.ManualEnv;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -12,7 +14,7 @@ class RecordStoreTest {
   @ValueSource(booleans = {false, true})
   void aChangeDoesNotDependOnTheLastLookup(boolean bySlot) {
     Keyspace.Options options = new Keyspace.Options(1, 1, Long.MAX_VALUE, true, bySlot);
-    Database database = new Keyspace(List.of(), options).database(0);
+    Database database = new Keyspace(new Settings(new ManualEnv()), List.of(), options).database(0);
     Arguments arguments = Arguments.of("key", "other", "v".repeat(100));
     database.strings().set(arguments, 0, 2, 5000);
     database.strings().set(arguments, 1, 2, Database.NO_DEADLINE);

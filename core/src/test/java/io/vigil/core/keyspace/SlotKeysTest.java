@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.Rng;
+import io.vigil.core.config.Settings;
+import io.vigil.core.node.ManualEnv;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -22,7 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SlotKeysTest {
   private final Keyspace keyspace =
       new Keyspace(
-          BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 5, Long.MAX_VALUE, true, true));
+          new Settings(new ManualEnv()),
+          BuiltinTypes.ALL.valueTypes(),
+          new Keyspace.Options(1, 5, Long.MAX_VALUE, true, true));
   private final Database database = keyspace.database(0);
   private final SlotKeys slotKeys = database.slotKeys();
   private final Map<Integer, Set<String>> twin = new TreeMap<>();
@@ -230,7 +234,9 @@ class SlotKeysTest {
   void thereAreNoneWhereKeysAreNotKeptBySlot() {
     Keyspace plain =
         new Keyspace(
-            BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 5, Long.MAX_VALUE, true));
+            new Settings(new ManualEnv()),
+            BuiltinTypes.ALL.valueTypes(),
+            new Keyspace.Options(1, 5, Long.MAX_VALUE, true));
     SlotKeys keys = plain.database(0).slotKeys();
     assertThatThrownBy(() -> keys.count(0)).hasMessageContaining("not kept by slot");
   }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.Rng;
+import io.vigil.core.config.Settings;
+import io.vigil.core.node.ManualEnv;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import io.vigil.core.type.hash.HashValues;
 import java.nio.charset.StandardCharsets;
@@ -47,6 +49,7 @@ class SnapshotCursorTest {
     Writer(long seed, int keys, boolean bySlot) {
       keyspace =
           new Keyspace(
+              new Settings(new ManualEnv()),
               BuiltinTypes.ALL.valueTypes(),
               new Keyspace.Options(DATABASES, seed, Long.MAX_VALUE, true, bySlot));
       keyspace.setWallMs(1_700_000_000_000L);
@@ -254,7 +257,9 @@ class SnapshotCursorTest {
   void ofOtherSlotsKeepsNothing() {
     Keyspace keyspace =
         new Keyspace(
-            BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 1, Long.MAX_VALUE, true, true));
+            new Settings(new ManualEnv()),
+            BuiltinTypes.ALL.valueTypes(),
+            new Keyspace.Options(1, 1, Long.MAX_VALUE, true, true));
     Database database = keyspace.database(0);
     for (int i = 0; i < 5000; i++) {
       putField(database, i);
@@ -282,7 +287,9 @@ class SnapshotCursorTest {
   void holdsOnlyTheChunksThatWereChanged() {
     Keyspace keyspace =
         new Keyspace(
-            BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 1, Long.MAX_VALUE, true));
+            new Settings(new ManualEnv()),
+            BuiltinTypes.ALL.valueTypes(),
+            new Keyspace.Options(1, 1, Long.MAX_VALUE, true));
     Database database = keyspace.database(0);
     byte[] key = bytes("bitmap");
     byte[] value = new byte[1 << 20];
@@ -300,7 +307,9 @@ class SnapshotCursorTest {
   void holdsTheFieldsThatWereOverwrittenAndReadsThemFirst() {
     Keyspace keyspace =
         new Keyspace(
-            BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 1, Long.MAX_VALUE, true));
+            new Settings(new ManualEnv()),
+            BuiltinTypes.ALL.valueTypes(),
+            new Keyspace.Options(1, 1, Long.MAX_VALUE, true));
     Database database = keyspace.database(0);
     int fields = 5000;
     for (int i = 0; i < fields; i++) {
@@ -330,7 +339,9 @@ class SnapshotCursorTest {
   void smallRecordsDoNotWaitForCollections() {
     Keyspace keyspace =
         new Keyspace(
-            BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 1, Long.MAX_VALUE, true));
+            new Settings(new ManualEnv()),
+            BuiltinTypes.ALL.valueTypes(),
+            new Keyspace.Options(1, 1, Long.MAX_VALUE, true));
     Database database = keyspace.database(0);
     for (int i = 0; i < 5000; i++) {
       putField(database, i);
@@ -359,7 +370,9 @@ class SnapshotCursorTest {
   void ofNothingIsDoneAtOnce() {
     Keyspace keyspace =
         new Keyspace(
-            BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 1, Long.MAX_VALUE, true));
+            new Settings(new ManualEnv()),
+            BuiltinTypes.ALL.valueTypes(),
+            new Keyspace.Options(1, 1, Long.MAX_VALUE, true));
     SnapshotCursor cursor = keyspace.openSnapshot();
     assertThat(cursor.isDone()).isTrue();
     assertThat(cursor.step(100, new ImageBuffer(100))).isZero();

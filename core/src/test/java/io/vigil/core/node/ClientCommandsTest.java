@@ -2,8 +2,6 @@ package io.vigil.core.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.session.ClientType;
-import io.vigil.core.session.OutputLimits;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -249,7 +247,7 @@ class ClientCommandsTest {
 
   @Test
   void slowReadersAreCutAtTheHardLimit() {
-    tester.node().sessions().limits().output(ClientType.PUBSUB, new OutputLimits(100_000, 0, 0));
+    tester.configure("client-output-buffer-limit", "pubsub 100000 0 0");
     TestClient slow = tester.connect();
     slow.send("SUBSCRIBE", "c");
     slow.stopReading();
@@ -270,7 +268,7 @@ class ClientCommandsTest {
 
   @Test
   void softLimitNeedsTime() {
-    tester.node().sessions().limits().output(ClientType.PUBSUB, new OutputLimits(0, 5_000, 3));
+    tester.configure("client-output-buffer-limit", "pubsub 0 5000 3");
     TestClient slow = tester.connect();
     slow.send("SUBSCRIBE", "c");
     slow.stopReading();
@@ -288,7 +286,7 @@ class ClientCommandsTest {
    */
   @Test
   void softLimitHoldsWithoutTraffic() {
-    tester.node().sessions().limits().output(ClientType.PUBSUB, new OutputLimits(0, 5_000, 3));
+    tester.configure("client-output-buffer-limit", "pubsub 0 5000 3");
     tester.run("CONFIG", "SET", "hz", "7"); // whose runs fall on other parts of each second
     for (int phase = 0; phase < 10; phase++) {
       tester.world().advanceMs(130);
@@ -305,7 +303,7 @@ class ClientCommandsTest {
 
   @Test
   void queriesHaveALimit() {
-    tester.node().sessions().limits().queryBufferBytes = 50_000;
+    tester.node().sessions().settings().clientQueryBufferLimitBytes.adjust(50_000);
     tester.client().sendRaw("*2\r\n$4\r\nECHO\r\n$100000\r\n" + "x".repeat(60_000));
     assertThat(tester.client().isClosed()).isTrue();
     assertThat(tester.world().logged())

@@ -227,7 +227,7 @@ class ClusterModeTest {
   @Test
   void connectionsOfTheBusCountAsClients() {
     assertThat(tester.text("INFO", "clients")).contains("\ncluster_connections:2\r\n");
-    tester.node().sessions().limits().maxClients = 4;
+    tester.node().sessions().settings().maxClients.adjust(4);
     assertThat(tester.connect().isClosed()).isFalse();
     assertThat(tester.connect().takeText())
         .isEqualTo("-ERR max number of clients + cluster connections reached\r\n");

@@ -139,7 +139,7 @@ class ConnectionCommandsTest {
 
   @Test
   void tooManyClientsAreRefused() {
-    tester.node().sessions().limits().maxClients = 1;
+    tester.node().sessions().settings().maxClients.adjust(1);
     TestClient second = tester.connect();
     assertThat(second.takeText()).isEqualTo("-ERR max number of clients reached\r\n");
     assertThat(second.isClosed()).isTrue();
@@ -149,7 +149,7 @@ class ConnectionCommandsTest {
   void protectedModeRefusesStrangers() {
     TestClient stranger = tester.connectFrom("192.0.2.7:1234");
     assertThat(stranger.takeText()).startsWith("-DENIED Redis is running in protected mode");
-    tester.node().sessions().limits().protectedMode = false;
+    tester.node().sessions().settings().protectedMode.adjust(false);
     assertThat(tester.connectFrom("192.0.2.7:1235").raw("PING")).isEqualTo("+PONG\r\n");
   }
 

@@ -3,6 +3,8 @@ package io.vigil.core.node;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.config.ConfigRegistry;
+import io.vigil.core.config.Settings;
 import org.junit.jupiter.api.Test;
 
 /** What a client sees while a node loads its data. */
@@ -17,8 +19,9 @@ class LoadingClientsTest {
     tester.configure("rdbcompression", "no");
     tester.run("SET", "key", "v".repeat(2000));
     tester.run("SAVE");
-    Node node = new Node(tester.world().env(tester.disk()));
-    node.loading().keyDelayMicros(loadMs * 1000);
+    Settings settings = new Settings(tester.world());
+    settings.keyLoadDelayMicros.adjust(loadMs * 1000L);
+    Node node = new Node(tester.world().env(tester.disk()), new ConfigRegistry(settings));
     node.start(() -> {});
     client = new TestClient(tester.world(), "127.0.0.1:1");
     client.connect(node.sessions().accept(client));

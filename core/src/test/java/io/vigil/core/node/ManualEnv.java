@@ -24,6 +24,7 @@ import java.util.concurrent.Callable;
  * the loop runs in {@link #runTurns}. Log lines are kept.
  */
 public final class ManualEnv implements Clock, Timers, Log, Host, Network, Offload {
+  private int outOfMemoryScore;
   private final PriorityQueue<Pending> timers =
       new PriorityQueue<>(
           Comparator.comparingLong((Pending p) -> p.dueNanos).thenComparingLong(p -> p.order));
@@ -280,5 +281,15 @@ public final class ManualEnv implements Clock, Timers, Log, Host, Network, Offlo
   @Override
   public void exit(int status) {
     exitStatus = status;
+  }
+
+  @Override
+  public int outOfMemoryScore() {
+    return outOfMemoryScore;
+  }
+
+  @Override
+  public void setOutOfMemoryScore(int score) {
+    outOfMemoryScore = score;
   }
 }

@@ -262,7 +262,7 @@ class ReloadTest {
   }
 
   private static long estimate(CommandTester tester) throws RdbException {
-    DataTypes types = tester.node().persistence().settings().types;
+    DataTypes types = tester.node().persistence().types();
     SizeEstimate size = new SizeEstimate(tester.node().keyspace(), types);
     RdbReader reader = new RdbReader(types, size, 64, true);
     byte[] file = tester.disk().bytes("dump.rdb");

@@ -198,7 +198,7 @@ class NodeAuthTest {
     assertThat(third.node().replication().replica.isConnected()).isFalse();
     assertThat(third.log()).anyMatch(line -> line.contains("share neither a key nor a password"));
     // Its own file still has the old password, which the removed node knows.
-    assertThat(second.node().replication().settings.prover.secrets().password()).isNull();
+    assertThat(second.node().replication().links.prover.secrets().password()).isNull();
   }
 
   @Test

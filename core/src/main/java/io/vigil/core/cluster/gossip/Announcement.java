@@ -12,31 +12,29 @@ import java.util.List;
  * What this node tells others of itself, by its configuration: where it is reached, and its names.
  */
 public final class Announcement {
-  /** The directives that other nodes are told of. */
-  public static final List<String> DIRECTIVES =
-      List.of(
-          "cluster-announce-ip",
-          "cluster-announce-port",
-          "cluster-announce-tls-port",
-          "cluster-announce-bus-port",
-          "cluster-announce-hostname",
-          "cluster-announce-client-ipv4",
-          "cluster-announce-client-ipv6",
-          "cluster-announce-client-port",
-          "cluster-announce-client-tls-port",
-          "availability-zone",
-          "cluster-announce-human-nodename",
-          "cluster-replica-no-failover",
-          "port",
-          "tls-port");
-
   private final ClusterContext context;
   private final Settings settings;
   private boolean announcesHost;
+  private List<Object> configured = List.of();
 
   Announcement(ClusterContext context) {
     this.context = context;
     this.settings = context.settings();
+  }
+
+  /** Calls {@link #follow} if any directive that it reads has changed. */
+  public void followChanges() {
+    List<Object> now =
+        List.of(
+            address(),
+            settings.clusterAnnounceHostname.get(),
+            settings.clusterAnnounceHumanNodename.get(),
+            ClientEndpoint.of(settings),
+            settings.clusterReplicaNoFailover.get());
+    if (!now.equals(configured)) {
+      configured = now;
+      follow();
+    }
   }
 
   /** What other nodes are told of this one has changed in the configuration. */

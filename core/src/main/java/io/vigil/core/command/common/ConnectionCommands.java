@@ -159,7 +159,7 @@ public final class ConnectionCommands {
     ReplyWriter reply = in.reply();
     String mode = in.services().role().mode();
     boolean sentinel = mode.equals("sentinel");
-    String zone = in.services().sessions().limits().availabilityZone;
+    String zone = in.services().sessions().settings().availabilityZone.get();
     reply.map((sentinel ? 6 : 7) + (zone.isEmpty() ? 0 : 1));
     reply.bulk("server");
     reply.bulk("redis");

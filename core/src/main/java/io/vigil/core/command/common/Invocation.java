@@ -58,7 +58,7 @@ public class Invocation extends CommandContext {
 
   @Override
   public final RedisVersion redisVersion() {
-    return services.sessions().limits().redisVersion;
+    return services.sessions().settings().redisVersion();
   }
 
   /** Replies with a double as that version spells it. */

@@ -421,7 +421,7 @@ public final class DataInvocation extends Invocation {
 
   /** Longest string there may be: {@code proto-max-bulk-len}. */
   public long maxStringBytes() {
-    return services().sessions().limits().maxBulkBytes;
+    return services().sessions().settings().protoMaxBulkBytes.get();
   }
 
   /** Refuses a string that would become longer than allowed. */

@@ -428,7 +428,7 @@ public final class AppendOnlyFile {
       return false;
     }
     BitSet present = persistence.keyspace().typesInUse();
-    return persistence.settings().types.moduleTypes().stream()
+    return persistence.types().moduleTypes().stream()
         .anyMatch(type -> present.get(type.valueType().code()));
   }
 
@@ -476,7 +476,7 @@ public final class AppendOnlyFile {
     }
     boolean stamped = settings.aofTimestampEnabled.get();
     return new CommandsTarget(
-        persistence.settings().types,
+        persistence.types(),
         target,
         stamped ? SegmentWriter.timestamp(nowSeconds()) : new byte[0],
         new ChecksumChain(env.entropy().nextLong()));

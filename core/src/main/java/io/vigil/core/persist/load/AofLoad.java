@@ -406,10 +406,10 @@ public final class AofLoad {
     private final DataSet.Loading loading;
     private final RdbReader reader =
         new RdbReader(
-            persistence.settings().types,
+            persistence.types(),
             this,
-            persistence.settings().databases,
-            !persistence.settings().skipsChecksums);
+            persistence.settings().databases.getInt(),
+            !persistence.skipsChecksums);
 
     Base() {
       this(data.loadBeside());

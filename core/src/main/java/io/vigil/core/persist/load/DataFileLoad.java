@@ -85,10 +85,10 @@ final class DataFileLoad extends DataFileVisitor {
     }
     reader =
         new RdbReader(
-            persistence.settings().types,
+            persistence.types(),
             this,
-            persistence.settings().databases,
-            !persistence.settings().skipsChecksums);
+            persistence.settings().databases.getInt(),
+            !persistence.skipsChecksums);
     state.begin(fileBytes, false);
     step();
   }

@@ -139,7 +139,7 @@ public final class DataLoader {
     } else if (settings.appendOnly.get()) {
       appendOnly().run(done, rdbOwner);
     } else if (appendOnly().findFiles(rdbOwner)) {
-      loadRdb(persistence.settings().dataFileName, isReplica, rdbOwner);
+      loadRdb(persistence.settings().dbFilename.get(), isReplica, rdbOwner);
     }
   }
 
@@ -183,7 +183,7 @@ public final class DataLoader {
   }
 
   UnlistedFiles unlisted() {
-    return new UnlistedFiles(env.disk(), persistence.settings().types);
+    return new UnlistedFiles(env.disk(), persistence.types());
   }
 
   /** Prepares a load of {@code files} that replaces the dataset. */

@@ -22,7 +22,7 @@ public record DataReload(Env env, Persistence persistence, LoadState loading, Da
     if (save && !persistence.save()) {
       throw new CommandError("ERR Error trying to save the RDB dump, check server logs.");
     }
-    if (!env.disk().exists(persistence.settings().dataFileName)) {
+    if (!env.disk().exists(persistence.settings().dbFilename.get())) {
       throw new CommandError("ERR Error trying to load the RDB dump, check server logs.");
     }
     tellWatchers(call);
@@ -31,7 +31,7 @@ public record DataReload(Env env, Persistence persistence, LoadState loading, Da
     // Two copies may not fit, and a load that fails stops the node anyway.
     call.keyspace().flushAll();
     loader.loadRdb(
-        persistence.settings().dataFileName,
+        persistence.settings().dbFilename.get(),
         keepsExpired,
         facts -> {
           env.log().warning("DB reloaded by DEBUG RELOAD");

@@ -58,10 +58,10 @@ public final class DumpCommands {
   private static final byte[] ABSTTL = bytes("ABSTTL");
   private static final byte[] REPLACE = bytes("REPLACE");
 
-  private final PersistenceSettings settings;
+  private final Persistence persistence;
 
-  public DumpCommands(PersistenceSettings settings) {
-    this.settings = settings;
+  public DumpCommands(Persistence persistence) {
+    this.persistence = persistence;
   }
 
   private static byte[] bytes(String text) {
@@ -99,8 +99,8 @@ public final class DumpCommands {
           payload(
               in.database(),
               record,
-              settings,
-              settings.fieldTtls,
+              persistence,
+              persistence.fieldTtls(),
               in.budget().availableBytes(),
               false);
       if (payload.isOverflown()) {
@@ -120,14 +120,14 @@ public final class DumpCommands {
   public static OutputBuffer payload(
       Database database,
       long record,
-      PersistenceSettings settings,
+      Persistence persistence,
       FieldTtlFormat ttls,
       long mostBytes,
       boolean migrates) {
     OutputBuffer payload = new OutputBuffer();
     payload.bound(() -> mostBytes);
-    RdbEncoder out = streaming(settings.packsStrings, mostBytes, payload);
-    DumpPayload.finish(out, encode(out, settings.types, database, record, ttls, migrates));
+    RdbEncoder out = streaming(persistence.settings().rdbCompression.get(), mostBytes, payload);
+    DumpPayload.finish(out, encode(out, persistence.types(), database, record, ttls, migrates));
     return payload;
   }
 
@@ -136,12 +136,12 @@ public final class DumpCommands {
    * the buffer as they come, so a value of any size needs little memory. Returns the RDB version.
    */
   public static int serialize(
-      Database database, long record, PersistenceSettings settings, Consumer<OutputBuffer> drain) {
+      Database database, long record, Persistence persistence, Consumer<OutputBuffer> drain) {
     OutputBuffer buffer = new OutputBuffer();
-    RdbEncoder out = new RdbEncoder(settings.packsStrings);
+    RdbEncoder out = new RdbEncoder(persistence.settings().rdbCompression.get());
     out.streamTo(buffer, PIECE_BYTES);
     out.onDrain(() -> drain.accept(buffer));
-    int version = encode(out, settings.types, database, record, settings.fieldTtls, true);
+    int version = encode(out, persistence.types(), database, record, persistence.fieldTtls(), true);
     out.drain();
     return version;
   }
@@ -206,8 +206,9 @@ public final class DumpCommands {
   }
 
   private byte[] reencode(Database database, long record, FieldTtlFormat ttls) {
-    RdbEncoder encoder = new RdbEncoder(settings.packsStrings);
-    return DumpPayload.of(encoder, encode(encoder, settings.types, database, record, ttls, false));
+    RdbEncoder encoder = new RdbEncoder(persistence.settings().rdbCompression.get());
+    return DumpPayload.of(
+        encoder, encode(encoder, persistence.types(), database, record, ttls, false));
   }
 
   // ---- RESTORE
@@ -313,10 +314,11 @@ public final class DumpCommands {
     int offset = words.offset(3);
     int length = words.length(3);
     boolean unchecked = in.origin().mustObey() && DumpPayload.lacksChecksum(array, offset, length);
-    if (!DumpPayload.isIntact(array, offset, length, settings.skipsChecksums || unchecked)) {
+    if (!DumpPayload.isIntact(array, offset, length, persistence.skipsChecksums || unchecked)) {
       throw WRONG_PAYLOAD;
     }
-    ValueLoader loader = new ValueLoader(settings.types, bytes -> in.hasRoom(in.database(), bytes));
+    ValueLoader loader =
+        new ValueLoader(persistence.types(), bytes -> in.hasRoom(in.database(), bytes));
     long longest = Long.MAX_VALUE;
     if (!in.origin().mustObey()) {
       longest = Math.max(MemoryBudget.SMALL_BYTES, in.budget().availableBytes() / 2);
@@ -326,7 +328,7 @@ public final class DumpCommands {
     }
     try {
       DumpPayload.Receiver receiver = (type, value) -> loader.begin(in.database(), type, value);
-      DumpPayload.read(settings.types, array, offset, length, longest, receiver);
+      DumpPayload.read(persistence.types(), array, offset, length, longest, receiver);
     } catch (RdbException e) {
       loader.abandon();
       if (e.kind() == RdbException.Kind.UNSUPPORTED) {

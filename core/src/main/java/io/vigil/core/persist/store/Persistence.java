@@ -1,12 +1,16 @@
 package io.vigil.core.persist.store;
 
+import io.vigil.core.config.SavePoints.SavePoint;
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
 import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.rdb.FieldTtlFormat;
 import io.vigil.core.rdb.RdbFormat;
 import io.vigil.core.rdb.RdbWriter;
 import io.vigil.core.type.DataType;
+import io.vigil.core.type.DataTypes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,8 +42,12 @@ public final class Persistence {
   /** Where saves write and rename their files, one after the other. */
   public static final String LANE = "snapshot";
 
+  /** DEBUG SET-SKIP-CHECKSUM-VALIDATION. */
+  public boolean skipsChecksums;
+
   private final Env env;
-  private final PersistenceSettings settings;
+  private final Settings settings;
+  private final DataTypes types;
   private final SaveState state;
   private final Supplier<KeyspaceSnapshot> sources;
   private final Supplier<List<byte[]>> libraries;
@@ -89,7 +97,8 @@ public final class Persistence {
    */
   public Persistence(
       Env env,
-      PersistenceSettings settings,
+      Settings settings,
+      DataTypes types,
       SaveState state,
       Supplier<KeyspaceSnapshot> sources,
       Supplier<List<byte[]>> libraries,
@@ -98,6 +107,7 @@ public final class Persistence {
     this.keyspace = keyspace;
     this.env = env;
     this.settings = settings;
+    this.types = types;
     this.state = state;
     this.sources = sources;
     this.libraries = libraries;
@@ -124,8 +134,17 @@ public final class Persistence {
     return state;
   }
 
-  public PersistenceSettings settings() {
+  public Settings settings() {
     return settings;
+  }
+
+  /** The data types that files and payloads may hold. */
+  public DataTypes types() {
+    return types;
+  }
+
+  public FieldTtlFormat fieldTtls() {
+    return settings.vigilRdbFormat.is("valkey") ? FieldTtlFormat.VALKEY : FieldTtlFormat.REDIS;
   }
 
   public Keyspace keyspace() {
@@ -140,7 +159,7 @@ public final class Persistence {
   /** The types in use that raise the RDB version, so that older servers refuse the file. */
   public List<DataType> newerTypes() {
     BitSet used = keyspace.typesInUse();
-    return settings.types.all().stream()
+    return types.all().stream()
         .filter(type -> type.minRdbVersion() > RdbFormat.WRITTEN_VERSION)
         .filter(type -> used.get(type.valueType().code()))
         .toList();
@@ -153,7 +172,7 @@ public final class Persistence {
 
   /** The oldest RDB version that holds the field TTLs there are now, so most servers load it. */
   public int fileVersion() {
-    return hasFieldDeadlines() ? settings.fieldTtls.version() : RdbFormat.WRITTEN_VERSION;
+    return hasFieldDeadlines() ? fieldTtls().version() : RdbFormat.WRITTEN_VERSION;
   }
 
   /** True while the open snapshot goes to the data file. */
@@ -188,12 +207,12 @@ public final class Persistence {
   private SnapshotRun.Format format(Purpose wanted, int version) {
     boolean stored = wanted != Purpose.VERIFY;
     return new SnapshotRun.Format(
-        settings.types,
-        stored && settings.packsStrings,
-        stored && settings.checksums,
-        settings.usage,
+        types,
+        stored && settings.rdbCompression.get(),
+        stored && settings.rdbChecksum.get(),
+        SnapshotRun.Usage.NOTHING,
         version,
-        settings.keySaveDelayMicros);
+        settings.rdbKeySaveDelayMicros.getInt());
   }
 
   /** Name of the file in which a background save is prepared; no two at a time share one. */
@@ -218,13 +237,16 @@ public final class Persistence {
     }
     state.saves++;
     String prepared = temporaryName(env.host().processId());
-    FileTarget target = new FileTarget(env.disk(), prepared, settings.dataFileName);
+    FileTarget target = new FileTarget(env.disk(), prepared, settings.dbFilename.get());
     try {
       writeNow(target, Purpose.DATA_FILE);
     } catch (IOException e) {
       env.log()
           .warning(
-              "Write error saving DB on disk(" + settings.dataFileName + "): " + e.getMessage());
+              "Write error saving DB on disk("
+                  + settings.dbFilename.get()
+                  + "): "
+                  + e.getMessage());
       return false;
     }
     env.log().notice("DB saved on disk");
@@ -254,7 +276,9 @@ public final class Persistence {
         long before = source.records();
         more = source.step(image, SnapshotRun.STEP_BYTES);
         encoder.encode(image);
-        env.host().stall((source.records() - before) * Math.max(0, settings.keySaveDelayMicros));
+        env.host()
+            .stall(
+                (source.records() - before) * Math.max(0, settings.rdbKeySaveDelayMicros.getInt()));
       }
       writer.finish();
       target.finish();
@@ -271,7 +295,10 @@ public final class Persistence {
     ByteArrayOutputStream file = new ByteArrayOutputStream();
     RdbWriter writer =
         new RdbWriter(
-            file::write, settings.packsStrings, settings.checksums, RdbFormat.WRITTEN_VERSION);
+            file::write,
+            settings.rdbCompression.get(),
+            settings.rdbChecksum.get(),
+            RdbFormat.WRITTEN_VERSION);
     try {
       writer.begin(facts.apply(Purpose.STREAM));
       for (byte[] library : functions ? libraries.get() : List.<byte[]>of()) {
@@ -305,7 +332,7 @@ public final class Persistence {
   public void startBackgroundSave(SnapshotRun.Done then) {
     changesAtStart = state.changes;
     state.lastTrySeconds = nowSeconds();
-    FileTarget target = new FileTarget(env.disk(), temporaryName(), settings.dataFileName);
+    FileTarget target = new FileTarget(env.disk(), temporaryName(), settings.dbFilename.get());
     state.saves++;
     start(
         Purpose.DATA_FILE,
@@ -434,7 +461,7 @@ public final class Persistence {
   public boolean flushed() {
     cancel();
     changesAtStart = 0;
-    boolean saves = !settings.savePoints.isEmpty();
+    boolean saves = !settings.savePoints.get().isEmpty();
     // One that is about to put its file in place cannot be cancelled, and would bring them back.
     outdated = saves && run != null && purpose == Purpose.DATA_FILE;
     return saves && save();
@@ -447,7 +474,7 @@ public final class Persistence {
     }
     long now = nowSeconds();
     boolean mayTry = state.lastBackgroundSaveOk || now - state.lastTrySeconds > RETRY_AFTER_SECONDS;
-    for (PersistenceSettings.SavePoint point : settings.savePoints) {
+    for (SavePoint point : settings.savePoints.get()) {
       if (state.changes >= point.changes()
           && now - state.lastSaveSeconds > point.seconds()
           && mayTry) {
@@ -471,8 +498,8 @@ public final class Persistence {
 
   /** True while writes must be refused because what they write could not be saved: MISCONF. */
   public boolean refusesWrites() {
-    return settings.stopsWritesOnError
-        && !settings.savePoints.isEmpty()
+    return settings.stopWritesOnBgsaveError.get()
+        && !settings.savePoints.get().isEmpty()
         && !state.lastBackgroundSaveOk;
   }
 }

@@ -1,11 +1,11 @@
 package io.vigil.core.replication.backlog;
 
 import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.propagation.ReplicationStream.Run;
-import io.vigil.core.replication.ReplicationSettings;
 import java.io.IOException;
 
 /**
@@ -32,14 +32,14 @@ public final class BacklogSpill {
 
   private final Env env;
   private final ReplicationStream stream;
-  private final ReplicationSettings settings;
+  private final Settings settings;
   private long number;
   private long retryMs;
   private MemoryBudget budget = new MemoryBudget();
   private boolean writing;
   private boolean failed;
 
-  public BacklogSpill(Env env, ReplicationStream stream, ReplicationSettings settings) {
+  public BacklogSpill(Env env, ReplicationStream stream, Settings settings) {
     this.env = env;
     this.stream = stream;
     this.settings = settings;
@@ -47,7 +47,7 @@ public final class BacklogSpill {
   }
 
   private String prefix() {
-    return PREFIX + settings.listeningPort + "-";
+    return PREFIX + settings.linkPort() + "-";
   }
 
   /** Removes what an earlier process left behind. */
@@ -72,7 +72,7 @@ public final class BacklogSpill {
 
   /** Bytes of the backlog that may stay in memory. */
   private long memoryBound() {
-    return Math.max(settings.backlogMemoryBytes, stream.backlogBytes());
+    return Math.max(settings.vigilBacklogMemoryBytes.get(), stream.backlogBytes());
   }
 
   /**

@@ -1,10 +1,10 @@
 package io.vigil.core.replication.backlog;
 
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
 import io.vigil.core.propagation.ReplicationStream;
-import io.vigil.core.replication.ReplicationSettings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +36,7 @@ public final class LostTail {
 
   private final Env env;
   private final ReplicationStream stream;
-  private final ReplicationSettings settings;
+  private final Settings settings;
   private final List<Mark> marks = new ArrayList<>();
   private final List<Runnable> waiting = new ArrayList<>();
   private long acknowledgedOffset;
@@ -51,7 +51,7 @@ public final class LostTail {
   /** The primary's time has ended with the stream at {@code end}. */
   private record Candidate(long acknowledged, long end) {}
 
-  public LostTail(Env env, ReplicationStream stream, ReplicationSettings settings) {
+  public LostTail(Env env, ReplicationStream stream, Settings settings) {
     this.env = env;
     this.stream = stream;
     this.settings = settings;
@@ -125,10 +125,10 @@ public final class LostTail {
   public void discarded() {
     Candidate lost = candidate;
     candidate = null;
-    if (lost == null || settings.tailFiles == 0 || lost.end <= lost.acknowledged) {
+    if (lost == null || settings.vigilTailFiles.getInt() == 0 || lost.end <= lost.acknowledged) {
       return;
     }
-    long from = Math.max(lost.acknowledged, lost.end - settings.tailBytes);
+    long from = Math.max(lost.acknowledged, lost.end - settings.vigilTailBytes.get());
     Mark start = markFor(from);
     if (start == null) {
       env.log()
@@ -148,7 +148,7 @@ public final class LostTail {
 
   /** Keeps {@code commands}, which a {@link Rewind} is about to remove from {@code offset} on. */
   public void removed(byte[] commands, long offset) {
-    if (settings.tailFiles > 0 && commands.length > 0) {
+    if (settings.vigilTailFiles.getInt() > 0 && commands.length > 0) {
       write(pathFor(offset), commands, 0, ReplicationStream.NO_DATABASE);
     }
   }
@@ -171,7 +171,7 @@ public final class LostTail {
 
   private void write(String path, byte[] bytes, long skipped, int database) {
     writing = true;
-    int files = settings.tailFiles;
+    int files = settings.vigilTailFiles.getInt();
     env.offload()
         .submit(
             LANE,

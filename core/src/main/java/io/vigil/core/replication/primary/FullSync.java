@@ -1,5 +1,6 @@
 package io.vigil.core.replication.primary;
 
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
 import io.vigil.core.persist.store.Persistence;
@@ -7,7 +8,6 @@ import io.vigil.core.persist.store.RdbTarget;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.rdb.FieldTtlFormat;
 import io.vigil.core.rdb.RdbFormat;
-import io.vigil.core.replication.ReplicationSettings;
 import io.vigil.core.type.DataType;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ import java.util.Locale;
 final class FullSync {
   private final Env env;
   private final PrimarySide primary;
-  private final ReplicationSettings settings;
+  private final Settings settings;
   private final Persistence persistence;
 
   /**
@@ -50,7 +50,7 @@ final class FullSync {
   /** The running stream; null when none runs. */
   private StreamTarget streaming;
 
-  FullSync(Env env, PrimarySide primary, ReplicationSettings settings, Persistence persistence) {
+  FullSync(Env env, PrimarySide primary, Settings settings, Persistence persistence) {
     this.env = env;
     this.primary = primary;
     this.settings = settings;
@@ -74,9 +74,9 @@ final class FullSync {
             .notice(
                 "Can't attach the replica to the current BGSAVE. Waiting for next BGSAVE for SYNC");
       }
-    } else if (settings.disklessSync
+    } else if (settings.replDisklessSync.get()
         && replica.takesEndMark
-        && settings.disklessSyncDelaySeconds > 0
+        && settings.replDisklessSyncDelaySeconds.get() > 0
         && replica.voter == null) {
       env.log().notice("Delay next BGSAVE for diskless SYNC");
     } else {
@@ -112,12 +112,13 @@ final class FullSync {
       }
     }
     boolean enough =
-        settings.disklessSyncMaxReplicas > 0 && waiting >= settings.disklessSyncMaxReplicas;
+        settings.replDisklessSyncMaxReplicas.get() > 0
+            && waiting >= settings.replDisklessSyncMaxReplicas.get();
     if (waiting > 0
-        && (!settings.disklessSync
+        && (!settings.replDisklessSync.get()
             || voterWaits
             || enough
-            || longestWaitMs >= settings.disklessSyncDelaySeconds * 1000L)) {
+            || longestWaitMs >= settings.replDisklessSyncDelaySeconds.get() * 1000L)) {
       start();
     }
   }
@@ -126,7 +127,7 @@ final class FullSync {
     // A client that only stores the file wants it whole.
     return replica.onlyDataFile
         ? ofFile
-        : replica.formats.fieldTtls(ofFile, settings.alwaysSyncsFieldTtls);
+        : replica.formats.fieldTtls(ofFile, settings.vigilAlwaysSyncFieldTtls.get());
   }
 
   private int streamedVersion(List<Replica> receivers, FieldTtlFormat ttls) {
@@ -142,11 +143,11 @@ final class FullSync {
     List<Replica> waiting = new ArrayList<>(primary.links());
     waiting.removeIf(each -> each.state != Replica.State.WAITING_FOR_SNAPSHOT);
     boolean hasTtls = persistence.hasFieldDeadlines();
-    FieldTtlFormat fileTtls = persistence.settings().fieldTtls;
+    FieldTtlFormat fileTtls = persistence.fieldTtls();
     FieldTtlFormat ttls = hasTtls ? formatFor(waiting.getFirst(), fileTtls) : fileTtls;
     waiting.removeIf(each -> hasTtls && formatFor(each, fileTtls) != ttls);
     boolean diskless =
-        (settings.disklessSync || ttls != fileTtls)
+        (settings.replDisklessSync.get() || ttls != fileTtls)
             && waiting.stream().allMatch(each -> each.takesEndMark);
     if (ttls == FieldTtlFormat.NONE && diskless) {
       env.log()
@@ -267,7 +268,7 @@ final class FullSync {
           new FileSender(
               env,
               replica,
-              persistence.settings().dataFileName,
+              persistence.settings().dbFilename.get(),
               problem -> fileSent(replica, problem));
       replica.fileSender.start();
     }
@@ -296,7 +297,7 @@ final class FullSync {
       // No one joins it any more: the stream need not be kept for that, and data and history may be
       // others before it ends.
       startOfDiskSnapshot = null;
-      if (persistence.settings().savePoints.isEmpty()) {
+      if (persistence.settings().savePoints.get().isEmpty()) {
         // No save point asks for this file either.
         persistence.cancel();
       }

@@ -1,8 +1,8 @@
 package io.vigil.core.replication.primary;
 
+import io.vigil.core.config.Settings;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.propagation.ReplicationStream;
-import io.vigil.core.replication.ReplicationSettings;
 import io.vigil.core.type.ModuleType;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
 final class ModuleTypeGate {
   private final Persistence persistence;
   private final ReplicationStream stream;
-  private final ReplicationSettings settings;
+  private final Settings settings;
   private final BooleanSupplier isReplica;
   private final List<Use> uses = new ArrayList<>();
 
@@ -51,13 +51,13 @@ final class ModuleTypeGate {
   ModuleTypeGate(
       Persistence persistence,
       ReplicationStream stream,
-      ReplicationSettings settings,
+      Settings settings,
       BooleanSupplier isReplica) {
     this.persistence = persistence;
     this.stream = stream;
     this.settings = settings;
     this.isReplica = isReplica;
-    for (ModuleType type : persistence.settings().types.moduleTypes()) {
+    for (ModuleType type : persistence.types().moduleTypes()) {
       uses.add(new Use(type));
       unused |= 1 << type.valueType().code();
     }
@@ -122,7 +122,7 @@ final class ModuleTypeGate {
       return false; // A tool, not a server.
     }
     return !replica.formats.hasModuleType(use.name)
-        && (replica.formats.isVigil() || !settings.alwaysSyncsModuleTypes);
+        && (replica.formats.isVigil() || !settings.vigilAlwaysSyncModuleTypes.get());
   }
 
   private static String explanation(Replica replica, Use use) {

@@ -3,6 +3,7 @@ package io.vigil.core.replication.primary;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.base.PlantedBug;
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.link.Backoff;
@@ -11,7 +12,6 @@ import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.Propagation;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.replication.ReplicationCounters;
-import io.vigil.core.replication.ReplicationSettings;
 import io.vigil.core.replication.Role;
 import io.vigil.core.replication.SyncOffer;
 import io.vigil.core.replication.backlog.BacklogSpill;
@@ -50,7 +50,7 @@ public final class PrimarySide {
   private final Env env;
   private final Propagation propagation;
   private final ReplicationStream stream;
-  private final ReplicationSettings settings;
+  private final Settings settings;
   private final ReplicationCounters counters;
   private final Role role;
   private final Group group;
@@ -63,6 +63,7 @@ public final class PrimarySide {
   private final Map<Session, Replica> replicas = new LinkedHashMap<>();
   private long noReplicasSinceMs;
   private long loops;
+  private int requiredReplicas;
   private boolean flushScheduled;
   private final GroupCommit groupCommit;
   private boolean acknowledgementsWanted;
@@ -90,7 +91,7 @@ public final class PrimarySide {
       Env env,
       Propagation propagation,
       ReplicationStream stream,
-      ReplicationSettings settings,
+      Settings settings,
       ReplicationCounters counters,
       Persistence persistence,
       ClientPause pause,
@@ -113,7 +114,7 @@ public final class PrimarySide {
     this.waiting = new WaitingClients(this);
     this.redial = new ReplicaRedial(this, stream, settings);
     this.spill = new BacklogSpill(env, stream, settings);
-    this.isGood = replica -> lagSeconds(replica) <= settings.minReplicasMaxLagSeconds;
+    this.isGood = replica -> lagSeconds(replica) <= settings.minReplicasMaxLagSeconds.getInt();
     this.noReplicasSinceMs = nowMs();
     stream.onAppend(this::appended);
   }
@@ -594,7 +595,7 @@ public final class PrimarySide {
 
   /** How far the backlog has grown, as part of what it may; above 1 somebody has to go. */
   private double growth() {
-    double limit = Math.max(settings.backlogLimitBytes, stream.backlogBytes());
+    double limit = Math.max(settings.vigilBacklogLimitBytes.get(), stream.backlogBytes());
     double length = stream.historyLength() - stream.backlogBytes();
     return Math.max(length / limit, spill.fullness());
   }
@@ -761,7 +762,7 @@ public final class PrimarySide {
     if (!role.isReplica()) {
       tail.mark();
     }
-    if (++loops % Math.max(1, settings.pingPeriodSeconds) == 0
+    if (++loops % Math.max(1, settings.replPingReplicaPeriodSeconds.getInt()) == 0
         && !role.isReplica()
         && anyOnline()
         && mayPing()) {
@@ -795,7 +796,7 @@ public final class PrimarySide {
   }
 
   private void dropIfSilent(Replica replica) {
-    long timeoutMs = settings.timeoutSeconds * 1000L;
+    long timeoutMs = settings.replTimeoutSeconds.getInt() * 1000L;
     if (replica.isOnline() && !replica.isOld && nowMs() - replica.lastHeardMs() > timeoutMs) {
       log().warning("Disconnecting timedout replica (streaming sync): " + replica.name());
       replica.session().close("replica timeout");
@@ -810,10 +811,10 @@ public final class PrimarySide {
   private void giveUpBacklog() {
     if (!links().isEmpty()
         || group.needsBacklog()
-        || settings.backlogTtlSeconds == 0
+        || settings.replBacklogTtlSeconds.get() == 0
         || !stream.isActive()
         || role.isReplica()
-        || (nowMs() - noReplicasSinceMs) / 1000 <= settings.backlogTtlSeconds) {
+        || (nowMs() - noReplicasSinceMs) / 1000 <= settings.replBacklogTtlSeconds.get()) {
       return;
     }
     // From here on effects are not counted: under the same id the offset would come to mean two
@@ -825,7 +826,7 @@ public final class PrimarySide {
             String.format(
                 Locale.ROOT,
                 "Replication backlog freed after %d seconds without connected replicas.",
-                settings.backlogTtlSeconds));
+                settings.replBacklogTtlSeconds.get()));
   }
 
   // ---- guards and figures
@@ -835,13 +836,21 @@ public final class PrimarySide {
     return countOnline(isGood);
   }
 
+  /** Call after any directive has changed. Every write asks for the result. */
+  public void refreshRequiredReplicas() {
+    int toWrite = goesByLag() ? settings.minReplicasToWrite.getInt() : 0;
+    requiredReplicas = Math.max(toWrite, settings.vigilMinReplicasToAnswer.getInt());
+  }
+
+  private boolean goesByLag() {
+    return settings.minReplicasMaxLagSeconds.get() > 0;
+  }
+
   /** False when writes must be refused: NOREPLICAS. */
   public boolean hasEnoughReplicas() {
-    boolean byLag = settings.minReplicasMaxLagSeconds > 0;
-    int least = Math.max(byLag ? settings.minReplicasToWrite : 0, settings.minReplicasToAnswer);
-    return least == 0
+    return requiredReplicas == 0
         || role.isReplica()
-        || (byLag ? goodReplicas() : countOnline(any -> true)) >= least;
+        || (goesByLag() ? goodReplicas() : countOnline(any -> true)) >= requiredReplicas;
   }
 
   /** True when every replica has acknowledged all of the stream, or there is none. */

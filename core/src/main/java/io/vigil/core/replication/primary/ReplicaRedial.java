@@ -1,7 +1,7 @@
 package io.vigil.core.replication.primary;
 
+import io.vigil.core.config.Settings;
 import io.vigil.core.propagation.ReplicationStream;
-import io.vigil.core.replication.ReplicationSettings;
 import io.vigil.core.replication.SyncOffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -18,9 +18,9 @@ public final class ReplicaRedial {
 
   private final PrimarySide primary;
   private final ReplicationStream stream;
-  private final ReplicationSettings settings;
+  private final Settings settings;
 
-  ReplicaRedial(PrimarySide primary, ReplicationStream stream, ReplicationSettings settings) {
+  ReplicaRedial(PrimarySide primary, ReplicationStream stream, Settings settings) {
     this.primary = primary;
     this.stream = stream;
     this.settings = settings;
@@ -71,10 +71,11 @@ public final class ReplicaRedial {
    */
   long neededFrom(Replica replica) {
     long next = replica.cursor.offset();
-    if (replica.voter == null && settings.minReplicasToAnswer == 0) {
+    if (replica.voter == null && settings.vigilMinReplicasToAnswer.getInt() == 0) {
       return next;
     }
-    long spare = Math.min(settings.backlogMemoryBytes, settings.backlogLimitBytes) / 4;
+    long spare =
+        Math.min(settings.vigilBacklogMemoryBytes.get(), settings.vigilBacklogLimitBytes.get()) / 4;
     return Math.clamp(
         replica.acknowledgedOffset + 1, next - Math.min(MAX_IN_FLIGHT_BYTES, spare), next);
   }

@@ -1,8 +1,8 @@
 package io.vigil.core.replication.primary;
 
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.replication.ReplicationCounters;
-import io.vigil.core.replication.ReplicationSettings;
 import io.vigil.core.session.ClientPause;
 
 /**
@@ -19,7 +19,7 @@ final class WriterBrake {
   private static final int PROGRESS_WITHIN_MS = 5000;
 
   private final Env env;
-  private final ReplicationSettings settings;
+  private final Settings settings;
   private final ReplicationCounters counters;
   private final ClientPause pause;
   private Subject subject = () -> null;
@@ -31,8 +31,7 @@ final class WriterBrake {
     Replica replica();
   }
 
-  WriterBrake(
-      Env env, ReplicationSettings settings, ReplicationCounters counters, ClientPause pause) {
+  WriterBrake(Env env, Settings settings, ReplicationCounters counters, ClientPause pause) {
     this.env = env;
     this.settings = settings;
     this.counters = counters;
@@ -67,7 +66,7 @@ final class WriterBrake {
 
   private boolean deserves(Replica replica) {
     return !replica.observes
-        && replica.slowedMs < settings.timeoutSeconds * 1000L
+        && replica.slowedMs < settings.replTimeoutSeconds.getInt() * 1000L
         && env.clock().monotonicMs() - replica.progressMs() <= PROGRESS_WITHIN_MS;
   }
 }

@@ -26,8 +26,8 @@ public record LinkInfo(ReplicaSide replica) {
       out.field("master_link_down_since_seconds", replica.downSeconds());
     }
     out.field("slave_priority", priority);
-    out.field("slave_read_only", replica.settings.replicaReadOnly ? 1 : 0);
-    out.field("replica_announced", replica.settings.replicaAnnounced ? 1 : 0);
+    out.field("slave_read_only", replica.settings.replicaReadOnly.get() ? 1 : 0);
+    out.field("replica_announced", replica.settings.replicaAnnounced.get() ? 1 : 0);
     if (connected) {
       out.field("master_link_up_since_seconds", replica.upSeconds());
     }

@@ -1,5 +1,6 @@
 package io.vigil.core.replication.replica;
 
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Entropy;
 import io.vigil.core.env.Log;
 import io.vigil.core.link.Link;
@@ -7,7 +8,6 @@ import io.vigil.core.persist.store.FileFacts;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.replication.ReplicaFormats;
-import io.vigil.core.replication.ReplicationSettings;
 import io.vigil.core.replication.SyncOffer;
 import io.vigil.core.replication.replica.ReplicaSide.LinkState;
 import io.vigil.core.replication.sync.PayloadReceiver;
@@ -258,18 +258,18 @@ final class PrimaryLink extends Link implements SyncSource {
   }
 
   private void introduce() {
-    ReplicationSettings settings = side.settings;
-    if (sendNodeKey(settings.primaryCredentials)) {
+    Settings settings = side.settings;
+    if (sendNodeKey(side.links.credentials())) {
       expected.add(Step.NODE_KEY);
     }
-    if (sendAuth(settings.primaryCredentials)) {
+    if (sendAuth(side.links.credentials())) {
       expected.add(Step.AUTH);
     }
     expected.add(Step.LISTENING_PORT);
-    send("REPLCONF", "listening-port", Integer.toString(settings.announcedPort));
-    if (settings.announcedAddress != null && !settings.announcedAddress.isEmpty()) {
+    send("REPLCONF", "listening-port", Integer.toString(settings.announcedPort()));
+    if (settings.replicaAnnounceIp.isSet()) {
       expected.add(Step.IP_ADDRESS);
-      send("REPLCONF", "ip-address", settings.announcedAddress);
+      send("REPLCONF", "ip-address", settings.replicaAnnounceIp.get());
     }
     expected.add(Step.CAPABILITIES);
     List<String> command =
@@ -283,7 +283,7 @@ final class PrimaryLink extends Link implements SyncSource {
                 "capa",
                 ReplicaFormats.VIGIL,
                 "capa",
-                ReplicaFormats.moduleCapability(side.persistence.settings().types),
+                ReplicaFormats.moduleCapability(side.persistence.types()),
                 "capa",
                 SyncOffer.CAPABILITY + side.claim().encode()));
     command.addAll(List.of("capa", SyncOffer.LINK_CAPABILITY + side.linkToken()));
@@ -431,9 +431,7 @@ final class PrimaryLink extends Link implements SyncSource {
       }
     }
     phase = Phase.PAYLOAD;
-    boolean sameHistory =
-        side.settings.disklessLoad == ReplicationSettings.DisklessLoad.SWAPDB
-            && side.holdsDataOf(id);
+    boolean sameHistory = side.settings.replDisklessLoad.is("swapdb") && side.holdsDataOf(id);
     payload =
         PayloadReceiver.create(side, this, length, mark, id, side.loadsDiskless(), sameHistory);
     payload.start();
@@ -581,7 +579,8 @@ final class PrimaryLink extends Link implements SyncSource {
       return REPLY_OVERDUE_MS;
     }
     if (phase == Phase.STREAM) {
-      return KEEPALIVE_OVERDUE_MS + (getsKeepalives ? 0 : side.settings.pingPeriodSeconds * 1000L);
+      return KEEPALIVE_OVERDUE_MS
+          + (getsKeepalives ? 0 : side.settings.replPingReplicaPeriodSeconds.getInt() * 1000L);
     }
     boolean handsOver = expected.peek() == Step.PSYNC && side.group.asksToTakeOver();
     return phase == Phase.LINES && !expected.isEmpty() && !handsOver ? REPLY_OVERDUE_MS : UNLIMITED;

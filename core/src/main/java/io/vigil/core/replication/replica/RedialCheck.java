@@ -23,11 +23,7 @@ final class RedialCheck implements RespLink.Events {
     this.redial = redial;
     this.link =
         RespLink.connect(
-            side.settings.dialer(side.env),
-            primary,
-            POLICY,
-            () -> side.settings.primaryCredentials,
-            this);
+            side.links.dialer(), primary, POLICY, () -> side.links.credentials(), this);
   }
 
   boolean isPending() {

@@ -2,6 +2,7 @@ package io.vigil.core.replication.replica;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Invariant;
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Timers.Timer;
@@ -15,8 +16,8 @@ import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.rdb.RdbException;
+import io.vigil.core.replication.NodeLinks;
 import io.vigil.core.replication.ReplicationCounters;
-import io.vigil.core.replication.ReplicationSettings;
 import io.vigil.core.replication.Role;
 import io.vigil.core.replication.SyncOffer;
 import io.vigil.core.replication.backlog.LostTail;
@@ -58,7 +59,8 @@ public final class ReplicaSide implements SyncTarget {
 
   final Env env;
   final ReplicationStream stream;
-  final ReplicationSettings settings;
+  final Settings settings;
+  final NodeLinks links;
   final ReplicationCounters counters;
   final Persistence persistence;
   final DataSet dataSet;
@@ -192,7 +194,7 @@ public final class ReplicaSide implements SyncTarget {
   public ReplicaSide(
       Store store,
       PrimarySide primarySide,
-      ReplicationSettings settings,
+      NodeLinks links,
       ReplicationCounters counters,
       AppendOnlyFile aof,
       Sessions sessions,
@@ -207,7 +209,8 @@ public final class ReplicaSide implements SyncTarget {
     this.primarySide = primarySide;
     this.stream = primarySide.stream();
     this.tail = primarySide.tail();
-    this.settings = settings;
+    this.settings = sessions.settings();
+    this.links = links;
     this.counters = counters;
     this.aof = aof;
     this.sessions = sessions;
@@ -272,8 +275,8 @@ public final class ReplicaSide implements SyncTarget {
 
   @Override
   public boolean deletesSyncFiles() {
-    return settings.deletesSyncFiles
-        && persistence.settings().savePoints.isEmpty()
+    return settings.rdbDelSyncFiles.get()
+        && persistence.settings().savePoints.get().isEmpty()
         && !aof.isEnabled();
   }
 
@@ -561,7 +564,7 @@ public final class ReplicaSide implements SyncTarget {
         .with(Position.PROTECTED, isProtected)
         .with(Position.RETURNING, heldId != null)
         .with(Position.VERIFIED, syncPermit != null)
-        .with(Position.CANDIDATE, settings.replicaPriority != 0 || syncPermit != null)
+        .with(Position.CANDIDATE, settings.replicaPriority.getInt() != 0 || syncPermit != null)
         .with(Position.EMPTY, dataSet.isEmpty());
   }
 
@@ -599,7 +602,7 @@ public final class ReplicaSide implements SyncTarget {
     }
     link = new PrimaryLink(this, database);
     state = LinkState.CONNECTING;
-    link.dial(settings.dialer(env), role.primary(), linkPolicy());
+    link.dial(links.dialer(), role.primary(), linkPolicy());
   }
 
   void dialFailed(String reason) {
@@ -625,7 +628,8 @@ public final class ReplicaSide implements SyncTarget {
   }
 
   private LinkPolicy linkPolicy() {
-    return LinkPolicy.replication(settings.timeoutSeconds * 1000L, lineage.isManaged());
+    return LinkPolicy.replication(
+        settings.replTimeoutSeconds.getInt() * 1000L, lineage.isManaged());
   }
 
   void enter(PrimaryLink from, LinkState next) {
@@ -839,10 +843,10 @@ public final class ReplicaSide implements SyncTarget {
 
   /** True if a payload that began now would be loaded without becoming the RDB file. */
   boolean loadsDiskless() {
-    return switch (settings.disklessLoad) {
-      case DISABLED -> false;
-      case WHEN_EMPTY -> dataSet.isEmpty();
-      case SWAPDB -> !needsDisk && !diverged.isSaving();
+    return switch (settings.replDisklessLoad.get()) {
+      case "on-empty-db" -> dataSet.isEmpty();
+      case "swapdb" -> !needsDisk && !diverged.isSaving();
+      default -> false;
     };
   }
 

@@ -121,7 +121,7 @@ public final class Rewind {
     }
     running = true;
     String path = files.flush();
-    AofTail tail = new AofTail(common.id, common.offset, side.settings.tailBytes);
+    AofTail tail = new AofTail(common.id, common.offset, side.settings.vigilTailBytes.get());
     long size;
     try (DiskFile file = side.env.disk().open(path)) {
       size = file.size();
@@ -174,7 +174,7 @@ public final class Rewind {
     return common.equals(shared(common))
         && common.offset <= side.stream.offset()
         && anchor + 1 >= side.stream.firstInMemory()
-        && common.offset - anchor <= side.settings.tailBytes;
+        && common.offset - anchor <= side.settings.vigilTailBytes.get();
   }
 
   /** A fence promises that the offset stays, and a rewrite replaces the file. */

@@ -127,11 +127,11 @@ final class FileLoad {
     readBytes = 0;
     RdbReader reader =
         new RdbReader(
-            store.persistence().settings().types,
+            store.persistence().types(),
             target,
-            store.persistence().settings().databases,
-            store.persistence().settings().checksums
-                && !store.persistence().settings().skipsChecksums);
+            store.persistence().settings().databases.getInt(),
+            store.persistence().settings().rdbChecksum.get()
+                && !store.persistence().skipsChecksums);
     pass =
         new FilePass(
             store.env(),
@@ -242,7 +242,7 @@ final class FileLoad {
       return;
     }
     store.persistence().cancel();
-    String dataFile = store.persistence().settings().dataFileName;
+    String dataFile = store.persistence().settings().dbFilename.get();
     store
         .env()
         .offload()

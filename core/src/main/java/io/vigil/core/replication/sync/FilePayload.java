@@ -166,7 +166,8 @@ final class FilePayload extends PayloadReceiver implements FileLoad.Outcome {
   @Override
   public void loaded(FileFacts facts) {
     over = true;
-    String unwanted = side.deletesSyncFiles() ? store.persistence().settings().dataFileName : null;
+    String unwanted =
+        side.deletesSyncFiles() ? store.persistence().settings().dbFilename.get() : null;
     cleanUp(load.isRenamed() ? unwanted : path);
     link.payloadLoaded(facts);
   }

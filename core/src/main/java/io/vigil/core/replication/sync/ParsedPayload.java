@@ -35,11 +35,11 @@ final class ParsedPayload extends PayloadReceiver {
     visitor = new PayloadVisitor(loading, store.env().log(), store.env().clock().wallMs());
     reader =
         new RdbReader(
-            store.persistence().settings().types,
+            store.persistence().types(),
             visitor,
-            store.persistence().settings().databases,
-            store.persistence().settings().checksums
-                && !store.persistence().settings().skipsChecksums);
+            store.persistence().settings().databases.getInt(),
+            store.persistence().settings().rdbChecksum.get()
+                && !store.persistence().skipsChecksums);
     if (length == 0) {
       failed(
           "Failed trying to load the MASTER synchronization DB from socket",

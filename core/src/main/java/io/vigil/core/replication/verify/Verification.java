@@ -167,10 +167,7 @@ public final class Verification {
     round.offset = stream.offset();
     round.target =
         new FingerprintTarget(
-            persistence.settings().types,
-            round.buckets,
-            nowMs,
-            env.host().dataLimitBytes() / ELEMENT_SHARE);
+            persistence.types(), round.buckets, nowMs, env.host().dataLimitBytes() / ELEMENT_SHARE);
     round.target.expect(data.size());
     persistence.startVerify(
         round.target,

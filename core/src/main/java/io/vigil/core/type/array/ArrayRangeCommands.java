@@ -198,7 +198,7 @@ final class ArrayRangeCommands {
     field(reply, "slices", nodes);
     field(reply, "directory-size", nodes);
     field(reply, "super-dir-entries", 0);
-    field(reply, "slice-size", call.keyspace().settings().arraySliceSize);
+    field(reply, "slice-size", call.keyspace().config().arraySliceSize.get());
     if (full) {
       field(reply, "dense-slices", 0);
       field(reply, "sparse-slices", nodes);

@@ -1,8 +1,8 @@
 package io.vigil.core.type.hash;
 
+import io.vigil.core.config.Settings;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Encoding;
-import io.vigil.core.keyspace.KeyspaceSettings;
 import io.vigil.core.structure.Listpack;
 import io.vigil.core.type.TableBuilder;
 import java.util.ArrayList;
@@ -64,8 +64,10 @@ final class HashBuilder extends TableBuilder {
 
   @Override
   protected Encoding encoding() {
-    KeyspaceSettings limits = database.keyspace().settings();
-    boolean fits = count <= limits.hashMaxListpackEntries && longest <= limits.hashMaxListpackValue;
+    Settings limits = database.keyspace().config();
+    boolean fits =
+        count <= limits.hashMaxListpackEntries.get()
+            && longest <= limits.hashMaxListpackValue.get();
     return fits ? Encoding.LISTPACK : Encoding.HASHTABLE;
   }
 

@@ -495,7 +495,7 @@ public final class HashValues extends CollectionValues implements Expiry.Fields 
 
   /** True when Redis would make a hash of this kind a hashtable for a field and its value. */
   private boolean outgrowsListpack(long record, int fieldLength, int length) {
-    return Math.max(fieldLength, length) > settings().hashMaxListpackValue
+    return Math.max(fieldLength, length) > config().hashMaxListpackValue.get()
         || isBig(record)
             && structure(record).blockBytes() + fieldLength + length > LARGEST_LISTPACK;
   }
@@ -625,7 +625,8 @@ public final class HashValues extends CollectionValues implements Expiry.Fields 
   /** More fields than Redis keeps in a listpack: the hash is called otherwise. */
   private long noteCount(long record) {
     boolean tooMany =
-        encoding(record) == Encoding.LISTPACK && count(record) > settings().hashMaxListpackEntries;
+        encoding(record) == Encoding.LISTPACK
+            && count(record) > config().hashMaxListpackEntries.get();
     return tooMany ? database.store().setEncoding(record, Encoding.HASHTABLE) : record;
   }
 

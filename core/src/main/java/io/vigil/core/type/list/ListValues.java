@@ -111,7 +111,7 @@ public final class ListValues extends CollectionValues {
 
   @Override
   protected String encodingName(long record) {
-    boolean listpack = settings().redisVersion.hasListpackLists() && fitsListpack(record);
+    boolean listpack = config().redisVersion().hasListpackLists() && fitsListpack(record);
     return listpack ? Encoding.LISTPACK.redisName() : super.encodingName(record);
   }
 

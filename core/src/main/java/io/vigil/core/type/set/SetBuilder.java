@@ -36,7 +36,7 @@ final class SetBuilder extends TableBuilder {
 
   @Override
   protected Encoding encoding() {
-    return SetValues.encoding(database.keyspace().settings(), integers, count, longest);
+    return SetValues.encoding(database.keyspace().config(), integers, count, longest);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.vigil.core.type.set;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.Rng;
+import io.vigil.core.config.Settings;
 import io.vigil.core.keyspace.CollectionHandler;
 import io.vigil.core.keyspace.CollectionValues;
 import io.vigil.core.keyspace.Database;
@@ -12,7 +13,6 @@ import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.ItemParts;
 import io.vigil.core.keyspace.ItemVisitor;
-import io.vigil.core.keyspace.KeyspaceSettings;
 import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.structure.Intset;
 import io.vigil.core.structure.Listpack;
@@ -40,13 +40,13 @@ public final class SetValues extends CollectionValues {
    * @param integers whether it has no other members
    * @param longestBytes of its members
    */
-  static Encoding encoding(
-      KeyspaceSettings settings, boolean integers, long count, long longestBytes) {
-    if (integers && count <= settings.setMaxIntsetEntries) {
+  static Encoding encoding(Settings settings, boolean integers, long count, long longestBytes) {
+    if (integers && count <= settings.setMaxIntsetEntries.get()) {
       return Encoding.INTSET;
     }
     boolean listpack =
-        count <= settings.setMaxListpackEntries && longestBytes <= settings.setMaxListpackValue;
+        count <= settings.setMaxListpackEntries.get()
+            && longestBytes <= settings.setMaxListpackValue.get();
     return listpack ? Encoding.LISTPACK : Encoding.HASHTABLE;
   }
 
@@ -201,7 +201,7 @@ public final class SetValues extends CollectionValues {
     }
     long count = count(record());
     boolean integers = before == Encoding.INTSET && Numbers.isLong(member, offset, length);
-    Encoding now = encoding(settings(), integers, count, length);
+    Encoding now = encoding(config(), integers, count, length);
     if (integers && now == Encoding.LISTPACK) {
       now = Encoding.HASHTABLE; // an intset only becomes a listpack for a member that is no integer
     }

@@ -3,12 +3,12 @@ package io.vigil.core.type.stream;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.Invariant;
+import io.vigil.core.config.Settings;
 import io.vigil.core.keyspace.CollectionValues;
 import io.vigil.core.keyspace.Contents;
 import io.vigil.core.keyspace.IdRow;
 import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.ItemStream;
-import io.vigil.core.keyspace.KeyspaceSettings;
 import io.vigil.core.keyspace.Structure;
 import io.vigil.core.memory.Allocator;
 import io.vigil.core.memory.Pages;
@@ -209,8 +209,8 @@ public final class Stream extends Structure {
     return records().pages;
   }
 
-  private KeyspaceSettings settings() {
-    return contents.keyspace.settings();
+  private Settings config() {
+    return contents.keyspace.config();
   }
 
   private int nodeBytes(long block) {
@@ -307,21 +307,21 @@ public final class Stream extends Structure {
 
   private boolean hasRoom(long block, Arguments words, int first, int fields) {
     lookAtHead(block);
-    return admits(settings(), array, start, words, first, fields);
+    return admits(config(), array, start, words, first, fields);
   }
 
   /** True when Redis's settings admit one more entry into the node with this head. */
   static boolean admits(
-      KeyspaceSettings settings, byte[] head, int at, Arguments words, int first, int fields) {
+      Settings settings, byte[] head, int at, Arguments words, int first, int fields) {
     long added = 0;
     for (int i = 0; i < 2 * fields; i++) {
       added += words.length(first + i);
     }
-    long most = settings.streamNodeMaxBytes;
+    long most = settings.streamNodeMaxBytes.get();
     if (most <= 0 || most > MOST_NODE_BYTES) {
       most = MOST_NODE_BYTES;
     }
-    long mostEntries = settings.streamNodeMaxEntries;
+    long mostEntries = settings.streamNodeMaxEntries.get();
     return Listpack.bytes(head, at) + added < most
         && (mostEntries <= 0
             || StreamNode.live(head, at) + StreamNode.deleted(head, at) < mostEntries);

@@ -91,8 +91,8 @@ final class StreamInfoCommands {
     if (producers != null) {
       producerFacts(call, producers);
     } else if (showsProducers) {
-      fact(call, "idmp-duration", call.keyspace().settings().streamIdmpSeconds);
-      fact(call, "idmp-maxsize", call.keyspace().settings().streamIdmpMost);
+      fact(call, "idmp-duration", call.keyspace().config().streamIdmpSeconds.get());
+      fact(call, "idmp-maxsize", call.keyspace().config().streamIdmpMost.get());
       List.of("pids-tracked", "iids-tracked", "iids-added", "iids-duplicates")
           .forEach(name -> fact(call, name, 0));
     }

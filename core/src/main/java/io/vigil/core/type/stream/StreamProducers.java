@@ -2,7 +2,7 @@ package io.vigil.core.type.stream;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.SipHash;
-import io.vigil.core.keyspace.KeyspaceSettings;
+import io.vigil.core.config.Settings;
 import io.vigil.core.keyspace.Structure;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -34,11 +34,11 @@ public final class StreamProducers {
   private long repeated;
 
   StreamProducers(Structure owner) {
-    KeyspaceSettings settings = owner.contents.keyspace.settings();
+    Settings settings = owner.contents.keyspace.config();
     this.owner = owner;
     owner.chargeObjects(PRODUCER_BYTES);
-    this.seconds = settings.streamIdmpSeconds;
-    this.most = settings.streamIdmpMost;
+    this.seconds = settings.streamIdmpSeconds.get();
+    this.most = settings.streamIdmpMost.get();
   }
 
   /**

@@ -131,8 +131,7 @@ public final class StreamValues extends CollectionValues {
         address == 0
             ? createSmall(key, id, words, first, fields)
             : !isBig(address)
-                && Stream.admits(
-                    settings(), array(address), nodeStart(address), words, first, fields)
+                && Stream.admits(config(), array(address), nodeStart(address), words, first, fields)
                 && addSmall(address, id, words, first, fields);
     if (!added) {
       Stream stream = address == 0 ? create(words, key) : change(address);

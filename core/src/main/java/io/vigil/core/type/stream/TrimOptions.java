@@ -212,7 +212,7 @@ record TrimOptions(
     }
 
     private long defaultLimit() {
-      long nodeEntries = call.keyspace().settings().streamNodeMaxEntries;
+      long nodeEntries = call.keyspace().config().streamNodeMaxEntries.get();
       if (nodeEntries <= 0) {
         return DEFAULT_LIMIT;
       }

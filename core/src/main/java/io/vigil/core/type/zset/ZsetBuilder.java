@@ -1,10 +1,10 @@
 package io.vigil.core.type.zset;
 
 import io.vigil.core.base.ByteString;
+import io.vigil.core.config.Settings;
 import io.vigil.core.keyspace.CollectionValues;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Encoding;
-import io.vigil.core.keyspace.KeyspaceSettings;
 import io.vigil.core.structure.Listpack;
 import io.vigil.core.type.CollectionBuilder;
 import java.util.ArrayList;
@@ -88,9 +88,10 @@ final class ZsetBuilder extends CollectionBuilder {
 
   /** What Redis calls a sorted set like this. */
   private Encoding encoding() {
-    KeyspaceSettings settings = database.keyspace().settings();
+    Settings settings = database.keyspace().config();
     boolean listpack =
-        count() <= settings.zsetMaxListpackEntries && longest <= settings.zsetMaxListpackValue;
+        count() <= settings.zsetMaxListpackEntries.get()
+            && longest <= settings.zsetMaxListpackValue.get();
     return listpack ? Encoding.LISTPACK : Encoding.SKIPLIST;
   }
 

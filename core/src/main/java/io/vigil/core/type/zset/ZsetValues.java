@@ -208,8 +208,8 @@ public final class ZsetValues extends CollectionValues {
     boolean outgrown =
         isNew
             && encoding(record) == Encoding.LISTPACK
-            && (length > settings().zsetMaxListpackValue
-                || count(record) >= settings().zsetMaxListpackEntries);
+            && (length > config().zsetMaxListpackValue.get()
+                || count(record) >= config().zsetMaxListpackEntries.get());
     if (outgrown) {
       current = at(database.store().setEncoding(record, Encoding.SKIPLIST));
     }
@@ -350,7 +350,7 @@ public final class ZsetValues extends CollectionValues {
 
   @Override
   protected void digest(long record, Digest digest) {
-    RedisVersion version = settings().redisVersion;
+    RedisVersion version = config().redisVersion();
     forEach(
         record,
         (member, score) ->

@@ -14,7 +14,7 @@ public final class Fingerprints {
     BitSet all = new BitSet();
     all.set(0, KeyPrint.BUCKETS);
     FingerprintTarget target =
-        new FingerprintTarget(persistence.settings().types, all, nowMs, Long.MAX_VALUE);
+        new FingerprintTarget(persistence.types(), all, nowMs, Long.MAX_VALUE);
     try {
       persistence.writeNow(target, Persistence.Purpose.VERIFY);
     } catch (IOException e) {

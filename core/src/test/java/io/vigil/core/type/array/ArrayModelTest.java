@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Rng;
+import io.vigil.core.config.Settings;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.DisturbedSnapshot;
 import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.ItemStream;
 import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.node.ManualEnv;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +30,10 @@ class ArrayModelTest {
   private static final Arguments KEY = Arguments.of("a");
 
   private final Keyspace keyspace =
-      new Keyspace(BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 7, Long.MAX_VALUE, true));
+      new Keyspace(
+          new Settings(new ManualEnv()),
+          BuiltinTypes.ALL.valueTypes(),
+          new Keyspace.Options(1, 7, Long.MAX_VALUE, true));
   private final Database database = keyspace.database(0);
   private final ArrayValues arrays = ArrayValues.of(database);
   private final TreeMap<Long, String> twin = new TreeMap<>(Long::compareUnsigned);

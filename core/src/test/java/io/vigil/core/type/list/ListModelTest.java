@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Rng;
+import io.vigil.core.config.Settings;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.keyspace.ItemParts;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.keyspace.ListLimits;
 import io.vigil.core.keyspace.SnapshotCursor;
+import io.vigil.core.node.ManualEnv;
 import io.vigil.core.structure.Listpack;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import java.io.ByteArrayOutputStream;
@@ -37,7 +39,10 @@ class ListModelTest {
   }
 
   private final Keyspace keyspace =
-      new Keyspace(BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 7, Long.MAX_VALUE, true));
+      new Keyspace(
+          new Settings(new ManualEnv()),
+          BuiltinTypes.ALL.valueTypes(),
+          new Keyspace.Options(1, 7, Long.MAX_VALUE, true));
   private final Database database = keyspace.database(0);
   private final Map<String, List<String>> twin = new TreeMap<>();
   private Rng rng;

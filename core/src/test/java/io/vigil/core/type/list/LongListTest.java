@@ -3,10 +3,12 @@ package io.vigil.core.type.list;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.config.Settings;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.keyspace.ListLimits;
 import io.vigil.core.memory.Allocator;
+import io.vigil.core.node.ManualEnv;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,7 +20,9 @@ class LongListTest {
 
   private final Keyspace keyspace =
       new Keyspace(
-          BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 7, Long.MAX_VALUE, false));
+          new Settings(new ManualEnv()),
+          BuiltinTypes.ALL.valueTypes(),
+          new Keyspace.Options(1, 7, Long.MAX_VALUE, false));
   private final Database database = keyspace.database(0);
   private final Allocator allocator = database.records().allocator;
 

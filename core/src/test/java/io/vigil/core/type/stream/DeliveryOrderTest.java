@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Rng;
+import io.vigil.core.config.Settings;
 import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.node.ManualEnv;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import java.util.Comparator;
 import java.util.List;
@@ -19,7 +21,10 @@ class DeliveryOrderTest {
   private static final int IDS = 3000;
 
   private final Keyspace keyspace =
-      new Keyspace(BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 7, Long.MAX_VALUE, true));
+      new Keyspace(
+          new Settings(new ManualEnv()),
+          BuiltinTypes.ALL.valueTypes(),
+          new Keyspace.Options(1, 7, Long.MAX_VALUE, true));
   private final StreamGroup group =
       StreamValues.of(keyspace.database(0))
           .create(Arguments.of("s"), 0)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Rng;
+import io.vigil.core.config.Settings;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.DisturbedSnapshot;
 import io.vigil.core.keyspace.ImageBuffer;
@@ -11,6 +12,7 @@ import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.ItemStream;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.keyspace.SnapshotCursor;
+import io.vigil.core.node.ManualEnv;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +33,10 @@ class StreamModelTest {
   private static final Arguments KEY = Arguments.of("s");
 
   private final Keyspace keyspace =
-      new Keyspace(BuiltinTypes.ALL.valueTypes(), new Keyspace.Options(1, 7, Long.MAX_VALUE, true));
+      new Keyspace(
+          new Settings(new ManualEnv()),
+          BuiltinTypes.ALL.valueTypes(),
+          new Keyspace.Options(1, 7, Long.MAX_VALUE, true));
   private final Database database = keyspace.database(0);
   private final TreeMap<StreamId, List<String>> twin = new TreeMap<>();
 
@@ -182,8 +187,11 @@ class StreamModelTest {
     rng = Rng.stream(seed, "streams");
     database.lookupWrite(KEY, 0);
     StreamValues.of(database).create(KEY, 0);
-    keyspace.settings().streamNodeMaxBytes = List.of(4096L, 0L, 300L, 100_000L).get((int) seed % 4);
-    keyspace.settings().streamNodeMaxEntries = List.of(100L, 7L, 0L).get((int) seed % 3);
+    keyspace
+        .config()
+        .streamNodeMaxBytes
+        .adjust(List.of(4096L, 0L, 300L, 100_000L).get((int) seed % 4));
+    keyspace.config().streamNodeMaxEntries.adjust(List.of(100L, 7L, 0L).get((int) seed % 3));
   }
 
   @ParameterizedTest

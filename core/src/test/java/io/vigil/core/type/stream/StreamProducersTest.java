@@ -3,7 +3,9 @@ package io.vigil.core.type.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.config.Settings;
 import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.node.ManualEnv;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import io.vigil.core.type.stream.StreamProducers.Message;
 import org.junit.jupiter.api.Test;
@@ -20,6 +22,7 @@ class StreamProducersTest {
     StreamProducers producers =
         new Stream(
                 new Keyspace(
+                        new Settings(new ManualEnv()),
                         BuiltinTypes.ALL.valueTypes(),
                         new Keyspace.Options(1, 1, Long.MAX_VALUE, true))
                     .database(0)

@@ -57,7 +57,7 @@ public final class HyperLogLogCommands {
   }
 
   private static int maxSparseBytes(DataInvocation call) {
-    return call.keyspace().settings().hllSparseMaxBytes;
+    return (int) Math.min(call.keyspace().config().hllSparseMaxBytes.get(), Integer.MAX_VALUE);
   }
 
   static final CommandSpec PFADD =
