@@ -50,7 +50,7 @@ final class CommitPolicy implements ReplyGate.Policy, PrimarySide.Group {
       return acknowledged;
     }
     if (quorum == null || quorum.leadership() != current) {
-      quorum = new QuorumRule(node, current);
+      quorum = new QuorumRule(node.env, node.stream, current);
     }
     return quorum;
   }
@@ -119,7 +119,7 @@ final class CommitPolicy implements ReplyGate.Policy, PrimarySide.Group {
     if (!node.aof.syncsAlways()) {
       return Fsync.ON_LOOP;
     }
-    if (node.consensus().isMember()) {
+    if (node.safeguards().commitsByMajority()) {
       return Fsync.BEFORE_ACKNOWLEDGEMENT;
     }
     boolean waitsForReplicas =

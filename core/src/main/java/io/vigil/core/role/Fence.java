@@ -1,6 +1,8 @@
 package io.vigil.core.role;
 
+import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk.DiskFile;
+import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.replication.replica.ReplicaSide;
@@ -19,14 +21,20 @@ final class Fence {
   private static final long TIMEOUT_MS = 30_000;
   private static final int MAX_FILE_BYTES = 256;
 
-  private final Replication node;
+  private final Env env;
+  private final Settings settings;
+  private final NodeRole role;
+  private final ReplicaSide replica;
   private long epoch;
   private String leader = "";
   private boolean active;
   private Timer timer;
 
-  Fence(Replication node) {
-    this.node = node;
+  Fence(Env env, Settings settings, NodeRole role, ReplicaSide replica) {
+    this.env = env;
+    this.settings = settings;
+    this.role = role;
+    this.replica = replica;
   }
 
   /** The highest epoch granted. */
@@ -40,15 +48,15 @@ final class Fence {
 
   /** Several nodes may share a directory. */
   private String path() {
-    return "vigil-epoch-" + node.settings.announcedPort();
+    return "vigil-epoch-" + settings.announcedPort();
   }
 
   void load() {
-    if (!node.env.disk().exists(path())) {
+    if (!env.disk().exists(path())) {
       return;
     }
     byte[] bytes = new byte[MAX_FILE_BYTES];
-    try (DiskFile file = node.env.disk().open(path())) {
+    try (DiskFile file = env.disk().open(path())) {
       int length = file.readFully(bytes, 0, bytes.length);
       String[] fields =
           new String(bytes, 0, length, StandardCharsets.ISO_8859_1).strip().split(" ", -1);
@@ -57,13 +65,13 @@ final class Fence {
       }
       epoch = Position.number(fields[0]);
       leader = fields[1];
-      long leftMs = Position.number(fields[2]) - node.env.clock().wallMs();
-      if (leftMs > 0 && node.role.isReplica()) {
+      long leftMs = Position.number(fields[2]) - env.clock().wallMs();
+      if (leftMs > 0 && role.isReplica()) {
         activate(Math.min(leftMs, TIMEOUT_MS));
-        node.replica.hold(ReplicaSide.Hold.SENTINEL_FENCE, true);
+        replica.hold(ReplicaSide.Hold.SENTINEL_FENCE, true);
       }
     } catch (IOException e) {
-      node.log().warning("Ignoring " + path() + ": " + e.getMessage());
+      env.log().warning("Ignoring " + path() + ": " + e.getMessage());
     }
   }
 
@@ -76,11 +84,11 @@ final class Fence {
     epoch = wanted;
     leader = candidate;
     activate(TIMEOUT_MS);
-    node.log().notice("Fenced for the failover in epoch " + epoch + " by Sentinel " + leader);
+    env.log().notice("Fenced for the failover in epoch " + epoch + " by Sentinel " + leader);
     save(
         () -> {
           if (active) {
-            node.replica.hold(ReplicaSide.Hold.SENTINEL_FENCE, true);
+            replica.hold(ReplicaSide.Hold.SENTINEL_FENCE, true);
           }
           fenced.run();
         });
@@ -89,11 +97,11 @@ final class Fence {
   private void activate(long forMs) {
     stop();
     active = true;
-    timer = node.env.timers().schedule(forMs, this::timedOut);
+    timer = env.timers().schedule(forMs, this::timedOut);
   }
 
   private void timedOut() {
-    node.log().warning("The failover in epoch " + epoch + " did not finish: lifting its fence.");
+    env.log().warning("The failover in epoch " + epoch + " did not finish: lifting its fence.");
     lift();
   }
 
@@ -101,7 +109,7 @@ final class Fence {
     if (active) {
       stop();
       active = false;
-      node.replica.hold(ReplicaSide.Hold.SENTINEL_FENCE, false);
+      replica.hold(ReplicaSide.Hold.SENTINEL_FENCE, false);
       save(() -> {});
     }
   }
@@ -115,20 +123,19 @@ final class Fence {
   /** A full or read-only disk must not prevent a failover. */
   private void save(Runnable then) {
     String path = path();
-    long expiryMs = active ? node.env.clock().wallMs() + TIMEOUT_MS : 0;
+    long expiryMs = active ? env.clock().wallMs() + TIMEOUT_MS : 0;
     byte[] line =
         (epoch + " " + leader + " " + expiryMs + "\n").getBytes(StandardCharsets.ISO_8859_1);
-    node.env
-        .offload()
+    env.offload()
         .submit(
             "fence",
             () -> {
-              node.env.disk().replace(path, path + ".tmp", line);
+              env.disk().replace(path, path + ".tmp", line);
               return null;
             },
             (result, failure) -> {
               if (failure != null) {
-                node.log().warning("Cannot save " + path + ": " + failure.getMessage());
+                env.log().warning("Cannot save " + path + ": " + failure.getMessage());
               }
               then.run();
             });

@@ -158,7 +158,7 @@ public final class Fitness {
     FsyncLatency fsyncs = node.aof.fsyncLatency();
     boolean slow =
         node.aof.syncsAlways()
-            && !node.consensus().isMember()
+            && !node.safeguards().commitsByMajority()
             && fsyncs.idleMs() < SAMPLES_VALID_MS
             && Math.max(fsyncs.typicalMs(), latestMs(fsyncs)) >= slowMs();
     return slow ? Trouble.SLOW_DISK : null;

@@ -6,7 +6,6 @@ import io.vigil.core.consensus.Handshakes;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.persist.load.DataLoader.Origin;
 import io.vigil.core.propagation.Position;
-import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.replication.InfoLines;
 import io.vigil.core.replication.SyncOffer;
 import io.vigil.core.replication.primary.PrimarySide;
@@ -65,58 +64,18 @@ public final class GroupMember {
     }
     String view = stored == null || restored ? "" : stored.view();
     boolean truncated = stored != null && stored.has(Position.TRUNCATED);
-    boolean strong =
-        node.consensus().open(view, stored == null ? 0 : stored.offset(), restored || truncated);
-    if (strong) {
-      resumeUnchanged(stored);
-    } else if (stored != null) {
-      resume(stored);
-    }
+    node.consensus().open(view, stored == null ? 0 : stored.offset(), restored || truncated);
+    Safeguards safeguards = node.safeguards();
+    safeguards.resume(stored);
     node.lineage.loaded(stored);
     if (restored) {
       node.lineage.makeProvisional();
       node.repair.finish();
     }
     node.repair.finishIfSynced();
-    if (!strong) {
-      node.fence.load();
-    }
-    node.restart.start(stored, restored);
-    if (strong) {
-      node.restart.roleChanged();
-    }
+    safeguards.start(stored, restored);
     node.consensus().start();
     node.backlogFile.load(stored);
-  }
-
-  /** In strong mode even a primary keeps its replication id until it has been elected. */
-  private void resumeUnchanged(Position stored) {
-    boolean exact =
-        stored.has(Position.EXACT)
-            && stored.database() < node.persistence.settings().databases.getInt();
-    int database = exact ? stored.database() : 0;
-    node.replica.resumeFrom(
-        exact ? stored.replicationId() : node.stream.id(), stored.offset(), database);
-    node.stream.database(database);
-    if (!exact) {
-      node.stream.markInexact();
-    }
-  }
-
-  private void resume(Position stored) {
-    ReplicationStream stream = node.stream;
-    boolean exact =
-        stored.has(Position.EXACT)
-            && stored.database() < node.persistence.settings().databases.getInt();
-    if (exact && node.role.isReplica()) {
-      node.replica.resumeFrom(stored.replicationId(), stored.offset(), stored.database());
-    } else if (exact) {
-      stream.activate();
-      stream.continueHistory(stored.replicationId(), stored.offset());
-    } else if (stored.has(Position.MANAGED) && !stream.isActive()) {
-      // No partial resync can start here, but elections compare the offset.
-      stream.resumeAt(stored.offset());
-    }
   }
 
   /** Closes the clients that a demotion would answer with UNBLOCKED. */
@@ -131,10 +90,7 @@ public final class GroupMember {
   public void resumeAsPrimary() {
     Position held = node.lineage.stored();
     node.role.lead(Cause.RESTART, 0);
-    if (!node.consensus().isMember()) {
-      node.lineage.loaded(held);
-      node.restart.start(held, false);
-    }
+    node.safeguards().resumedAsPrimary(held);
   }
 
   /** This primary's history outranks that of any replica promoted before {@code epoch}. */
@@ -190,9 +146,7 @@ public final class GroupMember {
       throw refusal(RefusedSync.STALE_PRIMARY, "this node restarted with less data than you hold");
     }
     refuseWhileBehind();
-    if (!node.role.isReplica() && !node.consensus().isMember()) {
-      lineage.synced(true);
-    }
+    node.safeguards().admitted();
     if (replica.position() != null) {
       long epochStart = Math.max(0, node.stream.secondIdLimit() - 1);
       String position = lineage.announced().at(epochStart).encode();

@@ -148,7 +148,7 @@ public final class NodeRole implements Role {
     node.replica.detach("REPLICAOF NO ONE");
     enter(State.PRIMARY, null);
     // In strong mode the history changes hands only when the node has been elected.
-    node.replica.promoted(!node.consensus().isMember(), leastEpoch);
+    node.replica.promoted(!node.safeguards().electsPrimary(), leastEpoch);
     node.fence.lift();
     announce();
   }

@@ -4,6 +4,8 @@ import io.vigil.core.base.PlantedBug;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.consensus.Leadership;
 import io.vigil.core.consensus.UncommittedKeys;
+import io.vigil.core.env.Env;
+import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.reply.CommitRule;
 import io.vigil.core.reply.Dependency;
 import io.vigil.core.session.Session;
@@ -11,7 +13,7 @@ import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandSpec;
 
 /** The commit rule of one epoch in strong mode: output shows only what a majority holds. */
-record QuorumRule(Replication node, Leadership leadership) implements CommitRule {
+record QuorumRule(Env env, ReplicationStream stream, Leadership leadership) implements CommitRule {
   @Override
   public Dependency classify(DataInvocation call, Session client) {
     if (call.spec().has(CommandFlag.PUBSUB)
@@ -20,7 +22,7 @@ record QuorumRule(Replication node, Leadership leadership) implements CommitRule
       return Dependency.WRITE; // In a group, the next primary must have it for the subscribers.
     }
     Dependency found = classify(call, leadership.uncommitted());
-    return found == Dependency.EARLIER_WRITES && node.env.hasBug(PlantedBug.STRONG_DIRTY_READ)
+    return found == Dependency.EARLIER_WRITES && env.hasBug(PlantedBug.STRONG_DIRTY_READ)
         ? Dependency.READ
         : found;
   }
@@ -77,7 +79,7 @@ record QuorumRule(Replication node, Leadership leadership) implements CommitRule
     if (total == Dependency.WRITE || !leadership.holdsLease(nowMs)) {
       return leadership.confirmation(startOffset);
     }
-    return total == Dependency.READ ? NO_OFFSET : node.stream.offset();
+    return total == Dependency.READ ? NO_OFFSET : stream.offset();
   }
 
   @Override

@@ -52,10 +52,9 @@ public final class Replication {
   public final HandOver handOver = new HandOver(this);
   Consumer<Invocation> historyRequests;
   private Runnable afterRelease;
-  final Fence fence = new Fence(this);
+  final Fence fence;
   final RestoreTakeover takeover = new RestoreTakeover(this);
   final RoleSwitch roleSwitch;
-  Predicate<Session> outlivesRole = session -> false;
   GroupEntry entry = GroupEntry.NONE;
   final Repair repair;
   final Verification verification;
@@ -68,6 +67,8 @@ public final class Replication {
   final AppendOnlyFile aof;
   final DataSet data;
   final LoadState loading;
+  private final Safeguards async = new AsyncSafeguards(this);
+  private Safeguards strong;
   private Consensus consensus;
 
   /**
@@ -127,7 +128,14 @@ public final class Replication {
             new SyncPolicy(this));
     lineage = replica.lineage();
     restart = new RestartCheck(this, execution.changes());
-    roleSwitch = new RoleSwitch(this, execution.rewriter());
+    fence = new Fence(env, settings, role, replica);
+    roleSwitch =
+        new RoleSwitch(
+            env,
+            sessions,
+            role,
+            service,
+            () -> entry.hasGroup() ? null : execution.rewriter().get());
     repair = new Repair(lineage);
     verification = new Verification(env, sessions, propagation, stream, persistence, data, loading);
     lease = new WriteLease(env.clock(), services.runId());
@@ -162,6 +170,12 @@ public final class Replication {
   /** Binds strong mode; once, before the data are loaded. */
   public void consensus(Consensus value) {
     consensus = value;
+    strong = new StrongSafeguards(this, value);
+  }
+
+  /** Not to be kept: a running node can enter and leave strong mode. */
+  Safeguards safeguards() {
+    return consensus.isMember() ? strong : async;
   }
 
   public void entry(GroupEntry bound) {
@@ -200,7 +214,9 @@ public final class Replication {
    * True while the stream up to {@code offset} owes this node an fsync that no majority replaces.
    */
   public boolean awaitsFsync(long offset) {
-    return !consensus.isMember() && aof.owesSync(aof.mark()) && aof.syncedOffset() < offset;
+    return !safeguards().commitsByMajority()
+        && aof.owesSync(aof.mark())
+        && aof.syncedOffset() < offset;
   }
 
   long nowMs() {
@@ -213,7 +229,7 @@ public final class Replication {
 
   /** Names the clients that stay connected when this node's role changes. */
   public void keepAcrossRoles(Predicate<Session> which) {
-    outlivesRole = which;
+    roleSwitch.outlivesRole = which;
   }
 
   /** True if a reply that depends on this primary's stream up to {@code offset} could leave. */

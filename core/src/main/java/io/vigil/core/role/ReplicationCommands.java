@@ -21,7 +21,6 @@ import static io.vigil.core.spec.CommandSpec.command;
 import io.vigil.core.base.Address;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.consensus.Confirmation;
-import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.ConsensusRequests;
 import io.vigil.core.consensus.ConsistencyCommand;
 import io.vigil.core.env.Env;
@@ -186,7 +185,8 @@ public final class ReplicationCommands {
       throw new CommandError("NOMASTERLINK Can't SYNC while failing over");
     }
     // A fenced replica lets the one that is about to be promoted catch up.
-    boolean betweenVoters = node.consensus().isMember() && primary.of(in.session()).voter() != null;
+    boolean betweenVoters =
+        node.safeguards().electsPrimary() && primary.of(in.session()).voter() != null;
     boolean fenced = (replica.isSuspended() || betweenVoters) && replica.isResumable();
     if (role.isReplica() && !replica.isConnected() && !fenced) {
       throw new CommandError("NOMASTERLINK Can't SYNC while not connected with my master");
@@ -379,12 +379,10 @@ public final class ReplicationCommands {
       throw new CommandError("ERR REPLICAOF not allowed while failing over.");
     }
     if (in.is(1, "NO") && in.is(2, "ONE")) {
-      if (!bySentinel && node.consensus().isMember() && !node.consensus().isServing()) {
-        leaveOrRefuse();
-      }
+      node.safeguards().beforeReplicaOf(null, bySentinel);
       boolean wasReplica = role.isReplica();
       if (bySentinel) {
-        orders.promote(0);
+        node.safeguards().promote(0);
       } else {
         role.lead(Cause.OPERATOR_PROMOTION, 0);
       }
@@ -402,9 +400,10 @@ public final class ReplicationCommands {
     if (port < 0 || port > 65535) {
       throw WRONG_PORT;
     }
-    refuseIfNeededByGroup(host, (int) port, bySentinel);
+    Address source = new Address(host, (int) port);
+    node.safeguards().beforeReplicaOf(source, bySentinel);
     Cause cause = bySentinel ? Cause.SENTINEL_REPLICAOF : Cause.OPERATOR_REPLICAOF;
-    if (!role.follow(cause, new Address(host, (int) port))) {
+    if (!role.follow(cause, source)) {
       env.log()
           .notice(
               "REPLICAOF would result into synchronization with the master we are already connected"
@@ -422,37 +421,6 @@ public final class ReplicationCommands {
                 + lineOf(in.session())
                 + "')");
     in.reply().ok();
-  }
-
-  /** A node that was set to {@code async} but cannot be removed by its primary may simply leave. */
-  private void leaveOrRefuse() {
-    if (node.consensus().isStrong() || node.consensus().handshakes().isVoting()) {
-      throw new CommandError(
-          "ERR REPLICAOF could lose acknowledged writes under vigil-consistency strong. Use"
-              + " FAILOVER or Vigil's Sentinels, set this node to async to take it out of its"
-              + " group, or run CONSISTENCY ACCEPT-LOSS");
-    }
-    node.consensus().leave();
-  }
-
-  /**
-   * Pointing a disconnected member elsewhere is safe: it copies only a later log of its own group.
-   */
-  private void refuseIfNeededByGroup(String host, int port, boolean bySentinel) {
-    Consensus consensus = node.consensus();
-    // On a slow node, a Sentinel's order can be older than the election that it would undo.
-    if (consensus.isServing() || (bySentinel && consensus.isNewPrimary())) {
-      throw new CommandError(
-          "ERR REPLICAOF not allowed on the elected primary under vigil-consistency strong. Use"
-              + " FAILOVER");
-    }
-    boolean votes = consensus.isVoter() && consensus.handshakes().isVoting();
-    if (!bySentinel
-        && consensus.isMember()
-        && !role.follows(new Address(host, port))
-        && (votes || !consensus.isStrong())) {
-      leaveOrRefuse();
-    }
   }
 
   // ---- ROLE

@@ -271,7 +271,9 @@ public final class RestartCheck {
 
   /** A restore outranks what a replica held before it, also after a further restart. */
   private boolean overridesByRestore(Position theirs) {
-    if (!theirs.has(Position.PROTECTED) || node.role.isReplica() || node.consensus().isMember()) {
+    if (!theirs.has(Position.PROTECTED)
+        || node.role.isReplica()
+        || node.safeguards().electsPrimary()) {
       return false;
     }
     RestoreId own = node.lineage.restore();

@@ -1,10 +1,12 @@
 package io.vigil.core.role;
 
 import io.vigil.core.config.ConfigRewriter;
+import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.ClientPause;
 import io.vigil.core.session.Session;
+import io.vigil.core.session.Sessions;
 import java.io.IOException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -23,15 +25,27 @@ final class RoleSwitch {
 
   private static final long POLL_MS = 5;
 
-  private final Replication node;
+  private final Env env;
+  private final Sessions sessions;
+  private final NodeRole role;
+  private final ServiceState service;
   private final Supplier<ConfigRewriter> rewriter;
+  Predicate<Session> outlivesRole = session -> false;
   private boolean handingOver;
   private Timer timer;
   private long releaseMs;
 
-  /** {@code rewriter} supplies null where there is no configuration file. */
-  RoleSwitch(Replication node, Supplier<ConfigRewriter> rewriter) {
-    this.node = node;
+  /** {@code rewriter} supplies null where no configuration file holds the role. */
+  RoleSwitch(
+      Env env,
+      Sessions sessions,
+      NodeRole role,
+      ServiceState service,
+      Supplier<ConfigRewriter> rewriter) {
+    this.env = env;
+    this.sessions = sessions;
+    this.role = role;
+    this.service = service;
     this.rewriter = rewriter;
   }
 
@@ -58,7 +72,7 @@ final class RoleSwitch {
 
   /** A Sentinel's REPLICAOF has been carried out, whether or not it changed anything. */
   void ordered(boolean changed) {
-    if (handingOver && node.role.isReplica()) {
+    if (handingOver && role.isReplica()) {
       releaseClientsAfter(SPREAD_MS);
     }
     if (changed) {
@@ -70,7 +84,7 @@ final class RoleSwitch {
   void switched() {
     saveRole();
     close(session -> !session.isSentinel());
-    if (!node.role.isReplica()) {
+    if (!role.isReplica()) {
       promoted();
     }
   }
@@ -84,37 +98,36 @@ final class RoleSwitch {
 
   void promoted() {
     cancel();
-    pauseUntilWritable(node.nowMs() + MAX_PAUSE_MS);
+    pauseUntilWritable(env.clock().monotonicMs() + MAX_PAUSE_MS);
   }
 
   /** A new primary gets its lease and its first replica a moment after its first clients. */
   private void pauseUntilWritable(long deadlineMs) {
-    if (node.role.isReplica() || !node.service.awaitsPeers() || node.nowMs() >= deadlineMs) {
+    if (role.isReplica() || !service.awaitsPeers() || env.clock().monotonicMs() >= deadlineMs) {
       cancel();
     } else {
       pauseWriters();
-      timer = node.env.timers().schedule(POLL_MS, () -> pauseUntilWritable(deadlineMs));
+      timer = env.timers().schedule(POLL_MS, () -> pauseUntilWritable(deadlineMs));
     }
   }
 
   /** True while a former primary holds its clients until they can find its successor. */
   private boolean holdsClients() {
-    return handingOver && timer != null && node.role.isReplica();
+    return handingOver && timer != null && role.isReplica();
   }
 
   /** Shortens that wait. */
   void releaseClientsWithin(long delayMs) {
-    if (holdsClients() && node.nowMs() + delayMs < releaseMs) {
+    if (holdsClients() && env.clock().monotonicMs() + delayMs < releaseMs) {
       releaseClientsAfter(delayMs);
     }
   }
 
   private void releaseClientsAfter(long delayMs) {
     stop();
-    releaseMs = node.nowMs() + delayMs;
+    releaseMs = env.clock().monotonicMs() + delayMs;
     timer =
-        node.env
-            .timers()
+        env.timers()
             .schedule(
                 delayMs,
                 () -> {
@@ -125,16 +138,14 @@ final class RoleSwitch {
 
   private void pauseWriters() {
     stop();
-    node.sessions
-        .pause()
-        .pause(ClientPause.Purpose.ROLE_SWITCH, ClientPause.Mode.WRITE, Long.MAX_VALUE);
+    sessions.pause().pause(ClientPause.Purpose.ROLE_SWITCH, ClientPause.Mode.WRITE, Long.MAX_VALUE);
   }
 
   /** Lets paused writers go on. */
   void cancel() {
     stop();
     handingOver = false;
-    node.sessions.pause().resume(ClientPause.Purpose.ROLE_SWITCH);
+    sessions.pause().resume(ClientPause.Purpose.ROLE_SWITCH);
   }
 
   void stop() {
@@ -159,13 +170,13 @@ final class RoleSwitch {
 
   /** Replies to executed commands are still sent: a client would repeat those commands. */
   private void close(Predicate<Session> which) {
-    node.sessions.forEach(
+    sessions.forEach(
         session -> {
           boolean exempt =
               !session.type().isClient()
                   || session.peer() != null
                   || session.isGroupPeer()
-                  || node.outlivesRole.test(session)
+                  || outlivesRole.test(session)
                   || session.blockedReason() == BlockedReason.SHUTDOWN
                   || (handingOver && session.canBeRedirected());
           if (!exempt && which.test(session)) {
@@ -176,15 +187,15 @@ final class RoleSwitch {
 
   private void saveRole() {
     // A pause that prepared the failover would now stall replication or the new primary.
-    node.sessions.pause().resume(ClientPause.Purpose.CLIENT_COMMAND);
+    sessions.pause().resume(ClientPause.Purpose.CLIENT_COMMAND);
     ConfigRewriter file = rewriter.get();
-    if (file == null || node.entry.hasGroup()) {
+    if (file == null) {
       return;
     }
     try {
       file.rewrite();
     } catch (IOException e) {
-      node.log().warning("The configuration file still names the old role: " + e.getMessage());
+      env.log().warning("The configuration file still names the old role: " + e.getMessage());
     }
   }
 }

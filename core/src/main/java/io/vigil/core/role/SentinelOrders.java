@@ -4,7 +4,6 @@ import static io.vigil.core.consensus.ReplconfArguments.number;
 import static io.vigil.core.consensus.ReplconfArguments.option;
 
 import io.vigil.core.base.Address;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.command.common.Deferred;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.propagation.Position;
@@ -51,7 +50,7 @@ final class SentinelOrders {
     if (node.restart.isLoading()) {
       throw new CommandError("LOADING Redis is loading the dataset in memory");
     }
-    if ((node.consensus().isMember() || node.isSelfDirected()) && !in.is(1, "GROUP")) {
+    if ((node.safeguards().electsPrimary() || node.isSelfDirected()) && !in.is(1, "GROUP")) {
       throw new CommandError("ERR Under strong consistency the data nodes elect their primary");
     }
     if (!in.is(1, "GROUP") && !couldSendReplicaOf(in)) {
@@ -137,7 +136,7 @@ final class SentinelOrders {
     } else if (node.sessions.exclusive().isActive()) {
       throw new CommandError("BUSY A script is running");
     } else if (in.is(1, "PROMOTE")) {
-      promote(epoch);
+      node.safeguards().promote(epoch);
       node.log().notice("MASTER MODE enabled (failover in epoch " + epoch + ")");
     } else {
       String host = option(in, 3, "HOST");
@@ -148,23 +147,6 @@ final class SentinelOrders {
       node.role.follow(Cause.SENTINEL_CATCH_UP, new Address(host, (int) port));
     }
     in.reply().ok();
-  }
-
-  /** Makes this node the primary; {@code epoch} is 0 if the Sentinel did not fence it. */
-  void promote(long epoch) {
-    if (node.consensus().isMember()) {
-      node.consensus().nominate();
-      return;
-    }
-    boolean wasReplica = node.role.isReplica();
-    if (wasReplica && !node.lineage.isSynced() && !node.env.hasBug(PlantedBug.UNSYNCED_PROMOTED)) {
-      node.log().warning("Promotion refused: this replica has never completed a sync.");
-      throw new CommandError("ERR This replica has never completed a sync");
-    }
-    if (!wasReplica && epoch != 0) {
-      node.role.renewEpoch(epoch);
-    }
-    node.role.lead(Cause.SENTINEL_PROMOTION, epoch);
   }
 
   private CommandError superseded() {

@@ -259,7 +259,7 @@ public final class StallCheck {
     return !node.role.isReplica()
         && node.stream.isActive()
         && node.lease.needed() == 0
-        && !node.consensus().isMember();
+        && !node.safeguards().electsPrimary();
   }
 
   private void begin(long nowMs, boolean busy) {

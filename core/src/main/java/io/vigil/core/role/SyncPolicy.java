@@ -20,12 +20,12 @@ record SyncPolicy(Replication node) implements ReplicaGroup {
 
   @Override
   public boolean comparesLogs() {
-    return consensus().isMember();
+    return node.safeguards().electsPrimary();
   }
 
   @Override
   public boolean verifiesSource() {
-    return consensus().isCatchingUp() || consensus().isMember();
+    return consensus().isCatchingUp() || node.safeguards().electsPrimary();
   }
 
   @Override

@@ -63,6 +63,8 @@ class ArchitectureTest {
         new Wall("role", Rules::onlyNodeRoleChangesTheRole, "core.replication.Usurper"),
         new Wall("service", Rules::onlyServiceStateDecidesOnService, "Consensus.refusesClients()"),
         new Wall("strong mode", Rules::fewSeeConsensus, "core.replication.Usurper"),
+        new Wall("manager", Rules::consensusKnowsNoManager, "core.consensus.Suspicious"),
+        new Wall("safeguards", Rules::safeguardsAreChosenOnce, "core.role.Branching"),
         new Wall("strong shard", Rules::fewSeeConsensus, "core.cluster.failover.Bypasser"),
         new Wall(
             "failover policy",

@@ -455,6 +455,33 @@ final class Rules {
             resideInAPackage(core + "consensus").and(not(simpleName("ConsensusState"))));
   }
 
+  /** The protocol asks its {@code Manager}, and never which one it has. */
+  static ArchRule consensusKnowsNoManager(String root) {
+    String manager = root + ".core.consensus.Manager";
+    return noClasses()
+        .that()
+        .resideInAPackage(root + ".core.consensus")
+        .and()
+        .haveNameNotMatching(".*[.]Sentinel(Hints|Requests)([$].*)?")
+        .should()
+        .dependOnClassesThat(
+            describe(
+                "are a kind of manager",
+                (JavaClass item) ->
+                    item.isAssignableTo(manager) && !item.getName().equals(manager)));
+  }
+
+  /** The rest of the role asks the {@code Safeguards} that apply, not whether strong mode is on. */
+  static ArchRule safeguardsAreChosenOnce(String root) {
+    String role = root + ".core.role";
+    return classes()
+        .that()
+        .resideInAPackage(role)
+        .and()
+        .haveNameNotMatching(role + "[.](Replication|ServiceState)")
+        .should(notCall(root + ".core.consensus.Consensus", Set.of("isMember")));
+  }
+
   /** The rest of Sentinel calls a {@code FailoverPolicy} without knowing which one it is. */
   static ArchRule onlySentinelPolicyKnowsTheMode(String root) {
     String sentinel = root + ".core.sentinel.";
