@@ -24,6 +24,7 @@ import io.vigil.core.cluster.topology.ClusterMap;
 import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.cluster.topology.NodeFlag;
 import io.vigil.core.cluster.topology.NodesText;
+import io.vigil.core.command.data.server.DebugCommands;
 import io.vigil.core.config.ConfigError;
 import io.vigil.core.config.ConfigRegistry;
 import io.vigil.core.config.Settings;
@@ -63,7 +64,7 @@ import java.util.function.Predicate;
  * <p>Limits: writes are acknowledged before replicas have them, so a failover may lose the last of
  * them; a primary cut off from the majority goes on for {@code cluster-node-timeout}.
  */
-public final class Cluster {
+public final class Cluster implements DebugCommands.Bus {
   final ClusterContext context;
   final ClusterMap map;
   final Bus bus;
@@ -402,24 +403,17 @@ public final class Cluster {
     return membership.heartbeat().linkBytes();
   }
 
-  /** Passes over the messages of a type, by its number on the bus; -1 for none. */
+  @Override
   public void dropMessages(int type) {
     bus.dropType(type);
   }
 
-  /** Whether a link over which such a message comes is closed. */
+  @Override
   public void closeLinksOnDrop(boolean value) {
     bus.closeOnDrop(value);
   }
 
-  /**
-   * Closes links between this node and another.
-   *
-   * @param id of the other node
-   * @param from whether the one that the other node made goes
-   * @param to whether the one that this node made goes
-   * @return false where no such node is known
-   */
+  @Override
   public boolean closeLinks(String id, boolean from, boolean to) {
     ClusterNode node = map.find(id);
     if (node == null) {

@@ -8,6 +8,7 @@ import io.vigil.core.cluster.migration.SlotMigration;
 import io.vigil.core.cluster.topology.ClientRoute;
 import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.cluster.topology.NodeFlag;
+import io.vigil.core.observe.DeploymentStatus;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.observe.Metrics;
 import io.vigil.core.observe.NodeStatus;
@@ -16,7 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /** This node's view of the cluster, for the web console and metrics. */
-public final class ClusterStatus {
+public final class ClusterStatus implements DeploymentStatus {
   private static final int MAX_MIGRATIONS = 32;
   private static final long SHOW_FINISHED_SECONDS = 300;
 
@@ -26,11 +27,13 @@ public final class ClusterStatus {
     this.cluster = cluster;
   }
 
+  @Override
   public void addMetrics(Metrics out) {
     cluster.failover.history().addMetrics(out);
   }
 
   /** The nodes, beginning with this one and its shard. */
+  @Override
   public List<Address> addresses() {
     ClusterNode self = cluster.map.myself();
     return cluster.map.nodes().stream()
@@ -43,6 +46,7 @@ public final class ClusterStatus {
   }
 
   /** CLUSTER NODES with the {@link #addresses}: those for clients may be unreachable from here. */
+  @Override
   public String nodesText() {
     StringBuilder text = new StringBuilder();
     for (String line :
@@ -59,7 +63,12 @@ public final class ClusterStatus {
     return text.toString();
   }
 
-  /** {@code info} is this node's INFO. */
+  @Override
+  public String figures() {
+    return "\r\n" + cluster.info();
+  }
+
+  @Override
   public void write(JsonObject out, InfoFields info) {
     out.put(
             "nodes",

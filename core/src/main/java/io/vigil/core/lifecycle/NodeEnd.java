@@ -1,16 +1,20 @@
 package io.vigil.core.lifecycle;
 
+import io.vigil.core.config.ConfigRewriter;
 import io.vigil.core.config.Settings;
-import io.vigil.core.forwarding.Forwarding;
+import io.vigil.core.env.Env;
 import io.vigil.core.persist.aof.AppendOnlyFile;
+import io.vigil.core.persist.load.RestoreRecord;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.role.Replication;
 import io.vigil.core.script.Scripting;
 import io.vigil.core.session.ClientPause;
+import java.io.IOException;
 
-/** A server's part in its orderly end; {@code forwarding} is null outside a group. */
+/** A server's part in its orderly end. */
 public record NodeEnd(
+    Env env,
     Settings settings,
     Persistence persistence,
     AppendOnlyFile appendOnlyFile,
@@ -18,8 +22,7 @@ public record NodeEnd(
     Scripting scripting,
     Replication replication,
     ClientPause pause,
-    Succession succession,
-    Forwarding forwarding,
+    Mode mode,
     String pidFile,
     Runnable closeListeners)
     implements ShutdownSequence.Owner {
@@ -55,27 +58,8 @@ public record NodeEnd(
   }
 
   @Override
-  public boolean askForSuccessor(boolean requested) {
-    return succession.ask(requested);
-  }
-
-  @Override
-  public boolean ownsSlots() {
-    return succession.ownsSlots();
-  }
-
-  @Override
-  public boolean awaitsSuccessor() {
-    return succession.isAwaited();
-  }
-
-  @Override
-  public void drainClients(long timeoutMs, Runnable done) {
-    if (forwarding == null) {
-      done.run();
-    } else {
-      forwarding.drain(timeoutMs, done);
-    }
+  public Mode departure() {
+    return mode;
   }
 
   @Override
@@ -94,13 +78,6 @@ public record NodeEnd(
   @Override
   public void stopWaiting() {
     pause.resume(ClientPause.Purpose.SHUTDOWN);
-  }
-
-  @Override
-  public void admitClients() {
-    if (forwarding != null) {
-      forwarding.endDrain();
-    }
   }
 
   @Override
@@ -123,8 +100,24 @@ public record NodeEnd(
   @Override
   public void removeUnfinishedFiles() {
     persistence.end();
-    succession.remember();
+    if (mode.hasHandedOver()) {
+      rememberRole();
+    }
     replication.member.shutDown();
+  }
+
+  /** The node starts as a replica next time: clients must not find two primaries. */
+  private void rememberRole() {
+    new RestoreRecord(env, settings).handedOver();
+    ConfigRewriter file = mode.roleFile();
+    try {
+      if (file != null) {
+        file.rewrite();
+      }
+    } catch (IOException e) {
+      env.log()
+          .warning("The configuration file still says that this is a master: " + e.getMessage());
+    }
   }
 
   @Override

@@ -41,26 +41,8 @@ public final class ShutdownSequence {
     }
   }
 
-  /** The node, as far as its end goes. */
-  public interface Owner {
-    /** The word in the last log line: Redis or Sentinel. */
-    String product();
-
-    /** True when the configuration has save points. */
-    boolean hasSavePoints();
-
-    /** True while the data set is incomplete and must not be saved. */
-    boolean isLoading();
-
-    /** True while a script is in the middle of its changes, which must not be saved in part. */
-    boolean runsScript();
-
-    /** Stops that script: at once if it has changed nothing, else only when {@code timeIsUp}. */
-    void stopScript(boolean timeIsUp);
-
-    /** Milliseconds to wait for a script and for replicas at most. */
-    long patienceMs();
-
+  /** What the deployment does before a node ends. */
+  public interface Departure {
     /**
      * Has a replica put in this node's place; false when there is nobody to ask for that, or when
      * it is neither {@code requested} nor configured.
@@ -86,31 +68,66 @@ public final class ShutdownSequence {
 
     /** Undoes {@link #drainClients} for new clients: the shutdown was given up. */
     default void admitClients() {}
+  }
+
+  /** The node, as far as its end goes. The defaults suit one without data. */
+  public interface Owner {
+    /** The word in the last log line: Redis or Sentinel. */
+    String product();
+
+    /** True when the configuration has save points. */
+    default boolean hasSavePoints() {
+      return false;
+    }
+
+    /** True while the data set is incomplete and must not be saved. */
+    default boolean isLoading() {
+      return false;
+    }
+
+    /** True while a script is in the middle of its changes, which must not be saved in part. */
+    default boolean runsScript() {
+      return false;
+    }
+
+    /** Stops that script: at once if it has changed nothing, else only when {@code timeIsUp}. */
+    default void stopScript(boolean timeIsUp) {}
+
+    /** Milliseconds to wait for a script and for replicas at most. */
+    long patienceMs();
+
+    Departure departure();
 
     /** True when no replica lags, or there is none. */
-    boolean replicasInSync();
+    default boolean replicasInSync() {
+      return true;
+    }
 
     /** Pauses writes and asks replicas where they are. */
-    void startWaiting();
+    default void startWaiting() {}
 
     /** Takes the pause back: the shutdown was given up. */
-    void stopWaiting();
+    default void stopWaiting() {}
 
     /** Writes a log line for each replica that lags, and one with the sum, if there are any. */
-    void reportReplicas();
+    default void reportReplicas() {}
 
     /**
      * Brings the append-only file, if there is one, to its end.
      *
      * @return false when the node must not end, unless {@code force}: the reason is in the log
      */
-    boolean finishFile(boolean force);
+    default boolean finishFile(boolean force) {
+      return true;
+    }
 
     /** Saves the data set, blocking; false when it failed, which has been logged. */
-    boolean saveFinally();
+    default boolean saveFinally() {
+      return true;
+    }
 
     /** Removes what a background save or rewrite has written so far. */
-    void removeUnfinishedFiles();
+    default void removeUnfinishedFiles() {}
 
     /** The pid file to remove, or null. */
     String pidFile();
@@ -196,7 +213,8 @@ public final class ShutdownSequence {
   }
 
   private void lookForSuccessor() {
-    if ((options.failover() || !options.now()) && owner.askForSuccessor(options.failover())) {
+    if ((options.failover() || !options.now())
+        && owner.departure().askForSuccessor(options.failover())) {
       log().notice("Asked for a replica to take over before shutting down.");
       successorDueMs = env.clock().monotonicMs() + owner.patienceMs() / 2;
       timer = env.timers().schedule(LOOK_AGAIN_MS, this::awaitSuccessor);
@@ -206,7 +224,7 @@ public final class ShutdownSequence {
   }
 
   private void awaitSuccessor() {
-    if (owner.awaitsSuccessor() && env.clock().monotonicMs() < successorDueMs) {
+    if (owner.departure().awaitsSuccessor() && env.clock().monotonicMs() < successorDueMs) {
       timer = env.timers().schedule(LOOK_AGAIN_MS, this::awaitSuccessor);
     } else {
       drainClients();
@@ -219,13 +237,15 @@ public final class ShutdownSequence {
       return;
     }
     int attempt = attempts;
-    owner.drainClients(
-        deadlineMs - env.clock().monotonicMs(),
-        () -> {
-          if (attempt == attempts) {
-            awaitReplicas();
-          }
-        });
+    owner
+        .departure()
+        .drainClients(
+            deadlineMs - env.clock().monotonicMs(),
+            () -> {
+              if (attempt == attempts) {
+                awaitReplicas();
+              }
+            });
   }
 
   private void awaitReplicas() {
@@ -251,7 +271,7 @@ public final class ShutdownSequence {
   }
 
   private void finish() {
-    if (options.safe() && !options.force() && owner.ownsSlots()) {
+    if (options.safe() && !options.force() && owner.departure().ownsSlots()) {
       log().warning("Refusing a safe shutdown: this primary still owns slots. Fail over first.");
       fail();
       return;
@@ -310,7 +330,7 @@ public final class ShutdownSequence {
   private void giveUp() {
     options = null;
     attempts++;
-    owner.admitClients();
+    owner.departure().admitClients();
     if (timer != null) {
       timer.cancel();
       timer = null;

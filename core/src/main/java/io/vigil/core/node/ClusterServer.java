@@ -22,7 +22,6 @@ import io.vigil.core.replication.ReplicaFormats;
 import io.vigil.core.replication.primary.PrimarySide;
 import io.vigil.core.replication.primary.Replica;
 import io.vigil.core.replication.replica.ReplicaSide;
-import io.vigil.core.reply.ReplyGate;
 import io.vigil.core.role.Cause;
 import io.vigil.core.role.NodeRole;
 import io.vigil.core.role.Replication;
@@ -34,6 +33,7 @@ import java.util.function.LongConsumer;
 
 /** Binds a cluster to the parts of the server that is its node. */
 final class ClusterServer implements LocalServer {
+  private final Node node;
   private final Replication replication;
   private final NodeRole role;
   private final ReplicaSide replica;
@@ -45,12 +45,12 @@ final class ClusterServer implements LocalServer {
   private final PubSub pubSub;
   private final CommandCore core;
   private final PrimarySide primary;
-  private final ReplyGate gate;
   private final SlotTransfer transfer;
   private final Cluster cluster;
   private final Routing routing;
 
   ClusterServer(Node node) {
+    this.node = node;
     this.replication = node.replication;
     this.role = node.role();
     this.replica = node.replica();
@@ -62,7 +62,6 @@ final class ClusterServer implements LocalServer {
     this.pubSub = node.services.pubSub();
     this.core = node.core;
     this.primary = node.primary();
-    this.gate = replication.gate;
     this.transfer = new SlotTransfer(node);
     this.cluster = new Cluster(node.env, node.settings, this);
     this.routing = cluster.newRouting(keyspace);
@@ -265,12 +264,12 @@ final class ClusterServer implements LocalServer {
 
   @Override
   public void tellReplicas(String... words) {
-    transfer.tellReplicas(words);
+    node.propagation.control(words);
   }
 
   @Override
   public boolean isSafe(long offset) {
-    return transfer.isSafe(offset);
+    return primary.isSafe(offset);
   }
 
   @Override
@@ -303,7 +302,7 @@ final class ClusterServer implements LocalServer {
 
   @Override
   public void holdReplyLikeWrite() {
-    gate.confirm();
+    replication.gate.confirm();
   }
 
   @Override
@@ -313,7 +312,7 @@ final class ClusterServer implements LocalServer {
 
   @Override
   public long fullSynchronisations() {
-    return transfer.fullSynchronisations();
+    return replication.counters.fullSyncs;
   }
 
   @Override
@@ -323,7 +322,7 @@ final class ClusterServer implements LocalServer {
 
   @Override
   public MemoryBudget budget() {
-    return transfer.budget();
+    return node.sessions.budget();
   }
 
   // ---- clients

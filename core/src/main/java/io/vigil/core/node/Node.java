@@ -2,11 +2,8 @@ package io.vigil.core.node;
 
 import io.vigil.core.acl.AccessControl;
 import io.vigil.core.cluster.Cluster;
-import io.vigil.core.command.common.Invocation;
 import io.vigil.core.command.common.Monitors;
-import io.vigil.core.command.common.ServerRole;
 import io.vigil.core.command.common.Services;
-import io.vigil.core.command.common.ShutdownRequest;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.LongCommands;
 import io.vigil.core.config.ConfigRegistry;
@@ -25,10 +22,7 @@ import io.vigil.core.execution.Guards;
 import io.vigil.core.execution.NodeEffects;
 import io.vigil.core.execution.ProtectedCommands;
 import io.vigil.core.execution.Statistics;
-import io.vigil.core.forwarding.Forwarding;
-import io.vigil.core.forwarding.ReserveRules;
 import io.vigil.core.group.Group;
-import io.vigil.core.group.GroupClock;
 import io.vigil.core.info.InfoSections;
 import io.vigil.core.info.MemorySection;
 import io.vigil.core.info.PersistenceSection;
@@ -39,11 +33,8 @@ import io.vigil.core.lifecycle.Lifecycle;
 import io.vigil.core.lifecycle.NodeEnd;
 import io.vigil.core.lifecycle.OutOfMemoryScore;
 import io.vigil.core.lifecycle.PeriodicTasks;
-import io.vigil.core.lifecycle.Relief;
 import io.vigil.core.lifecycle.RoleEffects;
-import io.vigil.core.lifecycle.ShutdownEnd;
 import io.vigil.core.lifecycle.ShutdownSequence;
-import io.vigil.core.lifecycle.Succession;
 import io.vigil.core.migrate.MigrateCommand;
 import io.vigil.core.observe.InfoRegistry;
 import io.vigil.core.observe.Observations;
@@ -51,9 +42,9 @@ import io.vigil.core.observe.SpanTime;
 import io.vigil.core.observe.StepTimes;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.backup.Backup;
+import io.vigil.core.persist.load.AofTruncation;
 import io.vigil.core.persist.load.DataLoader;
 import io.vigil.core.persist.load.FunctionFiles;
-import io.vigil.core.persist.load.RestoreRecord;
 import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.persist.store.KeyspaceSnapshot;
 import io.vigil.core.persist.store.LoadState;
@@ -63,10 +54,11 @@ import io.vigil.core.propagation.KeyspaceEvents;
 import io.vigil.core.propagation.Propagation;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.pubsub.PubSub;
-import io.vigil.core.relay.Greeting;
 import io.vigil.core.replication.primary.PrimarySide;
 import io.vigil.core.replication.replica.DataFileHead;
+import io.vigil.core.replication.replica.Lineage;
 import io.vigil.core.replication.replica.ReplicaSide;
+import io.vigil.core.role.ConsensusLog;
 import io.vigil.core.role.NodeRole;
 import io.vigil.core.role.Replication;
 import io.vigil.core.role.ReplicationInfo;
@@ -95,11 +87,12 @@ import java.util.Map;
  *   Housekeeper: expiry, moving of records, client timeouts, save points
  * </pre>
  */
-public final class Node implements ServerRole {
+public final class Node {
 
   // Package-private for the other wiring classes. Subsystems receive only the parts they use.
   final Env env;
   final Settings settings;
+  final NodeMode mode;
   final Observations observed;
   final Sessions sessions;
   final Services services;
@@ -121,17 +114,8 @@ public final class Node implements ServerRole {
   final Replication replication;
   final MigrateCommand migrate;
 
-  /** Null unless cluster mode is enabled. */
-  final Cluster cluster;
-
-  /** Null unless {@code vigil-group} is set. */
-  final Group group;
-
   /** Null unless users, scripts and settings are replicated. */
   final SharedState shared;
-
-  /** Null unless {@code vigil-group} is set. */
-  final Forwarding forwarding;
 
   final MemoryUse memory;
   final SnapshotThrottle throttle;
@@ -140,7 +124,7 @@ public final class Node implements ServerRole {
   final RoleEffects roleEffects;
   final Housekeeper housekeeper;
   private final Lifecycle lifecycle;
-  private ShutdownSequence shutdown;
+  ShutdownSequence shutdown;
 
   /** A node with the initial value of every setting. */
   public Node(Env env) {
@@ -157,8 +141,8 @@ public final class Node implements ServerRole {
     observed = new Observations(config, InfoRegistry.ofServer());
     sessions = new Sessions(settings, env.clock(), env.timers(), env.log());
     loading = new LoadState(env.clock(), env.timers());
-    GroupClock groupClock = settings.vigilGroup.isSet() ? new GroupClock(env) : null;
-    CommandClock clock = new CommandClock(groupClock == null ? env.clock() : groupClock);
+    mode = NodeMode.of(this);
+    CommandClock clock = new CommandClock(mode.clock());
     Tracking tracking = new Tracking(env.timers(), env.entropy().nextLong());
     stream = new ReplicationStream(env.entropy().nextId(), settings.replBacklogBytes.get());
     propagation = new Propagation(stream);
@@ -195,13 +179,11 @@ public final class Node implements ServerRole {
             core, dispatcher::boundaryNanos, aftermath::changes, observed::rewriter);
     replication =
         new Replication(services, propagation, stream, persistence, aof, data, loading, execution);
-    cluster = settings.clusterEnabled.get() ? new ClusterServer(this).cluster() : null;
-    group = groupClock == null ? null : newGroup(data, groupClock);
-    replication.fitness.bind(new Relief(services, settings, cluster, group));
-    migrate = newMigrate(groupClock);
+    replication.fitness.bind(mode);
+    migrate = newMigrate();
     shared = settings.sharesState() ? newSharedState(data) : null;
 
-    forwarding = group == null ? null : newForwarding(secret);
+    mode.create(data, secret);
     memory = newMemoryUse();
     throttle = new SnapshotThrottle(settings, sessions, keyspace, persistence, memory);
     eviction =
@@ -227,17 +209,16 @@ public final class Node implements ServerRole {
         env.entropy().nextLong(),
         env.host().dataLimitBytes(),
         env.host().checksMemory(),
-        settings.clusterEnabled.get());
+        mode.isClustered());
   }
 
   private Services newServices(CommandClock clock, Tracking tracking, String secret) {
     CommandTable table =
         new CommandTable(new Guards(conditions, new ProtectedCommands(settings)::judge));
     AccessControl access = new AccessControl(env, settings, table, sessions);
-    // In a group, a node proves with the secret that it is the one whose heartbeats name this id.
-    String runId = settings.vigilGroup.isSet() ? Greeting.idOf(secret) : secret;
+    String runId = mode.runId(secret);
     return new Services(
-        env, clock, table, sessions, access, new PubSub(), tracking, new Monitors(), this, runId);
+        env, clock, table, sessions, access, new PubSub(), tracking, new Monitors(), mode, runId);
   }
 
   private Persistence newPersistence(DataTypes types) {
@@ -252,34 +233,9 @@ public final class Node implements ServerRole {
         keyspace);
   }
 
-  private Group newGroup(DataSet data, GroupClock clock) {
-    return new Group(
-        services,
-        settings,
-        replication,
-        clock,
-        () -> !data.isEmpty() || !scripting.functions().current().sources().isEmpty(),
-        () -> aof.fsyncLatency().typicalMs());
-  }
-
-  private Forwarding newForwarding(String secret) {
-    return new Forwarding(
-        new Forwarding.Parts(
-            services,
-            observed.config,
-            replication,
-            propagation,
-            events,
-            shared,
-            new LoadedScripts(scripting),
-            group,
-            core,
-            secret));
-  }
-
   private Map<String, String> fileFacts(Persistence.Purpose purpose) {
     Map<String, String> facts =
-        new DataFileHead(env, keyspace, stream, replica(), openSlots()).facts(purpose);
+        new DataFileHead(env, keyspace, stream, replica(), mode.openSlots()).facts(purpose);
     if (shared != null && purpose != Persistence.Purpose.SLOTS) {
       shared.addTo(facts);
     }
@@ -298,16 +254,16 @@ public final class Node implements ServerRole {
     return state;
   }
 
-  private MigrateCommand newMigrate(GroupClock groupClock) {
+  private MigrateCommand newMigrate() {
     return new MigrateCommand(
-        groupClock == null ? env : env.withClock(groupClock),
+        env.withClock(mode.clock()),
         replication.gate,
         keyspace,
         effects,
         persistence,
         sessions.pause(),
         settings.tlsCluster::get,
-        isClustered());
+        mode.isClustered());
   }
 
   private MemoryUse newMemoryUse() {
@@ -321,7 +277,7 @@ public final class Node implements ServerRole {
         stream,
         aof,
         copies::usedBytes,
-        () -> cluster == null ? 0 : cluster.linkBytes(),
+        mode::linkBytes,
         scripting);
   }
 
@@ -349,13 +305,6 @@ public final class Node implements ServerRole {
             new PersistenceSection(env.clock(), sessions, keyspace, loading, persistence, aof),
             stats,
             new ReplicationInfo(replication));
-    if (group != null) {
-      observed.info.section("replication", out -> group.writeInfo(out::field));
-      observed.info.section("clients", out -> forwarding.writeInfo(out::field));
-    }
-    if (shared != null) {
-      observed.info.section("replication", out -> shared.writeInfo(out::field));
-    }
     observed.onReset(keyspace.stats()::reset);
     observed.onReset(io::reset);
     observed.onReset(defragTime::reset);
@@ -390,14 +339,13 @@ public final class Node implements ServerRole {
         env,
         settings,
         access(),
-        keyspace,
         loader,
         aof,
         backup,
         propagation,
         stream,
         replication,
-        cluster,
+        mode,
         roleEffects,
         eviction,
         housekeeper);
@@ -406,10 +354,7 @@ public final class Node implements ServerRole {
   // ---- callbacks from lower layers to higher ones
 
   private void bindClients(Aftermath aftermath) {
-    sessions.runner(forwarding == null ? core : forwarding);
-    if (group != null) {
-      sessions.reserveFor(new ReserveRules(services.table()));
-    }
+    sessions.runner(core);
     sessions.onError(observed.errors::count);
     sessions.onCutShort(statistics::cutShort);
     sessions.onDeparture(services.pubSub()::forget);
@@ -431,9 +376,6 @@ public final class Node implements ServerRole {
     primary().budget(sessions.budget());
     propagation.budget(sessions.budget());
     services.tracking().budget(sessions.budget());
-    if (cluster != null) {
-      cluster.budget(sessions.budget());
-    }
   }
 
   private void bindPersistence() {
@@ -454,7 +396,27 @@ public final class Node implements ServerRole {
     core.gate(replication.gate);
     aftermath.gate(replication.gate);
     effects.gate(replication.gate);
-    GroupWiring.bind(this);
+    mode.bind(new ConsensusLog(replication, settings.requirePass::orNull));
+    if (shared != null) {
+      observed.info.section("replication", out -> shared.writeInfo(out::field));
+    }
+    Lineage lineage = replication.lineage;
+    lineage.managers(
+        mode.isClustered(),
+        () ->
+            services
+                .pubSub()
+                .hasSubscriber(
+                    StandaloneMode.HELLO_CHANNEL, each -> each.identity().mayActAsSentinel()));
+    lineage.recordWatched(loader.damagedFiles()::recordManaged);
+    replica().rewind().bind(new AofTruncation(env, settings, aof, loader));
+    // Hello messages move the offset; a primary that forgot them would seem to have lost data.
+    aof.recordPositions(
+        () ->
+            stream.isActive() || (!mode.isClustered() && lineage.isManaged())
+                ? lineage.stored()
+                : null,
+        () -> !role().isReplica() && lineage.isManaged());
     role().onChange(roleEffects::changed);
     replication.replica.onReplacement(
         () -> {
@@ -479,15 +441,13 @@ public final class Node implements ServerRole {
     if (shared != null) {
       shared.stop();
     }
-    if (forwarding != null) {
-      forwarding.stop();
-    }
     lifecycle.stop();
   }
 
   /** This node's part in the end of its process; {@code pidFile} is null when there is none. */
   public ShutdownSequence.Owner shutdownOwner(String pidFile, Runnable stopListening) {
     return new NodeEnd(
+        env,
         settings,
         persistence,
         aof,
@@ -495,15 +455,7 @@ public final class Node implements ServerRole {
         scripting,
         replication,
         sessions.pause(),
-        new Succession(
-            services,
-            settings.vigilHandOverAtShutdown,
-            replication,
-            cluster,
-            group,
-            observed::rewriter,
-            new RestoreRecord(env, settings)),
-        forwarding,
+        mode,
         pidFile,
         stopListening);
   }
@@ -514,75 +466,11 @@ public final class Node implements ServerRole {
     observed.info.section("server", sequence::writeInfo);
   }
 
-  // ---- what commands ask
-
-  @Override
-  public String roleName() {
-    return role().isReplica() ? "replica" : "master";
-  }
-
-  @Override
-  public String mode() {
-    return isClustered() ? "cluster" : "standalone";
-  }
-
-  @Override
-  public boolean forwards() {
-    return group != null && group.outsidePrimary() == null;
-  }
-
-  @Override
-  public long groupEpoch() {
-    return group == null ? 0 : group.epoch();
-  }
-
-  /** True for a node of a group that has been asked to shut down, and should get no new clients. */
-  public boolean isLeaving() {
-    return group != null && shutdown != null && shutdown.isUnderWay();
-  }
-
-  @Override
-  public boolean isImporting() {
-    return settings.importMode.get();
-  }
-
-  @Override
-  public boolean isClustered() {
-    return cluster != null;
-  }
-
-  @Override
-  public boolean holdsAllKeys() {
-    return cluster == null || cluster.holdsAllKeys();
-  }
-
-  @Override
-  public boolean isInTransit(int slot) {
-    return cluster != null && cluster.isInTransit(slot);
-  }
-
-  private String openSlots() {
-    return cluster == null ? "" : cluster.marks().encode();
-  }
-
-  @Override
-  public void primaryNoted(String note) {
-    if (cluster != null) {
-      cluster.marks().noteReceived(note);
-    }
-  }
-
-  @Override
-  public int databases() {
-    return settings.databases.getInt();
-  }
-
-  @Override
-  public void shutdown(ShutdownRequest request, Invocation in) {
-    ShutdownEnd.of(shutdown, request, in);
-  }
-
   // ---- parts
+
+  public NodeMode mode() {
+    return mode;
+  }
 
   public Sessions sessions() {
     return sessions;
@@ -638,14 +526,14 @@ public final class Node implements ServerRole {
     return replication;
   }
 
-  /** Null unless cluster mode is enabled. */
+  /** For {@code embed} and tests; null unless cluster mode is enabled. */
   public Cluster cluster() {
-    return cluster;
+    return mode instanceof ClusterMode own ? own.cluster : null;
   }
 
-  /** Null unless {@code vigil-group} is set. */
+  /** Likewise; null unless {@code vigil-group} is set. */
   public Group group() {
-    return group;
+    return mode instanceof GroupMode own ? own.group : null;
   }
 
   /** Null unless users, scripts and settings are replicated. */

@@ -1,6 +1,5 @@
 package io.vigil.core.node;
 
-import io.vigil.core.cluster.commands.ClusterCommands;
 import io.vigil.core.command.common.AclCommands;
 import io.vigil.core.command.common.ClientCommands;
 import io.vigil.core.command.common.ConfigCommands;
@@ -15,8 +14,6 @@ import io.vigil.core.command.common.ShutdownCommand;
 import io.vigil.core.command.common.StatusCommands;
 import io.vigil.core.command.data.generic.MemoryCommands;
 import io.vigil.core.command.data.server.DebugCommands;
-import io.vigil.core.forwarding.Forwarding;
-import io.vigil.core.group.sentinel.SentinelFacade;
 import io.vigil.core.persist.aof.RewriteCommand;
 import io.vigil.core.persist.backup.BackupCommands;
 import io.vigil.core.persist.load.DataReload;
@@ -43,16 +40,11 @@ final class NodeCommands {
     specs.add(ShutdownCommand.SHUTDOWN);
     specs.addAll(DataCommands.all(node.persistence.types()));
     specs.addAll(new MemoryCommands(node.memory::facts).all());
-    specs.addAll(DebugCommands.all(new NodeLevers(node, reload)));
+    specs.addAll(DebugCommands.all(new NodeLevers(node, reload, node.mode.busLevers())));
     StatusCommands status = new StatusCommands(node.observed);
     specs.add(status.info());
     specs.addAll(new LogCommands(node.observed).all());
-    specs.add(
-        new HotkeyCommands(
-                node.env,
-                node.statistics.meters(),
-                node.cluster == null ? null : node.cluster::slots)
-            .hotkeys());
+    specs.add(new HotkeyCommands(node.env, node.statistics.meters(), node.mode.slots()).hotkeys());
     specs.add(new ConfigCommands(node.observed, node.loading::isActive).config());
     specs.add(new LatencyCommands(node.observed).latency());
     specs.add(new ModuleCommands(node.env.log()).module());
@@ -63,17 +55,8 @@ final class NodeCommands {
     specs.add(RestorePartsCommand.spec(node.persistence.types()));
     specs.addAll(new ReplicationCommands(node.replication).all());
     specs.add(node.migrate.spec());
-    specs.addAll(
-        (node.cluster == null ? ClusterCommands.disabled() : node.cluster.commands()).all());
+    specs.addAll(node.mode.clusterCommands().all());
     specs.addAll(node.scripting.commands(node.functions));
-    if (node.group != null) {
-      specs.add(
-          new SentinelFacade(node.group, node.settings, node.services, node.forwarding::publish)
-              .declaration());
-      node.replication.keepAcrossRoles(
-          session -> Forwarding.outlivesRole(session) || SentinelFacade.isDiscovery(session));
-    }
-    List<CommandSpec> shared = node.shared == null ? specs : node.shared.adapt(specs);
-    return node.forwarding == null ? shared : node.forwarding.adapt(shared);
+    return node.mode.adapt(specs);
   }
 }

@@ -10,7 +10,8 @@ import io.vigil.core.type.DataTypes;
 import java.io.IOException;
 
 /** What DEBUG can move in a server. */
-record NodeLevers(Node node, DataReload dataReload) implements DebugCommands.Levers {
+record NodeLevers(Node node, DataReload dataReload, DebugCommands.Bus bus)
+    implements DebugCommands.Levers {
 
   @Override
   public void changeReplicationId() {
@@ -58,25 +59,6 @@ record NodeLevers(Node node, DataReload dataReload) implements DebugCommands.Lev
   @Override
   public void delayFileWrites(long micros) {
     node.aof.flushSleepMicros(micros);
-  }
-
-  @Override
-  public void dropClusterMessages(int type) {
-    if (node.cluster != null) {
-      node.cluster.dropMessages(type);
-    }
-  }
-
-  @Override
-  public void closeClusterLinksOnDrop(boolean close) {
-    if (node.cluster != null) {
-      node.cluster.closeLinksOnDrop(close);
-    }
-  }
-
-  @Override
-  public boolean closeClusterLinks(String nodeId, boolean from, boolean to) {
-    return node.cluster != null && node.cluster.closeLinks(nodeId, from, to);
   }
 
   @Override

@@ -1,7 +1,6 @@
 package io.vigil.core.node;
 
 import io.vigil.core.base.Arguments;
-import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.cluster.local.LocalServer;
 import io.vigil.core.cluster.ownership.Routing;
 import io.vigil.core.keyspace.Keyspace;
@@ -10,8 +9,6 @@ import io.vigil.core.persist.store.KeyspaceSnapshot;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.persist.store.SnapshotTarget;
 import io.vigil.core.propagation.Propagation;
-import io.vigil.core.replication.ReplicationCounters;
-import io.vigil.core.replication.primary.PrimarySide;
 import io.vigil.core.session.ClientType;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.Command;
@@ -33,8 +30,6 @@ final class SlotTransfer {
   private final Keyspace keyspace;
   private final Persistence persistence;
   private final Propagation propagation;
-  private final PrimarySide primary;
-  private final ReplicationCounters counters;
   private final CommandTable table;
   private final Sessions sessions;
 
@@ -42,8 +37,6 @@ final class SlotTransfer {
     this.keyspace = node.keyspace;
     this.persistence = node.persistence;
     this.propagation = node.propagation;
-    this.primary = node.primary();
-    this.counters = node.replication.counters;
     this.table = node.services.table();
     this.sessions = node.sessions;
   }
@@ -133,22 +126,6 @@ final class SlotTransfer {
       pieces = new ArrayList<>();
       return resume -> receiver.take(commands, heldBytes, resume);
     }
-  }
-
-  void tellReplicas(String... words) {
-    propagation.control(words);
-  }
-
-  boolean isSafe(long offset) {
-    return primary.isSafe(offset);
-  }
-
-  long fullSynchronisations() {
-    return counters.fullSyncs;
-  }
-
-  MemoryBudget budget() {
-    return sessions.budget();
   }
 
   long mostUnsentBytes() {

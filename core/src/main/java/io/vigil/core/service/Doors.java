@@ -6,6 +6,7 @@ import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Network;
 import io.vigil.core.env.Network.Encryption;
+import io.vigil.core.node.NodeMode.BusDoor;
 import java.io.IOException;
 
 /**
@@ -94,7 +95,7 @@ public final class Doors {
   }
 
   private boolean openToBus(int backlog) {
-    Served.BusDoor door = served.bus();
+    BusDoor door = served.bus();
     if (door == null) {
       return true;
     }

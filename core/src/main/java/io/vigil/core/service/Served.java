@@ -2,12 +2,10 @@ package io.vigil.core.service;
 
 import io.vigil.core.env.Network.Acceptor;
 import io.vigil.core.lifecycle.ShutdownSequence;
+import io.vigil.core.node.NodeMode.BusDoor;
 
 /** What a process serves: a node with data, a Sentinel or a proxy. Called in the core. */
 public interface Served {
-  /** Where the other nodes of a cluster come in. */
-  record BusDoor(Acceptor acceptor, int port) {}
-
   /** The door of its cluster's bus; null where there is no cluster. */
   default BusDoor bus() {
     return null;

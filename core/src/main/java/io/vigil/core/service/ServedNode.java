@@ -1,16 +1,15 @@
 package io.vigil.core.service;
 
 import io.vigil.core.acl.CertificateLogin;
-import io.vigil.core.cluster.Cluster;
 import io.vigil.core.config.ConfigError;
 import io.vigil.core.config.ConfigLoader;
 import io.vigil.core.config.ConfigRewriter;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Network.Acceptor;
-import io.vigil.core.group.status.GroupStatus;
 import io.vigil.core.lifecycle.ShutdownSequence;
-import io.vigil.core.node.ConsoleWiring;
 import io.vigil.core.node.Node;
+import io.vigil.core.node.NodeMode.BusDoor;
+import io.vigil.core.observe.DeploymentStatus;
 import io.vigil.core.persist.load.StaleFiles;
 import io.vigil.core.role.ServiceState;
 import java.util.List;
@@ -26,8 +25,7 @@ public final class ServedNode implements Served {
   private final Node node;
   private final StaleFiles staleFiles;
 
-  /** Null outside a group. */
-  final GroupStatus groupStatus;
+  final DeploymentStatus status;
 
   /**
    * Makes the node, with all that its configuration says.
@@ -48,12 +46,10 @@ public final class ServedNode implements Served {
     this.node = new Node(env, from.registry());
     node.keyspace().memory().setLimitBytes(node.keyspace().memory().limitBytes() - tableBytes);
     this.staleFiles = new StaleFiles(env, from.registry().settings());
-    this.groupStatus = node.group() == null ? null : ConsoleWiring.bind(node);
+    this.status = node.mode().status();
     rename();
     node.access().loadAtStart();
-    if (node.cluster() != null) {
-      node.cluster().open();
-    }
+    node.mode().open();
     node.observed().executable = from.executable();
     node.services()
         .sessions()
@@ -88,7 +84,7 @@ public final class ServedNode implements Served {
 
   @Override
   public String mode() {
-    return node.mode();
+    return node.mode().mode();
   }
 
   @Override
@@ -96,14 +92,14 @@ public final class ServedNode implements Served {
     ServiceState service = node.replication().service;
     return new Health(
         node.role().isReplica() ? "replica" : "primary",
-        node.isLeaving() ? "it is shutting down" : service.problem(),
+        node.mode().isLeaving() ? "it is shutting down" : service.problem(),
         service.writeProblem());
   }
 
   @Override
   public String figures() {
     String info = node.observed().info.render(List.of("default", "commandstats"));
-    return node.cluster() == null ? info : info + "\r\n" + node.cluster().info();
+    return info + status.figures();
   }
 
   @Override
@@ -113,13 +109,12 @@ public final class ServedNode implements Served {
 
   @Override
   public BusDoor bus() {
-    Cluster cluster = node.cluster();
-    return cluster == null ? null : new BusDoor(cluster::accept, cluster.busPort());
+    return node.mode().bus();
   }
 
   @Override
   public char role() {
-    return node.roleName().equals("master") ? 'M' : 'S';
+    return node.role().isReplica() ? 'S' : 'M';
   }
 
   @Override

@@ -55,12 +55,15 @@ public final class ServedProxy implements Served {
 
   @Override
   public ShutdownSequence.Owner owner(Runnable stopListening) {
-    DatalessEnd.Clients clients =
-        (timeoutMs, done) -> {
-          stopListening.run();
-          proxy.drain(timeoutMs, done);
+    var departure =
+        new ShutdownSequence.Departure() {
+          @Override
+          public void drainClients(long timeoutMs, Runnable done) {
+            stopListening.run();
+            proxy.drain(timeoutMs, done);
+          }
         };
-    return new DatalessEnd("The proxy", settings, null, clients, stopListening);
+    return new DatalessEnd("The proxy", settings, null, departure, stopListening);
   }
 
   @Override

@@ -89,7 +89,7 @@ public final class ServedSentinel implements Served {
         "Sentinel",
         from.registry().settings(),
         from.pidFile(),
-        (timeoutMs, done) -> done.run(),
+        new ShutdownSequence.Departure() {},
         stopListening);
   }
 

@@ -2,8 +2,8 @@ package io.vigil.core.service;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.JsonObject;
-import io.vigil.core.cluster.ClusterStatus;
 import io.vigil.core.config.Settings;
+import io.vigil.core.info.StandaloneStatus;
 import io.vigil.core.link.Credentials;
 import io.vigil.core.link.NodeProof;
 import io.vigil.core.link.Peers;
@@ -11,32 +11,30 @@ import io.vigil.core.link.Prover;
 import io.vigil.core.node.Node;
 import io.vigil.core.observe.ChartSample;
 import io.vigil.core.observe.CommandLog;
+import io.vigil.core.observe.DeploymentStatus;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.observe.LatencyMonitor;
 import io.vigil.core.observe.Metrics;
 import io.vigil.core.observe.NodeStatus;
 import io.vigil.core.observe.Observations;
-import io.vigil.core.session.Session;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** A data node's metrics, readiness and console status. */
 final class ServerTelemetry implements Telemetry {
-  private static final Pattern SENTINEL_LINK = Pattern.compile("sentinel-([0-9a-f]{8})-cmd");
 
   private final ServedNode served;
   private final Node node;
+  private final DeploymentStatus status;
 
   ServerTelemetry(ServedNode served) {
     this.served = served;
     this.node = served.node();
+    this.status = served.status;
   }
 
   @Override
@@ -82,11 +80,7 @@ final class ServerTelemetry implements Telemetry {
                   "event_name",
                   event);
             });
-    if (node.cluster() != null) {
-      new ClusterStatus(node.cluster()).addMetrics(out);
-    } else if (served.groupStatus != null) {
-      served.groupStatus.addMetrics(out);
-    }
+    status.addMetrics(out);
   }
 
   private InfoFields consoleInfo() {
@@ -107,19 +101,17 @@ final class ServerTelemetry implements Telemetry {
 
   @Override
   public void requestSamples() {
-    if (served.groupStatus != null) {
-      served.groupStatus.activity.start();
-    }
+    status.requestPoints();
   }
 
   @Override
   public Supplier<List<JsonObject>> groupPoints() {
-    return served.groupStatus == null ? null : served.groupStatus.activity.points();
+    return status.points();
   }
 
   @Override
   public Map<String, ChartSample> samples() {
-    if (served.groupStatus != null) {
+    if (status.recordsPoints()) {
       return Collections.emptyMap();
     }
     return Collections.singletonMap("", ChartSample.of(self(), consoleInfo(), nowMs()));
@@ -130,17 +122,8 @@ final class ServerTelemetry implements Telemetry {
     Settings settings = node.observed().settings;
     String text = node.observed().info.render(List.of("default"));
     InfoFields info = InfoFields.parse(text);
-    Credentials login = new Credentials(settings.masterUser.orNull(), settings.masterAuth.orNull());
-    List<Address> members = new ArrayList<>();
-    String clusterNodes = "";
-    if (node.cluster() != null) {
-      ClusterStatus cluster = new ClusterStatus(node.cluster());
-      members.addAll(cluster.addresses());
-      clusterNodes = cluster.nodesText();
-    } else if (served.groupStatus != null) {
-      members.addAll(served.groupStatus.addresses());
-      login = login.orPassword(settings.requirePass.orNull());
-    }
+    Credentials login = node.replication().links.credentials().withNodeKey(null);
+    List<Address> members = new ArrayList<>(status.addresses());
     if (members.isEmpty()) {
       members.add(new Address("", settings.linkPort()));
     }
@@ -154,12 +137,12 @@ final class ServerTelemetry implements Telemetry {
     Prover prover = node.replication().links.prover;
     NodeProof.Secrets secrets = prover == null ? null : prover.secrets();
     List<JsonObject> sentinels = new ArrayList<>();
-    node.sessions().forEach(session -> addSentinel(session, sentinels));
+    node.sessions().forEach(session -> StandaloneStatus.addSentinel(session, sentinels));
     return new LocalView(
         new Peers(members.getFirst(), logins, secrets),
         "",
         text,
-        clusterNodes,
+        status.nodesText(),
         !sentinels.isEmpty());
   }
 
@@ -172,51 +155,6 @@ final class ServerTelemetry implements Telemetry {
         .putBytes("problem", served.health().problem())
         .put("sample", ChartSample.of(self, info, nowMs).toJson())
         .put("consensus", NodeStatus.consensus(info));
-    if (node.cluster() != null) {
-      new ClusterStatus(node.cluster()).write(out, info);
-    } else if (served.groupStatus != null) {
-      served.groupStatus.write(out, info);
-    } else {
-      out.put("nodes", neighbors(self, info));
-    }
-  }
-
-  private List<JsonObject> neighbors(String self, InfoFields info) {
-    List<JsonObject> nodes = new ArrayList<>();
-    String primary =
-        info.has("master_host")
-            ? NodeStatus.address(info.text("master_host"), info.number("master_port"))
-            : null;
-    if (primary != null) {
-      nodes.add(
-          NodeStatus.node(
-              primary, "primary", info.is("master_link_status", "up") ? "up" : "unknown"));
-    }
-    JsonObject own = NodeStatus.node(self, primary == null ? "primary" : "replica", "up");
-    nodes.add(NodeStatus.describe(own, info).put("self", true).putBytes("parent", primary));
-    for (InfoFields replica : info.replicas()) {
-      JsonObject other =
-          NodeStatus.node(
-              NodeStatus.address(replica.text("ip"), replica.number("port")), "replica", "up");
-      nodes.add(NodeStatus.describeReplica(other, info, replica).put("parent", self));
-    }
-    node.sessions().forEach(session -> addSentinel(session, nodes));
-    return nodes;
-  }
-
-  /** A data node recognizes Sentinels only by the names of their connections. */
-  private static void addSentinel(Session session, List<JsonObject> nodes) {
-    String name =
-        session.name() == null
-            ? ""
-            : new String(session.name().array(), StandardCharsets.ISO_8859_1);
-    Matcher link = name.startsWith("sentinel-") ? SENTINEL_LINK.matcher(name) : null;
-    if (link != null && link.matches()) {
-      String address = session.connection().remoteAddress();
-      nodes.add(
-          NodeStatus.node(
-                  address.substring(0, Math.max(0, address.lastIndexOf(':'))), "sentinel", "up")
-              .put("name", "id " + link.group(1)));
-    }
+    status.write(out, info);
   }
 }

@@ -55,13 +55,18 @@ class ShutdownSequenceTest {
             }
 
             @Override
-            public boolean askForSuccessor(boolean requested) {
-              return someoneListens;
-            }
+            public ShutdownSequence.Departure departure() {
+              return new ShutdownSequence.Departure() {
+                @Override
+                public boolean askForSuccessor(boolean requested) {
+                  return someoneListens;
+                }
 
-            @Override
-            public boolean awaitsSuccessor() {
-              return successorMayCome;
+                @Override
+                public boolean awaitsSuccessor() {
+                  return successorMayCome;
+                }
+              };
             }
 
             @Override

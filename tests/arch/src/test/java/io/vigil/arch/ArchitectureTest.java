@@ -65,6 +65,8 @@ class ArchitectureTest {
         new Wall("strong mode", Rules::fewSeeConsensus, "core.replication.Usurper"),
         new Wall("manager", Rules::consensusKnowsNoManager, "core.consensus.Suspicious"),
         new Wall("safeguards", Rules::safeguardsAreChosenOnce, "core.role.Branching"),
+        new Wall(
+            "mode", Rules::modeIsChosenOnce, "Group.stop()", "Node.group()", "Settings.vigilGroup"),
         new Wall("strong shard", Rules::fewSeeConsensus, "core.cluster.failover.Bypasser"),
         new Wall(
             "failover policy",

@@ -482,6 +482,31 @@ final class Rules {
         .should(notCall(root + ".core.consensus.Consensus", Set.of("isMember")));
   }
 
+  /** The rest of the wiring calls the node's {@code Mode} without knowing which one it is. */
+  static ArchRule modeIsChosenOnce(String root) {
+    String core = root + ".core.";
+    Set<String> subsystems =
+        Set.of(core + "cluster.Cluster", core + "group.Group", core + "forwarding.Forwarding");
+    return noClasses()
+        .that()
+        .resideInAnyPackage(core + "lifecycle", core + "node", core + "service")
+        .and()
+        .haveNameNotMatching(".*[.](NodeMode|ClusterMode|ClusterServer|GroupMode)")
+        .should()
+        .accessTargetWhere(
+            describe(
+                "it belongs to one mode",
+                (JavaAccess<?> access) -> subsystems.contains(access.getTargetOwner().getName())))
+        .orShould()
+        .accessField(core + "config.Settings", "clusterEnabled")
+        .orShould()
+        .accessField(core + "config.Settings", "vigilGroup")
+        .orShould()
+        .callMethod(core + "node.Node", "cluster")
+        .orShould()
+        .callMethod(core + "node.Node", "group");
+  }
+
   /** The rest of Sentinel calls a {@code FailoverPolicy} without knowing which one it is. */
   static ArchRule onlySentinelPolicyKnowsTheMode(String root) {
     String sentinel = root + ".core.sentinel.";

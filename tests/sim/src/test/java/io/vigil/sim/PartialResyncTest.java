@@ -59,7 +59,7 @@ final class PartialResyncTest {
 
   private static String read(SimMachine node, String key) {
     SimClient client = node.connect();
-    if (node.node().isClustered()) {
+    if (node.node().mode().isClustered()) {
       client.call("READONLY");
     }
     return client.call("GET", key);

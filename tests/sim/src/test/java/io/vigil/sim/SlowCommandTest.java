@@ -16,7 +16,7 @@ class SlowCommandTest {
   private final OneLineGroup group = OneLineGroup.start(scenario, 3);
   private final SimMachine primary = group.primary();
   private final List<SimMachine> replicas = group.others(primary);
-  private final long epoch = primary.node().groupEpoch();
+  private final long epoch = primary.node().mode().groupEpoch();
   private final SimMachine proxy =
       scenario.proxy("10.0.1.1", List.of(new Address(primary.address(), primary.port())));
 
@@ -38,7 +38,7 @@ class SlowCommandTest {
   }
 
   private void assertUndisturbed() {
-    assertThat(group.awaitWhole().primary().node().groupEpoch()).isEqualTo(epoch);
+    assertThat(group.awaitWhole().primary().node().mode().groupEpoch()).isEqualTo(epoch);
     for (SimMachine node : group.nodes()) {
       assertThat(node.log()).noneMatch(line -> line.matches(".*( is lost| is down|no longer).*"));
     }

@@ -6,6 +6,7 @@ import io.vigil.core.env.Clock;
 import io.vigil.core.group.Group;
 import io.vigil.core.group.Member;
 import io.vigil.core.group.Quorum;
+import io.vigil.core.observe.DeploymentStatus;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.observe.Metrics;
 import io.vigil.core.observe.NodeStatus;
@@ -13,10 +14,11 @@ import io.vigil.core.role.HandOver;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** This node's view of its group, for the web console and metrics. */
-public final class GroupStatus {
-  public final GroupActivity activity;
+public final class GroupStatus implements DeploymentStatus {
+  private final GroupActivity activity;
   private final Group group;
   private final FailoverRecorder recorder;
 
@@ -28,6 +30,7 @@ public final class GroupStatus {
     group.onEvent(recorder::happened);
   }
 
+  @Override
   public void addMetrics(Metrics out) {
     Quorum quorum = Quorum.of(group);
     String[] name = {"master_name", group.name()};
@@ -54,7 +57,7 @@ public final class GroupStatus {
     recorder.history.addMetrics(out, name);
   }
 
-  /** The members, beginning with this node. */
+  @Override
   public List<Address> addresses() {
     return group.members().stream()
         .sorted(Comparator.comparing(member -> !member.isSelf()))
@@ -62,7 +65,22 @@ public final class GroupStatus {
         .toList();
   }
 
-  /** {@code info} is this node's INFO. */
+  @Override
+  public boolean recordsPoints() {
+    return true;
+  }
+
+  @Override
+  public Supplier<List<JsonObject>> points() {
+    return activity.points();
+  }
+
+  @Override
+  public void requestPoints() {
+    activity.start();
+  }
+
+  @Override
   public void write(JsonObject out, InfoFields info) {
     Quorum quorum = Quorum.of(group);
     List<Member> members = new ArrayList<>(group.members());

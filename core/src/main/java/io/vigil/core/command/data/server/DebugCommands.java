@@ -117,21 +117,28 @@ public final class DebugCommands {
     /** Waits so long before each write to the append-only file. */
     void delayFileWrites(long micros);
 
+    Bus bus();
+
+    /** Bytes the value in {@code record} takes in an RDB file. */
+    long serializedBytes(Database database, long record);
+  }
+
+  /** What DEBUG can do to the cluster bus; nothing outside a cluster. */
+  public interface Bus {
     /** Passes over messages of the cluster bus of a type, by its number; -1 for none. */
-    void dropClusterMessages(int type);
+    default void dropMessages(int type) {}
 
     /** Closes a link over which such a message comes, or no more. */
-    void closeClusterLinksOnDrop(boolean close);
+    default void closeLinksOnDrop(boolean close) {}
 
     /**
      * Closes the link of the cluster bus from a node, the one to it, or both.
      *
      * @return false where no such node is known
      */
-    boolean closeClusterLinks(String nodeId, boolean from, boolean to);
-
-    /** Bytes the value in {@code record} takes in an RDB file. */
-    long serializedBytes(Database database, long record);
+    default boolean closeLinks(String nodeId, boolean from, boolean to) {
+      return false;
+    }
   }
 
   private final Levers levers;
@@ -198,12 +205,12 @@ public final class DebugCommands {
   }
 
   private void dropClusterMessages(DataInvocation call) {
-    levers.dropClusterMessages((int) call.integer(2));
+    levers.bus().dropMessages((int) call.integer(2));
     call.reply().ok();
   }
 
   private void closeClusterLinksOnDrop(DataInvocation call) {
-    levers.closeClusterLinksOnDrop(!call.is(2, "0"));
+    levers.bus().closeLinksOnDrop(!call.is(2, "0"));
     call.reply().ok();
   }
 
@@ -217,7 +224,7 @@ public final class DebugCommands {
     boolean all = call.is(3, "ALL");
     boolean from = all || call.is(3, "FROM");
     boolean to = all || call.is(3, "TO");
-    if (!levers.closeClusterLinks(call.text(4), from, to)) {
+    if (!levers.bus().closeLinks(call.text(4), from, to)) {
       throw new CommandError("ERR Unknown node " + call.text(4));
     }
     if (!from && !to) {

@@ -1,0 +1,181 @@
+package io.vigil.core.node;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.consensus.Controls;
+import io.vigil.core.env.Clock;
+import io.vigil.core.forwarding.Forwarding;
+import io.vigil.core.forwarding.ReserveRules;
+import io.vigil.core.forwarding.RoundTrips;
+import io.vigil.core.group.Group;
+import io.vigil.core.group.GroupClock;
+import io.vigil.core.group.sentinel.SentinelFacade;
+import io.vigil.core.group.status.GroupActivity;
+import io.vigil.core.group.status.GroupStatus;
+import io.vigil.core.group.status.Workload;
+import io.vigil.core.link.LinkPolicy;
+import io.vigil.core.link.RespLink;
+import io.vigil.core.observe.ChartSample;
+import io.vigil.core.observe.DeploymentStatus;
+import io.vigil.core.observe.InfoFields;
+import io.vigil.core.persist.store.DataSet;
+import io.vigil.core.relay.Greeting;
+import io.vigil.core.role.ConsensusLog;
+import io.vigil.core.role.Fitness;
+import io.vigil.core.script.LoadedScripts;
+import io.vigil.core.spec.CommandSpec;
+import java.util.List;
+
+/** A node with {@code vigil-group}. */
+final class GroupMode extends NodeMode implements GroupActivity.Probes {
+  private final GroupClock clock;
+  Group group;
+  private Forwarding forwarding;
+  private RoundTrips trips;
+
+  GroupMode(Node node) {
+    super(node);
+    clock = new GroupClock(node.env);
+  }
+
+  @Override
+  Clock clock() {
+    return clock;
+  }
+
+  /** A node proves with the secret that it is the one whose heartbeats name this id. */
+  @Override
+  String runId(String secret) {
+    return Greeting.idOf(secret);
+  }
+
+  @Override
+  void create(DataSet data, String secret) {
+    group =
+        new Group(
+            node.services,
+            node.settings,
+            node.replication,
+            clock,
+            () -> !data.isEmpty() || !node.scripting.functions().current().sources().isEmpty(),
+            () -> node.aof.fsyncLatency().typicalMs());
+    forwarding =
+        new Forwarding(
+            new Forwarding.Parts(
+                node.services,
+                node.observed.config,
+                node.replication,
+                node.propagation,
+                node.events,
+                node.shared,
+                new LoadedScripts(node.scripting),
+                group,
+                node.core,
+                secret));
+  }
+
+  @Override
+  void bind(ConsensusLog log) {
+    ConsensusWiring.bind(node, log, group.manager());
+    node.sessions.runner(forwarding);
+    node.sessions.reserveFor(new ReserveRules(node.services.table()));
+    node.observed.info.section("replication", out -> group.writeInfo(out::field));
+    node.observed.info.section("clients", out -> forwarding.writeInfo(out::field));
+    node.replication.keepAcrossRoles(
+        session -> Forwarding.outlivesRole(session) || SentinelFacade.isDiscovery(session));
+    StandaloneMode.bindHellos(node); // Sentinels manage it while it follows an outside primary.
+  }
+
+  @Override
+  List<CommandSpec> adapt(List<CommandSpec> specs) {
+    specs.add(
+        new SentinelFacade(group, node.settings, node.services, forwarding::publish).declaration());
+    return forwarding.adapt(super.adapt(specs));
+  }
+
+  @Override
+  public boolean forwards() {
+    return group.outsidePrimary() == null;
+  }
+
+  @Override
+  public long groupEpoch() {
+    return group.epoch();
+  }
+
+  // ---- hand-over and stop
+
+  @Override
+  public void unfit(Fitness.Verdict verdict) {
+    group.plannedFailover().unfit(verdict);
+  }
+
+  @Override
+  boolean mayHandOver() {
+    return true;
+  }
+
+  @Override
+  boolean offerRole() {
+    return group.plannedFailover().leave();
+  }
+
+  @Override
+  public boolean awaitsSuccessor() {
+    return group.plannedFailover().awaitsSuccessor();
+  }
+
+  @Override
+  public boolean isLeaving() {
+    return node.shutdown != null && node.shutdown.isUnderWay();
+  }
+
+  @Override
+  public void drainClients(long timeoutMs, Runnable done) {
+    forwarding.drain(timeoutMs, done);
+  }
+
+  @Override
+  public void admitClients() {
+    forwarding.endDrain();
+  }
+
+  @Override
+  public void stop() {
+    forwarding.stop();
+  }
+
+  // ---- the console
+
+  @Override
+  public DeploymentStatus status() {
+    GroupActivity activity = new GroupActivity(group, node.env, node.settings, this);
+    node.replication.historyRequests(activity::answer);
+    return new GroupStatus(group, node.env.clock(), node.replication.handOver, activity);
+  }
+
+  @Override
+  public Workload attach() {
+    Workload workload = new Workload(node.services.table(), node.settings);
+    node.statistics.meters().set(workload, true);
+    trips = new RoundTrips(forwarding, workload);
+    node.sessions.runner(trips);
+    node.replication.afterRelease(trips::afterRelease);
+    return workload;
+  }
+
+  @Override
+  public void tick() {
+    trips.tick();
+  }
+
+  @Override
+  public ChartSample gauges() {
+    String info = node.observed.info.render(List.of("memory", "replication"));
+    return ChartSample.of("", InfoFields.parse(info), 0);
+  }
+
+  @Override
+  public RespLink connect(Address peer, LinkPolicy policy, RespLink.Events events) {
+    return new Controls(node.replication.consensus()).connect(peer, policy, events);
+  }
+}
