@@ -1,5 +1,6 @@
 package io.vigil.core.execution;
 
+import io.vigil.core.spec.Obstacle;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.script.ScriptConditions;
@@ -87,22 +88,9 @@ public interface Conditions extends ScriptConditions {
     return null;
   }
 
-  /** The error for writes while the disk fails, or null. */
   @Override
-  default String diskError() {
-    return null;
-  }
-
-  /** The error for writes while too few replicas or Sentinels stand by this primary, or null. */
-  @Override
-  default String peerError() {
-    return null;
-  }
-
-  /** This node is a replica that takes no writes from clients. */
-  @Override
-  default boolean isReadOnlyReplica() {
-    return false;
+  default Obstacle.Source obstacles() {
+    return obstacle -> false;
   }
 
   /** This primary restarted with less data than one of its replicas holds. */

@@ -1,5 +1,7 @@
 package io.vigil.core.execution;
 
+import io.vigil.core.spec.Obstacle.Check;
+import io.vigil.core.spec.Obstacle;
 import static io.vigil.core.spec.CommandFlag.ALLOW_BUSY;
 import static io.vigil.core.spec.CommandFlag.BLOCKING;
 import static io.vigil.core.spec.CommandFlag.DENYOOM;
@@ -63,8 +65,6 @@ public final class Guards implements Guard {
   static final Refusal NOT_IN_TRANSACTION =
       Refusal.error("ERR Command not allowed inside a transaction");
   public static final Refusal OUT_OF_MEMORY = Refusal.error(MemoryBudget.OOM);
-  static final Refusal READ_ONLY =
-      Refusal.error("READONLY You can't write against a read only replica.");
   static final Refusal PRIMARY_DOWN =
       Refusal.error(
           "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.");
@@ -139,7 +139,7 @@ public final class Guards implements Guard {
     boolean writes = has(flags, WRITE);
     return !in.services().sessions().pause().isActive()
         && !conditions.lacksMemory()
-        && (!writes || (conditions.peerError() == null && !conditions.isSnapshotFull()))
+        && (!writes || (Check.NEXT_WRITE.first(conditions.obstacles(), false) == null && !conditions.isSnapshotFull()))
         && conditions.hasAmpleRoom(in.arguments(), writes);
   }
 
@@ -172,10 +172,7 @@ public final class Guards implements Guard {
       refusal = memory(in, flags);
     }
     if (refusal == null && (has(flags, WRITE) || spec.has(TELLS_OF_DISK))) {
-      refusal = disk(in);
-    }
-    if (refusal == null && has(flags, WRITE)) {
-      refusal = writing(in);
+      refusal = obstacle(in, has(flags, WRITE) ? Check.WRITE : Check.PING);
     }
     if (refusal == null && !spec.has(WHILE_SUBSCRIBED)) {
       refusal = subscribed(in);
@@ -347,17 +344,9 @@ public final class Guards implements Guard {
     return Refusal.DROP;
   }
 
-  private Refusal disk(Invocation in) {
-    String error = conditions.diskError();
-    return error == null || in.origin().mustObey() ? null : Refusal.error(error);
-  }
-
-  private Refusal writing(Invocation in) {
-    String peerError = conditions.peerError();
-    if (peerError != null) {
-      return Refusal.error(peerError);
-    }
-    return conditions.isReadOnlyReplica() && !in.origin().mustObey() ? READ_ONLY : null;
+  private Refusal obstacle(Invocation in, Check check) {
+    Obstacle first = check.first(conditions.obstacles(), in.origin().mustObey());
+    return first == null ? null : Refusal.error(conditions.obstacles().error(first));
   }
 
   private static Refusal subscribed(Invocation in) {

@@ -1,5 +1,6 @@
 package io.vigil.core.node;
 
+import io.vigil.core.spec.Obstacle;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.cluster.ownership.Routing;
 import io.vigil.core.command.common.Invocation;
@@ -17,14 +18,6 @@ import io.vigil.core.spec.Refusal;
 
 /** What the guards ask, answered by the parts of a server. */
 final class NodeConditions implements Conditions {
-
-  private static final String TOO_FEW_REPLICAS = "NOREPLICAS Not enough good replicas to write.";
-
-  /** Clients take the first word for a sign to ask the Sentinels where the primary is now. */
-  private static final String NOT_LENT =
-      "READONLY You can't write against this master: it holds leases from fewer"
-          + " Sentinels than 'vigil-min-sentinels-to-write'.";
-
   private final Exclusive exclusive;
   private final LoadState loading;
   private Role role;
@@ -129,21 +122,8 @@ final class NodeConditions implements Conditions {
   }
 
   @Override
-  public String diskError() {
-    return service.diskError();
-  }
-
-  @Override
-  public String peerError() {
-    if (service.lacksReplicas()) {
-      return TOO_FEW_REPLICAS;
-    }
-    return service.lacksLease() ? NOT_LENT : null;
-  }
-
-  @Override
-  public boolean isReadOnlyReplica() {
-    return service.isReadOnly();
+  public Obstacle.Source obstacles() {
+    return service;
   }
 
   @Override

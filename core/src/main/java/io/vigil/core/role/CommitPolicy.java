@@ -1,5 +1,6 @@
 package io.vigil.core.role;
 
+import io.vigil.core.spec.Obstacle;
 import io.vigil.core.consensus.Leadership;
 import io.vigil.core.replication.primary.PrimarySide;
 import io.vigil.core.replication.primary.Replica;
@@ -75,7 +76,7 @@ final class CommitPolicy implements ReplyGate.Policy, PrimarySide.Group {
 
   @Override
   public boolean holdsLease() {
-    return !node.service.lacksLease();
+    return !node.service.applies(Obstacle.NO_LEASE);
   }
 
   @Override

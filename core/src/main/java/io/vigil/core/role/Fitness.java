@@ -1,5 +1,6 @@
 package io.vigil.core.role;
 
+import io.vigil.core.spec.Obstacle;
 import io.vigil.core.base.ObservedDelay;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.persist.aof.FsyncLatency;
@@ -112,7 +113,7 @@ public final class Fitness {
   }
 
   private String diskState() {
-    if (node.service.diskError() != null) {
+    if (node.service.applies(Obstacle.DISK_ERROR)) {
       return FAILING;
     }
     if (!node.aof.syncsAlways()
@@ -151,7 +152,7 @@ public final class Fitness {
   }
 
   private Trouble currentTrouble() {
-    if (node.service.diskError() != null) {
+    if (node.service.applies(Obstacle.DISK_ERROR)) {
       return Trouble.FAILING_DISK;
     }
     // In strong mode a write commits without the primary's disk.

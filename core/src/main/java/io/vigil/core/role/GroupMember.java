@@ -12,7 +12,7 @@ import io.vigil.core.replication.primary.PrimarySide;
 import io.vigil.core.replication.primary.Replica;
 import io.vigil.core.replication.replica.Lineage;
 import io.vigil.core.replication.replica.ReplicaSide.RefusedSync;
-import io.vigil.core.role.ServiceState.Obstacle;
+import io.vigil.core.spec.Obstacle;
 import io.vigil.core.spec.CommandError;
 
 /**

@@ -1,5 +1,6 @@
 package io.vigil.core.role;
 
+import io.vigil.core.spec.Obstacle;
 import io.vigil.core.session.ClientPause;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.Refusal;
@@ -10,46 +11,8 @@ import java.util.function.Predicate;
 /**
  * The one verdict on whether this node serves reads and writes, and why not. It is computed when
  * asked, because leases and replica lag change with time alone.
- *
- * <p>The command guards test the obstacles one by one, between their other checks, since clients
- * notice which error wins. Everyone else asks for the first that applies.
  */
-public final class ServiceState {
-  private static final String RDB_ERROR =
-      "MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to"
-          + " disk. Commands that may modify the data set are disabled, because this instance is"
-          + " configured to report errors during writes if RDB snapshotting fails"
-          + " (stop-writes-on-bgsave-error option). Please check the Redis logs for details about"
-          + " the RDB error.";
-
-  /** Why commands are refused. Those up to {@link #STALE} stop reads too. */
-  public enum Obstacle {
-    LOADING(ServiceState::isLoading),
-    BEHIND_REPLICA(ServiceState::isBehindReplica),
-    NO_QUORUM(ServiceState::lacksQuorum),
-    STALE(ServiceState::isStale),
-    READ_ONLY(ServiceState::isReadOnly),
-    NO_LEASE(ServiceState::lacksLease),
-    /** Writes wait rather than fail. */
-    UNCONFIRMED(service -> service.node.stall.isChecking()),
-    TOO_FEW_REPLICAS(ServiceState::lacksReplicas),
-    CLUSTER_DOWN(service -> !service.clusterIsUp.getAsBoolean()),
-    DISK_ERROR(service -> service.diskError() != null),
-    BUSY(service -> service.node.sessions.exclusive().busyError() != null),
-    PAUSED(ServiceState::isPaused);
-
-    private final Predicate<ServiceState> applies;
-
-    Obstacle(Predicate<ServiceState> applies) {
-      this.applies = applies;
-    }
-
-    /** For INFO. */
-    static String wireName(Obstacle obstacle) {
-      return obstacle == null ? "ok" : obstacle.name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
-  }
-
+public final class ServiceState implements Obstacle.Source {
   private final Replication node;
   private BooleanSupplier clusterIsUp = () -> true;
   private BooleanSupplier clusterServesReads = () -> true;
@@ -80,7 +43,7 @@ public final class ServiceState {
   /** Why a write would be refused now, or null. */
   public Obstacle forWrites() {
     for (Obstacle each : Obstacle.values()) {
-      if (each.applies.test(this)) {
+      if (applies(each)) {
         return each;
       }
     }
@@ -108,18 +71,9 @@ public final class ServiceState {
 
   private String explain(Obstacle obstacle) {
     return switch (obstacle) {
-      case LOADING -> "loading the dataset";
-      case BEHIND_REPLICA -> "it restarted with less data than a replica holds";
       case NO_QUORUM -> node.consensus().problem();
       case STALE -> linkProblem();
-      case READ_ONLY -> "it is a read-only replica";
-      case NO_LEASE -> "no write lease from enough Sentinels";
-      case UNCONFIRMED -> "it was stalled and waits for its Sentinels to confirm it";
-      case TOO_FEW_REPLICAS -> "too few replicas are connected";
-      case CLUSTER_DOWN -> "the cluster is down";
-      case BUSY -> "a script has run for longer than busy-reply-threshold";
-      case PAUSED -> "clients are paused";
-      case DISK_ERROR -> "it cannot persist writes";
+      default -> obstacle.explanation;
     };
   }
 
@@ -132,7 +86,7 @@ public final class ServiceState {
 
   /** True for the one primary that the Sentinels' leases or the voters allow to write. */
   public boolean isAuthorized() {
-    return !node.role.isReplica() && !lacksLease() && !lacksQuorum();
+    return !node.role.isReplica() && !applies(Obstacle.NO_LEASE) && !lacksQuorum();
   }
 
   /** True for a primary that a majority may have replaced without its knowledge. */
@@ -143,10 +97,36 @@ public final class ServiceState {
 
   /** True while a primary waits for other nodes, as it does for a moment after its promotion. */
   boolean awaitsPeers() {
-    return !isAuthorized() || lacksReplicas();
+    return !isAuthorized() || applies(Obstacle.TOO_FEW_REPLICAS);
   }
 
   // ---- the obstacles
+
+  @Override
+  public boolean applies(Obstacle obstacle) {
+    return switch (obstacle) {
+      case LOADING -> isLoading();
+      case BEHIND_REPLICA -> isBehindReplica();
+      case NO_QUORUM -> lacksQuorum();
+      case STALE -> isStale();
+      // A local write would become part of the data if a voter were elected.
+      case READ_ONLY -> node.role.isReplica() && (node.settings.replicaReadOnly.get() || mirrorsExactly());
+      case NO_LEASE -> !node.lease.isHeld() && !node.role.isReplica();
+      case UNCONFIRMED -> node.stall.isChecking();
+      case TOO_FEW_REPLICAS -> !node.primary.hasEnoughReplicas();
+      case CLUSTER_DOWN -> !clusterIsUp.getAsBoolean();
+      case DISK_ERROR -> node.persistence.refusesWrites() || node.aof.failure() != null;
+      case BUSY -> node.sessions.exclusive().busyError() != null;
+      case PAUSED -> isPaused();
+    };
+  }
+
+  @Override
+  public String error(Obstacle obstacle) {
+    return obstacle == Obstacle.DISK_ERROR && !node.persistence.refusesWrites()
+        ? "MISCONF Errors writing to the AOF file: " + node.aof.failure()
+        : obstacle.error;
+  }
 
   public boolean isLoading() {
     return node.loading.isLoading();
@@ -173,33 +153,11 @@ public final class ServiceState {
         && (!node.settings.replicaServeStaleData.get() || node.repair.isPending());
   }
 
-  /** A local write would become part of the data if a voter were elected. */
-  public boolean isReadOnly() {
-    return node.role.isReplica() && (node.settings.replicaReadOnly.get() || mirrorsExactly());
-  }
-
-  public boolean lacksLease() {
-    return !node.role.isReplica() && !node.lease.isHeld();
-  }
-
-  public boolean lacksReplicas() {
-    return !node.primary.hasEnoughReplicas();
-  }
-
   /** The brief pauses of a role change or a slot migration do not count. */
   private boolean isPaused() {
     ClientPause pause = node.sessions.pause();
     return pause.isActive(ClientPause.Purpose.CLIENT_COMMAND)
         || pause.isActive(ClientPause.Purpose.RESTART);
-  }
-
-  /** The error for writes while the disk fails, or null. */
-  public String diskError() {
-    if (node.persistence.refusesWrites()) {
-      return RDB_ERROR;
-    }
-    String reason = node.aof.failure();
-    return reason == null ? null : "MISCONF Errors writing to the AOF file: " + reason;
   }
 
   // ---- how it serves

@@ -1,5 +1,6 @@
 package io.vigil.core.script;
 
+import io.vigil.core.spec.Obstacle;
 import io.vigil.core.acl.AccessControl;
 import io.vigil.core.acl.AclLog;
 import io.vigil.core.base.Arguments;
@@ -216,14 +217,8 @@ final class CommandCalls {
     if (!CommandSpec.has(flags, CommandFlag.WRITE) || run.hasWritten()) {
       return null;
     }
-    if (conditions.isReadOnlyReplica() && !run.mustObey()) {
-      return "READONLY You can't write against a read only replica.";
-    }
-    String diskError = conditions.diskError();
-    if (diskError != null && !run.mustObey()) {
-      return diskError;
-    }
-    return conditions.peerError();
+    Obstacle first = Obstacle.Check.SCRIPT.first(conditions.obstacles(), run.mustObey());
+    return first == null ? null : conditions.obstacles().error(first);
   }
 
   private String judgeMemory(ScriptRun run, Arguments words) {

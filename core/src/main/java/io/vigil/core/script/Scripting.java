@@ -1,5 +1,6 @@
 package io.vigil.core.script;
 
+import io.vigil.core.spec.Obstacle;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.command.common.Services;
@@ -407,21 +408,15 @@ public final class Scripting {
   }
 
   private void judgeWrites(ScriptRun.Subject subject, boolean mustObey) {
-    if (conditions.isReadOnlyReplica() && !mustObey) {
-      throw new CommandError("READONLY Can not run script with write flag on readonly replica");
-    }
-    if (conditions.diskError() != null && !mustObey) {
-      throw new CommandError(
-          "MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist"
-              + " to disk. Writable scripts are blocked. Use 'no-writes' flag for read only"
-              + " scripts.");
+    Obstacle first = Obstacle.Check.SCRIPT.first(conditions.obstacles(), mustObey);
+    if (first != null && first.scriptError != null) {
+      throw new CommandError(first.scriptError);
     }
     if (subject.readOnly()) {
       throw new CommandError("ERR Can not execute a script with write flag using *_ro command.");
     }
-    String peerError = conditions.peerError();
-    if (peerError != null) {
-      throw new CommandError(peerError);
+    if (first != null) {
+      throw new CommandError(conditions.obstacles().error(first));
     }
   }
 

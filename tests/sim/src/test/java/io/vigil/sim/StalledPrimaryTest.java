@@ -2,7 +2,7 @@ package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.role.ServiceState.Obstacle;
+import io.vigil.core.spec.Obstacle;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
