@@ -1,11 +1,11 @@
 package io.vigil.core.execution;
 
-import io.vigil.core.spec.Obstacle;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.script.ScriptConditions;
 import io.vigil.core.script.ScriptSlots;
 import io.vigil.core.session.Session;
+import io.vigil.core.spec.Obstacle;
 import io.vigil.core.spec.Refusal;
 
 /**

@@ -1,7 +1,5 @@
 package io.vigil.core.execution;
 
-import io.vigil.core.spec.Obstacle.Check;
-import io.vigil.core.spec.Obstacle;
 import static io.vigil.core.spec.CommandFlag.ALLOW_BUSY;
 import static io.vigil.core.spec.CommandFlag.BLOCKING;
 import static io.vigil.core.spec.CommandFlag.DENYOOM;
@@ -37,6 +35,8 @@ import io.vigil.core.spec.CommandContext;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Denial;
 import io.vigil.core.spec.Guard;
+import io.vigil.core.spec.Obstacle;
+import io.vigil.core.spec.Obstacle.Check;
 import io.vigil.core.spec.Origin;
 import io.vigil.core.spec.Refusal;
 import java.util.function.BiFunction;
@@ -139,7 +139,9 @@ public final class Guards implements Guard {
     boolean writes = has(flags, WRITE);
     return !in.services().sessions().pause().isActive()
         && !conditions.lacksMemory()
-        && (!writes || (Check.NEXT_WRITE.first(conditions.obstacles(), false) == null && !conditions.isSnapshotFull()))
+        && (!writes
+            || (Check.NEXT_WRITE.first(conditions.obstacles(), false) == null
+                && !conditions.isSnapshotFull()))
         && conditions.hasAmpleRoom(in.arguments(), writes);
   }
 

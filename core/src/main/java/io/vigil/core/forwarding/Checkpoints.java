@@ -1,5 +1,6 @@
 package io.vigil.core.forwarding;
 
+import io.vigil.core.base.Invariant;
 import io.vigil.core.relay.ConnectionState;
 import java.util.Arrays;
 
@@ -53,6 +54,7 @@ final class Checkpoints {
   }
 
   void removeFirst() {
+    Invariant.check(head < tail, "a checkpoint is passed twice");
     if (++head == tail) {
       head = 0;
       tail = 0;

@@ -221,7 +221,7 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
       sendClosed(number, Resumption.REPLY_LOST);
       return;
     }
-    RelayedConnection channel = new RelayedConnection(node, this, number, opening);
+    RelayedConnection channel = new RelayedConnection(node, this, number, opening, from);
     boolean lacksRoom =
         !trusted && node.relayed.isTableOverfull() && node.table.entry(relayId, number) == null;
     String refusal = lacksRoom ? Sessions.NO_MEMORY : node.sessions.objectionTo(channel);

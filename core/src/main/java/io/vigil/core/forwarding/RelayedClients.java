@@ -3,6 +3,7 @@ package io.vigil.core.forwarding;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.BlockPool;
 import io.vigil.core.base.ByteString;
+import io.vigil.core.base.Invariant;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.group.Member;
@@ -146,6 +147,7 @@ final class RelayedClients {
   }
 
   void endBatch() {
+    Invariant.check(batches > 0, "a batch ends that has not begun");
     if (--batches == 0) {
       node.recorder.flush();
     }

@@ -33,6 +33,8 @@ final class RelayedConnection implements Connection, Attachment {
   private final String remoteAddress;
   private final String localAddress;
   private final OutputBuffer output;
+  private final InputPositions inputAt;
+  private final OutputPositions outputAt;
   private final Checkpoints unsent = new Checkpoints();
 
   /** Input that the session has not taken yet. */
@@ -48,42 +50,19 @@ final class RelayedConnection implements Connection, Attachment {
   /** The command has answered, although its session is still blocked. */
   boolean finishing;
 
-  /** Its session's bytes count from these positions of the channel. */
-  private long inputBase;
-
-  private long outputBase;
   private Replay replay;
   private Identity login;
   private boolean loginChanged;
 
-  // The last command that has begun.
-  private long commandStart;
-  private long commandEnd;
-  private long outputBeforeCommand;
-  private long transactionStart;
-
-  /** The end of the last command whose reply must not be recorded, or of its EXEC. */
-  private long secretEnd;
-
-  // The latest point between commands.
-  private long done;
-  private long keepFrom;
-  private long outputEnd;
+  // At the latest point between commands.
   private long needs;
   private ConnectionState state;
   private long stateSince;
 
-  // What the relay has been sent, and has said.
-  private long queuedDone;
-  private long queuedOutput;
+  // What the relay has been sent.
   private ConnectionState sentState;
   private long credited;
   private long waitingAt = -1;
-  private long acknowledgedDone;
-  private long acknowledgedOutput;
-  private long outputLimit;
-  private long recordedDone;
-  private long recordedOutput;
 
   /** The offset of the stream in the last checkpoint of a subscriber. */
   private long queuedOffset;
@@ -104,15 +83,17 @@ final class RelayedConnection implements Connection, Attachment {
   private boolean active;
   private String closeReason;
 
-  RelayedConnection(Forwarding node, RelayLink link, long number, Opening opening) {
+  RelayedConnection(
+      Forwarding node, RelayLink link, long number, Opening opening, Resumption from) {
     this.node = node;
     this.link = link;
     this.number = number;
     this.remoteAddress = opening.remoteAddress();
     this.localAddress = opening.localAddress();
     this.output = new OutputBuffer(node.relayed.blocks);
-    this.queuedDone = opening.done();
-    this.acknowledgedDone = opening.done();
+    this.inputAt =
+        new InputPositions(from.keepFrom(), opening.done(), from.done(), from.replies() != null);
+    this.outputAt = new OutputPositions(output, from.received());
     this.credited = opening.keepFrom();
     this.state = opening.state();
   }
@@ -125,23 +106,15 @@ final class RelayedConnection implements Connection, Attachment {
   String resume(Session opened, Resumption from) {
     session = opened;
     session.attach(this);
-    inputBase = from.keepFrom();
-    inbox.restartAt(inputBase);
-    outputBase = from.received();
-    done = from.done();
-    keepFrom = from.keepFrom();
-    transactionStart = keepFrom;
-    queuedOutput = outputBase;
-    acknowledgedOutput = outputBase;
-    outputLimit = outputBase;
-    unacknowledged.restartAt(outputBase);
+    inbox.restartAt(from.keepFrom());
+    unacknowledged.restartAt(from.received());
     from.writeReplies(session.pushWriter().output());
-    outputEnd = outputBase + output.writtenBytes();
-    recordedOutput = outputEnd;
-    recordedDone = from.replies() == null ? 0 : done;
-    stateSince = state == from.state() ? 0 : done;
+    outputAt.advance(false);
+    outputAt.markRecorded();
+    stateSince = state == from.state() ? 0 : from.done();
     if (from.presumed()) {
-      stateSince = done + 1; // An AUTH may leave the state as it is, but ends the presumption.
+      stateSince =
+          from.done() + 1; // An AUTH may leave the state as it is, but ends the presumption.
     }
     state = from.state();
     replay = Replay.of(from, 0);
@@ -154,10 +127,9 @@ final class RelayedConnection implements Connection, Attachment {
   // ---- input
 
   void input(Fields in) throws Malformed {
-    acknowledgedDone = Math.max(acknowledgedDone, in.number());
-    acknowledgedOutput = Math.clamp(in.number(), acknowledgedOutput, sentBytes());
-    unacknowledged.dropTo(Math.max(unacknowledged.start(), acknowledgedOutput));
-    outputLimit = in.number();
+    inputAt.acknowledge(in.number());
+    outputAt.acknowledge(in.number(), in.number());
+    unacknowledged.dropTo(Math.max(unacknowledged.start(), outputAt.acknowledged()));
     long known = inbox.end() - in.number();
     if (known < 0 || inbox.size() + in.remaining() - known > Frame.INPUT_WINDOW_BYTES) {
       throw new Malformed("input lies outside the window");
@@ -200,14 +172,11 @@ final class RelayedConnection implements Connection, Attachment {
       session.input().suspend(command, true);
       return;
     }
-    commandEnd = inputBase + session.input().consumedBytes();
-    commandStart = commandEnd - session.parser().commandLength();
-    outputBeforeCommand = output.writtenBytes();
+    inputAt.commandBegins(
+        session.input().consumedBytes(), session.parser().commandLength(), session.inTransaction());
+    outputAt.commandBegins();
     if (session.inTransaction()) {
-      noteState(commandStart); // EXEC may change it, and then go on in a later iteration.
-      secretEnd = secretEnd > transactionStart ? commandEnd : secretEnd;
-    } else {
-      transactionStart = commandStart;
+      noteState(inputAt.commandStart()); // EXEC may change it, and then go on in a later iteration.
     }
     boolean silent = session.reply().output() != output;
     if (node.relayed.prepare(this, command, link.isTrusted())) {
@@ -247,7 +216,7 @@ final class RelayedConnection implements Connection, Attachment {
 
   /** The last command that has begun may answer with a password. */
   void showsSecret() {
-    secretEnd = commandEnd;
+    inputAt.markSecret();
   }
 
   void endBurst() {
@@ -275,22 +244,22 @@ final class RelayedConnection implements Connection, Attachment {
     if (session.isClosing()) {
       return;
     }
-    long finished = finishing ? commandEnd : inputBase + session.input().finishedBytes();
-    finished = starting ? commandStart : finished;
-    if (finished < done || session.parser().isSkipping()) {
+    long finished =
+        finishing ? inputAt.commandEnd() : inputAt.base + session.input().finishedBytes();
+    finished = starting ? inputAt.commandStart() : finished;
+    if (finished < inputAt.done() || session.parser().isSkipping()) {
       return; // Its transaction is being queued again, or a request passed over.
     }
     boolean running = !finishing && session.blockedReason() == BlockedReason.RUNNING;
     if (!running || !session.inTransaction()) {
       noteState(finished);
     }
-    done = finished;
-    keepFrom = state.has(ConnectionState.IN_TRANSACTION) ? transactionStart : done;
-    outputEnd = outputBase + (running ? outputBeforeCommand : output.writtenBytes());
+    inputAt.advance(finished, state.has(ConnectionState.IN_TRANSACTION));
+    outputAt.advance(running);
   }
 
   private void noteState(long position) {
-    ConnectionState next = position < done ? state : state.updatedFrom(session);
+    ConnectionState next = position < inputAt.done() ? state : state.updatedFrom(session);
     if (next != state) {
       state = next;
       stateSince = Math.max(stateSince, position);
@@ -302,35 +271,36 @@ final class RelayedConnection implements Connection, Attachment {
     advance(node.relayed.isStarting(this));
     boolean lost = session.isClosing() || output.isOverflown();
     if (lost) {
-      done = Math.max(done, commandEnd);
-      keepFrom = done;
+      inputAt.skipCommand();
     }
-    byte[] encoded = !lost && stateSince > acknowledgedDone ? state.encode(null) : null;
-    ReplyTable.progress(out, number, done, keepFrom, encoded, loginChanged ? login.name() : null);
+    byte[] encoded = !lost && !inputAt.isAcknowledged(stateSince) ? state.encode(null) : null;
+    ReplyTable.progress(
+        out,
+        number,
+        inputAt.done(),
+        inputAt.keepFrom(),
+        encoded,
+        loginChanged ? login.name() : null);
     loginChanged = false;
-    long from = Math.max(acknowledgedOutput, recordedOutput);
+    long from = outputAt.unrecordedFrom();
     if (lost
-        || secretEnd > acknowledgedDone
+        || inputAt.hasUnacknowledgedSecret()
         || from < unacknowledged.start()
-        || outputEnd - acknowledgedOutput > MAX_RECORDED_BYTES
-        || !node.relayed.tableHasRoomFor(outputEnd - from)) {
+        || outputAt.end() - outputAt.acknowledged() > MAX_RECORDED_BYTES
+        || !node.relayed.tableHasRoomFor(outputAt.unrecordedBytes())) {
       // Only a relay that has all of the output can go on. After a loss none has.
-      ReplyTable.output(out, 0, lost ? outputBase + output.writtenBytes() + 1 : outputEnd, 0);
+      ReplyTable.output(out, 0, lost ? outputAt.written() + 1 : outputAt.end(), 0);
     } else {
-      ReplyTable.output(out, acknowledgedOutput, from, outputEnd - from);
-      if (from < sentBytes()) {
+      ReplyTable.output(out, outputAt.acknowledged(), from, outputAt.unrecordedBytes());
+      if (from < outputAt.sent()) {
         out.append(unacknowledged, from);
       }
-      long start = Math.max(from, sentBytes());
-      out.append(output, start - sentBytes(), (int) (outputEnd - start));
+      long start = Math.max(from, outputAt.sent());
+      out.append(output, start - outputAt.sent(), (int) (outputAt.end() - start));
     }
-    recordedDone = done;
-    recordedOutput = outputEnd;
-    unacknowledged.restartAt(sentBytes());
-  }
-
-  private long sentBytes() {
-    return outputBase + output.consumedBytes();
+    inputAt.markRecorded();
+    outputAt.markRecorded();
+    unacknowledged.restartAt(outputAt.sent());
   }
 
   /** Once a second: frees what an idle client holds, here and in the table. */
@@ -346,8 +316,7 @@ final class RelayedConnection implements Connection, Attachment {
     inbox.release();
     unacknowledged.release();
     unsent.release();
-    if (mayRecord && recordedDone > 0 && acknowledgedDone >= recordedDone) {
-      recordedDone = 0;
+    if (mayRecord && inputAt.releaseRecord()) {
       ReplyTable.Entry entry = node.table.entry(relayId(), number);
       if (entry != null && (entry.state != null || entry.output.heapBytes() > IDLE_ENTRY_BYTES)) {
         ReplyTable.trim(node.recorder.operation(relayId()), number);
@@ -381,12 +350,12 @@ final class RelayedConnection implements Connection, Attachment {
     boolean waits = reason == BlockedReason.KEYS || reason == BlockedReason.WAIT;
     if (waits && mustNotBlock) {
       session.dismiss("its node shuts down");
-    } else if (waits && unsent.isEmpty() && waitingAt != done) {
+    } else if (waits && unsent.isEmpty() && waitingAt != inputAt.done()) {
       ByteString resolved = Wait.resolvedCommandOf(session);
       if (resolved != null && output.isHeld()) {
         return false; // Its IDs may be those of entries that have not committed.
       }
-      waitingAt = done;
+      waitingAt = inputAt.done();
       Wait.encodeResolved(link.begin().number(number), resolved);
       link.send(Frame.WAITING, 0);
     }
@@ -414,20 +383,20 @@ final class RelayedConnection implements Connection, Attachment {
     if (subscribes && node.propagation.isInUnit() && output.isHeld()) {
       return; // The messages of a running script are not in the stream yet.
     }
-    if (done > queuedDone || outputEnd > queuedOutput || repeatsCheckpoint) {
+    if (inputAt.hasUnqueued() || outputAt.hasUnqueued() || repeatsCheckpoint) {
       repeatsCheckpoint = false;
       queuedOffset = needs != 0 || subscribes ? node.offset() : 0;
-      unsent.add(done, keepFrom, outputEnd, queuedOffset, 0, state);
-      queuedDone = done;
-      queuedOutput = outputEnd;
+      unsent.add(inputAt.done(), inputAt.keepFrom(), outputAt.end(), queuedOffset, 0, state);
+      inputAt.markQueued();
+      outputAt.markQueued();
       needs = session.isBlocked() ? needs : 0;
     }
   }
 
   /** Sends the next frame towards the oldest checkpoint; false if there can be none now. */
   private boolean sendSome() {
-    long left = unsent.output(0) - sentBytes();
-    int length = (int) Math.min(left, Math.clamp(outputLimit - sentBytes(), 0, Frame.CHUNK_BYTES));
+    long left = unsent.output(0) - outputAt.sent();
+    int length = outputAt.frameBytes(unsent.output(0));
     if (left > output.sendableBytes() || (length == 0 && left > 0)) {
       return false;
     }
@@ -446,8 +415,8 @@ final class RelayedConnection implements Connection, Attachment {
       unsent.removeFirst();
     }
     link.send(frame, length);
-    long end = sentBytes() + length;
-    if (end > recordedOutput && end - acknowledgedOutput <= MAX_RECORDED_BYTES && mayKeep(length)) {
+    long end = outputAt.sent() + length;
+    if (outputAt.mayRecord(end) && mayKeep(length)) {
       unacknowledged.append(output, 0, length);
     } else {
       unacknowledged.restartAt(end);

@@ -1,5 +1,6 @@
 package io.vigil.core.group;
 
+import io.vigil.core.base.Invariant;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.env.Clock;
 import io.vigil.core.env.Env;
@@ -78,6 +79,7 @@ public final class GroupClock implements Clock {
 
   /** Corrects the time by the clocks that are known, of which {@code majority} must agree. */
   void correct(List<Origin> clocks, int majority) {
+    Invariant.check(2 * majority > clocks.size(), "a minority of clocks sets the time");
     long[] mins = clocks.stream().mapToLong(Origin::minMs).sorted().toArray();
     long[] maxes = clocks.stream().mapToLong(Origin::maxMs).sorted().toArray();
     if (!established) {

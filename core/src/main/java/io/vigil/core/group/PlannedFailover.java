@@ -1,6 +1,7 @@
 package io.vigil.core.group;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.Invariant;
 import io.vigil.core.link.Backoff;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
@@ -89,6 +90,7 @@ public final class PlannedFailover {
    * @param outcome later gets null if the primary has begun, or else the error reply
    */
   public void askPrimary(Consumer<String> outcome) {
+    Invariant.check(relay == null && group.primary() != null, "a hand-over ignores its obstacle");
     relay = new Relay(group.primary(), outcome);
   }
 

@@ -1,6 +1,7 @@
 package io.vigil.core.group;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.Invariant;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.Status;
 
@@ -176,6 +177,7 @@ final class PrimaryWatch {
 
   /** Attaches this node to the primary that it hears, under the address that it has dialed. */
   void follow() {
+    Invariant.check(leader == null || withholdsVote(), "a node that hears a primary would vote");
     if (leader != null
         && group.self() != null
         && !group.controls().isElecting()

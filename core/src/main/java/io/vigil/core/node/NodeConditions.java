@@ -1,6 +1,5 @@
 package io.vigil.core.node;
 
-import io.vigil.core.spec.Obstacle;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.cluster.ownership.Routing;
 import io.vigil.core.command.common.Invocation;
@@ -14,6 +13,7 @@ import io.vigil.core.role.ServiceState;
 import io.vigil.core.script.ScriptSlots;
 import io.vigil.core.session.Exclusive;
 import io.vigil.core.session.Session;
+import io.vigil.core.spec.Obstacle;
 import io.vigil.core.spec.Refusal;
 
 /** What the guards ask, answered by the parts of a server. */

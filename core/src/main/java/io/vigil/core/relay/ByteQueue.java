@@ -1,6 +1,7 @@
 package io.vigil.core.relay;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Invariant;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.OutputBuffer;
@@ -122,6 +123,7 @@ public final class ByteQueue {
 
   /** Forgets what follows {@code position}. */
   public void truncate(long position) {
+    Invariant.check(start <= position && position <= end(), "a queue is cut outside its bytes");
     tail = indexOf(position);
   }
 

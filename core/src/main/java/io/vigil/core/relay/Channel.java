@@ -3,6 +3,7 @@ package io.vigil.core.relay;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.Glob;
+import io.vigil.core.base.Invariant;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.relay.Fields.Malformed;
@@ -353,6 +354,9 @@ public final class Channel implements Attachment {
   }
 
   private void sendInput(int length) {
+    Invariant.check(input.start() <= sent && sent + length <= input.end(), "unkept input is sent");
+    Invariant.check(keepFrom <= done && done <= input.end(), "unread input has been answered");
+    Invariant.check(acknowledged <= received, "received output has been taken back");
     if (length > 0 && sent + length > done) {
       attempts.add(relay.epoch());
     }
@@ -503,13 +507,13 @@ public final class Channel implements Attachment {
     if (nowDone < done || nowDone > input.end() || nowKeepFrom < keepFrom) {
       throw new Malformed("a checkpoint lies outside the input");
     }
-    keepFrom = nowKeepFrom;
-    messagesFrom = nowMessagesFrom;
     byte[] encoded = in.bytesOrNull();
     if (encoded != null) {
-      state = ConnectionState.decode(encoded, state);
+      state = ConnectionState.decode(encoded, state); // A malformed one leaves all as it was.
       relay.mirror(this);
     }
+    keepFrom = nowKeepFrom;
+    messagesFrom = nowMessagesFrom;
     presumed = false;
     password = null;
     if (nowDone > done) {

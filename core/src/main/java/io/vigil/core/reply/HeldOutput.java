@@ -1,5 +1,6 @@
 package io.vigil.core.reply;
 
+import io.vigil.core.base.Invariant;
 import io.vigil.core.session.Session;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -92,6 +93,7 @@ final class HeldOutput {
     for (int i = 0; i < open.size(); i++) {
       Hold hold = open.get(i);
       Hold previous = hold.previous;
+      Invariant.check(hold.isOpen && hold.next == null, "an open hold is not the newest");
       if (previous != null && previous.batch == batch) {
         previous.require(offset, aofMark, write);
         previous.next = null;
@@ -141,14 +143,14 @@ final class HeldOutput {
   }
 
   private void remove(Hold hold) {
+    Invariant.check(!hold.isOpen, "output is released before its offset is known");
     Session session = hold.session;
     Hold previous = hold.previous;
     if (hold.next != null) {
       hold.next.previous = previous;
-    } else if (previous != null) {
-      newest.put(session, previous);
     } else {
-      newest.remove(session);
+      Hold last = previous == null ? newest.remove(session) : newest.put(session, previous);
+      Invariant.check(last == hold, "a connection's holds are out of order");
     }
     if (previous != null) {
       previous.next = hold.next; // The output now leaves with that of the earlier hold.

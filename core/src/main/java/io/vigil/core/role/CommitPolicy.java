@@ -1,11 +1,11 @@
 package io.vigil.core.role;
 
-import io.vigil.core.spec.Obstacle;
 import io.vigil.core.consensus.Leadership;
 import io.vigil.core.replication.primary.PrimarySide;
 import io.vigil.core.replication.primary.Replica;
 import io.vigil.core.reply.CommitRule;
 import io.vigil.core.reply.ReplyGate;
+import io.vigil.core.spec.Obstacle;
 import java.util.function.Predicate;
 
 /** Chooses the commit rule, and carries acknowledgements from the replicas to those who wait. */

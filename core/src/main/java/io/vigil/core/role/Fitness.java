@@ -1,12 +1,12 @@
 package io.vigil.core.role;
 
-import io.vigil.core.spec.Obstacle;
 import io.vigil.core.base.ObservedDelay;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.persist.aof.FsyncLatency;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.replication.primary.Replica;
 import io.vigil.core.session.Session;
+import io.vigil.core.spec.Obstacle;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

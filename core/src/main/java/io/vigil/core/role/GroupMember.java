@@ -12,8 +12,8 @@ import io.vigil.core.replication.primary.PrimarySide;
 import io.vigil.core.replication.primary.Replica;
 import io.vigil.core.replication.replica.Lineage;
 import io.vigil.core.replication.replica.ReplicaSide.RefusedSync;
-import io.vigil.core.spec.Obstacle;
 import io.vigil.core.spec.CommandError;
+import io.vigil.core.spec.Obstacle;
 
 /**
  * A data node's part in the safety of its group: it restores the stored position at start and

@@ -1,12 +1,10 @@
 package io.vigil.core.role;
 
-import io.vigil.core.spec.Obstacle;
 import io.vigil.core.session.ClientPause;
 import io.vigil.core.session.Session;
+import io.vigil.core.spec.Obstacle;
 import io.vigil.core.spec.Refusal;
-import java.util.Locale;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 
 /**
  * The one verdict on whether this node serves reads and writes, and why not. It is computed when
@@ -110,7 +108,8 @@ public final class ServiceState implements Obstacle.Source {
       case NO_QUORUM -> lacksQuorum();
       case STALE -> isStale();
       // A local write would become part of the data if a voter were elected.
-      case READ_ONLY -> node.role.isReplica() && (node.settings.replicaReadOnly.get() || mirrorsExactly());
+      case READ_ONLY ->
+          node.role.isReplica() && (node.settings.replicaReadOnly.get() || mirrorsExactly());
       case NO_LEASE -> !node.lease.isHeld() && !node.role.isReplica();
       case UNCONFIRMED -> node.stall.isChecking();
       case TOO_FEW_REPLICAS -> !node.primary.hasEnoughReplicas();

@@ -1,6 +1,5 @@
 package io.vigil.core.script;
 
-import io.vigil.core.spec.Obstacle;
 import io.vigil.core.acl.AccessControl;
 import io.vigil.core.acl.AclLog;
 import io.vigil.core.base.Arguments;
@@ -16,6 +15,7 @@ import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.CommandTable;
 import io.vigil.core.spec.Denial;
+import io.vigil.core.spec.Obstacle;
 import io.vigil.core.spec.Origin;
 import io.vigil.core.tracking.Tracking;
 

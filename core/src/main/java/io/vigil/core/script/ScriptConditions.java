@@ -1,7 +1,7 @@
 package io.vigil.core.script;
 
-import io.vigil.core.spec.Obstacle;
 import io.vigil.core.command.common.Invocation;
+import io.vigil.core.spec.Obstacle;
 
 /** What the calls of a script ask of the node before a command runs. */
 public interface ScriptConditions {

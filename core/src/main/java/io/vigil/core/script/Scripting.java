@@ -1,6 +1,5 @@
 package io.vigil.core.script;
 
-import io.vigil.core.spec.Obstacle;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.command.common.Services;
@@ -10,6 +9,7 @@ import io.vigil.core.session.Exclusive;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Obstacle;
 import io.vigil.core.spec.Origin;
 import io.vigil.lua.LineWatcher;
 import io.vigil.lua.LuaClosure;

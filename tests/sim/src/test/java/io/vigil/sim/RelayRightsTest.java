@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -137,6 +138,69 @@ class RelayRightsTest {
         .isEqualTo(":1");
     open("a", state(null, 0, null), (1L << 56) - 1, 0, "AUTH copy word\r\n");
     assertThat(primary.info("vigil_reply_table_entries")).isEqualTo("1");
+  }
+
+  /** The primary asserts the order of its own positions, which a relay must be unable to break. */
+  @Test
+  void arbitraryPositionsAndInputStopNoNode() {
+    List<String> commands =
+        List.of(
+            "MULTI\r\n",
+            "EXEC\r\n",
+            "DISCARD\r\n",
+            "RESET\r\n",
+            "\r\n",
+            "INCR a\r\n",
+            "GET a\r\n",
+            "BLPOP l 0.01\r\n",
+            "RPUSH l x\r\n",
+            "CLIENT REPLY OFF\r\n",
+            "CLIENT REPLY ON\r\n",
+            "HELLO 3\r\n",
+            "SUBSCRIBE c\r\n",
+            "PUBLISH c m\r\n",
+            "AUTH admin secret\r\n",
+            "WAIT 5 5\r\n",
+            "CONFIG GET requirepass\r\n",
+            "CLIENT PAUSE 3 WRITE\r\n",
+            "*1\r\n$4\r\nPI",
+            "NG\r\n",
+            RawClient.encode("INCR", "b"),
+            RawClient.encode("EVAL", "for i=1,300000 do end return redis.call('incr','a')", "0"));
+    Random random = new Random(1);
+    String runId = primary.info("run_id");
+    for (int round = 0; round < 100; round++) {
+      RawClient link = greet("r" + round % 3, false);
+      link.read(10);
+      long keepFrom = random.nextInt(3) * 20L;
+      long done = keepFrom + random.nextInt(2) * random.nextInt(40);
+      ConnectionState state = state(null, random.nextInt(2) * ConnectionState.IN_TRANSACTION, null);
+      new Opening(
+              1,
+              "1.2.3.4:5",
+              "1.2.3.4:6",
+              state,
+              false,
+              null,
+              keepFrom,
+              done,
+              random.nextInt(30),
+              Wait.NONE,
+              offset())
+          .encode(framing.begin().number(1 + round / 6));
+      framing.send(link.connection, Frame.OPEN, 0);
+      for (long sent = keepFrom; sent < keepFrom + 400; ) {
+        String input = commands.get(random.nextInt(commands.size()));
+        ByteQueue fields = framing.begin().number(1 + round / 6).number(random.nextInt(500));
+        fields.number(random.nextInt(500)).number(random.nextInt(1000)).number(sent);
+        fields.append(input.getBytes(StandardCharsets.ISO_8859_1), 0, input.length());
+        framing.send(link.connection, Frame.INPUT, 0);
+        sent += input.length();
+        link.read(random.nextInt(3));
+      }
+    }
+    assertThat(primary.info("run_id")).isEqualTo(runId);
+    assertThat(Long.parseLong(primary.call("GET", "a"))).isPositive();
   }
 
   @Test
