@@ -181,6 +181,19 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'vigil_group_last_loss_timestamp_seconds{instance="good"}', values: 0x90}
+      - {series: 'vigil_group_last_loss_timestamp_seconds{instance="bad"}', values: 0x9 600x80}
+    alert_rule_test:
+      - alertname: VigilGroupLostWrites
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad}
+            exp_annotations: {summary: "A majority of the group of bad lost its state within the last hour, and answered writes may be gone."}
+      - alertname: VigilGroupLostWrites
+        eval_time: 80m
+
+  - interval: 1m
+    input_series:
       - {series: 'redis_cluster_state{instance="good"}', values: 1x30}
       - {series: 'redis_cluster_state{instance="bad"}', values: 1x30}
       - {series: 'redis_cluster_slots_ok{instance="good"}', values: 16384x30}

@@ -104,6 +104,12 @@ groups:
         annotations:
           summary: "The clock of {{ $labels.instance }} differs from the time of {{ $labels.master_name }} by over a second."
 
+      - alert: VigilGroupLostWrites
+        expr: vigil_group_last_loss_timestamp_seconds > 0 and time() - vigil_group_last_loss_timestamp_seconds < 3600
+        labels: {severity: warning}
+        annotations:
+          summary: "A majority of the group of {{ $labels.instance }} lost its state within the last hour, and answered writes may be gone."
+
       - alert: VigilClusterDown
         expr: redis_cluster_state == 0 or redis_cluster_slots_ok < 16384
         for: 1m

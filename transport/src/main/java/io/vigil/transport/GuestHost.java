@@ -76,6 +76,11 @@ public final class GuestHost implements Host {
   }
 
   @Override
+  public String bootId() {
+    return process.bootId();
+  }
+
+  @Override
   public String operatingSystem() {
     return process.operatingSystem();
   }

@@ -143,6 +143,11 @@ public final class SystemHost implements Host {
   }
 
   @Override
+  public String bootId() {
+    return read("/proc/sys/kernel/random/boot_id").strip();
+  }
+
+  @Override
   public String operatingSystem() {
     String machine = System.getProperty("os.arch");
     return System.getProperty("os.name")

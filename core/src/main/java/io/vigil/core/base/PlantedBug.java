@@ -96,7 +96,11 @@ public enum PlantedBug {
   /** A read does not wait for the uncommitted writes that it shows. */
   STRONG_DIRTY_READ,
   /** A shard serves the slots of its gossip map, even those that it has given away. */
-  STRONG_SLOTS_NOT_CHECKED;
+  STRONG_SLOTS_NOT_CHECKED,
+  /** A voter that has lost acknowledged writes in a restart votes as if it had them. */
+  AMNESIA_IGNORED,
+  /** A group gives up data although a majority may still have its state. */
+  RECOVERY_TOO_EAGER;
 
   /** The wait after a restart would hide {@link #CLUSTER_UNHEARD_NODES_COUNTED}. */
   public boolean skipsRestartCheck() {

@@ -424,6 +424,7 @@ public final class ConfigLoader {
       }
       groupWarnings = new GroupSettings(settings, lastSet).apply();
     }
+    GroupSettings.requireGroupForDurability(settings);
     for (Directive directive : settings.all()) {
       String why = directive.unavailable();
       if (why != null) {

@@ -104,6 +104,11 @@ public abstract sealed class Directive
     }
   }
 
+  /** True if another directive implies a different value. */
+  boolean contradictsImplied() {
+    return !text().equals(implied);
+  }
+
   /** True if the value comes from another directive, and not from a line of its own. */
   public boolean isImplied() {
     return !hasOwnLine && text().equals(implied);

@@ -16,8 +16,6 @@ import java.util.function.Supplier;
 final class GroupSettings {
   private static final int NODES_TO_SURVIVE_A_FAILURE = 3;
 
-  private static final String FSYNCS = "fsyncs every write to an AOF before it replies";
-
   private final Settings settings;
   private final GroupList list;
   private final Map<Directive, Place> stated;
@@ -32,14 +30,16 @@ final class GroupSettings {
 
   /** Runs once the whole configuration is read. Returns the warnings for the log. */
   List<String> apply() {
-    overruleRedisDefault(settings.appendOnly, "no", "yes");
-    overruleRedisDefault(settings.appendFsync, "everysec", "always");
-    require(settings.appendOnly, "yes", FSYNCS);
-    require(settings.appendFsync, "always", FSYNCS);
-    require(settings.noAppendfsyncOnRewrite, "no", FSYNCS);
-    require(settings.vigilConsistency, "strong", "is always strongly consistent");
-    require(settings.clusterEnabled, "no", "has no shards and elects its own primary");
-    require(settings.vigilMinSentinelsToWrite, "0", "has no Sentinels");
+    Durability level = settings.durability();
+    overruleRedisDefault(settings.appendOnly, "no", appendOnly(level));
+    overruleRedisDefault(settings.appendFsync, "everysec", appendFsync(level));
+    require(settings.appendOnly, appendOnly(level), this::persistence);
+    require(settings.appendFsync, appendFsync(level), this::persistence);
+    require(settings.noAppendfsyncOnRewrite, "no", this::persistence);
+    settings.savePoints.suspend(level == Durability.MEMORY);
+    require(settings.vigilConsistency, "strong", () -> "is always strongly consistent");
+    require(settings.clusterEnabled, "no", () -> "has no shards and elects its own primary");
+    require(settings.vigilMinSentinelsToWrite, "0", () -> "has no Sentinels");
     suggest(settings.vigilHandOverAtShutdown, "yes");
     suggest(settings.vigilRedisVersion, "8");
     applyReplicaOf();
@@ -55,10 +55,36 @@ final class GroupSettings {
     return warnings;
   }
 
+  static void requireGroupForDurability(Settings settings) {
+    refuse(
+        settings.vigilGroupDurability,
+        () -> !settings.vigilGroup.isSet() && !settings.vigilGroupDurability.is("always"),
+        () -> "vigil-group-durability needs vigil-group. Use appendonly and appendfsync here.");
+  }
+
+  static String appendOnly(Durability level) {
+    return level == Durability.MEMORY ? "no" : "yes";
+  }
+
+  static String appendFsync(Durability level) {
+    return level == Durability.ALWAYS ? "always" : "everysec";
+  }
+
+  private String persistence() {
+    return switch (settings.durability()) {
+      case ALWAYS -> "fsyncs every write to an AOF before it replies (see vigil-group-durability)";
+      case EVERYSEC -> "fsyncs an AOF once a second at vigil-group-durability everysec";
+      case MEMORY -> "has no data files at vigil-group-durability memory";
+    };
+  }
+
   /** A stock redis.conf spells these out, so in a file they need not be the user's choice. */
   private void overruleRedisDefault(Directive directive, String redisDefault, String value) {
     Place place = stated.get(directive);
-    if (place != null && place.file() != null && directive.text().equals(redisDefault)) {
+    if (place != null
+        && place.file() != null
+        && directive.text().equals(redisDefault)
+        && !redisDefault.equals(value)) {
       stated.remove(directive);
       warnings.add(
           "Ignoring '"
@@ -68,7 +94,7 @@ final class GroupSettings {
               + " of "
               + place.file()
               + ": a vigil-group "
-              + FSYNCS
+              + persistence()
               + ", so it uses '"
               + directive.name()
               + " "
@@ -81,18 +107,18 @@ final class GroupSettings {
     directive.imply(value, stated.containsKey(directive));
   }
 
-  private void require(Directive directive, String value, String because) {
+  private void require(Directive directive, String value, Supplier<String> because) {
     suggest(directive, value);
     refuse(
         directive,
-        () -> !directive.text().equals(value),
+        directive::contradictsImplied,
         () ->
             "'"
                 + directive.name()
                 + " "
                 + directive.text()
                 + "' contradicts vigil-group, which "
-                + because
+                + because.get()
                 + ". Leave "
                 + directive.name()
                 + " unset.");

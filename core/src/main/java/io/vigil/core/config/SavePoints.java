@@ -17,6 +17,7 @@ public final class SavePoints extends Directive {
   private boolean adding;
 
   private boolean loading;
+  private boolean suspended;
 
   SavePoints() {
     super("save");
@@ -24,7 +25,12 @@ public final class SavePoints extends Directive {
   }
 
   public List<SavePoint> get() {
-    return points;
+    return suspended ? List.of() : points;
+  }
+
+  /** The points stay in the configuration, but cause no save. */
+  void suspend(boolean value) {
+    suspended = value;
   }
 
   void startLoading() {

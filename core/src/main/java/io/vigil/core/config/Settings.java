@@ -532,6 +532,13 @@ public final class Settings {
   public final TextDirective vigilGroupName =
       text("vigil-group-name", "mymaster").check(TextRules::groupName);
 
+  /**
+   * What a majority of a group does before a write is answered: fsync it (always), write it to the
+   * AOF (everysec), or only hold it (memory, without data files).
+   */
+  public final ChoiceDirective vigilGroupDurability =
+      groupWide(choice("vigil-group-durability", "always", "always", "everysec", "memory"));
+
   /** Milliseconds of silence after which a group replaces its primary. */
   public final NumberDirective vigilGroupTimeoutMs =
       number("vigil-group-timeout", 100, 3_600_000, 1000);
@@ -673,6 +680,31 @@ public final class Settings {
   /** True if users, loaded scripts and group-wide settings are replicated. */
   public boolean sharesState() {
     return vigilSharedState.get() || vigilGroup.isSet();
+  }
+
+  /** {@link Durability#ALWAYS} outside a group. */
+  public Durability durability() {
+    if (vigilGroupDurability.is("always") || !vigilGroup.isSet()) {
+      return Durability.ALWAYS;
+    }
+    return vigilGroupDurability.is("memory") ? Durability.MEMORY : Durability.EVERYSEC;
+  }
+
+  /** Sets the directives for files as a group's node needs them at {@code level}. */
+  public void keepFilesFor(Durability level) {
+    appendOnly.imply(GroupSettings.appendOnly(level), false);
+    appendFsync.imply(GroupSettings.appendFsync(level), false);
+    savePoints.suspend(level == Durability.MEMORY);
+  }
+
+  /** True on a group's node that writes no data to disk unless it is told to. */
+  public boolean isMemoryOnly() {
+    return vigilGroup.isSet() && !appendOnly.get();
+  }
+
+  /** How many files of discarded writes are kept. */
+  public int tailFiles() {
+    return isMemoryOnly() ? 0 : vigilTailFiles.getInt();
   }
 
   /** The port that clients may be told of: that without TLS if there is one. */

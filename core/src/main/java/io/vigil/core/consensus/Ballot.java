@@ -39,7 +39,9 @@ final class Ballot {
   /** Handles a candidate's request; the next status for it carries the result. */
   void requested(Status candidate, long epoch) {
     Status own = node.status();
-    if (epoch > own.promised() && !own.has(Status.WITHHOLDS) && promise(epoch, candidate.id())) {
+    boolean withholds =
+        own.has(Status.WITHHOLDS) || (own.isAmnesic() && !candidate.has(Status.RECOVERS));
+    if (epoch > own.promised() && !withholds && promise(epoch, candidate.id())) {
       node.env
           .log()
           .notice("Voted for the data node " + candidate.id() + " in epoch " + epoch + ".");

@@ -57,6 +57,9 @@ final class Candidate implements State {
   /** The view of a group that this election forms, or null. */
   private View proposal;
 
+  /** Null unless the votes are requested for a recovery. */
+  private Recovery.Plan recovery;
+
   private Address catchUpSource;
   private String obstacle = "an election is under way";
 
@@ -81,6 +84,10 @@ final class Candidate implements State {
 
   boolean isRequesting() {
     return epoch != 0;
+  }
+
+  boolean isRecovering() {
+    return recovery != null;
   }
 
   boolean isCatchingUp() {
@@ -115,8 +122,11 @@ final class Candidate implements State {
     if (epoch != 0 || furthestAhead() != null || node.peers.any(peer -> peer.has(Status.LEADING))) {
       return false;
     }
+    if (node.recovery.isWaiting()) {
+      return false;
+    }
     return node.view().isActive()
-        ? !node.view().hasMajority(node::replies) || !node.status().has(Status.COMPLETE)
+        ? !node.view().hasMajority(node::canVote) || !node.status().has(Status.COMPLETE)
         : obstacle.equals(Formation.LOST);
   }
 
@@ -240,6 +250,9 @@ final class Candidate implements State {
   }
 
   private View electorate() {
+    if (recovery != null) {
+      return recovery.view();
+    }
     return proposal == null ? node.view() : proposal;
   }
 
@@ -252,13 +265,16 @@ final class Candidate implements State {
       return false;
     }
     behindSinceMs = Long.MAX_VALUE;
+    if (node.recovery.plan() != null) {
+      return hasTurn();
+    }
     if (!node.view().isActive() && best == null) {
       String objection = node.formation.obstacle(node.nowMs() - startedMs);
       obstacle = objection == null ? obstacle : objection;
       return objection == null && hasTurn();
     }
-    if (!node.view().hasMajority(node::replies)) {
-      obstacle = node.view().describeMissing(node::replies);
+    if (!node.view().hasMajority(node::canVote)) {
+      obstacle = node.view().describeMissing(node::canVote);
       node.timing.missedMajority(node.nowMs() - startedMs);
       if (isNomineeInPartition()) {
         // The primary's link may heal a little after the others.
@@ -341,7 +357,9 @@ final class Candidate implements State {
   // ---- the vote
 
   private void stand() {
-    long next = node.highestKnownEpoch() + 1;
+    Recovery.Plan plan = node.recovery.plan();
+    long next =
+        plan != null && plan.skipsEpochs() ? node.forcedEpoch() : node.highestKnownEpoch() + 1;
     if (!node.ballot.promise(next, node.voter.id())) {
       obstacle = "this node cannot save its vote";
       withdraw();
@@ -355,7 +373,8 @@ final class Candidate implements State {
     progressMs = nominated && counted ? progressMs : node.nowMs();
     hasStood = true;
     epoch = next;
-    proposal = node.view().isActive() ? null : node.formation.firstView();
+    recovery = plan;
+    proposal = node.view().isActive() || plan != null ? null : node.formation.firstView();
     obstacle = "waiting for votes in epoch " + epoch;
     node.env.log().notice("Requesting the votes of the data nodes for epoch " + epoch + ".");
     node.peers.poll(POLL_MS, this::request);
@@ -367,6 +386,7 @@ final class Candidate implements State {
     }
     epoch = 0;
     proposal = null;
+    recovery = null;
     votes.clear();
     notBeforeMs = node.nowMs() + node.timing.backoffMs(node.random(), rivalsAhead.size());
     rivalsAhead.clear();
@@ -387,9 +407,9 @@ final class Candidate implements State {
         votes.putIfAbsent(
             status.id(), new Vote(status, peer.repliedMs + ReadLease.waitFor(status.leaseMs())));
       } else {
-        // Only a first view needs every vote. Otherwise a majority can still outvote a rival.
+        // A first view and a recovery need every vote. Otherwise a majority can outvote a rival.
         boolean taken = status.promised() == epoch && status.has(Status.BUSY);
-        lost |= status.promised() > epoch || (taken && proposal != null);
+        lost |= status.promised() > epoch || (taken && (proposal != null || recovery != null));
       }
     }
     if (lost) {
@@ -398,14 +418,40 @@ final class Candidate implements State {
       long ownLeaseEndsMs = node.nowMs() + ReadLease.waitFor(own.leaseMs());
       long leaseEndsMs =
           votes.values().stream().mapToLong(Vote::leaseEndsMs).reduce(ownLeaseEndsMs, Math::max);
-      View elected =
-          proposal == null ? node.view() : proposal.withSlots(node.manager.initialSlots());
-      node.elected(node.manager.relocated(elected).inEpoch(epoch), leaseEndsMs);
+      node.elected(node.manager.relocated(wonView()).inEpoch(epoch), leaseEndsMs);
     } else if (isSplit()) {
       withdraw();
     } else if (hasVoteAhead() || !own.has(Status.COMPLETE)) {
       catchUp(furthestAhead());
     }
+  }
+
+  private View wonView() {
+    if (recovery != null && recovery.losesData()) {
+      return recovery.view().withLoss(new View.Loss(epoch, node.env.clock().wallMs() / 1000));
+    }
+    return proposal == null ? electorate() : proposal.withSlots(node.manager.initialSlots());
+  }
+
+  /** The plan is made again from the votes, after which no participant's log can have grown. */
+  private boolean hasRecovered(Status own) {
+    List<Status> voters = votes.values().stream().map(Vote::voter).toList();
+    boolean waits =
+        !recovery.participants().stream()
+                .allMatch(id -> id.equals(own.id()) || votes.containsKey(id))
+            || voters.stream()
+                .anyMatch(
+                    each ->
+                        each.has(Status.COMPLETE)
+                            && each.has(Status.ACTIVE)
+                            && (each.isAheadOf(own) || !own.has(Status.COMPLETE)));
+    Recovery.Plan decided = waits ? null : node.recovery.plan(voters);
+    boolean won =
+        decided != null
+            && (recovery.losesData() || !decided.losesData())
+            && (recovery.skipsEpochs() || !decided.skipsEpochs());
+    recovery = won ? decided : recovery;
+    return won;
   }
 
   /** True if the voters that reply have no majority left to give in this epoch. */
@@ -419,6 +465,9 @@ final class Candidate implements State {
   }
 
   private boolean hasWon(Status own) {
+    if (recovery != null) {
+      return hasRecovered(own);
+    }
     boolean anyLog = node.hasBug(PlantedBug.STRONG_STALE_NODE_ELECTED);
     Predicate<String> supports =
         id ->
@@ -428,6 +477,7 @@ final class Candidate implements State {
       return proposal.count(supports) == proposal.voters().size();
     }
     return own.has(Status.COMPLETE)
+        && !own.isAmnesic()
         && (node.view().hasMajority(supports) || node.hasBug(PlantedBug.STRONG_MINORITY_ELECTS));
   }
 }

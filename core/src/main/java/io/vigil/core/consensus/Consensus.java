@@ -45,10 +45,11 @@ public final class Consensus {
   final Ballot ballot = new Ballot(this);
   final Confirmation confirmation = new Confirmation(this);
   final Formation formation = new Formation(this);
+  final Recovery recovery = new Recovery(this);
   final ElectionTiming timing;
   private final OwnStalls stalls = new OwnStalls();
   final Availability availability;
-  private final Storage storage;
+  final Storage storage;
   private final ClientPause pause;
   private final Handshakes handshakes;
   private final Follower follower = new Follower(this);
@@ -80,6 +81,9 @@ public final class Consensus {
   /** True inside {@link #changeSource}, whose role change must not end the election. */
   private boolean changingSource;
 
+  /** True if this run began with the view from the voter file, and none of the group's data. */
+  private boolean lostData;
+
   private Rng random;
   private Timer timer;
   private long tickDueMs;
@@ -109,13 +113,14 @@ public final class Consensus {
    * @return whether this node is a member of a strong group
    */
   public boolean open(String stored, long offset, boolean restored) {
-    voter = new VoterState(env, storage);
+    voter = new VoterState(env, storage, this::view);
     View loaded = parseOrNone(stored);
     voter.load(
         loaded,
         loaded.group().isEmpty() ? LogPosition.START : new LogPosition(loaded.epoch(), offset),
         restored);
-    install(loaded);
+    lostData = loaded.group().isEmpty() && voter.isAmnesic();
+    install(lostData ? voter.remembered().view() : loaded);
     // The role is not known yet; refresh corrects this for a replica.
     wasGroupPrimary = hasVoterFile() && knowsFormedGroup() && !(restored && stored.isEmpty());
     return isMember();
@@ -129,6 +134,9 @@ public final class Consensus {
   /** Takes part from now on; the stream is at the loaded position. */
   public void start() {
     running = true;
+    if (lostData) {
+      log.disown();
+    }
     if (strong && (manager.nominatesItself() || hasLostView())) {
       log.endRestartCheck();
     }
@@ -161,7 +169,7 @@ public final class Consensus {
   }
 
   private void warnIfVolatile() {
-    if (strong && !storage.fsyncsAlways()) {
+    if (strong && !storage.fsyncsAlways() && !manager.nominatesItself()) {
       env.log()
           .warning(
               "WARNING: vigil-consistency strong without 'appendonly yes', 'appendfsync always' and"
@@ -224,7 +232,7 @@ public final class Consensus {
     return view.isFormed() || hasLostView();
   }
 
-  private boolean hasLostView() {
+  boolean hasLostView() {
     return view.group().isEmpty() && !voter.group().isEmpty();
   }
 
@@ -253,6 +261,18 @@ public final class Consensus {
 
   public boolean isVoter() {
     return isVoter;
+  }
+
+  /** True until this voter again has all that it had acknowledged before its restart. */
+  public boolean isAmnesic() {
+    return voter != null && voter.isAmnesic();
+  }
+
+  /** The users, scripts and settings have been saved apart from the data. */
+  public void sharedStateSaved() {
+    if (running) {
+      voter.outdate();
+    }
   }
 
   public View view() {
@@ -378,6 +398,7 @@ public final class Consensus {
     flag(flags, Status.NEW, knowsNewWinner());
     flag(flags, Status.REQUESTING, state instanceof Candidate each && each.isRequesting());
     flag(flags, Status.BUSY, !granted && (ballot.isPending() || isElecting()));
+    flag(flags, Status.RECOVERS, state instanceof Candidate each && each.isRecovering());
     flags.append(manager.flags());
     flag(flags, Status.GRANTED, granted);
     long promised = Math.max(voter.promised(), view.isActive() ? view.epoch() : 0);
@@ -389,7 +410,10 @@ public final class Consensus {
         promised,
         held.max(voter.floor()),
         handshakes.leaseMs(),
-        flags.toString());
+        flags.toString(),
+        "",
+        "",
+        voter.isAmnesic() ? voter.remembered() : null);
   }
 
   private boolean hasResigned(long epoch) {
@@ -443,6 +467,14 @@ public final class Consensus {
         || (!(state instanceof Leader) && hasBug(PlantedBug.STRONG_MINORITY_ELECTS));
   }
 
+  /** As {@link #replies}, but an amnesic voter does not count. */
+  boolean canVote(String id) {
+    return replies(id)
+        && !(id.equals(voter.id())
+            ? voter.isAmnesic()
+            : peers.any(peer -> peer.id().equals(id) && peer.isAmnesic()));
+  }
+
   /** Polls the peers; true if this replica could win an election, perhaps after catching up. */
   public boolean canWin() {
     peers.poll(TICK_MS, peer -> List.of());
@@ -463,6 +495,10 @@ public final class Consensus {
         .mapToLong(peer -> Math.max(peer.status.promised(), peer.status.position().epoch()))
         .reduce(
             Math.max(voter.promised(), Math.max(view.epoch(), voter.floor().epoch())), Math::max);
+  }
+
+  long forcedEpoch() {
+    return highestKnownEpoch() + FORCED_EPOCH_STEP + random().nextInt(FORCED_EPOCH_STEP);
   }
 
   // ---- events of replication
@@ -648,6 +684,7 @@ public final class Consensus {
     }
     log.beginEpoch(marker.epoch(), view.isActive() && tail != Tail.OWN);
     log.seal(false);
+    voter.recovered();
     tail = Tail.OWN;
     formation.switchedOnLive(false);
     handshakes.refused().clear();
@@ -670,7 +707,7 @@ public final class Consensus {
 
   /** Makes this node the only voter of its group or, if it {@code forks}, of a new one. */
   void acceptLoss(boolean forks) {
-    long epoch = highestKnownEpoch() + FORCED_EPOCH_STEP + random().nextInt(FORCED_EPOCH_STEP);
+    long epoch = forcedEpoch();
     String group = voter.group().isEmpty() ? env.entropy().nextId() : voter.group();
     env.log()
         .warning(
@@ -763,6 +800,7 @@ public final class Consensus {
     boolean beats = peers.haveHeartbeats() && takesPart();
     if (beats) {
       stalls.running(nowMs(), manager.heartbeatMs());
+      recovery.step();
       manager.step(!log.isBusy());
     }
     if (!log.isBusy()) {

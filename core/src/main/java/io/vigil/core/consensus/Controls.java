@@ -62,7 +62,19 @@ public final class Controls {
     return node.view().isActive()
         && !node.manager.isApart()
         && !node.peers.anyRefuses()
-        && !node.view().hasMajority(node::replies);
+        && !node.view().hasMajority(node::canVote)
+        && !node.recovery.isWaiting();
+  }
+
+  /** The nodes whose votes a {@link Recovery} needs; empty unless this node may stand for one. */
+  public List<String> recoverers() {
+    Recovery.Plan plan = node.recovery.plan();
+    return plan == null ? List.of() : plan.participants();
+  }
+
+  /** See {@link Recovery#isWaiting}. */
+  public boolean awaitsRecovery() {
+    return node.recovery.isWaiting();
   }
 
   /** True if all nodes reply, and remember a group of which none has a view any more. */
@@ -102,7 +114,7 @@ public final class Controls {
 
   /** For how long saving a vote has lately blocked this node. */
   public long voteSaveMs() {
-    return node.ballot.recentSaveMs();
+    return Math.max(node.ballot.recentSaveMs(), node.voter.blockingMs());
   }
 
   /** How long a candidate of this rank leaves to those before it. */

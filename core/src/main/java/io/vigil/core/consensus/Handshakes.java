@@ -96,6 +96,7 @@ public final class Handshakes {
     boolean elected = objection == null && source != null && source.has(Status.LEADING);
     leaderEpoch = elected ? source.position().epoch() : 0;
     leaderId = elected ? source.id() : leaderId;
+    node.voter.recoversAt(elected ? source.position() : null);
     if (objection == null && fullSync) {
       node.voter.checkpoint(node.position());
     }

@@ -60,6 +60,7 @@ final class Peers {
     private boolean accepted = true;
     private long patienceMs;
     private int quickRedials;
+    private boolean portClosed;
     private long busyMs = LONG_AGO;
 
     /** The peer has news, so it is asked without waiting for the next heartbeat. */
@@ -95,6 +96,7 @@ final class Peers {
         if (node.leftMs(policy.silenceMs(), Math.max(askedMs, busyMs)) < 0) {
           close();
           failure = "no reply";
+          portClosed = false;
         }
       } else if (sinceMs >= periodMs || !request.equals(lastRequest) || hasNews(own)) {
         send(request);
@@ -131,6 +133,7 @@ final class Peers {
 
     @Override
     public void opened() {
+      portClosed = false;
       send(List.of());
     }
 
@@ -207,6 +210,7 @@ final class Peers {
     private void redial(String reason) {
       boolean refused = !link.wasOpened() && reason.toLowerCase(Locale.ROOT).contains("refused");
       failure = refuses ? failure : reason;
+      portClosed = refused;
       if (status != null && !reason.equals(Link.AFTER_OUTAGE)) {
         long lastMs = repliedMs;
         long waitMs = RECONNECT_MS + 4 * (repliedMs - statusAskedMs);
@@ -386,6 +390,12 @@ final class Peers {
   /** True if a peer replies with errors, so that it may be a voter with its data. */
   boolean anyRefuses() {
     return peers.values().stream().anyMatch(peer -> peer.refuses) || node.log.isRefusedByPeer();
+  }
+
+  /** True if the last connection to that address was refused. */
+  boolean isPortClosed(Address address) {
+    Peer peer = peers.get(address);
+    return peer != null && peer.portClosed;
   }
 
   int size() {

@@ -14,6 +14,7 @@ import io.vigil.core.propagation.Position;
  * @param flags one letter for each of the constants that applies
  * @param note what a {@link Manager} adds to heartbeats, without commas; otherwise empty
  * @param introduction the same, to tell members from their copies
+ * @param remembered null unless it is amnesic: it may have lost writes that it had acknowledged
  */
 public record Status(
     String id,
@@ -25,7 +26,8 @@ public record Status(
     long leaseMs,
     String flags,
     String note,
-    String introduction) {
+    String introduction,
+    Remembered remembered) {
   /** It is configured with {@code vigil-consistency strong}. */
   static final char STRONG = 's';
 
@@ -62,6 +64,9 @@ public record Status(
   /** In a self-managed group: it leads and serves clients. */
   public static final char SERVING = 'v';
 
+  /** It requests votes by the rules of {@link Recovery}. */
+  static final char RECOVERS = 'y';
+
   private static final int FIELDS = 9;
 
   public Status(
@@ -73,7 +78,7 @@ public record Status(
       LogPosition position,
       long leaseMs,
       String flags) {
-    this(id, nodeId, origin, group, promised, position, leaseMs, flags, "", "");
+    this(id, nodeId, origin, group, promised, position, leaseMs, flags, "", "", null);
   }
 
   /** Returns null for malformed text. Fields that a later version appends are ignored. */
@@ -98,13 +103,20 @@ public record Status(
         leaseMs,
         fields[8],
         fields.length > FIELDS ? fields[FIELDS] : "",
-        fields.length > FIELDS + 1 ? fields[FIELDS + 1] : "");
+        fields.length > FIELDS + 1 ? fields[FIELDS + 1] : "",
+        fields.length > FIELDS + 2 ? Remembered.parse(fields[FIELDS + 2]) : null);
   }
 
   public String encode() {
     String numbers = promised + "," + position.epoch() + "," + position.offset() + "," + leaseMs;
     return String.join(",", id, nodeId, origin, group, numbers, flags)
-        + (note.isEmpty() ? "" : "," + note + "," + introduction);
+        + (note.isEmpty() && !isAmnesic() ? "" : "," + note + "," + introduction)
+        + (isAmnesic() ? "," + remembered.encode() : "");
+  }
+
+  /** True if its vote counts only in a {@link Recovery}. */
+  public boolean isAmnesic() {
+    return remembered != null;
   }
 
   Status withNote(String text) {
@@ -113,7 +125,17 @@ public record Status(
 
   public Status withNote(String text, String introduced) {
     return new Status(
-        id, nodeId, origin, group, promised, position, leaseMs, flags, text, introduced);
+        id,
+        nodeId,
+        origin,
+        group,
+        promised,
+        position,
+        leaseMs,
+        flags,
+        text,
+        introduced,
+        remembered);
   }
 
   /** True if the two differ in nothing that a peer should learn before the next heartbeat. */
@@ -121,6 +143,7 @@ public record Status(
     return id.equals(other.id)
         && nodeId.equals(other.nodeId)
         && promised == other.promised
+        && isAmnesic() == other.isAmnesic()
         && has(LEADING) == other.has(LEADING)
         && has(SERVING) == other.has(SERVING)
         && has(REQUESTING) == other.has(REQUESTING)

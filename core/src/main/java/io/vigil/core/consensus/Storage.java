@@ -1,5 +1,6 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.config.Durability;
 import io.vigil.core.propagation.Position;
 
 /** What the consensus protocol needs to know about persistence. */
@@ -12,6 +13,18 @@ public interface Storage {
 
   /** True if the configuration has every write fsynced before it is acknowledged. */
   boolean fsyncsAlways();
+
+  /** {@link Durability#ALWAYS} outside a group. */
+  Durability durability();
+
+  /** True if the AOF has a base and takes effects. */
+  boolean isComplete();
+
+  /** Writes pending effects; true if all data then survive the end of this process. */
+  boolean isWritten();
+
+  /** The position that the files would be loaded at after a crash; null if they name none. */
+  Position writtenPosition();
 
   /** Writes pending effects; true if all data and the view are then on disk. */
   boolean isDurable();

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * @param slots in a cluster, which slots the shard owns; opaque here
  * @param removed the ids that the operator has taken out of a self-managed group, oldest first.
  *     They stop being voters one at a time, and are not added again.
+ * @param loss the last election that may have lost acknowledged writes; see {@link Recovery}
  */
 public record View(
     String group,
@@ -28,14 +29,27 @@ public record View(
     long version,
     List<Voter> voters,
     String slots,
-    List<String> removed) {
+    List<String> removed,
+    Loss loss) {
   public static final View NONE = new View("", 0, 0, List.of(), "");
 
   private static final int FIELDS = 5;
   private static final int MAX_REMOVED = 32;
 
   public View(String group, long epoch, long version, List<Voter> voters, String slots) {
-    this(group, epoch, version, voters, slots, List.of());
+    this(group, epoch, version, voters, slots, List.of(), Loss.NONE);
+  }
+
+  /** The epoch that began without acknowledged writes, and when, in seconds since 1970. */
+  public record Loss(long epoch, long seconds) {
+    public static final Loss NONE = new Loss(0, 0);
+
+    private static Loss parse(String text) {
+      String[] parts = text.split("/", -1);
+      Loss loss =
+          parts.length < 2 ? NONE : new Loss(Position.number(parts[0]), Position.number(parts[1]));
+      return loss.epoch > 0 && loss.seconds >= 0 ? loss : NONE;
+    }
   }
 
   /**
@@ -80,14 +94,21 @@ public record View(
         fields.length == FIELDS
             ? List.of()
             : Stream.of(fields[FIELDS].split(",", -1)).filter(Position::isId).toList();
+    Loss loss = fields.length > FIELDS + 1 ? Loss.parse(fields[FIELDS + 1]) : Loss.NONE;
     return epoch < 0 || version < 0
         ? null
-        : new View(fields[0], epoch, version, List.copyOf(voters), fields[4], removed);
+        : new View(fields[0], epoch, version, List.copyOf(voters), fields[4], removed, loss);
   }
 
   public String encode() {
     String list = voters.stream().map(Voter::encode).collect(Collectors.joining(","));
-    String end = removed.isEmpty() ? slots : slots + ";" + String.join(",", removed);
+    String end = slots;
+    if (!removed.isEmpty() || loss.epoch > 0) {
+      end += ";" + String.join(",", removed);
+    }
+    if (loss.epoch > 0) {
+      end += ";" + loss.epoch + "/" + loss.seconds;
+    }
     return group.isEmpty() ? "" : group + ";" + epoch + ";" + version + ";" + list + ";" + end;
   }
 
@@ -178,17 +199,26 @@ public record View(
   }
 
   View inEpoch(long next) {
-    return new View(group, next, version, voters, slots, removed);
+    return new View(group, next, version, voters, slots, removed, loss);
+  }
+
+  View withLoss(Loss next) {
+    return new View(group, epoch, version, voters, slots, removed, next);
+  }
+
+  /** Orders the views of one group as its log does. */
+  boolean isLaterThan(View other) {
+    return epoch == other.epoch ? version > other.version : epoch > other.epoch;
   }
 
   View withVoters(List<Voter> next) {
-    return new View(group, epoch, version + 1, List.copyOf(next), slots, removed);
+    return new View(group, epoch, version + 1, List.copyOf(next), slots, removed, loss);
   }
 
   public View withNames(UnaryOperator<String> byId) {
     List<Voter> named =
         voters.stream().map(each -> Voter.of(each.id, byId.apply(each.id))).toList();
-    return new View(group, epoch, version, named, slots, removed);
+    return new View(group, epoch, version, named, slots, removed, loss);
   }
 
   View without(Voter voter) {
@@ -196,13 +226,13 @@ public record View(
   }
 
   View withSlots(String next) {
-    return new View(group, epoch, version == 0 ? 0 : version + 1, voters, next, removed);
+    return new View(group, epoch, version == 0 ? 0 : version + 1, voters, next, removed, loss);
   }
 
   /** Marks these ids as removed; the voters stay as they are. */
   View removing(List<String> ids) {
     List<String> all = Stream.concat(removed.stream(), ids.stream()).distinct().toList();
     List<String> kept = all.subList(Math.max(0, all.size() - MAX_REMOVED), all.size());
-    return new View(group, epoch, version + 1, voters, slots, List.copyOf(kept));
+    return new View(group, epoch, version + 1, voters, slots, List.copyOf(kept), loss);
   }
 }

@@ -2,24 +2,31 @@ package io.vigil.core.consensus;
 
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.PlantedBug;
+import io.vigil.core.config.Durability;
 import io.vigil.core.env.Env;
 import io.vigil.core.propagation.Position;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 
 /**
  * A voter's identity and promises, and the file that says whether they survive a restart.
  *
  * <p>A node keeps its id only if it can prove that it forgot no vote and no acknowledged write.
- * Otherwise it draws a new id, which counts in no majority until the primary has added it.
+ * Otherwise it draws a new id, which counts in no majority until the primary has added it. At a
+ * relaxed durability level it keeps the id without the writes, and is amnesic until it has them
+ * again.
  */
 final class VoterState {
   private static final int FIELDS = 6;
   private static final String NO_GROUP = "-";
+  private static final String NO_BOOT = "-";
   private static final long RETRY_MS = 1_000;
 
   /** The first field of the file. */
@@ -29,11 +36,18 @@ final class VoterState {
     /** Every vote and acknowledged write is fsynced first. */
     DURABLE,
     /** The node shut down, and acknowledged nothing beyond the recorded position. */
-    STOPPED
+    STOPPED,
+    /**
+     * Votes and views are fsynced first. Two more fields follow: the boot during which the AOF has
+     * all that was acknowledged, if there is one, and what is {@link Remembered}.
+     */
+    RELAXED
   }
 
   private final Env env;
   private final Storage storage;
+  private final Supplier<View> view;
+  private final String boot;
   private String path;
   private AcknowledgedMark mark;
   private String id = "";
@@ -46,11 +60,24 @@ final class VoterState {
   /** The part of that which this run has acknowledged, and which is therefore on disk. */
   private LogPosition acknowledged = LogPosition.START;
 
+  private Remembered remembered = Remembered.NOTHING;
+  private boolean amnesic;
+
+  /** Where the primary's log ended when this node attached to it; null if it is not attached. */
+  private LogPosition recoversAt;
+
+  /** False while the node goes on acknowledging from memory, until its new AOF is complete. */
+  private boolean needsAof = true;
+
   // What the file says; the mode is null if there is no file.
   private Mode savedMode;
   private String savedId = "";
   private String savedGroup = "";
   private LogPosition savedFloor = LogPosition.START;
+  private String savedBoot = NO_BOOT;
+
+  /** The view at the last save in the mode {@code RELAXED}; null if the file is outdated. */
+  private View savedView;
 
   /** The last run knew its group, but had acknowledged nothing in it. */
   private boolean awaitedFirstSync;
@@ -59,9 +86,12 @@ final class VoterState {
   private boolean uncertain;
 
   private long retryMs = Long.MIN_VALUE;
+  private long blockingMs;
 
-  VoterState(Env env, Storage storage) {
+  VoterState(Env env, Storage storage, Supplier<View> view) {
     this.env = env;
+    this.view = view;
+    this.boot = env.host().bootId().matches("[\\w-]+") ? env.host().bootId() : NO_BOOT;
     this.storage = storage;
     this.path = storage.voterFile();
     this.mark = new AcknowledgedMark(env, path);
@@ -100,6 +130,33 @@ final class VoterState {
     return savedMode == Mode.DURABLE;
   }
 
+  /** How long the last save took, if there is no AOF whose fsyncs show the disk's speed. */
+  long blockingMs() {
+    return blockingMs;
+  }
+
+  boolean isAmnesic() {
+    return amnesic;
+  }
+
+  Remembered remembered() {
+    return remembered;
+  }
+
+  /** No earlier run can have acknowledged more than the primary held at {@code position}. */
+  void recoversAt(LogPosition position) {
+    recoversAt = position;
+  }
+
+  void recovered() {
+    amnesic = false;
+  }
+
+  /** Has the current offset remembered before the next acknowledgement. */
+  void outdate() {
+    savedView = null;
+  }
+
   /** Reads the file and compares it with the loaded data, unless those are a restored backup. */
   void load(View view, LogPosition loaded, boolean restored) {
     group = view.group();
@@ -118,6 +175,11 @@ final class VoterState {
       group = group.isEmpty() ? savedGroup : group;
       return;
     }
+    if (savedMode == Mode.RELAXED && !restored && (group.isEmpty() || group.equals(savedGroup))) {
+      loadRelaxed(savedPromise, loaded);
+      return;
+    }
+    remembered = Remembered.NOTHING;
     boolean complete =
         savedGroup.isEmpty()
             || (savedGroup.equals(group) && !savedFloor.isAfter(loaded))
@@ -135,12 +197,44 @@ final class VoterState {
     group = group.isEmpty() ? savedGroup : group;
   }
 
+  private void loadRelaxed(long savedPromise, LogPosition loaded) {
+    id = savedId;
+    group = savedGroup;
+    promised = Math.max(savedPromise, remembered.view().epoch());
+    amnesic =
+        remembered.view().isActive()
+            && !reachesMark(loaded)
+            && !env.hasBug(PlantedBug.AMNESIA_IGNORED);
+    if (amnesic) {
+      floor = LogPosition.START;
+      env.log()
+          .notice(
+              "This node may have lost acknowledged writes in its restart. It helps to elect a"
+                  + " primary once it has synchronized, or if a majority has lost its state.");
+    }
+  }
+
+  /** The page cache outlasts a process, and with it the AOF and the mark as they were written. */
+  private boolean reachesMark(LogPosition loaded) {
+    if (savedBoot.equals(NO_BOOT) || !savedBoot.equals(boot) || !storage.isComplete()) {
+      return false;
+    }
+    try {
+      return !mark.read(id, group).isAfter(loaded);
+    } catch (IOException e) {
+      env.log().warning("Cannot tell whether the AOF is complete: " + e.getMessage());
+      return false;
+    }
+  }
+
   private long read() throws IOException {
     String text = env.disk().readText(path);
     String[] fields = text.strip().split(" ", -1);
     boolean summed = fields.length > FIELDS; // Release 0.2.0 wrote neither a checksum nor a mark.
+    boolean relaxed = fields[0].equals("relaxed");
+    int end = relaxed ? fields.length - 1 : FIELDS;
     if (!text.endsWith("\n")
-        || (summed && !fields[FIELDS].equals(checksum(Arrays.asList(fields).subList(0, FIELDS))))) {
+        || (summed && !fields[end].equals(checksum(Arrays.asList(fields).subList(0, end))))) {
       throw new IOException("the file is damaged");
     }
     if (fields.length < FIELDS
@@ -153,6 +247,14 @@ final class VoterState {
     long epoch = number(fields[2]);
     savedId = fields[1];
     savedGroup = fields[3].equals(NO_GROUP) ? "" : fields[3];
+    if (relaxed) {
+      Remembered stored = end < FIELDS + 2 ? null : Remembered.parse(fields[FIELDS + 1]);
+      if (stored == null) {
+        throw new IOException("expected a boot id and a view");
+      }
+      savedBoot = fields[FIELDS];
+      remembered = stored;
+    }
     if (summed
         && isDurable()
         && !savedGroup.isEmpty()
@@ -181,16 +283,21 @@ final class VoterState {
   void renew(String newId) {
     id = newId;
     promised = 0;
+    forgetLog();
+  }
+
+  private void forgetLog() {
     floor = LogPosition.START;
     acknowledged = LogPosition.START;
+    remembered = Remembered.NOTHING;
+    amnesic = false;
   }
 
   /** Positions of different groups do not compare. */
   void enter(String next) {
     if (!group.equals(next)) {
       group = next;
-      floor = LogPosition.START;
-      acknowledged = LogPosition.START;
+      forgetLog();
     }
   }
 
@@ -201,7 +308,22 @@ final class VoterState {
     if (isDurable()) {
       return save(Mode.DURABLE, isSaved() ? savedFloor.max(mark.position()) : LogPosition.START);
     }
+    if (isRelaxed()) {
+      savedBoot = isSaved() ? savedBoot : NO_BOOT;
+      return save(Mode.RELAXED, LogPosition.START) || hasNoFile();
+    }
     return update(null);
+  }
+
+  private boolean isRelaxed() {
+    return savedMode == Mode.RELAXED || storage.durability() != Durability.ALWAYS;
+  }
+
+  /** A node without a disk may take part, since it returns under a new id. */
+  private boolean hasNoFile() {
+    return savedMode == null
+        && storage.durability() == Durability.MEMORY
+        && !env.disk().exists(path);
   }
 
   private boolean isSaved() {
@@ -217,22 +339,29 @@ final class VoterState {
       return -1;
     }
     LogPosition reached = current;
-    if (isDurable()) {
-      boolean all = storage.isDurable() || env.hasBug(PlantedBug.STRONG_ACKNOWLEDGED_BEFORE_FSYNC);
-      LogPosition stored = storedIn(current.epoch());
-      reached = all ? current : stored;
-      if (reached == null || (stored != null && !record(stored))) {
+    LogPosition kept = current;
+    if (isDurable() || (savedMode == Mode.RELAXED && needsAof)) {
+      boolean syncs = isDurable() || storage.durability() == Durability.ALWAYS;
+      boolean all =
+          (syncs ? storage.isDurable() : storage.isWritten())
+              || env.hasBug(PlantedBug.STRONG_ACKNOWLEDGED_BEFORE_FSYNC);
+      kept = in(current.epoch(), syncs ? storage.durablePosition() : storage.writtenPosition());
+      reached = all ? current : kept;
+      if (reached == null || (kept != null && !record(kept))) {
         return -1;
       }
     }
     floor = floor.max(reached);
-    acknowledged = acknowledged.max(reached);
+    acknowledged = kept == null ? acknowledged : acknowledged.max(kept);
+    if (amnesic && recoversAt != null && !recoversAt.isAfter(reached)) {
+      amnesic = false;
+      update(current); // A failure leaves the next run amnesic, and is retried.
+    }
     return reached.offset();
   }
 
-  /** The end of the fsynced log; null unless that includes the marker of {@code epoch}. */
-  private LogPosition storedIn(long epoch) {
-    Position stored = storage.durablePosition();
+  /** The end of a stored log; null unless that includes the marker of {@code epoch}. */
+  private static LogPosition in(long epoch, Position stored) {
     return stored == null || stored.epoch() != epoch
         ? null
         : new LogPosition(epoch, stored.offset());
@@ -255,6 +384,9 @@ final class VoterState {
    * @param current the position of the data, or null to leave a volatile node volatile
    */
   boolean update(LogPosition current) {
+    if (isRelaxed()) {
+      return updateRelaxed(current);
+    }
     // The mark is not fsynced, so it cannot be the only trace of the first acknowledgement.
     boolean first =
         current != null && savedFloor.equals(LogPosition.START) && current.isAfter(savedFloor);
@@ -263,7 +395,7 @@ final class VoterState {
     if (identified && savedMode == (wantsDurable ? Mode.DURABLE : Mode.VOLATILE)) {
       return true;
     }
-    if (env.clock().monotonicMs() >= retryMs) {
+    if (mayRetry()) {
       if (wantsDurable && isDurable()) {
         // The new group's data may not be on disk yet; any that are then prove the identity.
         return current != null && storage.force() && save(Mode.DURABLE, floor.max(current));
@@ -278,6 +410,39 @@ final class VoterState {
     return savedMode == null || savedMode == Mode.VOLATILE;
   }
 
+  private boolean updateRelaxed(LogPosition current) {
+    Durability level = storage.durability();
+    needsAof = level != Durability.MEMORY && (needsAof || storage.isComplete() || amnesic);
+    if (level == Durability.ALWAYS && !amnesic && storage.isComplete() && mayRetry()) {
+      return storage.force() && save(Mode.DURABLE, floor.max(current));
+    }
+    String wantedBoot = needsAof && !amnesic ? boot : NO_BOOT;
+    View held = current.isAfter(LogPosition.START) ? view.get() : View.NONE;
+    if (savedMode == Mode.RELAXED
+        && !uncertain
+        && isSaved()
+        && held.equals(savedView)
+        && wantedBoot.equals(savedBoot)
+        && (!needsAof || mark.isOpen())) {
+      return true;
+    }
+    boolean first = !remembered.view().isActive() && held.isActive();
+    // Data from before the group exist nowhere else until the others have synchronized.
+    if (!mayRetry() || (first && needsAof && !storage.force())) {
+      return hasNoFile();
+    }
+    Remembered now = new Remembered(held, current.offset());
+    remembered = held.isActive() && now.isAfter(remembered) ? now : remembered;
+    savedBoot = wantedBoot;
+    boolean saved = save(Mode.RELAXED, LogPosition.START);
+    savedView = saved ? held : null;
+    return saved || hasNoFile();
+  }
+
+  private boolean mayRetry() {
+    return env.clock().monotonicMs() >= retryMs;
+  }
+
   /** Records how far the AOF reaches, so that a restart notices if it has become shorter. */
   void checkpoint(LogPosition current) {
     if (isDurable() && storage.force()) {
@@ -289,6 +454,10 @@ final class VoterState {
   void stop(LogPosition current) {
     if (isDurable()) {
       checkpoint(current);
+    } else if (isRelaxed()) {
+      if (needsAof && !amnesic && !floor.isAfter(current) && storage.force()) {
+        save(Mode.DURABLE, current); // A reboot then loses nothing.
+      }
     } else {
       save(Mode.STOPPED, floor);
     }
@@ -326,20 +495,30 @@ final class VoterState {
 
   /** Blocks, like an AOF manifest: votes are rare, and nothing may overtake one. */
   private boolean save(Mode mode, LogPosition position) {
-    List<String> fields =
-        List.of(
-            mode.name().toLowerCase(Locale.ROOT),
-            id,
-            Long.toString(promised),
-            group.isEmpty() ? NO_GROUP : group,
-            Long.toString(position.epoch()),
-            Long.toString(position.offset()));
+    List<String> fields = new ArrayList<>();
+    Collections.addAll(
+        fields,
+        mode.name().toLowerCase(Locale.ROOT),
+        id,
+        Long.toString(promised),
+        group.isEmpty() ? NO_GROUP : group,
+        Long.toString(position.epoch()),
+        Long.toString(position.offset()));
+    if (mode == Mode.RELAXED) {
+      Collections.addAll(fields, savedBoot, remembered.encode());
+    }
+    boolean marks = mode == Mode.DURABLE || (mode == Mode.RELAXED && needsAof);
     String line = String.join(" ", fields) + " " + checksum(fields) + "\n";
     try {
-      if (mode == Mode.DURABLE && !(mark.isOpen() && isSaved())) {
-        mark.create(id, group, position);
+      if (marks && !(mark.isOpen() && isSaved())) {
+        mark.create(id, group, mode == Mode.DURABLE ? position : floor);
       }
+      long startedMs = env.clock().monotonicMs();
       env.disk().replace(path, path + ".tmp", line.getBytes(StandardCharsets.ISO_8859_1));
+      blockingMs = mode == Mode.RELAXED && !marks ? env.clock().monotonicMs() - startedMs : 0;
+      if (mode == Mode.RELAXED && !marks && mark.isOpen()) {
+        mark.delete();
+      }
     } catch (IOException e) {
       failed(e);
       savedMode = mode == Mode.DURABLE ? mode : savedMode;

@@ -21,6 +21,11 @@ public interface Host {
     return false;
   }
 
+  /** Changes whenever written files may have lost what was not fsynced; empty if unknown. */
+  default String bootId() {
+    return "";
+  }
+
   /** Bytes the data set may take in this process: the hard limit of the account. */
   long dataLimitBytes();
 

@@ -374,11 +374,11 @@ public final class Forwarding
     }
     Welcome welcome = relay.welcome();
     if (serves) {
-      own.thaw(epoch(), table.epochEnds());
+      own.thaw(epoch(), table.epochEnds(), lossEpoch());
     } else if (welcome != null) {
-      own.thaw(welcome.epoch(), welcome.epochEnds());
+      own.thaw(welcome.epoch(), welcome.epochEnds(), welcome.lossEpoch());
     } else {
-      own.thaw(0, Collections.emptySortedMap());
+      own.thaw(0, Collections.emptySortedMap(), 0);
     }
   }
 
@@ -504,6 +504,10 @@ public final class Forwarding
 
   long epoch() {
     return replication.consensus().view().epoch();
+  }
+
+  long lossEpoch() {
+    return replication.consensus().view().loss().epoch();
   }
 
   long offset() {

@@ -7,6 +7,7 @@ import io.vigil.core.relay.ByteQueue;
 import io.vigil.core.relay.Channel;
 import io.vigil.core.relay.EpochEnd;
 import io.vigil.core.relay.Fields.Malformed;
+import io.vigil.core.relay.Relay;
 import io.vigil.core.session.CommandRunner;
 import io.vigil.core.session.Session;
 import java.util.ArrayList;
@@ -134,12 +135,16 @@ final class OwnClients {
    *
    * @param epoch one in which a primary serves and has committed all that preceded it, or 0
    * @param epochEnds as that primary knows them
+   * @param lossEpoch likewise
    */
-  void thaw(long epoch, SortedMap<Long, EpochEnd> epochEnds) {
+  void thaw(long epoch, SortedMap<Long, EpochEnd> epochEnds, long lossEpoch) {
     for (Journal journal : List.copyOf(frozen)) {
       EpochEnd end = epochEnds.get(journal.frozenEpoch);
       if (journal.session.isClosing()) {
         frozen.remove(journal);
+      } else if (journal.frozenEpoch < lossEpoch) {
+        frozen.remove(journal);
+        close(journal.session, Relay.DATA_LOST);
       } else if (!journal.isInDoubt() || node.env.hasBug(PlantedBug.RELAY_RESENDS_BLINDLY)) {
         forward(journal, journal.frozenCommitted);
       } else if (epoch == journal.frozenEpoch) {
@@ -156,6 +161,7 @@ final class OwnClients {
   private void forward(Journal journal, long survivingOffset) {
     frozen.remove(journal);
     Session session = journal.session;
+    long servedEpoch = journal.frozenEpoch;
     Resumption from = journal.rewind(survivingOffset);
     session.flush();
     if (from == null || !readAgain(session, journal.input(), from.done())) {
@@ -165,6 +171,7 @@ final class OwnClients {
       node.restorer.strip(session);
       node.relay.takeOver(
           session,
+          servedEpoch,
           from.state(),
           journal.transaction(),
           from.blocked(),
@@ -191,6 +198,7 @@ final class OwnClients {
 
   /** Serves the clients that this node has forwarded, as another primary would resume them. */
   void adopt() {
+    node.relay.closeOutdated(node.lossEpoch());
     boolean known =
         node.relay.repliesAreKnown(node.table.has(node.relayId), node.table.generation());
     node.sessions.forEach(

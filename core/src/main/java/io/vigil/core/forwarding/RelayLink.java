@@ -312,7 +312,8 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
               table.has(relayId),
               table.epochEnds(),
               Frame.REVISION,
-              node.nowMs() - openedMs)
+              node.nowMs() - openedMs,
+              node.lossEpoch())
           .encode(begin());
       send(Frame.WELCOME, 0);
       checkLease();

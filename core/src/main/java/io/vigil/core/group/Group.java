@@ -154,6 +154,10 @@ public final class Group {
     out.field("vigil_group_self", self() == null ? "" : self().joined());
     out.field("vigil_group_primary", primary() == null ? "" : primary().joined());
     out.field("vigil_group_waiting_for", waitingFor());
+    out.field("vigil_group_durability", settings.durability().wireName());
+    out.field("vigil_group_recovering", consensus().isAmnesic() ? 1 : 0);
+    out.field("vigil_group_last_loss_epoch", consensus().view().loss().epoch());
+    out.field("vigil_group_last_loss_timestamp_seconds", consensus().view().loss().seconds());
     out.field("vigil_group_clock_offset_ms", clockOffsetMs());
     int index = 0;
     for (Map.Entry<Address, Long> each : clocks.offsetsMs().entrySet()) {

@@ -20,6 +20,8 @@ public record GroupEvent(Kind kind, Address node, long epoch, String detail) {
     ELECTION_STARTED,
     /** The node has won, and is the one that clients are sent to. */
     PRIMARY_ELECTED,
+    /** It may lack acknowledged writes. */
+    DATA_LOST,
     /** The new primary serves clients. */
     PRIMARY_SERVING
   }

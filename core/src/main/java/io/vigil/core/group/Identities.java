@@ -225,6 +225,7 @@ final class Identities {
             && last.acknowledged.isAfter(peer.position())
             && !last.runId.equals(runId(peer))
             && !peer.introduction().isEmpty()
+            && !peer.isAmnesic()
             && !group.env.hasBug(PlantedBug.STRONG_SHORT_LOG_IGNORED);
     return forgot ? new Reminder(peer.id(), last.acknowledged) : null;
   }

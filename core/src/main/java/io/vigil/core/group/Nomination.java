@@ -5,6 +5,7 @@ import io.vigil.core.consensus.Controls;
 import io.vigil.core.consensus.LogPosition;
 import io.vigil.core.consensus.Status;
 import java.util.Comparator;
+import java.util.List;
 
 /**
  * Decides when this node stands for election. It first needs a pre-vote: fresh replies from a
@@ -62,6 +63,15 @@ final class Nomination {
           ? "looking for the group's primary"
           : "the primary is " + group.primary();
     }
+    List<String> recoverers = controls.recoverers();
+    if (!recoverers.isEmpty()) {
+      return recoverers.stream().allMatch(this::hearsNoPrimary)
+          ? group.clocks.objection()
+          : "waiting for the other nodes to recover the group";
+    }
+    if (controls.awaitsRecovery()) {
+      return "a majority has lost its state, and an absent node may have a better copy";
+    }
     if (!group.consensus().view().isActive()) {
       return group.founding.obstacle();
     }
@@ -81,7 +91,11 @@ final class Nomination {
     if (group.self() == null) {
       return "this node has yet to find itself in vigil-group";
     }
-    if (!group.consensus().isVoter()) {
+    boolean recovers = !group.controls().recoverers().isEmpty();
+    if (recovers && !group.roster.any(this::mayRecover)) {
+      return null;
+    }
+    if (!recovers && (!group.consensus().isVoter() || group.consensus().isAmnesic())) {
       return "this node has no vote, and waits for the voters to elect a primary";
     }
     return group.priority() == 0
@@ -89,13 +103,24 @@ final class Nomination {
         : null;
   }
 
+  /** True for a peer that may lead and has data to start from. */
+  private boolean mayRecover(Peer peer) {
+    return peer.isMember() && priority(peer) != 0 && peer.status().has(Status.COMPLETE);
+  }
+
   private boolean replies(String id) {
     return id.equals(group.controls().id())
-        || group.roster.any(peer -> peer.isMember() && peer.id().equals(id));
+        ? !group.consensus().isAmnesic()
+        : group.roster.any(
+            peer -> peer.isMember() && peer.id().equals(id) && !peer.status().isAmnesic());
+  }
+
+  private boolean wouldVote(String id) {
+    return replies(id) && hearsNoPrimary(id);
   }
 
   /** A reply that was requested before this node lost its primary, or voted, may be outdated. */
-  private boolean wouldVote(String id) {
+  private boolean hearsNoPrimary(String id) {
     long sinceMs = Math.max(group.watch.lostMs(), group.controls().votedMs());
     return id.equals(group.controls().id())
         || group.roster.any(

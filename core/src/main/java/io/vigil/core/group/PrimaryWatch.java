@@ -23,6 +23,7 @@ final class PrimaryWatch {
   private Address lastPrimary;
   private long epoch;
   private boolean reportedServing;
+  private long reportedLoss;
 
   /** True from the start until it is clear whether the group has a primary. */
   private boolean looking = true;
@@ -145,9 +146,21 @@ final class PrimaryWatch {
       }
       group.report(GroupEvent.Kind.PRIMARY_ELECTED, address, "");
     }
+    reportLoss();
     if (serving && !reportedServing) {
       reportedServing = true;
       group.report(GroupEvent.Kind.PRIMARY_SERVING, address, "");
+    }
+  }
+
+  /** A replica learns of it from the stream, which may be after the primary has begun to serve. */
+  private void reportLoss() {
+    long lossEpoch = group.consensus().view().loss().epoch();
+    if (lossEpoch == epoch && lossEpoch > reportedLoss && !group.consensus().isAmnesic()) {
+      reportedLoss = lossEpoch;
+      String detail = "a majority lost its state, and the group went on from the best copy left";
+      group.log().warning("Writes from before epoch " + epoch + " may be lost: " + detail + ".");
+      group.report(GroupEvent.Kind.DATA_LOST, primary, detail);
     }
   }
 

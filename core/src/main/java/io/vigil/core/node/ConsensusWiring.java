@@ -1,5 +1,6 @@
 package io.vigil.core.node;
 
+import io.vigil.core.config.Durability;
 import io.vigil.core.config.Settings;
 import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.Manager;
@@ -37,6 +38,26 @@ final class ConsensusWiring {
     @Override
     public boolean fsyncsAlways() {
       return aof.syncsAlways();
+    }
+
+    @Override
+    public Durability durability() {
+      return settings.durability();
+    }
+
+    @Override
+    public boolean isComplete() {
+      return aof.isComplete();
+    }
+
+    @Override
+    public boolean isWritten() {
+      return aof.isWritten();
+    }
+
+    @Override
+    public Position writtenPosition() {
+      return aof.writtenPosition();
     }
 
     @Override

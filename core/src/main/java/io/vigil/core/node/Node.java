@@ -249,7 +249,13 @@ public final class Node {
             observed.config,
             new LoadedScripts(scripting),
             replication,
-            new SharedState.Data(propagation, stream, loading, persistence.state()));
+            new SharedState.Data(
+                propagation,
+                stream,
+                loading,
+                persistence.state(),
+                aof,
+                () -> scripting.functions().current().sources()));
     data.share(state);
     return state;
   }

@@ -77,6 +77,7 @@ public final class Exposition {
     switch (name) {
       case "vigil_group_id" -> {} // Hexadecimal, even if it has only digits.
       case "vigil_group_name" -> {} // Text, even if it has only digits.
+      case "vigil_group_clock_offset_ms" -> {} // The group exports it in seconds.
       case "vigil_unavailable_ms" ->
           out.gauge(
               "vigil_unavailable_seconds",

@@ -59,6 +59,10 @@ public final class Channel implements Attachment {
   Uplink link;
 
   boolean inBacklog;
+
+  /** The epoch of the last primary that has had this client; 0 if none has. */
+  public long servedEpoch;
+
   boolean ranLocally;
   ConnectionState state;
   boolean presumed;
@@ -301,6 +305,7 @@ public final class Channel implements Attachment {
 
   void open(Uplink on) {
     link = on;
+    servedEpoch = relay.epoch();
     sent = input.start();
     taken = sent;
     outputLimit = received;

@@ -32,6 +32,8 @@ public final class Relay implements CommandRunner {
    */
   public static final String REFUSED = "vigil refused";
 
+  public static final String DATA_LOST = "the group has lost data that it may have used";
+
   private static final long TICK_MS = 250;
   private static final long FIRST_REDIAL_MS = 5;
   private static final long MAX_REDIAL_MS = 100;
@@ -359,11 +361,13 @@ public final class Relay implements CommandRunner {
   /**
    * Forwards the further commands of a client that this process has served as the primary.
    *
+   * @param servedEpoch in which it did
    * @param transaction the commands of its open transaction
    * @param messagesFrom see {@link Opening#messagesFrom}
    */
   public void takeOver(
       Session session,
+      long servedEpoch,
       ConnectionState state,
       byte[] transaction,
       Wait blocked,
@@ -371,6 +375,7 @@ public final class Relay implements CommandRunner {
       Attempts attempts) {
     Channel channel = new Channel(this, session, state, attempts);
     channel.takeOver(transaction, blocked, messagesFrom);
+    channel.servedEpoch = servedEpoch;
     session.attach(channel);
     mirror(channel);
     if (session.input().hasEnded()) {
@@ -471,7 +476,23 @@ public final class Relay implements CommandRunner {
     return unavailableSinceMs != AVAILABLE && nowMs() - unavailableSinceMs >= site.timeoutMs();
   }
 
+  /** Closes the clients that may have seen writes which were lost before {@code lossEpoch}. */
+  public void closeOutdated(long lossEpoch) {
+    if (lossEpoch == 0) {
+      return;
+    }
+    sessions.forEach(
+        session -> {
+          if (session.attachment() instanceof Channel channel
+              && channel.servedEpoch > 0
+              && channel.servedEpoch < lossEpoch) {
+            close(channel, DATA_LOST);
+          }
+        });
+  }
+
   void welcomed(Welcome welcome) {
+    closeOutdated(welcome.lossEpoch());
     boolean known = repliesAreKnown(welcome.hasReplies(), welcome.generation());
     generation = welcome.generation();
     epoch = welcome.epoch();

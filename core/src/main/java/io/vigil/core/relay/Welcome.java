@@ -14,6 +14,7 @@ import java.util.TreeMap;
  * @param epochEnds those of recent epochs
  * @param revision see {@link Frame#REVISION}
  * @param ageMs of the link, on the primary's clock
+ * @param lossEpoch the last that began without some acknowledged writes; 0 if none did
  */
 public record Welcome(
     long epoch,
@@ -21,12 +22,13 @@ public record Welcome(
     boolean hasReplies,
     SortedMap<Long, EpochEnd> epochEnds,
     long revision,
-    long ageMs) {
+    long ageMs,
+    long lossEpoch) {
 
   public void encode(ByteQueue out) {
     out.number(epoch).number(generation).number(hasReplies ? 1 : 0).number(epochEnds.size());
     epochEnds.forEach((ended, end) -> end.encode(out.number(ended)));
-    out.number(revision).number(ageMs);
+    out.number(revision).number(ageMs).number(lossEpoch);
   }
 
   static Welcome decode(Fields in) throws Malformed {
@@ -37,6 +39,7 @@ public record Welcome(
     for (long left = in.number(); left > 0; left--) {
       epochEnds.put(in.number(), EpochEnd.decode(in));
     }
-    return new Welcome(epoch, generation, hasReplies, epochEnds, in.numberOr(0), in.numberOr(0));
+    return new Welcome(
+        epoch, generation, hasReplies, epochEnds, in.numberOr(0), in.numberOr(0), in.numberOr(0));
   }
 }

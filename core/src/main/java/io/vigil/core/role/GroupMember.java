@@ -127,11 +127,13 @@ public final class GroupMember {
     Lineage lineage = node.lineage;
     Position theirs =
         replica.position() == null ? ofStockReplica(id, nextOffset) : replica.position();
-    if (isStranger(theirs) && !isEmptyFounder(theirs)) {
+    Status voter = voterStatus(replica);
+    // A group that has restarted empty may have lost its lineage, but not its view.
+    boolean member = voter != null && node.consensus().view().contains(voter.id());
+    if (isStranger(theirs) && !isEmptyFounder(theirs) && !member) {
       throw refusal(RefusedSync.OTHER_GROUP, "this node holds the data of another group");
     }
     Handshakes handshakes = node.consensus().handshakes();
-    Status voter = voterStatus(replica);
     String objection =
         voter == null
             ? null

@@ -79,7 +79,10 @@ public final class ServiceState implements Obstacle.Source {
     if (!node.replica.syncError().isEmpty()) {
       return "out of sync with its primary: " + node.replica.syncError();
     }
-    return node.replica.isConnected() ? null : "no link to its primary, " + node.role.primary();
+    if (!node.replica.isConnected()) {
+      return "no link to its primary, " + node.role.primary();
+    }
+    return node.consensus().isAmnesic() ? "it has yet to catch up after its restart" : null;
   }
 
   /** True for the one primary that the Sentinels' leases or the voters allow to write. */

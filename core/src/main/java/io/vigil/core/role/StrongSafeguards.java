@@ -20,6 +20,9 @@ record StrongSafeguards(Replication node, Consensus consensus) implements Safegu
   /** Even a primary keeps its replication id until it has been elected. */
   @Override
   public void resume(Position stored) {
+    if (stored == null) {
+      return; // The view is from the voter file.
+    }
     boolean exact =
         stored.has(Position.EXACT)
             && stored.database() < node.persistence.settings().databases.getInt();

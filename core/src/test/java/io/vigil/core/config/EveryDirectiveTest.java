@@ -69,8 +69,10 @@ class EveryDirectiveTest {
     ConfigRegistry probe = new CommandTester(BASE).node().observed().config;
     List<String> differences = new ArrayList<>();
     for (Directive directive : probe.settings().all()) {
-      // The working directory belongs to the host.
-      if (directive.has(Rule.IMMUTABLE) || directive instanceof WorkingDirectory) {
+      // The working directory belongs to the host. DurabilityTest changes the level in a group.
+      if (directive.has(Rule.IMMUTABLE)
+          || directive instanceof WorkingDirectory
+          || directive == probe.settings().vigilGroupDurability) {
         continue;
       }
       String name = directive.name();

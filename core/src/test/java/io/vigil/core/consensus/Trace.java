@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.command.common.Invocation;
+import io.vigil.core.config.Durability;
 import io.vigil.core.config.Settings;
 import io.vigil.core.link.Dialer;
 import io.vigil.core.link.LinkPolicy;
@@ -384,6 +385,26 @@ final class Trace {
     @Override
     public boolean fsyncsAlways() {
       return true;
+    }
+
+    @Override
+    public Durability durability() {
+      return Durability.ALWAYS;
+    }
+
+    @Override
+    public boolean isComplete() {
+      return true;
+    }
+
+    @Override
+    public boolean isWritten() {
+      return true;
+    }
+
+    @Override
+    public Position writtenPosition() {
+      return durablePosition();
     }
 
     @Override

@@ -24,6 +24,10 @@ class PagesIT {
   private static final Pattern LISTED_PAGE = Pattern.compile("]\\((docs/[\\w-]+\\.md)\\)");
   private static final String COLOUR = "\\e\\[[\\d;]*m";
   private static final Pattern STARTS_A_SERVER = Pattern.compile("(?m)(^| )bin/vigil-server ");
+
+  /** An installed program, which a page aims at the reader's own machines or bucket. */
+  private static final Pattern FOR_A_DEPLOYMENT = Pattern.compile("(?m)^vigil ");
+
   private static final Pattern ERROR_REPLY =
       Pattern.compile(
           "(ERR|OOM|NO[A-Z]{4,}|WRONG[A-Z]+|[A-Z]+DOWN|READONLY|LOADING|MOVED|TRYAGAIN|INPROG|MISCONF)"
@@ -211,8 +215,10 @@ class PagesIT {
       script.append("echo ").append(page.path()).append('\n');
       expected.add(page.path());
       for (Page.Block block : page.blocks("sh")) {
-        script.append(block.lines());
-        expected.addAll(block.replies());
+        if (!FOR_A_DEPLOYMENT.matcher(block.lines()).find()) {
+          script.append(block.lines());
+          expected.addAll(block.replies());
+        }
       }
       script.append("ss -Hltn | (! grep .)\n");
     }

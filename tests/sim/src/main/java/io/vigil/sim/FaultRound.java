@@ -1,6 +1,7 @@
 package io.vigil.sim;
 
 import io.vigil.core.base.Rng;
+import io.vigil.core.config.Durability;
 import io.vigil.sim.FaultStep.Fault;
 import io.vigil.sim.FaultStep.Target;
 import io.vigil.sim.SimNetwork.Way;
@@ -237,7 +238,11 @@ final class FaultRound {
   }
 
   private boolean crash(Fault fault, SimMachine machine, long durationMs) {
-    boolean durable = deployment.plan.isDurable() || deployment.sentinels().contains(machine);
+    boolean keepsPower = fault != Fault.POWER_OFF && fault != Fault.LOSE_DISK;
+    boolean durable =
+        deployment.plan.isDurable()
+            || deployment.sentinels().contains(machine)
+            || (keepsPower && deployment.plan.durability() == Durability.EVERYSEC);
     if ((fault == Fault.LOSE_DISK || !durable) && !tryLose(machine)) {
       return false;
     }
@@ -317,7 +322,10 @@ final class FaultRound {
   }
 
   private boolean shutDown(SimMachine machine) {
-    if (!machine.isAlive() || deployment.shardOf(machine) == null || !shuttingDown.add(machine)) {
+    if (!machine.isAlive()
+        || deployment.shardOf(machine) == null
+        || (deployment.plan.durability() == Durability.MEMORY && !tryLose(machine))
+        || !shuttingDown.add(machine)) {
       return false;
     }
     ClientLink link = new ClientLink(scenario.clients, machine.address(), machine.port(), () -> {});

@@ -96,7 +96,8 @@ final class OneLineGroup {
           + running.stream().map(each -> each + " " + each.node().group().waitingFor()).toList();
     }
     for (SimMachine node : running) {
-      if (node.node().stream().offset() != primary.node().stream().offset()) {
+      if (node.node().stream().offset() != primary.node().stream().offset()
+          || consensus(node).isAmnesic()) {
         return node + " is not at the offset of " + primary;
       }
     }

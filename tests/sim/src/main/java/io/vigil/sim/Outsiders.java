@@ -121,7 +121,11 @@ final class Outsiders {
       }
       return;
     }
-    Violation.check(!outsider.node().replica().isConnected(), JOINED + ": " + outsider);
+    // Two strangers may form a group of their own.
+    Violation.check(
+        !outsider.node().replica().isConnected()
+            || strangers.containsValue(scenario.machineAt(outsider.node().role().primary().host())),
+        JOINED + ": " + outsider);
     View own = consensus(outsider).view();
     for (SimMachine member : group.servers()) {
       boolean shares = own.isActive() && own.group().equals(consensus(member).view().group());

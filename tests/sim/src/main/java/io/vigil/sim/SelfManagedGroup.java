@@ -93,7 +93,8 @@ final class SelfManagedGroup extends StrongDeployment {
     String list =
         hosts.values().stream().map(host -> host + ":" + PORT).collect(Collectors.joining(" "));
     return "vigil-group %s\nvigil-group-timeout %d\nvigil-group-client-timeout %d\n"
-        .formatted(list, plan.timeoutMs(), timeLimitMs);
+            .formatted(list, plan.timeoutMs(), timeLimitMs)
+        + (plan.isDurable() ? "" : "vigil-group-durability " + plan.durability().wireName() + "\n");
   }
 
   /** Returns as the last one starts, so that faults can still hit the formation. */

@@ -26,6 +26,7 @@ final class SimDisk implements Disk {
   private TreeMap<String, Content> names = new TreeMap<>();
   private TreeMap<String, Content> durableNames = new TreeMap<>();
   private boolean full;
+  private int powerCuts;
   private boolean reordersWrites;
   private int failingSyncs;
   private String barred;
@@ -117,8 +118,13 @@ final class SimDisk implements Disk {
     return tornBytes;
   }
 
+  int powerCuts() {
+    return powerCuts;
+  }
+
   /** The machine loses power: what was not synced is decided by chance. */
   void crash(Rng rng) {
+    powerCuts++;
     TreeMap<String, Content> survivors = rng.nextInt(2) == 0 ? durableNames : names;
     TreeMap<String, Content> after = new TreeMap<>();
     survivors.forEach((name, content) -> after.put(name, torn(content, rng)));

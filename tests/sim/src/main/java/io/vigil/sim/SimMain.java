@@ -25,6 +25,9 @@ import java.util.function.LongFunction;
  * ({@link LivenessWorld}). It takes {@code --bug NAME} too.
  *
  * <p>{@code --group} runs both of these on self-managed groups ({@link GroupSeeds}).
+ *
+ * <p>{@code --relaxed} runs groups at the durability levels everysec and memory ({@link
+ * RelaxedSeeds}).
  */
 public final class SimMain {
   private static final String CLUSTER = "--cluster";
@@ -40,7 +43,7 @@ public final class SimMain {
     if (range == null) {
       System.err.println(
           "usage: sim [--cluster | --cluster-incidents | --strong [--async] [--bug NAME]"
-              + " | --liveness [--bug NAME] | --group [--bug NAME]]"
+              + " | --liveness [--bug NAME] | --group [--bug NAME] | --relaxed [--bug NAME]]"
               + " --seeds FIRST..LAST | --hashes FIRST..LAST"
               + " | --seed N [--loud]");
       System.exit(2);
@@ -51,6 +54,8 @@ public final class SimMain {
     Summary<?> summary;
     if (words.contains("--group")) {
       summary = selfManaged(range[0], range[1], words);
+    } else if (words.contains("--relaxed")) {
+      summary = relaxed(range[0], range[1], words);
     } else if (words.contains("--strong")) {
       summary = strong(range[0], range[1], words);
     } else if (words.contains("--liveness")) {
@@ -178,6 +183,21 @@ public final class SimMain {
             totals,
             options.contains("--hashes"));
     return new Summary<>("--group " + option(bug), last - first + 1, totals, failures);
+  }
+
+  /** Runs seeds of groups at the relaxed durability levels. */
+  static Summary<RelaxedSeeds> relaxed(long first, long last, List<String> options) {
+    PlantedBug bug = bug(options);
+    boolean loud = options.contains("--loud");
+    RelaxedSeeds totals = new RelaxedSeeds();
+    var failures =
+        run(
+            first,
+            last,
+            seed -> RelaxedSeeds.run(seed, bug, loud),
+            totals,
+            options.contains("--hashes"));
+    return new Summary<>("--relaxed " + option(bug), last - first + 1, totals, failures);
   }
 
   private static PlantedBug bug(List<String> options) {

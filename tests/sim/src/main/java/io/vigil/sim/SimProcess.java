@@ -371,6 +371,11 @@ final class SimProcess {
     }
 
     @Override
+    public String bootId() {
+      return machine.replace('.', '-') + "-" + disk.powerCuts();
+    }
+
+    @Override
     public boolean checksMemory() {
       return true;
     }

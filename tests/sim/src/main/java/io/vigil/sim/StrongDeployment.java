@@ -143,6 +143,7 @@ abstract class StrongDeployment {
         boolean linked =
             server.isAlive() && (server == primary || server.node().replica().isConnected());
         if (!linked
+            || consensus(server).isAmnesic()
             || consensus(server).isVoter() != strong
             || !consensus(server).view().equals(view)) {
           return server + " has not joined " + primary;

@@ -1,6 +1,7 @@
 package io.vigil.sim;
 
 import io.vigil.core.base.Rng;
+import io.vigil.core.config.Durability;
 import io.vigil.sim.Deployment.Storage;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,6 +101,20 @@ record StrongPlan(
 
   StrongPlan in(Mode other) {
     return new StrongPlan(topology, size, storage, other, timeoutMs, rounds);
+  }
+
+  /** The same faults for a group at a relaxed level, from its formation on. */
+  StrongPlan at(Durability level) {
+    Storage files = level == Durability.MEMORY ? Storage.NONE : Storage.AOF;
+    return new StrongPlan(
+        topology, size, files, mode == Mode.SWITCHED_ON ? Mode.FORMING : mode, timeoutMs, rounds);
+  }
+
+  Durability durability() {
+    if (!group() || isDurable()) {
+      return Durability.ALWAYS;
+    }
+    return storage.isAof() ? Durability.EVERYSEC : Durability.MEMORY;
   }
 
   /** True if a node keeps its state through a crash. */

@@ -67,6 +67,7 @@ final class FailoverRecorder {
       case PRIMARY_LOST -> add("Primary lost", withDetail(primary.joined(), event));
       case ELECTION_STARTED -> electionStarted(event);
       case PRIMARY_ELECTED -> elected(event.node(), event.epoch());
+      case DATA_LOST -> dataLost(event);
       case PRIMARY_SERVING -> serving();
     }
   }
@@ -114,6 +115,19 @@ final class FailoverRecorder {
       history.attemptAborted();
     }
     ownElection = false;
+  }
+
+  /** After a restart of every node, none has seen a failover that this step could belong to. */
+  private void dataLost(GroupEvent event) {
+    boolean alone = promoted == null;
+    if (alone && !isSelf(event.node())) {
+      return;
+    }
+    if (alone) {
+      promoted = history.begin(primary.joined());
+      history.abandon(promoted, true);
+    }
+    promoted.add(clock.monotonicMs(), "Data lost", withDetail("Writes may be lost", event));
   }
 
   private void serving() {

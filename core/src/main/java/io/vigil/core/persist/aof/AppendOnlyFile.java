@@ -265,6 +265,18 @@ public final class AppendOnlyFile {
     synced.run();
   }
 
+  /** Deletes the files of an AOF that is off. The manifest goes first, so none is loaded alone. */
+  public void deleteFiles() throws IOException {
+    if (disk().exists(files.manifestPath())) {
+      disk().delete(files.manifestPath());
+      disk().syncDirectory(files.directory());
+    }
+    manifest = Manifest.EMPTY;
+    for (Segment segment : files.find()) {
+      delete(files.path(segment.name()));
+    }
+  }
+
   /** The data are others now, by a full synchronisation: the file begins anew with them. */
   public void dataReplaced() {
     if (state != State.OFF) {
@@ -737,6 +749,17 @@ public final class AppendOnlyFile {
   public boolean isDurable() {
     writer.write(false);
     return state == State.ON && writer.isFlushed();
+  }
+
+  /** Writes what waits; true if all data and their view then outlast this process. */
+  public boolean isWritten() {
+    writer.write(false);
+    return state == State.ON && writer.isWritten();
+  }
+
+  /** The replication position that a restart would find after a crash; null if unknown. */
+  public Position writtenPosition() {
+    return state == State.ON ? writer.writtenPosition() : null;
   }
 
   /** Forces all data and their exact position to the device; false if that is not possible now. */

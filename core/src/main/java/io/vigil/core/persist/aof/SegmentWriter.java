@@ -331,7 +331,7 @@ final class SegmentWriter implements AofSink {
     }
     // Losing an annotation alone loses no data, so it is not worth an fsync or a wait for one.
     boolean staysSynced = !hasEffects && syncedBytes == fileBytes;
-    if (writeFailure == null && (hasEffects || force || running == null)) {
+    if (writeFailure == null && (hasEffects || force || running == null || writesAtOnce())) {
       staysSynced &= !annotate(force);
     }
     if (!buffer.isEmpty() && !writeBuffer()) {
@@ -367,9 +367,14 @@ final class SegmentWriter implements AofSink {
     return settings.appendFsync.get().equals("everysec");
   }
 
+  /** A group's node acknowledges what it has written, so it cannot wait for an fsync. */
+  private boolean writesAtOnce() {
+    return syncsEverySecond() && settings.vigilGroup.isSet();
+  }
+
   /** A write beside a sync of the same file may take as long as the sync. */
   private boolean mustWait() {
-    if (running == null) {
+    if (running == null || writesAtOnce()) {
       return false;
     }
     if (!syncsEverySecond()) {
@@ -641,6 +646,15 @@ final class SegmentWriter implements AofSink {
   /** True if nothing waits to be written or fsynced. */
   boolean isFlushed() {
     return buffer.isEmpty() && syncedBytes == fileBytes && running == null;
+  }
+
+  boolean isWritten() {
+    return buffer.isEmpty();
+  }
+
+  /** The position in the last annotation that has been written, or null. */
+  Position writtenPosition() {
+    return written.annotated;
   }
 
   /** Length of the file. */

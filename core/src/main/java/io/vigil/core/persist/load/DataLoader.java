@@ -149,6 +149,10 @@ public final class DataLoader {
     return member && setAside();
   }
 
+  DataSet data() {
+    return data;
+  }
+
   DamagedFiles damaged() {
     return damaged;
   }

@@ -1,13 +1,18 @@
 package io.vigil.core.persist.load;
 
+import io.vigil.core.config.Durability;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
 import io.vigil.core.persist.aof.AofScan;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.aof.Manifest;
+import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.persist.store.FileFacts;
+import io.vigil.core.persist.store.StateFile;
 import io.vigil.core.propagation.Position;
+import io.vigil.core.propagation.ReplicationStream;
+import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbFormat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +29,21 @@ record GroupFiles(Env env, Settings settings, AppendOnlyFile aof, DataLoader loa
    */
   void load(boolean onlyCopy, DataFileLoad.Owner owner, Consumer<Position> done) {
     String rdb = settings.dbFilename.get();
+    StateFile state = new StateFile(env.disk(), settings);
     try {
+      // The files say at which level the node last ran; its configuration may be older.
+      if (state.exists() && !env.disk().exists(aof.files().manifestPath())) {
+        settings.keepFilesFor(Durability.MEMORY);
+        done.accept(loadState(state));
+        return;
+      }
+      if (settings.isMemoryOnly() && !hasAof()) {
+        loader.loadRdb(rdb, true, owner);
+        return;
+      }
+      if (settings.isMemoryOnly()) {
+        settings.keepFilesFor(Durability.EVERYSEC);
+      }
       if (env.disk().exists(rdb) && !hasAof()) {
         loader.loadRdb(rdb, true, converting(owner));
         return;
@@ -37,6 +56,27 @@ record GroupFiles(Env env, Settings settings, AppendOnlyFile aof, DataLoader loa
       loader.appendOnly().run(mayHideRdb ? unlessForeign(done) : done, owner);
     } catch (IOException e) {
       stop("Fatal error: can't read the data directory: " + e.getMessage());
+    }
+  }
+
+  /** Returns a position that names the group and no data. */
+  private Position loadState(StateFile state) {
+    DataSet.Loading loading = loader.data().loadBeside();
+    try {
+      String group = state.readInto(loading);
+      loading.commit();
+      return new Position(group, 0, ReplicationStream.NO_ID, 0, 0, "");
+    } catch (IOException | RdbException e) {
+      loading.discard();
+      env.log()
+          .warning(
+              "Ignoring "
+                  + state.path()
+                  + ": "
+                  + e.getMessage()
+                  + ". Users, scripts and settings come from the other nodes, or else from the"
+                  + " configuration.");
+      return null;
     }
   }
 

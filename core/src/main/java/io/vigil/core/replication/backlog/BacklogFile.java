@@ -144,6 +144,13 @@ public final class BacklogFile {
     return (int) crc.getValue();
   }
 
+  public void delete() throws IOException {
+    close();
+    for (int number = 0; number < FILES; number++) {
+      env.disk().delete(path(number));
+    }
+  }
+
   public void close() {
     if (cursor == null) {
       return;

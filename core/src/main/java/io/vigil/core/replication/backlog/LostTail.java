@@ -125,7 +125,7 @@ public final class LostTail {
   public void discarded() {
     Candidate lost = candidate;
     candidate = null;
-    if (lost == null || settings.vigilTailFiles.getInt() == 0 || lost.end <= lost.acknowledged) {
+    if (lost == null || settings.tailFiles() == 0 || lost.end <= lost.acknowledged) {
       return;
     }
     long from = Math.max(lost.acknowledged, lost.end - settings.vigilTailBytes.get());
@@ -148,7 +148,7 @@ public final class LostTail {
 
   /** Keeps {@code commands}, which a {@link Rewind} is about to remove from {@code offset} on. */
   public void removed(byte[] commands, long offset) {
-    if (settings.vigilTailFiles.getInt() > 0 && commands.length > 0) {
+    if (settings.tailFiles() > 0 && commands.length > 0) {
       write(pathFor(offset), commands, 0, ReplicationStream.NO_DATABASE);
     }
   }
@@ -171,7 +171,7 @@ public final class LostTail {
 
   private void write(String path, byte[] bytes, long skipped, int database) {
     writing = true;
-    int files = settings.vigilTailFiles.getInt();
+    int files = settings.tailFiles();
     env.offload()
         .submit(
             LANE,

@@ -28,7 +28,7 @@ final class DivergedData {
 
   /** Starts to save, unless an earlier attempt at the same sync has done so. */
   void save() {
-    if (!saving && !saved && side.settings.vigilTailFiles.getInt() > 0 && !side.dataSet.isEmpty()) {
+    if (!saving && !saved && side.settings.tailFiles() > 0 && !side.dataSet.isEmpty()) {
       saving = true;
       saved = true;
       start();
@@ -81,7 +81,7 @@ final class DivergedData {
   }
 
   private void deleteOldFiles() {
-    int files = Math.min(MAX_FILES, side.settings.vigilTailFiles.getInt());
+    int files = Math.min(MAX_FILES, side.settings.tailFiles());
     side.env
         .offload()
         .submit(

@@ -275,7 +275,7 @@ public final class ReplicaSide implements SyncTarget {
 
   @Override
   public boolean deletesSyncFiles() {
-    return settings.rdbDelSyncFiles.get()
+    return (settings.rdbDelSyncFiles.get() || settings.isMemoryOnly())
         && persistence.settings().savePoints.get().isEmpty()
         && !aof.isEnabled();
   }
@@ -843,7 +843,7 @@ public final class ReplicaSide implements SyncTarget {
 
   /** True if a payload that began now would be loaded without becoming the RDB file. */
   boolean loadsDiskless() {
-    return switch (settings.replDisklessLoad.get()) {
+    return switch (settings.isMemoryOnly() ? "swapdb" : settings.replDisklessLoad.get()) {
       case "on-empty-db" -> dataSet.isEmpty();
       case "swapdb" -> !needsDisk && !diverged.isSaving();
       default -> false;

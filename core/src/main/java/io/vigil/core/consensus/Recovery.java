@@ -1,0 +1,202 @@
+package io.vigil.core.consensus;
+
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.config.Durability;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Lets a group elect a primary when too many voters have lost acknowledged writes in a restart.
+ *
+ * <p>Such an amnesic voter still has its votes and its latest view, so a majority that includes it
+ * excludes a second primary. But the winner may lack committed writes. Unless that can be ruled
+ * out, the election is held only once no majority with its state can be left. A node that has lost
+ * its files too counts only if every node replies.
+ */
+final class Recovery {
+  /** An absent voter may have the best copy. */
+  static final long WAIT_MS = 3_000;
+
+  private static final long NEVER = Long.MAX_VALUE;
+
+  /**
+   * An election that may be held.
+   *
+   * @param view the winner's
+   * @param participants the nodes that must all vote, this one included
+   * @param skipsEpochs whether nodes that have lost their files may have used later epochs
+   */
+  record Plan(View view, List<String> participants, boolean losesData, boolean skipsEpochs) {}
+
+  private final Consensus node;
+  private long possibleSinceMs = NEVER;
+
+  Recovery(Consensus node) {
+    this.node = node;
+  }
+
+  /** Null if an ordinary election will do, or none may be held now. */
+  Plan plan() {
+    Plan plan = null;
+    if (node.storage.durability() != Durability.ALWAYS
+        || node.voter.isAmnesic()
+        || node.peers.any(Status::isAmnesic)) {
+      plan = plan(node.peers.members().stream().map(peer -> peer.status).toList());
+    }
+    boolean waits = plan != null && plan.losesData && !node.peers.silent().isEmpty();
+    possibleSinceMs = waits ? Math.min(possibleSinceMs, node.nowMs()) : NEVER;
+    return waits && (node.nowMs() - possibleSinceMs < WAIT_MS || node.peers.anyRefuses())
+        ? null
+        : plan;
+  }
+
+  /** Runs on each step. */
+  void step() {
+    if (isWaiting()) {
+      plan();
+    }
+  }
+
+  /** True while only the wait for absent voters delays an election. */
+  boolean isWaiting() {
+    return possibleSinceMs != NEVER;
+  }
+
+  /** The election that this node and {@code others} could hold by themselves; null if none. */
+  Plan plan(List<Status> others) {
+    Status own = node.status();
+    List<Status> all = new ArrayList<>(others);
+    all.add(own);
+    if (all.stream().anyMatch(each -> each.has(Status.WITHHOLDS) || each.has(Status.LEADING))) {
+      return null;
+    }
+    if (!node.view().isActive()) {
+      return all.stream().anyMatch(each -> each.has(Status.ACTIVE)) ? null : fromNothing(all);
+    }
+    Status best =
+        all.stream()
+            .filter(each -> each.has(Status.COMPLETE) && each.sharesGroupWith(own))
+            .reduce((one, other) -> other.position().isAfter(one.position()) ? other : one)
+            .orElse(null);
+    if (best == null && !hasLatestSharedState(own, others)) {
+      return null;
+    }
+    View view = latestView(all);
+    Predicate<Status> intact = each -> !each.isAmnesic() && !isAfter(each, best);
+    if (all.stream().anyMatch(each -> !each.isAmnesic() && holds(each, best))
+        && count(node.view(), all, intact) >= node.view().majority()) {
+      return null;
+    }
+    List<String> present = all.stream().map(Status::id).filter(view::contains).toList();
+    Predicate<Status> covered = intact.or(each -> isCovered(each, best, all));
+    if (view.equals(node.view())
+        && view.contains(own.id())
+        && count(view, all, covered) >= view.majority()) {
+      return new Plan(view, present, false, false);
+    }
+    return withLoss(view, all, present, count(view, all, intact.negate()));
+  }
+
+  private Plan withLoss(View view, List<Status> all, List<String> present, int amnesic) {
+    boolean relaxed = node.storage.durability() != Durability.ALWAYS;
+    List<View.Voter> voters = new ArrayList<>();
+    int replaced = 0;
+    int ended = 0;
+    for (View.Voter voter : view.voters()) {
+      Status successor = present.contains(voter.id()) ? null : successorOf(voter, view, all);
+      if (successor != null && relaxed) {
+        replaced++;
+      } else if (!present.contains(voter.id()) && hasEnded(voter)) {
+        ended++;
+      }
+      voters.add(successor == null ? voter : new View.Voter(successor.id(), voter.name()));
+    }
+    int mayBeIntact = voters.size() - amnesic - replaced - ended;
+    if (mayBeIntact >= view.majority() && !node.hasBug(PlantedBug.RECOVERY_TOO_EAGER)) {
+      return null;
+    }
+    Plan plan = null;
+    if (replaced > 0 && present.size() + replaced == voters.size() && everyNodeReplies()) {
+      plan = new Plan(view.withVoters(voters), ids(voters), true, true);
+    } else if (present.size() >= view.majority()) {
+      plan = new Plan(view, present, true, false);
+    }
+    return plan != null && plan.participants.contains(node.id()) ? plan : null;
+  }
+
+  /** Every node has lost its view too, but this one has heard of the group. */
+  private Plan fromNothing(List<Status> all) {
+    if (!node.hasLostView()
+        || node.storage.durability() == Durability.ALWAYS
+        || !everyNodeReplies()
+        || all.stream().anyMatch(each -> each.nodeId().isEmpty())) {
+      return null;
+    }
+    List<View.Voter> voters =
+        all.stream().map(each -> View.Voter.of(each.id(), each.nodeId())).distinct().toList();
+    return new Plan(new View(node.voter.group(), 0, 1, voters, ""), ids(voters), true, true);
+  }
+
+  private boolean everyNodeReplies() {
+    return node.peers.silent().isEmpty();
+  }
+
+  private static List<String> ids(List<View.Voter> voters) {
+    return voters.stream().map(View.Voter::id).toList();
+  }
+
+  /** Without files, a voter's state ends with its process. */
+  private boolean hasEnded(View.Voter voter) {
+    return node.storage.durability() == Durability.MEMORY
+        && node.peers.isPortClosed(node.manager.addressOf(voter.name()));
+  }
+
+  /** The node that now runs at that voter's address under another id; null if there is none. */
+  private static Status successorOf(View.Voter voter, View view, List<Status> all) {
+    return all.stream()
+        .filter(each -> each.nodeId().equalsIgnoreCase(voter.name()) && !view.contains(each.id()))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private View latestView(List<Status> all) {
+    View latest = node.view();
+    for (Status each : all) {
+      View view = each.isAmnesic() ? each.remembered().view() : View.NONE;
+      latest = view.group().equals(latest.group()) && view.isLaterThan(latest) ? view : latest;
+    }
+    return latest;
+  }
+
+  /** Among empty nodes, the one that saved users, scripts and settings last must win. */
+  private static boolean hasLatestSharedState(Status own, List<Status> others) {
+    Remembered mine = own.isAmnesic() ? own.remembered() : Remembered.NOTHING;
+    return others.stream().noneMatch(each -> each.isAmnesic() && each.remembered().isAfter(mine));
+  }
+
+  /** True if the best copy has all that this amnesic voter can have acknowledged. */
+  private static boolean isCovered(Status voter, Status best, List<Status> all) {
+    if (best == null || !voter.isAmnesic()) {
+      return false;
+    }
+    long epoch = voter.remembered().view().epoch();
+    return best.position().epoch() > epoch
+        || (best.position().epoch() == epoch
+            && all.stream().anyMatch(each -> holds(each, best) && each.has(Status.RESIGNED)));
+  }
+
+  private static boolean holds(Status each, Status best) {
+    return best != null && each.has(Status.COMPLETE) && each.position().equals(best.position());
+  }
+
+  /** True for a voter that has acknowledged more than any node holds. */
+  private static boolean isAfter(Status each, Status best) {
+    return each.position().isAfter(best == null ? LogPosition.START : best.position());
+  }
+
+  private static int count(View view, List<Status> all, Predicate<Status> which) {
+    return view.count(
+        id -> all.stream().anyMatch(each -> each.id().equals(id) && which.test(each)));
+  }
+}

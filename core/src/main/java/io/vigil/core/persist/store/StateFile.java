@@ -1,0 +1,76 @@
+package io.vigil.core.persist.store;
+
+import io.vigil.core.base.SharedRecord;
+import io.vigil.core.config.Settings;
+import io.vigil.core.env.Disk;
+import io.vigil.core.rdb.RdbException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+/**
+ * Keeps users, scripts, functions and settings on a group's node that has no data files.
+ *
+ * <pre>
+ *   checksum of the rest
+ *   group id
+ *   record TEXT        in Base64, as is a library's source
+ *   library SOURCE
+ * </pre>
+ */
+public record StateFile(Disk disk, Settings settings) {
+  private static final String RECORD = "record ";
+  private static final String LIBRARY = "library ";
+
+  public String path() {
+    return settings.dbFilename.get() + ".state";
+  }
+
+  public boolean exists() {
+    return disk.exists(path());
+  }
+
+  public void write(String group, List<SharedRecord> records, List<byte[]> libraries)
+      throws IOException {
+    StringBuilder body = new StringBuilder(group).append('\n');
+    Base64.Encoder encoder = Base64.getEncoder();
+    for (SharedRecord record : records) {
+      body.append(RECORD).append(encoder.encodeToString(bytes(record.text()))).append('\n');
+    }
+    for (byte[] source : libraries) {
+      body.append(LIBRARY).append(encoder.encodeToString(source)).append('\n');
+    }
+    disk.replacePrivate(path(), path() + ".tmp", bytes(checksum(body.toString()) + "\n" + body));
+  }
+
+  /** Returns the group id. */
+  public String readInto(DataSet.Loading data) throws IOException, RdbException {
+    String[] parts = disk.readText(path()).split("\n", 2);
+    if (parts.length < 2 || !parts[0].equals(checksum(parts[1]))) {
+      throw new IOException("it is damaged");
+    }
+    List<String> lines = parts[1].lines().toList();
+    for (String line : lines.subList(1, lines.size())) {
+      byte[] content = Base64.getDecoder().decode(line.substring(line.indexOf(' ') + 1));
+      if (line.startsWith(LIBRARY)) {
+        data.library(content);
+      } else if (line.startsWith(RECORD)) {
+        SharedRecord record = SharedRecord.parse(new String(content, StandardCharsets.ISO_8859_1));
+        data.aux(record.field(), record.value());
+      }
+    }
+    return lines.getFirst();
+  }
+
+  private static String checksum(String body) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes(body));
+    return Long.toHexString(crc.getValue());
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.ISO_8859_1);
+  }
+}
