@@ -3,7 +3,7 @@
 # find_maven sets mvn to the command. A Maven on PATH from 3.6.3 on is taken as it is; else the pinned distribution is
 # fetched from Maven Central, checked against the sum below and unpacked into .build/, all with nothing but the JDK and tar.
 
-maven_version=3.9.11
+maven_version=3.9.11 # as in .mvn/wrapper
 maven_sha512=bcfe4fe305c962ace56ac7b5fc7a08b87d5abd8b7e89027ab251069faebee516b0ded8961445d6d91ec1985dfe30f8153268843c89aa392733d1a3ec956c9978
 
 find_maven() {
