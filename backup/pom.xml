@@ -27,10 +27,6 @@
       <groupId>io.vigil</groupId>
       <artifactId>server</artifactId>
     </dependency>
-    <dependency>
-      <groupId>io.vigil</groupId>
-      <artifactId>cli</artifactId>
-    </dependency>
     <!-- Optional, so that the test modules do not get them. -->
     <dependency>
       <groupId>com.exceptionfactory.jagged</groupId>

@@ -1,11 +1,11 @@
 package io.vigil.backup;
 
+import io.vigil.admin.tool.CliExit;
+import io.vigil.admin.tool.Environment;
 import io.vigil.backup.store.Store;
-import io.vigil.cli.CliExit;
-import io.vigil.cli.Environment;
-import io.vigil.cli.Reasons;
 import io.vigil.server.Signals;
 import io.vigil.transport.ProcessList;
+import io.vigil.transport.SystemErrors;
 import io.vigil.transport.SystemText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -55,7 +55,7 @@ public final class BackupMain {
         };
       }
     } catch (CliExit exit) {
-      context.err().println(exit.getMessage());
+      context.err().println("vigil backup: " + exit.getMessage() + " (see vigil backup --help)");
       return exit.code();
     } catch (IOException e) {
       context.err().println("vigil backup: " + describe(e));
@@ -64,6 +64,7 @@ public final class BackupMain {
   }
 
   static String describe(IOException e) {
-    return (e instanceof FileSystemException file ? file.getFile() + ": " : "") + Reasons.of(e);
+    return (e instanceof FileSystemException file ? file.getFile() + ": " : "")
+        + SystemErrors.reason(e);
   }
 }

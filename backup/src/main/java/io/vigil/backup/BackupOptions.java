@@ -1,7 +1,9 @@
 package io.vigil.backup;
 
+import io.vigil.admin.tool.CliExit;
+import io.vigil.admin.tool.ConnectionOptions;
+import io.vigil.admin.tool.Options;
 import io.vigil.backup.restore.Moment;
-import io.vigil.cli.CliExit;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.LocalDateTime;
@@ -9,8 +11,6 @@ import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.TemporalAccessor;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -18,7 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The command line of {@code vigil backup}. A mistake in it is a {@link CliExit} with code 2. */
-final class BackupOptions {
+final class BackupOptions extends Options {
   static final String USAGE =
       """
       usage: vigil backup run --to DEST [NODE] [OPTION...]
@@ -55,61 +55,6 @@ final class BackupOptions {
         --identity FILE           secret age keys, to verify or restore an encrypted archive; can be repeated
       """;
 
-  private static final Map<String, List<String>> OPTIONS =
-      Map.of(
-          "run",
-          List.of(
-              "--to",
-              "--once",
-              "--new-source",
-              "--retention",
-              "--snapshot-interval",
-              "--upload-interval",
-              "--recipient",
-              "--recipients-file",
-              "--spool",
-              "--spool-size",
-              "--metrics",
-              "--name"),
-          "list",
-          List.of("--from"),
-          "verify",
-          List.of("--from", "--at", "--identity", "--spool"),
-          "restore",
-          List.of(
-              "--from",
-              "--at",
-              "--before",
-              "--identity",
-              "--rdb",
-              "--dir",
-              "--with",
-              "--keys",
-              "--include-discarded",
-              "--yes",
-              "--spool",
-              "--name"));
-
-  private static final List<String> FLAGS =
-      List.of("--once", "--new-source", "--include-discarded", "--yes");
-  private static final List<String> REPEATABLE =
-      List.of("--recipient", "--recipients-file", "--identity");
-  private static final List<String> NODE_FLAGS =
-      List.of("--tls", "--insecure", "--askpass", "--no-auth-warning");
-  private static final List<String> ADDRESS_OPTIONS = List.of("-h", "-p", "-s", "-u");
-  private static final List<String> NODE_OPTIONS =
-      List.of(
-          "-a",
-          "--pass",
-          "--user",
-          "--sni",
-          "--cacert",
-          "--cacertdir",
-          "--cert",
-          "--key",
-          "--tls-ciphers",
-          "--tls-ciphersuites");
-
   private static final Pattern AMOUNT = Pattern.compile("([1-9]\\d{0,5})([a-z]+)");
   private static final Map<String, Long> TIME_UNITS =
       Map.of("ms", 1L, "s", 1000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
@@ -118,71 +63,49 @@ final class BackupOptions {
 
   final String command;
 
-  /** The options that vigil-cli has too. */
-  final List<byte[]> node = new ArrayList<>();
-
-  boolean namesAddress;
-
-  private final Map<String, byte[]> values = new HashMap<>();
-  private final Map<String, List<String>> repeated = new HashMap<>();
-
   BackupOptions(List<byte[]> arguments) {
-    command = text(arguments.getFirst());
-    List<String> own = OPTIONS.get(command);
-    if (own == null) {
-      throw mistake("unknown command '" + command + "'; use run, list, verify or restore");
-    }
-    boolean connects = own.contains("--name");
-    for (int i = 1; i < arguments.size(); i++) {
-      String name = text(arguments.get(i));
-      boolean flag = FLAGS.contains(name) || NODE_FLAGS.contains(name);
-      boolean forNode =
-          NODE_FLAGS.contains(name)
-              || NODE_OPTIONS.contains(name)
-              || ADDRESS_OPTIONS.contains(name);
-      if (!own.contains(name) && !(connects && forNode)) {
-        throw mistake(command + " has no option '" + name + "'");
-      }
-      if (!flag && i + 1 == arguments.size()) {
-        throw mistake(name + " needs a value");
-      }
-      namesAddress |= ADDRESS_OPTIONS.contains(name);
-      if (forNode) {
-        node.addAll(arguments.subList(i, i + (flag ? 1 : 2)));
-      } else if (REPEATABLE.contains(name)) {
-        repeated.computeIfAbsent(name, any -> new ArrayList<>()).add(text(arguments.get(i + 1)));
-      } else if (values.put(name, arguments.get(flag ? i : i + 1)) != null) {
-        throw mistake(name + " is given twice");
-      }
-      i += flag ? 0 : 1;
-    }
+    this(new String(arguments.getFirst(), StandardCharsets.UTF_8), arguments);
+  }
+
+  private BackupOptions(String command, List<byte[]> arguments) {
+    super(syntax(command), arguments.subList(1, arguments.size()));
+    this.command = command;
+  }
+
+  private static Syntax syntax(String command) {
+    String flags =
+        switch (command) {
+          case "run" -> "--once|--new-source|" + ConnectionOptions.FLAGS;
+          case "restore" -> "--include-discarded|--yes|" + ConnectionOptions.FLAGS;
+          default -> "";
+        };
+    String valued =
+        switch (command) {
+          case "run" ->
+              "--(to|retention|snapshot-interval|upload-interval|recipient|recipients-file|spool|spool-size|metrics|name)|"
+                  + ConnectionOptions.VALUED;
+          case "list" -> "--from";
+          case "verify" -> "--(from|at|identity|spool)";
+          case "restore" ->
+              "--(from|at|before|identity|rdb|dir|with|keys|spool|name)|"
+                  + ConnectionOptions.VALUED;
+          default ->
+              throw mistake("unknown command '" + command + "'; use run, list, verify or restore");
+        };
+    return new Syntax(
+        flags,
+        valued,
+        "--(recipient|recipients-file|identity)",
+        false,
+        word -> command + " has no option '" + word + "'");
   }
 
   static CliExit mistake(String message) {
-    return new CliExit(2, "vigil backup: " + message + " (see vigil backup --help)");
+    return new CliExit(MISTAKE, message);
   }
 
-  boolean has(String name) {
-    return values.containsKey(name);
-  }
-
-  /** The values of an option that can be repeated. */
-  List<String> all(String name) {
-    return repeated.getOrDefault(name, List.of());
-  }
-
-  /** Null if not given. */
-  byte[] bytes(String name) {
-    return values.get(name);
-  }
-
-  /** Null if not given. */
-  String text(String name) {
-    return has(name) ? text(values.get(name)) : null;
-  }
-
-  private static String text(byte[] bytes) {
-    return new String(bytes, StandardCharsets.UTF_8);
+  boolean namesAddress() {
+    return names().stream().anyMatch(name -> name.matches("-[hpsu]"));
   }
 
   String destination() {

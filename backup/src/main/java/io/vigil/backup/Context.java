@@ -1,14 +1,14 @@
 package io.vigil.backup;
 
-import io.vigil.admin.topology.Connector;
+import io.vigil.admin.discovery.Connector;
+import io.vigil.admin.tool.ConnectionOptions;
 import io.vigil.backup.archive.EncryptedStore;
 import io.vigil.backup.archive.Keys;
 import io.vigil.backup.archive.Units;
 import io.vigil.backup.restore.Progress;
+import io.vigil.backup.store.Reloaded;
 import io.vigil.backup.store.Store;
 import io.vigil.backup.store.Stores;
-import io.vigil.cli.NodeOptions;
-import io.vigil.cli.Reloaded;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -41,8 +41,7 @@ public record Context(
   }
 
   Connector connector(BackupOptions options) throws IOException {
-    NodeOptions node = NodeOptions.parse(options.node, environment, in, err, this::log);
-    return new Connector(Connector.addresses(node.address()), node.access());
+    return NodeOptions.connector(ConnectionOptions.of(options), environment, in, err, this::log);
   }
 
   private void log(String line) {

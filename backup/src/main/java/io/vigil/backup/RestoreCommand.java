@@ -2,6 +2,7 @@ package io.vigil.backup;
 
 import static io.vigil.backup.archive.Units.count;
 
+import io.vigil.admin.tool.InputLine;
 import io.vigil.backup.archive.NewHistory;
 import io.vigil.backup.archive.Source;
 import io.vigil.backup.archive.Units;
@@ -13,7 +14,6 @@ import io.vigil.backup.restore.RdbFile;
 import io.vigil.backup.restore.Restoration;
 import io.vigil.backup.restore.ServerTarget;
 import io.vigil.backup.store.Store;
-import io.vigil.cli.client.InputLine;
 import io.vigil.core.shared.SharedValues;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -50,7 +50,7 @@ final class RestoreCommand {
       throw BackupOptions.mistake("restore needs either --at TIME or --before EVENT");
     }
     // Data are never replaced at a default address.
-    if (Stream.of(options.has("--rdb"), options.has("--dir"), options.namesAddress)
+    if (Stream.of(options.has("--rdb"), options.has("--dir"), options.namesAddress())
             .filter(given -> given)
             .count()
         != 1) {

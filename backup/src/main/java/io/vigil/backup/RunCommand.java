@@ -1,6 +1,6 @@
 package io.vigil.backup;
 
-import io.vigil.admin.topology.Connector;
+import io.vigil.admin.discovery.Connector;
 import io.vigil.backup.capture.Archiver;
 import io.vigil.backup.store.Store;
 import io.vigil.core.base.Address;

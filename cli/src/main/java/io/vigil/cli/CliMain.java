@@ -1,6 +1,9 @@
 package io.vigil.cli;
 
 import io.vigil.admin.client.RedisConnection;
+import io.vigil.admin.tool.CliExit;
+import io.vigil.admin.tool.ConnectionOptions;
+import io.vigil.admin.tool.Environment;
 import io.vigil.transport.ProcessList;
 import io.vigil.transport.SystemText;
 import java.io.BufferedInputStream;
@@ -14,7 +17,6 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -56,24 +58,12 @@ public final class CliMain {
       boolean inputIsTerminal,
       boolean outputIsTerminal) {
     this.arguments = arguments;
-    this.environment = withValkeyNames(environment);
+    this.environment = ConnectionOptions.withValkeyNames(environment);
     this.in = in;
     this.out = out;
     this.err = err;
     this.inputIsTerminal = inputIsTerminal;
     this.outputIsTerminal = outputIsTerminal;
-  }
-
-  /** Each VALKEYCLI_ variable takes the place of its REDISCLI_ counterpart, as in valkey-cli. */
-  static Map<String, String> withValkeyNames(Map<String, String> environment) {
-    Map<String, String> merged = new HashMap<>(environment);
-    environment.forEach(
-        (name, value) -> {
-          if (name.startsWith("VALKEYCLI_")) {
-            merged.put(name.replace("VALKEYCLI_", "REDISCLI_"), value);
-          }
-        });
-    return merged;
   }
 
   /** Runs the tool on the process's own streams and ends the process. */
@@ -139,7 +129,7 @@ public final class CliMain {
       }
       default -> {}
     }
-    choosePassword(options, environment, in, inputIsTerminal, err);
+    options.choosePassword(environment, in, inputIsTerminal, err);
     boolean isShell = options.mode == CliOptions.Mode.COMMAND_OR_SHELL && options.command.isEmpty();
     CliSession session = new CliSession(options, out, err, isShell);
     return switch (options.mode) {
@@ -190,24 +180,6 @@ public final class CliMain {
       case LATENCY_SPECTRUM -> new LatencySpectrum(options, session, Timing.SYSTEM).run();
       default -> new StatMode(options, session, Timing.SYSTEM).run();
     };
-  }
-
-  static void choosePassword(
-      CliOptions options,
-      Map<String, String> environment,
-      InputStream in,
-      boolean inputIsTerminal,
-      PrintStream err) {
-    if (options.warnAboutPassword && options.password != null) {
-      err.println(
-          "Warning: Using a password with '-a' or '-u' option on the command line interface may not"
-              + " be safe.");
-    }
-    if (options.askPassword) {
-      options.password = Shell.askPassword("Please input password: ", in, inputIsTerminal);
-    } else if (options.password == null && environment.containsKey("REDISCLI_AUTH")) {
-      options.password = environment.get("REDISCLI_AUTH").getBytes(StandardCharsets.UTF_8);
-    }
   }
 
   private static void connectOrExit(CliSession session) {

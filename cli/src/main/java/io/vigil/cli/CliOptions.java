@@ -1,17 +1,14 @@
 package io.vigil.cli;
 
-import io.vigil.admin.client.Address;
+import io.vigil.admin.tool.ConnectionOptions;
 import io.vigil.cli.cluster.ClusterOptions;
-import io.vigil.core.env.TlsOptions;
-import io.vigil.transport.TlsClient;
-import java.io.IOException;
 import java.util.List;
 
 /**
  * What the command line asks for. Filled by {@link OptionsParser}; nobody changes it afterwards but
  * for the password asked at the prompt.
  */
-final class CliOptions {
+final class CliOptions extends ConnectionOptions {
   /** How replies are shown. */
   enum Output {
     STANDARD,
@@ -55,14 +52,6 @@ final class CliOptions {
   }
 
   Mode mode = Mode.COMMAND_OR_SHELL;
-  String host = "127.0.0.1";
-  int port = 6379;
-  String socketPath;
-  int database;
-  String user;
-  byte[] password;
-  boolean askPassword;
-  boolean warnAboutPassword = true;
   Output output = Output.STANDARD;
   byte[] elementDelimiter = {'\n'};
   byte[] replyDelimiter = {'\n'};
@@ -87,19 +76,6 @@ final class CliOptions {
 
   int intrinsicLatencySeconds;
 
-  boolean tls;
-
-  /** What {@code --tls} goes by, as {@link TlsClient.Options} tells it; null where not given. */
-  String serverName;
-
-  String authorityFile;
-  String authorityDirectory;
-  boolean trustsAnybody;
-  String certificateFile;
-  String keyFile;
-  String tlsCiphers;
-  String tlsCipherSuites;
-
   /** Whether to go where a node of a cluster says that a command belongs. */
   boolean followsRedirections;
 
@@ -114,39 +90,6 @@ final class CliOptions {
 
   /** The command and its arguments; empty for the shell. */
   List<byte[]> command = List.of();
-
-  Address address() {
-    return socketPath != null ? new Address.Unix(socketPath) : new Address.Tcp(host, port);
-  }
-
-  /**
-   * What connections are made over TLS with, null for none. It reads the files.
-   *
-   * @throws IOException saying what cannot be used
-   */
-  TlsClient tlsClient() throws IOException {
-    return tls ? tlsClient(trustsAnybody) : null;
-  }
-
-  /** A client that accepts any certificate, in order to read it. */
-  TlsClient certificateInspector() throws IOException {
-    return tlsClient(true);
-  }
-
-  private TlsClient tlsClient(boolean insecure) throws IOException {
-    if ((certificateFile == null) != (keyFile == null)) {
-      throw new IOException("Client cert and key must both be specified or skipped");
-    }
-    return new TlsClient(
-        new TlsClient.Options(
-            keyFile == null ? null : new TlsOptions.KeyPair(certificateFile, keyFile, null),
-            authorityFile,
-            authorityDirectory,
-            insecure,
-            serverName,
-            tlsCiphers,
-            tlsCipherSuites));
-  }
 
   boolean isJson() {
     return output == Output.JSON || output == Output.QUOTED_JSON;

@@ -3,6 +3,7 @@ package io.vigil.cli;
 import io.vigil.admin.client.Address;
 import io.vigil.admin.client.RedisConnection;
 import io.vigil.admin.client.TlsRequiredException;
+import io.vigil.admin.tool.CliExit;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.resp.Reply;

@@ -1,6 +1,7 @@
 package io.vigil.cli;
 
 import io.vigil.admin.client.RedisConnection;
+import io.vigil.admin.tool.InputLine;
 import io.vigil.cli.cluster.Access;
 import io.vigil.cli.cluster.ClusterManager;
 import io.vigil.cli.cluster.ClusterOptions;
@@ -39,7 +40,7 @@ final class ClusterMode {
     ClusterOptions cluster = options.cluster;
     if (cluster.asksForSourcePassword()) {
       String question = "Please input import source node password: ";
-      cluster.setSourcePassword(Shell.askPassword(question, in, inputIsTerminal));
+      cluster.setSourcePassword(InputLine.askPassword(question, in, inputIsTerminal));
     }
     if ("1".equals(environment.get("REDISCLI_CLUSTER_YES"))) {
       cluster.sayYes();

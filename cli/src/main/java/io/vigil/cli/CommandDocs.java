@@ -1,9 +1,9 @@
 package io.vigil.cli;
 
+import io.vigil.admin.client.Replies;
 import io.vigil.core.resp.Reply;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -21,16 +21,13 @@ record CommandDocs(
   /** Reads the answer of COMMAND DOCS; empty if it is an error. */
   static List<CommandDocs> of(Reply answer) {
     List<CommandDocs> all = new ArrayList<>();
-    List<Reply> entries = answer.elements();
-    for (int i = 0; i + 1 < entries.size(); i += 2) {
-      add(all, entries.get(i).utf8(), entries.get(i + 1));
-    }
+    Replies.map(answer).forEach((name, description) -> add(all, name, description));
     all.sort(Comparator.comparing(CommandDocs::name));
     return all;
   }
 
   private static void add(List<CommandDocs> all, String name, Reply description) {
-    Map<String, Reply> fields = fields(description);
+    Map<String, Reply> fields = Replies.map(description);
     String shownName = name.replace('|', ' ').toUpperCase(Locale.ROOT);
     all.add(
         new CommandDocs(
@@ -39,10 +36,8 @@ record CommandDocs(
             textOf(fields, "summary"),
             textOf(fields, "since"),
             textOf(fields, "group")));
-    List<Reply> subcommands = fields.getOrDefault("subcommands", Reply.NIL).elements();
-    for (int i = 0; i + 1 < subcommands.size(); i += 2) {
-      add(all, subcommands.get(i).utf8(), subcommands.get(i + 1));
-    }
+    Replies.map(fields.getOrDefault("subcommands", Reply.NIL))
+        .forEach((sub, its) -> add(all, sub, its));
   }
 
   /** The arguments in the usual notation ({@code key [NX|XX]}). */
@@ -53,7 +48,7 @@ record CommandDocs(
   private static List<Argument> arguments(Map<String, Reply> owner) {
     List<Argument> arguments = new ArrayList<>();
     for (Reply each : owner.getOrDefault("arguments", Reply.NIL).elements()) {
-      Map<String, Reply> fields = fields(each);
+      Map<String, Reply> fields = Replies.map(each);
       arguments.add(
           new Argument(
               textOf(fields, "name"),
@@ -79,14 +74,5 @@ record CommandDocs(
   private static String textOf(Map<String, Reply> fields, String name) {
     String text = fields.getOrDefault(name, Reply.NIL).utf8();
     return text != null ? text : "";
-  }
-
-  private static Map<String, Reply> fields(Reply pairs) {
-    Map<String, Reply> fields = new HashMap<>();
-    List<Reply> all = pairs.elements();
-    for (int i = 0; i + 1 < all.size(); i += 2) {
-      fields.put(all.get(i).utf8(), all.get(i + 1));
-    }
-    return fields;
   }
 }

@@ -1,8 +1,9 @@
 package io.vigil.cli;
 
-import io.vigil.admin.doctor.Access;
 import io.vigil.admin.doctor.Doctor;
 import io.vigil.admin.doctor.Report;
+import io.vigil.admin.tool.CliExit;
+import io.vigil.transport.SystemErrors;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -23,28 +24,12 @@ final class DoctorMode {
     }
     Report report;
     try {
-      report = Doctor.examine(options.address(), access(options, environment));
+      report = Doctor.examine(options.address(), options.access(environment));
     } catch (IOException e) {
-      throw new CliExit(CANNOT_RUN, "Error: " + Reasons.of(e));
+      throw new CliExit(CANNOT_RUN, "Error: " + SystemErrors.reason(e));
     }
     out.write(
         (options.isJson() ? report.json() + "\n" : report.text()).getBytes(StandardCharsets.UTF_8));
     return report.exitCode();
-  }
-
-  static Access access(CliOptions options, Map<String, String> environment) throws IOException {
-    Access.Login login = new Access.Login(options.user, options.password);
-    String password = environment.get("VIGIL_SENTINEL_AUTH");
-    Access.Login sentinelLogin =
-        password == null
-            ? login
-            : new Access.Login(
-                environment.get("VIGIL_SENTINEL_USER"), password.getBytes(StandardCharsets.UTF_8));
-    return new Access(
-        login,
-        sentinelLogin,
-        options.tlsClient(),
-        options.certificateInspector(),
-        options.authorityFile);
   }
 }

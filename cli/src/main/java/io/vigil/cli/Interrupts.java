@@ -1,5 +1,6 @@
 package io.vigil.cli;
 
+import io.vigil.admin.tool.CliExit;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jline.utils.Signals;

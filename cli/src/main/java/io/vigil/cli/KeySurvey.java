@@ -1,6 +1,7 @@
 package io.vigil.cli;
 
 import io.vigil.admin.client.RedisConnection;
+import io.vigil.admin.tool.CliExit;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.resp.Reply;
 import java.io.ByteArrayOutputStream;

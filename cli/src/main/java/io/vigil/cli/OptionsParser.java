@@ -1,5 +1,6 @@
 package io.vigil.cli;
 
+import io.vigil.admin.tool.CliExit;
 import io.vigil.cli.cluster.ClusterOptions;
 import io.vigil.core.base.Numbers;
 import java.nio.charset.StandardCharsets;
@@ -53,7 +54,7 @@ final class OptionsParser {
         break;
       }
       boolean hasValue = at + 1 < arguments.size();
-      if (!flag(word, hasValue) && !(hasValue && (option(word) || tlsOption(word)))) {
+      if (!flag(word, hasValue) && !(hasValue && option(word))) {
         throw unrecognized(word);
       }
       at++;
@@ -102,8 +103,6 @@ final class OptionsParser {
       case "-e" -> options.failOnError = true;
       case "-2" -> options.resp2 = true;
       case "-3" -> options.resp3 = CliOptions.Resp3.REQUIRED;
-      case "--no-auth-warning" -> options.warnAboutPassword = false;
-      case "--askpass" -> options.askPassword = true;
       case "--raw" -> options.output = CliOptions.Output.RAW;
       case "--no-raw" -> options.output = CliOptions.Output.STANDARD;
       case "--csv" -> options.output = CliOptions.Output.CSV;
@@ -126,11 +125,9 @@ final class OptionsParser {
       }
       case "--latency-dist" -> options.mode = CliOptions.Mode.LATENCY_SPECTRUM;
       case "-c" -> options.followsRedirections = true;
-      case "--tls" -> options.tls = true;
-      case "--insecure" -> options.trustsAnybody = true;
       case "--verbose" -> options.verbose = true;
       default -> {
-        return false;
+        return options.flag(word);
       }
     }
     return true;
@@ -150,15 +147,9 @@ final class OptionsParser {
 
   private boolean option(String word) {
     switch (word) {
-      case "-h" -> options.host = value();
-      case "-p" -> options.port = (int) Numbers.leadingLong(value());
-      case "-s" -> options.socketPath = value();
       case "-n" -> options.database = (int) Numbers.leadingLong(value());
       case "-r" -> options.repeat = Numbers.leadingLong(value());
       case "-i" -> options.intervalMs = milliseconds(value());
-      case "-a", "--pass" -> options.password = bytes();
-      case "--user" -> options.user = value();
-      case "-u" -> ServerUri.apply(value(), options);
       case "-X" -> options.stdinTag = bytes();
       case "-d" -> options.elementDelimiter = bytes();
       case "-D" -> options.replyDelimiter = bytes();
@@ -189,23 +180,7 @@ final class OptionsParser {
       case "--pipe-timeout" -> options.pipeTimeoutSeconds = (int) Numbers.leadingLong(value());
       case "--show-pushes" -> showPushes(value());
       default -> {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private boolean tlsOption(String word) {
-    switch (word) {
-      case "--sni" -> options.serverName = value();
-      case "--cacert" -> options.authorityFile = value();
-      case "--cacertdir" -> options.authorityDirectory = value();
-      case "--cert" -> options.certificateFile = value();
-      case "--key" -> options.keyFile = value();
-      case "--tls-ciphers" -> options.tlsCiphers = value();
-      case "--tls-ciphersuites" -> options.tlsCipherSuites = value();
-      default -> {
-        return false;
+        return options.option(word, bytes());
       }
     }
     return true;

@@ -1,6 +1,7 @@
 package io.vigil.cli;
 
 import io.vigil.admin.client.RedisConnection;
+import io.vigil.admin.tool.CliExit;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,6 +1,6 @@
 package io.vigil.cli;
 
-import io.vigil.cli.client.InputLine;
+import io.vigil.admin.tool.InputLine;
 import io.vigil.core.base.Numbers;
 import java.io.IOException;
 import java.io.InputStream;
@@ -152,18 +152,5 @@ final class Shell {
       }
     }
     return true;
-  }
-
-  /** Asks for a password; on a terminal it is not shown while typed. */
-  static byte[] askPassword(String question, InputStream in, boolean isTerminal) {
-    if (isTerminal && System.console() != null) {
-      char[] typed = System.console().readPassword("%s", question);
-      return typed == null ? null : new String(typed).getBytes(StandardCharsets.UTF_8);
-    }
-    try {
-      return InputLine.read(in);
-    } catch (IOException e) {
-      throw new CliExit(1, "Cannot read the password: " + CliSession.reason(e));
-    }
   }
 }

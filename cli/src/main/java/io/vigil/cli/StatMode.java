@@ -1,6 +1,9 @@
 package io.vigil.cli;
 
+import io.vigil.admin.discovery.NodeView;
+import io.vigil.admin.tool.CliExit;
 import io.vigil.core.base.Numbers;
+import io.vigil.core.observe.InfoFields;
 import io.vigil.core.resp.Reply;
 import java.io.IOException;
 
@@ -36,25 +39,25 @@ final class StatMode {
       if (reply instanceof Reply.Failure failure) {
         throw new CliExit(1, "ERROR: " + failure.utf8());
       }
-      String line = line("\n" + reply.utf8());
+      String line = line(NodeView.of(reply).info());
       session.print(lines % LINES_PER_HEADER == 0 ? HEADER + line : line);
       timing.pause(intervalMs);
     }
   }
 
-  private String line(String info) {
-    long requests = number(info, "total_commands_processed:");
+  private String line(InfoFields info) {
+    long requests = number(info, "total_commands_processed");
     long more = requestsBefore == 0 ? 0 : requests - requestsBefore;
     requestsBefore = requests;
     StringBuilder line = new StringBuilder(80);
     column(line, 11, Long.toString(keys(info)));
-    column(line, 8, size(number(info, "used_memory:")));
+    column(line, 8, size(number(info, "used_memory")));
     line.append(' ');
-    column(line, 8, Long.toString(number(info, "connected_clients:")));
-    column(line, 8, Long.toString(number(info, "blocked_clients:")));
+    column(line, 8, Long.toString(number(info, "connected_clients")));
+    column(line, 8, Long.toString(number(info, "blocked_clients")));
     column(line, 19, requests + " (+" + more + ")");
     line.append(' ');
-    column(line, 12, Long.toString(number(info, "total_connections_received:")));
+    column(line, 12, Long.toString(number(info, "total_connections_received")));
     return line.append(children(info)).append('\n').toString();
   }
 
@@ -62,22 +65,19 @@ final class StatMode {
     line.append(text).repeat(' ', Math.max(0, width - text.length()));
   }
 
-  private static long keys(String info) {
+  private static long keys(InfoFields info) {
     long keys = 0;
     for (int i = 0; i < DATABASES; i++) {
-      String name = "db" + i + ":keys=";
-      if (info.contains("\n" + name)) {
-        keys += number(info, name);
-      }
+      keys += info.parts("db" + i).number("keys");
     }
     return keys;
   }
 
   /** What is done beside the service; redis-cli names no other combination. */
-  private static String children(String info) {
-    boolean saves = number(info, "rdb_bgsave_in_progress:") == 1;
-    boolean rewrites = number(info, "aof_rewrite_in_progress:") == 1;
-    if (number(info, "loading:") == 1) {
+  private static String children(InfoFields info) {
+    boolean saves = number(info, "rdb_bgsave_in_progress") == 1;
+    boolean rewrites = number(info, "aof_rewrite_in_progress") == 1;
+    if (number(info, "loading") == 1) {
       return saves || rewrites ? "" : "LOAD";
     }
     if (saves) {
@@ -86,18 +86,9 @@ final class StatMode {
     return rewrites ? "AOF" : "";
   }
 
-  /**
-   * The number after a name at the start of a line; the least there is, as redis-cli has it, if the
-   * server does not tell.
-   */
-  private static long number(String info, String name) {
-    int at = info.indexOf("\n" + name);
-    if (at < 0) {
-      return Long.MIN_VALUE;
-    }
-    int start = at + 1 + name.length();
-    int end = info.indexOf('\n', start);
-    return Numbers.leadingLong(info.substring(start, end < 0 ? info.length() : end));
+  /** A missing field is the least number there is, as in redis-cli. */
+  private static long number(InfoFields info, String name) {
+    return info.has(name) ? info.number(name) : Long.MIN_VALUE;
   }
 
   /** No unit is greater than G here. */

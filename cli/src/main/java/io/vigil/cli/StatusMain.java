@@ -1,8 +1,15 @@
 package io.vigil.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.vigil.admin.doctor.Doctor;
 import io.vigil.admin.doctor.Status;
+import io.vigil.admin.tool.CliExit;
+import io.vigil.admin.tool.ConnectionOptions;
+import io.vigil.admin.tool.Environment;
+import io.vigil.admin.tool.Options;
 import io.vigil.transport.ProcessList;
+import io.vigil.transport.SystemErrors;
 import io.vigil.transport.SystemText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,6 +37,14 @@ public final class StatusMain {
       3 unknown, as after a wrong address or password.
       """;
 
+  private static final Options.Syntax SYNTAX =
+      new Options.Syntax(
+          "--json|" + ConnectionOptions.FLAGS,
+          ConnectionOptions.VALUED,
+          "",
+          false,
+          word -> "It has no option '" + word + "'. Name the node with -h and -p, -s or -u.");
+
   private StatusMain() {}
 
   public static void main(String[] args) {
@@ -49,24 +64,23 @@ public final class StatusMain {
       InputStream in,
       PrintStream out,
       PrintStream err) {
+    List<String> words = arguments.stream().map(word -> new String(word, UTF_8)).toList();
+    if (words.contains("--help") || words.equals(List.of("-h"))) {
+      out.print(USAGE);
+      return 0;
+    }
     try {
-      CliOptions options = OptionsParser.parse(arguments, false);
-      if (options.mode == CliOptions.Mode.HELP) {
-        out.print(USAGE);
-        return 0;
-      }
-      if (options.mode != CliOptions.Mode.COMMAND_OR_SHELL || !options.command.isEmpty()) {
-        throw new CliExit(1, "It takes only options. Name the node with -h and -p, -s or -u.");
-      }
-      Map<String, String> environment = CliMain.withValkeyNames(variables);
-      CliMain.choosePassword(options, environment, in, Environment.isInputTerminal(), err);
-      Status status = Doctor.status(options.address(), DoctorMode.access(options, environment));
-      out.print(options.isJson() ? status.json() + "\n" : status.text());
+      Options options = new Options(SYNTAX, arguments);
+      ConnectionOptions node = ConnectionOptions.of(options);
+      Map<String, String> environment = ConnectionOptions.withValkeyNames(variables);
+      node.choosePassword(environment, in, Environment.isInputTerminal(), err);
+      Status status = Doctor.status(node.address(), node.access(environment));
+      out.print(options.has("--json") ? status.json() + "\n" : status.text());
       return status.exitCode();
     } catch (CliExit e) {
       err.println("vigil status: " + e.getMessage());
     } catch (IOException e) {
-      err.println("vigil status: " + Reasons.of(e));
+      err.println("vigil status: " + SystemErrors.reason(e));
     }
     return Status.UNKNOWN;
   }

@@ -1,5 +1,7 @@
 package io.vigil.cli;
 
+import io.vigil.admin.tool.CliExit;
+
 /** The time that measurements go by. Tests bring their own. */
 interface Timing {
   /** Microseconds since an arbitrary origin; never decreases. */

@@ -1,5 +1,6 @@
 package io.vigil.cli;
 
+import io.vigil.admin.tool.CliExit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -3,7 +3,8 @@ package io.vigil.server;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsServer;
-import io.vigil.admin.doctor.Insider;
+import io.vigil.admin.discovery.Insider;
+import io.vigil.admin.doctor.Doctor;
 import io.vigil.core.base.ByteText;
 import io.vigil.core.base.JsonObject;
 import io.vigil.core.base.Version;
@@ -322,7 +323,10 @@ final class HttpDoor {
       return () -> new JsonObject().put("error", "there is no group");
     }
     Insider insider = new Insider(view, settings);
-    return () -> insider.examine().consoleJson().put("self", insider.self.toString());
+    return () ->
+        Doctor.examine(insider.self, insider.access())
+            .consoleJson()
+            .put("self", insider.self.toString());
   }
 
   private Answer history(String group) {

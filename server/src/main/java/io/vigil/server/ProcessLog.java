@@ -1,6 +1,7 @@
 package io.vigil.server;
 
 import io.vigil.core.env.Log;
+import io.vigil.core.observe.FailoverTimeline;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -34,6 +35,7 @@ final class ProcessLog implements Log {
   private final TimeZone zone = TimeZone.getDefault();
 
   private final OutputStream standardOutput = new FileOutputStream(FileDescriptor.out);
+  private final boolean reportsFailovers = System.getenv("VIGIL_REPORT_FAILOVERS") != null;
   private volatile int least = WORDS.indexOf("notice");
   private volatile Role role = () -> 'C';
   private volatile boolean toStandardOutput = true;
@@ -106,6 +108,16 @@ final class ProcessLog implements Log {
     if (isEnabled(asked)) {
       writeRecord(asked, message);
       sendToSyslog(asked, message);
+    }
+  }
+
+  /** Goes to {@code vigil up}, whatever the log's level, format and file. */
+  @Override
+  public void failoverStep(String primary, String label, String detail) {
+    if (reportsFailovers) {
+      writeTo(
+          standardOutput,
+          encode(FailoverTimeline.REPORT + primary + "\t" + label + "\t" + detail + "\n"));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.vigil.server;
 
+import io.vigil.admin.tool.CliExit;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Version;
 import io.vigil.core.config.ConfigError;
@@ -38,7 +39,7 @@ public final class ProxyMain {
     }
     try {
       System.exit(new ProxyMain().run(ProxyOptions.parse(arguments)));
-    } catch (ConfigError | IOException e) {
+    } catch (ConfigError | CliExit | IOException e) {
       System.err.println("vigil proxy: " + SystemText.decoded(e.getMessage().strip()));
       System.err.println("See 'vigil proxy --help'.");
       System.exit(1);

@@ -1,5 +1,7 @@
 package io.vigil.server;
 
+import io.vigil.admin.client.RedisConnection;
+import io.vigil.admin.tool.Options;
 import io.vigil.core.base.Address;
 import io.vigil.core.config.ConfigError;
 import java.util.ArrayList;
@@ -38,27 +40,34 @@ record ProxyOptions(List<Address> nodes, List<String> directives) {
 
   /** Others, such as {@code requirepass}, would be ignored, which is worse than an error. */
   private static final String APPLICABLE =
-      "--(port|bind|bind-source-addr|unixsocket(perm|group)?|tls-(?!auth-clients-user|cluster).*"
+      "--(group|port|bind|bind-source-addr|unixsocket(perm|group)?|tls-(?!auth-clients-user|cluster).*"
           + "|maxclients|tcp-backlog|tcp-keepalive|shutdown-timeout|loglevel|logfile|log-format"
           + "|vigil-group-client-timeout)";
 
   static ProxyOptions parse(List<String> arguments) throws ConfigError {
-    List<Address> nodes = new ArrayList<>();
+    Options given =
+        new Options(
+            new Options.Syntax(
+                "",
+                APPLICABLE,
+                "--group",
+                true,
+                word -> "'" + word + "' is not an option of the proxy"),
+            RedisConnection.rawWords(arguments.toArray(String[]::new)));
     List<String> directives = new ArrayList<>(List.of("--save", "", "--bind", "127.0.0.1", "-::1"));
-    if (arguments.contains("--tls-ca-cert-file") || arguments.contains("--tls-ca-cert-dir")) {
+    if (given.has("--tls-ca-cert-file") || given.has("--tls-ca-cert-dir")) {
       directives.addAll(List.of("--tls-replication", "yes"));
     }
-    String option = null;
-    for (String argument : arguments) {
-      option = argument.startsWith("--") ? argument : option;
-      if (option == null || !(option.equals("--group") || option.matches(APPLICABLE))) {
-        throw new ConfigError("'" + argument + "' is not an option of the proxy");
-      } else if (!option.equals("--group")) {
-        directives.add(argument);
-      } else if (!argument.equals(option)) {
-        for (String word : argument.strip().split("[ ,]+")) {
-          nodes.add(node(word));
-        }
+    for (String name : given.names()) {
+      if (!name.equals("--group")) {
+        directives.add(name);
+        directives.addAll(given.raw(name));
+      }
+    }
+    List<Address> nodes = new ArrayList<>();
+    for (String list : given.raw("--group")) {
+      for (String word : list.strip().split("[ ,]+")) {
+        nodes.add(node(word));
       }
     }
     if (nodes.isEmpty()) {

@@ -3,6 +3,7 @@ package io.vigil.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vigil.admin.tool.CliExit;
 import io.vigil.core.base.Address;
 import io.vigil.core.config.ConfigError;
 import java.util.List;
@@ -26,6 +27,7 @@ class ProxyOptionsTest {
   @ParameterizedTest
   @CsvSource({
     "--port 1, --group needs",
+    "--group a --port 1 --port 2, --port is given twice",
     "a:1, is not an option",
     "--group a --requirepass x, is not an option",
     "--group 7000, is not an address",
@@ -33,7 +35,7 @@ class ProxyOptionsTest {
   })
   void mistakesAreNamed(String arguments, String error) {
     assertThatThrownBy(() -> ProxyOptions.parse(List.of(arguments.split(" "))))
-        .isInstanceOf(ConfigError.class)
+        .isInstanceOfAny(ConfigError.class, CliExit.class)
         .hasMessageContaining(error);
   }
 }

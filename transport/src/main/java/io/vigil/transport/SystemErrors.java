@@ -12,10 +12,10 @@ import java.nio.file.NotDirectoryException;
  * The system's own words for an error: the JDK hides some behind an exception's class and prints
  * the file name alone.
  */
-final class SystemErrors {
+public final class SystemErrors {
   private SystemErrors() {}
 
-  static String reason(IOException error) {
+  public static String reason(IOException error) {
     return switch (error) {
       case NoSuchFileException unused -> "No such file or directory";
       case AccessDeniedException unused -> "Permission denied";

@@ -1,5 +1,9 @@
 package io.vigil.admin.doctor;
 
+import io.vigil.admin.client.Replies;
+import io.vigil.admin.discovery.Discovery;
+import io.vigil.admin.discovery.Member;
+import io.vigil.admin.discovery.Watch;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.resp.Reply;
 import java.nio.charset.StandardCharsets;
@@ -94,7 +98,7 @@ record AccessChecks(Group group, Report report) {
       report.note("The masterauth of " + node + " is not UTF-8 and was not checked.");
       return;
     }
-    InfoFields account = Member.fields(reply);
+    InfoFields account = Replies.fields(reply);
     List<String> flags = List.of(account.text("flags").split(" ", -1));
     // AUTH with only a password is an error if the default user has none.
     boolean matches =

@@ -1,6 +1,9 @@
 package io.vigil.admin.doctor;
 
 import io.vigil.admin.client.Address;
+import io.vigil.admin.discovery.Access;
+import io.vigil.admin.discovery.Discovery;
+import io.vigil.admin.discovery.Member;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;

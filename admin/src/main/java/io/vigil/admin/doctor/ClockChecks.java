@@ -1,5 +1,7 @@
 package io.vigil.admin.doctor;
 
+import io.vigil.admin.discovery.Member;
+import io.vigil.admin.discovery.Member.ClockOffset;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -10,25 +12,22 @@ import java.util.Locale;
 final class ClockChecks {
   private static final long MAX_DIFFERENCE_MS = 1_000;
 
-  /** How far a clock is ahead of the doctor's; a round trip lies between the bounds. */
-  record Offset(long minMs, long maxMs) {}
-
   private ClockChecks() {}
 
   static void run(Collection<Member> members, Report report) {
     List<Member> measured = members.stream().filter(each -> each.clock != null).toList();
-    List<Offset> offsets = new ArrayList<>(measured.stream().map(each -> each.clock).toList());
+    List<ClockOffset> offsets = new ArrayList<>(measured.stream().map(each -> each.clock).toList());
     if (offsets.isEmpty()) {
       return;
     }
-    offsets.sort(Comparator.comparingLong(each -> each.minMs + each.maxMs));
-    Offset lower = offsets.get((offsets.size() - 1) / 2);
-    Offset upper = offsets.get(offsets.size() / 2);
+    offsets.sort(Comparator.comparingLong(each -> each.minMs() + each.maxMs()));
+    ClockOffset lower = offsets.get((offsets.size() - 1) / 2);
+    ClockOffset upper = offsets.get(offsets.size() / 2);
     // The doctor's own clock only breaks a tie.
-    Offset median = Math.abs(lower.maxMs) <= Math.abs(upper.minMs) ? lower : upper;
+    ClockOffset median = Math.abs(lower.maxMs()) <= Math.abs(upper.minMs()) ? lower : upper;
     for (Member member : measured) {
-      long aheadMs = member.clock.minMs - median.maxMs;
-      long behindMs = median.minMs - member.clock.maxMs;
+      long aheadMs = member.clock.minMs() - median.maxMs();
+      long behindMs = median.minMs() - member.clock.maxMs();
       if (Math.max(aheadMs, behindMs) > MAX_DIFFERENCE_MS) {
         report.warning(
             Check.CLOCKS_DIFFER,

@@ -1,5 +1,8 @@
 package io.vigil.admin.doctor;
 
+import io.vigil.admin.discovery.Discovery;
+import io.vigil.admin.discovery.Member;
+import io.vigil.admin.discovery.NodeLine;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.SlotRanges;
 import java.util.ArrayList;
@@ -14,9 +17,9 @@ record ClusterChecks(Discovery found, Report report) {
   /** Returns the shards. */
   List<Group> run() {
     // A node's own line is more current than gossip about it.
-    Map<String, ClusterEntry> entries = new LinkedHashMap<>();
+    Map<String, NodeLine> entries = new LinkedHashMap<>();
     for (Member member : found.dataNodes()) {
-      for (ClusterEntry entry : member.clusterView) {
+      for (NodeLine entry : member.clusterView) {
         entries.merge(entry.id(), entry, (known, next) -> next.isMyself() ? next : known);
         if (entry.isDown() && found.at(entry.address()).hasReplied()) {
           report.warning(
@@ -24,19 +27,19 @@ record ClusterChecks(Discovery found, Report report) {
               member,
               "It marks " + entry.address() + " as failing, although that address replies.");
         }
-        if (!entry.openSlots().isEmpty()) {
+        if (!entry.open().isEmpty()) {
           report.warning(
               Check.OPEN_SLOTS,
               member,
               "A failover would interrupt the migration of slots "
-                  + String.join(", ", entry.openSlots())
+                  + String.join(", ", entry.open().stream().map(each -> "" + each.slot()).toList())
                   + ".");
         }
       }
     }
-    List<ClusterEntry> owners =
+    List<NodeLine> owners =
         entries.values().stream().filter(each -> !each.slots().isEmpty()).toList();
-    List<ClusterEntry> alive =
+    List<NodeLine> alive =
         owners.stream()
             .filter(each -> !each.isDown() && found.at(each.address()).isReachable())
             .toList();
@@ -54,13 +57,13 @@ record ClusterChecks(Discovery found, Report report) {
     return owners.stream().map(owner -> shard(owner, entries.values())).toList();
   }
 
-  private boolean isCutOff(ClusterEntry node) {
+  private boolean isCutOff(NodeLine node) {
     return found.dataNodes().stream()
         .flatMap(each -> each.clusterView.stream())
         .anyMatch(each -> each.id().equals(node.id()) && each.flags().contains("fail"));
   }
 
-  private void coverage(List<ClusterEntry> owners) {
+  private void coverage(List<NodeLine> owners) {
     BitSet missing = new BitSet();
     missing.set(0, KeySlot.COUNT);
     owners.forEach(owner -> missing.andNot(owner.slots()));
@@ -75,10 +78,10 @@ record ClusterChecks(Discovery found, Report report) {
     }
   }
 
-  private Group shard(ClusterEntry owner, Collection<ClusterEntry> entries) {
+  private Group shard(NodeLine owner, Collection<NodeLine> entries) {
     List<Member> replicas =
         entries.stream()
-            .filter(each -> each.primaryId().equals(owner.id()) && !isCutOff(each))
+            .filter(each -> owner.id().equals(each.primary()) && !isCutOff(each))
             .map(each -> found.at(each.address()))
             .toList();
     return new Group("shard " + owner.address(), found.at(owner.address()), replicas, List.of());

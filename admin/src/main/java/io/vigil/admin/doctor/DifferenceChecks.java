@@ -1,6 +1,7 @@
 package io.vigil.admin.doctor;
 
-import io.vigil.admin.client.Libraries;
+import io.vigil.admin.client.Replies;
+import io.vigil.admin.discovery.Member;
 import io.vigil.core.resp.Reply;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -151,7 +152,7 @@ record DifferenceChecks(Object subject, List<Member> nodes, String occasion, Rep
     compare(
         Check.FUNCTIONS_DIFFER,
         "library",
-        collect(synced, "functions", Libraries::parse, command),
+        collect(synced, "functions", Replies::libraries, command),
         (one, other) -> one.equals(other) ? "" : "code",
         "FCALL could fail or run other code");
   }

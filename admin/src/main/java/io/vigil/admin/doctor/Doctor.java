@@ -1,11 +1,14 @@
 package io.vigil.admin.doctor;
 
 import io.vigil.admin.client.Address;
+import io.vigil.admin.discovery.Access;
+import io.vigil.admin.discovery.Discovery;
+import io.vigil.admin.discovery.Insider;
+import io.vigil.admin.discovery.Member;
+import io.vigil.admin.discovery.Watch;
 import java.io.IOException;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -126,11 +129,7 @@ public final class Doctor {
   }
 
   private Group unmonitored(Member seed) {
-    Member primary = seed;
-    for (Set<Member> visited = new LinkedHashSet<>();
-        primary.isReplica() && visited.add(primary); ) {
-      primary = found.at(primary.source());
-    }
+    Member primary = found.primaryOf(seed);
     boolean hidden =
         found.dataNodes().stream()
                 .allMatch(each -> each.gaps.stream().anyMatch(gap -> gap.startsWith("SUBSCRIBE")))
@@ -143,8 +142,7 @@ public final class Doctor {
           primary,
           "No reachable Sentinel monitors this primary, so nothing would promote a replica.");
     }
-    Stream<Member> listed =
-        primary.info.replicas().stream().filter(each -> each.number("port") != 0).map(found::at);
+    Stream<Member> listed = primary.replicas().stream().map(found::at);
     return new Group(
         primary.toString(),
         primary,

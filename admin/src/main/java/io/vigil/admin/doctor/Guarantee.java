@@ -1,5 +1,6 @@
 package io.vigil.admin.doctor;
 
+import io.vigil.admin.discovery.Member;
 import java.util.List;
 
 /** States which acknowledged writes a group can lose, following docs/guarantees.md. */

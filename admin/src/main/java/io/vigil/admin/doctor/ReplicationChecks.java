@@ -1,5 +1,8 @@
 package io.vigil.admin.doctor;
 
+import io.vigil.admin.discovery.Discovery;
+import io.vigil.admin.discovery.Member;
+import io.vigil.admin.discovery.Watch;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;

@@ -1,5 +1,6 @@
 package io.vigil.admin.doctor;
 
+import io.vigil.admin.discovery.Member;
 import io.vigil.core.base.JsonObject;
 import io.vigil.core.observe.NodeStatus;
 import java.util.ArrayList;

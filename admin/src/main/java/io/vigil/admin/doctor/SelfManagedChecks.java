@@ -1,5 +1,9 @@
 package io.vigil.admin.doctor;
 
+import io.vigil.admin.client.Address;
+import io.vigil.admin.discovery.Discovery;
+import io.vigil.admin.discovery.Member;
+import io.vigil.admin.discovery.Watch;
 import io.vigil.core.observe.InfoFields;
 import java.util.Comparator;
 import java.util.List;
@@ -88,7 +92,7 @@ record SelfManagedChecks(Discovery found, Report report) {
    * The voters are stored with the data, so after the loss of its disk a node has only its list.
    */
   private void seeds(Member node) {
-    boolean namesPeer = node.peers.stream().map(Member::address).anyMatch(node.listed()::contains);
+    boolean namesPeer = node.peers.stream().map(Address::of).anyMatch(node.listed()::contains);
     if (!node.listed().isEmpty() && !node.peers.isEmpty() && !namesPeer) {
       report.warning(
           Check.STALE_GROUP_LIST,

@@ -1,5 +1,9 @@
 package io.vigil.admin.doctor;
 
+import io.vigil.admin.client.Address;
+import io.vigil.admin.discovery.Discovery;
+import io.vigil.admin.discovery.Member;
+import io.vigil.admin.discovery.Watch;
 import io.vigil.core.observe.InfoFields;
 import java.util.Comparator;
 import java.util.List;
@@ -57,7 +61,7 @@ record SentinelChecks(Discovery found, Group group, Report report) {
       if (!isAlive(peer)) {
         report.warning(
             Check.DEAD_SENTINEL,
-            Member.address(peer),
+            Address.of(peer),
             "It is down or no longer monitors "
                 + group
                 + ", but still counts toward the majority.");
@@ -68,7 +72,7 @@ record SentinelChecks(Discovery found, Group group, Report report) {
         report.warning(
             Check.SEEN_AS_DOWN,
             sentinel,
-            "It marks " + Member.address(node) + " as down, although that node replies.");
+            "It marks " + Address.of(node) + " as down, although that node replies.");
       }
     }
   }

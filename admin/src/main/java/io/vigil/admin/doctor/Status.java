@@ -1,5 +1,8 @@
 package io.vigil.admin.doctor;
 
+import io.vigil.admin.discovery.Discovery;
+import io.vigil.admin.discovery.Member;
+import io.vigil.admin.discovery.Watch;
 import io.vigil.core.base.JsonObject;
 import java.util.ArrayList;
 import java.util.Comparator;

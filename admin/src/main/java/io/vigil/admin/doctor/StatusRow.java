@@ -1,15 +1,17 @@
 package io.vigil.admin.doctor;
 
+import io.vigil.admin.client.Address;
+import io.vigil.admin.discovery.Discovery;
+import io.vigil.admin.discovery.Member;
+import io.vigil.admin.discovery.Watch;
 import io.vigil.core.base.JsonObject;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.observe.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.LongFunction;
-import java.util.stream.IntStream;
 
 /**
  * One member in {@code vigil status}. A value that is unknown or does not apply is null.
@@ -58,24 +60,13 @@ record StatusRow(Discovery found, Member member, Group group) {
     if (member.isKnown() && member.info.is("vigil_consistency", "strong")) {
       return member.info.is("vigil_is_voter", "1");
     }
-    if (isListedVoter()) {
+    if (found.dataNodes().stream().anyMatch(node -> node.voters().contains(member.address))) {
       return true;
     }
     if (group == null || group.isStrong()) {
       return member.isKnown() ? Boolean.FALSE : null;
     }
     return member == group.primary() && found.dataNodes().stream().anyMatch(Member::isClustered);
-  }
-
-  private boolean isListedVoter() {
-    return found.dataNodes().stream()
-        .flatMap(
-            node ->
-                IntStream.iterate(0, i -> node.info.has("vigil_voter" + i), i -> i + 1)
-                    .mapToObj(i -> node.info.parts("vigil_voter" + i).text("name")))
-        .map(io.vigil.core.base.Address::parse)
-        .filter(Objects::nonNull)
-        .anyMatch(name -> Member.address(name.host(), name.port()).equals(member.address));
   }
 
   private Long lagBytes() {
@@ -133,7 +124,7 @@ record StatusRow(Discovery found, Member member, Group group) {
         ages.add(1000 * other.info.number("master_last_io_seconds_ago"));
       }
       other.info.replicas().stream()
-          .filter(each -> Member.address(each).equals(member.address))
+          .filter(each -> Address.of(each).equals(member.address))
           .forEach(each -> ages.add(1000 * each.number("lag")));
     }
   }

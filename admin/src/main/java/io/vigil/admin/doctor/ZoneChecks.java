@@ -1,5 +1,7 @@
 package io.vigil.admin.doctor;
 
+import io.vigil.admin.discovery.Member;
+import io.vigil.admin.discovery.Watch;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

@@ -2,6 +2,8 @@ package io.vigil.admin.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.admin.client.Address;
+import io.vigil.admin.discovery.Member;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -10,8 +12,8 @@ class ClockChecksTest {
   private static String examine(long roundTripMs, long... offsetsMs) {
     List<Member> members = new ArrayList<>();
     for (long offsetMs : offsetsMs) {
-      Member member = new Member(Member.address("node" + members.size(), 1));
-      member.clock = new ClockChecks.Offset(offsetMs - roundTripMs, offsetMs);
+      Member member = new Member(Address.of("node" + members.size(), 1));
+      member.clock = new Member.ClockOffset(offsetMs - roundTripMs, offsetMs);
       members.add(member);
     }
     Report report = new Report(false);

@@ -2,6 +2,8 @@ package io.vigil.admin.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.admin.client.Address;
+import io.vigil.admin.discovery.Member;
 import io.vigil.core.observe.InfoFields;
 import java.util.List;
 import java.util.stream.Stream;
@@ -13,7 +15,7 @@ class ZoneChecksTest {
   private static final String STRONG = "vigil_consistency:strong\nvigil_is_voter:1\nvigil_voters:3";
 
   private static Member node(String zone, String info) {
-    Member node = new Member(Member.address(zone, 1));
+    Member node = new Member(Address.of(zone, 1));
     node.info =
         InfoFields.parse("run_id:1\navailability_zone:" + zone.replace("-", "") + "\n" + info);
     return node;

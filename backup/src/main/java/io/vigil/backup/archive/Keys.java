@@ -1,6 +1,6 @@
 package io.vigil.backup.archive;
 
-import io.vigil.cli.Reasons;
+import io.vigil.transport.SystemErrors;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -74,7 +74,7 @@ public final class Keys {
     try {
       lines = Files.readAllLines(file, StandardCharsets.ISO_8859_1);
     } catch (IOException e) {
-      throw new IOException("cannot read " + name + ": " + Reasons.of(e), e);
+      throw new IOException("cannot read " + name + ": " + SystemErrors.reason(e), e);
     }
     lines = lines.stream().map(String::strip).filter(each -> !each.matches("(#.*)?")).toList();
     if (lines.isEmpty()) {

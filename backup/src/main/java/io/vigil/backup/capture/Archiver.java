@@ -4,10 +4,10 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.vigil.admin.client.Address;
 import io.vigil.admin.client.Pause;
-import io.vigil.admin.topology.Connector;
-import io.vigil.admin.topology.Monitor;
-import io.vigil.admin.topology.Primary;
-import io.vigil.admin.topology.Sample;
+import io.vigil.admin.discovery.Connector;
+import io.vigil.admin.discovery.Monitor;
+import io.vigil.admin.discovery.Primary;
+import io.vigil.admin.discovery.Sample;
 import io.vigil.backup.archive.Catalog;
 import io.vigil.backup.archive.Interval;
 import io.vigil.backup.archive.Source;
@@ -178,7 +178,7 @@ public final class Archiver {
   private List<Primary> discover(Monitor monitor) throws IOException {
     List<Span> last = upkeep.lastSpans();
     monitor.remember(
-        last.stream().flatMap(each -> each.nodes().stream()).map(Connector::address).toList(),
+        last.stream().flatMap(each -> each.nodes().stream()).map(Address::parse).toList(),
         last.stream().map(Span::history).collect(Collectors.toSet()));
     List<Primary> primaries = monitor.poll();
     for (; sources.of(primaries) == null && !stopping; primaries = monitor.poll()) {

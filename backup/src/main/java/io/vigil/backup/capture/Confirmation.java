@@ -1,6 +1,7 @@
 package io.vigil.backup.capture;
 
-import io.vigil.admin.topology.Sample;
+import io.vigil.admin.client.Address;
+import io.vigil.admin.discovery.Sample;
 import io.vigil.core.observe.InfoFields;
 import java.util.List;
 
@@ -45,7 +46,7 @@ final class Confirmation {
   /** The replica's own figure is more recent than the primary's. */
   private static long offsetOf(InfoFields replica, Sample primary, List<Sample> members) {
     return members.stream()
-        .filter(each -> each.address().equals(Sample.address(replica)))
+        .filter(each -> each.address().equals(Address.of(replica)))
         .filter(each -> each.history().equals(primary.history()))
         .filter(each -> !each.runId().equals(primary.runId()))
         .mapToLong(Sample::offset)

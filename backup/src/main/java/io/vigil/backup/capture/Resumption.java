@@ -1,6 +1,6 @@
 package io.vigil.backup.capture;
 
-import io.vigil.admin.topology.Sample;
+import io.vigil.admin.discovery.Sample;
 import io.vigil.backup.archive.Branch;
 import io.vigil.backup.archive.Catalog;
 import io.vigil.backup.archive.Span;

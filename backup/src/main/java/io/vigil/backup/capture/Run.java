@@ -1,7 +1,7 @@
 package io.vigil.backup.capture;
 
 import io.vigil.admin.client.Pause;
-import io.vigil.admin.topology.Connector;
+import io.vigil.admin.discovery.Connector;
 import io.vigil.backup.store.Store;
 import java.io.IOException;
 import java.util.Locale;

@@ -2,7 +2,7 @@ package io.vigil.backup.capture;
 
 import io.vigil.admin.client.Address;
 import io.vigil.admin.client.RedisConnection;
-import io.vigil.admin.topology.Connector;
+import io.vigil.admin.discovery.Connector;
 import io.vigil.backup.archive.Archive;
 import io.vigil.backup.archive.Container;
 import io.vigil.backup.archive.Interval;

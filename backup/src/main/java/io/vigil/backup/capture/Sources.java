@@ -1,9 +1,9 @@
 package io.vigil.backup.capture;
 
 import io.vigil.admin.client.Address;
-import io.vigil.admin.topology.Connector;
-import io.vigil.admin.topology.Primary;
-import io.vigil.admin.topology.Sample;
+import io.vigil.admin.discovery.Connector;
+import io.vigil.admin.discovery.Primary;
+import io.vigil.admin.discovery.Sample;
 import io.vigil.backup.archive.Source;
 import java.io.IOException;
 import java.nio.file.Files;

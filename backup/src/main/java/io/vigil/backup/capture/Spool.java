@@ -1,6 +1,6 @@
 package io.vigil.backup.capture;
 
-import io.vigil.cli.Reasons;
+import io.vigil.transport.SystemErrors;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
@@ -61,7 +61,8 @@ final class Spool implements Closeable {
       }
       part.written += length;
     } catch (IOException e) {
-      throw new IOException("cannot spool to " + space.directory + ": " + Reasons.of(e), e);
+      throw new IOException(
+          "cannot spool to " + space.directory + ": " + SystemErrors.reason(e), e);
     }
     count(length);
     notifyAll();

@@ -1,9 +1,9 @@
 package io.vigil.backup.capture;
 
-import static io.vigil.admin.topology.Connector.checked;
+import static io.vigil.admin.discovery.Connector.checked;
 
 import io.vigil.admin.client.RedisConnection;
-import io.vigil.admin.topology.Connector;
+import io.vigil.admin.discovery.Connector;
 import io.vigil.core.replication.ReplicaFormats;
 import io.vigil.core.replication.SyncOffer;
 import java.io.IOException;

@@ -1,7 +1,8 @@
 package io.vigil.backup.capture;
 
-import io.vigil.admin.topology.Primary;
-import io.vigil.admin.topology.Sample;
+import io.vigil.admin.client.Address;
+import io.vigil.admin.discovery.Primary;
+import io.vigil.admin.discovery.Sample;
 import io.vigil.backup.archive.Catalog;
 import io.vigil.backup.archive.Checkpoint;
 import io.vigil.backup.archive.Chunk;
@@ -139,7 +140,7 @@ final class Track {
   private List<String> nodesOf(Sample primary, List<Sample> members) {
     Set<String> found = new LinkedHashSet<>(List.of(primary.address().toString()));
     primary.replicas().stream()
-        .map(Sample::address)
+        .<Address>map(Address::of)
         .filter(Objects::nonNull)
         .forEach(each -> found.add(each.toString()));
     Set<String> former = new LinkedHashSet<>(nodes);
@@ -162,13 +163,12 @@ final class Track {
         members.stream().filter(each -> nodes.indexOf(each.address().toString()) > 0).toList();
     long furthest =
         replicas.stream()
-            .filter(each -> each.history().equals(history) || !each.isLinkedReplica())
+            .filter(each -> each.history().equals(history) || !each.isLinked())
             .mapToLong(Sample::offset)
             .max()
             .orElse(-1);
     boolean led =
-        replicas.stream()
-            .anyMatch(each -> each.isLinkedReplica() && !each.history().equals(history));
+        replicas.stream().anyMatch(each -> each.isLinked() && !each.history().equals(history));
     // The last moment's writes can wait for the next primary, unless they may be half a MIGRATE.
     boolean still =
         furthest <= scanner.boundary() || (furthest == replicasOffset && !needsEveryByte);

@@ -1,7 +1,7 @@
 package io.vigil.backup.capture;
 
 import io.vigil.admin.client.Pause;
-import io.vigil.admin.topology.Primary;
+import io.vigil.admin.discovery.Primary;
 import io.vigil.backup.archive.Archive;
 import io.vigil.backup.archive.Catalog;
 import io.vigil.backup.archive.Retention;

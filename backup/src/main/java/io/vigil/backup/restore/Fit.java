@@ -3,8 +3,8 @@ package io.vigil.backup.restore;
 import static io.vigil.admin.client.RedisConnection.words;
 import static io.vigil.backup.restore.LargeValue.bytes;
 
-import io.vigil.admin.topology.Primary;
-import io.vigil.admin.topology.Sample;
+import io.vigil.admin.discovery.Primary;
+import io.vigil.admin.discovery.Sample;
 import io.vigil.backup.archive.Units;
 import io.vigil.core.memory.Pages;
 import io.vigil.core.observe.InfoFields;
@@ -62,7 +62,7 @@ final class Fit {
       require(primary.sample(), need, room(primary, memory, need) - kept, limit);
       for (Sample replica : primary.members()) {
         if (replica.info().has("vigil_version")
-            && replica.isLinkedReplica()
+            && replica.isLinked()
             && replica.history().equals(primary.sample().history())) {
           checkReplica(replica, need + kept);
         }

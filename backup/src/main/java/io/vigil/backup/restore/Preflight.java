@@ -4,9 +4,9 @@ import static io.vigil.admin.client.RedisConnection.words;
 import static io.vigil.backup.restore.LargeValue.bytes;
 
 import io.vigil.admin.client.Address;
-import io.vigil.admin.topology.Connector;
-import io.vigil.admin.topology.Primary;
-import io.vigil.admin.topology.Sample;
+import io.vigil.admin.discovery.Connector;
+import io.vigil.admin.discovery.Primary;
+import io.vigil.admin.discovery.Sample;
 import io.vigil.backup.archive.Units;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.resp.Reply;

@@ -1,7 +1,7 @@
 package io.vigil.backup.restore;
 
 import static io.vigil.admin.client.RedisConnection.words;
-import static io.vigil.admin.topology.Connector.checked;
+import static io.vigil.admin.discovery.Connector.checked;
 import static io.vigil.backup.restore.LargeValue.bytes;
 
 import io.vigil.admin.client.Address;

@@ -1,14 +1,14 @@
 package io.vigil.backup.restore;
 
 import static io.vigil.admin.client.RedisConnection.words;
-import static io.vigil.admin.topology.Connector.checked;
+import static io.vigil.admin.discovery.Connector.checked;
 
 import io.vigil.admin.client.Address;
 import io.vigil.admin.client.Pause;
 import io.vigil.admin.client.RedisConnection;
-import io.vigil.admin.topology.Connector;
-import io.vigil.admin.topology.Monitor;
-import io.vigil.admin.topology.Primary;
+import io.vigil.admin.discovery.Connector;
+import io.vigil.admin.discovery.Monitor;
+import io.vigil.admin.discovery.Primary;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.resp.Reply;
 import java.io.IOException;
@@ -265,7 +265,7 @@ final class Router implements AutoCloseable {
       Reply reply = replies.get(i);
       if (reply instanceof Reply.Failure failure && failure.code().equals("ASK")) {
         String text = failure.text();
-        Address target = Connector.address(text.substring(text.lastIndexOf(' ') + 1));
+        Address target = Address.parse(text.substring(text.lastIndexOf(' ') + 1));
         if (target != null) {
           checked(now.to(target).call(select(database)));
           checked(now.to(target).call("ASKING"));

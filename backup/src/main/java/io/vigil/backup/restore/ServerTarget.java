@@ -3,9 +3,9 @@ package io.vigil.backup.restore;
 import static io.vigil.admin.client.RedisConnection.words;
 
 import io.vigil.admin.client.Pause;
-import io.vigil.admin.topology.Connector;
-import io.vigil.admin.topology.Primary;
-import io.vigil.admin.topology.Sample;
+import io.vigil.admin.discovery.Connector;
+import io.vigil.admin.discovery.Primary;
+import io.vigil.admin.discovery.Sample;
 import io.vigil.backup.archive.Source;
 import io.vigil.backup.capture.Sources;
 import io.vigil.core.observe.InfoFields;

@@ -4,9 +4,9 @@ import static io.vigil.admin.client.RedisConnection.rawWords;
 import static io.vigil.admin.client.RedisConnection.words;
 
 import io.vigil.admin.client.Address;
-import io.vigil.admin.topology.Connector;
-import io.vigil.admin.topology.Primary;
-import io.vigil.admin.topology.Sample;
+import io.vigil.admin.discovery.Connector;
+import io.vigil.admin.discovery.Primary;
+import io.vigil.admin.discovery.Sample;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.shared.SharedValues;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.vigil.backup.store;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import io.vigil.cli.Reasons;
+import io.vigil.transport.SystemErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
@@ -245,7 +245,8 @@ final class DirectoryStore implements Store {
   }
 
   private static IOException failure(String action, Path file, IOException cause) {
-    return new IOException("cannot " + action + " " + file + ": " + Reasons.of(cause), cause);
+    return new IOException(
+        "cannot " + action + " " + file + ": " + SystemErrors.reason(cause), cause);
   }
 
   @Override

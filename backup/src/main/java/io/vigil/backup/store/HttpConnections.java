@@ -1,7 +1,6 @@
 package io.vigil.backup.store;
 
-import io.vigil.cli.Reasons;
-import io.vigil.cli.Reloaded;
+import io.vigil.transport.SystemErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -144,7 +143,7 @@ final class HttpConnections implements UrlConnectionFactory {
       context.init(null, factory.getTrustManagers(), null);
       return context.getSocketFactory();
     } catch (IOException e) {
-      throw new IOException(problem + Reasons.of(e), e);
+      throw new IOException(problem + SystemErrors.reason(e), e);
     } catch (GeneralSecurityException e) {
       throw new IOException(problem + e.getMessage(), e);
     }

@@ -1,6 +1,6 @@
 package io.vigil.backup.store;
 
-import io.vigil.cli.Reasons;
+import io.vigil.transport.SystemErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -160,7 +160,7 @@ final class S3Credentials implements AutoCloseable {
           .build()
           .profile(name);
     } catch (IOException e) {
-      throw noCredentials(file, Reasons.of(e));
+      throw noCredentials(file, SystemErrors.reason(e));
     } catch (IllegalArgumentException e) {
       throw noCredentials(file, e.getMessage());
     }

@@ -1,8 +1,8 @@
 package io.vigil.backup.capture;
 
 import io.vigil.admin.client.Address;
-import io.vigil.admin.topology.Primary;
-import io.vigil.admin.topology.Sample;
+import io.vigil.admin.discovery.Primary;
+import io.vigil.admin.discovery.Sample;
 import io.vigil.backup.archive.Archive;
 import io.vigil.backup.archive.Branch;
 import io.vigil.backup.archive.Catalog;

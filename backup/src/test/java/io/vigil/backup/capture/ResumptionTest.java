@@ -3,7 +3,7 @@ package io.vigil.backup.capture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.admin.client.Address;
-import io.vigil.admin.topology.Sample;
+import io.vigil.admin.discovery.Sample;
 import io.vigil.backup.archive.Branch;
 import io.vigil.backup.archive.Catalog;
 import io.vigil.backup.archive.Interval;

@@ -1,6 +1,6 @@
 package io.vigil.cli.check;
 
-import io.vigil.cli.CliExit;
+import io.vigil.admin.tool.CliExit;
 import io.vigil.core.env.Disk;
 import io.vigil.core.persist.aof.AofScan;
 import io.vigil.core.persist.aof.Manifest;

@@ -1,8 +1,8 @@
 package io.vigil.cli.check;
 
-import io.vigil.cli.CliExit;
-import io.vigil.cli.Reasons;
+import io.vigil.admin.tool.CliExit;
 import io.vigil.cli.check.AofCheck.Mode;
+import io.vigil.transport.SystemErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -50,7 +50,7 @@ public final class CheckAofMain {
       return exit.code();
     } catch (IOException e) {
       String file = e instanceof FileSystemException named ? named.getFile() : path;
-      out.println("Cannot open file " + file + ": " + Reasons.of(e));
+      out.println("Cannot open file " + file + ": " + SystemErrors.reason(e));
       return 1;
     }
   }

@@ -1,6 +1,5 @@
 package io.vigil.cli.check;
 
-import io.vigil.cli.Reasons;
 import io.vigil.core.rdb.RdbEntry;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbReader;
@@ -8,6 +7,7 @@ import io.vigil.core.rdb.RdbValue;
 import io.vigil.core.rdb.RdbVisitor;
 import io.vigil.core.rdb.ValueVisitor;
 import io.vigil.core.type.builtin.BuiltinTypes;
+import io.vigil.transport.SystemErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -61,7 +61,7 @@ final class RdbCheck implements RdbVisitor {
       counts();
       return -1;
     } catch (IOException e) {
-      out.println("Cannot read file " + name + ": " + Reasons.of(e));
+      out.println("Cannot read file " + name + ": " + SystemErrors.reason(e));
       return -1;
     }
     say(

@@ -1,12 +1,12 @@
 package io.vigil.cli.check;
 
-import io.vigil.cli.Reasons;
 import io.vigil.core.persist.store.RdbConverter;
 import io.vigil.core.persist.store.RdbTarget;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbReader;
 import io.vigil.core.rdb.RdbWriter;
 import io.vigil.core.type.builtin.BuiltinTypes;
+import io.vigil.transport.SystemErrors;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,9 +52,9 @@ final class RdbExport {
       out.println("Wrote " + rest.get(3) + " in RDB version " + target.version());
       return 0;
     } catch (IOException e) {
-      err.println(failure + Reasons.of(e));
+      err.println(failure + SystemErrors.reason(e));
     } catch (UncheckedIOException e) {
-      err.println(failure + Reasons.of(e.getCause()));
+      err.println(failure + SystemErrors.reason(e.getCause()));
     } catch (RdbException e) {
       err.println(failure + e.getMessage() + " (offset " + e.offset() + ")");
     }

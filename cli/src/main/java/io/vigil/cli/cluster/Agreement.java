@@ -1,6 +1,6 @@
 package io.vigil.cli.cluster;
 
-import io.vigil.admin.topology.NodeLine;
+import io.vigil.admin.discovery.NodeLine;
 import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -72,7 +72,7 @@ final class Agreement {
     for (Node node : nodes) {
       for (NodeLine line : lines(node)) {
         if (line.isOutOfReach()) {
-          askersByAddress.computeIfAbsent(line.address(), unused -> new ArrayList<>()).add(node);
+          askersByAddress.computeIfAbsent(line.endpoint(), unused -> new ArrayList<>()).add(node);
         }
       }
     }

@@ -1,6 +1,6 @@
 package io.vigil.cli.cluster;
 
-import io.vigil.admin.topology.NodeLine;
+import io.vigil.admin.discovery.NodeLine;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -18,10 +18,8 @@ final class Checks {
   static String view(List<NodeLine> lines) {
     List<String> shares = new ArrayList<>();
     for (NodeLine line : lines) {
-      List<String> settled =
-          line.slots().stream().filter(word -> !word.startsWith("[")).sorted().toList();
-      if (!settled.isEmpty()) {
-        shares.add(line.id() + ":" + String.join(",", settled));
+      if (!line.slots().isEmpty()) {
+        shares.add(line.id() + ":" + Slots.text(line.slots()));
       }
     }
     Collections.sort(shares);
@@ -42,7 +40,7 @@ final class Checks {
     return warnings;
   }
 
-  private static String warning(Node node, String state, List<Node.OpenSlot> slots) {
+  private static String warning(Node node, String state, List<NodeLine.OpenSlot> slots) {
     List<String> numbers = slots.stream().map(open -> Integer.toString(open.slot())).toList();
     return "[WARNING] Node "
         + node

@@ -1,7 +1,8 @@
 package io.vigil.cli.cluster;
 
 import io.vigil.admin.client.TlsRequiredException;
-import io.vigil.admin.topology.NodeLine;
+import io.vigil.admin.discovery.NodeLine;
+import io.vigil.admin.discovery.NodeView;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.resp.Reply;
 import java.io.IOException;
@@ -71,7 +72,7 @@ final class ClusterReader {
     if (info instanceof Reply.Failure failure) {
       throw report.failure("[ERR] Node " + node + " " + failure.utf8() + "\n");
     }
-    if (info == Reply.NIL || !info.utf8().contains("cluster_enabled:1")) {
+    if (!NodeView.of(info).isClustered()) {
       throw report.failure("[ERR] Node " + node + " is not configured as a cluster node.\n");
     }
   }
@@ -87,16 +88,15 @@ final class ClusterReader {
 
   void readZones(List<Node> nodes) throws IOException {
     for (Node node : nodes) {
-      if (links.ask(node, "INFO", "server") instanceof Reply.Bulk info) {
-        node.zone = InfoFields.parse(info.utf8()).text("availability_zone");
-      }
+      node.zone = NodeView.of(links.ask(node, "INFO", "server")).info().text("availability_zone");
     }
   }
 
   /** Refuses a node that has keys or knows others. */
   void requireEmpty(Node node) throws IOException {
-    if (links.order(node, "INFO").utf8().contains("db0:")
-        || !links.order(node, "CLUSTER", "INFO").utf8().contains("cluster_known_nodes:1\r\n")) {
+    if (NodeView.of(links.order(node, "INFO")).info().has("db0")
+        || !InfoFields.parse(links.order(node, "CLUSTER", "INFO").utf8())
+            .is("cluster_known_nodes", "1")) {
       throw report.failure(
           "[ERR] Node "
               + node
@@ -111,7 +111,7 @@ final class ClusterReader {
 
   /** Adds a node that another one knows, if it can be asked. */
   private void join(Cluster cluster, NodeLine line) throws IOException {
-    Node node = new Node(NodeAddress.parse(line.address()));
+    Node node = new Node(NodeAddress.parse(line.endpoint()));
     node.describe(line);
     boolean isGone = line.flags().stream().anyMatch(GONE::contains);
     if (node.given.port() != 0 && links.connect(node) && describes(node) && !isGone) {

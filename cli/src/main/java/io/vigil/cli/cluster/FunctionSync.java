@@ -1,7 +1,7 @@
 package io.vigil.cli.cluster;
 
-import io.vigil.admin.client.Libraries;
 import io.vigil.admin.client.RedisConnection;
+import io.vigil.admin.client.Replies;
 import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.util.HashSet;
@@ -38,7 +38,7 @@ final class FunctionSync {
       return;
     }
     Map<String, String> present =
-        Libraries.parse(links.order(target, "FUNCTION", "LIST", "WITHCODE"));
+        Replies.libraries(links.order(target, "FUNCTION", "LIST", "WITHCODE"));
     wanted.entrySet().removeAll(present.entrySet());
     for (Map.Entry<String, String> library : wanted.entrySet()) {
       String name = library.getKey();
@@ -57,6 +57,6 @@ final class FunctionSync {
     if (list instanceof Reply.Failure) {
       report.warning("[WARNING] Cannot copy the functions of " + node + ": " + list.utf8() + "\n");
     }
-    return Libraries.parse(list);
+    return Replies.libraries(list);
   }
 }

@@ -2,6 +2,7 @@ package io.vigil.cli.cluster;
 
 import io.vigil.admin.client.Address;
 import io.vigil.admin.client.RedisConnection;
+import io.vigil.admin.discovery.NodeView;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.resp.Reply;
@@ -31,7 +32,7 @@ final class ImportCommand {
       return false;
     }
     try (RedisConnection source = open(from)) {
-      if (call(source, from, "INFO").utf8().contains("cluster_enabled:1")) {
+      if (NodeView.of(call(source, from, "INFO")).isClustered()) {
         throw report.failure("[ERR] The source node should not be a cluster node.\n");
       }
       long keys = ((Reply.Int) call(source, from, "DBSIZE")).value();

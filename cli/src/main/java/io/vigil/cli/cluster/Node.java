@@ -1,6 +1,7 @@
 package io.vigil.cli.cluster;
 
-import io.vigil.admin.topology.NodeLine;
+import io.vigil.admin.discovery.NodeLine;
+import io.vigil.admin.discovery.NodeLine.OpenSlot;
 import io.vigil.core.base.KeySlot;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -9,8 +10,6 @@ import java.util.stream.Stream;
 
 /** A node as it describes itself, and what a plan makes of it. */
 final class Node {
-  /** A slot on its way, and the id of the node at the other end. */
-  record OpenSlot(int slot, String other) {}
 
   final NodeAddress given;
   NodeAddress told;
@@ -63,27 +62,12 @@ final class Node {
     if (!line.isMyself()) {
       return;
     }
-    told = NodeAddress.parse(line.address());
+    told = NodeAddress.parse(line.endpoint());
     slots.clear();
     migrating.clear();
     importing.clear();
-    for (String word : line.slots()) {
-      if (word.startsWith("[")) {
-        open(word);
-      } else {
-        Slots.add(slots, word);
-      }
-    }
-  }
-
-  /** Reads {@code [slot->-id]} or {@code [slot-<-id]}. */
-  private void open(String word) {
-    int dash = word.indexOf('-');
-    boolean leaves = word.startsWith("->-", dash);
-    OpenSlot slot =
-        new OpenSlot(
-            LeadingNumber.of(word.substring(1, dash)), word.substring(dash + 3, word.length() - 1));
-    (leaves ? migrating : importing).add(slot);
+    slots.or(line.slots());
+    line.open().forEach(open -> (open.leaves() ? migrating : importing).add(open));
   }
 
   /** Whether a slot is on its way between the nodes, or from or to this one if it is the same. */

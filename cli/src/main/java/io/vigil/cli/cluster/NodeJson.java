@@ -1,5 +1,6 @@
 package io.vigil.cli.cluster;
 
+import io.vigil.admin.discovery.NodeLine;
 import java.util.List;
 
 /** A node as the description of a backup has it. */
@@ -31,7 +32,7 @@ final class NodeJson {
     return json.append("\n  }").toString();
   }
 
-  private static void append(StringBuilder json, String name, List<Node.OpenSlot> slots) {
+  private static void append(StringBuilder json, String name, List<NodeLine.OpenSlot> slots) {
     if (!slots.isEmpty()) {
       List<String> pairs =
           slots.stream().map(open -> "\"" + open.slot() + "\": \"" + open.other() + "\"").toList();

@@ -1,5 +1,6 @@
 package io.vigil.cli.cluster;
 
+import io.vigil.admin.discovery.NodeLine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,7 +89,7 @@ final class OpenSlotRepair {
   private String target(Node node) {
     return node.migrating.stream()
         .filter(open -> open.slot() == slot)
-        .map(Node.OpenSlot::other)
+        .map(NodeLine.OpenSlot::other)
         .findFirst()
         .orElse(null);
   }

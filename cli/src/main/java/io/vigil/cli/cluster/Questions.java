@@ -1,6 +1,6 @@
 package io.vigil.cli.cluster;
 
-import io.vigil.cli.client.InputLine;
+import io.vigil.admin.tool.InputLine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

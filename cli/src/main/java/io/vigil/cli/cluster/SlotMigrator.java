@@ -1,6 +1,9 @@
 package io.vigil.cli.cluster;
 
+import io.vigil.admin.client.Replies;
+import io.vigil.admin.discovery.NodeView;
 import io.vigil.core.base.SlotRanges;
+import io.vigil.core.observe.InfoFields;
 import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -30,8 +33,9 @@ final class SlotMigrator {
 
   /** True for a node in strong mode, which refuses key-by-key migration. */
   boolean isRequiredBy(Node node) throws Refusal {
-    String info = links.ask(node, "INFO", "replication").utf8();
-    return info != null && info.contains("vigil_consistency:strong");
+    return NodeView.of(links.ask(node, "INFO", "replication"))
+        .info()
+        .is("vigil_consistency", "strong");
   }
 
   /** Moves slots, and returns once they are the target's. */
@@ -59,8 +63,8 @@ final class SlotMigrator {
   }
 
   private void await(Node source, Node target) throws IOException {
-    List<Reply> move = newest(source, target);
-    for (int looks = 1; !ENDS.contains(field(move, "state")); looks++) {
+    InfoFields move = newest(source, target);
+    for (int looks = 1; !ENDS.contains(move.text("state")); looks++) {
       if (looks % LOOKS_PER_DOT == 0) {
         report.plain(".");
         report.flush();
@@ -68,28 +72,19 @@ final class SlotMigrator {
       pause.accept(LOOK_MS);
       move = newest(source, target);
     }
-    if (!field(move, "state").equals("success")) {
+    if (!move.text("state").equals("success")) {
       throw new Refusal(
-          source, "The migration has " + field(move, "state") + ": " + field(move, "message"));
+          source, "The migration has " + move.text("state") + ": " + move.text("message"));
     }
   }
 
   /** The fields of the last move from one node to another, which stands first. */
-  private List<Reply> newest(Node source, Node target) throws IOException {
+  private InfoFields newest(Node source, Node target) throws IOException {
     for (Reply move : links.order(source, "CLUSTER", "GETSLOTMIGRATIONS").elements()) {
-      if (field(move.elements(), "target_node").equals(target.id)) {
-        return move.elements();
+      if (Replies.fields(move).text("target_node").equals(target.id)) {
+        return Replies.fields(move);
       }
     }
     throw new Refusal(source, "The node no longer lists the migration");
-  }
-
-  private static String field(List<Reply> fields, String name) {
-    for (int i = 0; i + 1 < fields.size(); i += 2) {
-      if (fields.get(i).utf8().equals(name)) {
-        return fields.get(i + 1).utf8();
-      }
-    }
-    return "";
   }
 }

@@ -1,14 +1,14 @@
 package io.vigil.cli.join;
 
 import io.vigil.admin.client.Address.Tcp;
-import io.vigil.admin.client.Libraries;
+import io.vigil.admin.client.Replies;
+import io.vigil.admin.discovery.NodeLine;
 import io.vigil.core.cluster.NewCluster;
 import io.vigil.core.env.Log;
 import io.vigil.core.observe.InfoFields;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -26,30 +26,6 @@ import java.util.stream.Stream;
  * can be repeated after a crash.
  */
 final class ClusterJoin {
-  /** A line of CLUSTER NODES; {@code primary} is null for a primary. */
-  private record NodeLine(String id, String address, String flags, String primary, BitSet slots) {
-    static NodeLine parse(String line) {
-      String[] fields = line.split(" ");
-      BitSet slots = new BitSet();
-      for (int i = 8; i < fields.length && !fields[i].startsWith("["); i++) {
-        String[] range = fields[i].split("-");
-        slots.set(Integer.parseInt(range[0]), Integer.parseInt(range[range.length - 1]) + 1);
-      }
-      return new NodeLine(
-          fields[0], fields[1], fields[2], fields[3].equals("-") ? null : fields[3], slots);
-    }
-
-    String busPort() {
-      return address.split("[@,]")[1];
-    }
-
-    /** A node whose address a stranger has taken is listed with port 0. */
-    boolean wasAt(Tcp node) {
-      List<String> parts = List.of(address.split(","));
-      return parts.contains(node.host())
-          && (address.contains(":" + node.port() + "@") || flags.contains("noaddr"));
-    }
-  }
 
   private final JoinOptions options;
   private final Peers peers;
@@ -159,7 +135,7 @@ final class ClusterJoin {
    */
   private List<Tcp> onlyVacancy(Map<Tcp, List<NodeLine>> views) {
     for (List<NodeLine> view : views.values()) {
-      List<NodeLine> others = view.stream().filter(node -> !node.wasAt(self)).toList();
+      List<NodeLine> others = view.stream().filter(node -> !wasHere(node)).toList();
       List<NodeLine> owners = others.stream().filter(node -> !node.slots().isEmpty()).toList();
       List<String> vacant =
           owners.stream()
@@ -192,7 +168,7 @@ final class ClusterJoin {
 
   private Map<String, String> librariesOf(Tcp server) throws IOException {
     try {
-      return Libraries.parse(peers.call(server, "FUNCTION", "LIST", "WITHCODE"));
+      return Replies.libraries(peers.call(server, "FUNCTION", "LIST", "WITHCODE"));
     } catch (IOException e) {
       if (e.getMessage().contains("NOPERM") || e.getMessage().contains("unknown command")) {
         log.warning("cannot copy the functions of " + e.getMessage());
@@ -205,7 +181,13 @@ final class ClusterJoin {
   private void meet(Tcp server, NodeLine entry, List<NodeLine> known) throws IOException {
     if (known.stream().noneMatch(node -> node.id().equals(entry.id()))) {
       String ip = InetAddress.getByName(server.host()).getHostAddress();
-      peers.call(self, "CLUSTER", "MEET", ip, Integer.toString(server.port()), entry.busPort());
+      peers.call(
+          self,
+          "CLUSTER",
+          "MEET",
+          ip,
+          Integer.toString(server.port()),
+          entry.endpoint().split("[@,]")[1]);
       throw new IOException("meeting " + server);
     }
   }
@@ -235,18 +217,24 @@ final class ClusterJoin {
     all.values().forEach(view -> live.add(myself(view).id()));
     for (Map.Entry<Tcp, List<NodeLine>> view : all.entrySet()) {
       for (NodeLine node : view.getValue()) {
-        if (node.wasAt(self) && !live.contains(node.id()) && node.slots().isEmpty()) {
+        if (wasHere(node) && !live.contains(node.id()) && node.slots().isEmpty()) {
           peers.call(view.getKey(), "CLUSTER", "FORGET", node.id());
         }
       }
     }
   }
 
+  /** A node whose address a stranger has taken is listed with port 0. */
+  private boolean wasHere(NodeLine node) {
+    return List.of(node.endpoint().split(",")).contains(self.host())
+        && (node.endpoint().contains(":" + self.port() + "@") || node.flags().contains("noaddr"));
+  }
+
   private List<NodeLine> nodes(Tcp server) throws IOException {
-    return peers.call(server, "CLUSTER", "NODES").utf8().lines().map(NodeLine::parse).toList();
+    return NodeLine.parse(peers.call(server, "CLUSTER", "NODES").utf8());
   }
 
   private static NodeLine myself(List<NodeLine> nodes) {
-    return nodes.stream().filter(node -> node.flags().contains("myself")).findFirst().orElseThrow();
+    return nodes.stream().filter(NodeLine::isMyself).findFirst().orElseThrow();
   }
 }

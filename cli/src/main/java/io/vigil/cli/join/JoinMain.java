@@ -1,11 +1,12 @@
 package io.vigil.cli.join;
 
 import io.vigil.admin.client.Address.Tcp;
-import io.vigil.cli.Reasons;
+import io.vigil.admin.tool.CliExit;
 import io.vigil.core.config.ConfigError;
 import io.vigil.core.env.Log;
 import io.vigil.server.SentinelMain;
 import io.vigil.server.ServerMain;
+import io.vigil.transport.SystemErrors;
 import io.vigil.transport.SystemHost;
 import io.vigil.transport.SystemText;
 import java.io.IOException;
@@ -50,12 +51,12 @@ public final class JoinMain {
     Security.setProperty("networkaddress.cache.negative.ttl", "0");
     try {
       run(JoinOptions.parse(SystemText.encodedArguments(arguments)));
-    } catch (IllegalArgumentException e) {
+    } catch (CliExit e) {
       exit(2, e.getMessage() + "; see --help");
     } catch (ConfigError e) {
       exit(1, e.problem());
     } catch (FileSystemException e) {
-      exit(1, e.getFile() + ": " + Reasons.of(e));
+      exit(1, e.getFile() + ": " + SystemErrors.reason(e));
     } catch (IOException e) {
       exit(1, e.getMessage());
     }

@@ -1,11 +1,13 @@
 package io.vigil.cli.join;
 
+import static io.vigil.admin.tool.Options.require;
+
 import io.vigil.admin.client.Address.Tcp;
+import io.vigil.admin.client.RedisConnection;
+import io.vigil.admin.tool.Options;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -47,8 +49,13 @@ record JoinOptions(
         VIGIL_HTTP_PASSWORD that of the HTTP port.
       """;
 
-  private static final Set<String> NAMES =
-      Set.of("--self", "--servers", "--sentinels", "--name", "--replicas", "--config");
+  private static final Options.Syntax SYNTAX =
+      new Options.Syntax(
+          "",
+          "--(self|servers|sentinels|name|replicas|config)",
+          "",
+          false,
+          word -> "unknown option '" + word + "'");
   private static final Pattern ADDRESS = Pattern.compile("\\[?([\\w.:-]+)]?:([1-9]\\d{0,4})");
 
   JoinOptions {
@@ -62,40 +69,33 @@ record JoinOptions(
     require(name.matches("[\\w.-]+"), "--name may contain letters, digits, '.', '-' and '_'");
   }
 
-  /** Throws {@link IllegalArgumentException} with a message for the user. */
+  /** Throws {@link CliExit} with a message for the user. */
   static JoinOptions parse(String... arguments) {
     require(
         arguments.length > 0 && arguments[0].matches("server|sentinel|cluster|group"),
         "the first argument must be server, sentinel, cluster or group");
     Mode mode = Mode.valueOf(arguments[0].toUpperCase(Locale.ROOT));
-    Map<String, String> values = new HashMap<>();
-    for (int i = 1; i < arguments.length; i++) {
-      String[] option = arguments[i].split("=", 2);
-      require(NAMES.contains(option[0]), "unknown option '" + option[0] + "'");
-      require(option.length == 2 || i + 1 < arguments.length, option[0] + " needs a value");
-      values.put(option[0], option.length == 2 ? option[1] : arguments[++i]);
-    }
+    Options values =
+        new Options(SYNTAX, RedisConnection.rawWords(arguments).subList(1, arguments.length));
     boolean hasSentinels = mode == Mode.SERVER || mode == Mode.SENTINEL;
     String foreign = " does not apply to a " + arguments[0];
-    require(hasSentinels || !values.containsKey("--sentinels"), "--sentinels" + foreign);
-    require(mode == Mode.CLUSTER || !values.containsKey("--replicas"), "--replicas" + foreign);
-    require(values.containsKey("--self"), "--self is required");
-    String replicas = values.getOrDefault("--replicas", "1");
-    require(replicas.matches("\\d{1,2}"), "--replicas must be a number from 0 to 99");
+    require(hasSentinels || !values.has("--sentinels"), "--sentinels" + foreign);
+    require(mode == Mode.CLUSTER || !values.has("--replicas"), "--replicas" + foreign);
+    require(values.has("--self"), "--self is required");
     return new JoinOptions(
         mode,
-        address(values.get("--self")),
+        address(values.text("--self")),
         addresses(values, "--servers"),
         hasSentinels ? addresses(values, "--sentinels") : List.of(),
-        values.getOrDefault("--name", "mymaster"),
-        Integer.parseInt(replicas),
-        values.get("--config"));
+        values.has("--name") ? values.text("--name") : "mymaster",
+        values.number("--replicas", 0, 99, 1),
+        values.has("--config") ? values.raw("--config").getFirst() : null);
   }
 
-  private static List<Tcp> addresses(Map<String, String> values, String option) {
-    require(values.containsKey(option), option + " is required");
+  private static List<Tcp> addresses(Options values, String option) {
+    require(values.has(option), option + " is required");
     List<Tcp> all =
-        Arrays.stream(values.get(option).split(",", -1)).map(JoinOptions::address).toList();
+        Arrays.stream(values.text(option).split(",", -1)).map(JoinOptions::address).toList();
     require(Set.copyOf(all).size() == all.size(), option + " lists an address twice");
     return all;
   }
@@ -106,12 +106,6 @@ record JoinOptions(
         parts.matches() && Integer.parseInt(parts.group(2)) <= 65_535,
         "'" + text + "' is not HOST:PORT");
     return new Tcp(parts.group(1), Integer.parseInt(parts.group(2)));
-  }
-
-  private static void require(boolean condition, String message) {
-    if (!condition) {
-      throw new IllegalArgumentException(message);
-    }
   }
 
   List<Tcp> others(List<Tcp> nodes) {

@@ -1,8 +1,10 @@
 package io.vigil.cli.join;
 
+import static io.vigil.admin.discovery.Connector.checked;
+
 import io.vigil.admin.client.Address.Tcp;
 import io.vigil.admin.client.RedisConnection;
-import io.vigil.admin.doctor.NodeTls;
+import io.vigil.admin.discovery.NodeTls;
 import io.vigil.core.config.Settings;
 import io.vigil.core.resp.Reply;
 import io.vigil.transport.TlsClient;
@@ -36,12 +38,5 @@ interface Peers {
         throw new IOException(node + ": " + e.getMessage(), e);
       }
     };
-  }
-
-  private static Reply checked(Reply reply) throws IOException {
-    if (reply instanceof Reply.Failure) {
-      throw new IOException(reply.utf8());
-    }
-    return reply;
   }
 }

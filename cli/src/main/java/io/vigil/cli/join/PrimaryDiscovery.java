@@ -1,14 +1,15 @@
 package io.vigil.cli.join;
 
+import io.vigil.admin.client.Address;
 import io.vigil.admin.client.Address.Tcp;
-import io.vigil.core.resp.Reply;
+import io.vigil.admin.client.Replies;
+import io.vigil.admin.discovery.NodeView;
+import io.vigil.core.observe.InfoFields;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -18,8 +19,6 @@ import java.util.Optional;
  */
 final class PrimaryDiscovery {
   static final Duration COLD_START_WAIT = Duration.ofMinutes(2);
-
-  private record View(Tcp primary, long epoch, String flags) {}
 
   private final JoinOptions options;
   private final Peers peers;
@@ -53,7 +52,7 @@ final class PrimaryDiscovery {
   }
 
   private Tcp forServer(Tcp saved, Duration waited) throws IOException {
-    List<View> views = askSentinels();
+    List<InfoFields> views = askSentinels();
     boolean majority = views.size() >= options.quorum();
     Tcp primary =
         majority || saved == null
@@ -81,8 +80,8 @@ final class PrimaryDiscovery {
       return primary;
     }
     for (Tcp server : options.others(options.servers())) {
-      Map<String, String> info = info(server);
-      if (!primary.equals(followed(info))) {
+      NodeView info = info(server);
+      if (!primary.equals(info.source())) {
         throw new IOException(server + " does not replicate from this node");
       }
       if (saved == null && hasData(info)) {
@@ -96,53 +95,44 @@ final class PrimaryDiscovery {
     return primary;
   }
 
-  private static boolean flagged(List<View> views, String flag) {
-    return views.stream().anyMatch(view -> view.flags().contains(flag));
+  private static boolean flagged(List<InfoFields> views, String flag) {
+    return views.stream().anyMatch(view -> view.text("flags").contains(flag));
   }
 
   private boolean anyDataBesides(Tcp primary) {
     return options.others(options.servers()).stream()
-        .anyMatch(server -> !server.equals(primary) && hasData(infoIfRunning(server)));
+        .anyMatch(
+            server ->
+                !server.equals(primary)
+                    && infoIfRunning(server).filter(PrimaryDiscovery::hasData).isPresent());
   }
 
-  private Map<String, String> infoIfRunning(Tcp server) {
+  private Optional<NodeView> infoIfRunning(Tcp server) {
     try {
-      return info(server);
+      return Optional.of(info(server));
     } catch (IOException e) {
       unreachable.add(e.getMessage());
-      return Map.of();
+      return Optional.empty();
     }
   }
 
-  private static Tcp followed(Map<String, String> info) {
-    String host = info.get("master_host");
-    return host == null ? null : new Tcp(host, Integer.parseInt(info.get("master_port")));
+  private static boolean hasData(NodeView node) {
+    return node.info().is("loading", "1")
+        || node.info().number("number_of_functions") != 0
+        || node.info().all().keySet().stream().anyMatch(field -> field.matches("db\\d+"));
   }
 
-  private static boolean hasData(Map<String, String> info) {
-    return "1".equals(info.get("loading"))
-        || !info.getOrDefault("number_of_functions", "0").equals("0")
-        || info.keySet().stream().anyMatch(field -> field.matches("db\\d+"));
+  private static Optional<Tcp> newest(List<InfoFields> views) {
+    return views.stream()
+        .max(Comparator.comparingLong(view -> view.number("config-epoch")))
+        .map(Address::of);
   }
 
-  private static Optional<Tcp> newest(List<View> views) {
-    return views.stream().max(Comparator.comparingLong(View::epoch)).map(View::primary);
-  }
-
-  private List<View> askSentinels() {
-    List<View> views = new ArrayList<>();
+  private List<InfoFields> askSentinels() {
+    List<InfoFields> views = new ArrayList<>();
     for (Tcp sentinel : options.others(options.sentinels())) {
       try {
-        List<Reply> reply = peers.call(sentinel, "SENTINEL", "MASTER", options.name()).elements();
-        Map<String, String> fields = new HashMap<>();
-        for (int i = 0; i + 1 < reply.size(); i += 2) {
-          fields.put(reply.get(i).utf8(), reply.get(i + 1).utf8());
-        }
-        views.add(
-            new View(
-                new Tcp(fields.get("ip"), Integer.parseInt(fields.get("port"))),
-                Long.parseUnsignedLong(fields.get("config-epoch")),
-                fields.get("flags")));
+        views.add(Replies.fields(peers.call(sentinel, "SENTINEL", "MASTER", options.name())));
       } catch (IOException e) {
         unreachable.add(e.getMessage());
       }
@@ -153,25 +143,14 @@ final class PrimaryDiscovery {
   private Optional<Tcp> runningPrimary() {
     List<Tcp> primaries = new ArrayList<>();
     for (Tcp server : options.others(options.servers())) {
-      try {
-        if (followed(info(server)) == null) {
-          primaries.add(server);
-        }
-      } catch (IOException e) {
-        unreachable.add(e.getMessage());
-      }
+      infoIfRunning(server)
+          .filter(node -> !node.isReplica())
+          .ifPresent(node -> primaries.add(server));
     }
     return primaries.size() == 1 ? Optional.of(primaries.getFirst()) : Optional.empty();
   }
 
-  private Map<String, String> info(Tcp server) throws IOException {
-    Map<String, String> fields = new HashMap<>();
-    for (String line : peers.call(server, "INFO").utf8().split("\r\n")) {
-      String[] field = line.split(":", 2);
-      if (field.length == 2) {
-        fields.put(field[0], field[1]);
-      }
-    }
-    return fields;
+  private NodeView info(Tcp server) throws IOException {
+    return NodeView.of(peers.call(server, "INFO"));
   }
 }

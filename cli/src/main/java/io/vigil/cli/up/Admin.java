@@ -3,6 +3,7 @@ package io.vigil.cli.up;
 import io.vigil.admin.client.Address;
 import io.vigil.admin.client.NodeLogin;
 import io.vigil.admin.client.RedisConnection;
+import io.vigil.admin.discovery.NodeView;
 import io.vigil.core.link.Credentials;
 import io.vigil.core.link.NodeProof;
 import io.vigil.core.resp.Reply;
@@ -11,9 +12,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Short questions to members, each on a connection of its own that waits no longer than a moment.
@@ -62,16 +61,6 @@ final class Admin {
     return key != null && "OK".equals(connection.call("AUTH", Credentials.NODE_USER, key).utf8());
   }
 
-  /** True if the member answers PING, be it with an error such as LOADING. */
-  boolean answers(Member member) {
-    try (RedisConnection connection = connect(member, TIMEOUT_MS)) {
-      connection.call("PING");
-      return true;
-    } catch (IOException e) {
-      return false;
-    }
-  }
-
   /** True if the member runs, but with another password than this one. */
   boolean refusesPassword(Member member) {
     try (RedisConnection connection = RedisConnection.open(member.address(), TIMEOUT_MS)) {
@@ -83,42 +72,26 @@ final class Admin {
     }
   }
 
-  /** The fields of all sections of a node's INFO; empty if it does not answer. */
-  Map<String, String> info(Member node) {
-    return fields(node, "INFO");
+  /** Without fields if the node does not answer. */
+  NodeView info(Member node) {
+    return NodeView.of(call(node, "INFO"));
   }
 
-  /** The fields of CLUSTER INFO; empty if the node does not answer. */
-  Map<String, String> clusterInfo(Member node) {
-    return fields(node, "CLUSTER", "INFO");
-  }
-
-  private Map<String, String> fields(Member node, String... command) {
-    Map<String, String> fields = new HashMap<>();
-    try (RedisConnection connection = connect(node, TIMEOUT_MS)) {
-      String text = connection.call(command).utf8();
-      for (String line : text == null ? new String[0] : text.split("\r\n")) {
-        int colon = line.indexOf(':');
-        if (colon > 0) {
-          fields.put(line.substring(0, colon), line.substring(colon + 1));
-        }
-      }
-    } catch (IOException e) {
-      return Map.of();
+  /** Nil if the member does not answer. */
+  Reply call(Member member, String... command) {
+    try (RedisConnection connection = connect(member, TIMEOUT_MS)) {
+      return connection.call(command);
+    } catch (IOException down) {
+      return Reply.NIL;
     }
-    return fields;
   }
 
   /** The port of the primary that the first answering Sentinel names, 0 if none answers. */
   int primaryPort(List<Member> sentinels) {
     for (Member sentinel : sentinels) {
-      try (RedisConnection connection = connect(sentinel, TIMEOUT_MS)) {
-        Reply reply = connection.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", MASTER_NAME);
-        if (reply.elements().size() == 2) {
-          return Integer.parseInt(reply.elements().get(1).utf8());
-        }
-      } catch (IOException e) {
-        continue; // it is down: the next one may know
+      Reply reply = call(sentinel, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", MASTER_NAME);
+      if (reply.elements().size() == 2) {
+        return Integer.parseInt(reply.elements().get(1).utf8());
       }
     }
     return 0;

@@ -2,14 +2,10 @@ package io.vigil.cli.up;
 
 import io.vigil.core.cluster.NewCluster;
 import io.vigil.core.env.Entropy;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /** The files in which the nodes of a cluster keep who belongs to it. */
 final class ClusterFiles {
@@ -39,19 +35,5 @@ final class ClusterFiles {
   /** The file of one node. */
   String textFor(Member self) {
     return String.join("\n", cluster.fileOf(nodes.indexOf(self))) + "\n";
-  }
-
-  /** The ports of nodes by their ids, as their files say. */
-  static Map<String, Integer> ports(List<Member> nodes) throws IOException {
-    Map<String, Integer> ports = new TreeMap<>();
-    for (Member node : nodes) {
-      for (String line : Files.readAllLines(file(node))) {
-        String[] words = line.split(" ");
-        if (words.length > 2 && words[2].startsWith("myself")) {
-          ports.put(words[0], node.port());
-        }
-      }
-    }
-    return ports;
   }
 }

@@ -1,6 +1,6 @@
 package io.vigil.cli.up;
 
-import io.vigil.cli.Reasons;
+import io.vigil.transport.SystemErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ final class DefaultDirectory {
     try {
       return Files.exists(file) && Files.readAllLines(file).contains("cluster=" + primaries);
     } catch (IOException e) {
-      throw new UpException("Cannot read " + file + ": " + Reasons.of(e));
+      throw new UpException("Cannot read " + file + ": " + SystemErrors.reason(e));
     }
   }
 }

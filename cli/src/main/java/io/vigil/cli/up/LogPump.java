@@ -1,5 +1,7 @@
 package io.vigil.cli.up;
 
+import io.vigil.core.observe.FailoverTimeline;
+import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,9 +13,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.function.Consumer;
 
 /**
- * Copies what a process prints to the end of its log, and hands on each line. Ends when the process
- * has. A log that cannot be written is told once and read on: the process must never wait for its
- * output to be taken.
+ * Copies what a process prints to the end of its log, except for failover steps, and hands on each
+ * line. Ends when the process has. A log that cannot be written is told once and read on: the
+ * process must never wait for its output to be taken.
  */
 final class LogPump implements Runnable {
   private final InputStream output;
@@ -30,13 +32,17 @@ final class LogPump implements Runnable {
   @Override
   public void run() {
     OutputStream file = open();
-    byte[] block = new byte[8192];
-    try (InputStream in = output) {
-      for (int n = in.read(block); n >= 0; n = in.read(block)) {
-        file = write(file, block, n);
-        handOn(block, n);
+    try (InputStream in = new BufferedInputStream(output)) {
+      for (int b = in.read(); b >= 0; b = in.read()) {
+        line.write(b);
+        if (b == '\n') {
+          String text = line.toString(StandardCharsets.UTF_8);
+          file = text.startsWith(FailoverTimeline.REPORT) ? file : write(file);
+          line.reset();
+          lines.accept(text.substring(0, text.length() - 1));
+        }
       }
-      file.close();
+      write(file).close();
     } catch (IOException e) {
       lines.accept("cannot read its output: " + e.getMessage());
     }
@@ -50,9 +56,9 @@ final class LogPump implements Runnable {
     }
   }
 
-  private OutputStream write(OutputStream file, byte[] block, int count) {
+  private OutputStream write(OutputStream file) {
     try {
-      file.write(block, 0, count);
+      line.writeTo(file);
       return file;
     } catch (IOException e) {
       return withoutLog(e);
@@ -62,16 +68,5 @@ final class LogPump implements Runnable {
   private OutputStream withoutLog(IOException why) {
     lines.accept("cannot write " + log + ": " + why.getMessage());
     return OutputStream.nullOutputStream();
-  }
-
-  private void handOn(byte[] block, int count) {
-    for (int i = 0; i < count; i++) {
-      if (block[i] == '\n') {
-        lines.accept(line.toString(StandardCharsets.UTF_8));
-        line.reset();
-      } else {
-        line.write(block[i]);
-      }
-    }
   }
 }

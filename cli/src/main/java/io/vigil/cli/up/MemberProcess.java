@@ -57,6 +57,7 @@ final class MemberProcess {
     ProcessBuilder builder = new ProcessBuilder(words);
     builder.directory(member.directory().toFile());
     builder.environment().put(EXIT_WITH_PARENT, "1");
+    builder.environment().put("VIGIL_REPORT_FAILOVERS", "1");
     builder.redirectErrorStream(true);
     return new MemberProcess(member, builder.start(), lines);
   }

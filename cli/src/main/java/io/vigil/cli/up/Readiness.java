@@ -1,5 +1,7 @@
 package io.vigil.cli.up;
 
+import io.vigil.admin.discovery.NodeView;
+import io.vigil.core.observe.InfoFields;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -14,25 +16,24 @@ record Readiness(boolean serves, String problem) {
   private static final int VOTERS_FOR_FAILOVER = 3;
 
   static Readiness check(GroupLayout layout, Admin admin, Set<Integer> primaryPorts) {
-    Map<Member, Map<String, String>> reports = new LinkedHashMap<>();
+    Map<Member, InfoFields> reports = new LinkedHashMap<>();
     for (Member node : layout.nodes()) {
-      Map<String, String> fields = new LinkedHashMap<>(admin.info(node));
+      Map<String, String> fields = new LinkedHashMap<>(admin.info(node).info().all());
       if (!fields.containsKey("role") && admin.refusesPassword(node)) {
         return new Readiness(
             false,
             node + " has another password. Set it as 'password' in group.properties and restart.");
       }
       if (layout.isCluster()) {
-        fields.putAll(admin.clusterInfo(node));
+        fields.putAll(NodeView.of(admin.call(node, "CLUSTER", "INFO")).info().all());
       }
-      reports.put(node, fields);
+      reports.put(node, new InfoFields(fields));
     }
     return of(reports, primaryPorts, layout.replicas() + 1);
   }
 
   /** {@code reports} has each node's INFO and CLUSTER INFO fields, none if it does not reply. */
-  static Readiness of(
-      Map<Member, Map<String, String>> reports, Set<Integer> primaryPorts, int shardSize) {
+  static Readiness of(Map<Member, InfoFields> reports, Set<Integer> primaryPorts, int shardSize) {
     if (primaryPorts.isEmpty()) {
       return new Readiness(false, whyNoPrimary(reports));
     }
@@ -51,9 +52,9 @@ record Readiness(boolean serves, String problem) {
     return result;
   }
 
-  private static String whyNoPrimary(Map<Member, Map<String, String>> reports) {
+  private static String whyNoPrimary(Map<Member, InfoFields> reports) {
     for (var report : reports.entrySet()) {
-      String awaited = report.getValue().getOrDefault("vigil_group_waiting_for", "");
+      String awaited = report.getValue().text("vigil_group_waiting_for");
       if (!awaited.isEmpty()) {
         return report.getKey() + " has no primary: " + awaited;
       }
@@ -61,37 +62,33 @@ record Readiness(boolean serves, String problem) {
     return "no primary replies";
   }
 
-  private static String outage(Map<String, String> info, boolean primary) {
-    if ("fail".equals(info.get("cluster_state"))) {
+  private static String outage(InfoFields info, boolean primary) {
+    if (info.is("cluster_state", "fail")) {
       return "reports that the cluster is down";
     }
     if (!primary) {
       return null;
     }
-    if (!"master".equals(info.get("role"))) {
-      return info.isEmpty() ? "does not reply" : "is not a primary yet";
+    if (!info.is("role", "master")) {
+      return info.all().isEmpty() ? "does not reply" : "is not a primary yet";
     }
-    if ("1".equals(info.get("loading"))) {
+    if (info.is("loading", "1")) {
       return "is loading its data";
     }
-    if (count(info, "vigil_lending_sentinels") < count(info, "vigil_min_sentinels_to_write")) {
+    if (info.number("vigil_lending_sentinels") < info.number("vigil_min_sentinels_to_write")) {
       return "has no write lease from enough Sentinels";
     }
-    String consensus = info.getOrDefault("vigil_consensus_state", "off");
+    String consensus = info.all().getOrDefault("vigil_consensus_state", "off");
     return consensus.equals("off") || consensus.equals("serving")
         ? null
         : "is in the consensus state " + consensus;
   }
 
-  private static boolean isRedundant(Map<String, String> info, boolean primary, int shardSize) {
+  private static boolean isRedundant(InfoFields info, boolean primary, int shardSize) {
     if (!primary) {
-      return "up".equals(info.get("master_link_status"));
+      return info.is("master_link_status", "up");
     }
-    return !"strong".equals(info.get("vigil_consistency"))
-        || count(info, "vigil_voters_online") >= Math.min(shardSize, VOTERS_FOR_FAILOVER);
-  }
-
-  private static int count(Map<String, String> info, String field) {
-    return Integer.parseInt(info.getOrDefault(field, "0"));
+    return !info.is("vigil_consistency", "strong")
+        || info.number("vigil_voters_online") >= Math.min(shardSize, VOTERS_FOR_FAILOVER);
   }
 }

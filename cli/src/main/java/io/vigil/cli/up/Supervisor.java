@@ -1,7 +1,9 @@
 package io.vigil.cli.up;
 
-import io.vigil.cli.Reasons;
+import io.vigil.admin.discovery.NodeView;
 import io.vigil.core.base.Version;
+import io.vigil.core.resp.Reply;
+import io.vigil.transport.SystemErrors;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -51,10 +53,9 @@ final class Supervisor {
   private final Announcer announcer;
   private final Admin admin;
   private final SentinelEvents sentinelEvents = new SentinelEvents();
-  private final GroupEvents groupEvents = new GroupEvents();
   private final ConsolePorts consoles = new ConsolePorts();
   private final ResyncReport resyncs;
-  private final ClusterEvents clusterEvents;
+  private final FailoverSteps failovers;
   private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
   private final Map<Integer, MemberProcess> processes = new TreeMap<>();
   private final Map<Integer, Duration> delays = new TreeMap<>();
@@ -86,8 +87,7 @@ final class Supervisor {
     this.announcer = announcer;
     this.admin = new Admin(folder.password());
     this.resyncs = new ResyncReport(this::receivedBytes);
-    this.clusterEvents =
-        new ClusterEvents(layout.isCluster() ? ClusterFiles.ports(layout.nodes()) : Map.of());
+    this.failovers = new FailoverSteps(layout.isCluster());
   }
 
   /**
@@ -212,7 +212,7 @@ final class Supervisor {
       CompletableFuture.anyOf(process.listens(), process.ended(), stopAsked)
           .get(START_LIMIT.toSeconds(), TimeUnit.SECONDS);
     } catch (TimeoutException e) {
-      if (!admin.answers(member)) {
+      if (admin.call(member, "PING") == Reply.NIL) {
         throw new UpException(
             "%s did not answer within %d s; its log is %s"
                 .formatted(member, START_LIMIT.toSeconds(), member.log()));
@@ -256,7 +256,7 @@ final class Supervisor {
 
   private String contents() {
     if (folder.isSelfManaged()) {
-      return "a self-managed group of " + layout.nodes().size() + " nodes, strong consistency";
+      return "a group of " + layout.nodes().size() + " nodes, strong consistency";
     }
     String replicas = counted(layout.replicas(), "replica");
     String members =
@@ -270,32 +270,16 @@ final class Supervisor {
     return number + " " + noun + (number == 1 ? "" : "s");
   }
 
+  /** A group has none during an election, when several nodes may have the role without serving. */
   private Set<Integer> primaryPorts() throws IOException {
-    if (layout.isCluster()) {
-      return clusterPrimaries();
+    if (!layout.isCluster() && !folder.isSelfManaged()) {
+      int named = admin.primaryPort(layout.sentinels());
+      return Set.of(named != 0 ? named : folder.primaryPort());
     }
-    if (folder.isSelfManaged()) {
-      return electedPrimary();
-    }
-    int named = admin.primaryPort(layout.sentinels());
-    return Set.of(named != 0 ? named : folder.primaryPort());
-  }
-
-  /** None during an election, when several nodes may have the role without serving. */
-  private Set<Integer> electedPrimary() {
-    for (Member node : layout.nodes()) {
-      if ("serving".equals(admin.info(node).get("vigil_consensus_state"))) {
-        return Set.of(node.port());
-      }
-    }
-    return Set.of();
-  }
-
-  /** Those that say so. */
-  private Set<Integer> clusterPrimaries() {
     Set<Integer> ports = new TreeSet<>();
     for (Member node : layout.nodes()) {
-      if ("master".equals(admin.info(node).get("role"))) {
+      NodeView view = admin.info(node);
+      if (layout.isCluster() ? view.info().is("role", "master") : view.isPrimary()) {
         ports.add(node.port());
       }
     }
@@ -326,10 +310,7 @@ final class Supervisor {
     if (finished != null) {
       announcer.say(nodeAt(finished.replicaPort(), node), finished.text());
     }
-    String event =
-        layout.isCluster()
-            ? clusterEvents.describe(line)
-            : folder.isSelfManaged() ? groupEvents.describe(line) : null;
+    String event = failovers.describe(node, line);
     if (event != null) {
       announcer.say(node, event);
     }
@@ -385,7 +366,7 @@ final class Supervisor {
       try {
         restart(due);
       } catch (IOException e) {
-        restartLater(due.member, "did not start (" + Reasons.of(e) + ")", due.diedNanos);
+        restartLater(due.member, "did not start (" + SystemErrors.reason(e) + ")", due.diedNanos);
       }
     }
   }
@@ -435,7 +416,7 @@ final class Supervisor {
   }
 
   private long receivedBytes(Member node) {
-    String count = admin.info(node).get("total_net_repl_input_bytes");
+    String count = admin.info(node).info().all().get("total_net_repl_input_bytes");
     return count == null ? -1 : Long.parseLong(count);
   }
 

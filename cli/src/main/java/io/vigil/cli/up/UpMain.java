@@ -1,7 +1,8 @@
 package io.vigil.cli.up;
 
-import io.vigil.cli.Reasons;
+import io.vigil.admin.tool.CliExit;
 import io.vigil.transport.ProcessList;
+import io.vigil.transport.SystemErrors;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -43,8 +44,8 @@ public final class UpMain {
     UpOptions options;
     try {
       options = UpOptions.parse(arguments);
-    } catch (UpException e) {
-      err.println("vigil up: " + e.getMessage());
+    } catch (UpException | CliExit e) {
+      err.println("vigil up: " + e.getMessage() + (e.getMessage().endsWith(".") ? "" : "."));
       System.exit(BAD_USAGE);
       return;
     }
@@ -76,11 +77,11 @@ public final class UpMain {
           "vigil up: "
               + e.getFile()
               + ": "
-              + Reasons.of(e)
+              + SystemErrors.reason(e)
               + ". Choose a writable directory with --dir.");
       return FAILURE;
     } catch (IOException e) {
-      err.println("vigil up: " + Reasons.of(e));
+      err.println("vigil up: " + SystemErrors.reason(e));
       return FAILURE;
     } catch (InterruptedException e) {
       err.println("vigil up: interrupted");

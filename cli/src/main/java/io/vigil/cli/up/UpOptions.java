@@ -1,9 +1,10 @@
 package io.vigil.cli.up;
 
+import io.vigil.admin.client.RedisConnection;
+import io.vigil.admin.tool.Options;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 
 /**
  * What {@code vigil up} was asked for.
@@ -59,10 +60,10 @@ record UpOptions(
       throw new UpException("--group and --cluster exclude each other: omit one.");
     }
     if (selfManaged && sentinels > 0) {
-      throw new UpException("A self-managed group does not use Sentinels: omit --sentinels.");
+      throw new UpException("A group does not use Sentinels: omit --sentinels.");
     }
     if (selfManaged && "async".equals(consistency)) {
-      throw new UpException("A self-managed group is always strong: omit --consistency.");
+      throw new UpException("A group is always strong: omit --consistency.");
     }
     if (selfManaged && replicas >= 0 && replicas < 2) {
       throw new UpException(
@@ -70,108 +71,56 @@ record UpOptions(
     }
   }
 
-  private static final Set<String> NAMES =
-      Set.of(
-          "--cluster",
-          "--replicas",
-          "--sentinels",
-          "--port",
-          "--dir",
-          "--password",
-          "--consistency",
-          "--server-command",
-          "--sentinel-command");
+  private static final Options.Syntax SYNTAX =
+      new Options.Syntax(
+          "--group",
+          "--(cluster|replicas|sentinels|port|dir|password|consistency|(server|sentinel)-command)",
+          "",
+          false,
+          word ->
+              "Unknown option '"
+                  + word
+                  + "' of vigil up. Options are --cluster, --group, --replicas, --sentinels,"
+                  + " --port, --dir, --password, --consistency and --help.");
 
   /** Whether the arguments ask for help and nothing else. */
   static boolean asksForHelp(String[] arguments) {
     return Arrays.asList(arguments).contains("--help") || Arrays.asList(arguments).contains("-h");
   }
 
-  /**
-   * Reads the arguments.
-   *
-   * @throws UpException naming the option, the value and what is allowed
-   */
+  /** An exception names the option, the value and what is allowed. */
   static UpOptions parse(String[] arguments) {
-    boolean selfManaged = false;
-    int cluster = -1;
-    int replicas = -1;
-    int sentinels = -1;
-    int port = -1;
-    String directory = null;
-    String password = null;
-    String consistency = null;
-    String serverCommand = null;
-    String sentinelCommand = null;
-    for (int i = 0; i < arguments.length; i++) {
-      if (arguments[i].equals("--group")) {
-        selfManaged = true;
-        continue;
-      }
-      int equals = arguments[i].indexOf('=');
-      String name = equals > 0 ? arguments[i].substring(0, equals) : arguments[i];
-      if (!NAMES.contains(name)) {
-        throw unknown(arguments, i);
-      }
-      if (equals < 0 && i + 1 == arguments.length) {
-        throw new UpException("The option " + name + " needs a value.");
-      }
-      String value = equals > 0 ? arguments[i].substring(equals + 1) : arguments[++i];
-      switch (name) {
-        case "--cluster" -> cluster = number(name, value, 3, MAX_MEMBERS / 3);
-        case "--replicas" -> replicas = number(name, value, 0, MAX_MEMBERS - 1);
-        case "--sentinels" -> sentinels = number(name, value, 0, MAX_MEMBERS - 1);
-        case "--port" -> port = number(name, value, 1, 65_535);
-        case "--dir" -> directory = nonEmpty(name, value);
-        case "--password" -> password = nonEmpty(name, value);
-        case "--consistency" -> consistency = consistency(name, value);
-        case "--server-command" -> serverCommand = nonEmpty(name, value);
-        default -> sentinelCommand = nonEmpty(name, value);
-      }
-    }
+    Options.require(
+        !String.join(" ", arguments).matches("(.* )?--group[ =]\\d.*"),
+        "--group takes no value. For five nodes, add --replicas 4.");
+    Options given = new Options(SYNTAX, RedisConnection.words(arguments));
+    given
+        .names()
+        .forEach(
+            name ->
+                Options.require(
+                    !given.all(name).contains(""), "The value of " + name + " is empty."));
+    int cluster = given.number("--cluster", 3, MAX_MEMBERS / 3, -1);
+    int port = given.number("--port", 1, 65_535, -1);
     return new UpOptions(
-        selfManaged,
+        given.has("--group"),
         cluster,
-        replicas,
-        sentinels,
+        given.number("--replicas", 0, MAX_MEMBERS - 1, -1),
+        given.number("--sentinels", 0, MAX_MEMBERS - 1, -1),
         port,
-        directory != null
-            ? absolute(directory)
+        given.has("--dir")
+            ? Path.of(given.text("--dir")).toAbsolutePath().normalize()
             : DefaultDirectory.choose(
                 Installation.stateDirectory(),
                 port < 0 ? DEFAULT_PORT : port,
                 cluster,
-                selfManaged),
-        password,
-        consistency,
-        words(serverCommand, "server"),
-        words(sentinelCommand, "sentinel"));
-  }
-
-  private static UpException unknown(String[] arguments, int index) {
-    String argument = arguments[index];
-    if (argument.startsWith("--group=")
-        || (index > 0 && arguments[index - 1].equals("--group") && !argument.startsWith("-"))) {
-      return new UpException("--group takes no value. For five nodes, add --replicas 4.");
-    }
-    return new UpException(
-        "Unknown option '"
-            + argument
-            + "' of vigil up. Options are --cluster, --group, --replicas, --sentinels, --port,"
-            + " --dir, --password, --consistency and --help.");
-  }
-
-  private static int number(String name, String value, int min, int max) {
-    try {
-      int number = Integer.parseInt(value);
-      if (number >= min && number <= max) {
-        return number;
-      }
-    } catch (NumberFormatException e) {
-      // said below
-    }
-    throw new UpException(
-        name + " requires a number from " + min + " to " + max + ", not '" + value + "'.");
+                given.has("--group")),
+        given.text("--password"),
+        given.has("--consistency")
+            ? consistency("--consistency", given.text("--consistency"))
+            : null,
+        words(given.text("--server-command"), "server"),
+        words(given.text("--sentinel-command"), "sentinel"));
   }
 
   static String consistency(String name, String value) {
@@ -179,18 +128,6 @@ record UpOptions(
       throw new UpException(name + " must be async or strong, not '" + value + "'.");
     }
     return value;
-  }
-
-  private static String nonEmpty(String name, String value) {
-    if (value.isEmpty()) {
-      throw new UpException("The value of " + name + " is empty.");
-    }
-    return value;
-  }
-
-  /** A path as the user means it: from the folder the launcher was called in. */
-  private static Path absolute(String directory) {
-    return Path.of(directory).toAbsolutePath().normalize();
   }
 
   /** A command given for development may have several words. */

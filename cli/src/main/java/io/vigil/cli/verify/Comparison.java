@@ -1,7 +1,7 @@
 package io.vigil.cli.verify;
 
 import io.vigil.admin.client.Address;
-import io.vigil.admin.doctor.Deployment;
+import io.vigil.admin.discovery.Deployment;
 import io.vigil.cli.verify.Peer.Prints;
 import io.vigil.core.replication.verify.KeyPrint;
 import java.io.Closeable;

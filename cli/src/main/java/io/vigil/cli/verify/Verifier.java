@@ -1,7 +1,7 @@
 package io.vigil.cli.verify;
 
 import io.vigil.admin.client.Address;
-import io.vigil.admin.doctor.Deployment;
+import io.vigil.admin.discovery.Deployment;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

@@ -3,7 +3,7 @@ package io.vigil.cli.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.vigil.admin.topology.NodeLine;
+import io.vigil.admin.discovery.NodeLine;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

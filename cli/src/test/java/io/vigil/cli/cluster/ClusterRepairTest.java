@@ -2,6 +2,7 @@ package io.vigil.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.admin.discovery.NodeLine;
 import java.io.IOException;
 import java.io.InputStream;
 import org.junit.jupiter.api.Test;
@@ -47,7 +48,7 @@ class ClusterRepairTest {
     Cluster cluster = nodes.cluster(3);
     Node second = cluster.nodes.get(1);
     second.slots.set(SLOT);
-    second.migrating.add(new Node.OpenSlot(SLOT, "c"));
+    second.migrating.add(new NodeLine.OpenSlot(SLOT, true, "c"));
     assertThat(repair().openSlot(cluster, SLOT)).isTrue();
     assertThat(nodes.commands("a MULTI", "b CLUSTER DEL", "b CLUSTER SET", "b MIGRATE"))
         .containsExactly(

@@ -10,9 +10,9 @@ class SlotsTest {
   void setsAreShownAsRanges() {
     BitSet slots = new BitSet();
     assertThat(Slots.text(slots)).isEmpty();
-    Slots.add(slots, "0-2");
-    Slots.add(slots, "7");
-    Slots.add(slots, "16382-16383");
+    slots.set(0, 3);
+    slots.set(7);
+    slots.set(16382, 16384);
     assertThat(Slots.text(slots)).isEqualTo("[0-2],[7],[16382-16383]");
   }
 }

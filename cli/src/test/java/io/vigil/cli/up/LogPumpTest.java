@@ -2,6 +2,7 @@ package io.vigil.cli.up;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.observe.FailoverTimeline;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,6 +30,15 @@ class LogPumpTest {
     new LogPump(printed(text), log, lines::add).run();
     assertThat(log).content().isEqualTo("before\n" + text);
     assertThat(lines).containsExactly("one", "two", "x".repeat(20_000));
+  }
+
+  @Test
+  void aFailoverStepStaysOutOfTheLog() {
+    String step = FailoverTimeline.REPORT + "step";
+    Path log = directory.resolve("log");
+    new LogPump(printed(step + "\none\n"), log, lines::add).run();
+    assertThat(log).content().isEqualTo("one\n");
+    assertThat(lines).containsExactly(step, "one");
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.vigil.cli.up;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.observe.InfoFields;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -10,13 +11,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ReadinessTest {
-  private static Map<String, String> fields(String base, String changes) {
+  private static InfoFields fields(String base, String changes) {
     Map<String, String> fields = new HashMap<>();
     for (String field : (changes == null ? base : base + " " + changes).split(" ", -1)) {
       String[] parts = field.split(":", 2);
       fields.put(parts[0], parts[1]);
     }
-    return fields;
+    return new InfoFields(fields);
   }
 
   @ParameterizedTest
@@ -32,7 +33,7 @@ class ReadinessTest {
     "vigil_consistency:strong vigil_voters_online:2,, true,"
   })
   void namesWhatIsMissing(String primary, String replica, boolean serves, String problem) {
-    Map<Member, Map<String, String>> reports =
+    Map<Member, InfoFields> reports =
         Map.of(
             new Member(Member.Kind.NODE, 1, Path.of("1")), fields("role:master", primary),
             new Member(Member.Kind.NODE, 2, Path.of("2")),

@@ -40,6 +40,9 @@ public interface Log {
     log(Level.DEBUG, message);
   }
 
+  /** For a supervisor: a step of the failover timeline of {@code primary}, or news of a node. */
+  default void failoverStep(String primary, String label, String detail) {}
+
   /** Whether {@code hide-user-data-from-log} is on. */
   default boolean hidesUserData() {
     return false;

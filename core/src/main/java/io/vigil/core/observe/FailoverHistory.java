@@ -1,6 +1,7 @@
 package io.vigil.core.observe;
 
 import io.vigil.core.base.JsonObject;
+import io.vigil.core.env.Log;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -16,8 +17,8 @@ public final class FailoverHistory {
   private long totalMs;
   private long lastMs;
 
-  public FailoverTimeline begin(String primary) {
-    timelines.addFirst(new FailoverTimeline(primary));
+  public FailoverTimeline begin(String primary, Log log) {
+    timelines.addFirst(new FailoverTimeline(primary, log));
     return timelines.getFirst();
   }
 

@@ -1,6 +1,7 @@
 package io.vigil.core.observe;
 
 import io.vigil.core.base.JsonObject;
+import io.vigil.core.env.Log;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,14 +17,19 @@ public final class FailoverTimeline {
   /** The label of the step that ends the outage. */
   public static final String PROMOTED = "Promoted";
 
+  /** Begins the line in which a node reports a step to {@code vigil up}. */
+  public static final String REPORT = "failover-step\t";
+
   private final String from;
+  private final Log log;
   private final List<Step> steps = new ArrayList<>();
   private String reason = "";
   private String leader;
   String to;
   boolean abandoned;
 
-  FailoverTimeline(String from) {
+  FailoverTimeline(String from, Log log) {
+    this.log = log;
     this.from = from;
   }
 
@@ -32,6 +38,7 @@ public final class FailoverTimeline {
       steps.remove(PINNED_STEPS);
     }
     steps.add(new Step(atMs, label, detail));
+    log.failoverStep(from, label, detail);
   }
 
   public List<Step> steps() {

@@ -3,7 +3,7 @@ package io.vigil.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.admin.client.Address;
-import io.vigil.admin.doctor.Access;
+import io.vigil.admin.discovery.Access;
 import io.vigil.admin.doctor.Doctor;
 import io.vigil.admin.doctor.Report;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.admin.client.Address;
 import io.vigil.admin.client.RedisConnection;
-import io.vigil.admin.topology.Connector;
+import io.vigil.admin.discovery.Connector;
 import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.util.ArrayList;

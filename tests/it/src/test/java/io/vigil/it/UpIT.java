@@ -122,7 +122,7 @@ class UpIT {
     try (RunningUp up = up("again.log")) {
       int port = primaryOf(up.awaitTable(3)).port();
       assertThat(Resp.askWith("changed", port, "GET", "name").utf8()).isEqualTo("vigil");
-      assertThat(up.output()).contains("a self-managed group of 3 nodes");
+      assertThat(up.output()).contains("a group of 3 nodes");
     }
   }
 

@@ -4,8 +4,8 @@ import static io.vigil.it.Diagnosis.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.admin.client.Address;
-import io.vigil.admin.doctor.Access;
-import io.vigil.admin.doctor.Deployment;
+import io.vigil.admin.discovery.Access;
+import io.vigil.admin.discovery.Deployment;
 import io.vigil.cli.verify.Verifier;
 import io.vigil.embed.VigilCluster;
 import io.vigil.embed.VigilGroup;

@@ -52,6 +52,8 @@ final class FailoverRecorder {
   void failed(ClusterNode node) {
     if (node.slotCount() > 0) {
       add(node, "FAIL", "The cluster marks it as failed").failed = true;
+    } else {
+      context.log().failoverStep(node.displayAddress(), "FAIL", "");
     }
   }
 
@@ -96,7 +98,7 @@ final class FailoverRecorder {
 
   private Incident begin(ClusterNode primary) {
     String address = primary.displayAddress();
-    FailoverTimeline timeline = history.begin(address);
+    FailoverTimeline timeline = history.begin(address, context.log());
     long heardMs = Math.max(primary.dataReceivedMs(), primary.pongReceivedMs());
     if (primary.isDoubted() && primary.dataReceivedMs() != ClusterNode.NEVER) {
       timeline.add(Math.min(heardMs, context.nowMs()), "Last reply", "from " + address);

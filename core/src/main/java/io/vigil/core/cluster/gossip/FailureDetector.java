@@ -164,6 +164,7 @@ final class FailureDetector {
       return;
     }
     context.log().notice("Clear FAIL state for node " + node + ": " + reason);
+    context.log().failoverStep("", "Node up", node.displayAddress());
     node.set(NodeFlag.FAILED, false);
     context.changed();
   }

@@ -89,6 +89,7 @@ public final class Health {
     ok = healthy;
     isNew = false;
     context.log().warning("Cluster state changed: " + (ok ? "ok" : "fail"));
+    context.log().failoverStep("", ok ? "Cluster up" : "Cluster down", "");
     context.server().reviewWaitingClients();
   }
 

@@ -2,6 +2,7 @@ package io.vigil.core.group.status;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.env.Clock;
+import io.vigil.core.env.Log;
 import io.vigil.core.group.GroupEvent;
 import io.vigil.core.group.Member;
 import io.vigil.core.observe.FailoverHistory;
@@ -24,6 +25,7 @@ final class FailoverRecorder {
   final FailoverHistory history = new FailoverHistory();
   private final Supplier<List<Member>> members;
   private final Clock clock;
+  private final Log log;
   private final Supplier<Long> pausedMs;
   private final BiConsumer<Long, Map<String, Object>> finished;
 
@@ -50,12 +52,14 @@ final class FailoverRecorder {
   FailoverRecorder(
       Supplier<List<Member>> members,
       Clock clock,
+      Log log,
       Supplier<Long> pausedMs,
       BiConsumer<Long, Map<String, Object>> finished) {
     this.pausedMs = pausedMs;
     this.finished = finished;
     this.members = members;
     this.clock = clock;
+    this.log = log;
   }
 
   void happened(GroupEvent event) {
@@ -73,9 +77,12 @@ final class FailoverRecorder {
   }
 
   private void memberChanged(GroupEvent event) {
+    String label = event.kind() == GroupEvent.Kind.MEMBER_DOWN ? "Node down" : "Node up";
+    String detail = withDetail(name(event.node()), event);
     if (open != null && !primary.equals(event.node())) {
-      boolean down = event.kind() == GroupEvent.Kind.MEMBER_DOWN;
-      add(down ? "Node down" : "Node up", withDetail(name(event.node()), event));
+      add(label, detail);
+    } else {
+      log.failoverStep("", label, detail);
     }
   }
 
@@ -95,7 +102,7 @@ final class FailoverRecorder {
       begin();
     }
     if (primary != null && !primary.equals(winner)) {
-      FailoverTimeline timeline = open == null ? history.begin(primary.joined()) : open;
+      FailoverTimeline timeline = open == null ? history.begin(primary.joined(), log) : open;
       timeline.reason(open == null ? "" : reason());
       history.promoted(timeline, name(winner), clock.monotonicMs());
       promoted = timeline;
@@ -180,7 +187,7 @@ final class FailoverRecorder {
 
   private void begin() {
     finish(false);
-    open = history.begin(primary.joined());
+    open = history.begin(primary.joined(), log);
     if (pausedMs.get() != null) {
       open.add(pausedMs.get(), HAND_OVER, primary.joined() + " pauses writes");
     }

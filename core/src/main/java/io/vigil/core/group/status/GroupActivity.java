@@ -29,7 +29,7 @@ public final class GroupActivity {
   private static final long SETTLED_MS = 2_000;
 
   private final Group group;
-  private final Env env;
+  final Env env;
   private final Settings settings;
   private final Probes probes;
   private final GroupHistory history = new GroupHistory();

@@ -26,7 +26,12 @@ public final class GroupStatus implements DeploymentStatus {
     this.group = group;
     this.activity = activity;
     this.recorder =
-        new FailoverRecorder(group::members, clock, handOver::pausedSinceMs, activity::failedOver);
+        new FailoverRecorder(
+            group::members,
+            clock,
+            activity.env.log(),
+            handOver::pausedSinceMs,
+            activity::failedOver);
     group.onEvent(recorder::happened);
   }
 

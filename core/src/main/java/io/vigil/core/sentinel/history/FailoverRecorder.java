@@ -163,7 +163,7 @@ public final class FailoverRecorder implements GroupObserver {
     if (open != null) {
       return false;
     }
-    open = history.begin(group.address().joined());
+    open = history.begin(group.address().joined(), group.sentinel().env().log());
     attempted = false;
     return true;
   }

@@ -28,6 +28,7 @@ class FailoverRecorderTest {
                   new Member(B, "b", "b", true, true, false, true, 0, 70, 100),
                   new Member(C, "c", "c", false, true, false, true, 5, 60, 200)),
           clock,
+          clock,
           () -> null,
           (startMs, fields) -> finished.add(fields));
 

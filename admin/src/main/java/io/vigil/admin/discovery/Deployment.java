@@ -1,0 +1,64 @@
+package io.vigil.admin.discovery;
+
+import io.vigil.admin.client.Address;
+import io.vigil.admin.client.RedisConnection;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Who replicates whom, as the doctor finds it, for other tools.
+ *
+ * @param replicas each primary's replicas, including those of its replicas
+ * @param unknown the nodes whose place could not be found, with the reason
+ */
+public record Deployment(
+    Access access, Map<Address, List<Address>> replicas, Map<Address, String> unknown) {
+
+  /** Finds the data nodes of the deployment that the node or Sentinel at {@code seed} is in. */
+  public static Deployment discover(Address seed, Access access) throws IOException {
+    Deployment result = new Deployment(access, new LinkedHashMap<>(), new LinkedHashMap<>());
+    try (Discovery found = new Discovery(access)) {
+      found.explore(seed);
+      Set<Member> sentinels = new HashSet<>();
+      found.watches().forEach(each -> each.peers().forEach(peer -> sentinels.add(found.at(peer))));
+      found
+          .dataNodes()
+          .forEach(node -> node.hellos.keySet().forEach(at -> sentinels.add(found.at(at))));
+      for (Member member :
+          found.members().stream().sorted(Comparator.comparing(Member::toString)).toList()) {
+        if (member.isDataNode()) {
+          result.add(member, found.primaryOf(member));
+        } else if (member == found.at(seed)
+            ? !member.isKnown() || !member.gaps.isEmpty()
+            : !member.isSentinel() && !sentinels.contains(member)) {
+          result.unknown.put(
+              member.address,
+              member.isReachable() ? String.join("; ", member.gaps) : member.failure);
+        }
+      }
+    }
+    return result;
+  }
+
+  private void add(Member node, Member primary) {
+    if (!primary.isDataNode() || primary.isReplica()) {
+      unknown.put(node.address, "its primary " + primary + " is not available");
+      return;
+    }
+    List<Address> known = replicas.computeIfAbsent(primary.address, any -> new ArrayList<>());
+    if (node != primary) {
+      known.add(node.address);
+    }
+  }
+
+  /** Connects and logs in to a data node. */
+  public RedisConnection connect(Address node) throws IOException {
+    return access.open(node, false);
+  }
+}

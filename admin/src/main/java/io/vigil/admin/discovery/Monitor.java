@@ -1,0 +1,148 @@
+package io.vigil.admin.discovery;
+
+import io.vigil.admin.client.Address;
+import io.vigil.admin.client.Pause;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** Polls every node of a deployment. For use by one thread. */
+public final class Monitor implements AutoCloseable {
+  private static final long REPLY_WAIT_MS = 100;
+
+  /** A node whose last reply is older does not count as answering. */
+  private static final long FRESH_MS = 1000;
+
+  private final Connector connector;
+  private final String groupName;
+  private final LongSupplier clock;
+  private final Map<Address, Probe> probes = new LinkedHashMap<>();
+  private List<Address> remembered = List.of();
+  private Set<String> histories = Set.of();
+  private Layout layout;
+  private boolean found;
+
+  /** {@code groupName} chooses among a Sentinel's groups, and may be null. */
+  public Monitor(Connector connector, String groupName, LongSupplier clock) {
+    this.connector = connector;
+    this.groupName = groupName;
+    this.clock = clock;
+  }
+
+  /** Where the deployment was last seen, in case the seeds are down or were deposed. */
+  public void remember(List<Address> nodes, Set<String> knownHistories) {
+    remembered = nodes;
+    histories = knownHistories;
+  }
+
+  /**
+   * Asks every node, and returns the primaries; none while they are unknown.
+   *
+   * @throws IOException if no seed answers and one refuses the first contact, which waiting would
+   *     not change, or if the seeds are not one deployment
+   */
+  public List<Primary> poll() throws IOException {
+    List<Probe> seeds =
+        connector.seeds().stream().map(probes::get).filter(Objects::nonNull).toList();
+    boolean failing = seedsFail();
+    if (layout == null && failing && seeds.stream().anyMatch(Monitor::refuses)) {
+      throw new IOException(failures());
+    }
+    Set<Address> wanted = new LinkedHashSet<>(connector.seeds());
+    if (!found && (failing || seeds.stream().anyMatch(this::isFamiliar))) {
+      wanted.addAll(remembered);
+    }
+    wanted.addAll(layout == null ? Set.of() : layout.members());
+    wanted.remove(null);
+    List<Sample> samples = ask(wanted);
+    if (!found) {
+      Seeds.requireOneDeployment(connector.seeds(), samples);
+    }
+    if (layout == null && !samples.isEmpty()) {
+      boolean cluster = !samples.getFirst().clusterNodes().isEmpty();
+      layout = cluster ? new ClusterLayout() : new GroupLayout(connector.seeds(), histories);
+    }
+    List<Primary> primaries =
+        layout == null ? List.of() : layout.primaries(samples, clock.getAsLong());
+    // The first answer may come from a deposed primary, so its neighbours are heard too.
+    found |= !seeds.isEmpty() && !primaries.isEmpty() && wanted.containsAll(layout.members());
+    return found ? primaries : List.of();
+  }
+
+  private boolean seedsFail() {
+    return connector.seeds().stream()
+        .map(probes::get)
+        .allMatch(each -> each != null && each.failure() != null);
+  }
+
+  private static boolean refuses(Probe seed) {
+    return seed.failure() instanceof Connector.Refusal refusal && !refusal.isPassing();
+  }
+
+  private boolean isFamiliar(Probe seed) {
+    Sample sample = seed.sample();
+    return sample != null
+        && (histories.contains(sample.history()) || histories.contains(sample.previousHistory()));
+  }
+
+  private List<Sample> ask(Set<Address> wanted) {
+    for (Address address : List.copyOf(probes.keySet())) {
+      if (!wanted.contains(address)) {
+        probes.remove(address).close();
+      }
+    }
+    wanted.forEach(
+        each -> probes.computeIfAbsent(each, any -> new Probe(each, connector, groupName, clock)));
+    CompletableFuture.allOf(
+            probes.values().stream().map(Probe::poll).toArray(CompletableFuture<?>[]::new))
+        .completeOnTimeout(null, found ? REPLY_WAIT_MS : FRESH_MS / 2, TimeUnit.MILLISECONDS)
+        .join();
+    long nowMs = clock.getAsLong();
+    return probes.values().stream()
+        .map(Probe::sample)
+        .filter(each -> each != null && nowMs - each.ms() <= FRESH_MS)
+        .toList();
+  }
+
+  /** Polls until every shard has a primary that serves, and returns those. */
+  public List<Primary> awaitPrimaries(long timeoutMs) throws IOException {
+    long deadlineMs = clock.getAsLong() + timeoutMs;
+    while (true) {
+      List<Primary> primaries = poll().stream().filter(Primary::required).toList();
+      if (!primaries.isEmpty() && primaries.stream().allMatch(each -> each.sample() != null)) {
+        return primaries;
+      }
+      boolean unreachable = layout == null && seedsFail();
+      if (unreachable || clock.getAsLong() > deadlineMs) {
+        throw new IOException("cannot find every primary: " + failures());
+      }
+      Pause.forMs(REPLY_WAIT_MS);
+    }
+  }
+
+  /** Why nodes do not answer. */
+  public String failures() {
+    List<String> reasons = new ArrayList<>();
+    probes.forEach(
+        (address, probe) -> {
+          IOException failure = probe.failure();
+          if (failure != null) {
+            reasons.add(address + ": " + failure.getMessage());
+          }
+        });
+    return reasons.isEmpty() ? "every node answers" : String.join("; ", reasons);
+  }
+
+  @Override
+  public void close() {
+    probes.values().forEach(Probe::close);
+  }
+}

@@ -1,0 +1,86 @@
+package io.vigil.admin.discovery;
+
+import io.vigil.admin.client.Address;
+import io.vigil.core.observe.InfoFields;
+import io.vigil.core.resp.Reply;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+
+/** A node's place in its deployment, as its INFO tells. */
+public interface NodeView {
+  InfoFields info();
+
+  /** A reply other than text, such as an error, gives a view without fields. */
+  static NodeView of(Reply info) {
+    InfoFields fields = InfoFields.parse(info instanceof Reply.Bulk ? info.utf8() : "");
+    return () -> fields;
+  }
+
+  default String runId() {
+    return info().text("run_id");
+  }
+
+  default String history() {
+    return info().text("master_replid");
+  }
+
+  default String previousHistory() {
+    return info().text("master_replid2");
+  }
+
+  default long offset() {
+    return info().number("master_repl_offset");
+  }
+
+  default boolean isClustered() {
+    return info().is("cluster_enabled", "1");
+  }
+
+  default boolean isSelfManaged() {
+    return info().has("vigil_group_name");
+  }
+
+  default boolean isStrong() {
+    return info().number("vigil_voters") > 0 || isSelfManaged();
+  }
+
+  /** In strong mode, a node can have the role without having been elected. */
+  default boolean isPrimary() {
+    return info().is("role", "master")
+        && (!isStrong() || info().is("vigil_consensus_state", "serving"));
+  }
+
+  default boolean isReplica() {
+    return info().has("master_host");
+  }
+
+  default boolean isLinked() {
+    return info().is("master_link_status", "up");
+  }
+
+  /** The node that this one replicates, or null. */
+  default Address.Tcp source() {
+    return isReplica()
+        ? Address.of(info().text("master_host"), info().number("master_port"))
+        : null;
+  }
+
+  /** The {@code slaveN} fields of servers. Tools that replicate announce no port. */
+  default List<InfoFields> replicas() {
+    return info().replicas().stream().filter(each -> each.number("port") != 0).toList();
+  }
+
+  /** Its address in its group, whichever way it was reached; null for another node. */
+  default Address groupAddress() {
+    return Address.parse(info().text("vigil_group_self"));
+  }
+
+  /** The voters that it lists by address. */
+  default List<Address> voters() {
+    return IntStream.iterate(0, i -> info().has("vigil_voter" + i), i -> i + 1)
+        .mapToObj(i -> Address.parse(info().parts("vigil_voter" + i).text("name")))
+        .filter(Objects::nonNull)
+        .toList();
+  }
+}
