@@ -168,7 +168,7 @@ public final class CliMain {
         yield new ClusterMode(options, environment, in, out, err).run(inputIsTerminal);
       }
       case DOCTOR -> DoctorMode.run(options, environment, out);
-      case VERIFY -> VerifyMode.run(options, environment, out, err);
+      case VERIFY -> DoctorMode.verify(options, environment, out, err);
       case SCRIPT_FILE -> issue(options, session, ScriptFile.call(options));
       default -> isShell ? shell(session) : oneShot(options, session);
     };

@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -139,10 +138,7 @@ final class Track {
 
   private List<String> nodesOf(Sample primary, List<Sample> members) {
     Set<String> found = new LinkedHashSet<>(List.of(primary.address().toString()));
-    primary.replicas().stream()
-        .<Address>map(Address::of)
-        .filter(Objects::nonNull)
-        .forEach(each -> found.add(each.toString()));
+    primary.replicas().stream().forEach(each -> found.add(Address.of(each).toString()));
     Set<String> former = new LinkedHashSet<>(nodes);
     for (Sample member : members) {
       former.remove(member.address().toString());

@@ -9,7 +9,7 @@ sealed interface Event {
   /** A process that was started again listens. */
   record Answers(MemberProcess process) implements Event {}
 
-  /** A node printed a line. */
+  /** A member printed a line. */
   record LogLine(Member member, String line) implements Event {}
 
   /** A Sentinel published an event, such as {@code +sdown}. */

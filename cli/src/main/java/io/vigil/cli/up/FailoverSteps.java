@@ -3,11 +3,12 @@ package io.vigil.cli.up;
 import io.vigil.core.observe.FailoverTimeline;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Words the steps that the nodes of a group or cluster add to their failover timelines. A node
+ * Words the steps that nodes add to their failover timelines, and their resynchronisations. A node
  * speaks for what it does itself; what all nodes find out, one after the other, is said once.
  */
 final class FailoverSteps {
@@ -15,35 +16,51 @@ final class FailoverSteps {
   private static final Pattern STEP =
       Pattern.compile(FailoverTimeline.REPORT + "([^\t]*)\t([^\t]*)\t(?:[^ :]*:(\\d+))?(.*)");
 
-  private final boolean cluster;
+  private final GroupLayout layout;
+  private final BiConsumer<Member, String> out;
   private final Set<String> down = new HashSet<>();
 
-  FailoverSteps(boolean cluster) {
-    this.cluster = cluster;
+  FailoverSteps(GroupLayout layout, BiConsumer<Member, String> out) {
+    this.layout = layout;
+    this.out = out;
   }
 
-  /** The text for a line of the node's output, or null if there is nothing to say. */
-  String describe(Member node, String line) {
+  /** Takes any line of the node's output. */
+  void report(Member node, String line) {
     Matcher step = STEP.matcher(line);
-    if (!step.matches()) {
-      return null;
+    String text = step.matches() ? describe(node, step) : null;
+    if (text != null) {
+      out.accept(node, text);
+    } else if (step.matches() && step.group(2).equals("Partial sync")) { // The primary reports it.
+      layout.nodes().stream()
+          .filter(replica -> replica.toString().equals("node " + step.group(3)))
+          .forEach(
+              replica ->
+                  out.accept(
+                      replica, "partial resynchronisation from " + node.port() + step.group(4)));
     }
-    String failed = named(step.group(1));
+  }
+
+  /** Null if there is nothing to say. */
+  private String describe(Member node, Matcher step) {
+    String primary = named(step.group(1));
     String subject = "node " + step.group(3);
     String rest = named(step.group(4));
     boolean own = subject.equals(node.toString());
     return switch (step.group(2)) {
       case "Node down" -> down.add(subject) ? subject + " is unreachable" + rest : null;
       case "FAIL" ->
-          down.add(failed) ? failed + " is marked as failed by a majority of primaries" : null;
+          down.add(primary) ? primary + " is marked as failed by a majority of primaries" : null;
       case "Node up" -> down.remove(subject) ? subject + " is reachable again" : null;
       case "Cluster down" -> down.add("cluster") ? "the cluster has uncovered slots" : null;
       case "Cluster up" -> down.remove("cluster") ? "the cluster serves all slots again" : null;
       case "Primary lost" -> "has no primary" + rest;
+      case "Full sync" ->
+          "full resynchronisation from " + primary.replace("node ", "") + ": " + rest;
       case "Vote" -> own ? "votes" + rest : null;
       case "Election", "Serving", "Reconfigured" -> own ? rest.strip() : null;
       case FailoverTimeline.PROMOTED ->
-          !own ? null : cluster ? "is a primary now" : "is the primary now";
+          !own ? null : layout.isCluster() ? "is a primary now" : "is the primary now";
       default -> null;
     };
   }

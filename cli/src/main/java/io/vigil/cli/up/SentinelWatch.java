@@ -1,6 +1,7 @@
 package io.vigil.cli.up;
 
 import io.vigil.admin.client.RedisConnection;
+import io.vigil.admin.discovery.Connector;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.resp.Reply;
 import java.io.IOException;
@@ -62,13 +63,6 @@ final class SentinelWatch implements Runnable {
 
   void stop() {
     stopped = true;
-    RedisConnection current = connection;
-    if (current != null) {
-      try {
-        current.close();
-      } catch (IOException e) {
-        connection = null; // closing is all that was wanted
-      }
-    }
+    Connector.closeQuietly(connection);
   }
 }

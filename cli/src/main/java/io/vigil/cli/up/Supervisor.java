@@ -54,7 +54,6 @@ final class Supervisor {
   private final Admin admin;
   private final SentinelEvents sentinelEvents = new SentinelEvents();
   private final ConsolePorts consoles = new ConsolePorts();
-  private final ResyncReport resyncs;
   private final FailoverSteps failovers;
   private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
   private final Map<Integer, MemberProcess> processes = new TreeMap<>();
@@ -80,14 +79,13 @@ final class Supervisor {
     }
   }
 
-  Supervisor(UpOptions options, GroupFolder folder, Announcer announcer) throws IOException {
+  Supervisor(UpOptions options, GroupFolder folder, Announcer announcer) {
     this.options = options;
     this.folder = folder;
     this.layout = folder.layout();
     this.announcer = announcer;
     this.admin = new Admin(folder.password());
-    this.resyncs = new ResyncReport(this::receivedBytes);
-    this.failovers = new FailoverSteps(layout.isCluster());
+    this.failovers = new FailoverSteps(layout, announcer::say);
   }
 
   /**
@@ -189,15 +187,9 @@ final class Supervisor {
     }
     List<String> command = member.isNode() ? options.serverCommand() : options.sentinelCommand();
     List<String> console = consoles.options(member, command);
-    MemberProcess process;
-    if (member.isNode()) {
-      resyncs.restarted(member);
-      process =
-          MemberProcess.start(
-              member, command, console, line -> events.add(new Event.LogLine(member, line)));
-    } else {
-      process = MemberProcess.start(member, command, console, line -> {});
-    }
+    MemberProcess process =
+        MemberProcess.start(
+            member, command, console, line -> events.add(new Event.LogLine(member, line)));
     processes.put(member.port(), process);
     process.ended().thenRun(() -> events.add(new Event.Died(process)));
   }
@@ -290,7 +282,7 @@ final class Supervisor {
     switch (event) {
       case Event.Died died -> died(died.process());
       case Event.Answers answers -> answers(answers.process());
-      case Event.LogLine line -> logged(line.member(), line.line());
+      case Event.LogLine line -> failovers.report(line.member(), line.line());
       case Event.Published published -> {
         String text = sentinelEvents.describe(published.name(), published.details());
         if (text != null) {
@@ -303,26 +295,6 @@ final class Supervisor {
       case Event.Identified id -> sentinelEvents.identify(id.runId(), id.sentinel().port());
       case Event.Stop ignored -> {}
     }
-  }
-
-  private void logged(Member node, String line) {
-    ResyncReport.Finished finished = resyncs.take(node, line);
-    if (finished != null) {
-      announcer.say(nodeAt(finished.replicaPort(), node), finished.text());
-    }
-    String event = failovers.describe(node, line);
-    if (event != null) {
-      announcer.say(node, event);
-    }
-  }
-
-  private Member nodeAt(int port, Member otherwise) {
-    for (Member node : layout.nodes()) {
-      if (node.port() == port) {
-        return node;
-      }
-    }
-    return otherwise;
   }
 
   private void died(MemberProcess process) {
@@ -413,11 +385,6 @@ final class Supervisor {
       role = primary == 0 ? " as primary" : " as replica of " + primary;
     }
     announcer.say(member, "restarted (pid " + process.pid() + ")" + role);
-  }
-
-  private long receivedBytes(Member node) {
-    String count = admin.info(node).info().all().get("total_net_repl_input_bytes");
-    return count == null ? -1 : Long.parseLong(count);
   }
 
   /**

@@ -4,15 +4,34 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.observe.FailoverTimeline;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class FailoverStepsTest {
-  private FailoverSteps steps = new FailoverSteps(false);
+  private final List<String> lines = new ArrayList<>();
+  private FailoverSteps steps = steps(1);
+
+  private FailoverSteps steps(int primaries) {
+    return new FailoverSteps(
+        new GroupLayout(Path.of(""), 7000, primaries, 2, 0),
+        (node, text) -> lines.add(node + " " + text));
+  }
 
   private String said(int port, String label, String detail) {
-    return steps.describe(
-        new Member(Member.Kind.NODE, port, Path.of("")),
-        FailoverTimeline.REPORT + "127.0.0.1:7000\t" + label + "\t" + detail);
+    Member node = new Member(Member.Kind.NODE, port, Path.of(""));
+    lines.clear();
+    steps.report(node, FailoverTimeline.REPORT + "127.0.0.1:7000\t" + label + "\t" + detail);
+    return lines.isEmpty() ? null : lines.getFirst().replaceFirst("^" + node + " ", "");
+  }
+
+  @Test
+  void aResynchronisationIsTheReplicas() {
+    assertThat(said(7001, "Full sync", "9 bytes, 0.250 s"))
+        .isEqualTo("full resynchronisation from 7000: 9 bytes, 0.250 s");
+    assertThat(said(7002, "Partial sync", "127.0.0.1:7001: 9 bytes"))
+        .isEqualTo("node 7001 partial resynchronisation from 7002: 9 bytes");
+    assertThat(said(7002, "Partial sync", "127.0.0.1:<unknown-replica-port>: 9 bytes")).isNull();
   }
 
   @Test
@@ -38,7 +57,7 @@ class FailoverStepsTest {
     assertThat(said(7002, "Election", election)).isNull();
     assertThat(said(7001, "Promoted", "127.0.0.1:7001 is the primary"))
         .isEqualTo("is the primary now");
-    steps = new FailoverSteps(true);
+    steps = steps(3);
     assertThat(said(7002, "Vote", "127.0.0.1:7002 for 127.0.0.1:7001"))
         .isEqualTo("votes for node 7001");
     assertThat(said(7001, "Promoted", "127.0.0.1:7001 is the primary"))

@@ -40,7 +40,9 @@ public interface Log {
     log(Level.DEBUG, message);
   }
 
-  /** For a supervisor: a step of the failover timeline of {@code primary}, or news of a node. */
+  /**
+   * For a supervisor: a step of the failover timeline of {@code primary}, or of a node's recovery.
+   */
   default void failoverStep(String primary, String label, String detail) {}
 
   /** Whether {@code hide-user-data-from-log} is on. */

@@ -43,7 +43,7 @@ public abstract class Link implements ConnectionEvents {
   private static final int MAX_PROOF_LINE = 2048;
 
   private final Clock clock;
-  private final long createdMs;
+  protected final long createdMs;
   private long lastHeardMs;
   private Connection connection;
   private ReplyReader reader;

@@ -1,6 +1,7 @@
 package io.vigil.it;
 
 import static io.vigil.it.Await.PATIENCE;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -63,6 +64,12 @@ final class RunningUp implements AutoCloseable {
 
   String output() throws IOException {
     return Files.readString(output);
+  }
+
+  /** Waits for a failover step or a resynchronisation, which stock servers do not report. */
+  void awaitStep(String regex) {
+    assumeThat(Programs.areForeign()).isFalse();
+    awaitLine(regex);
   }
 
   /** Waits for a line that contains the pattern. */

@@ -57,13 +57,13 @@ class UpIT {
       for (RunningUp.Row row : rows.subList(0, 3)) {
         assertThat(Resp.info(row.port(), "process_id")).isEqualTo(Long.toString(row.pid()));
       }
-      up.awaitLine(
+      up.awaitStep(
           "node +"
               + (port + 1)
               + " +full resynchronisation from "
               + port
               + ": \\d+ bytes, \\d+\\.\\d+ s");
-      up.awaitLine("node +" + (port + 2) + " +full resynchronisation from " + port);
+      up.awaitStep("node +" + (port + 2) + " +full resynchronisation from " + port);
 
       assertThat(Resp.text(port, "SET", "name", "yingges")).isEqualTo("OK");
       for (int replica : new int[] {port + 1, port + 2}) {
@@ -154,7 +154,7 @@ class UpIT {
       List<RunningUp.Row> rows = up.awaitTable(6);
       assertThat(rows).filteredOn(row -> row.role().equals("primary")).hasSize(3);
       awaitState(port, "ok");
-      up.awaitLine("node +" + (port + 3) + " +full resynchronisation from " + port);
+      up.awaitStep("node +" + (port + 3) + " +full resynchronisation from " + port);
       assertThat(Resp.text(port, "SET", "{b}name", "vigil")).isEqualTo("OK"); // slot 3300
       Await.until(
           "the replica has it", SOON, () -> Resp.info(port + 3, "db0").startsWith("keys=1,"));
@@ -206,7 +206,7 @@ class UpIT {
               "slave".equals(Resp.info(port, "role"))
                   && "up".equals(Resp.info(port, "master_link_status"))
                   && "2".equals(Resp.text(port, "GET", "after")));
-      up.awaitLine("node +" + port + " +(full|partial) resynchronisation from " + primary);
+      up.awaitStep("node +" + port + " +(full|partial) resynchronisation from " + primary);
       assertThat(up.output().split("\\+switch-master")).as("said once").hasSize(2);
     }
   }
@@ -390,8 +390,8 @@ class UpIT {
     String password = "s3cret \"quoted\" \\ x";
     try (RunningUp up = up("up.log", "--port", Integer.toString(port), "--password", password)) {
       List<RunningUp.Row> rows = up.awaitTable(MEMBERS);
-      up.awaitLine("node +" + (port + 1) + " +full resynchronisation");
-      up.awaitLine("node +" + (port + 2) + " +full resynchronisation");
+      up.awaitStep("node +" + (port + 1) + " +full resynchronisation");
+      up.awaitStep("node +" + (port + 2) + " +full resynchronisation");
       for (RunningUp.Row row : rows) {
         assertThat(Resp.text(row.port(), "PING")).startsWith("NOAUTH");
         assertThat(Resp.askWith(password, row.port(), "PING").utf8()).isEqualTo("PONG");

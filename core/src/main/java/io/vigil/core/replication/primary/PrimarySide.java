@@ -410,6 +410,7 @@ public final class PrimarySide {
                 replica.name(),
                 bytes,
                 offset));
+    log().failoverStep("", "Partial sync", replica.name() + ": " + bytes + " bytes");
     return true;
   }
 

@@ -1,5 +1,6 @@
 package io.vigil.core.replication.replica;
 
+import io.vigil.core.base.Numbers;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Entropy;
 import io.vigil.core.env.Log;
@@ -461,6 +462,9 @@ final class PrimaryLink extends Link implements SyncSource {
     }
     startStream();
     log().notice("MASTER <-> REPLICA sync: Finished with success");
+    double seconds = (side.env.clock().monotonicMs() - createdMs) / 1e3;
+    String effort = payload.receivedBytes() + " bytes, " + Numbers.fixed(seconds, 3) + " s";
+    log().failoverStep(String.valueOf(side.role.primary()), "Full sync", effort);
     byte[] kept = payload.takeKept();
     payload = null;
     connection().resumeReading();
