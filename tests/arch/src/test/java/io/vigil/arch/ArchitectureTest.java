@@ -86,6 +86,8 @@ class ArchitectureTest {
             "System.exit(int)",
             "System.setProperty(java.lang.String, java.lang.String)"),
         new Wall("wiring", Rules::nodeOnlyWires, "core.node.Logging"),
+        new Wall("backup apart", Rules::onlyBackupUsesItsLibraries, "cli.Dialer.store"),
+        new Wall("one client", Rules::toolsShareOneClient, "cli.Dialer.socket"),
         new Wall("JUnit behind embed", Rules::junitSeesOnlyEmbed, "junit.Curious"));
   }
 

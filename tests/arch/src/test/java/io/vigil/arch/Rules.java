@@ -632,6 +632,25 @@ final class Rules {
         .allowEmptyShould(true);
   }
 
+  /** A server has these libraries neither on its class path nor in its AOT cache. */
+  static ArchRule onlyBackupUsesItsLibraries(String root) {
+    return noClasses()
+        .that()
+        .resideOutsideOfPackage(root + ".backup..")
+        .should()
+        .dependOnClassesThat(
+            resideInAnyPackage(root + ".backup..", "software.amazon..", "com.exceptionfactory.."));
+  }
+
+  static ArchRule toolsShareOneClient(String root) {
+    return noClasses()
+        .that(resideInAnyPackage(root + ".cli..", root + ".backup.."))
+        .should()
+        .dependOnClassesThat()
+        .haveFullyQualifiedName("java.net.Socket")
+        .because("admin.client.RedisConnection is the blocking client");
+  }
+
   private static ArchCondition<JavaClass> notCall(String owner, Set<String> methods) {
     return new ArchCondition<>("not call " + methods + " of " + owner) {
       @Override
