@@ -131,7 +131,7 @@ final class FailoverRecorder {
       return;
     }
     if (alone) {
-      promoted = history.begin(primary.joined());
+      promoted = history.begin(primary.joined(), log);
       history.abandon(promoted, true);
     }
     promoted.add(clock.monotonicMs(), "Data lost", withDetail("Writes may be lost", event));
