@@ -40,6 +40,8 @@ class Load(NamedTuple):
     p99_ms: float
     p999_ms: float
     worst_ms: float
+    median_ms: float
+    replies: float
 
 
 def start(cleanup: ExitStack, build: Build, port: int, *options: object) -> Server:
@@ -81,14 +83,14 @@ def pin(pid: int, cpus: Iterable[int]) -> None:
 
 
 @functools.cache
-def generator() -> Path:
-    program = ROOT / "target/bench/load"
+def compiled(name: str, *flags: str) -> Path:
+    program = ROOT / "target/bench" / name
     program.parent.mkdir(parents=True, exist_ok=True)
-    subprocess.run(["gcc", "-O2", "-Wall", "-Wextra", "-o", program, ROOT / "bench/load.c"], check=True)
+    subprocess.run(["gcc", "-O2", "-Wall", "-Wextra", *flags, "-o", program, ROOT / f"bench/{name}.c"], check=True)
     return program
 
 
-def load(work: str, port: int, keys: int, clients: int = 1, seconds: float = 0, rate: int = 0) -> Load:
+def load(work: str, port: int, keys: int, clients: int = 1, seconds: float = 0, rate: int = 0, depth: int = 1) -> Load:
     """See load.c."""
-    command = [str(word) for word in (generator(), work, port, clients, keys, seconds, rate)]
+    command = [str(word) for word in (compiled("load"), work, port, clients, keys, seconds, rate, depth)]
     return Load(*map(float, subprocess.run(command, stdout=subprocess.PIPE, text=True, check=True).stdout.split()))

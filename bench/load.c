@@ -1,18 +1,21 @@
 /*
  * A load generator that costs little more than its system calls, for RESP servers and etcd.
  *
- *   load WORK PORT CLIENTS KEYS SECONDS RATE
+ *   load WORK PORT CLIENTS KEYS SECONDS RATE [DEPTH]
  *
  * WORK   set       SET of a random key to 100 bytes
  *        waitaof   the same with WAITAOF 1 1 0 in the same packet
  *        etcd      the same as a gRPC Put, on one HTTP/2 connection per client
  *        cache     GET, and SET with a TTL of a minute to an hour, in equal parts
+ *        get       GET of a random key
+ *        reads     nine GETs to one SET
  *        fill      SET of every key, pipelined; ignores CLIENTS, SECONDS and RATE
  *        fill-ttl  the same with such TTLs
  * RATE   0: each client waits for its reply. Otherwise requests per second on a fixed schedule,
  *        with latency counted from the scheduled time, so that a pause delays all that fall into it.
+ * DEPTH  requests that a client sends at once, without a RATE; 1 by default
  *
- * Prints requests per second, and the p99, p99.9 and worst latency in milliseconds.
+ * Prints requests per second, the p99, p99.9, worst and median latency in milliseconds, and the number of replies.
  * Any error reply ends it with status 1.
  */
 #define _GNU_SOURCE
@@ -28,14 +31,14 @@
 #include <sys/prctl.h>
 #include <time.h>
 
-enum { VALUE_BYTES = 100, KEY_BYTES = 16, MAX_REQUEST_BYTES = 512, FILL_BATCH = 500, PATIENCE_S = 60 };
+enum { VALUE_BYTES = 100, KEY_BYTES = 16, MAX_REQUEST_BYTES = 512, FILL_BATCH = 500, MAX_DEPTH = 64, PATIENCE_S = 60 };
 enum { BUCKET_BITS = 8, BUCKETS = 64 << BUCKET_BITS };
 enum { DATA = 0, HEADERS = 1, RESET = 3, SETTINGS = 4, PING = 6, GOAWAY = 7, WINDOW_UPDATE = 8 };
 enum { END_STREAM = 1, ACK = 1, END_HEADERS = 4, FRAME_HEADER_BYTES = 9 };
 
 static const int64_t SECOND = 1000000000;
-static const char *const WORK_NAMES[] = {"set", "waitaof", "etcd", "cache", "fill", "fill-ttl"};
-static enum work { SET, WAITAOF, ETCD, CACHE, FILL, FILL_TTL, WORKS } work;
+static const char *const WORK_NAMES[] = {"set", "waitaof", "etcd", "cache", "get", "reads", "fill", "fill-ttl"};
+static enum work { SET, WAITAOF, ETCD, CACHE, GET, READS, FILL, FILL_TTL, WORKS } work;
 
 struct client {
   int socket, index;
@@ -45,7 +48,7 @@ struct client {
   char input[16384];
 };
 
-static long clients, keys, rate;
+static long clients, keys, rate, depth;
 static char value[VALUE_BYTES + 1];
 static int64_t started, answered, histogram[BUCKETS];
 
@@ -97,7 +100,8 @@ static void send_all(struct client *client, const char *bytes, size_t length) {
 }
 
 static char *put_resp(char *at, long key) {
-  if (work == CACHE && random() % 2) return at + sprintf(at, "*2\r\n$3\r\nGET\r\n$16\r\nkey:%012ld\r\n", key);
+  bool reads = work == GET || (work == CACHE && random() % 2) || (work == READS && random() % 10);
+  if (reads) return at + sprintf(at, "*2\r\n$3\r\nGET\r\n$16\r\nkey:%012ld\r\n", key);
   bool expires = work == CACHE || work == FILL_TTL;
   at += sprintf(at, "*%d\r\n$3\r\nSET\r\n$16\r\nkey:%012ld\r\n$100\r\n%s\r\n", expires ? 5 : 3, key, value);
   if (expires) {
@@ -129,10 +133,11 @@ static char *put_grpc(char *at, long key, int64_t earlier_calls) {
 }
 
 static void send_request(struct client *client) {
-  char request[MAX_REQUEST_BYTES];
-  long key = random() % keys;
-  char *end = work == ETCD ? put_grpc(request, key, client->sent) : put_resp(request, key);
-  client->sent++;
+  char request[MAX_DEPTH * MAX_REQUEST_BYTES], *end = request;
+  for (int i = 0; i < depth; i++, client->sent++) {
+    long key = random() % keys;
+    end = work == ETCD ? put_grpc(end, key, client->sent) : put_resp(end, key);
+  }
   client->sent_at = now();
   send_all(client, request, end - request);
 }
@@ -240,12 +245,15 @@ static void run(struct client *all, int epoll, int64_t end) {
 }
 
 int main(int count, char **arguments) {
-  while (count == 7 && work < WORKS && strcmp(arguments[1], WORK_NAMES[work]) != 0) work++;
-  if (count != 7 || work == WORKS) fail("usage: load WORK PORT CLIENTS KEYS SECONDS RATE", "", 0);
+  bool complete = count == 7 || count == 8;
+  while (complete && work < WORKS && strcmp(arguments[1], WORK_NAMES[work]) != 0) work++;
+  if (!complete || work == WORKS) fail("usage: load WORK PORT CLIENTS KEYS SECONDS RATE [DEPTH]", "", 0);
   clients = work >= FILL ? 1 : atol(arguments[3]);
   keys = atol(arguments[4]);
   rate = work >= FILL ? 0 : atol(arguments[6]);
   if (clients < 1 || keys < 1 || rate < 0) fail("CLIENTS and KEYS must be positive, and RATE at least 0", "", 0);
+  depth = count == 8 ? atol(arguments[7]) : 1;
+  if (depth < 1 || depth > (rate ? 1 : MAX_DEPTH)) fail("DEPTH must be 1 to 64, and 1 with a RATE", "", 0);
   if (rate && work == ETCD) fail("etcd takes no RATE: its calls may end out of order", "", 0);
   memset(value, 'x', VALUE_BYTES);
   srandom(now());
@@ -262,5 +270,6 @@ int main(int count, char **arguments) {
   started = now();
   if (work >= FILL) fill(all);
   else run(all, epoll, started + (int64_t)(atof(arguments[5]) * SECOND));
-  printf("%f %f %f %f\n", 1e9 * answered / (now() - started), percentile_ms(0.99), percentile_ms(0.999), percentile_ms(1));
+  printf("%f %f %f %f %f %ld\n", 1e9 * answered / (now() - started), percentile_ms(0.99), percentile_ms(0.999), percentile_ms(1),
+         percentile_ms(0.5), (long)answered);
 }

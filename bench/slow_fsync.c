@@ -1,0 +1,18 @@
+/*
+ * For LD_PRELOAD: while the file that SLOW_FSYNC_SWITCH names exists, each fsync takes 5 ms longer, as on a network disk.
+ * The switch lets one process, with the same compiled code, be measured both ways.
+ */
+#define _GNU_SOURCE
+#include <stdlib.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+static int delayed(long call, int descriptor) {
+  const char *path = getenv("SLOW_FSYNC_SWITCH");
+  if (path && access(path, F_OK) == 0) usleep(5000);
+  return syscall(call, descriptor);
+}
+
+int fsync(int descriptor) { return delayed(SYS_fsync, descriptor); }
+
+int fdatasync(int descriptor) { return delayed(SYS_fdatasync, descriptor); }
