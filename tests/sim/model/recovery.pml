@@ -173,6 +173,7 @@ inline restart(n, keepsSome) {
 #define OTHER ((me + 2) % NODES)
 
 proctype node(byte me) {
+end:
   do
   :: d_step { stand(me, me) }
   :: d_step { stand(me, NEXT) }
