@@ -187,6 +187,11 @@ class ManifestTest(InstallTest):
         self.assertLessEqual({"vigil-group-timeout 2000", "tls-replication yes", "port 0"}, set(config))
         self.assertIn("tls-auto-reload-interval 60", config)
 
+    def test_a_group_at_the_level_memory_has_no_aof(self):
+        config = run("helm", "template", CHART, "--set", "mode=group,group.durability=memory").splitlines()
+        self.assertIn("    vigil-group-durability memory", config)
+        self.assertNotIn("    appendonly yes", config)
+
     def test_a_guarded_http_port_is_probed_and_scraped(self):
         values = f"{TLS},http.tls=true,http.existingSecret=scrape,serviceMonitor.enabled=true"
         items = {

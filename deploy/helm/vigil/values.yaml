@@ -68,6 +68,9 @@ group:
   name: mymaster
   # How long a silent primary is waited for.
   timeoutMilliseconds: 1000
+  # always: fsyncs each write. everysec: a power cut of most nodes loses about a second.
+  # memory: no data files; the volumes keep only votes, users, scripts and settings.
+  durability: always
 
 cluster:
   shards: 3

@@ -81,7 +81,14 @@ vigil-http-tls yes
 
 {{- define "vigil.config.server" -}}
 {{ include "vigil.config.common" . }}
+{{- $durability := (.Values.group).durability | default "always" }}
+{{- if eq $durability "always" }}
 appendonly yes
+{{- else if eq .Values.mode "group" }}
+vigil-group-durability {{ $durability }}
+{{- else }}
+{{- fail "group.durability needs mode=group" }}
+{{- end }}
 repl-diskless-sync-delay 0
 vigil-hand-over-at-shutdown yes
 shutdown-timeout 30

@@ -1,5 +1,6 @@
 package io.vigil.embed;
 
+import java.util.Locale;
 import io.vigil.core.sentinel.NewGroup;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -18,6 +19,7 @@ record GroupPlan(
     int replicas,
     int sentinels,
     long downAfterMs,
+    VigilGroup.Durability durability,
     MemberOptions members,
     List<Integer> ports) {
   private static final int FAILOVER_TIMEOUT_MS = 10_000;
@@ -32,6 +34,7 @@ record GroupPlan(
         List.of(
             Blueprint.line("vigil-group", addresses),
             Blueprint.line("vigil-group-name", name),
+            Blueprint.line("vigil-group-durability", durability.name().toLowerCase(Locale.ROOT)),
             Blueprint.line("vigil-group-timeout", downAfterMs));
     return ports.stream().map(port -> members.server(port, ports.size(), group)).toList();
   }

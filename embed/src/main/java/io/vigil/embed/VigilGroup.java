@@ -178,6 +178,16 @@ public final class VigilGroup implements AutoCloseable {
     return name + " " + servers;
   }
 
+  /** What a self-managed group keeps when most of its servers are killed together. */
+  public enum Durability {
+    /** Everything; the default. */
+    ALWAYS,
+    /** Everything too, since {@link VigilServer#kill} is no power cut. */
+    EVERYSEC,
+    /** Users, scripts and settings. The data are those of a surviving server, or none. */
+    MEMORY
+  }
+
   /** Configures and starts a group. Not thread-safe. */
   public static final class Builder {
     private static final Map<String, String> OWN_METHODS =
@@ -198,6 +208,7 @@ public final class VigilGroup implements AutoCloseable {
     private int replicas = 2;
     private int sentinels = 3;
     private long downAfterMs = 1000;
+    private Durability durability = Durability.ALWAYS;
 
     private Builder() {}
 
@@ -227,6 +238,12 @@ public final class VigilGroup implements AutoCloseable {
     public Builder selfManaged() {
       sentinels = 0;
       return this;
+    }
+
+    /** Sets {@code vigil-group-durability}, and implies {@link #selfManaged}. */
+    public Builder durability(Durability value) {
+      durability = Objects.requireNonNull(value, "durability");
+      return selfManaged();
     }
 
     /**
@@ -284,7 +301,7 @@ public final class VigilGroup implements AutoCloseable {
           1 + replicas + sentinels,
           ports ->
               new VigilGroup(
-                  new GroupPlan(name, replicas, sentinels, downAfterMs, members, ports)));
+                  new GroupPlan(name, replicas, sentinels, downAfterMs, durability, members, ports)));
     }
   }
 }

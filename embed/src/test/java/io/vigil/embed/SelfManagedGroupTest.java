@@ -49,6 +49,21 @@ class SelfManagedGroupTest {
   }
 
   @Test
+  void withoutDataFilesOneFailureLosesNothingAndAllRestartEmpty() {
+    try (VigilGroup group =
+        VigilGroup.builder().durability(VigilGroup.Durability.MEMORY).password(PASSWORD).start()) {
+      VigilServer first = group.primary();
+      assertThat(increment(first)).isEqualTo(1);
+      first.kill();
+      assertThat(increment(group.awaitFailover(first, TIMEOUT))).isEqualTo(2);
+
+      group.servers().forEach(VigilNode::kill);
+      group.heal(TIMEOUT);
+      assertThat(increment(group.primary())).isEqualTo(1);
+    }
+  }
+
+  @Test
   void fiveServersSurviveTwoFailuresButNotThree() {
     try (VigilGroup group =
         VigilGroup.builder().selfManaged().replicas(4).password(PASSWORD).start()) {

@@ -469,10 +469,13 @@ public final class Consensus {
 
   /** As {@link #replies}, but an amnesic voter does not count. */
   boolean canVote(String id) {
-    return replies(id)
-        && !(id.equals(voter.id())
-            ? voter.isAmnesic()
-            : peers.any(peer -> peer.id().equals(id) && peer.isAmnesic()));
+    return replies(id) && !isAmnesic(id);
+  }
+
+  boolean isAmnesic(String id) {
+    return id.equals(voter.id())
+        ? voter.isAmnesic()
+        : peers.any(peer -> peer.id().equals(id) && peer.isAmnesic());
   }
 
   /** Polls the peers; true if this replica could win an election, perhaps after catching up. */

@@ -82,11 +82,15 @@ class PagesIT {
         vigil-cli -h $1 shutdown
         while [ -e $1/vigil/pid ]; do sleep 0.2; done
       }
-      on db1 cache
-      vigil-cli -h db1 set name vigil
-      vigil-cli -h db1 config get maxmemory-policy
-      stop db1
-      ls db1/vigil
+      for profile in cache sessions; do
+        for db in db1 db2 db3; do on $db $profile; done
+        on db1 whole
+        vigil-cli -h db1 set name vigil
+        vigil-cli -h db1 config get maxmemory-policy
+        for db in db1 db2 db3; do stop $db; done
+        [ $profile != cache ] || ls db1/vigil
+        rm -r db?/vigil
+      done
 
       for db in db1 db2 db3; do on $db queue; done
       on db1 whole
@@ -255,6 +259,7 @@ class PagesIT {
   void theProductionProfilesServe() throws IOException {
     Page page = Page.read("docs/production.md");
     writeStart("cache", page, "Cache");
+    writeStart("sessions", page, "Sessions");
     writeStart("queue", page, "Queue");
     writeStart("record", page, "System of record");
     Files.writeString(
@@ -264,7 +269,7 @@ class PagesIT {
         Page.read("docs/group-operations.md").block("Restart or upgrade", "sh"));
 
     assertThat(run(NETWORK + PROFILES))
-        .containsSubsequence("OK", "allkeys-lfu", "vigil.log", "1", "2", "3", "4", "noeviction")
+        .containsSubsequence("OK", "allkeys-lfu", "vigil.log", "volatile-lru", "1", "2", "3", "4", "noeviction")
         .doesNotContain("dump.rdb", "appendonlydir");
   }
 
