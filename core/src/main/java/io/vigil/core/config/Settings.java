@@ -697,6 +697,12 @@ public final class Settings {
     savePoints.suspend(level == Durability.MEMORY);
   }
 
+  /** Keeps CONFIG REWRITE from writing lines for the AOF that contradict a new level. */
+  public void durabilityChanged() {
+    appendOnly.imply(appendOnly.text(), false);
+    appendFsync.imply(appendFsync.text(), false);
+  }
+
   /** True on a group's node that writes no data to disk unless it is told to. */
   public boolean isMemoryOnly() {
     return vigilGroup.isSet() && !appendOnly.get();

@@ -19,6 +19,7 @@ final class NodeSettings {
     registry.onChange("vigil-script-memory", node.scripting::limitMemory);
     registry.afterChange("maxmemory", node.eviction::limitChanged);
     registry.afterChange("requirepass", node.access()::applyRequiredPassword);
+    registry.afterChange("vigil-group-durability", node.settings::durabilityChanged);
     registry.afterChange("aof-disable-auto-gc", node.aof::deleteHistory);
   }
 

@@ -261,6 +261,30 @@ class DurabilityTest {
   }
 
   @Test
+  void aFileThatIsRewrittenRightAfterAChangeStartsAgain() {
+    start("always\nappendonly yes\nappendfsync always");
+    try (SimClient client = primary.connect()) {
+      client.send("CONFIG", "SET", LEVEL, "memory");
+      client.read();
+      assertThat(client.call("CONFIG", "REWRITE")).isEqualTo("OK");
+    }
+    assertThat(primary.config()).contains(LEVEL + " memory").doesNotContain("append");
+    primary.kill().start();
+    assertKeptWithoutLoss();
+  }
+
+  @Test
+  void anEditOfOneFileChangesTheLevelOfAll() {
+    start("always");
+    first.kill().config(first.config().replace(" always", " everysec")).start();
+    for (SimMachine node : group.nodes()) {
+      scenario.await(
+          "the level", 5_000, () -> node.call("CONFIG", "GET", "appendfsync").contains("everysec"));
+    }
+    assertKeptWithoutLoss();
+  }
+
+  @Test
   void theDirectivesForFilesFollowTheLevel() {
     start("everysec");
     assertThat(primary.call("CONFIG", "SET", "appendfsync", "always")).contains(LEVEL);
