@@ -1,10 +1,10 @@
 package io.vigil.embed;
 
-import java.util.Locale;
 import io.vigil.core.sentinel.NewGroup;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**

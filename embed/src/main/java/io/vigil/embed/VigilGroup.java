@@ -301,7 +301,8 @@ public final class VigilGroup implements AutoCloseable {
           1 + replicas + sentinels,
           ports ->
               new VigilGroup(
-                  new GroupPlan(name, replicas, sentinels, downAfterMs, durability, members, ports)));
+                  new GroupPlan(
+                      name, replicas, sentinels, downAfterMs, durability, members, ports)));
     }
   }
 }

@@ -21,7 +21,8 @@ public final class ConsensusInfo {
     out.accept("vigil_voter_durable", node.voter.isDurable() ? 1 : 0);
     Leadership leadership = node.leadership();
     if (leadership != null) {
-      out.accept("vigil_voters_online", view.count(id -> leadership.isOnline(id) && !node.isAmnesic(id)));
+      out.accept(
+          "vigil_voters_online", view.count(id -> leadership.isOnline(id) && !node.isAmnesic(id)));
       out.accept("vigil_committed_offset", leadership.committedOffset());
     }
     int number = 0;

@@ -34,7 +34,8 @@ class DurabilityIT {
 
   private boolean hasDataFiles() throws IOException {
     try (Stream<Path> files = Files.walk(folder)) {
-      return files.anyMatch(each -> each.toString().matches(".*\\.(aof|rdb|manifest|backlog\\.\\d)"));
+      return files.anyMatch(
+          each -> each.toString().matches(".*\\.(aof|rdb|manifest|backlog\\.\\d)"));
     }
   }
 

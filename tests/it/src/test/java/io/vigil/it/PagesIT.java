@@ -269,7 +269,8 @@ class PagesIT {
         Page.read("docs/group-operations.md").block("Restart or upgrade", "sh"));
 
     assertThat(run(NETWORK + PROFILES))
-        .containsSubsequence("OK", "allkeys-lfu", "vigil.log", "volatile-lru", "1", "2", "3", "4", "noeviction")
+        .containsSubsequence(
+            "OK", "allkeys-lfu", "vigil.log", "volatile-lru", "1", "2", "3", "4", "noeviction")
         .doesNotContain("dump.rdb", "appendonlydir");
   }
 
