@@ -428,7 +428,7 @@ final class Candidate implements State {
 
   private View wonView() {
     if (recovery != null && recovery.losesData()) {
-      return recovery.view().withLoss(new View.Loss(epoch, node.env.clock().wallMs() / 1000));
+      return recovery.view().withLoss(node.lossIn(epoch));
     }
     return proposal == null ? electorate() : proposal.withSlots(node.manager.initialSlots());
   }
@@ -471,13 +471,12 @@ final class Candidate implements State {
     boolean anyLog = node.hasBug(PlantedBug.STRONG_STALE_NODE_ELECTED);
     Predicate<String> supports =
         id ->
-            id.equals(own.id())
+            (id.equals(own.id()) && !own.isAmnesic())
                 || (votes.containsKey(id) && (anyLog || !votes.get(id).voter().isAheadOf(own)));
     if (proposal != null) {
       return proposal.count(supports) == proposal.voters().size();
     }
     return own.has(Status.COMPLETE)
-        && !own.isAmnesic()
         && (node.view().hasMajority(supports) || node.hasBug(PlantedBug.STRONG_MINORITY_ELECTS));
   }
 }

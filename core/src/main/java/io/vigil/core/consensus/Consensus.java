@@ -275,6 +275,11 @@ public final class Consensus {
     }
   }
 
+  /** This node has loaded no files, not even those with its users, scripts and settings. */
+  public void sharedStateLost() {
+    voter.forgetSharedState();
+  }
+
   public View view() {
     return view;
   }
@@ -498,6 +503,10 @@ public final class Consensus {
         .mapToLong(peer -> Math.max(peer.status.promised(), peer.status.position().epoch()))
         .reduce(
             Math.max(voter.promised(), Math.max(view.epoch(), voter.floor().epoch())), Math::max);
+  }
+
+  View.Loss lossIn(long epoch) {
+    return new View.Loss(epoch, env.clock().wallMs() / 1000);
   }
 
   long forcedEpoch() {
@@ -724,9 +733,9 @@ public final class Consensus {
       log.fork();
     }
     voter.renew(env.entropy().nextId());
-    elected(
-        new View(group, epoch, view.version() + 1, List.of(asVoter()), manager.initialSlots()),
-        nowMs());
+    View alone =
+        new View(group, epoch, view.version() + 1, List.of(asVoter()), manager.initialSlots());
+    elected(manager.nominatesItself() && !forks ? alone.withLoss(lossIn(epoch)) : alone, nowMs());
   }
 
   void stepDown(String reason) {

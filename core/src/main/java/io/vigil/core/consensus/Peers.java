@@ -392,6 +392,11 @@ final class Peers {
     return peers.values().stream().anyMatch(peer -> peer.refuses) || node.log.isRefusedByPeer();
   }
 
+  boolean anyLoads() {
+    return peers.values().stream()
+        .anyMatch(peer -> peer.refuses && peer.failure.startsWith("LOADING"));
+  }
+
   /** True if the last connection to that address was refused. */
   boolean isPortClosed(Address address) {
     Peer peer = peers.get(address);

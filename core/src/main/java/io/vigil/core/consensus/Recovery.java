@@ -46,7 +46,7 @@ final class Recovery {
     }
     boolean waits = plan != null && plan.losesData && !node.peers.silent().isEmpty();
     possibleSinceMs = waits ? Math.min(possibleSinceMs, node.nowMs()) : NEVER;
-    return waits && (node.nowMs() - possibleSinceMs < WAIT_MS || node.peers.anyRefuses())
+    return waits && (node.nowMs() - possibleSinceMs < WAIT_MS || node.peers.anyLoads())
         ? null
         : plan;
   }
@@ -79,10 +79,12 @@ final class Recovery {
             .filter(each -> each.has(Status.COMPLETE) && each.sharesGroupWith(own))
             .reduce((one, other) -> other.position().isAfter(one.position()) ? other : one)
             .orElse(null);
-    if (best == null && !hasLatestSharedState(own, others)) {
+    View view = latestView(all);
+    if (best == null
+        && others.stream()
+            .anyMatch(each -> view.contains(each.id()) && hasLaterSharedState(each, own))) {
       return null;
     }
-    View view = latestView(all);
     Predicate<Status> intact = each -> !each.isAmnesic() && !isAfter(each, best);
     if (all.stream().anyMatch(each -> !each.isAmnesic() && holds(each, best))
         && count(node.view(), all, intact) >= node.view().majority()) {
@@ -170,9 +172,13 @@ final class Recovery {
   }
 
   /** Among empty nodes, the one that saved users, scripts and settings last must win. */
-  private static boolean hasLatestSharedState(Status own, List<Status> others) {
-    Remembered mine = own.isAmnesic() ? own.remembered() : Remembered.NOTHING;
-    return others.stream().noneMatch(each -> each.isAmnesic() && each.remembered().isAfter(mine));
+  private static boolean hasLaterSharedState(Status peer, Status own) {
+    return hasSharedState(peer)
+        && (!hasSharedState(own) || peer.remembered().isAfter(own.remembered()));
+  }
+
+  private static boolean hasSharedState(Status each) {
+    return each.isAmnesic() && each.remembered().offset() > 0;
   }
 
   /** True if the best copy has all that this amnesic voter can have acknowledged. */

@@ -6,7 +6,8 @@ import io.vigil.core.propagation.Position;
  * What a voter keeps on disk at a relaxed durability level, whatever becomes of its data.
  *
  * @param view the latest that it has held
- * @param offset in that view's epoch, at which it last saved the view or the shared state
+ * @param offset in that view's epoch, at which it last saved the view or the shared state; 0 if
+ *     that is lost
  */
 public record Remembered(View view, long offset) {
   static final Remembered NOTHING = new Remembered(View.NONE, 0);

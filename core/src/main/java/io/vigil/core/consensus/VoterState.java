@@ -143,6 +143,11 @@ final class VoterState {
     return remembered;
   }
 
+  /** The users, scripts and settings have not outlasted the restart either. */
+  void forgetSharedState() {
+    remembered = new Remembered(remembered.view(), 0);
+  }
+
   /** No earlier run can have acknowledged more than the primary held at {@code position}. */
   void recoversAt(LogPosition position) {
     recoversAt = position;
@@ -412,7 +417,8 @@ final class VoterState {
 
   private boolean updateRelaxed(LogPosition current) {
     Durability level = storage.durability();
-    needsAof = level != Durability.MEMORY && (needsAof || storage.isComplete() || amnesic);
+    boolean counts = !amnesic && acknowledged.isAfter(LogPosition.START);
+    needsAof = level != Durability.MEMORY && (needsAof || storage.isComplete() || !counts);
     if (level == Durability.ALWAYS && !amnesic && storage.isComplete() && mayRetry()) {
       return storage.force() && save(Mode.DURABLE, floor.max(current));
     }

@@ -95,7 +95,7 @@ final class Nomination {
     if (recovers && !group.roster.any(this::mayRecover)) {
       return null;
     }
-    if (!recovers && (!group.consensus().isVoter() || group.consensus().isAmnesic())) {
+    if (!recovers && !group.consensus().isVoter()) {
       return "this node has no vote, and waits for the voters to elect a primary";
     }
     return group.priority() == 0

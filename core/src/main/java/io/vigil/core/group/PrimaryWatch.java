@@ -158,7 +158,8 @@ final class PrimaryWatch {
     long lossEpoch = group.consensus().view().loss().epoch();
     if (lossEpoch == epoch && lossEpoch > reportedLoss && !group.consensus().isAmnesic()) {
       reportedLoss = lossEpoch;
-      String detail = "a majority lost its state, and the group went on from the best copy left";
+      String detail =
+          "a majority was lost or lost its state, and the group went on from the best copy left";
       group.log().warning("Writes from before epoch " + epoch + " may be lost: " + detail + ".");
       group.report(GroupEvent.Kind.DATA_LOST, primary, detail);
     }

@@ -37,7 +37,10 @@ final class ConsensusWiring {
 
     @Override
     public boolean fsyncsAlways() {
-      return aof.syncsAlways();
+      // The directives for the AOF follow a group's level only after a moment.
+      return settings.vigilGroup.isSet()
+          ? settings.durability() == Durability.ALWAYS
+          : aof.syncsAlways();
     }
 
     @Override

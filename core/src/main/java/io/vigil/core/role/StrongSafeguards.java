@@ -21,7 +21,8 @@ record StrongSafeguards(Replication node, Consensus consensus) implements Safegu
   @Override
   public void resume(Position stored) {
     if (stored == null) {
-      return; // The view is from the voter file.
+      node.consensus().sharedStateLost(); // The view is from the voter file.
+      return;
     }
     boolean exact =
         stored.has(Position.EXACT)

@@ -111,11 +111,11 @@ final class DurabilityLevel {
   private void clean() {
     try {
       if (settings.isMemoryOnly()) {
-        aof.deleteFiles();
-        node.backlogFile.delete();
         if (leftDisk) {
           env.disk().delete(settings.dbFilename.get());
         }
+        aof.deleteFiles();
+        node.backlogFile.delete();
       } else if (file.exists()) {
         env.disk().delete(file.path());
         env.disk().syncDirectory(".");

@@ -234,6 +234,53 @@ class DurabilityTest {
     List.of(primary, first).forEach(node -> node.kill().wipe().start());
     scenario.run(30_000);
     assertThat(group.primary()).isNull();
+    second.require("CONSISTENCY", "ACCEPT-LOSS");
+    assertLossRecorded();
+  }
+
+  @Test
+  void theOnlyNodeThatMayLeadIsElectedAgainByTheOthers() {
+    start("memory");
+    List.of(first, second).forEach(node -> node.require("CONFIG", "SET", "replica-priority", "0"));
+    primary.kill().start();
+    assertKeptWithoutLoss();
+    assertThat(group.primary()).isSameAs(primary);
+  }
+
+  @Test
+  void aRemovedNodeDoesNotHoldUpARecovery() {
+    group = OneLineGroup.start(scenario, 4, LEVEL + " memory");
+    SimMachine removed = group.others(group.primary()).getLast();
+    group.primary().require("CONSISTENCY", "REMOVE", removed.info("vigil_group_self"));
+    scenario.run(1_000);
+    group.primary().require("SET", "key", "1");
+    removed.kill().start();
+    scenario.run(1_000);
+    group.nodes().forEach(SimMachine::kill);
+    group.nodes().forEach(SimMachine::start);
+    assertThat(group.awaitSuccessor(null, 5_000)).isNotSameAs(removed);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void aDamagedStateFileDoesNotReplaceTheIntactOnes(int damaged) {
+    start("memory");
+    primary.require("ACL", "SETUSER", "app", "on");
+    group.awaitWhole().nodes().forEach(SimMachine::kill);
+    group.node(damaged).disk().install("dump.rdb.state", new byte[] {'x'});
+    group.nodes().forEach(SimMachine::start);
+    assertThat(group.awaitWhole().primary().call("ACL", "USERS")).contains("app");
+  }
+
+  @Test
+  void aKillRightAfterAChangeToAlwaysLosesNoVote() {
+    start("everysec");
+    primary.require("CONFIG", "SET", LEVEL, "always");
+    primary.require("SET", "key", "0");
+    primary.require("SET", "key", "1");
+    group.nodes().forEach(SimMachine::kill);
+    group.nodes().forEach(SimMachine::start);
+    assertKeptWithoutLoss();
   }
 
   @Test

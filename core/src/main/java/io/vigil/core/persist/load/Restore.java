@@ -10,6 +10,7 @@ import io.vigil.core.persist.load.DataLoader.Origin;
 import io.vigil.core.persist.store.FileFacts;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.persist.store.Persistence;
+import io.vigil.core.persist.store.StateFile;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.RestoreId;
 import java.io.IOException;
@@ -80,7 +81,11 @@ final class Restore {
       BiConsumer<Position, Origin> done)
       throws IOException {
     boolean exists = env.disk().exists(path);
-    if (exists && !RestoredFiles.areKept(env, settings)) {
+    boolean hasGroupFiles =
+        settings.vigilGroup.isSet()
+            && (new StateFile(env.disk(), settings).exists()
+                || env.disk().exists(aof.files().manifestPath()));
+    if (exists && !RestoredFiles.areKept(env, settings) && !hasGroupFiles) {
       env.log().notice("Loading " + path + " again. Replicas with newer data keep them.");
       load(isReplica, position -> done.accept(null, Origin.OWN_FILES));
     } else if (exists && speaksForGroup && !isOwnFile() && fingerprint() != last.fingerprint()) {
