@@ -10,6 +10,8 @@ x-node: &node
   stop_grace_period: 1m
   environment:
     VIGIL_PASSWORD: ${VIGIL_PASSWORD:-foobared}
+    # always (the default), everysec or memory
+    VIGIL_DURABILITY: ${VIGIL_DURABILITY:-}
     REDISCLI_AUTH: ${VIGIL_PASSWORD:-foobared}
 # `vigil join group` starts the server with these addresses as its vigil-group, and VIGIL_PASSWORD as requirepass.
 x-servers: &servers --servers=127.0.0.1:6380,127.0.0.1:6381,127.0.0.1:6382

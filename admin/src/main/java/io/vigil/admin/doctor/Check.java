@@ -77,6 +77,9 @@ enum Check {
       "Run at least three data nodes with vigil-consistency strong or vigil-group. Restore dead"
           + " voters, or replace them."),
   VOTER_NOT_DURABLE("Set appendonly yes, appendfsync always and no-appendfsync-on-rewrite no."),
+  WRITES_LOST(
+      "Restart one node at a time, and wait until it is ready. Restore a backup if you need the"
+          + " writes; vigil-group-durability always keeps them."),
   GROUP_WAITING("Start the missing nodes, with the same vigil-group and password. See its log."),
   GROUP_LINK_DOWN(
       "Check that it resolves and reaches that address, and that both have the same password and"

@@ -2,20 +2,30 @@ package io.vigil.admin.doctor;
 
 import io.vigil.admin.discovery.Member;
 import io.vigil.core.observe.InfoFields;
+import java.time.Instant;
 import java.util.List;
 
 /** Persistence, strong mode's voters, and safeguards that a failover would switch off. */
 record DurabilityChecks(Group group, Report report) {
   private static final List<String> SAFEGUARDS =
       List.of("vigil-min-replicas-to-answer", "vigil-min-sentinels-to-write");
+  private static final long LOSS_REPORTED_SECONDS = 3_600;
 
   void run() {
     group.nodes().forEach(this::persistence);
     if (group.isStrong()) {
       voters();
+      loss();
     } else {
       group.nodes().forEach(this::safeguards);
     }
+  }
+
+  /** Its {@code vigil-group-durability}, which is {@code always} where that does not apply. */
+  static String level(Member node) {
+    return node.info.has("vigil_group_durability")
+        ? node.info.text("vigil_group_durability")
+        : "always";
   }
 
   static boolean hasNoPersistence(Member node) {
@@ -30,7 +40,7 @@ record DurabilityChecks(Group group, Report report) {
   }
 
   private void persistence(Member node) {
-    if (hasNoPersistence(node)) {
+    if (hasNoPersistence(node) && !level(node).equals("memory")) {
       report.warning(
           Check.NO_PERSISTENCE,
           node,
@@ -66,6 +76,21 @@ record DurabilityChecks(Group group, Report report) {
     }
   }
 
+  private void loss() {
+    InfoFields info = group.primary().info;
+    String field = "vigil_group_last_loss_timestamp_seconds";
+    long lossSeconds = info.has(field) ? info.number(field) : 0;
+    if (lossSeconds > 0
+        && info.number("server_time_usec") / 1_000_000 - lossSeconds < LOSS_REPORTED_SECONDS) {
+      report.warning(
+          Check.WRITES_LOST,
+          group,
+          "At "
+              + Instant.ofEpochSecond(lossSeconds)
+              + " it went on without a majority's state, so earlier writes may be lost.");
+    }
+  }
+
   private void voters() {
     List<Member> voting =
         group.nodes().stream().filter(each -> each.info.is("vigil_is_voter", "1")).toList();
@@ -91,7 +116,7 @@ record DurabilityChecks(Group group, Report report) {
               + " voters remain, which is no majority.");
     }
     for (Member node : voting) {
-      if (!node.info.is("vigil_voter_durable", "1")) {
+      if (!node.info.is("vigil_voter_durable", "1") && level(node).equals("always")) {
         report.warning(
             Check.VOTER_NOT_DURABLE,
             node,

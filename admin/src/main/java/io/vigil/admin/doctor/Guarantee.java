@@ -11,7 +11,18 @@ final class Guarantee {
     if (group.nodes().isEmpty()) {
       return "Unknown: no data node could be examined.";
     }
-    return failover(group) + " " + powerLoss(group.nodes());
+    Member node = group.nodes().getFirst();
+    String files =
+        switch (DurabilityChecks.level(node)) {
+          case "everysec" ->
+              "At vigil-group-durability everysec, crashed processes keep their state. A power cut"
+                  + " of a majority loses about one second of writes.";
+          case "memory" ->
+              "At vigil-group-durability memory, a node keeps it only while it runs. If a majority"
+                  + " restarts, the group goes on from the best copy left, or empty.";
+          default -> powerLoss(group.nodes());
+        };
+    return failover(group) + " " + files;
   }
 
   private static String failover(Group group) {

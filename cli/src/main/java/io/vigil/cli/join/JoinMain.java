@@ -75,6 +75,10 @@ public final class JoinMain {
     if (!httpPassword.isEmpty()) {
       configuration.requireHttpPassword(SystemText.encoded(httpPassword));
     }
+    String durability = System.getenv().getOrDefault("VIGIL_DURABILITY", "");
+    if (!durability.isEmpty()) {
+      configuration.durability(durability);
+    }
     Peers peers = Peers.over(configuration.settings());
     if (options.mode() == JoinOptions.Mode.CLUSTER) {
       int httpPort = configuration.deferHttpPort();

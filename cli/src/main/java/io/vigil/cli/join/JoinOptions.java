@@ -46,7 +46,8 @@ record JoinOptions(
                            unless that would put two of them in one availability-zone
         --config FILE      further configuration; it is only read
         The environment variable VIGIL_PASSWORD sets the password of all nodes, and
-        VIGIL_HTTP_PASSWORD that of the HTTP port.
+        VIGIL_HTTP_PASSWORD that of the HTTP port. VIGIL_DURABILITY sets a group's
+      vigil-group-durability, and overrides the file's appendonly.
       """;
 
   private static final Options.Syntax SYNTAX =

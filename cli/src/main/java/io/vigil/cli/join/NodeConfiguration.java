@@ -152,6 +152,12 @@ final class NodeConfiguration {
         (String.join("\n", lines) + "\n").getBytes(StandardCharsets.ISO_8859_1));
   }
 
+  /** The server checks the level, and that it is in a group. */
+  void durability(String level) {
+    add("vigil-group-durability", level);
+    add("appendonly", level.equalsIgnoreCase("memory") ? "no" : "yes");
+  }
+
   private void addServer(Tcp primary) {
     String host = options.self().host();
     if (settings.requirePass.isSet() && !settings.masterAuth.isSet()) {

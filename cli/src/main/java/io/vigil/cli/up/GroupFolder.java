@@ -61,6 +61,9 @@ final class GroupFolder implements Closeable {
   private final boolean strong;
   private final boolean isNew;
 
+  /** As first asked for; null for the default. */
+  private final String durability;
+
   private GroupFolder(UpOptions options, FileChannel lockFile) throws IOException {
     this.directory = options.directory();
     this.lockFile = lockFile;
@@ -72,6 +75,7 @@ final class GroupFolder implements Closeable {
       this.strong = selfManaged || "strong".equals(options.consistency());
       this.layout = newLayout(options, strong);
       this.password = options.password();
+      this.durability = options.durability();
     } else {
       Properties stored = new Properties();
       try (var in = Files.newBufferedReader(file)) {
@@ -92,6 +96,7 @@ final class GroupFolder implements Closeable {
               number(stored, "replicas"),
               number(stored, "sentinels"));
       this.password = stored.getProperty("password");
+      this.durability = stored.getProperty("durability");
     }
   }
 
@@ -162,6 +167,15 @@ final class GroupFolder implements Closeable {
     if (options.consistency() != null
         && !options.consistency().equals(stored.getProperty("consistency"))) {
       throw mismatch("consistency", options.consistency(), stored);
+    }
+    String created = stored.getProperty("durability", "always");
+    if (options.durability() != null && !options.durability().equals(created)) {
+      throw new UpException(
+          "The group in "
+              + directory
+              + " was created with --durability "
+              + created
+              + ". Omit the option, and change the level with CONFIG SET vigil-group-durability.");
     }
     if (options.password() != null && !options.password().equals(stored.getProperty("password"))) {
       throw new UpException(
@@ -290,6 +304,9 @@ final class GroupFolder implements Closeable {
     if (strong) {
       text.append("consistency=strong\n");
     }
+    if (durability != null) {
+      text.append("durability=").append(durability).append('\n');
+    }
     if (password != null) {
       text.append("password=").append(password.replace("\\", "\\\\")).append('\n');
     }
@@ -376,6 +393,9 @@ final class GroupFolder implements Closeable {
       text.append("vigil-group");
       layout.nodes().forEach(each -> text.append(' ').append(each.address()));
       text.append("\nvigil-group-name ").append(MASTER_NAME).append('\n');
+      if (durability != null) {
+        text.append("vigil-group-durability ").append(durability).append('\n');
+      }
     } else if (strong) {
       text.append("vigil-consistency strong\nappendonly yes\nappendfsync always\n");
     }

@@ -17,6 +17,7 @@ import java.util.List;
  * @param directory where the group lives
  * @param password password of nodes and Sentinels, or null if not said
  * @param consistency {@code async} or {@code strong}, or null if not given
+ * @param durability a value of {@code vigil-group-durability}, or null if not given
  * @param serverCommand words that start a node; its configuration file is added
  * @param sentinelCommand words that start a Sentinel; its configuration file is added
  */
@@ -29,6 +30,7 @@ record UpOptions(
     Path directory,
     String password,
     String consistency,
+    String durability,
     List<String> serverCommand,
     List<String> sentinelCommand) {
 
@@ -43,6 +45,7 @@ record UpOptions(
         and restarts processes that die. Ctrl-C stops everything.
 
         --group         start a group (recommended): three nodes with strong consistency, and no Sentinels
+        --durability L  of a new group: always (default) fsyncs each write, everysec once a second, memory has no data files
         --cluster N     start a cluster of N primaries (3 to 33) with their replicas, and no Sentinels
         --replicas N    replicas of each primary (0 to 99, default 2, in a cluster 1)
         --sentinels N   Sentinels (0 to 99, default 3); at least 3 are needed to tolerate the loss of one
@@ -65,6 +68,13 @@ record UpOptions(
     if (selfManaged && "async".equals(consistency)) {
       throw new UpException("A group is always strong: omit --consistency.");
     }
+    if (durability != null && !selfManaged) {
+      throw new UpException("--durability needs --group.");
+    }
+    if (durability != null && !durability.matches("always|everysec|memory")) {
+      throw new UpException(
+          "--durability must be always, everysec or memory, not '" + durability + "'.");
+    }
     if (selfManaged && replicas >= 0 && replicas < 2) {
       throw new UpException(
           "--group needs at least 2 replicas to fail over, not " + replicas + ".");
@@ -74,14 +84,14 @@ record UpOptions(
   private static final Options.Syntax SYNTAX =
       new Options.Syntax(
           "--group",
-          "--(cluster|replicas|sentinels|port|dir|password|consistency|(server|sentinel)-command)",
+          "--(cluster|replicas|sentinels|port|dir|password|consistency|durability|(server|sentinel)-command)",
           "",
           false,
           word ->
               "Unknown option '"
                   + word
                   + "' of vigil up. Options are --cluster, --group, --replicas, --sentinels,"
-                  + " --port, --dir, --password, --consistency and --help.");
+                  + " --port, --dir, --password, --consistency, --durability and --help.");
 
   /** Whether the arguments ask for help and nothing else. */
   static boolean asksForHelp(String[] arguments) {
@@ -119,6 +129,7 @@ record UpOptions(
         given.has("--consistency")
             ? consistency("--consistency", given.text("--consistency"))
             : null,
+        given.text("--durability"),
         words(given.text("--server-command"), "server"),
         words(given.text("--sentinel-command"), "sentinel"));
   }

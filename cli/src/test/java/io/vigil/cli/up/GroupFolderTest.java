@@ -69,6 +69,22 @@ class GroupFolderTest {
   }
 
   @Test
+  void theDurabilityLevelIsThatOfANewGroup() throws IOException {
+    assertThatThrownBy(() -> open("--durability", "memory")).hasMessageContaining("needs --group");
+    assertThatThrownBy(() -> open("--group", "--durability", "no")).hasMessageContaining("must be");
+    try (GroupFolder folder = open("--group", "--port", "7000", "--durability", "memory")) {
+      folder.prepare();
+    }
+    Files.delete(node(7001));
+    try (GroupFolder folder = open()) {
+      folder.prepare();
+    }
+    assertThat(node(7001)).content().contains("vigil-group-durability memory\n");
+    assertThatThrownBy(() -> open("--group", "--durability", "always"))
+        .hasMessageContaining("CONFIG SET");
+  }
+
+  @Test
   void theFolderOfAnEarlierReleaseStaysASentinelGroup() throws IOException {
     Files.writeString(
         directory.resolve("group.properties"), "port=6379\nreplicas=2\nsentinels=3\n");

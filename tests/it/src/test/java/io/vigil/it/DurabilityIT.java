@@ -64,6 +64,12 @@ class DurabilityIT {
       assertThat(ask(primary, "ACL", "USERS").elements()).hasSize(2);
       assertThat(lossEpoch(primary)).isNotEqualTo("0");
       assertThat(hasDataFiles()).isFalse();
+      Tool doctor =
+          Tool.run(
+              folder, Programs.cli(), "--doctor", "-p", primary, "-a", GroupProcesses.PASSWORD);
+      assertThat(doctor.output())
+          .contains("writes-lost", "vigil-group-durability memory")
+          .doesNotContain("no-persistence", "voter-not-durable");
     }
   }
 }
