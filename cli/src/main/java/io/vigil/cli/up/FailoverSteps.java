@@ -57,6 +57,7 @@ final class FailoverSteps {
       case "Primary lost" -> "has no primary" + rest;
       case "Full sync" ->
           "full resynchronisation from " + primary.replace("node ", "") + ": " + rest;
+      case "Data lost" -> rest;
       case "Vote" -> own ? "votes" + rest : null;
       case "Election", "Serving", "Reconfigured" -> own ? rest.strip() : null;
       case FailoverTimeline.PROMOTED ->
