@@ -5,6 +5,9 @@ import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.Denial;
 import io.vigil.core.spec.Identity;
+import io.vigil.core.spec.ReplconfVerbs;
+import io.vigil.core.spec.ReplconfVerbs.Right;
+import io.vigil.core.spec.ReplconfVerbs.Verb;
 import java.util.List;
 
 /**
@@ -13,9 +16,6 @@ import java.util.List;
  * 28 lists the messages.
  */
 final class ControlMessages {
-  private static final List<String> FROM_SENTINELS =
-      List.of("GROUP", "LEASE", "FENCE", "UNFENCE", "CATCHUP", "PROMOTE", "PEERS", "NOMINATE");
-
   /** A data node has only the first two, and a Sentinel only the others. */
   private static final List<String> SENTINEL_RIGHTS =
       List.of(
@@ -34,40 +34,32 @@ final class ControlMessages {
   }
 
   /** Why {@code user}, who may run {@code command}, may not send this message; null if it may. */
-  static Denial check(Identity user, Command command, Arguments words, int base) {
+  static Denial check(
+      Identity user, ReplconfVerbs verbs, Command command, Arguments words, int base) {
     if (words.count() < base + 2) {
       return null;
     }
     return switch (command.fullName()) {
-      case "replconf" -> checkReplconf(user, words, base + 1);
+      case "replconf" -> checkReplconf(user, verbs.find(words, base + 1));
       case "publish" -> checkPublish(user, words, base + 1);
       case "sentinel|failover" -> checkFailover(user, command);
       default -> null;
     };
   }
 
-  private static Denial checkReplconf(Identity user, Arguments words, int index) {
-    if (words.is(index, "VOTER") || words.is(index, "REDIAL")) {
-      return user.mayRun("psync") ? null : Denial.lacking("psync");
-    }
-    if (words.is(index, "SHARED-CHECK")
-        || words.is(index, "VERIFY")
-        || words.is(index, "HISTORY")) {
-      return user.mayRun("psync") ? null : Denial.lacking("psync");
-    }
-    if (words.is(index, "SHARED")) {
-      return SHARED_STATE_RIGHTS.stream()
-          .filter(right -> !user.mayRun(right))
-          .findFirst()
-          .map(Denial::lacking)
-          .orElse(null);
-    }
-    for (String message : FROM_SENTINELS) {
-      if (words.is(index, message)) {
-        return mayActAsSentinel(user) ? null : Denial.lacking("replicaof");
-      }
-    }
-    return null;
+  /** The command itself refuses a verb that is not listed. */
+  private static Denial checkReplconf(Identity user, Verb verb) {
+    return switch (verb == null ? Right.NONE : verb.right()) {
+      case NONE -> null;
+      case REPLICA -> user.mayRun("psync") ? null : Denial.lacking("psync");
+      case SENTINEL -> mayActAsSentinel(user) ? null : Denial.lacking("replicaof");
+      case ADMIN ->
+          SHARED_STATE_RIGHTS.stream()
+              .filter(right -> !user.mayRun(right))
+              .findFirst()
+              .map(Denial::lacking)
+              .orElse(null);
+    };
   }
 
   /** In a group, {@code +sentinel} is what applications get in order to find the primary. */

@@ -195,7 +195,7 @@ public final class User implements Identity {
     for (Selector selector : selectors) {
       Denial denial = selector.check(command, words, base, database, found);
       if (denial == null) {
-        return ControlMessages.check(this, command, words, base);
+        return ControlMessages.check(this, table.verbs, command, words, base);
       }
       telling = denial.outranks(telling) ? denial : telling;
     }

@@ -33,11 +33,13 @@ public final class ConsensusRequests {
     this.managerRequests = node.manager.requestHandler(node);
   }
 
-  /** Runs a REPLCONF if it is one of these; false otherwise. */
-  public boolean replconf(Invocation in) {
-    if (!in.is(1, "VOTER") && !in.is(1, "PEERS") && !in.is(1, "NOMINATE")) {
-      return false;
-    }
+  /** Handles PEERS and NOMINATE. */
+  public void toManager(Invocation in) {
+    requireRunning(in);
+    managerRequests.accept(in);
+  }
+
+  private void requireRunning(Invocation in) {
     if (!in.mayBlock()) {
       throw new CommandError("ERR Command not allowed inside a transaction");
     }
@@ -48,12 +50,6 @@ public final class ConsensusRequests {
     if (in.arguments().totalBytes() > MAX_ARGUMENT_BYTES) {
       throw CommandError.SYNTAX;
     }
-    if (in.is(1, "VOTER")) {
-      voter(in);
-    } else {
-      managerRequests.accept(in);
-    }
-    return true;
   }
 
   private void overhear(Invocation in) {
@@ -65,7 +61,8 @@ public final class ConsensusRequests {
     }
   }
 
-  private void voter(Invocation in) {
+  public void voter(Invocation in) {
+    requireRunning(in);
     Status sender = Status.parse(in.text(2));
     if (sender == null || (in.count() != 3 && in.count() != 7)) {
       throw CommandError.SYNTAX;

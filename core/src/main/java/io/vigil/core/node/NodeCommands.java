@@ -53,7 +53,7 @@ final class NodeCommands {
     specs.add(new BackupCommands(node.backup).backup());
     specs.addAll(new DumpCommands(node.persistence).all());
     specs.add(RestorePartsCommand.spec(node.persistence.types()));
-    specs.addAll(new ReplicationCommands(node.replication).all());
+    specs.addAll(new ReplicationCommands(node.replication).all(node.services.table().verbs));
     specs.add(node.migrate.spec());
     specs.addAll(node.mode.clusterCommands().all());
     specs.addAll(node.scripting.commands(node.functions));

@@ -51,6 +51,8 @@ public final class Replication {
 
   public final HandOver handOver = new HandOver(this);
   Consumer<Invocation> historyRequests;
+  Consumer<Invocation> sharedEdits;
+  Consumer<Invocation> sharedChecks;
   private Runnable afterRelease;
   final Fence fence;
   final RestoreTakeover takeover = new RestoreTakeover(this);
@@ -161,6 +163,12 @@ public final class Replication {
   /** Binds the handler of REPLCONF HISTORY, on a node of a group. */
   public void historyRequests(Consumer<Invocation> handler) {
     historyRequests = handler;
+  }
+
+  /** Binds the handlers of REPLCONF SHARED and SHARED-CHECK, where nodes share state. */
+  public void sharedRequests(Consumer<Invocation> edits, Consumer<Invocation> checks) {
+    sharedEdits = edits;
+    sharedChecks = checks;
   }
 
   public boolean isLoading() {

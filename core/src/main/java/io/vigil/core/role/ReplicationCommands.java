@@ -7,7 +7,6 @@ import static io.vigil.core.spec.ArgumentSpec.block;
 import static io.vigil.core.spec.ArgumentSpec.flag;
 import static io.vigil.core.spec.ArgumentSpec.oneOf;
 import static io.vigil.core.spec.CommandFlag.ADMIN;
-import static io.vigil.core.spec.CommandFlag.ALLOW_BUSY;
 import static io.vigil.core.spec.CommandFlag.BARRIER;
 import static io.vigil.core.spec.CommandFlag.FAST;
 import static io.vigil.core.spec.CommandFlag.LOADING;
@@ -21,7 +20,6 @@ import static io.vigil.core.spec.CommandSpec.command;
 import io.vigil.core.base.Address;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.consensus.Confirmation;
-import io.vigil.core.consensus.ConsensusRequests;
 import io.vigil.core.consensus.ConsistencyCommand;
 import io.vigil.core.env.Env;
 import io.vigil.core.persist.aof.AppendOnlyFile;
@@ -36,9 +34,8 @@ import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
-import io.vigil.core.spec.Origin;
+import io.vigil.core.spec.ReplconfVerbs;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * Commands of replication: PSYNC, SYNC, REPLCONF, REPLICAOF, ROLE, WAIT, WAITAOF, FAILOVER. They
@@ -58,9 +55,7 @@ public final class ReplicationCommands {
   private final ReplicaSide replica;
   private final NodeRole role;
   private final HandOver failover;
-  private final WriteLease lease;
   private final SentinelOrders orders;
-  private final ConsensusRequests requests;
 
   /** The outcome of its confirmation while a PSYNC FAILOVER runs again; otherwise null. */
   private Boolean handOverConfirmed;
@@ -73,17 +68,15 @@ public final class ReplicationCommands {
     this.replica = node.replica;
     this.role = node.role;
     this.failover = node.handOver;
-    this.lease = node.lease;
     this.orders = new SentinelOrders(node);
-    this.requests = new ConsensusRequests(node.consensus());
   }
 
   /** All commands of this file. */
-  public List<CommandSpec> all() {
+  public List<CommandSpec> all(ReplconfVerbs verbs) {
     return List.of(
         psyncSpec(),
         syncSpec(),
-        replconfSpec(),
+        new ReplconfCommand(node, orders, verbs).spec(),
         replicaofSpec("replicaof", "5.0.0"),
         replicaofSpec("slaveof", "1.0.0"),
         roleSpec(),
@@ -214,133 +207,6 @@ public final class ReplicationCommands {
     node.member.refuseWhileBehind();
     primary.requireTypes(in.session(), "?", -1);
     primary.sync(in.session());
-  }
-
-  // ---- REPLCONF
-
-  private CommandSpec replconfSpec() {
-    return command("replconf")
-        .group(CommandGroup.SERVER)
-        .since("3.0.0")
-        .arity(-1)
-        .flags(ADMIN, NOSCRIPT, LOADING, STALE, ALLOW_BUSY)
-        .systemCommand()
-        .summary("Configures a replication link. Internal.")
-        .complexity("O(1)")
-        .handler(this::replconf);
-  }
-
-  private void replconf(Invocation in) {
-    if (in.count() % 2 == 0) {
-      throw CommandError.SYNTAX;
-    }
-    if (in.count() > 1 && in.is(1, "LEASE")) {
-      lease(in);
-      return;
-    }
-    if (in.count() == 3 && in.is(1, "HISTORY") && node.historyRequests != null) {
-      node.historyRequests.accept(in);
-      return;
-    }
-    if (in.count() == 5 && in.is(1, "REDIAL") && in.is(3, "FROM")) {
-      in.reply().bulk(primary.redial().isSafe(in.text(2), in.integer(4)) ? "yes" : "no");
-      return;
-    }
-    if (in.count() > 1
-        && (orders.replconf(in) || requests.replconf(in) || node.verification.replconf(in))) {
-      return;
-    }
-    for (int i = 1; i < in.count(); i += 2) {
-      if (in.is(i, "ACK")) {
-        if (in.isInteger(i + 1)) {
-          // Replicas since 7.2 that have an append-only file tell what is safe there.
-          boolean saves = i + 3 < in.count() && in.is(i + 2, "FACK") && in.isInteger(i + 3);
-          long savedOffset = saves ? in.integer(i + 3) : 0;
-          primary.acknowledged(in.session(), in.integer(i + 1), savedOffset);
-          int disk = saves ? i + 4 : i + 2;
-          if (disk + 3 < in.count() && in.is(disk, "DISK") && in.is(disk + 2, "NODE")) {
-            node.fitness.reported(in.session(), in.text(disk + 1), in.text(disk + 3));
-          }
-        }
-        return;
-      }
-      if (in.is(i, "GETACK")) {
-        if (in.origin() == Origin.PRIMARY_LINK) {
-          replica.acknowledgementWanted();
-          node.verification.markerReceived(in.text(i + 1));
-          if (i + 3 < in.count() && in.is(i + 2, "VIEW")) {
-            node.consensus().received(in.text(i + 3));
-          }
-        }
-        return;
-      }
-      option(in, i);
-    }
-    in.reply().ok();
-  }
-
-  /**
-   * {@code REPLCONF LEASE sentinel [RUN run-id SINCE ms] [FOR ms]}: a Sentinel lends the right to
-   * write, or takes it back, and is told the moment from which it may lend it next.
-   */
-  private void lease(Invocation in) {
-    String sentinel = in.text(2);
-    String run = "";
-    long sinceMs = 0;
-    long forMs = -1;
-    for (int i = 3; i < in.count(); i += 2) {
-      if (in.is(i, "RUN")) {
-        run = in.text(i + 1);
-      } else if (in.is(i, "SINCE")) {
-        sinceMs = in.integer(i + 1);
-      } else if (in.is(i, "FOR")) {
-        forMs = in.integer(i + 1);
-      } else {
-        throw new CommandError("ERR Unrecognized REPLCONF LEASE option: " + in.text(i));
-      }
-    }
-    if (forMs == 0) {
-      lease.takeBack(sentinel);
-    } else if (forMs > 0) {
-      lease.lend(sentinel, run, sinceMs, forMs);
-    }
-    ReplyWriter reply = in.reply();
-    reply.array(2);
-    reply.bulk(lease.runId());
-    reply.integer(lease.nowMs());
-  }
-
-  private void option(Invocation in, int i) {
-    Session session = in.session();
-    if (in.is(i, "LISTENING-PORT")) {
-      primary.listeningPort(session, (int) in.integer(i + 1));
-    } else if (in.is(i, "IP-ADDRESS")) {
-      if (!primary.announcedAddress(session, in.text(i + 1))) {
-        throw new CommandError(
-            String.format(
-                Locale.ROOT,
-                "ERR REPLCONF ip-address provided by replica instance is too long: %d bytes",
-                in.text(i + 1).length()));
-      }
-    } else if (in.is(i, "CAPA")) {
-      primary.capability(session, in.text(i + 1));
-    } else if (in.is(i, "RDB-ONLY")) {
-      long only = in.integer(i + 1);
-      if (only != 0 && only != 1) {
-        throw new CommandError("ERR value is out of range, value must between 0 and 1");
-      }
-      primary.onlyDataFile(session, only == 1);
-    } else if (in.is(i, "RDB-FILTER-ONLY")) {
-      String wanted = in.text(i + 1).strip();
-      if (!wanted.isEmpty() && !wanted.equalsIgnoreCase("functions")) {
-        throw new CommandError("ERR Unsupported rdb-filter-only option: " + wanted);
-      }
-      primary.withoutKeys(session, !wanted.isEmpty());
-    } else if (in.is(i, "VERSION")) {
-      primary.version(session, in.text(i + 1));
-    } else {
-      throw new CommandError("ERR Unrecognized REPLCONF option: " + in.text(i));
-    }
   }
 
   // ---- REPLICAOF

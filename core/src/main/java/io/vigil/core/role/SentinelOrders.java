@@ -24,8 +24,6 @@ import java.util.stream.Stream;
  *   REPLCONF UNFENCE epoch                  follow the primary again, unless a later fence stands
  *   REPLICAOF ...                           as from any client, but the node keeps protecting its data
  * </pre>
- *
- * <p>All need the ACL right to run REPLICAOF.
  */
 final class SentinelOrders {
   /** By then Sentinels and replicas that know an older group id have had time to name it. */
@@ -37,12 +35,7 @@ final class SentinelOrders {
     this.node = node;
   }
 
-  /** Runs a REPLCONF if it is one of these; false otherwise. */
-  boolean replconf(Invocation in) {
-    boolean resolves = in.is(1, "CATCHUP") || in.is(1, "PROMOTE") || in.is(1, "UNFENCE");
-    if (!resolves && !in.is(1, "GROUP") && !in.is(1, "FENCE")) {
-      return false;
-    }
+  private void requireReady(Invocation in) {
     in.refuseInCluster("ERR REPLCONF " + in.text(1) + " not allowed in cluster mode.");
     if (!in.mayBlock()) {
       throw new CommandError("ERR Command not allowed inside a transaction");
@@ -50,21 +43,17 @@ final class SentinelOrders {
     if (node.restart.isLoading()) {
       throw new CommandError("LOADING Redis is loading the dataset in memory");
     }
-    if ((node.safeguards().electsPrimary() || node.isSelfDirected()) && !in.is(1, "GROUP")) {
+  }
+
+  private void requireFailoverBySentinel(Invocation in) {
+    requireReady(in);
+    if (node.safeguards().electsPrimary() || node.isSelfDirected()) {
       throw new CommandError("ERR Under strong consistency the data nodes elect their primary");
     }
-    if (!in.is(1, "GROUP") && !couldSendReplicaOf(in)) {
+    if (!couldSendReplicaOf(in)) {
       throw new CommandError(
           "NOPERM REPLICAOF is renamed or disabled, and this connection has not used its new name");
     }
-    if (resolves) {
-      resolve(in);
-    } else if (in.is(1, "GROUP")) {
-      group(in);
-    } else {
-      fence(in);
-    }
-    return true;
   }
 
   /** Operators also guard REPLICAOF with {@code rename-command}, which a fence must not bypass. */
@@ -76,7 +65,8 @@ final class SentinelOrders {
             .anyMatch(in.session().identity()::mayRun);
   }
 
-  private void group(Invocation in) {
+  void group(Invocation in) {
+    requireReady(in);
     String group = in.text(2);
     boolean unknown = group.equals("?");
     boolean timed = in.count() > 3 && in.is(3, "DOWN-AFTER");
@@ -108,7 +98,8 @@ final class SentinelOrders {
     in.reply().ok();
   }
 
-  private void fence(Invocation in) {
+  void fence(Invocation in) {
+    requireFailoverBySentinel(in);
     long epoch = number(in.text(2));
     String leader = option(in, 3, "LEADER");
     if (!Position.isId(leader)) {
@@ -126,7 +117,8 @@ final class SentinelOrders {
     fence.grant(epoch, leader, () -> later.complete(reply -> reply.ok()));
   }
 
-  private void resolve(Invocation in) {
+  void resolve(Invocation in) {
+    requireFailoverBySentinel(in);
     long epoch = number(in.text(2));
     Fence fence = node.fence;
     if (in.is(1, "UNFENCE") && epoch >= fence.epoch()) {

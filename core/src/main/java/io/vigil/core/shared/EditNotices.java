@@ -3,13 +3,11 @@ package io.vigil.core.shared;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.SharedRecord;
-import io.vigil.core.command.common.Invocation;
 import io.vigil.core.env.Env;
 import io.vigil.core.replication.InfoLines;
 import io.vigil.core.role.Replication;
 import io.vigil.core.role.Voters;
 import io.vigil.core.session.Session;
-import io.vigil.core.spec.CommandSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,28 +38,7 @@ final class EditNotices {
     this.node = node;
   }
 
-  /** The command table's contents, with a replica's proposals noticed. */
-  List<CommandSpec> adapt(List<CommandSpec> commands) {
-    return commands.stream()
-        .map(spec -> spec.name().equals("replconf") ? replconf(spec) : spec)
-        .toList();
-  }
-
-  private CommandSpec replconf(CommandSpec plain) {
-    return plain.withHandler(
-        context -> {
-          Invocation in = (Invocation) context;
-          SharedRecord edit =
-              in.count() == 3 && in.is(1, Proposals.EDIT) ? SharedRecord.parse(in.text(2)) : null;
-          if (edit == null) {
-            plain.handler().run(context);
-          } else {
-            around(edit, nameOf(in.session()), () -> plain.handler().run(context));
-          }
-        });
-  }
-
-  private String nameOf(Session proposer) {
+  String nameOf(Session proposer) {
     String voterId = state.auth == null ? "" : state.auth.logins.voterIdOf(proposer);
     return new Voters(node).names().getOrDefault(voterId, state.keys.addressOf(proposer));
   }
@@ -77,7 +54,7 @@ final class EditNotices {
     around(edit, self, () -> state.accept(edit));
   }
 
-  private void around(SharedRecord edit, String origin, Runnable accept) {
+  void around(SharedRecord edit, String origin, Runnable accept) {
     String entry = FileEdits.entryOf(edit);
     String before = state.entries.get(entry);
     boolean wasShared = state.entries.isComplete();

@@ -11,6 +11,7 @@ import java.util.Map;
  * array: no String is made.
  */
 public final class CommandTable {
+  public final ReplconfVerbs verbs = new ReplconfVerbs();
   private final List<Command> all = new ArrayList<>();
   private final Map<String, Command> byName = new LinkedHashMap<>();
   private final Map<String, Command> declared = new LinkedHashMap<>();

@@ -92,11 +92,8 @@ public final class Verification {
     sessions.onDeparture(this::end);
   }
 
-  /** Handles a REPLCONF with at least one option; false if it is not VERIFY. */
-  public boolean replconf(Invocation in) {
-    if (!in.is(1, "VERIFY")) {
-      return false;
-    }
+  /** Handles REPLCONF VERIFY. */
+  public void replconf(Invocation in) {
     if (in.count() == 5 && in.is(2, "PREPARE")) {
       prepare(in);
     } else if (in.count() == 3 && in.is(2, "START")) {
@@ -106,7 +103,6 @@ public final class Verification {
     } else {
       throw CommandError.SYNTAX;
     }
-    return true;
   }
 
   private void prepare(Invocation in) {

@@ -1,0 +1,203 @@
+package io.vigil.core.role;
+
+import static io.vigil.core.spec.CommandFlag.ADMIN;
+import static io.vigil.core.spec.CommandFlag.ALLOW_BUSY;
+import static io.vigil.core.spec.CommandFlag.LOADING;
+import static io.vigil.core.spec.CommandFlag.NOSCRIPT;
+import static io.vigil.core.spec.CommandFlag.STALE;
+import static io.vigil.core.spec.CommandSpec.command;
+
+import io.vigil.core.command.common.Invocation;
+import io.vigil.core.consensus.ConsensusRequests;
+import io.vigil.core.replication.primary.PrimarySide;
+import io.vigil.core.resp.ReplyWriter;
+import io.vigil.core.spec.CommandError;
+import io.vigil.core.spec.CommandGroup;
+import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Origin;
+import io.vigil.core.spec.ReplconfVerbs;
+import io.vigil.core.spec.ReplconfVerbs.Right;
+import io.vigil.core.spec.ReplconfVerbs.Verb;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
+
+/**
+ * REPLCONF, which carries the private protocol between nodes. A verb that is not listed is refused.
+ */
+final class ReplconfCommand {
+  private final Replication node;
+  private final PrimarySide primary;
+  private final ReplconfVerbs verbs;
+
+  ReplconfCommand(Replication node, SentinelOrders orders, ReplconfVerbs verbs) {
+    this.node = node;
+    this.primary = node.primary;
+    this.verbs = verbs;
+    ConsensusRequests consensus = new ConsensusRequests(node.consensus());
+    add("ACK", Right.NONE, false, this::acknowledged);
+    add("GETACK", Right.NONE, false, this::acknowledgementWanted);
+    option(
+        "LISTENING-PORT", (in, i) -> primary.listeningPort(in.session(), (int) in.integer(i + 1)));
+    option("IP-ADDRESS", this::address);
+    option("CAPA", (in, i) -> primary.capability(in.session(), in.text(i + 1)));
+    option("VERSION", (in, i) -> primary.version(in.session(), in.text(i + 1)));
+    option("RDB-ONLY", this::rdbOnly);
+    option("RDB-FILTER-ONLY", this::rdbFilter);
+    request("VOTER", Right.REPLICA, consensus::voter);
+    request("REDIAL", Right.REPLICA, this::redial);
+    request("VERIFY", Right.REPLICA, node.verification::replconf);
+    request("HISTORY", Right.REPLICA, in -> ifBound(node.historyRequests, in));
+    request("SHARED-CHECK", Right.REPLICA, in -> ifBound(node.sharedChecks, in));
+    request("SHARED", Right.ADMIN, in -> ifBound(node.sharedEdits, in));
+    request("GROUP", Right.SENTINEL, orders::group);
+    request("LEASE", Right.SENTINEL, this::lease);
+    request("FENCE", Right.SENTINEL, orders::fence);
+    request("CATCHUP", Right.SENTINEL, orders::resolve);
+    request("PROMOTE", Right.SENTINEL, orders::resolve);
+    request("UNFENCE", Right.SENTINEL, orders::resolve);
+    request("PEERS", Right.SENTINEL, consensus::toManager);
+    request("NOMINATE", Right.SENTINEL, consensus::toManager);
+  }
+
+  private void option(String name, ObjIntConsumer<Invocation> handler) {
+    add(name, Right.NONE, true, handler);
+  }
+
+  private void request(String name, Right right, Consumer<Invocation> handler) {
+    add(name, right, false, (in, i) -> handler.accept(in));
+  }
+
+  private void add(String name, Right right, boolean isOption, ObjIntConsumer<Invocation> handler) {
+    verbs.all().add(new Verb(name, right, isOption, (in, i) -> handler.accept((Invocation) in, i)));
+  }
+
+  CommandSpec spec() {
+    return command("replconf")
+        .group(CommandGroup.SERVER)
+        .since("3.0.0")
+        .arity(-1)
+        .flags(ADMIN, NOSCRIPT, LOADING, STALE, ALLOW_BUSY)
+        .systemCommand()
+        .summary("Configures a replication link. Internal.")
+        .complexity("O(1)")
+        .handler(this::replconf);
+  }
+
+  private void replconf(Invocation in) {
+    if (in.count() % 2 == 0) {
+      throw CommandError.SYNTAX;
+    }
+    for (int i = 1; i < in.count(); i += 2) {
+      Verb verb = verbs.find(in.arguments(), i);
+      // Access control has seen only the first verb.
+      if (verb == null || (i > 1 && verb.right() != Right.NONE)) {
+        throw unrecognized(in, i);
+      }
+      verb.handler().accept(in, i);
+      if (!verb.isOption()) {
+        return;
+      }
+    }
+    in.reply().ok();
+  }
+
+  private static CommandError unrecognized(Invocation in, int i) {
+    return new CommandError("ERR Unrecognized REPLCONF option: " + in.text(i));
+  }
+
+  /** Only some modes have these handlers. Each takes one argument. */
+  private static void ifBound(Consumer<Invocation> handler, Invocation in) {
+    if (handler == null || in.count() != 3) {
+      throw unrecognized(in, 1);
+    }
+    handler.accept(in);
+  }
+
+  private void acknowledged(Invocation in, int i) {
+    if (in.isInteger(i + 1)) {
+      // Replicas since 7.2 that have an append-only file tell what is safe there.
+      boolean saves = i + 3 < in.count() && in.is(i + 2, "FACK") && in.isInteger(i + 3);
+      long savedOffset = saves ? in.integer(i + 3) : 0;
+      primary.acknowledged(in.session(), in.integer(i + 1), savedOffset);
+      int disk = saves ? i + 4 : i + 2;
+      if (disk + 3 < in.count() && in.is(disk, "DISK") && in.is(disk + 2, "NODE")) {
+        node.fitness.reported(in.session(), in.text(disk + 1), in.text(disk + 3));
+      }
+    }
+  }
+
+  private void acknowledgementWanted(Invocation in, int i) {
+    if (in.origin() == Origin.PRIMARY_LINK) {
+      node.replica.acknowledgementWanted();
+      node.verification.markerReceived(in.text(i + 1));
+      if (i + 3 < in.count() && in.is(i + 2, "VIEW")) {
+        node.consensus().received(in.text(i + 3));
+      }
+    }
+  }
+
+  private void address(Invocation in, int i) {
+    if (!primary.announcedAddress(in.session(), in.text(i + 1))) {
+      throw new CommandError(
+          String.format(
+              Locale.ROOT,
+              "ERR REPLCONF ip-address provided by replica instance is too long: %d bytes",
+              in.text(i + 1).length()));
+    }
+  }
+
+  private void rdbOnly(Invocation in, int i) {
+    long only = in.integer(i + 1);
+    if (only != 0 && only != 1) {
+      throw new CommandError("ERR value is out of range, value must between 0 and 1");
+    }
+    primary.onlyDataFile(in.session(), only == 1);
+  }
+
+  private void rdbFilter(Invocation in, int i) {
+    String wanted = in.text(i + 1).strip();
+    if (!wanted.isEmpty() && !wanted.equalsIgnoreCase("functions")) {
+      throw new CommandError("ERR Unsupported rdb-filter-only option: " + wanted);
+    }
+    primary.withoutKeys(in.session(), !wanted.isEmpty());
+  }
+
+  private void redial(Invocation in) {
+    if (in.count() != 5 || !in.is(3, "FROM")) {
+      throw unrecognized(in, 1);
+    }
+    in.reply().bulk(primary.redial().isSafe(in.text(2), in.integer(4)) ? "yes" : "no");
+  }
+
+  /**
+   * {@code REPLCONF LEASE sentinel [RUN run-id SINCE ms] [FOR ms]}: a Sentinel lends the right to
+   * write, or takes it back, and is told the moment from which it may lend it next.
+   */
+  private void lease(Invocation in) {
+    String sentinel = in.text(2);
+    String run = "";
+    long sinceMs = 0;
+    long forMs = -1;
+    for (int i = 3; i < in.count(); i += 2) {
+      if (in.is(i, "RUN")) {
+        run = in.text(i + 1);
+      } else if (in.is(i, "SINCE")) {
+        sinceMs = in.integer(i + 1);
+      } else if (in.is(i, "FOR")) {
+        forMs = in.integer(i + 1);
+      } else {
+        throw new CommandError("ERR Unrecognized REPLCONF LEASE option: " + in.text(i));
+      }
+    }
+    if (forMs == 0) {
+      node.lease.takeBack(sentinel);
+    } else if (forMs > 0) {
+      node.lease.lend(sentinel, run, sinceMs, forMs);
+    }
+    ReplyWriter reply = in.reply();
+    reply.array(2);
+    reply.bulk(node.lease.runId());
+    reply.integer(node.lease.nowMs());
+  }
+}
