@@ -209,6 +209,16 @@ public final class Replication {
     return consensus.view().contains(id);
   }
 
+  /** True for a primary that serves, and for a replica whose acknowledgements count. */
+  public boolean isInWorkingGroup() {
+    return consensus.isServing() || consensus.handshakes().isVoting();
+  }
+
+  /** See {@link Consensus#sharedStateSaved}. */
+  public void sharedStateSaved() {
+    consensus.sharedStateSaved();
+  }
+
   public Consensus consensus() {
     return consensus;
   }

@@ -2,7 +2,6 @@ package io.vigil.core.shared;
 
 import io.vigil.core.config.Durability;
 import io.vigil.core.config.Settings;
-import io.vigil.core.consensus.Consensus;
 import io.vigil.core.env.Env;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.store.StateFile;
@@ -29,6 +28,7 @@ final class DurabilityLevel {
   private final Supplier<List<byte[]>> libraries;
   private final StateFile file;
   private List<byte[]> savedLibraries = List.of();
+  private String savedPath = "";
   private boolean outdated = true;
 
   /** True while files of the previous level may be left. */
@@ -59,7 +59,8 @@ final class DurabilityLevel {
 
   /** Runs between commands, once the data are loaded. */
   void tick() {
-    outdated |= needsFile() && !libraries.get().equals(savedLibraries);
+    outdated |=
+        needsFile() && !(libraries.get().equals(savedLibraries) && file.path().equals(savedPath));
     if (needsFile() && outdated) {
       save();
     }
@@ -90,8 +91,7 @@ final class DurabilityLevel {
 
   /** Until this node is in a working group, its files may be the only copy of the data. */
   private boolean mayDropFiles() {
-    Consensus consensus = node.consensus();
-    return !outdated && (consensus.isServing() || consensus.handshakes().isVoting());
+    return !outdated && node.isInWorkingGroup();
   }
 
   private void switchTo(Durability level) {
@@ -133,7 +133,8 @@ final class DurabilityLevel {
     try {
       savedLibraries = libraries.get();
       file.write(node.lineage.establishedGroup(), entries.records(), savedLibraries);
-      node.consensus().sharedStateSaved();
+      node.sharedStateSaved();
+      savedPath = file.path();
       outdated = false;
       failed = false;
       savedMs = nowMs();
