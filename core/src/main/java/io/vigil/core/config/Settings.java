@@ -690,6 +690,11 @@ public final class Settings {
     return vigilGroupDurability.is("memory") ? Durability.MEMORY : Durability.EVERYSEC;
   }
 
+  /** True in a group at that level, whose AOF may still be set up for the previous one. */
+  public boolean promisesFsyncs() {
+    return vigilGroup.isSet() && durability() == Durability.ALWAYS;
+  }
+
   /** Sets the directives for files as a group's node needs them at {@code level}. */
   public void keepFilesFor(Durability level) {
     appendOnly.imply(GroupSettings.appendOnly(level), false);

@@ -37,10 +37,7 @@ final class ConsensusWiring {
 
     @Override
     public boolean fsyncsAlways() {
-      // The directives for the AOF follow a group's level only after a moment.
-      return settings.vigilGroup.isSet()
-          ? settings.durability() == Durability.ALWAYS
-          : aof.syncsAlways();
+      return aof.syncsAlways() || settings.promisesFsyncs();
     }
 
     @Override
