@@ -71,16 +71,27 @@ def run(workload: Workload, seconds: float, nodes: list[Server]) -> tuple[float,
     return result.per_second, (cpu_s(nodes) - before) * 1e6 / result.replies
 
 
+def await_compilers(nodes: list[Server]) -> None:
+    """They give way to commands, and so get little done while the load takes every CPU."""
+    for _ in range(12):
+        before = cpu_s(nodes)
+        time.sleep(0.25)
+        if cpu_s(nodes) - before < 0.1:
+            return
+
+
 def warm_up(nodes: list[Server], ports: Sequence[int], mix: list[Workload], args: argparse.Namespace) -> None:
     """A replica puts its own warm-up off while the CPUs are busy, so it would fall into a round."""
     for replica in nodes[1:] if args.warm_up else []:
         deadline = replica.started + OWN_WARM_UP_S
         while "Warmed up" not in Path(replica.log.name).read_text() and time.perf_counter() < deadline:
             time.sleep(0.1)
-    for _ in range(args.warm_up):
+    for done in range(1, args.warm_up + 1):
         for port in ports:
             for workload in mix:
                 load(workload.work, port, KEYS, CLIENTS, args.seconds / 2 / len(ports), depth=workload.depth)
+        if done % 3 == args.warm_up % 3:
+            await_compilers(nodes)
 
 
 def latency_row(level: str, sides: dict[str, list[Server]], args: argparse.Namespace) -> Row:
