@@ -7,15 +7,17 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Batches the stream while many clients wait in strong mode. Only the voters that a majority needs
- * are sent each batch at once. The others get it within {@link #DELAY_MS}, and take the place of a
- * voter that has fallen behind. This only delays bytes, so no guarantee depends on it.
+ * Batches the stream while several clients wait in strong mode. Only the voters that a majority
+ * needs are sent each batch at once. The others get it after {@link #MAX_CHECKS} checks, or at the
+ * first that finds one of those voters stalled, whose place they then take. This only delays bytes,
+ * so no guarantee depends on it.
  */
 final class GroupCommit {
-  private static final long DELAY_MS = 2;
+  private static final long CHECK_MS = 2;
+  private static final int MAX_CHECKS = 5;
 
   /** With fewer waiting clients, latency matters more than system calls. */
-  private static final int MIN_WAITING = 8;
+  private static final int MIN_WAITING = 3;
 
   private final Timers timers;
   private final Consumer<Replica> feed;
@@ -36,18 +38,35 @@ final class GroupCommit {
     }
     if (!scheduled) {
       scheduled = true;
-      timers.schedule(
-          DELAY_MS,
-          () -> {
-            scheduled = false;
-            feedAll.run();
-          });
+      checkLater(quorum, replicas, slowestOffset(quorum, replicas), MAX_CHECKS);
     }
-
     for (Replica replica : List.copyOf(replicas)) {
       if (quorum.test(replica)) {
         feed.accept(replica);
       }
     }
+  }
+
+  private void checkLater(
+      Predicate<Replica> quorum, Collection<Replica> replicas, long before, int checksLeft) {
+    timers.schedule(
+        CHECK_MS,
+        () -> {
+          long reached = slowestOffset(quorum, replicas);
+          scheduled = reached > before && checksLeft > 1;
+          if (scheduled) {
+            checkLater(quorum, replicas, reached, checksLeft - 1);
+          } else {
+            feedAll.run();
+          }
+        });
+  }
+
+  private static long slowestOffset(Predicate<Replica> quorum, Collection<Replica> replicas) {
+    long slowest = Long.MAX_VALUE;
+    for (Replica replica : replicas) {
+      slowest = quorum.test(replica) ? Math.min(slowest, replica.acknowledgedOffset) : slowest;
+    }
+    return slowest == Long.MAX_VALUE ? 0 : slowest;
   }
 }
