@@ -254,6 +254,18 @@ public final class SystemDisk implements Disk, Closeable {
     }
 
     @Override
+    public void writeAt(long position, byte[] source, int length) throws IOException {
+      try {
+        for (int done = 0; done < length; ) {
+          buffer.clear().put(source, done, Math.min(length - done, BUFFER_BYTES)).flip();
+          done += channel.write(buffer, position + done);
+        }
+      } catch (IOException e) {
+        throw SystemErrors.plain(e);
+      }
+    }
+
+    @Override
     public void seek(long position) throws IOException {
       channel.position(position);
     }

@@ -59,6 +59,15 @@ class SystemDiskTest {
   }
 
   @Test
+  void overwritesInPlace() throws IOException {
+    try (DiskFile file = disk.create("mark")) {
+      file.writeAt(0, "first".getBytes(), 5);
+      file.writeAt(1, "ea-".getBytes(), 2);
+    }
+    assertThat(folder.resolve("mark")).hasContent("feast");
+  }
+
+  @Test
   void appendsTruncatesRenamesAndDeletes() throws IOException {
     try (DiskFile file = disk.append("log")) {
       file.write("one".getBytes(), 0, 3);

@@ -109,8 +109,7 @@ final class AcknowledgedMark {
     record.putLong(OWNER_BYTES, position.epoch());
     record.putLong(OWNER_BYTES + Long.BYTES, position.offset());
     record.putInt(SUMMED_BYTES, checksum());
-    file.seek(0);
-    file.write(record.array(), 0, record.capacity());
+    file.writeAt(0, record.array(), record.capacity());
     recorded = position;
   }
 

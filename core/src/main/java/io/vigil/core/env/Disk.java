@@ -131,6 +131,12 @@ public interface Disk {
     /** Writes all the bytes. */
     void write(byte[] source, int offset, int length) throws IOException;
 
+    /** Writes all the bytes at {@code position}. A {@link #write} then needs a seek first. */
+    default void writeAt(long position, byte[] source, int length) throws IOException {
+      seek(position);
+      write(source, 0, length);
+    }
+
     /** Forces what was written to the device. */
     void sync() throws IOException;
 
