@@ -8,8 +8,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
+import java.util.function.UnaryOperator;
 
 /**
  * This process, as {@code /proc} tells it. The JDK cannot change the working directory of a
@@ -98,19 +101,27 @@ public final class SystemHost implements Host {
   @Override
   public long physicalMemoryBytes() {
     if (physicalMemoryBytes == 0) {
-      physicalMemoryBytes = readPhysicalMemoryBytes();
+      physicalMemoryBytes = physicalMemoryBytes(SystemHost::read);
     }
     return physicalMemoryBytes;
   }
 
-  private static long readPhysicalMemoryBytes() {
-    long machine = numberAfter(read("/proc/meminfo"), "MemTotal:") * 1024;
-    String limit = read("/sys/fs/cgroup/memory.max");
-    if (limit.isEmpty()) {
-      limit = read("/sys/fs/cgroup/memory/memory.limit_in_bytes");
+  /** The least of the machine's memory and the limits of this cgroup and its parents. */
+  static long physicalMemoryBytes(UnaryOperator<String> files) {
+    List<String> limits = new ArrayList<>();
+    limits.add("/sys/fs/cgroup/memory.max");
+    limits.add("/sys/fs/cgroup/memory/memory.limit_in_bytes");
+    for (String line : files.apply("/proc/self/cgroup").lines().toList()) {
+      String path = line.startsWith("0::/") ? line.substring(3) : "";
+      for (; !path.isEmpty(); path = path.substring(0, path.lastIndexOf('/'))) {
+        limits.add("/sys/fs/cgroup" + path + "/memory.max");
+      }
     }
-    long group = numberAfter(limit, "");
-    return group > 0 && group < machine ? group : machine;
+    long machine = numberAfter(files.apply("/proc/meminfo"), "MemTotal:") * 1024;
+    return limits.stream()
+        .mapToLong(file -> numberAfter(files.apply(file), ""))
+        .filter(bytes -> bytes > 0)
+        .reduce(machine, Math::min);
   }
 
   @Override

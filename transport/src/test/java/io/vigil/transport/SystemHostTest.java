@@ -2,6 +2,7 @@ package io.vigil.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,23 @@ class SystemHostTest {
     assertThat(host.operatingSystem()).startsWith("Linux ");
     host.exit(3);
     assertThat(status).hasValue(3);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"max,max,4096000", "2000,max,2000", "max,3000,3000", "3000,2000,2000"})
+  void memoryIsLimitedByTheUnitAndItsSlice(String unit, String slice, long expected) {
+    Map<String, String> files =
+        Map.of(
+            "/proc/meminfo",
+            "MemTotal:  4000 kB\n",
+            "/proc/self/cgroup",
+            "0::/system.slice/vigil.service\n",
+            "/sys/fs/cgroup/system.slice/vigil.service/memory.max",
+            unit + "\n",
+            "/sys/fs/cgroup/system.slice/memory.max",
+            slice + "\n");
+    assertThat(SystemHost.physicalMemoryBytes(path -> files.getOrDefault(path, "")))
+        .isEqualTo(expected);
   }
 
   @ParameterizedTest
