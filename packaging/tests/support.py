@@ -14,7 +14,7 @@ DIST = CLONE / "target/dist"
 CACHE = CLONE / ".build/install-tests"
 DEBIAN = CACHE / "debian"
 JAVA_21 = CLONE / ".build/packages/openjdk/lib/jvm"
-JAVA_25 = Path(os.environ["JAVA_HOME"])
+JAVA_25 = Path(os.environ.get("JAVA_HOME", ""))  # the emulated guest has no JDK
 TIMEOUT_SECONDS = 300
 TRANSIENT = (OSError, redis.RedisError, redis.exceptions.RedisClusterException)
 

@@ -7,8 +7,8 @@ from support import TRANSIENT, eventually
 
 
 class Workload:
-    def __init__(self, test, new_client):
-        self.test, self.new_client = test, new_client
+    def __init__(self, test, new_client, interval=0.01):
+        self.test, self.new_client, self.interval = test, new_client, interval
         self.acknowledged = []
         self.stopped = threading.Event()
         thread = threading.Thread(target=self._write, daemon=True)
@@ -20,7 +20,7 @@ class Workload:
     def _write(self):
         client = None
         for number in itertools.count():
-            if self.stopped.wait(0.01 if client else 0.25):
+            if self.stopped.wait(self.interval if client else 0.25):
                 return
             try:
                 client = client or self.new_client()
