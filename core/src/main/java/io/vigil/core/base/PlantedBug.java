@@ -71,6 +71,10 @@ public enum PlantedBug {
   RELAY_LEASE_IGNORED,
   /** A node of a group sets and expires TTLs by its own wall clock. */
   OWN_CLOCK_TRUSTED,
+  /** A group's primary fills its own memory, whatever the other nodes have. */
+  PEER_MEMORY_IGNORED,
+  /** A group's replicas do not learn which keys are read. */
+  KEY_USAGE_NOT_REPORTED,
   /** A voter does not notice that its log has become shorter. */
   STRONG_SHORT_LOG_IGNORED,
   /** A write commits with one acknowledgement less than a majority. */

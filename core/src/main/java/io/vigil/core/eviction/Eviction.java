@@ -1,5 +1,7 @@
 package io.vigil.core.eviction;
 
+import io.vigil.core.group.MemoryLimits;
+import io.vigil.core.memory.MemoryAccount;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.config.Settings;
@@ -39,7 +41,6 @@ import io.vigil.core.spec.CommandClock;
 public final class Eviction {
   private static final int KEYS_PER_LOOK = 16;
   private static final long RECLAIM_UNITS = 500;
-  private static final long SLAB_MARGIN_BYTES = 12 << 20;
   private static final long NANOS_PER_TENACITY = 50_000;
   private static final int LINEAR_TENACITY = 10;
   private static final int UNLIMITED_TENACITY = 100;
@@ -62,6 +63,9 @@ public final class Eviction {
   private long otherClientBytes;
   private long toldBytes;
   private long toldNanos;
+
+  /** Those of the group's smallest nodes. Exceeding them evicts keys, but refuses no command. */
+  private MemoryLimits peers = MemoryLimits.NONE;
 
   private Timers.Timer timer;
   private final SpanTime exceeded;
@@ -104,7 +108,7 @@ public final class Eviction {
    * @return true when it is short all the same, and no key may go
    */
   public boolean lacksMemory() {
-    if (settings.maxMemoryBytes.get() == 0 && heapExcessBytes() <= 0) {
+    if (settings.maxMemoryBytes.get() == 0 && softExcessBytes() <= 0) {
       return false;
     }
     return mayEvict() && run() == State.FAILED;
@@ -164,7 +168,7 @@ public final class Eviction {
   private State run() {
     long limit = settings.maxMemoryBytes.get();
     long excess = limit == 0 ? 0 : memory.countedBytes() - messageBytes() - limit;
-    long most = Math.max(excess, heapExcessBytes());
+    long most = Math.max(excess, softExcessBytes());
     State state = most <= 0 ? State.KEPT : free(most);
     // Without evictable keys the data may still fill their pages.
     state = excess <= 0 ? State.KEPT : state;
@@ -176,19 +180,33 @@ public final class Eviction {
     return keyspace.settings().evictionPolicy != EvictionPolicy.NOEVICTION;
   }
 
-  private long heapExcessBytes() {
-    return hasPolicy() ? memory.countedDataBytes() - heapLimitBytes() : 0;
+  /** The excess over the limits that make keys go, but never refuse a command. */
+  private long softExcessBytes() {
+    if (!hasPolicy()) {
+      return 0;
+    }
+    long excess = memory.countedDataBytes() - heapLimitBytes();
+    return peers.maxMemoryBytes() == MemoryLimits.UNLIMITED
+        ? excess
+        : Math.max(excess, memory.countedBytes() - messageBytes() - peers.maxMemoryBytes());
+  }
+
+  void peerLimits(MemoryLimits limits) {
+    peers = limits;
+    if (!limits.equals(MemoryLimits.NONE) && softExcessBytes() > 0 && isEnabled()) {
+      schedule();
+    }
   }
 
   /** The data limit less a margin for partly filled slabs. */
   private long heapLimitBytes() {
-    long limit = keyspace.memory().writeLimitBytes();
-    return limit - Math.max(limit / 32, Math.min(SLAB_MARGIN_BYTES, limit / 8));
+    long limit = Math.min(keyspace.memory().writeLimitBytes(), peers.dataBytes());
+    return limit - MemoryAccount.marginBytes(limit);
   }
 
   /** The size at which keys are evicted or, without a policy, writes are refused. */
   public long effectiveLimitBytes() {
-    long heap = hasPolicy() ? heapLimitBytes() : keyspace.memory().writeLimitBytes();
+    long heap = hasPolicy() ? Math.min(heapLimitBytes(), peers.maxMemoryBytes()) : keyspace.memory().writeLimitBytes();
     long configured = settings.maxMemoryBytes.get();
     return configured == 0 ? heap : Math.min(configured, heap);
   }

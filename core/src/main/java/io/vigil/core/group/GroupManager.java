@@ -26,6 +26,7 @@ final class GroupManager implements Manager {
 
   private static final long LOG_AGAIN_MS = 60_000;
 
+  final GroupMemory memory;
   private final Group group;
   private Timer timer;
   private long dueMs = Long.MAX_VALUE;
@@ -37,6 +38,7 @@ final class GroupManager implements Manager {
 
   GroupManager(Group group) {
     this.group = group;
+    this.memory = new GroupMemory(group);
   }
 
   @Override
@@ -55,6 +57,7 @@ final class GroupManager implements Manager {
       group.nomination.step();
       group.planned.step();
     }
+    memory.step.run();
     logWaiting(nowMs);
     long untilMs = Math.min(heartbeatMs(), group.watch.leftMs());
     long wakeMs = Math.min(nowMs + untilMs, group.nomination.dueMs());
@@ -163,7 +166,8 @@ final class GroupManager implements Manager {
         group.primary(),
         inGroup ? group.founding.history() : group.founding.ownData(),
         group.outside.address(),
-        group.clocks.reading());
+        group.clocks.reading(),
+ memory.own.get());
   }
 
   @Override

@@ -16,6 +16,7 @@ import java.util.List;
  * @param data null unless it holds data from before the group
  * @param outsidePrimary see {@link OutsidePrimary#address}
  * @param time null from release 0.3.0
+ * @param limits none from release 0.3.0
  */
 record Heartbeat(
     String runId,
@@ -26,7 +27,8 @@ record Heartbeat(
     Address primary,
     Data data,
     Address outsidePrimary,
-    Time time) {
+    Time time,
+    MemoryLimits limits) {
   private static final int FIELDS = 9;
   private static final String NO_DATA = "-";
 
@@ -89,7 +91,8 @@ record Heartbeat(
         Address.parse(fields[5]),
         data,
         Address.parse(fields[8]),
-        fields.length > FIELDS ? Time.parse(fields[FIELDS]) : null);
+        fields.length > FIELDS ? Time.parse(fields[FIELDS]) : null,
+ MemoryLimits.parse(fields.length > FIELDS + 1 ? fields[FIELDS + 1] : ""));
   }
 
   String encode() {
@@ -101,6 +104,7 @@ record Heartbeat(
         primary == null ? "" : primary.toString(),
         data == null ? NO_DATA + ";" : data.epoch() + ";" + String.join("/", data.histories()),
         outsidePrimary == null ? "" : outsidePrimary.toString(),
-        time.encode());
+        time.encode(),
+ limits.encode());
   }
 }

@@ -90,6 +90,22 @@ final class AccessClock {
     return (seconds - clock) & MAX;
   }
 
+  /**
+   * Turns the time in a clock into an age, or an age back into a time. Nodes exchange ages, so that
+   * a clock that is slightly ahead cannot wrap around.
+   */
+  int relative(int clock) {
+    return settings.lfu ? idleMinutes(clock) << 8 | clock & 0xff : (int) idleSeconds(clock);
+  }
+
+  /** False if the record has not been read since {@code sinceMs}. */
+  boolean mayBeReadSince(int clock, long sinceMs) {
+    return settings.lfu
+        ? (clock & 0xff) != INITIAL_FREQUENCY
+            && idleMinutes(clock) <= wallMs / 60_000 - sinceMs / 60_000
+        : idleSeconds(clock) <= wallMs / 1000 - sinceMs / 1000;
+  }
+
   /** An LRU clock of a record not used for so long; the current LFU start under an LFU policy. */
   int withIdleSeconds(long idle) {
     return settings.lfu ? fresh() : (int) (seconds - Math.min(Math.max(idle, 0), MAX)) & MAX;

@@ -57,6 +57,11 @@ public enum EvictionPolicy {
     return ranking == Ranking.FREQUENCY || ranking == Ranking.IDLENESS;
   }
 
+  /** True if reads affect which key is evicted. */
+  public boolean goesByReads() {
+    return goesByUse() && countsReads();
+  }
+
   /** True when only keys with a deadline may go. */
   boolean onlyWithDeadline() {
     return onlyWithDeadline;

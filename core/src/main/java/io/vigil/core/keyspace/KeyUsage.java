@@ -37,6 +37,40 @@ public final class KeyUsage {
     database.records().setClock(record, clock.withFrequency(frequency));
   }
 
+  /** Receives a key's usage in a form that {@link #adopt} takes on another node. */
+  @FunctionalInterface
+  public interface Sink {
+    void used(byte[] key, int usage);
+  }
+
+  /**
+   * Walks one bucket, and passes on the keys that the policy may evict and that may have been read
+   * since {@code sinceMs}. Returns the next cursor; 0 is the first, and follows the last.
+   */
+  public long scanRead(long cursor, long sinceMs, int maxKeyBytes, Sink sink) {
+    Records records = database.records();
+    boolean needsTtl = database.keyspace().settings().evictionPolicy.onlyWithDeadline();
+    return database
+        .table()
+        .step(
+            cursor,
+            record -> {
+              if (clock.mayBeReadSince(records.clock(record), sinceMs)
+                  && (!needsTtl || records.hasDeadline(record))
+                  && records.keyLength(record) <= maxKeyBytes) {
+                sink.used(records.key(record), clock.relative(records.clock(record)));
+              }
+            });
+  }
+
+  /** Takes over another node's usage of a key, if the key exists. */
+  public void adopt(byte[] key, int usage) {
+    long record = database.peekStored(key, 0, key.length);
+    if (record != 0) {
+      database.records().setClock(record, clock.relative(usage & AccessClock.MAX));
+    }
+  }
+
   /**
    * Bytes of memory that a key takes with all that belongs to it: blocks, and its share of the
    * table.

@@ -282,6 +282,13 @@ public final class Keyspace {
     return database.records().allocator.canAllocate(bytes);
   }
 
+  /** True if old values that the open snapshot holds are using up the last free memory. */
+  public boolean isCrowdedBySnapshot() {
+    long limit = account.writeLimitBytes();
+    long margin = MemoryAccount.marginBytes(limit);
+    return snapshotHeldBytes() > margin / 8 && account.usedBytes() > limit - margin / 2;
+  }
+
   /** As {@link #canTake} for a load, which may use the {@link MemoryAccount#overdraftBytes}. */
   public boolean canLoad(long bytes) {
     long committed = account.committedBytes() + pool.newPageBytes(bytes);

@@ -9,6 +9,7 @@ import java.util.function.IntFunction;
  */
 public final class MemoryAccount {
   static final long LEAST_READ_BUFFER_BYTES = 2L << 20;
+  private static final long SLAB_MARGIN_BYTES = 12 << 20;
 
   /** How many stored elements need a read buffer of each size. */
   private final TreeMap<Long, Integer> longElements = new TreeMap<>();
@@ -17,6 +18,8 @@ public final class MemoryAccount {
   private long usedBytes;
   private long committedBytes;
   private long limitBytes;
+  private long ownLimitBytes;
+  private long capBytes = Long.MAX_VALUE;
   private IntFunction<byte[]> source = byte[]::new;
 
   /**
@@ -43,8 +46,25 @@ public final class MemoryAccount {
   }
 
   public void setLimitBytes(long bytes) {
-    limitBytes = bytes;
+    ownLimitBytes = bytes;
+    cap(capBytes);
+  }
+
+  /** The limit without the {@link #cap}. */
+  public long ownLimitBytes() {
+    return ownLimitBytes;
+  }
+
+  /** Lowers the limit to that of a smaller node, which must hold the same data. */
+  public void cap(long bytes) {
+    capBytes = bytes;
+    limitBytes = Math.min(ownLimitBytes, bytes);
     updateHeadroom();
+  }
+
+  /** What eviction leaves free of {@code limitBytes}, for partly filled slabs. */
+  public static long marginBytes(long limitBytes) {
+    return Math.max(limitBytes / 32, Math.min(SLAB_MARGIN_BYTES, limitBytes / 8));
   }
 
   /**

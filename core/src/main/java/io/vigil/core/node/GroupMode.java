@@ -1,5 +1,6 @@
 package io.vigil.core.node;
 
+import io.vigil.core.eviction.GroupEviction;
 import io.vigil.core.base.Address;
 import io.vigil.core.consensus.Controls;
 import io.vigil.core.env.Clock;
@@ -30,6 +31,7 @@ final class GroupMode extends NodeMode implements GroupActivity.Probes {
   private final GroupClock clock;
   Group group;
   private Forwarding forwarding;
+  private GroupEviction eviction;
   private RoundTrips trips;
 
   GroupMode(Node node) {
@@ -76,6 +78,7 @@ final class GroupMode extends NodeMode implements GroupActivity.Probes {
   @Override
   void bind(ConsensusLog log) {
     ConsensusWiring.bind(node, log, group.manager());
+    eviction = new GroupEviction(node.services, group, node.replication, node.keyspace, node.eviction, node.propagation);
     node.sessions.runner(forwarding);
     node.sessions.reserveFor(new ReserveRules(node.services.table()));
     node.observed.info.section("replication", out -> group.writeInfo(out::field));
@@ -100,6 +103,11 @@ final class GroupMode extends NodeMode implements GroupActivity.Probes {
   @Override
   public long groupEpoch() {
     return group.epoch();
+  }
+
+  @Override
+  public void primaryNoted(String note) {
+    eviction.primaryNoted(note);
   }
 
   // ---- hand-over and stop

@@ -55,6 +55,11 @@ public final class DataSet {
     return keyspace.size();
   }
 
+  /** See {@link Keyspace#isCrowdedBySnapshot}. */
+  public boolean isCrowdedBySnapshot() {
+    return keyspace.isCrowdedBySnapshot();
+  }
+
   /** Most bytes of memory that data may hold. */
   public long limitBytes() {
     return keyspace.memory().limitBytes();

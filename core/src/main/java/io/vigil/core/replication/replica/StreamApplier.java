@@ -16,7 +16,7 @@ import io.vigil.core.session.Session;
  * half of it applied nor half of it in the stream, and the offset stands before its MULTI.
  *
  * <p>The stream waits while a script of a client has the core to itself, and from the first command
- * on that a pause of clients holds back. What comes meanwhile is kept, up to a bound; beyond it the
+ * on that a pause of clients holds back, and while a snapshot takes the last free memory. What comes meanwhile is kept, up to a bound; beyond it the
  * primary keeps it.
  *
  * <p>A stream that cannot be parsed or applied is not gone on with: what had been applied of the
@@ -36,6 +36,8 @@ final class StreamApplier {
 
   /** So much has been kept that nothing more is read. */
   private boolean full;
+
+  private boolean retries;
 
   StreamApplier(ReplicaSide side, Session session) {
     this.side = side;
@@ -110,7 +112,27 @@ final class StreamApplier {
   }
 
   private boolean mustWait() {
-    return side.sessions.exclusive().isActive() || session.isBlocked();
+    return side.sessions.exclusive().isActive() || session.isBlocked() || awaitsSnapshot();
+  }
+
+  /** The primary cannot know what this node's snapshot holds. Waiting avoids a full sync. */
+  private boolean awaitsSnapshot() {
+    if (!side.dataSet.isCrowdedBySnapshot()) {
+      return false;
+    }
+    side.primarySide().dropSlowestReceiver();
+    if (!retries) {
+      retries = true;
+      side.env.timers().schedule(1, this::retry);
+    }
+    return true;
+  }
+
+  private void retry() {
+    retries = false;
+    if (side.link() != null) {
+      side.link().goOn();
+    }
   }
 
   private void readWhileThereIsRoom() {

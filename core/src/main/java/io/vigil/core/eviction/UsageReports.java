@@ -1,0 +1,128 @@
+package io.vigil.core.eviction;
+
+import io.vigil.core.base.Ascii;
+import io.vigil.core.env.Log;
+import io.vigil.core.keyspace.KeyUsage;
+import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.propagation.Propagation;
+import io.vigil.core.propagation.ReplicationStream;
+import io.vigil.core.relay.ByteQueue;
+import io.vigil.core.relay.Fields;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Tells replicas which keys are read, so that a new primary evicts the right ones. The primary
+ * scans its keys in the background and sends the LRU or LFU clocks of those read since the last
+ * pass, in a form that other servers ignore and that does not reach the AOF:
+ *
+ * <pre>
+ *   PING "vigil-usage lru|lfu (DATABASE KEY USAGE)..."
+ * </pre>
+ *
+ * <p>Lookups pay for the scan, so it ends when they do, and makes several passes in the time in
+ * which misses replace the cache.
+ */
+final class UsageReports {
+  private static final String PREFIX = "vigil-usage ";
+  private static final int MAX_KEY_BYTES = 4096;
+  private static final long MIN_STEP_MS = 20;
+
+  /** The resolution of an LRU clock. */
+  private static final long MIN_PASS_MS = 1000;
+
+  private static final int BUCKETS_PER_LOOKUP = 4;
+  private static final int BUCKETS_PER_STEP = 1024;
+  private static final int BYTES_PER_STEP = 16 * 1024;
+
+  /** What a reported key costs in buckets: one lookup. */
+  private static final int KEY_COST = BUCKETS_PER_LOOKUP;
+
+  private final Keyspace keyspace;
+  private final Propagation propagation;
+  private final Log log;
+
+  private long lookups;
+  private long credit;
+  private long steppedMs = Long.MIN_VALUE / 2;
+  private long passStartMs = Long.MIN_VALUE / 2;
+
+  // When this pass and the one before began, by the keyspace's clock.
+  private long passWallMs;
+  private long sinceWallMs;
+
+  /** -1 between passes. */
+  private int database = -1;
+
+  private long cursor;
+
+  UsageReports(Keyspace keyspace, Propagation propagation, Log log) {
+    this.keyspace = keyspace;
+    this.propagation = propagation;
+    this.log = log;
+  }
+
+  /** On the primary, between commands. */
+  void step(long nowMs) {
+    if (nowMs - steppedMs < MIN_STEP_MS) {
+      return;
+    }
+    steppedMs = nowMs;
+    long counted = keyspace.stats().hits + keyspace.stats().misses;
+    long earned = Math.max(0, counted - lookups) * BUCKETS_PER_LOOKUP;
+    lookups = counted;
+    credit = Math.min(credit + earned, 2 * KEY_COST * keyspace.size() + BUCKETS_PER_STEP);
+    if (database < 0 && credit > 0 && nowMs - passStartMs >= MIN_PASS_MS) {
+      passStartMs = nowMs;
+      sinceWallMs = Math.min(passWallMs, keyspace.wallMs());
+      passWallMs = keyspace.wallMs();
+      database = 0;
+    }
+    if (database >= 0 && credit > 0) {
+      scan();
+    }
+  }
+
+  private void scan() {
+    ByteQueue entries = new ByteQueue();
+    KeyUsage.Sink sink =
+        (key, usage) -> {
+          entries.number(database).bytes(key).number(usage);
+          credit -= KEY_COST;
+        };
+    for (int i = 0; i < BUCKETS_PER_STEP && credit > 0 && entries.size() < BYTES_PER_STEP; i++) {
+      credit--;
+      cursor = keyspace.database(database).usage().scanRead(cursor, sinceWallMs, MAX_KEY_BYTES, sink);
+      if (cursor == 0 && ++database == keyspace.databaseCount()) {
+        database = -1;
+        break;
+      }
+    }
+    if (!entries.isEmpty()) {
+      propagation.control("PING", header() + new String(entries.copy(), StandardCharsets.ISO_8859_1));
+    }
+  }
+
+  private String header() {
+    return PREFIX + (keyspace.settings().lfu ? "lfu " : "lru ");
+  }
+
+  /** Takes the argument of a PING of the primary, if it is a report for this node's policy. */
+  void received(String text) {
+    if (!text.startsWith(PREFIX) || !text.startsWith(header())) {
+      return;
+    }
+    Fields fields = Fields.of(text.substring(header().length()).getBytes(StandardCharsets.ISO_8859_1));
+    try {
+      while (fields.remaining() > 0) {
+        long index = fields.number();
+        byte[] key = fields.bytes();
+        int usage = (int) fields.number();
+        if (index < keyspace.databaseCount()) {
+          keyspace.database((int) index).usage().adopt(key, usage);
+        }
+      }
+    } catch (Fields.Malformed malformed) {
+      log.warning("Cannot read the primary's report of key usage: " + malformed.getMessage());
+    }
+  }
+}
