@@ -22,6 +22,7 @@ from pathlib import Path
 from background import sync_rows, tail_rows
 from comparison import PORT, ROOT, Build, Row, medians, start, start_all
 from durable import durable_rows
+from group_sync import group_stall_rows, group_sync_rows
 from production import SCENARIOS, TLS_PORT_OFFSET, Scenario, create_certificate, measure
 from servers import Server
 
@@ -90,6 +91,8 @@ ROWS: dict[str, Callable[[argparse.Namespace], Iterator[Row]]] = {
     "durable": durable_rows,
     "sync": partial(sync_rows, apart=False),
     "sync-apart": partial(sync_rows, apart=True),
+    "group-sync": group_sync_rows,
+    "group-stalls": group_stall_rows,
     "tail": tail_rows,
 }
 
@@ -128,6 +131,8 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--scale", type=float, default=1, help="factor for the requests in a round that measures CPU")
     parser.add_argument("--seconds", type=float, default=2, help="of a round of durable, or a warm-up round of tail")
     parser.add_argument("--sync-keys", type=int, default=3_000_000, help="keys in a full sync")
+    parser.add_argument("--stall-megabytes", type=int, default=2000, help="of data on each node in group-stalls")
+    parser.add_argument("--durability", choices=("always", "everysec"), default="everysec", help="of group-stalls")
     parser.add_argument("--tail-keys", type=int, default=10_000_000, help="keys in the open-loop run")
     parser.add_argument("--tail-seconds", type=float, default=600, help="of the open-loop run, per server")
     args = parser.parse_args()

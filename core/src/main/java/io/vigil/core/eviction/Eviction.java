@@ -1,16 +1,16 @@
 package io.vigil.core.eviction;
 
-import io.vigil.core.group.MemoryLimits;
-import io.vigil.core.memory.MemoryAccount;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Timers;
 import io.vigil.core.execution.NodeEffects;
+import io.vigil.core.group.MemoryLimits;
 import io.vigil.core.keyspace.EvictionPolicy;
 import io.vigil.core.keyspace.Evictor;
 import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.memory.MemoryAccount;
 import io.vigil.core.observe.Observations;
 import io.vigil.core.observe.SpanTime;
 import io.vigil.core.observe.StepTimes;
@@ -198,15 +198,20 @@ public final class Eviction {
     }
   }
 
+  private long writeLimitBytes() {
+    return keyspace.memory().writeLimitBytes() - keyspace.memory().graceBytes();
+  }
+
   /** The data limit less a margin for partly filled slabs. */
   private long heapLimitBytes() {
-    long limit = Math.min(keyspace.memory().writeLimitBytes(), peers.dataBytes());
+    long limit = Math.min(writeLimitBytes(), peers.dataBytes());
     return limit - MemoryAccount.marginBytes(limit);
   }
 
   /** The size at which keys are evicted or, without a policy, writes are refused. */
   public long effectiveLimitBytes() {
-    long heap = hasPolicy() ? Math.min(heapLimitBytes(), peers.maxMemoryBytes()) : keyspace.memory().writeLimitBytes();
+    long heap =
+        hasPolicy() ? Math.min(heapLimitBytes(), peers.maxMemoryBytes()) : writeLimitBytes();
     long configured = settings.maxMemoryBytes.get();
     return configured == 0 ? heap : Math.min(configured, heap);
   }

@@ -1,6 +1,5 @@
 package io.vigil.core.eviction;
 
-import io.vigil.core.group.GroupMemory;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.command.common.Services;
@@ -27,7 +26,6 @@ public final class GroupEviction {
   private final Eviction eviction;
   private final Propagation propagation;
   private final UsageReports reports;
-  private final GroupMemory peers;
   private long loggedLimitBytes = MemoryLimits.UNLIMITED;
 
   public GroupEviction(
@@ -45,7 +43,7 @@ public final class GroupEviction {
     this.eviction = eviction;
     this.propagation = propagation;
     this.reports = new UsageReports(keyspace, propagation, services.env().log());
-    this.peers = GroupMemory.bind(group, this::ownLimits, this::step);
+    group.memory().bind(this::ownLimits, this::step);
   }
 
   /** The argument of a PING in the primary's stream. */
@@ -59,10 +57,11 @@ public final class GroupEviction {
 
   private void step() {
     boolean leads = replication.consensus().leadership() != null;
+    keyspace.memory().grantGrace(replication.role.isReplica());
     boolean limited = leads && !services.env().hasBug(PlantedBug.PEER_MEMORY_IGNORED);
     // A node that is too small to join may shrink a cache, but must not make writes fail.
     boolean evicts = limited && eviction.isEnabled();
-    limitTo(limited ? peers.lowest(evicts) : MemoryLimits.NONE, evicts);
+    limitTo(limited ? group.memory().lowest(evicts) : MemoryLimits.NONE, evicts);
     if (leads && isReportWanted() && mayAppend()) {
       services.clock().refresh();
       keyspace.setWallMs(services.clock().wallMs());

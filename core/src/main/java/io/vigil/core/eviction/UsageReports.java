@@ -1,11 +1,9 @@
 package io.vigil.core.eviction;
 
-import io.vigil.core.base.Ascii;
 import io.vigil.core.env.Log;
 import io.vigil.core.keyspace.KeyUsage;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.propagation.Propagation;
-import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.relay.ByteQueue;
 import io.vigil.core.relay.Fields;
 import java.nio.charset.StandardCharsets;
@@ -91,14 +89,16 @@ final class UsageReports {
         };
     for (int i = 0; i < BUCKETS_PER_STEP && credit > 0 && entries.size() < BYTES_PER_STEP; i++) {
       credit--;
-      cursor = keyspace.database(database).usage().scanRead(cursor, sinceWallMs, MAX_KEY_BYTES, sink);
+      cursor =
+          keyspace.database(database).usage().scanRead(cursor, sinceWallMs, MAX_KEY_BYTES, sink);
       if (cursor == 0 && ++database == keyspace.databaseCount()) {
         database = -1;
         break;
       }
     }
     if (!entries.isEmpty()) {
-      propagation.control("PING", header() + new String(entries.copy(), StandardCharsets.ISO_8859_1));
+      propagation.control(
+          "PING", header() + new String(entries.copy(), StandardCharsets.ISO_8859_1));
     }
   }
 
@@ -111,7 +111,8 @@ final class UsageReports {
     if (!text.startsWith(PREFIX) || !text.startsWith(header())) {
       return;
     }
-    Fields fields = Fields.of(text.substring(header().length()).getBytes(StandardCharsets.ISO_8859_1));
+    Fields fields =
+        Fields.of(text.substring(header().length()).getBytes(StandardCharsets.ISO_8859_1));
     try {
       while (fields.remaining() > 0) {
         long index = fields.number();

@@ -37,6 +37,8 @@ public final class Group {
   final Founding founding;
   final PlannedFailover planned;
   final OutsidePrimary outside;
+  final DonorSync donors;
+  final GroupMemory memory = new GroupMemory(this);
   private final List<BiConsumer<Address, Address>> primaryListeners = new ArrayList<>();
   private final List<Consumer<GroupEvent>> eventListeners = new ArrayList<>();
 
@@ -60,12 +62,17 @@ public final class Group {
     this.founding = new Founding(this);
     this.planned = new PlannedFailover(this);
     this.outside = new OutsidePrimary(this);
+    this.donors = new DonorSync(this);
     replication.entry(outside);
   }
 
   /** For this node's {@link Consensus}. */
   public Manager manager() {
     return manager;
+  }
+
+  public GroupMemory memory() {
+    return memory;
   }
 
   /** The name by which Sentinel clients ask for this group. */

@@ -26,7 +26,6 @@ final class GroupManager implements Manager {
 
   private static final long LOG_AGAIN_MS = 60_000;
 
-  final GroupMemory memory;
   private final Group group;
   private Timer timer;
   private long dueMs = Long.MAX_VALUE;
@@ -38,7 +37,6 @@ final class GroupManager implements Manager {
 
   GroupManager(Group group) {
     this.group = group;
-    this.memory = new GroupMemory(group);
   }
 
   @Override
@@ -53,11 +51,13 @@ final class GroupManager implements Manager {
     group.watch.observe();
     group.outside.step();
     if (mayAct) {
-      group.watch.follow();
+      if (!group.donors.step()) {
+        group.watch.follow();
+      }
       group.nomination.step();
       group.planned.step();
     }
-    memory.step.run();
+    group.memory.step.run();
     logWaiting(nowMs);
     long untilMs = Math.min(heartbeatMs(), group.watch.leftMs());
     long wakeMs = Math.min(nowMs + untilMs, group.nomination.dueMs());
@@ -167,7 +167,7 @@ final class GroupManager implements Manager {
         inGroup ? group.founding.history() : group.founding.ownData(),
         group.outside.address(),
         group.clocks.reading(),
- memory.own.get());
+        group.memory.own.get());
   }
 
   @Override

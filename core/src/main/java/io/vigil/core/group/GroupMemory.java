@@ -14,11 +14,9 @@ public final class GroupMemory {
   }
 
   /** Heartbeats report {@code own}, and {@code step} runs at least once for each. */
-  public static GroupMemory bind(Group group, Supplier<MemoryLimits> own, Runnable step) {
-    GroupMemory memory = group.manager.memory;
-    memory.own = own;
-    memory.step = step;
-    return memory;
+  public void bind(Supplier<MemoryLimits> own, Runnable step) {
+    this.own = own;
+    this.step = step;
   }
 
   /**

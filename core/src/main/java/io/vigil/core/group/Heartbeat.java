@@ -92,7 +92,7 @@ record Heartbeat(
         data,
         Address.parse(fields[8]),
         fields.length > FIELDS ? Time.parse(fields[FIELDS]) : null,
- MemoryLimits.parse(fields.length > FIELDS + 1 ? fields[FIELDS + 1] : ""));
+        MemoryLimits.parse(fields.length > FIELDS + 1 ? fields[FIELDS + 1] : ""));
   }
 
   String encode() {
@@ -105,6 +105,6 @@ record Heartbeat(
         data == null ? NO_DATA + ";" : data.epoch() + ";" + String.join("/", data.histories()),
         outsidePrimary == null ? "" : outsidePrimary.toString(),
         time.encode(),
- limits.encode());
+        limits.encode());
   }
 }

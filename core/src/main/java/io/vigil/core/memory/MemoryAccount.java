@@ -15,6 +15,7 @@ public final class MemoryAccount {
   private final TreeMap<Long, Integer> longElements = new TreeMap<>();
 
   private long headroomBytes;
+  private long graceBytes;
   private long usedBytes;
   private long committedBytes;
   private long limitBytes;
@@ -73,7 +74,17 @@ public final class MemoryAccount {
    * they also leave what the overdraft lacks of 1/64 of the limit.
    */
   public long writeLimitBytes() {
-    return limitBytes - headroomBytes;
+    return limitBytes - headroomBytes + graceBytes;
+  }
+
+  /** The part of {@link #writeLimitBytes} that only a primary's stream may use. */
+  public long graceBytes() {
+    return graceBytes;
+  }
+
+  /** A replica gets a page of the overdraft, since its layout differs from its primary's. */
+  public void grantGrace(boolean granted) {
+    graceBytes = granted ? Pages.PAGE_BYTES : 0;
   }
 
   /** True if {@link #readBufferBytes} could not hold two copies of some stored element. */

@@ -1,9 +1,9 @@
 package io.vigil.core.node;
 
-import io.vigil.core.eviction.GroupEviction;
 import io.vigil.core.base.Address;
 import io.vigil.core.consensus.Controls;
 import io.vigil.core.env.Clock;
+import io.vigil.core.eviction.GroupEviction;
 import io.vigil.core.forwarding.Forwarding;
 import io.vigil.core.forwarding.ReserveRules;
 import io.vigil.core.forwarding.RoundTrips;
@@ -78,7 +78,9 @@ final class GroupMode extends NodeMode implements GroupActivity.Probes {
   @Override
   void bind(ConsensusLog log) {
     ConsensusWiring.bind(node, log, group.manager());
-    eviction = new GroupEviction(node.services, group, node.replication, node.keyspace, node.eviction, node.propagation);
+    eviction =
+        new GroupEviction(
+            node.services, group, node.replication, node.keyspace, node.eviction, node.propagation);
     node.sessions.runner(forwarding);
     node.sessions.reserveFor(new ReserveRules(node.services.table()));
     node.observed.info.section("replication", out -> group.writeInfo(out::field));

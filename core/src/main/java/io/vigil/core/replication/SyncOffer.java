@@ -24,6 +24,12 @@ public record SyncOffer(Position start, String previousId, String voter) {
   /** Asks for keepalives. Its token is the same on all links of one replica process. */
   public static final String LINK_CAPABILITY = "vigil-link=";
 
+  /** The replica knows another replica from which it could take a full sync. */
+  public static final String DONOR_CAPABILITY = "vigil-donor";
+
+  /** A primary's reply to its PSYNC, in place of {@code +FULLRESYNC}. */
+  public static final String USE_DONOR = "NOMASTERLINK Take the full sync from a replica";
+
   /** The line before the reply to PSYNC with which a primary promises them. */
   public static final String SENDS_KEEPALIVES = "+KEEPALIVES";
 

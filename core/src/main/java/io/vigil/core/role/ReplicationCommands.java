@@ -310,7 +310,7 @@ public final class ReplicationCommands {
       reply.bulk("slave");
       reply.bulk(role.primary().host());
       reply.integer(role.primary().port());
-      reply.bulk(replica.state().wireName());
+      reply.bulk(replica.shownState().wireName());
       reply.integer(replica.isConnected() ? primary.stream().offset() : -1);
       return;
     }

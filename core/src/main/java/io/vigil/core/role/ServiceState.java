@@ -79,7 +79,7 @@ public final class ServiceState implements Obstacle.Source {
     if (!node.replica.syncError().isEmpty()) {
       return "out of sync with its primary: " + node.replica.syncError();
     }
-    if (!node.replica.isConnected()) {
+    if (node.replica.isStale()) {
       return "no link to its primary, " + node.role.primary();
     }
     return node.consensus().isAmnesic() ? "it has yet to catch up after its restart" : null;

@@ -32,7 +32,8 @@ class GroupEvictionTest {
     group = new OneLineGroup(scenario);
     for (int i = 0; i < 3; i++) {
       scenario.dataLimitBytes = (long) dataLimitsMib[i] * MIB;
-      group.add(OneLineGroup.line(3), "databases 2", SMALL_AOF, "replica-priority " + (i + 1), config);
+      group.add(
+          OneLineGroup.line(3), "databases 2", SMALL_AOF, "replica-priority " + (i + 1), config);
     }
     SimMachine first = group.awaitWhole().primary();
     if (first != group.node(0)) {
@@ -67,7 +68,10 @@ class GroupEvictionTest {
     scenario.run(1_000);
     for (SimMachine node : group.nodes().stream().filter(SimMachine::isAlive).toList()) {
       assertThat(node.info("vigil_stream_failures")).isEqualTo("0");
-      scenario.await("the offset", 30_000, () -> node.node().stream().offset() == primary.node().stream().offset());
+      scenario.await(
+          "the offset",
+          30_000,
+          () -> node.node().stream().offset() == primary.node().stream().offset());
       assertThat(node.node().keyspace().digest()).isEqualTo(primary.node().keyspace().digest());
     }
   }
@@ -142,8 +146,7 @@ class GroupEvictionTest {
   @Test
   @Tag("slow")
   void aFullReplicaSurvivesItsOwnSlowSnapshot() {
-    SimMachine primary =
-        start(PlantedBug.NONE, "maxmemory-policy allkeys-lru", 32, 32, 32);
+    SimMachine primary = start(PlantedBug.NONE, "maxmemory-policy allkeys-lru", 32, 32, 32);
     write(primary, 35, 20_000);
     group.node(1).require("CONFIG", "SET", "auto-aof-rewrite-percentage", "0");
     scenario.run(1_000);
@@ -155,7 +158,9 @@ class GroupEvictionTest {
 
   // ---- hit rate
 
-  /** Reads keys by a power law and fills the misses, 2,000 a second; returns the hits in percent. */
+  /**
+   * Reads keys by a power law and fills the misses, 2,000 a second; returns the hits in percent.
+   */
   private double serve(SimMachine node, Rng rng, int requests) {
     String value = "v".repeat(200);
     int hits = 0;
@@ -207,7 +212,6 @@ class GroupEvictionTest {
     double undisturbed = hitRate(policy, PlantedBug.NONE, false);
     double after = hitRate(policy, PlantedBug.NONE, true);
     double control = hitRate(policy, PlantedBug.KEY_USAGE_NOT_REPORTED, true);
-    System.out.printf("%s: %.1f, failover %.1f, control %.1f%n", policy, undisturbed, after, control);
     assertThat(after).isGreaterThan(undisturbed - 1);
     assertThat(control).isLessThan(undisturbed - 2);
   }
@@ -230,7 +234,8 @@ class GroupEvictionTest {
       assertThat(node.disk().paths())
           .filteredOn(path -> path.endsWith(".aof"))
           .isNotEmpty()
-          .noneMatch(path -> new String(node.disk().contentOf(path), ISO_8859_1).contains("vigil-usage"));
+          .noneMatch(
+              path -> new String(node.disk().contentOf(path), ISO_8859_1).contains("vigil-usage"));
     }
     scenario.run(20_000);
     long offset = primary.node().stream().offset();

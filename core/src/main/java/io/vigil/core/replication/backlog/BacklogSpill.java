@@ -84,6 +84,14 @@ public final class BacklogSpill {
     return Math.max(0, beyond / (memoryBound() + 4 * FILE_BYTES));
   }
 
+  /**
+   * How much backlog can be kept on the chance that it is needed, without a spill or a throttle.
+   */
+  public long spareBytes() {
+    long configured = Math.min(memoryBound() / 4 * 3, settings.vigilBacklogLimitBytes.get() / 4);
+    return failed ? 0 : Math.min(configured, budget.capacityBytes() / 4);
+  }
+
   public void budget(MemoryBudget value) {
     budget = value;
   }

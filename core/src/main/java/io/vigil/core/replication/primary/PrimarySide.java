@@ -65,6 +65,7 @@ public final class PrimarySide {
   private long loops;
   private int requiredReplicas;
   private boolean flushScheduled;
+  private boolean keepsRecent;
   private final GroupCommit groupCommit;
   private boolean acknowledgementsWanted;
   private Timer timer;
@@ -250,6 +251,8 @@ public final class PrimarySide {
       of(session).takesEndMark = true;
     } else if (capability.equalsIgnoreCase("psync2")) {
       of(session).takesNewIds = true;
+    } else if (capability.equals(SyncOffer.DONOR_CAPABILITY)) {
+      of(session).hasDonor = true;
     } else if (capability.equals(SyncOffer.OBSERVER_CAPABILITY)) {
       of(session).observes |= !isReplica(session);
     } else if (capability.startsWith(SyncOffer.CAPABILITY)) {
@@ -348,6 +351,10 @@ public final class PrimarySide {
     }
     if (!id.startsWith("?")) {
       counters.partialSyncsRefused++;
+    }
+    if (replica.hasDonor) {
+      log().notice("Replica " + replica.name() + " takes its full sync from another replica");
+      throw new CommandError(SyncOffer.USE_DONOR);
     }
     synchronizeFully(replica);
   }
@@ -564,9 +571,20 @@ public final class PrimarySide {
     }
   }
 
+  /** Grows the backlog as far as memory allows, for a replica that will come from a donor. */
+  public void keepRecentStream(boolean wanted) {
+    if (keepsRecent || wanted) {
+      keepsRecent = wanted;
+      cursorsChanged();
+    }
+  }
+
   /** Says from where on the stream is needed. */
   void cursorsChanged() {
     long needed = fullSync.neededFrom();
+    if (keepsRecent) {
+      needed = Math.min(needed, stream.offset() - spill.spareBytes());
+    }
     for (Replica replica : replicas.values()) {
       if (replica.cursor != null) {
         needed = Math.min(needed, redial.neededFrom(replica));

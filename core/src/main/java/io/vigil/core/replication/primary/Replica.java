@@ -39,6 +39,9 @@ public final class Replica implements Peer {
   /** See {@link SyncOffer#OBSERVER_CAPABILITY}. */
   boolean observes;
 
+  /** See {@link SyncOffer#DONOR_CAPABILITY}. */
+  boolean hasDonor;
+
   boolean takesEndMark;
   boolean takesNewIds;
   boolean onlyDataFile;

@@ -8,8 +8,8 @@ import java.util.Locale;
 public record LinkInfo(ReplicaSide replica) {
   public void write(InfoLines out, int priority) {
     PrimaryLink link = replica.link();
-    boolean connected = replica.isConnected();
-    boolean transfers = replica.state() == ReplicaSide.LinkState.TRANSFER;
+    boolean connected = replica.shownState() == ReplicaSide.LinkState.CONNECTED;
+    boolean transfers = replica.shownState() == ReplicaSide.LinkState.TRANSFER;
     out.field("master_host", replica.role.primary().host());
     out.field("master_port", replica.role.primary().port());
     out.field("master_link_status", connected ? "up" : "down");

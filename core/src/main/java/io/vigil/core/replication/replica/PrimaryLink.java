@@ -1,6 +1,7 @@
 package io.vigil.core.replication.replica;
 
 import io.vigil.core.base.Numbers;
+import io.vigil.core.base.Address;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Entropy;
 import io.vigil.core.env.Log;
@@ -42,6 +43,9 @@ final class PrimaryLink extends Link implements SyncSource {
 
   /** A dial that took this long to fail is repeated at once. Also the time allowed for a PSYNC. */
   private static final long REDIAL_MS = 1_000;
+
+  /** Null for a link to the primary itself. */
+  final Address donor;
 
   private final ReplicaSide side;
   private final ByteArrayOutputStream line = new ByteArrayOutputStream();
@@ -90,8 +94,9 @@ final class PrimaryLink extends Link implements SyncSource {
     PSYNC
   }
 
-  PrimaryLink(ReplicaSide side, int database) {
+  PrimaryLink(ReplicaSide side, int database, Address donor) {
     super(side.env.clock());
+    this.donor = donor;
     this.side = side;
     this.database = database;
   }
@@ -296,6 +301,9 @@ final class PrimaryLink extends Link implements SyncSource {
     if (rewind != null) {
       command.addAll(List.of("capa", rewind));
     }
+    if (!side.group.asksToTakeOver() && side.donors().isAvailable()) {
+      command.addAll(List.of("capa", SyncOffer.DONOR_CAPABILITY));
+    }
     if (side.loadsDiskless()) {
       command.addAll(List.of("capa", ReplicaFormats.VIGIL_DISKLESS));
     }
@@ -334,7 +342,8 @@ final class PrimaryLink extends Link implements SyncSource {
       return;
     }
     boolean diverged = side.rewind().isRequest(text);
-    if ((accepted || diverged || text.startsWith("-ERR"))
+    boolean referred = text.equals("-" + SyncOffer.USE_DONOR);
+    if ((accepted || diverged || referred || text.startsWith("-ERR"))
         && !side.group.mayCopy(offer, !text.startsWith("+CONTINUE"))) {
       fail(false);
       return;
@@ -342,6 +351,9 @@ final class PrimaryLink extends Link implements SyncSource {
     if (diverged) {
       side.rewind().start(text);
       fail(false);
+    } else if (referred) {
+      side.donors().referred();
+      fail(true);
     } else if (text.startsWith("+FULLRESYNC")) {
       fullResynchronization(text);
     } else if (text.startsWith("+CONTINUE")) {
@@ -476,6 +488,15 @@ final class PrimaryLink extends Link implements SyncSource {
   /** True while dropping this link would leave the node without any data. */
   boolean loadsOnlyCopy() {
     return (phase == Phase.LOADING || phase == Phase.LOADING_UNCONNECTED) && payload.isAllThereIs();
+  }
+
+  boolean isUnconnected() {
+    return phase == Phase.LOADING_UNCONNECTED;
+  }
+
+  /** How long the source has kept this link waiting for its reply to PSYNC. */
+  long waitedMs() {
+    return phase == Phase.LINES ? side.nowMs() - createdMs : 0;
   }
 
   /** Closes the connection; the payload is still loaded to its end. */

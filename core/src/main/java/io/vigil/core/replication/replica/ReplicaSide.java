@@ -113,6 +113,7 @@ public final class ReplicaSide implements SyncTarget {
   private long undialableMs;
 
   private final Lineage lineage;
+  private final DonorChoice donors = new DonorChoice();
   private final DivergedData diverged = new DivergedData(this);
   private SyncPermit syncPermit;
   private final Rewind rewind = new Rewind(this);
@@ -430,6 +431,7 @@ public final class ReplicaSide implements SyncTarget {
 
   private void forgetAttempts() {
     holds.clear();
+    donors.reset();
     yields = false;
     backoff.clear();
     heldId = null;
@@ -457,9 +459,14 @@ public final class ReplicaSide implements SyncTarget {
     return state == LinkState.CONNECTED;
   }
 
+  /** The link's state as clients see it: replicating from a donor is part of the sync. */
+  public LinkState shownState() {
+    return isConnected() && link.donor != null ? LinkState.TRANSFER : state;
+  }
+
   /** True while what clients read may be old: {@code replica-serve-stale-data} decides. */
   public boolean isStale() {
-    return role.isReplica() && state != LinkState.CONNECTED;
+    return role.isReplica() && shownState() != LinkState.CONNECTED;
   }
 
   public LinkState state() {
@@ -600,9 +607,21 @@ public final class ReplicaSide implements SyncTarget {
     if (!hasJustLoggedFailedDial()) {
       env.log().notice("MASTER <-> REPLICA sync started");
     }
-    link = new PrimaryLink(this, database);
+    link = new PrimaryLink(this, database, donors.take());
     state = LinkState.CONNECTING;
-    link.dial(links.dialer(), role.primary(), linkPolicy());
+    if (link.donor != null) {
+      env.log().notice("Taking the full sync from the replica " + link.donor + ".");
+    }
+    link.dial(links.dialer(), link.donor == null ? role.primary() : link.donor, linkPolicy());
+  }
+
+  public DonorChoice donors() {
+    return donors;
+  }
+
+  /** The replica that this node copies in its primary's place, or null. */
+  public Address donor() {
+    return link == null || link.isUnconnected() ? null : link.donor;
   }
 
   void dialFailed(String reason) {
@@ -645,6 +664,9 @@ public final class ReplicaSide implements SyncTarget {
       upSinceMs = nowMs();
       downSinceMs = -1;
       historyHeld();
+      if (link.donor == null) {
+        donors.reset();
+      }
     }
   }
 
@@ -914,7 +936,9 @@ public final class ReplicaSide implements SyncTarget {
 
   private void tick() {
     timer = env.timers().schedule(RECONNECT_CHECK_MS, this::tick);
-    if (link != null && link.isStale(linkPolicy())) {
+    // A donor that is stuck in a save of its own still sends keepalives.
+    boolean stuck = donor() != null && link.waitedMs() > settings.replTimeoutSeconds.get() * 1000;
+    if (stuck || (link != null && link.isStale(linkPolicy()))) {
       timedOut();
     }
     lineage.tick();

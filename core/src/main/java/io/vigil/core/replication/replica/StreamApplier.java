@@ -16,8 +16,8 @@ import io.vigil.core.session.Session;
  * half of it applied nor half of it in the stream, and the offset stands before its MULTI.
  *
  * <p>The stream waits while a script of a client has the core to itself, and from the first command
- * on that a pause of clients holds back, and while a snapshot takes the last free memory. What comes meanwhile is kept, up to a bound; beyond it the
- * primary keeps it.
+ * on that a pause of clients holds back, and while a snapshot takes the last free memory. What
+ * comes meanwhile is kept, up to a bound; beyond it the primary keeps it.
  *
  * <p>A stream that cannot be parsed or applied is not gone on with: what had been applied of the
  * failed command is not known, so that all data are asked for anew.

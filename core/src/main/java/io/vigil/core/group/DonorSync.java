@@ -1,0 +1,86 @@
+package io.vigil.core.group;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.consensus.Status;
+import io.vigil.core.replication.replica.ReplicaSide;
+import java.util.Comparator;
+
+/**
+ * Spares the primary full syncs. A node that needs one takes it from a replica, the donor, and
+ * follows that as a chained replica, whose acknowledgements count for nothing. Once it has caught
+ * up, it continues from the primary.
+ */
+final class DonorSync {
+  private final Group group;
+
+  /** The donor's offset at the last step, which a node under load can reach. */
+  private long goal = Long.MAX_VALUE;
+
+  DonorSync(Group group) {
+    this.group = group;
+    group.replication.replica.donors().bind(this::choose);
+  }
+
+  /** The furthest replica that follows this node's primary, if that serves without this node. */
+  private Address choose() {
+    if (!group.roster.any(this::isServingPrimary)) {
+      return null;
+    }
+    return group.roster.peers().stream()
+        .filter(this::isFit)
+        .max(Comparator.comparingLong(peer -> peer.heartbeat().offset()))
+        .map(Peer::address)
+        .orElse(null);
+  }
+
+  private boolean isServingPrimary(Peer peer) {
+    return peer.isMember()
+        && peer.status().has(Status.SERVING)
+        && peer.address().equals(group.replication.role.primary());
+  }
+
+  private boolean isFit(Peer peer) {
+    return peer.isMember()
+        && !peer.id().equals(group.controls().id())
+        && !peer.status().has(Status.LEADING)
+        && peer.status().has(Status.COMPLETE)
+        && peer.status().position().epoch() == group.watch.epoch()
+        && group.primary() != null
+        && group.primary().equals(peer.heartbeat().primary())
+        && !group.controls().isElecting();
+  }
+
+  /** True while this node replicates from a donor, and so must not be attached to the primary. */
+  boolean step() {
+    group.replication.primary.keepRecentStream(awaitsMember());
+    ReplicaSide replica = group.replication.replica;
+    Address address = replica.donor();
+    Peer donor =
+        group.roster.peers().stream()
+            .filter(peer -> peer.address().equals(address) && isFit(peer))
+            .findFirst()
+            .orElse(null);
+    if (donor != null && group.roster.any(this::isServingPrimary)) {
+      boolean linked = replica.isConnected();
+      if (!linked || group.offset() < Math.min(goal, donor.heartbeat().offset())) {
+        goal = linked ? donor.heartbeat().offset() : Long.MAX_VALUE;
+        return true;
+      }
+      group.log().notice("Caught up with " + address + ": continuing from the primary.");
+    } else if (address != null) {
+      group.log().notice("The copy from " + address + " ends: it or the primary is unfit.");
+    }
+    goal = Long.MAX_VALUE;
+    if (address != null) {
+      replica.reconnect();
+    }
+    return false;
+  }
+
+  /** True on a primary to which a member may be on its way from a donor. */
+  private boolean awaitsMember() {
+    return group.consensus().leadership() != null
+        && group.roster.any(
+            peer -> peer.isMember() && group.controls().replicating(peer.id()) == null);
+  }
+}

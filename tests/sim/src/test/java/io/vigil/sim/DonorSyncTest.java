@@ -1,0 +1,138 @@
+package io.vigil.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A node of a group takes its full sync from a replica. */
+class DonorSyncTest {
+  private final Scenario scenario = new Scenario(1);
+  private final OneLineGroup group = OneLineGroup.start(scenario, 3, "repl-backlog-size 16kb");
+  private final SimMachine primary = group.primary();
+  private final SimMachine donor = group.others(primary).getFirst();
+  private final SimMachine newcomer = group.others(primary).getLast();
+  private final long fullSyncs = fullSyncs(primary);
+  private final String epoch = primary.info("vigil_epoch");
+  private int written;
+
+  DonorSyncTest() {
+    IntStream.range(0, 200).forEach(i -> primary.require("SET", "old" + i, "value"));
+    donor.require("CONFIG", "SET", "rdb-key-save-delay", "5000");
+  }
+
+  private static long fullSyncs(SimMachine node) {
+    return Long.parseLong(node.info("sync_full"));
+  }
+
+  /** Every 40 ms of this overflows the backlog. */
+  private void writeUntil(BooleanSupplier done) {
+    long endMs = scenario.nowMs() + 20_000;
+    while (!done.getAsBoolean()) {
+      assertThat(scenario.nowMs()).isLessThan(endMs);
+      long beganMs = scenario.nowMs();
+      primary.require("SET", "new" + written++ % 20, written + "x".repeat(8_000));
+      assertThat(scenario.nowMs() - beganMs).isLessThan(100);
+      scenario.run(20);
+    }
+  }
+
+  private boolean isCopying() {
+    return newcomer.node().replica().donor() != null && fullSyncs(donor) > 0;
+  }
+
+  private boolean votes() {
+    return OneLineGroup.consensus(newcomer).handshakes().isVoting();
+  }
+
+  private void assertEqual() {
+    SimMachine leader = group.awaitWhole().primary();
+    for (SimMachine node : group.others(leader)) {
+      assertThat(node.node().keyspace().digest()).isEqualTo(leader.node().keyspace().digest());
+    }
+  }
+
+  @Test
+  void aWipedNodeCostsThePrimaryNoSnapshot() {
+    newcomer.kill().wipe().start();
+    writeUntil(this::isCopying);
+    writeUntil(
+        () -> {
+          String link = newcomer.info("master_link_status");
+          assertThat(link.equals("down") || votes()).isTrue();
+          return link.equals("up");
+        });
+    assertEqual();
+    assertThat(fullSyncs(primary)).isEqualTo(fullSyncs);
+    assertThat(fullSyncs(donor)).isEqualTo(1);
+    assertThat(primary.info("vigil_epoch")).isEqualTo(epoch);
+    assertThat(donor.info("connected_slaves")).isEqualTo("0");
+    scenario.run(500);
+    assertThat(Long.parseLong(primary.info("repl_backlog_histlen"))).isLessThan(32 * 1024);
+  }
+
+  @Test
+  void soDoesOneThatHasMissedTooMuch() {
+    newcomer.kill();
+    writeUntil(() -> written > 20);
+    newcomer.start();
+    writeUntil(this::isCopying);
+    writeUntil(this::votes);
+    assertEqual();
+    assertThat(fullSyncs(primary)).isEqualTo(fullSyncs);
+  }
+
+  @Test
+  void thePrimaryStepsInForADonorThatBreaksOff() {
+    newcomer.kill().wipe().start();
+    writeUntil(this::isCopying);
+    donor.call("CLIENT", "KILL", "TYPE", "replica");
+    writeUntil(this::votes);
+    assertEqual();
+    assertThat(fullSyncs(primary)).isEqualTo(fullSyncs + 1);
+  }
+
+  @Test
+  void andForOneThatFallsSilent() {
+    newcomer.kill().wipe().start();
+    writeUntil(this::isCopying);
+    scenario.partition(List.of(donor), List.of(newcomer), 30_000);
+    writeUntil(this::votes);
+    assertEqual();
+    assertThat(fullSyncs(primary)).isEqualTo(fullSyncs + 1);
+  }
+
+  @Test
+  void andForOneThatIsStuckInASave() {
+    donor.require("CONFIG", "SET", "rdb-key-save-delay", "1000000");
+    assertThat(donor.call("BGSAVE")).contains("started");
+    newcomer.kill().wipe().config(newcomer.config() + "\nrepl-timeout 3\n").start();
+    writeUntil(this::isCopying);
+    writeUntil(this::votes);
+    assertThat(fullSyncs(primary)).isEqualTo(fullSyncs + 1);
+  }
+
+  @Test
+  void andIfItCannotBridgeTheGap() {
+    primary.require("CONFIG", "SET", "vigil-backlog-limit", "1mb");
+    newcomer.kill().wipe().start();
+    writeUntil(this::isCopying);
+    scenario.partition(List.of(primary), List.of(newcomer), 1_500);
+    int before = written;
+    writeUntil(() -> written > before + 80 && votes());
+    assertEqual();
+    assertThat(fullSyncs(primary)).isEqualTo(fullSyncs + 1);
+  }
+
+  @Test
+  void theDonorMayBecomeThePrimary() {
+    newcomer.kill().wipe().start();
+    writeUntil(this::isCopying);
+    primary.require("SENTINEL", "FAILOVER", primary.info("vigil_group_name"));
+    assertThat(group.awaitSuccessor(primary, 5_000)).isSameAs(donor);
+    assertEqual();
+    assertThat(newcomer.node().role().primary()).isEqualTo(donor.node().group().self());
+  }
+}
