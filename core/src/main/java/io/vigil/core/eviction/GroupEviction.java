@@ -56,7 +56,7 @@ public final class GroupEviction {
   }
 
   private void step() {
-    boolean leads = replication.consensus().leadership() != null;
+    boolean leads = group.memory().leads();
     keyspace.memory().grantGrace(replication.role.isReplica());
     boolean limited = leads && !services.env().hasBug(PlantedBug.PEER_MEMORY_IGNORED);
     // A node that is too small to join may shrink a cache, but must not make writes fail.
@@ -102,7 +102,7 @@ public final class GroupEviction {
   }
 
   private boolean mayAppend() {
-    return replication.consensus().isServing()
+    return group.memory().serves()
         && !services.sessions().pause().isActive()
         && !services.sessions().exclusive().isActive()
         && !propagation.isInUnit()

@@ -118,6 +118,9 @@ public final class MemoryAdmission {
     if (bytes > 2 * EXTRA_DATA_BYTES || reclaim.newPageBytes(bytes) > 0) {
       reclaim.reclaimNow(bytes * propagation.copies(), bytes);
     }
+    if (in.origin() == Origin.PRIMARY_LINK && in.services().role().forwards()) {
+      reclaim.giveUpSnapshotFor(bytes);
+    }
     return reclaim.exceedsDataLimit(bytes);
   }
 

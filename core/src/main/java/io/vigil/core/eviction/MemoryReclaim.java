@@ -2,9 +2,11 @@ package io.vigil.core.eviction;
 
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.command.common.Services;
+import io.vigil.core.env.Log;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.memory.Pages;
 import io.vigil.core.persist.aof.AppendOnlyFile;
+import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.replication.primary.PrimarySide;
 import io.vigil.core.session.MemoryDemand;
 import io.vigil.core.session.MemorySupply;
@@ -34,6 +36,8 @@ public final class MemoryReclaim implements MemorySupply {
   private final Eviction eviction;
   private final PrimarySide primary;
   private final AppendOnlyFile aof;
+  private final Persistence persistence;
+  private final Log log;
   private final CommandClock clock;
   private MemoryDemand current;
   private int passesLeft;
@@ -46,7 +50,10 @@ public final class MemoryReclaim implements MemorySupply {
       MemoryUse memory,
       Eviction eviction,
       PrimarySide primary,
-      AppendOnlyFile aof) {
+      AppendOnlyFile aof,
+      Persistence persistence) {
+    this.persistence = persistence;
+    this.log = services.env().log();
     this.sessions = services.sessions();
     this.budget = sessions.budget();
     this.keyspace = keyspace;
@@ -161,6 +168,18 @@ public final class MemoryReclaim implements MemorySupply {
       passesLeft = PASSES_PER_ROUND;
     }
     return more || passesLeft > 0 ? Progress.WORKING : Progress.EXHAUSTED;
+  }
+
+  /**
+   * A few old values that a snapshot holds can pin many slabs. Repeating the snapshot costs a group
+   * less than a voter that needs a full sync.
+   */
+  void giveUpSnapshotFor(long dataBytes) {
+    if (keyspace.hasSnapshot() && exceedsDataLimit(dataBytes)) {
+      log.warning("The running snapshot is cancelled: the primary's writes need its memory.");
+      persistence.cancel();
+      keyspace.compactUntil(() -> !exceedsDataLimit(dataBytes));
+    }
   }
 
   private boolean compactStep() {

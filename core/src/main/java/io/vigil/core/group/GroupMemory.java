@@ -19,6 +19,15 @@ public final class GroupMemory {
     this.step = step;
   }
 
+  /** True on the elected primary, which evicts for all. */
+  public boolean leads() {
+    return group.consensus().leadership() != null;
+  }
+
+  public boolean serves() {
+    return group.consensus().isServing();
+  }
+
   /**
    * The lowest limits among the other voters, even those that are down.
    *

@@ -375,7 +375,8 @@ public final class Node {
   }
 
   private void bindMemory() {
-    MemoryReclaim reclaim = new MemoryReclaim(services, keyspace, memory, eviction, primary(), aof);
+    MemoryReclaim reclaim =
+        new MemoryReclaim(services, keyspace, memory, eviction, primary(), aof, persistence);
     conditions.bind(
         this, new MemoryAdmission(services, keyspace, propagation, memory, eviction, reclaim));
     sessions.backpressure().supply(reclaim);

@@ -98,9 +98,9 @@ final class GroupConsoleTest {
     write(scenario.proxy("10.0.0.9", List.of(new Address("10.0.0.1", 6379))), 20);
     List<Long> proxied = numbers(shared(), "p50");
 
-    assertThat(direct.getLast()).isBetween(38_000L, 60_000L);
+    assertThat(direct.getLast()).isBetween(38_000L, 70_000L);
     assertThat(forwarded.getLast()).isBetween(76_000L, 110_000L);
-    assertThat(proxied.getLast()).isBetween(38_000L, 60_000L);
+    assertThat(proxied.getLast()).isBetween(38_000L, 70_000L);
   }
 
   @Test

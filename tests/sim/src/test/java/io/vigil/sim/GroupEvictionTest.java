@@ -156,6 +156,19 @@ class GroupEvictionTest {
     assertEqualWithoutResync();
   }
 
+  @Test
+  @Tag("slow")
+  void andOneThatPinsItsSlabs() {
+    SimMachine primary = start(PlantedBug.NONE, "maxmemory-policy allkeys-random", 64, 16, 64);
+    write(primary, 14, 1_000);
+    group.node(1).require("CONFIG", "SET", "auto-aof-rewrite-percentage", "0");
+    scenario.run(1_000);
+    group.node(1).require("CONFIG", "SET", "rdb-key-save-delay", "200");
+    assertThat(group.node(1).call("BGSAVE")).contains("started");
+    assertThat(write(primary, 14, 30_000)).isTrue();
+    assertEqualWithoutResync();
+  }
+
   // ---- hit rate
 
   /**

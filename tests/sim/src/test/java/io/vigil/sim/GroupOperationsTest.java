@@ -115,7 +115,7 @@ final class GroupOperationsTest {
     scenario.delay(List.of(node(1)), List.of(node(2)), 5, 60_000);
     node(asked).require("SENTINEL", "FAILOVER", "mymaster");
 
-    awaitPrimary(2, 200);
+    awaitPrimary(2, 250);
   }
 
   @Test

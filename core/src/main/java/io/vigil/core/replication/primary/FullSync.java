@@ -84,6 +84,11 @@ final class FullSync {
     }
   }
 
+  /** True if a snapshot would have no keys, and so cost nothing. */
+  boolean isEmpty() {
+    return persistence.keyspace().size() == 0;
+  }
+
   /** Functions are few: their file is made at once. */
   private void sendWithoutKeys(Replica replica) {
     ReplicationStream stream = primary.stream();

@@ -352,7 +352,7 @@ public final class PrimarySide {
     if (!id.startsWith("?")) {
       counters.partialSyncsRefused++;
     }
-    if (replica.hasDonor) {
+    if (replica.hasDonor && !fullSync.isEmpty()) {
       log().notice("Replica " + replica.name() + " takes its full sync from another replica");
       throw new CommandError(SyncOffer.USE_DONOR);
     }

@@ -1,7 +1,7 @@
 package io.vigil.core.replication.replica;
 
-import io.vigil.core.base.Numbers;
 import io.vigil.core.base.Address;
+import io.vigil.core.base.Numbers;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Entropy;
 import io.vigil.core.env.Log;
