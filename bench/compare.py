@@ -22,6 +22,7 @@ from pathlib import Path
 from background import sync_rows, tail_rows
 from comparison import PORT, ROOT, Build, Row, medians, start, start_all
 from durable import durable_rows
+from group_speed import forwarded_rows, idle_rows, level_rows
 from group_sync import group_stall_rows, group_sync_rows
 from production import SCENARIOS, TLS_PORT_OFFSET, Scenario, create_certificate, measure
 from servers import Server
@@ -89,6 +90,10 @@ ROWS: dict[str, Callable[[argparse.Namespace], Iterator[Row]]] = {
     "cold": cold_rows,
     "cli": cli_rows,
     "durable": durable_rows,
+    "memory": partial(level_rows, "memory"),
+    "everysec": partial(level_rows, "everysec"),
+    "forwarded": forwarded_rows,
+    "idle": idle_rows,
     "sync": partial(sync_rows, apart=False),
     "sync-apart": partial(sync_rows, apart=True),
     "group-sync": group_sync_rows,
@@ -104,7 +109,7 @@ def number(value: float) -> str:
 def line(row: Row) -> str:
     own, previous, peer = row.figures["vigil"], row.figures.get("previous", math.nan), row.figures[row.peer]
     cells = (row.work, row.unit, number(own), number(previous), f"{row.peer} {number(peer)}", number(own / previous),
-             number(own / peer), row.target)
+             number(own / peer if peer else math.nan), row.target)
     return f"| {' | '.join(cells)} |"
 
 
@@ -129,7 +134,8 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--rounds", type=int, default=5, help="rounds that count")
     parser.add_argument("--warm-up", type=int, default=10, help="rounds that are discarded")
     parser.add_argument("--scale", type=float, default=1, help="factor for the requests in a round that measures CPU")
-    parser.add_argument("--seconds", type=float, default=2, help="of a round of durable, or a warm-up round of tail")
+    parser.add_argument("--seconds", type=float, default=2, help="of a round of a group's rows, or a warm-up round of tail")
+    parser.add_argument("--idle-seconds", type=float, default=180, help="before an idle node is measured")
     parser.add_argument("--sync-keys", type=int, default=3_000_000, help="keys in a full sync")
     parser.add_argument("--stall-megabytes", type=int, default=2000, help="of data on each node in group-stalls")
     parser.add_argument("--durability", choices=("always", "everysec"), default="everysec", help="of group-stalls")
@@ -139,7 +145,7 @@ def parse_arguments() -> argparse.Namespace:
     args.rows = args.rows.split(",")
     if not set(args.rows) <= set(ROWS):
         parser.error(f"--rows accepts {', '.join(ROWS)}")
-    if args.warm_up < 0 or min(args.rounds, args.scale, args.seconds, args.sync_keys, args.tail_keys, args.tail_seconds) <= 0:
+    if args.warm_up < 0 or args.idle_seconds <= 0 or min(args.rounds, args.scale, args.seconds, args.sync_keys, args.tail_keys, args.tail_seconds) <= 0:
         parser.error("counts and durations must be positive")
     if "sync-apart" in args.rows and len(os.sched_getaffinity(0)) < 2:
         parser.error("sync-apart needs two CPUs")
