@@ -386,7 +386,7 @@ final class SimNetwork {
         target.received(bytes, taken);
       } else if (endWaiting) {
         endWaiting = false;
-        if (!target.outlivesInput()) {
+        if (source.closedWithUnreadInput() || !target.outlivesInput()) {
           directions.remove(this);
           target.fail("Connection reset by peer");
         }
@@ -447,6 +447,11 @@ final class SimNetwork {
       byte[] view = java.util.Arrays.copyOf(bytes, length);
       process.run(() -> events.received(view, 0, length));
       java.util.Arrays.fill(view, (byte) '#');
+    }
+
+    /** TCP then resets the connection, which the peer cannot take for a half-close. */
+    private boolean closedWithUnreadInput() {
+      return closed && paused && !peer.outgoing.waiting.isEmpty();
     }
 
     private boolean outlivesInput() {
