@@ -94,9 +94,9 @@ def group_sync_rows(args: argparse.Namespace) -> Iterator[Row]:
             load("set", trio.primary.port, args.sync_keys, 1, args.seconds * 2)
         figures = medians(trios, partial(write_during_sync, keys=args.sync_keys), args.rounds)
     units = "a writer's SETs per second", "its p99.9, ms", "the primary's CPU per SET, µs", "duration, s"
-    for unit, figure in zip(units, figures[:3]):
+    for unit, figure in zip(units[:3], figures[:3], strict=True):
         yield Row(f"Three nodes with {args.sync_keys:,} keys", unit, figure, "")
-    for unit, figure, target in zip(units, figures[3:], ("≥ 0.9", "≤ 1.5", "", "")):
+    for unit, figure, target in zip(units, figures[3:], ("≥ 0.9", "≤ 1.5", "", ""), strict=True):
         yield Row("The same while a wiped node synchronizes", unit, figure, target)
 
 
