@@ -71,8 +71,11 @@ public final class CommandCore implements CommandRunner, LongCommands.Surroundin
 
   /** Says what clients see of due keys: it follows from the node's role. */
   public void clientExpiry(ExpiryMode mode) {
-    clientExpiry = mode;
-    keyspace.setExpiryMode(mode);
+    // Every CONFIG SET comes here, also inside a transaction that has a mode of its own.
+    if (mode != clientExpiry) {
+      clientExpiry = mode;
+      keyspace.setExpiryMode(mode);
+    }
   }
 
   /** Says whether clients that bring data from another server see what is due. */

@@ -118,6 +118,20 @@ class GroupClockTest {
   }
 
   @Test
+  void aSettingInATransactionMakesNoKeyLookExpiredToTheRestOfIt() {
+    scenario.delay(List.of(primary), List.of(second), 200, 2_000);
+    try (SimClient client = primary.connect()) {
+      client.call("SET", "key", "v", "PX", "100");
+      client.call("MULTI");
+      client.call("CONFIG", "SET", "slowlog-max-len", "7");
+      client.call("PERSIST", "key");
+      assertThat(client.call("EXEC")).isEqualTo("[OK, 1]");
+    }
+    group.awaitWhole();
+    assertThat(second.node().keyspace().digest()).isEqualTo(primary.node().keyspace().digest());
+  }
+
+  @Test
   void theTimeFollowsAMajority() {
     lock(primary, "before");
     List.of(first, second).forEach(node -> node.jumpClock(AHEAD));
