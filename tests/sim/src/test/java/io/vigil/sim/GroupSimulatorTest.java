@@ -8,6 +8,7 @@ import io.vigil.sim.LivenessPlan.Outage;
 import io.vigil.sim.LivenessPlan.Slow;
 import io.vigil.sim.StrongPlan.Mode;
 import io.vigil.sim.history.History;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.stream.LongStream;
@@ -72,7 +73,13 @@ final class GroupSimulatorTest {
   @Test
   @Tag("slow")
   void anElementForAClosedClientIsRejected() {
-    StrongPlan plan = plan(3, Mode.STRONG, FaultScript.CUT_OFF_RELAY.steps);
+    // The round must last until the relay has closed its clients, and writes must go on.
+    List<FaultStep> steps = new ArrayList<>(FaultScript.CUT_OFF_RELAY.steps);
+    for (int i = 0; i < 8; i++) {
+      steps.add(FaultStep.parse("LATER REWRITE_AOF PRIMARY"));
+      steps.add(FaultStep.parse("SOON REWRITE_AOF PRIMARY"));
+    }
+    StrongPlan plan = plan(3, Mode.STRONG, steps);
     assertFailsOnlyWith(
         PlantedBug.RELAY_LEASE_IGNORED,
         SteadyWorkload.TAKEN,
