@@ -31,7 +31,8 @@ public record NodeLine(
     List<OpenSlot> open) {
   private static final Pattern LINE =
       Pattern.compile(
-          "(\\S+) (([^ @]*):(\\d{1,5})\\S*) (\\S+) (\\S+) \\S+ (\\d{1,18}) (\\d{1,20}) (\\S+)(.*)");
+          "(\\S+) (([^ @]*):(\\d{1,5})\\S*) (\\S+) (\\S+) \\S+ (-?\\d{1,18}) (\\d{1,20})"
+              + " (\\S+)(.*)");
   private static final Pattern RANGE = Pattern.compile(" (\\d{1,5})(?:-(\\d{1,5}))?");
   private static final Pattern OPEN = Pattern.compile("\\[(\\d{1,5})-([<>])-(\\w+)]");
 
@@ -67,7 +68,7 @@ public record NodeLine(
                   : Address.of(line.group(3), Long.parseLong(line.group(4))),
               flags,
               line.group(6).equals("-") ? null : line.group(6),
-              Long.parseLong(line.group(7)),
+              Math.max(0, Long.parseLong(line.group(7))), // Release 0.3.0 can say -1 for "never".
               new BigInteger(line.group(8)).longValue(), // It is unsigned.
               line.group(9),
               slots(line.group(10)),

@@ -205,7 +205,8 @@ public final class Gossip {
     if (node.pingSentMs() == ClusterNode.NEVER && failures.reports(node) == 0) {
       // It answered somebody else: there is no need to ask it again.
       long answeredMs = context.monotonicMs(rumour.pongReceivedSeconds());
-      if (answeredMs > node.pongReceivedMs()
+      if (rumour.pongReceivedSeconds() != 0
+          && answeredMs > node.pongReceivedMs()
           && answeredMs <= context.nowMs() + CLOCK_TOLERANCE_MS) {
         node.pongReceivedMs(Math.min(answeredMs, context.nowMs()));
       }
