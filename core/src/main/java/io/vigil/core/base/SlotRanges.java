@@ -24,6 +24,29 @@ public final class SlotRanges {
     }
   }
 
+  /** The ranges as one word, such as {@code 0-99,200-200}; empty for no slots. */
+  public static String text(BitSet slots) {
+    StringBuilder text = new StringBuilder();
+    forEach(
+        slots, (first, last) -> text.append(text.isEmpty() ? "" : ",").append(first + "-" + last));
+    return text.toString();
+  }
+
+  /** Reads {@link #text}; null if it is malformed. */
+  public static BitSet parse(String text) {
+    BitSet slots = new BitSet();
+    for (String range : text.isEmpty() ? new String[0] : text.split(",", -1)) {
+      int dash = range.indexOf('-');
+      long first = dash < 0 ? -1 : Numbers.parseLong(range.substring(0, dash)).orElse(-1);
+      long last = Numbers.parseLong(range.substring(dash + 1)).orElse(-1);
+      if (first < 0 || last < first || last >= KeySlot.COUNT) {
+        return null;
+      }
+      slots.set((int) first, (int) last + 1);
+    }
+    return slots;
+  }
+
   /** The ranges as commands have them: first and last slot of each. */
   public static List<String> words(BitSet slots) {
     List<String> words = new ArrayList<>();

@@ -425,6 +425,7 @@ public final class ConfigLoader {
       groupWarnings = new GroupSettings(settings, lastSet).apply();
     }
     GroupSettings.requireGroupForDurability(settings);
+    GroupSettings.requireGroupForShards(settings);
     for (Directive directive : settings.all()) {
       String why = directive.unavailable();
       if (why != null) {

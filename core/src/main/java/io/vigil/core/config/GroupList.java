@@ -31,7 +31,7 @@ public final class GroupList extends ListDirective<Address> {
   @Override
   String assign(List<String> words) {
     if (words.isEmpty()) {
-      return "vigil-group needs the host:port of every node, this one included.";
+      return name() + " needs the host:port of every node, this one included.";
     }
     List<Address> parsed = new ArrayList<>();
     for (String word : String.join(" ", words).split(" ", -1)) {

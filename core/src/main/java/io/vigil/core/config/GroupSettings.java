@@ -38,13 +38,14 @@ final class GroupSettings {
     require(settings.noAppendfsyncOnRewrite, "no", this::persistence);
     settings.savePoints.suspend(level == Durability.MEMORY);
     require(settings.vigilConsistency, "strong", () -> "is always strongly consistent");
-    require(settings.clusterEnabled, "no", () -> "has no shards and elects its own primary");
+    require(settings.clusterEnabled, "no", () -> "elects its own primary (see vigil-shards)");
     require(settings.vigilMinSentinelsToWrite, "0", () -> "has no Sentinels");
     suggest(settings.vigilHandOverAtShutdown, "yes");
     suggest(settings.vigilRedisVersion, "8");
     applyReplicaOf();
     applyPorts();
     checkReach();
+    checkShards();
     if (list.get().size() < NODES_TO_SURVIVE_A_FAILURE) {
       warnings.add(
           "vigil-group lists only "
@@ -60,6 +61,32 @@ final class GroupSettings {
         settings.vigilGroupDurability,
         () -> !settings.vigilGroup.isSet() && !settings.vigilGroupDurability.is("always"),
         () -> "vigil-group-durability needs vigil-group. Use appendonly and appendfsync here.");
+  }
+
+  static void requireGroupForShards(Settings settings) {
+    refuse(
+        settings.vigilShards,
+        () -> settings.vigilShards.isSet() && !settings.vigilGroup.isSet(),
+        () -> "vigil-shards needs vigil-group, which lists the nodes of this shard.");
+    for (NumberDirective each :
+        List.of(settings.vigilShardsDatabase, settings.vigilShardsClusterPort)) {
+      refuse(
+          each,
+          () -> each.get() != 0 && !settings.vigilShards.isSet(),
+          () -> each.name() + " needs vigil-shards.");
+    }
+  }
+
+  private void checkShards() {
+    refuse(
+        settings.vigilShardsDatabase,
+        () -> settings.vigilShardsDatabase.get() >= settings.databases.get(),
+        () -> "vigil-shards-database must be less than databases.");
+    long port = settings.vigilShardsClusterPort.get();
+    refuse(
+        settings.vigilShardsClusterPort,
+        () -> port != 0 && (port == settings.port.get() || port == settings.tlsPort.get()),
+        () -> "vigil-shards-cluster-port must differ from port and tls-port.");
   }
 
   static String appendOnly(Durability level) {

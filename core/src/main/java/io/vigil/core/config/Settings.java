@@ -528,6 +528,20 @@ public final class Settings {
    */
   public final GroupList vigilGroup = declare(new GroupList("vigil-group"));
 
+  /**
+   * The nodes of the first group, the same on every node. It joins this node's group to that one as
+   * a shard.
+   */
+  public final GroupList vigilShards = declare(new GroupList("vigil-shards"));
+
+  /** The database that is spread over the shards. All others stay whole on the first group. */
+  public final NumberDirective vigilShardsDatabase =
+      with(number("vigil-shards-database", 0, INT_MAX, 0), IMMUTABLE, HIDDEN);
+
+  /** The port on which a node of a shard serves Redis Cluster clients; 0 for none. */
+  public final NumberDirective vigilShardsClusterPort =
+      with(number("vigil-shards-cluster-port", 0, 65535, 0), IMMUTABLE, HIDDEN);
+
   /** The name of a group, for Sentinel clients. A new node must have it to join. */
   public final TextDirective vigilGroupName =
       text("vigil-group-name", "mymaster").check(TextRules::groupName);

@@ -518,6 +518,11 @@ public final class Forwarding
     return env.clock().monotonicMs();
   }
 
+  /** Tells the routers that watch this node about its shard, if that is news. */
+  public void announce(NodeReport.Sharding sharding) {
+    watchers.announce(sharding);
+  }
+
   /** Gives a message to the forwarded clients whose patterns match its channel. */
   public void publish(ByteString channel, ByteString message) {
     relay.channels().forEach(each -> each.publish(channel, message));

@@ -77,7 +77,9 @@ final class RelayedClients {
       throw new CommandError("TRYAGAIN This node is not the primary");
     }
     String relayId = Greeting.idOf(greeting.secret());
-    if (greeting.isNode() && !node.group.knowsProcess(relayId)) {
+    if (greeting.isNode()
+        && !node.group.knowsProcess(relayId)
+        && !node.group.isOfAnyShard(session)) {
       throw new CommandError("TRYAGAIN The primary has not heard from this node yet");
     }
     // A removed node, or whoever has read the traffic, may know a node's secret.

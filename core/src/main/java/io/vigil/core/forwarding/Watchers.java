@@ -15,12 +15,15 @@ import java.util.Set;
 /** The connections on which proxies receive this node's {@link NodeReport}. */
 final class Watchers {
   /** A watcher that does not read gets no more. */
-  private static final int MAX_UNSENT_BYTES = 4096;
+  private static final int MAX_UNSENT_BYTES = 32 * 1024;
 
   private final Forwarding node;
   private final Settings settings;
   private final Set<Watcher> watchers = new LinkedHashSet<>();
   private long announcedEpoch;
+
+  /** Null without {@code vigil-shards}. */
+  private NodeReport.Sharding sharding;
 
   Watchers(Forwarding node, Settings settings) {
     this.node = node;
@@ -49,12 +52,20 @@ final class Watchers {
     }
   }
 
+  void announce(NodeReport.Sharding next) {
+    if (!next.equals(sharding)) {
+      sharding = next;
+      List.copyOf(watchers).forEach(Watcher::report);
+    }
+  }
+
   private long ledEpoch() {
     return node.leads() ? node.epoch() : 0;
   }
 
   private final class Watcher implements Attachment {
     private final Session session;
+    private String sentMap = "";
 
     Watcher(Session session) {
       this.session = session;
@@ -72,10 +83,17 @@ final class Watchers {
               group == null || group.isEmpty() ? "" : Greeting.idOf(group),
               ledEpoch(),
               open ? node.group.members().stream().map(Member::address).toList() : List.of(),
-              false);
+              false,
+              sharding == null ? null : newsOfShards(open));
       report.write(session.pushWriter());
       session.connection().whileBusy(report.encodeAsBusy());
       session.connection().flush();
+    }
+
+    private NodeReport.Sharding newsOfShards(boolean open) {
+      String map = open && !sharding.map().equals(sentMap) ? sharding.map() : "";
+      sentMap = open ? sharding.map() : "";
+      return new NodeReport.Sharding(sharding.slots(), sharding.clusterPort(), map);
     }
 
     @Override

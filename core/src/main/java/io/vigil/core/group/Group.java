@@ -10,9 +10,11 @@ import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
 import io.vigil.core.replication.InfoLines;
 import io.vigil.core.role.Replication;
+import io.vigil.core.session.Session;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -122,6 +124,16 @@ public final class Group {
             .map(controls()::replicating)
             .map(status -> status == null ? null : Heartbeat.of(status))
             .anyMatch(said -> said != null && said.runId().equals(id));
+  }
+
+  /**
+   * True under {@code vigil-shards} for a connection that has logged in as this group's nodes do.
+   */
+  public boolean isOfAnyShard(Session session) {
+    String user = Objects.requireNonNullElse(replication.links.credentials().user(), "default");
+    return settings.vigilShards.isSet()
+        && session.isNodeLink()
+        && session.identity().name().equals(user);
   }
 
   /** What this node waits for; empty while it is, or replicates from, a primary that serves. */

@@ -27,10 +27,10 @@ import io.vigil.core.spec.CommandSpec;
 import java.util.List;
 
 /** A node with {@code vigil-group}. */
-final class GroupMode extends NodeMode implements GroupActivity.Probes {
+class GroupMode extends NodeMode implements GroupActivity.Probes {
   private final GroupClock clock;
   Group group;
-  private Forwarding forwarding;
+  Forwarding forwarding;
   private GroupEviction eviction;
   private RoundTrips trips;
 

@@ -32,6 +32,9 @@ public abstract class NodeMode implements Mode {
     if (node.settings.clusterEnabled.get()) {
       return new ClusterMode(node);
     }
+    if (node.settings.vigilShards.isSet()) {
+      return new ShardsMode(node);
+    }
     return node.settings.vigilGroup.isSet() ? new GroupMode(node) : new StandaloneMode(node);
   }
 

@@ -8,6 +8,7 @@ import io.vigil.core.link.Dialer;
 import io.vigil.core.relay.Drain;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Route;
+import io.vigil.core.router.Directory;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.Command;
@@ -33,7 +34,7 @@ public final class Proxy implements Relay.Site {
   private final Dialer dialer;
   private final Sessions sessions;
   private final Relay relay;
-  private final PrimaryFinder finder;
+  private final Directory directory;
 
   /** A command that is not in {@code commands} counts as a write. */
   public Proxy(Env env, Settings settings, List<Address> nodes, CommandTable commands) {
@@ -48,7 +49,8 @@ public final class Proxy implements Relay.Site {
     sessions.backpressure().supply(memory);
     relay = new Relay(env, sessions, this, env.entropy().nextId());
     sessions.runner(relay);
-    finder = new PrimaryFinder(dialer, nodes, relay::review);
+    directory = new Directory(dialer, nodes);
+    directory.onChange(relay::review);
   }
 
   public void start() {
@@ -57,7 +59,7 @@ public final class Proxy implements Relay.Site {
 
   private void tick() {
     env.timers().schedule(TICK_MS, this::tick);
-    finder.tick();
+    directory.tick();
     sessions.forEach(sessions::inspect);
   }
 
@@ -78,7 +80,7 @@ public final class Proxy implements Relay.Site {
 
   @Override
   public Address primary() {
-    return finder.primary();
+    return directory.first().primary();
   }
 
   @Override
@@ -93,12 +95,12 @@ public final class Proxy implements Relay.Site {
 
   @Override
   public boolean isPrimaryBusy() {
-    return finder.isPrimaryBusy();
+    return directory.first().isPrimaryBusy();
   }
 
   @Override
   public String problem() {
-    return finder.problem();
+    return directory.first().problem("proxy");
   }
 
   @Override

@@ -15,20 +15,48 @@ import java.util.List;
  * @param epoch the one that this node leads, or 0
  * @param nodes the group's addresses; empty if only authenticated clients may know them
  * @param busy true for the repetitions during a slow command
+ * @param sharding null without {@code vigil-shards}, and in those repetitions
  */
-public record NodeReport(String group, long epoch, List<Address> nodes, boolean busy) {
+public record NodeReport(
+    String group, long epoch, List<Address> nodes, boolean busy, Sharding sharding) {
   public static final String REQUEST = "watch";
+
+  /**
+   * What the node of a shard adds.
+   *
+   * @param slots its shard's, as {@link io.vigil.core.base.SlotRanges#text}
+   * @param clusterPort 0 for none
+   * @param map the shard map; empty if it has none, has sent it before, or keeps addresses private
+   */
+  public record Sharding(String slots, int clusterPort, String map) {
+    private static Sharding of(Reply reply) {
+      return reply instanceof Reply.Array(List<Reply> fields)
+              && fields.size() >= 3
+              && fields.get(0) instanceof Reply.Bulk slots
+              && fields.get(1) instanceof Reply.Int port
+              && fields.get(2) instanceof Reply.Bulk map
+          ? new Sharding(slots.text(), (int) port.value(), map.text())
+          : null;
+    }
+  }
 
   public boolean leads() {
     return epoch > 0;
   }
 
   public void write(ReplyWriter out) {
-    out.array(3);
+    out.array(sharding == null ? 3 : 5);
     out.bulk(group);
     out.integer(epoch);
     out.array(nodes.size());
     nodes.forEach(node -> out.bulk(node.joined()));
+    if (sharding != null) {
+      out.integer(0);
+      out.array(3);
+      out.bulk(sharding.slots);
+      out.integer(sharding.clusterPort);
+      out.bulk(sharding.map);
+    }
   }
 
   /** This report with a fourth element, which makes it {@link #busy}. */
@@ -62,6 +90,7 @@ public record NodeReport(String group, long epoch, List<Address> nodes, boolean 
     }
     boolean busy =
         fields.size() > 3 && fields.get(3) instanceof Reply.Int flag && flag.value() == 1;
-    return new NodeReport(group.text(), epoch.value(), nodes, busy);
+    Sharding sharding = fields.size() > 4 ? Sharding.of(fields.get(4)) : null;
+    return new NodeReport(group.text(), epoch.value(), nodes, busy, sharding);
   }
 }

@@ -1,4 +1,4 @@
-package io.vigil.core.proxy;
+package io.vigil.core.router;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.env.Clock;

@@ -1,4 +1,4 @@
-package io.vigil.core.proxy;
+package io.vigil.core.router;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.env.Env;
@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /**
@@ -20,7 +21,7 @@ import java.util.stream.Collectors;
 final class PrimaryFinder {
   private final Env env;
   private final Dialer dialer;
-  private final List<Address> listed;
+  private final BiConsumer<Address, NodeReport> onReport;
   private final Runnable onChange;
   private final Map<Address, NodeWatch> watches = new LinkedHashMap<>();
 
@@ -30,12 +31,19 @@ final class PrimaryFinder {
   /** The nodes that the group has named. */
   private final Set<Address> learned = new LinkedHashSet<>();
 
+  private List<Address> listed;
   private Address primary;
+  private boolean stopped;
 
   /** That of the last primary; null until there has been one. */
   private String group;
 
-  PrimaryFinder(Dialer dialer, List<Address> listed, Runnable onChange) {
+  PrimaryFinder(
+      Dialer dialer,
+      List<Address> listed,
+      Runnable onChange,
+      BiConsumer<Address, NodeReport> onReport) {
+    this.onReport = onReport;
     this.env = dialer.env();
     this.dialer = dialer;
     this.listed = listed;
@@ -47,16 +55,39 @@ final class PrimaryFinder {
     return primary;
   }
 
+  /** Null until there has been a primary. */
+  String group() {
+    return group;
+  }
+
+  boolean hears(Address node) {
+    return watches.containsKey(node) && watches.get(node).report() != null;
+  }
+
+  void list(List<Address> nodes) {
+    listed = nodes;
+  }
+
+  void dialAll() {
+    listed.forEach(this::dial);
+  }
+
+  void stop() {
+    stopped = true;
+    List.copyOf(watches.values()).forEach(watch -> watch.close("it is no longer needed"));
+  }
+
   boolean isPrimaryBusy() {
     NodeWatch watch = watches.get(primary);
     return watch != null && watch.isBusy(env.clock().monotonicMs());
   }
 
   /** Why there is no primary. */
-  String problem() {
+  String problem(String asker) {
     return failures.entrySet().stream()
         .map(each -> "; " + each.getKey() + ": " + each.getValue())
-        .collect(Collectors.joining("", "no node that this proxy reaches is the primary", ""));
+        .collect(
+            Collectors.joining("", "no node that this " + asker + " reaches is the primary", ""));
   }
 
   /** Dials what is not connected, and checks what is. */
@@ -78,7 +109,7 @@ final class PrimaryFinder {
   }
 
   private void dial(Address address) {
-    if (!watches.containsKey(address)) {
+    if (!stopped && !watches.containsKey(address)) {
       NodeWatch watch = new NodeWatch(env.clock(), address, this::changed);
       watches.put(address, watch);
       watch.dial(dialer, address, LinkPolicy.RELAY);
@@ -101,6 +132,9 @@ final class PrimaryFinder {
       }
       learned.addAll(report.nodes());
       learned.forEach(this::dial);
+    }
+    if (report != null && isOurs(report)) {
+      onReport.accept(watch.address, report);
     }
   }
 

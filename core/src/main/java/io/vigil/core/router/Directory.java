@@ -1,0 +1,190 @@
+package io.vigil.core.router;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.base.KeySlot;
+import io.vigil.core.base.SlotRanges;
+import io.vigil.core.link.Dialer;
+import io.vigil.core.relay.NodeReport;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The shards, their primaries and their slots, as the nodes report them. All of it is a hint: a
+ * shard serves by its ledger. Without {@code vigil-shards} it has one shard and no map.
+ */
+public final class Directory {
+  /** Call {@link #tick} at this interval. */
+  public static final long TICK_MS = 250;
+
+  private final Dialer dialer;
+  private final List<Runnable> listeners = new ArrayList<>();
+  private final KnownShard[] owners = new KnownShard[KeySlot.COUNT];
+  private List<KnownShard> shards;
+  private ShardMap map;
+  private boolean sharded;
+  private long claims;
+
+  /** The seeds are nodes of the first group, or for a proxy those of any one shard. */
+  public Directory(Dialer dialer, List<Address> seeds) {
+    this.dialer = dialer;
+    shards = List.of(watch(new Shard("", seeds, false)));
+    assignOwners();
+  }
+
+  /** The listener runs after any change of the map, a primary or a slot's owner. */
+  public void onChange(Runnable listener) {
+    listeners.add(listener);
+  }
+
+  /** Null until a node has reported one. */
+  public ShardMap map() {
+    return map;
+  }
+
+  /** True once a node has reported that it has {@code vigil-shards}. */
+  public boolean isSharded() {
+    return sharded;
+  }
+
+  public boolean isSpread() {
+    return map != null && map.spread();
+  }
+
+  public int database() {
+    return map == null ? 0 : map.database();
+  }
+
+  /** Immutable, the first group first. */
+  public List<KnownShard> shards() {
+    return shards;
+  }
+
+  public KnownShard first() {
+    return shards.getFirst();
+  }
+
+  /** Null if there is no such shard. */
+  public KnownShard find(String id) {
+    return shards.stream().filter(each -> each.id().equals(id)).findFirst().orElse(null);
+  }
+
+  /** Null in the last step of a move, or if no node of the owner has ever replied. */
+  public KnownShard ownerOf(int slot) {
+    return owners[slot];
+  }
+
+  /** A new set of the slots for which {@link #ownerOf} is {@code shard}. */
+  public BitSet slotsOf(KnownShard shard) {
+    BitSet slots = new BitSet();
+    for (int slot = 0; slot < owners.length; slot++) {
+      slots.set(slot, owners[slot] == shard);
+    }
+    return slots;
+  }
+
+  /** Dials the nodes that are not connected, and checks the others. */
+  public void tick() {
+    shards.forEach(each -> each.finder.tick());
+  }
+
+  public void stop() {
+    shards.forEach(each -> each.finder.stop());
+  }
+
+  /** Takes a map if it is a later version of the present one. */
+  public void offer(ShardMap offered) {
+    if (offered != null && (map == null || offered.version() > map.version())) {
+      adopt(offered);
+    }
+  }
+
+  private KnownShard watch(Shard listed) {
+    KnownShard shard = new KnownShard(listed);
+    shard.finder =
+        new PrimaryFinder(
+            dialer, listed.nodes(), this::changed, (from, report) -> heard(shard, from, report));
+    return shard;
+  }
+
+  private void heard(KnownShard shard, Address from, NodeReport report) {
+    NodeReport.Sharding news = report.sharding();
+    if (news == null) {
+      return;
+    }
+    boolean changed = !sharded;
+    sharded = true;
+    boolean isPrimary = from.equals(shard.primary());
+    shard.clusterPorts.put(from, news.clusterPort());
+    // A replica's word serves only until a primary has been heard.
+    boolean counts = isPrimary || (shard.claimedAt == 0 && !news.slots().isEmpty());
+    BitSet slots =
+        counts && !news.slots().equals(shard.slotsText) ? SlotRanges.parse(news.slots()) : null;
+    if (slots != null) {
+      shard.slots = slots;
+      shard.slotsText = news.slots();
+      shard.claimedAt = isPrimary ? ++claims : 0;
+      assignOwners();
+      changed = true;
+    }
+    ShardMap reported = ShardMap.parse(news.map());
+    if (reported != null && isPrimary && report.group().equals(reported.first().id())) {
+      adopt(reported); // It is right even if its version has gone back.
+    } else if (reported != null && (map == null || reported.first().id().equals(first().id()))) {
+      offer(reported);
+    }
+    if (changed) {
+      changed();
+    }
+  }
+
+  private void adopt(ShardMap next) {
+    if (next.equals(map)) {
+      return;
+    }
+    map = next;
+    List<KnownShard> left = new ArrayList<>(shards);
+    List<KnownShard> now = new ArrayList<>();
+    for (Shard listed : next.shards()) {
+      KnownShard known =
+          left.stream()
+              .filter(each -> isSame(each, listed))
+              .findFirst()
+              .orElseGet(() -> watch(listed));
+      left.remove(known);
+      known.listed = listed;
+      known.finder.list(listed.nodes());
+      now.add(known);
+    }
+    shards = List.copyOf(now);
+    left.forEach(each -> each.finder.stop());
+    assignOwners();
+    changed();
+    shards.forEach(each -> each.finder.dialAll());
+  }
+
+  /** A shard that has lost all its files returns with a new id. */
+  private static boolean isSame(KnownShard known, Shard listed) {
+    return known.id().equals(listed.id())
+        || listed.id().equals(known.finder.group())
+        || listed.nodes().stream().anyMatch(known.nodes()::contains);
+  }
+
+  private void assignOwners() {
+    Arrays.fill(owners, isSpread() ? null : first());
+    if (isSpread()) {
+      shards.stream()
+          .sorted(Comparator.comparingLong(each -> each.claimedAt))
+          .forEach(
+              each ->
+                  SlotRanges.forEach(
+                      each.slots, (from, to) -> Arrays.fill(owners, from, to + 1, each)));
+    }
+  }
+
+  private void changed() {
+    listeners.forEach(Runnable::run);
+  }
+}

@@ -1,0 +1,63 @@
+package io.vigil.core.router;
+
+import io.vigil.core.base.Address;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** What a {@link Directory} has heard of one shard. The object lasts as long as the shard. */
+public final class KnownShard {
+  final Map<Address, Integer> clusterPorts = new LinkedHashMap<>();
+  PrimaryFinder finder;
+  Shard listed;
+  BitSet slots = new BitSet();
+  String slotsText = "";
+
+  /** Orders the claims: a later one wins while the report of the former owner is on its way. */
+  long claimedAt;
+
+  KnownShard(Shard listed) {
+    this.listed = listed;
+  }
+
+  /** Empty for the first group until there is a map. */
+  public String id() {
+    return listed.id();
+  }
+
+  public List<Address> nodes() {
+    return listed.nodes();
+  }
+
+  public String name() {
+    return listed.name();
+  }
+
+  public boolean isLeaving() {
+    return listed.leaving();
+  }
+
+  /** Null while no node is known to lead. */
+  public Address primary() {
+    return finder.primary();
+  }
+
+  public boolean isPrimaryBusy() {
+    return finder.isPrimaryBusy();
+  }
+
+  /** Why there is no primary; {@code asker} is "proxy" or "node". */
+  public String problem(String asker) {
+    return finder.problem(asker);
+  }
+
+  public boolean isReachable(Address node) {
+    return finder.hears(node);
+  }
+
+  /** 0 if that node has none, or has never replied. */
+  public int clusterPort(Address node) {
+    return clusterPorts.getOrDefault(node, 0);
+  }
+}

@@ -1,0 +1,50 @@
+package io.vigil.core.router;
+
+import java.util.BitSet;
+
+/** What this node's shard may serve, by its own ledger. Only a serving primary's answers count. */
+public interface LocalSlots {
+  /** The reason with which a shard closes a lane before a command that it must not run. */
+  String MOVED = "moved";
+
+  /** The request {@code PART ranges command...} runs a whole-keyspace command over those slots. */
+  String PART = "vigil slots";
+
+  /** The request {@code SCRIPT source} caches a script as EVAL would. */
+  String SCRIPT = "vigil script";
+
+  /** Hears of changes between commands. */
+  @FunctionalInterface
+  interface Listener {
+    /** Slots were gained, lost, held or released; {@code lost} may be empty. */
+    void changed(BitSet lost);
+  }
+
+  /** The database that is spread. */
+  int database();
+
+  /** The slots that it serves. The caller must not change or keep the set. */
+  BitSet owned();
+
+  default boolean owns(int slot) {
+    return owned().get(slot);
+  }
+
+  /** The owned slots that must not change now: those in the final pause of a move. */
+  BitSet held();
+
+  default boolean isHeld(int slot) {
+    return held().get(slot);
+  }
+
+  /** True if it serves the other databases. */
+  boolean isFirst();
+
+  /** See {@link ShardMap#spread}. */
+  boolean isSpread();
+
+  /** The first group, while alone, has run a command that would fail once it is spread. */
+  void sawCrossSlot(String command);
+
+  void listen(Listener listener);
+}

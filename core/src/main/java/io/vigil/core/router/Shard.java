@@ -1,0 +1,17 @@
+package io.vigil.core.router;
+
+import io.vigil.core.base.Address;
+import java.util.List;
+
+/**
+ * One group in the {@link ShardMap}.
+ *
+ * @param id the hash of its group id, as in its nodes' reports
+ * @param leaving true while it is being drained
+ */
+public record Shard(String id, List<Address> nodes, boolean leaving) {
+  /** How messages name it. */
+  public String name() {
+    return String.join(" ", nodes.stream().map(Address::joined).toList());
+  }
+}
