@@ -130,7 +130,7 @@ public final class BlockedKeys {
   }
 
   /** Any key of a database may: its contents are others now. */
-  void signalAll(int database) {
+  public void signalAll(int database) {
     for (Key key : waiters.keySet()) {
       if (key.database == database) {
         ready.add(key);

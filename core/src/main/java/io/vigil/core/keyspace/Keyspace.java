@@ -83,7 +83,8 @@ public final class Keyspace {
   private ExpiryMode expiryMode = ExpiryMode.DELETE;
   private BooleanSupplier isLinearizable = () -> false;
   private SnapshotCursor snapshot;
-  private BitSet unservedSlots = new BitSet();
+  private final BitSet noSlots = new BitSet();
+  private BitSet unservedSlots = noSlots;
   private int epoch = 1;
   private int epochsSinceWhole;
   private long preImages;
@@ -96,9 +97,23 @@ public final class Keyspace {
    * @param limitBytes most bytes of pages, {@link Long#MAX_VALUE} for no limit
    * @param checked poison and quarantine freed memory, for tests and the simulator
    * @param bySlot keep the keys by hash slot, as a node of a cluster must: see {@link SlotKeys}
+   * @param spreadDatabase the one that shards share, or {@link #NOT_SPREAD}. The others are kept by
+   *     slot too, because SWAPDB can exchange them with it until the first slot moves.
    */
   public record Options(
-      int databases, long seed, long limitBytes, boolean checked, boolean bySlot) {
+      int databases,
+      long seed,
+      long limitBytes,
+      boolean checked,
+      boolean bySlot,
+      int spreadDatabase) {
+    public static final int NOT_SPREAD = -1;
+
+    /** Of a node that is in no shard. */
+    public Options(int databases, long seed, long limitBytes, boolean checked, boolean bySlot) {
+      this(databases, seed, limitBytes, checked, bySlot, NOT_SPREAD);
+    }
+
     /** Of a node that is in no cluster. */
     public Options(int databases, long seed, long limitBytes, boolean checked) {
       this(databases, seed, limitBytes, checked, false);
@@ -462,8 +477,24 @@ public final class Keyspace {
     unservedSlots = slots;
   }
 
-  BitSet unservedSlots() {
-    return unservedSlots;
+  /** Those of {@code database}. The other databases of a shard are whole. */
+  BitSet unservedSlots(Database database) {
+    return database.index() == slotDatabase() ? unservedSlots : noSlots;
+  }
+
+  /** The database whose slots can move. */
+  public int slotDatabase() {
+    return Math.max(0, options.spreadDatabase());
+  }
+
+  /** True on a node with {@code vigil-shards}. */
+  public boolean isSharded() {
+    return options.spreadDatabase() != Options.NOT_SPREAD;
+  }
+
+  /** Differs between processes, as does the order of their keys. */
+  long orderId() {
+    return Rng.stream(options.seed(), "order").nextLong();
   }
 
   // ---- Whole databases ----
@@ -643,8 +674,8 @@ public final class Keyspace {
   }
 
   /**
-   * The same of some hash slots alone, where keys are kept {@linkplain Options#bySlot by slot}. The
-   * set must not change.
+   * The same of some hash slots of the {@link #slotDatabase} alone, where keys are kept {@linkplain
+   * Options#bySlot by slot}. The set must not change.
    */
   public SnapshotCursor openSnapshot(BitSet slots) {
     Invariant.check(snapshot == null, "two snapshots at a time");
@@ -653,7 +684,8 @@ public final class Keyspace {
     }
     epochsSinceWhole++;
     epoch = epoch == 0xffff ? 1 : epoch + 1;
-    snapshot = new SnapshotCursor(this, clock, databases, slots);
+    Database[] included = slots == null || !isSharded() ? databases : new Database[] {databases[slotDatabase()]};
+    snapshot = new SnapshotCursor(this, clock, included, slots);
     return snapshot;
   }
 

@@ -21,6 +21,10 @@ public final class SlotKeys {
   /** Keys of unserved slots that may be drawn in search of one that is served. */
   private static final int UNSERVED_TRIES = 1000;
 
+  private static final int SLOT_BITS = Integer.numberOfTrailingZeros(KeySlot.COUNT);
+  private static final int POSITION_BITS = 24;
+  private static final int ORDER_BITS = 15;
+
   private final Database database;
 
   /** Records of a bucket: at most a few dozen. */
@@ -30,9 +34,9 @@ public final class SlotKeys {
     this.database = database;
   }
 
-  /** True if keys are kept by slot, as in a cluster. */
-  public boolean isEnabled() {
-    return database.records().bySlot;
+  /** True in a cluster. A shard may have links across slots from before its first move. */
+  public boolean forbidsLinksAcrossSlots() {
+    return database.records().bySlot && !database.keyspace().isSharded();
   }
 
   private KeyTable table() {
@@ -47,15 +51,24 @@ public final class SlotKeys {
 
   // ---- keys that another node serves: see Keyspace#unservedSlots
 
-  /** Number of keys of the database but for those of unserved slots. */
-  public long servedSize() {
-    BitSet unserved = database.keyspace().unservedSlots();
-    return unserved.isEmpty()
-        ? database.size()
-        : database.size() - unserved.stream().mapToLong(table()::countOfSlot).sum();
+  private BitSet unserved() {
+    return database.keyspace().unservedSlots(database);
   }
 
-  /** A record that is served, drawn by chance; 0 for none, or where hardly any are. */
+  /** Number of keys of the database but for those of unserved slots. */
+  public long servedSize() {
+    BitSet unserved = unserved();
+    long size = database.size();
+    int from = unserved.nextSetBit(0);
+    while (from >= 0) {
+      int to = unserved.nextClearBit(from);
+      size -= table().countOfSlots(from, to);
+      from = unserved.nextSetBit(to);
+    }
+    return size;
+  }
+
+  /** A record that is served, drawn by chance; 0 for none. */
   long draw(Rng rng) {
     for (int tries = 0; tries < UNSERVED_TRIES; tries++) {
       long record = database.contents().table.random(rng);
@@ -63,19 +76,65 @@ public final class SlotKeys {
         return record;
       }
     }
-    return 0;
+    long[] first = {0};
+    int slot = unserved().nextClearBit(0);
+    while (slot < KeySlot.COUNT && count(slot) == 0) {
+      slot = unserved().nextClearBit(slot + 1);
+    }
+    for (long cursor = 0; slot < KeySlot.COUNT && first[0] == 0; ) {
+      cursor = table().stepInSlot(slot, cursor, record -> first[0] = record);
+    }
+    return first[0];
   }
 
   /** False for a record of an unserved slot. */
   public boolean isServed(long record) {
-    BitSet unserved = database.keyspace().unservedSlots();
+    BitSet unserved = unserved();
     return unserved.isEmpty() || !unserved.get(KeyTable.slotOf(database.records().keyHash(record)));
   }
 
   /** False for a key of an unserved slot. */
   public boolean isServed(byte[] key) {
-    BitSet unserved = database.keyspace().unservedSlots();
+    BitSet unserved = unserved();
     return unserved.isEmpty() || !unserved.get(KeySlot.of(key, 0, key.length));
+  }
+
+  /** False if {@link #scanServed} has ended a run of served slots with this cursor. */
+  public boolean isServedAt(long cursor) {
+    return !unserved().get(KeyTable.slotOf(cursor));
+  }
+
+  /**
+   * One step of SCAN on a shard, within one run of served slots. Its cursor is valid on every node.
+   * The order within a slot is each process's own, so another one starts that slot over.
+   *
+   * <pre>
+   *   52 ........ 38 37 ............ 14 13 .... 0
+   *   [ the order  ][ position in slot ][  slot  ]
+   * </pre>
+   *
+   * @return the next cursor; after the run, the slot that follows it, or 0
+   */
+  public long scanServed(long cursor, int count, List<byte[]> keys) {
+    long order = database.keyspace().orderId() >>> (Long.SIZE - ORDER_BITS);
+    int slot = unserved().nextClearBit(KeyTable.slotOf(cursor));
+    int end = unserved().nextSetBit(slot) < 0 ? KeySlot.COUNT : unserved().nextSetBit(slot);
+    boolean continues = isServedAt(cursor) && cursor >>> (SLOT_BITS + POSITION_BITS) == order;
+    long position = continues ? cursor >>> SLOT_BITS << (Long.SIZE - POSITION_BITS) : 0;
+    long wanted = (long) keys.size() + count;
+    long buckets = 10L * count;
+    // A position with more bits than the cursor has for it is no place to stop.
+    while (slot < end
+        && (keys.size() < wanted && buckets-- > 0 || position << POSITION_BITS != 0)) {
+      position = table().stepInSlot(slot, position, record -> keys.add(database.key(record)));
+      if (position == 0) {
+        int next = table().nextSlotWithKeys(slot + 1);
+        slot = next < 0 ? end : Math.min(next, end);
+      }
+    }
+    return position == 0
+        ? slot % KeySlot.COUNT
+        : (order << POSITION_BITS | position >>> (Long.SIZE - POSITION_BITS)) << SLOT_BITS | slot;
   }
 
   // ---- the keys of a slot

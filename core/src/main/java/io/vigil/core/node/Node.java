@@ -204,12 +204,14 @@ public final class Node {
   }
 
   private Keyspace.Options keyspaceOptions() {
+    boolean sharded = settings.vigilShards.isSet();
     return new Keyspace.Options(
         settings.databases.getInt(),
         env.entropy().nextLong(),
         env.host().dataLimitBytes(),
         env.host().checksMemory(),
-        mode.isClustered());
+        mode.isClustered() || sharded,
+        sharded ? settings.vigilShardsDatabase.getInt() : Keyspace.Options.NOT_SPREAD);
   }
 
   private Services newServices(CommandClock clock, Tracking tracking, String secret) {

@@ -64,6 +64,16 @@ public final class KeyTable {
     return slots.table(slot).count();
   }
 
+  /** The same of the slots from {@code from} up to, but without, {@code to}. */
+  public long countOfSlots(int from, int to) {
+    return slots.countBefore(to) - slots.countBefore(from);
+  }
+
+  /** The first slot with elements from this one on, or -1. */
+  public int nextSlotWithKeys(int slot) {
+    return slots.nextWithKeys(slot);
+  }
+
   /** Number of elements that there are places for, used or not. */
   public long capacity() {
     return slots == null ? table.slots() : slots.capacity();

@@ -144,7 +144,11 @@ final class SlotTables {
 
   // ---- Walking ----
 
-  private int nextWithKeys(int slot) {
+  long countBefore(int slot) {
+    return tables == null ? 0 : counts.before(slot);
+  }
+
+  int nextWithKeys(int slot) {
     return tables == null ? -1 : counts.next(slot);
   }
 

@@ -157,6 +157,9 @@ public final class BlockedCommands {
     while (keys.hasReady()) {
       BlockedKeys.Key key = keys.nextReady();
       Database database = call.database(key.database());
+      if (!database.slotKeys().isServed(key.name().array())) {
+        continue; // It is signalled again if its slot stays.
+      }
       ValueType type = storedType(database, key);
       for (BlockedKeys.Waiter each : keys.waitersFor(key)) {
         Waiting waiting = (Waiting) each;

@@ -42,7 +42,7 @@ public record ScanArguments(byte[] pattern, int count, boolean withoutValues) {
   }
 
   /** As C's strtoul: no digits mean 0, a sign is taken, a zero byte ends the argument. */
-  private static long parseCursor(DataInvocation call, int index) {
+  public static long parseCursor(DataInvocation call, int index) {
     String digits = Ascii.untilNul(call.text(index));
     if (call.redisVersion().validatesStrictly()) {
       if (digits.isEmpty() || call.isInteger(index) && call.integer(index) < 0) {

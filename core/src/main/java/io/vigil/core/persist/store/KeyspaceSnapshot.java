@@ -28,7 +28,9 @@ public final class KeyspaceSnapshot {
     this.types = keyspace.typesInUse();
     this.cursor = keyspace.openSnapshot(slots);
     // Nobody asks for how many have a deadline.
-    this.sizes = new DatabaseSizes(new long[] {cursor.totalRecords()}, new long[1]);
+    long[] keys = new long[keyspace.databaseCount()];
+    keys[keyspace.slotDatabase()] = cursor.totalRecords();
+    this.sizes = new DatabaseSizes(keys, new long[keys.length]);
   }
 
   public KeyspaceSnapshot(Keyspace keyspace, List<byte[]> libraries) {

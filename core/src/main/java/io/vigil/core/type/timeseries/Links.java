@@ -46,7 +46,8 @@ final class Links {
 
   /** True if the keys can be linked: in a cluster they must share a slot. */
   static boolean mayLink(Database database, ByteString one, ByteString other) {
-    return !one.equals(other) && (!database.slotKeys().isEnabled() || slot(one) == slot(other));
+    return !one.equals(other)
+        && (!database.slotKeys().forbidsLinksAcrossSlots() || slot(one) == slot(other));
   }
 
   private static int slot(ByteString key) {

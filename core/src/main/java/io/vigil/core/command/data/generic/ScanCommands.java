@@ -77,7 +77,7 @@ public final class ScanCommands {
       keys.clear();
       cursor = database.keys().scan(cursor, 1024, keys);
       for (byte[] key : keys) {
-        if (database.peek(key, 0, key.length) == 0) {
+        if (database.peek(key, 0, key.length) == 0 && database.slotKeys().isServed(key)) {
           database.lookupWrite(key, 0, key.length);
         }
       }
@@ -103,7 +103,8 @@ public final class ScanCommands {
           .handler((DataInvocation call) -> scan(call));
 
   static void scan(DataInvocation call) {
-    long cursor = ScanArguments.cursor(call, 1);
+    boolean sharded = call.keyspace().isSharded();
+    long cursor = sharded ? ScanArguments.parseCursor(call, 1) : ScanArguments.cursor(call, 1);
     Options options = Options.of(call, 2);
     List<byte[]> keys = new ArrayList<>();
     Database database = call.database();
@@ -113,15 +114,26 @@ public final class ScanCommands {
     long room = call.budget().availableBytes() / 4;
     do {
       int known = keys.size();
-      next = database.keys().scan(next, (int) Math.min(left, KEYS_PER_STEP), keys);
+      int step = (int) Math.min(left, KEYS_PER_STEP);
+      next =
+          sharded
+              ? database.slotKeys().scanServed(next, step, keys)
+              : database.keys().scan(next, step, keys);
       left -= KEYS_PER_STEP;
       for (byte[] key : keys.subList(known, keys.size())) {
         room -= key.length + KEY_OBJECT_BYTES;
       }
-    } while (next != 0 && left > 0 && room > 0);
+    } while (next != 0
+        && left > 0
+        && room > 0
+        && (!sharded || database.slotKeys().isServedAt(next)));
     keys.removeIf(key -> !options.filter.wants(database, key));
     call.reply().array(2);
-    ScanArguments.replyCursor(call, next);
+    if (sharded) {
+      call.reply().bulk(Long.toString(next));
+    } else {
+      ScanArguments.replyCursor(call, next);
+    }
     call.reply().array(keys.size());
     for (byte[] key : keys) {
       call.reply().bulk(key);
