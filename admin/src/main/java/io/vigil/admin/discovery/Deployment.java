@@ -5,11 +5,9 @@ import io.vigil.admin.client.RedisConnection;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Who replicates whom, as the doctor finds it, for other tools.
@@ -25,18 +23,13 @@ public record Deployment(
     Deployment result = new Deployment(access, new LinkedHashMap<>(), new LinkedHashMap<>());
     try (Discovery found = new Discovery(access)) {
       found.explore(seed);
-      Set<Member> sentinels = new HashSet<>();
-      found.watches().forEach(each -> each.peers().forEach(peer -> sentinels.add(found.at(peer))));
-      found
-          .dataNodes()
-          .forEach(node -> node.hellos.keySet().forEach(at -> sentinels.add(found.at(at))));
       for (Member member :
           found.members().stream().sorted(Comparator.comparing(Member::toString)).toList()) {
         if (member.isDataNode()) {
           result.add(member, found.primaryOf(member));
         } else if (member == found.at(seed)
             ? !member.isKnown() || !member.gaps.isEmpty()
-            : !member.isSentinel() && !sentinels.contains(member)) {
+            : !found.isSentinel(member)) {
           result.unknown.put(
               member.address,
               member.isReachable() ? String.join("; ", member.gaps) : member.failure);

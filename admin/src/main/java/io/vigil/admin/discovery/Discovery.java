@@ -1,6 +1,7 @@
 package io.vigil.admin.discovery;
 
 import io.vigil.admin.client.Address;
+import io.vigil.admin.client.Pause;
 import io.vigil.admin.client.RedisConnection;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.resp.Reply;
@@ -12,9 +13,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -45,11 +43,11 @@ public final class Discovery implements AutoCloseable {
     this.access = access;
   }
 
-  public void explore(Address seed) {
+  public void explore(Address seed) throws IOException {
     for (List<Address> next = List.of(seed); !next.isEmpty(); next = unvisited()) {
       List<Member> wave = next.stream().map(Member::new).toList();
       opened.addAll(wave);
-      inParallel(wave, each -> each.read(access, sentinelAddresses.contains(each.address)));
+      Survey.of(wave, each -> each.read(access, sentinelAddresses.contains(each.address)));
       wave.forEach(this::register);
       Insider insider = access.insider();
       at(seed).watches.stream()
@@ -62,10 +60,8 @@ public final class Discovery implements AutoCloseable {
       }
     }
     if (!dataNodes().isEmpty()) {
-      new CompletableFuture<Void>()
-          .completeOnTimeout(null, SAMPLE_MS, TimeUnit.MILLISECONDS)
-          .join();
-      inParallel(dataNodes(), Member::resample);
+      Pause.forMs(SAMPLE_MS);
+      Survey.of(dataNodes(), Member::resample);
     }
   }
 
@@ -80,21 +76,21 @@ public final class Discovery implements AutoCloseable {
   }
 
   private void findSentinels() {
-    inParallel(
-        dataNodes().stream().filter(each -> !each.isClustered() && !each.isSelfManaged()).toList(),
-        this::listen);
+    List<Member> nodes =
+        dataNodes().stream().filter(each -> !each.isClustered() && !each.isSelfManaged()).toList();
+    Survey.of(nodes, this::listen)
+        .failures()
+        .forEach((node, why) -> node.gaps.add("SUBSCRIBE failed: " + why.getMessage()));
     dataNodes().forEach(node -> node.hellos.values().forEach(groupNames::addAll));
   }
 
-  private void listen(Member node) {
+  private Member listen(Member node) throws IOException {
     try (RedisConnection connection = access.open(node.address, false)) {
       if (node.noteError("SUBSCRIBE", connection.call("SUBSCRIBE", HELLO_CHANNEL))
           instanceof Reply.Failure) {
-        return;
+        return node;
       }
-      new CompletableFuture<Void>()
-          .completeOnTimeout(null, HELLO_WAIT_MS, TimeUnit.MILLISECONDS)
-          .join();
+      Pause.forMs(HELLO_WAIT_MS);
       // The reply to PING follows the messages that have arrived meanwhile.
       for (Reply reply = connection.call("PING");
           reply.elements().size() == 3;
@@ -108,8 +104,7 @@ public final class Discovery implements AutoCloseable {
               .add(hello.group(3));
         }
       }
-    } catch (IOException e) {
-      node.gaps.add("SUBSCRIBE failed: " + e.getMessage());
+      return node;
     }
   }
 
@@ -123,13 +118,7 @@ public final class Discovery implements AutoCloseable {
       if (member.peers.isEmpty()) {
         found.addAll(member.listed());
       }
-      if (member.groupAddress() != null) {
-        found.add(member.groupAddress());
-      }
-      found.addAll(otherReplicas(member));
-      if (member.isReplica()) {
-        found.add(member.source());
-      }
+      found.addAll(member.neighbours(hasOtherReplicas(member)));
     }
     for (Watch watch : watches()) {
       watch.dataNodes().forEach(each -> found.add(Address.of(each)));
@@ -140,23 +129,17 @@ public final class Discovery implements AutoCloseable {
     return List.copyOf(found);
   }
 
-  /**
-   * The replicas that only INFO names. It has their source addresses, which behind NAT lead nowhere
-   * and which a console may not dial, so a group's nodes are found by their own addresses instead.
-   */
-  private List<Address> otherReplicas(Member node) {
-    List<Address> replicas = node.replicas().stream().<Address>map(Address::of).toList();
-    boolean arePeers =
-        !node.peers.isEmpty() && (access.insider() != null || replicas.size() <= node.peers.size());
-    return node.isClustered() || arePeers ? List.of() : replicas;
+  /** Whether it has replicas that only INFO names. A console may not dial those of a group. */
+  private boolean hasOtherReplicas(Member node) {
+    return !node.isClustered()
+        && (node.peers.isEmpty()
+            || (access.insider() == null && node.replicas().size() > node.peers.size()));
   }
 
-  public static void inParallel(List<Member> members, Consumer<Member> task) {
-    members.stream()
-        .map(
-            each -> CompletableFuture.runAsync(() -> task.accept(each), Thread::startVirtualThread))
-        .toList()
-        .forEach(CompletableFuture::join);
+  /** Also true for one that does not answer, if others name it as a Sentinel. */
+  boolean isSentinel(Member member) {
+    return member.isSentinel()
+        || sentinelAddresses.stream().map(byAddress::get).anyMatch(member::equals);
   }
 
   /**

@@ -43,14 +43,14 @@ final class GroupLayout implements Layout {
 
   @Override
   public List<Primary> primaries(List<Sample> samples, long nowMs) {
-    Sample.Watch watch =
+    Watch watch =
         samples.stream()
             .map(Sample::watch)
             .filter(Objects::nonNull)
-            .max(Comparator.comparingLong(Sample.Watch::epoch))
+            .max(Comparator.comparingLong(each -> each.primary().number("config-epoch")))
             .orElse(null);
     List<Sample> nodes = withoutDetours(trusted(samples, watch, nowMs));
-    Address named = watch == null ? null : watch.primary();
+    Address named = watch == null ? null : Address.of(watch.primary());
     Sample best =
         nodes.stream()
             .filter(each -> each.isPrimary() && mayLead(each, nodes, named))
@@ -95,13 +95,12 @@ final class GroupLayout implements Layout {
         .toList();
   }
 
-  private List<Sample> trusted(List<Sample> samples, Sample.Watch watch, long nowMs) {
+  private List<Sample> trusted(List<Sample> samples, Watch watch, long nowMs) {
     Set<Address> vouched = new HashSet<>(seeds);
     if (watch != null) {
-      vouched.add(watch.primary());
-      vouched.addAll(watch.replicas());
+      watch.dataNodes().forEach(each -> vouched.add(Address.of(each)));
       vouched.forEach(each -> namedMs.put(each, nowMs));
-      watch.peers().forEach(each -> namedMs.put(each, nowMs));
+      watch.peers().forEach(each -> namedMs.put(Address.of(each), nowMs));
     }
     samples.stream()
         .filter(each -> seeds.contains(each.address()))
@@ -111,15 +110,12 @@ final class GroupLayout implements Layout {
             .filter(each -> each.watch() == null)
             .filter(
                 each ->
-                    vouched.contains(each.address())
-                        || isCurrent(each)
-                        || histories.contains(each.history())
-                        || histories.contains(each.previousHistory()))
+                    vouched.contains(each.address()) || isCurrent(each) || each.hadAny(histories))
             .toList();
     for (Sample node : nodes) {
       histories.add(node.history());
       histories.add(node.previousHistory());
-      node.neighbours().forEach(each -> namedMs.put(each, nowMs));
+      node.neighbours(true).forEach(each -> namedMs.put(each, nowMs));
     }
     histories.remove(NO_HISTORY);
     return nodes;

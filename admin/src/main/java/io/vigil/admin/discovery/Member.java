@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 /** One process, and what it has reported. Used by one thread at a time. */
 public final class Member implements NodeView, AutoCloseable {
   private static final InfoFields NONE = new InfoFields(Map.of());
+  private static final NodeClient<Member, RuntimeException> CLIENT = Member::ask;
 
   public final Address address;
   public InfoFields info = NONE;
@@ -61,10 +62,10 @@ public final class Member implements NodeView, AutoCloseable {
     return info;
   }
 
-  void read(Access access, boolean expectSentinel) {
+  Member read(Access access, boolean expectSentinel) {
     if (!access.mayDial(address)) {
       gaps.add("This console does not log in there.");
-      return;
+      return this;
     }
     try {
       connection = access.open(address, expectSentinel);
@@ -94,15 +95,13 @@ public final class Member implements NodeView, AutoCloseable {
       } else if (isSelfManaged()) {
         // A node that forwards commands to its primary then answers for itself. Others refuse this.
         call(RedisConnection.words("READONLY"));
-        peers =
-            ask("SENTINEL", "SENTINELS", groupName()).elements().stream()
-                .map(Replies::fields)
-                .toList();
+        peers = CLIENT.instances(this, "SENTINELS", groupName());
       }
     }
     if (view != null) {
       addPeers(view);
     }
+    return this;
   }
 
   private void readCluster(String nodes) {
@@ -152,9 +151,9 @@ public final class Member implements NodeView, AutoCloseable {
   }
 
   /** Reads INFO again, to measure the write rate. */
-  void resample() {
+  Member resample() {
     if (adopted) {
-      return;
+      return this;
     }
     long firstNanos = sampledNanos;
     String history = info.text("master_replid");
@@ -167,6 +166,7 @@ public final class Member implements NodeView, AutoCloseable {
     } catch (IOException e) {
       failure = String.valueOf(e.getMessage());
     }
+    return this;
   }
 
   /**

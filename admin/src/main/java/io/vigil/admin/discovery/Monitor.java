@@ -4,13 +4,9 @@ import io.vigil.admin.client.Address;
 import io.vigil.admin.client.Pause;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -22,19 +18,19 @@ public final class Monitor implements AutoCloseable {
   private static final long FRESH_MS = 1000;
 
   private final Connector connector;
-  private final String groupName;
   private final LongSupplier clock;
-  private final Map<Address, Probe> probes = new LinkedHashMap<>();
+  private final Survey<Address, Sample> survey;
   private List<Address> remembered = List.of();
   private Set<String> histories = Set.of();
   private Layout layout;
+  private boolean polled;
   private boolean found;
 
   /** {@code groupName} chooses among a Sentinel's groups, and may be null. */
   public Monitor(Connector connector, String groupName, LongSupplier clock) {
     this.connector = connector;
-    this.groupName = groupName;
     this.clock = clock;
+    survey = new Survey<>(() -> new Probe(connector, groupName, clock));
   }
 
   /** Where the deployment was last seen, in case the seeds are down or were deposed. */
@@ -50,65 +46,54 @@ public final class Monitor implements AutoCloseable {
    *     not change, or if the seeds are not one deployment
    */
   public List<Primary> poll() throws IOException {
-    List<Probe> seeds =
-        connector.seeds().stream().map(probes::get).filter(Objects::nonNull).toList();
+    List<Address> seeds = connector.seeds();
     boolean failing = seedsFail();
-    if (layout == null && failing && seeds.stream().anyMatch(Monitor::refuses)) {
+    if (layout == null
+        && failing
+        && seeds.stream().map(survey.failures()::get).anyMatch(Monitor::refuses)) {
       throw new IOException(failures());
     }
-    Set<Address> wanted = new LinkedHashSet<>(connector.seeds());
-    if (!found && (failing || seeds.stream().anyMatch(this::isFamiliar))) {
+    Set<Address> wanted = new LinkedHashSet<>(seeds);
+    boolean familiar =
+        survey.answers().values().stream()
+            .anyMatch(each -> seeds.contains(each.address()) && each.hadAny(histories));
+    if (!found && (failing || familiar)) {
       wanted.addAll(remembered);
     }
     wanted.addAll(layout == null ? Set.of() : layout.members());
     wanted.remove(null);
     List<Sample> samples = ask(wanted);
     if (!found) {
-      Seeds.requireOneDeployment(connector.seeds(), samples);
+      Seeds.requireOneDeployment(seeds, samples);
     }
     if (layout == null && !samples.isEmpty()) {
       boolean cluster = !samples.getFirst().clusterNodes().isEmpty();
-      layout = cluster ? new ClusterLayout() : new GroupLayout(connector.seeds(), histories);
+      layout = cluster ? new ClusterLayout() : new GroupLayout(seeds, histories);
     }
     List<Primary> primaries =
         layout == null ? List.of() : layout.primaries(samples, clock.getAsLong());
     // The first answer may come from a deposed primary, so its neighbours are heard too.
-    found |= !seeds.isEmpty() && !primaries.isEmpty() && wanted.containsAll(layout.members());
+    found |= polled && !primaries.isEmpty() && wanted.containsAll(layout.members());
+    polled = true;
     return found ? primaries : List.of();
   }
 
   private boolean seedsFail() {
-    return connector.seeds().stream()
-        .map(probes::get)
-        .allMatch(each -> each != null && each.failure() != null);
+    return survey.failures().keySet().containsAll(connector.seeds());
   }
 
-  private static boolean refuses(Probe seed) {
-    return seed.failure() instanceof Connector.Refusal refusal && !refusal.isPassing();
-  }
-
-  private boolean isFamiliar(Probe seed) {
-    Sample sample = seed.sample();
-    return sample != null
-        && (histories.contains(sample.history()) || histories.contains(sample.previousHistory()));
+  private static boolean refuses(IOException failure) {
+    return failure instanceof Connector.Refusal refusal && !refusal.isPassing();
   }
 
   private List<Sample> ask(Set<Address> wanted) {
-    for (Address address : List.copyOf(probes.keySet())) {
-      if (!wanted.contains(address)) {
-        probes.remove(address).close();
-      }
-    }
-    wanted.forEach(
-        each -> probes.computeIfAbsent(each, any -> new Probe(each, connector, groupName, clock)));
-    CompletableFuture.allOf(
-            probes.values().stream().map(Probe::poll).toArray(CompletableFuture<?>[]::new))
+    survey
+        .round(wanted)
         .completeOnTimeout(null, found ? REPLY_WAIT_MS : FRESH_MS / 2, TimeUnit.MILLISECONDS)
         .join();
     long nowMs = clock.getAsLong();
-    return probes.values().stream()
-        .map(Probe::sample)
-        .filter(each -> each != null && nowMs - each.ms() <= FRESH_MS)
+    return survey.answers().values().stream()
+        .filter(each -> nowMs - each.ms() <= FRESH_MS)
         .toList();
   }
 
@@ -131,18 +116,12 @@ public final class Monitor implements AutoCloseable {
   /** Why nodes do not answer. */
   public String failures() {
     List<String> reasons = new ArrayList<>();
-    probes.forEach(
-        (address, probe) -> {
-          IOException failure = probe.failure();
-          if (failure != null) {
-            reasons.add(address + ": " + failure.getMessage());
-          }
-        });
+    survey.failures().forEach((address, why) -> reasons.add(address + ": " + why.getMessage()));
     return reasons.isEmpty() ? "every node answers" : String.join("; ", reasons);
   }
 
   @Override
   public void close() {
-    probes.values().forEach(Probe::close);
+    survey.round(List.of()).join();
   }
 }

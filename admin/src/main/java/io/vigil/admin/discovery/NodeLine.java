@@ -6,6 +6,7 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -75,6 +76,11 @@ public record NodeLine(
               OPEN.matcher(line.group(10)).results().map(NodeLine::openSlot).toList()));
     }
     return lines;
+  }
+
+  /** The speaker's own line. */
+  public static Optional<NodeLine> myself(List<NodeLine> lines) {
+    return lines.stream().filter(NodeLine::isMyself).findFirst();
   }
 
   private static BitSet slots(String ranges) {

@@ -3,6 +3,7 @@ package io.vigil.admin.discovery;
 import io.vigil.admin.client.Address;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.resp.Reply;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -82,5 +83,22 @@ public interface NodeView {
         .mapToObj(i -> Address.parse(info().parts("vigil_voter" + i).text("name")))
         .filter(Objects::nonNull)
         .toList();
+  }
+
+  /**
+   * Every node that its INFO names; a new kind of peer belongs here. Replicas are optional, since
+   * INFO has only their source addresses, which behind NAT lead nowhere.
+   */
+  default List<Address> neighbours(boolean withReplicas) {
+    List<Address> found = new ArrayList<>();
+    found.add(groupAddress());
+    if (withReplicas) {
+      replicas().forEach(each -> found.add(Address.of(each)));
+    }
+    found.add(source());
+    found.add(Address.parse(info().text("vigil_group_primary")));
+    found.addAll(isSelfManaged() ? voters() : List.of());
+    found.removeIf(Objects::isNull);
+    return found;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Finds a deployment from any one of its nodes. {@code Discovery} reads every member once, and
- * {@code Monitor} keeps track of the primaries. Both, and the tools that are given their nodes,
- * read INFO through {@code NodeView} and CLUSTER NODES through {@code NodeLine}.
+ * Finds a deployment: {@code NodeClient} asks a node, {@code Survey} asks many, and {@code
+ * NodeView.neighbours} says whom to ask next. {@code Discovery} goes on until it has read every
+ * member, and {@code Monitor} keeps track of the primaries.
  */
 package io.vigil.admin.discovery;

@@ -2,8 +2,8 @@ package io.vigil.admin.doctor;
 
 import io.vigil.admin.client.Address;
 import io.vigil.admin.discovery.Access;
-import io.vigil.admin.discovery.Discovery;
 import io.vigil.admin.discovery.Member;
+import io.vigil.admin.discovery.Survey;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -20,7 +20,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLSocket;
 
 /** Open connections outlive an expired certificate, but a failover needs new ones. */
@@ -28,8 +27,7 @@ record CertificateChecks(Access access, Report report) {
   private static final Duration NOTICE = Duration.ofDays(30);
 
   void run(List<Member> members) throws IOException {
-    Map<Member, List<X509Certificate>> chains = new ConcurrentHashMap<>();
-    Discovery.inParallel(members, member -> chains.put(member, chain(member)));
+    Map<Member, List<X509Certificate>> chains = Survey.of(members, this::chain).answers();
     List<X509Certificate> authorities = authorities();
     for (Member member : members) {
       for (X509Certificate certificate : chains.get(member)) {

@@ -1,7 +1,7 @@
 package io.vigil.cli.cluster;
 
+import io.vigil.admin.discovery.NodeClient;
 import io.vigil.admin.discovery.NodeLine;
-import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,12 +13,12 @@ import java.util.function.LongConsumer;
 final class Agreement {
   private static final int PATIENCE_SECONDS = 20;
 
-  private final Links links;
+  private final NodeClient<Node, IOException> client;
   private final Report report;
   private final LongConsumer pause;
 
   Agreement(Links links, Report report, LongConsumer pause) {
-    this.links = links;
+    this.client = links::ask;
     this.report = report;
     this.pause = pause;
   }
@@ -37,9 +37,9 @@ final class Agreement {
     if (nodes.size() == 1) {
       return true;
     }
-    String first = Checks.view(lines(nodes.getFirst()));
+    String first = Checks.view(client.clusterNodes(nodes.getFirst()));
     for (Node node : nodes) {
-      String view = Checks.view(lines(node));
+      String view = Checks.view(client.clusterNodes(node));
       if (view == null || !view.equals(first)) {
         return false;
       }
@@ -70,7 +70,7 @@ final class Agreement {
   private void showBrokenLinks(List<Node> nodes) throws IOException {
     Map<String, List<Node>> askersByAddress = new LinkedHashMap<>();
     for (Node node : nodes) {
-      for (NodeLine line : lines(node)) {
+      for (NodeLine line : client.clusterNodes(node)) {
         if (line.isOutOfReach()) {
           askersByAddress.computeIfAbsent(line.endpoint(), unused -> new ArrayList<>()).add(node);
         }
@@ -98,11 +98,5 @@ final class Agreement {
           "Cluster bus ports must be reachable by every node.\n"
               + "Remember that cluster bus ports are different from standard instance ports.\n");
     }
-  }
-
-  /** What a node says of all nodes; nothing if it refuses. */
-  private List<NodeLine> lines(Node node) throws IOException {
-    Reply reply = links.ask(node, "CLUSTER", "NODES");
-    return reply instanceof Reply.Failure ? List.of() : NodeLine.parse(reply.utf8());
   }
 }

@@ -1,6 +1,7 @@
 package io.vigil.cli.cluster;
 
 import io.vigil.admin.client.TlsRequiredException;
+import io.vigil.admin.discovery.NodeClient;
 import io.vigil.admin.discovery.NodeLine;
 import io.vigil.admin.discovery.NodeView;
 import io.vigil.core.observe.InfoFields;
@@ -13,10 +14,12 @@ final class ClusterReader {
   private static final List<String> GONE = List.of("noaddr", "disconnected", "fail");
 
   private final Links links;
+  private final NodeClient<Node, IOException> client;
   private final Report report;
 
   ClusterReader(Links links, Report report) {
     this.links = links;
+    this.client = links::order;
     this.report = report;
   }
 
@@ -35,12 +38,8 @@ final class ClusterReader {
   Cluster read(Node first) throws IOException {
     Cluster cluster = new Cluster();
     cluster.nodes.add(first);
-    List<NodeLine> lines = lines(first);
-    for (NodeLine line : lines) {
-      if (line.isMyself()) {
-        first.describe(line);
-      }
-    }
+    List<NodeLine> lines = client.clusterNodes(first);
+    NodeLine.myself(lines).ifPresent(first::describe);
     for (NodeLine line : lines) {
       if (!line.isMyself()) {
         join(cluster, line);
@@ -79,11 +78,7 @@ final class ClusterReader {
 
   /** Has a connected node describe itself. */
   void describe(Node node) throws IOException {
-    for (NodeLine line : lines(node)) {
-      if (line.isMyself()) {
-        node.describe(line);
-      }
-    }
+    NodeLine.myself(client.clusterNodes(node)).ifPresent(node::describe);
   }
 
   void readZones(List<Node> nodes) throws IOException {
@@ -94,7 +89,7 @@ final class ClusterReader {
 
   /** Refuses a node that has keys or knows others. */
   void requireEmpty(Node node) throws IOException {
-    if (NodeView.of(links.order(node, "INFO")).info().has("db0")
+    if (client.info(node).info().has("db0")
         || !InfoFields.parse(links.order(node, "CLUSTER", "INFO").utf8())
             .is("cluster_known_nodes", "1")) {
       throw report.failure(
@@ -103,10 +98,6 @@ final class ClusterReader {
               + " is not empty. Either the node already knows other nodes (check with CLUSTER"
               + " NODES) or contains some key in database 0.\n");
     }
-  }
-
-  private List<NodeLine> lines(Node node) throws IOException {
-    return NodeLine.parse(links.order(node, "CLUSTER", "NODES").utf8());
   }
 
   /** Adds a node that another one knows, if it can be asked. */

@@ -51,7 +51,7 @@ final class ClusterJoin {
    * @throws IOException with the reason to wait and try again
    */
   String join() throws IOException {
-    List<NodeLine> known = nodes(self);
+    List<NodeLine> known = peers.clusterNodes(self);
     NodeLine me = myself(known);
     if (me.primary() != null || !me.slots().isEmpty()) {
       return "a member of its cluster";
@@ -60,7 +60,7 @@ final class ClusterJoin {
     List<String> pending = new ArrayList<>();
     for (Tcp server : options.others(options.servers())) {
       try {
-        views.put(server, nodes(server));
+        views.put(server, peers.clusterNodes(server));
         meet(server, myself(views.get(server)), known);
       } catch (IOException e) {
         pending.add(e.getMessage());
@@ -212,7 +212,7 @@ final class ClusterJoin {
   /** A node that lost its volume returns under a new ID; the old one would be listed forever. */
   private void forgetPredecessor(Map<Tcp, List<NodeLine>> views) throws IOException {
     Map<Tcp, List<NodeLine>> all = new LinkedHashMap<>(views);
-    all.put(self, nodes(self));
+    all.put(self, peers.clusterNodes(self));
     Set<String> live = new HashSet<>();
     all.values().forEach(view -> live.add(myself(view).id()));
     for (Map.Entry<Tcp, List<NodeLine>> view : all.entrySet()) {
@@ -230,11 +230,7 @@ final class ClusterJoin {
         && (node.endpoint().contains(":" + self.port() + "@") || node.flags().contains("noaddr"));
   }
 
-  private List<NodeLine> nodes(Tcp server) throws IOException {
-    return NodeLine.parse(peers.call(server, "CLUSTER", "NODES").utf8());
-  }
-
   private static NodeLine myself(List<NodeLine> nodes) {
-    return nodes.stream().filter(NodeLine::isMyself).findFirst().orElseThrow();
+    return NodeLine.myself(nodes).orElseThrow();
   }
 }

@@ -4,22 +4,19 @@ import static io.vigil.admin.discovery.Connector.checked;
 
 import io.vigil.admin.client.Address.Tcp;
 import io.vigil.admin.client.RedisConnection;
+import io.vigil.admin.discovery.NodeClient;
 import io.vigil.admin.discovery.NodeTls;
 import io.vigil.core.config.Settings;
-import io.vigil.core.resp.Reply;
 import io.vigil.transport.TlsClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/** Sends single commands to other nodes. */
-interface Peers {
+/**
+ * Sends single commands to other nodes. Words hold one byte per character. A call throws if the
+ * node is unreachable or replies with an error; the message names the node.
+ */
+interface Peers extends NodeClient<Tcp, IOException> {
   int TIMEOUT_MS = 5000;
-
-  /**
-   * Words hold one byte per character. Throws if the node is unreachable or replies with an error;
-   * the message names the node.
-   */
-  Reply call(Tcp node, String... command) throws IOException;
 
   /** Connects with the password and the TLS files of this node. */
   static Peers over(Settings settings) throws IOException {

@@ -4,12 +4,15 @@ import io.vigil.admin.client.Address;
 import io.vigil.admin.client.Address.Tcp;
 import io.vigil.admin.client.Replies;
 import io.vigil.admin.discovery.NodeView;
+import io.vigil.admin.discovery.Survey;
 import io.vigil.core.observe.InfoFields;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -52,7 +55,7 @@ final class PrimaryDiscovery {
   }
 
   private Tcp forServer(Tcp saved, Duration waited) throws IOException {
-    List<InfoFields> views = askSentinels();
+    Collection<InfoFields> views = askSentinels();
     boolean majority = views.size() >= options.quorum();
     Tcp primary =
         majority || saved == null
@@ -66,7 +69,7 @@ final class PrimaryDiscovery {
       // to start would be promoted over it.
       if (saved != null
           && waited.compareTo(COLD_START_WAIT) < 0
-          && (flagged(views, "s_down") || infoIfRunning(primary).isEmpty())
+          && (flagged(views, "s_down") || ask(List.of(primary), peers::info).isEmpty())
           && !anyDataBesides(primary)) {
         throw new IOException("the last primary, " + primary + ", should start first");
       }
@@ -80,7 +83,7 @@ final class PrimaryDiscovery {
       return primary;
     }
     for (Tcp server : options.others(options.servers())) {
-      NodeView info = info(server);
+      NodeView info = peers.info(server);
       if (!primary.equals(info.source())) {
         throw new IOException(server + " does not replicate from this node");
       }
@@ -95,25 +98,14 @@ final class PrimaryDiscovery {
     return primary;
   }
 
-  private static boolean flagged(List<InfoFields> views, String flag) {
+  private static boolean flagged(Collection<InfoFields> views, String flag) {
     return views.stream().anyMatch(view -> view.text("flags").contains(flag));
   }
 
   private boolean anyDataBesides(Tcp primary) {
-    return options.others(options.servers()).stream()
-        .anyMatch(
-            server ->
-                !server.equals(primary)
-                    && infoIfRunning(server).filter(PrimaryDiscovery::hasData).isPresent());
-  }
-
-  private Optional<NodeView> infoIfRunning(Tcp server) {
-    try {
-      return Optional.of(info(server));
-    } catch (IOException e) {
-      unreachable.add(e.getMessage());
-      return Optional.empty();
-    }
+    List<Tcp> rest =
+        options.others(options.servers()).stream().filter(each -> !each.equals(primary)).toList();
+    return ask(rest, peers::info).values().stream().anyMatch(PrimaryDiscovery::hasData);
   }
 
   private static boolean hasData(NodeView node) {
@@ -122,35 +114,28 @@ final class PrimaryDiscovery {
         || node.info().all().keySet().stream().anyMatch(field -> field.matches("db\\d+"));
   }
 
-  private static Optional<Tcp> newest(List<InfoFields> views) {
+  private static Optional<Tcp> newest(Collection<InfoFields> views) {
     return views.stream()
         .max(Comparator.comparingLong(view -> view.number("config-epoch")))
         .map(Address::of);
   }
 
-  private List<InfoFields> askSentinels() {
-    List<InfoFields> views = new ArrayList<>();
-    for (Tcp sentinel : options.others(options.sentinels())) {
-      try {
-        views.add(Replies.fields(peers.call(sentinel, "SENTINEL", "MASTER", options.name())));
-      } catch (IOException e) {
-        unreachable.add(e.getMessage());
-      }
-    }
-    return views;
+  private Collection<InfoFields> askSentinels() {
+    return ask(
+            options.others(options.sentinels()),
+            each -> Replies.fields(peers.call(each, "SENTINEL", "MASTER", options.name())))
+        .values();
   }
 
   private Optional<Tcp> runningPrimary() {
-    List<Tcp> primaries = new ArrayList<>();
-    for (Tcp server : options.others(options.servers())) {
-      infoIfRunning(server)
-          .filter(node -> !node.isReplica())
-          .ifPresent(node -> primaries.add(server));
-    }
-    return primaries.size() == 1 ? Optional.of(primaries.getFirst()) : Optional.empty();
+    Map<Tcp, NodeView> running = ask(options.others(options.servers()), peers::info);
+    running.values().removeIf(NodeView::isReplica);
+    return running.size() == 1 ? running.keySet().stream().findAny() : Optional.empty();
   }
 
-  private NodeView info(Tcp server) throws IOException {
-    return NodeView.of(peers.call(server, "INFO"));
+  private <A> Map<Tcp, A> ask(List<Tcp> nodes, Survey.Question<Tcp, A> question) {
+    Survey<Tcp, A> survey = Survey.of(nodes, question);
+    survey.failures().values().forEach(why -> unreachable.add(why.getMessage()));
+    return survey.answers();
   }
 }

@@ -3,7 +3,7 @@ package io.vigil.cli.up;
 import io.vigil.admin.client.Address;
 import io.vigil.admin.client.NodeLogin;
 import io.vigil.admin.client.RedisConnection;
-import io.vigil.admin.discovery.NodeView;
+import io.vigil.admin.discovery.NodeClient;
 import io.vigil.core.link.Credentials;
 import io.vigil.core.link.NodeProof;
 import io.vigil.core.resp.Reply;
@@ -17,7 +17,7 @@ import java.util.List;
 /**
  * Short questions to members, each on a connection of its own that waits no longer than a moment.
  */
-final class Admin {
+final class Admin implements NodeClient<Member, RuntimeException> {
   static final String MASTER_NAME = "mymaster";
   private static final int TIMEOUT_MS = 1000;
 
@@ -72,13 +72,9 @@ final class Admin {
     }
   }
 
-  /** Without fields if the node does not answer. */
-  NodeView info(Member node) {
-    return NodeView.of(call(node, "INFO"));
-  }
-
   /** Nil if the member does not answer. */
-  Reply call(Member member, String... command) {
+  @Override
+  public Reply call(Member member, String... command) {
     try (RedisConnection connection = connect(member, TIMEOUT_MS)) {
       return connection.call(command);
     } catch (IOException down) {

@@ -1,6 +1,7 @@
 package io.vigil.cli.up;
 
 import io.vigil.admin.discovery.NodeView;
+import io.vigil.admin.discovery.Survey;
 import io.vigil.core.observe.InfoFields;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -17,8 +18,9 @@ record Readiness(boolean serves, String problem) {
 
   static Readiness check(GroupLayout layout, Admin admin, Set<Integer> primaryPorts) {
     Map<Member, InfoFields> reports = new LinkedHashMap<>();
+    Map<Member, NodeView> views = Survey.of(layout.nodes(), admin::info).answers();
     for (Member node : layout.nodes()) {
-      Map<String, String> fields = new LinkedHashMap<>(admin.info(node).info().all());
+      Map<String, String> fields = new LinkedHashMap<>(views.get(node).info().all());
       if (!fields.containsKey("role") && admin.refusesPassword(node)) {
         return new Readiness(
             false,

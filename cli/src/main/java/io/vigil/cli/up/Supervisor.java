@@ -1,6 +1,7 @@
 package io.vigil.cli.up;
 
 import io.vigil.admin.discovery.NodeView;
+import io.vigil.admin.discovery.Survey;
 import io.vigil.core.base.Version;
 import io.vigil.core.resp.Reply;
 import io.vigil.transport.SystemErrors;
@@ -14,13 +15,14 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Runs a group: starts its members, says what happens, starts again what dies, stops everything.
@@ -268,14 +270,11 @@ final class Supervisor {
       int named = admin.primaryPort(layout.sentinels());
       return Set.of(named != 0 ? named : folder.primaryPort());
     }
-    Set<Integer> ports = new TreeSet<>();
-    for (Member node : layout.nodes()) {
-      NodeView view = admin.info(node);
-      if (layout.isCluster() ? view.info().is("role", "master") : view.isPrimary()) {
-        ports.add(node.port());
-      }
-    }
-    return ports;
+    Map<Member, NodeView> views = Survey.of(layout.nodes(), admin::info).answers();
+    Predicate<NodeView> leads =
+        layout.isCluster() ? view -> view.info().is("role", "master") : NodeView::isPrimary;
+    views.values().removeIf(leads.negate());
+    return views.keySet().stream().map(Member::port).collect(Collectors.toSet());
   }
 
   private void handle(Event event) throws IOException {

@@ -650,7 +650,9 @@ final class Rules {
         .should()
         .dependOnClassesThat()
         .haveFullyQualifiedName("java.net.Socket")
-        .because("admin.client.RedisConnection is the blocking client");
+        .orShould()
+        .callMethod(root + ".admin.discovery.NodeLine", "parse", "java.lang.String")
+        .because("admin has the blocking client, and NodeClient asks a node whom it knows");
   }
 
   private static ArchCondition<JavaClass> notCall(String owner, Set<String> methods) {
