@@ -52,7 +52,9 @@ final class DonorSync {
 
   /** True while this node replicates from a donor, and so must not be attached to the primary. */
   boolean step() {
-    group.replication.primary.keepRecentStream(awaitsMember());
+    boolean missing = group.consensus().leadership() != null && group.roster.any(this::isAbsent);
+    boolean copying = missing && group.roster.any(peer -> peer.isMember() && isAbsent(peer));
+    group.replication.primary.absentMembers().update(missing, copying);
     ReplicaSide replica = group.replication.replica;
     Address address = replica.donor();
     Peer donor =
@@ -77,10 +79,7 @@ final class DonorSync {
     return false;
   }
 
-  /** True on a primary to which a member may be on its way from a donor. */
-  private boolean awaitsMember() {
-    return group.consensus().leadership() != null
-        && group.roster.any(
-            peer -> peer.isMember() && group.controls().replicating(peer.id()) == null);
+  private boolean isAbsent(Peer peer) {
+    return group.controls().replicating(peer.id()) == null;
   }
 }

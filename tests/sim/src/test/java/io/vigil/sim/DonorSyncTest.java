@@ -76,12 +76,65 @@ class DonorSyncTest {
   @Test
   void soDoesOneThatHasMissedTooMuch() {
     newcomer.kill();
-    writeUntil(() -> written > 20);
+    writeMegabytes(primary, 2);
     newcomer.start();
     writeUntil(this::isCopying);
     writeUntil(this::votes);
     assertEqual();
     assertThat(fullSyncs(primary)).isEqualTo(fullSyncs);
+  }
+
+  /** 8 MB, and a backlog that spills beyond 1 MB. */
+  private void addData() {
+    donor.require("CONFIG", "SET", "rdb-key-save-delay", "0");
+    for (SimMachine node : List.of(primary, donor)) {
+      node.require("CONFIG", "SET", "vigil-backlog-memory", "1mb");
+    }
+    IntStream.range(0, 100).forEach(i -> primary.require("SET", "big" + i, "x".repeat(80_000)));
+    group.awaitWhole();
+  }
+
+  private void writeMegabytes(SimMachine node, int megabytes) {
+    for (int i = 0; i < 10 * megabytes; i++) {
+      node.require("SET", "new", i + "x".repeat(100_000));
+    }
+  }
+
+  private void assertReturnsWithoutFullSync(SimMachine absent, SimMachine leader) {
+    long before = group.others(absent).stream().mapToLong(DonorSyncTest::fullSyncs).sum();
+    writeMegabytes(leader, 6);
+    scenario.run(2_000);
+    assertThat(leader.info("vigil_backlog_spilled_bytes")).isNotEqualTo("0");
+    absent.start();
+    assertEqual();
+    assertThat(group.others(absent).stream().mapToLong(DonorSyncTest::fullSyncs).sum())
+        .isEqualTo(before);
+    scenario.run(500);
+    assertThat(leader.info("vigil_backlog_spilled_bytes")).isEqualTo("0");
+  }
+
+  @Test
+  void aRestartedReplicaThatMissedLessThanTheDataNeedsNone() {
+    addData();
+    assertReturnsWithoutFullSync(newcomer.kill(), primary);
+  }
+
+  @Test
+  void norDoesARestartedPrimary() {
+    addData();
+    newcomer.require("CONFIG", "SET", "vigil-backlog-memory", "1mb");
+    primary.kill();
+    assertReturnsWithoutFullSync(primary, group.awaitSuccessor(primary, 5_000));
+  }
+
+  @Test
+  void nothingIsKeptForANodeThatMissedMoreThanTheData() {
+    addData();
+    newcomer.kill();
+    writeMegabytes(primary, 12);
+    scenario.run(500);
+    assertThat(Long.parseLong(primary.info("repl_backlog_histlen"))).isLessThan(32 * 1024);
+    assertThat(primary.info("connected_slaves")).isEqualTo("1");
   }
 
   @Test

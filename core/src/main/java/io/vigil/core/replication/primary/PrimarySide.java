@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -65,7 +66,7 @@ public final class PrimarySide {
   private long loops;
   private int requiredReplicas;
   private boolean flushScheduled;
-  private boolean keepsRecent;
+  private final AbsentMembers absent;
   private final GroupCommit groupCommit;
   private boolean acknowledgementsWanted;
   private Timer timer;
@@ -115,6 +116,8 @@ public final class PrimarySide {
     this.waiting = new WaitingClients(this);
     this.redial = new ReplicaRedial(this, stream, settings);
     this.spill = new BacklogSpill(env, stream, settings);
+    LongSupplier dataBytes = () -> persistence.keyspace().memory().usedBytes();
+    this.absent = new AbsentMembers(stream, spill, settings, dataBytes, this::cursorsChanged);
     this.isGood = replica -> lagSeconds(replica) <= settings.minReplicasMaxLagSeconds.getInt();
     this.noReplicasSinceMs = nowMs();
     stream.onAppend(this::appended);
@@ -222,6 +225,7 @@ public final class PrimarySide {
    */
   public boolean shrinkBacklog() {
     spill.check(true);
+    cursorsChanged(); // After a failed spill, nothing is kept for absent members.
     Replica last = spill.hasFailed() && spill.crowdsBudget() ? furthestBehind() : null;
     if (last != null) {
       drop(last, "backlog-memory", "its backlog fits neither in memory nor on disk");
@@ -509,6 +513,7 @@ public final class PrimarySide {
     }
     cursorsChanged();
     spill.check();
+    absent.spill();
     boundGrowth();
   }
 
@@ -571,20 +576,13 @@ public final class PrimarySide {
     }
   }
 
-  /** Grows the backlog as far as memory allows, for a replica that will come from a donor. */
-  public void keepRecentStream(boolean wanted) {
-    if (keepsRecent || wanted) {
-      keepsRecent = wanted;
-      cursorsChanged();
-    }
+  public AbsentMembers absentMembers() {
+    return absent;
   }
 
   /** Says from where on the stream is needed. */
   void cursorsChanged() {
-    long needed = fullSync.neededFrom();
-    if (keepsRecent) {
-      needed = Math.min(needed, stream.offset() - spill.spareBytes());
-    }
+    long needed = Math.min(fullSync.neededFrom(), absent.neededFrom());
     for (Replica replica : replicas.values()) {
       if (replica.cursor != null) {
         needed = Math.min(needed, redial.neededFrom(replica));
@@ -752,6 +750,7 @@ public final class PrimarySide {
     }
     log().notice(String.format(Locale.ROOT, "Connection with replica %s lost.", replica.name()));
     fullSync.lost(replica);
+    absent.lost(replica);
     replica.cursor = null;
     cursorsChanged();
     if (replicaCount() == 0) {
