@@ -10,6 +10,7 @@ import os
 import re
 import shutil
 import signal
+import statistics
 import sys
 import tempfile
 import time
@@ -94,9 +95,12 @@ class Group:
         self.whole_primary()
         return time.monotonic() - began
 
-    def longest_collection_ms(self) -> float:
+    def collections_ms(self) -> tuple[float, float]:
+        """The median pause of the collector once the data are there, and the longest of all."""
         logs = "".join(log.read_text() for log in self.home.glob("gc-*.log*"))
-        return max(map(float, re.findall(r" Pause .* ([\d.]+)ms$", logs, re.MULTILINE)))
+        pauses = [(int(mib), float(ms)) for mib, ms in re.findall(r" Pause .* (\d+)M->.* ([\d.]+)ms$", logs, re.MULTILINE)]
+        full_mib = 0.9 * max(mib for mib, _ in pauses)
+        return statistics.median(ms for mib, ms in pauses if mib > full_mib), max(ms for _, ms in pauses)
 
 
 def measure(gigabytes: float, value_bytes: int) -> str:
@@ -117,8 +121,8 @@ def measure(gigabytes: float, value_bytes: int) -> str:
         restart_s = group.return_s(primary.port, wiped=False)
         successor = group.whole_primary().port
         resync_s = group.return_s(next(port for port in PORTS if port != successor), wiped=True)
-        collection_ms = group.longest_collection_ms()
-    return f"| {gigabytes:g} GB | {keys:,} | {collection_ms:.0f} | {failover_ms:.0f} | {restart_s:.1f} | {resync_s:.1f} |"
+        median_ms, longest_ms = group.collections_ms()
+    return f"| {gigabytes:g} GB | {keys:,} | {median_ms:.1f} | {longest_ms:.0f} | {failover_ms:.0f} | {restart_s:.1f} | {resync_s:.1f} |"
 
 
 def main() -> None:
@@ -132,7 +136,8 @@ def main() -> None:
     fitting = (os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / 1e9 - 3) / 3
     if max(args.gigabytes) > fitting:
         parser.error(f"this machine has memory for three nodes of at most {fitting:.1f} GB")
-    print("| Data per node | Keys | Longest collection, ms | Failover, ms | Restart, s | Resync, s |\n|---|--:|--:|--:|--:|--:|", flush=True)
+    print("| Data per node | Keys | Median collection, ms | Longest, ms | Failover, ms | Restart, s | Resync, s |")
+    print("|---" + "|--:" * 6 + "|", flush=True)
     for gigabytes in args.gigabytes:
         began = time.monotonic()
         print(measure(gigabytes, args.value_bytes), flush=True)
