@@ -1,22 +1,17 @@
 package io.vigil.core.node;
 
 import io.vigil.core.base.Address;
-import io.vigil.core.base.Arguments;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.KeySlot;
-import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.cluster.Cluster;
 import io.vigil.core.cluster.local.LocalServer;
 import io.vigil.core.cluster.ownership.Routing;
 import io.vigil.core.command.common.CommandMeters;
 import io.vigil.core.config.ChoiceDirective;
 import io.vigil.core.execution.CommandCore;
-import io.vigil.core.execution.NodeEffects;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.observe.Observations;
-import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.propagation.Position;
-import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.pubsub.PubSub;
 import io.vigil.core.replication.ReplicaFormats;
 import io.vigil.core.replication.primary.PrimarySide;
@@ -26,43 +21,35 @@ import io.vigil.core.role.Cause;
 import io.vigil.core.role.NodeRole;
 import io.vigil.core.role.Replication;
 import io.vigil.core.session.ClientPause;
-import io.vigil.core.session.Session;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.LongConsumer;
 
 /** Binds a cluster to the parts of the server that is its node. */
-final class ClusterServer implements LocalServer {
+final class ClusterServer extends SlotTransfer implements LocalServer {
   private final Node node;
   private final Replication replication;
   private final NodeRole role;
   private final ReplicaSide replica;
-  private final ReplicationStream stream;
-  private final LoadState loading;
   private final Keyspace keyspace;
-  private final NodeEffects effects;
   private final ClientPause pause;
   private final PubSub pubSub;
   private final CommandCore core;
   private final PrimarySide primary;
-  private final SlotTransfer transfer;
   private final Cluster cluster;
   private final Routing routing;
 
   ClusterServer(Node node) {
+    super(node, 0);
     this.node = node;
     this.replication = node.replication;
     this.role = node.role();
     this.replica = node.replica();
-    this.stream = node.stream;
-    this.loading = node.loading;
     this.keyspace = node.keyspace;
-    this.effects = node.effects;
     this.pause = node.sessions.pause();
     this.pubSub = node.services.pubSub();
     this.core = node.core;
     this.primary = node.primary();
-    this.transfer = new SlotTransfer(node);
     this.cluster = new Cluster(node.env, node.settings, this);
     this.routing = cluster.newRouting(keyspace);
     keyspace.unservedSlots(cluster.unservedSlots());
@@ -90,15 +77,6 @@ final class ClusterServer implements LocalServer {
   }
 
   // ---- replication
-
-  @Override
-  public long offset() {
-    if (!role.isReplica()) {
-      return stream.offset();
-    }
-    // Nobody is sent to a replica that answers LOADING.
-    return loading.isLoading() ? 0 : replica.appliedOffset();
-  }
 
   @Override
   public String followed() {
@@ -208,11 +186,6 @@ final class ClusterServer implements LocalServer {
   // ---- data
 
   @Override
-  public long keysIn(int slot) {
-    return keyspace.database(0).slotKeys().count(slot);
-  }
-
-  @Override
   public List<byte[]> keysIn(int slot, int most) {
     return keyspace.database(0).slotKeys().list(slot, most);
   }
@@ -228,14 +201,6 @@ final class ClusterServer implements LocalServer {
   }
 
   @Override
-  public int deleteKeysIn(int slot, int most) {
-    effects.alone(true);
-    int deleted = keyspace.database(0).slotKeys().delete(slot, most);
-    effects.alone(false);
-    return deleted;
-  }
-
-  @Override
   public void deleteAllKeys() {
     replica.forgetData();
   }
@@ -243,38 +208,8 @@ final class ClusterServer implements LocalServer {
   // ---- slots on their way
 
   @Override
-  public void hearChanges(Changes listener) {
-    transfer.hearChanges(listener, routing);
-  }
-
-  @Override
-  public boolean copySlots(BitSet slots, Copy receiver) {
-    return transfer.copySlots(slots, receiver);
-  }
-
-  @Override
-  public void endCopy() {
-    transfer.endCopy();
-  }
-
-  @Override
-  public boolean apply(Session source, BitSet slots, Arguments words) {
-    return transfer.isAbout(slots, words, routing) && core.apply(source, words);
-  }
-
-  @Override
   public void tellReplicas(String... words) {
     node.propagation.control(words);
-  }
-
-  @Override
-  public boolean isSafe(long offset) {
-    return primary.isSafe(offset);
-  }
-
-  @Override
-  public boolean awaitsFsync(long offset) {
-    return replication.awaitsFsync(offset);
   }
 
   @Override
@@ -310,21 +245,6 @@ final class ClusterServer implements LocalServer {
     return replication.counters.partialSyncs;
   }
 
-  @Override
-  public long fullSynchronisations() {
-    return replication.counters.fullSyncs;
-  }
-
-  @Override
-  public long mostUnsentBytes() {
-    return transfer.mostUnsentBytes();
-  }
-
-  @Override
-  public MemoryBudget budget() {
-    return node.sessions.budget();
-  }
-
   // ---- clients
 
   @Override
@@ -350,11 +270,6 @@ final class ClusterServer implements LocalServer {
   @Override
   public boolean repliesAwaitFsync() {
     return replication.repliesAwaitFsync();
-  }
-
-  @Override
-  public boolean isPausedOrBusy() {
-    return pause.isActive() || core.isOccupied();
   }
 
   @Override

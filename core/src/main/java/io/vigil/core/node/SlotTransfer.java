@@ -1,7 +1,9 @@
 package io.vigil.core.node;
 
 import io.vigil.core.base.Arguments;
-import io.vigil.core.cluster.local.LocalServer;
+import io.vigil.core.base.KeySlot;
+import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.cluster.local.SlotData;
 import io.vigil.core.cluster.ownership.Routing;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.persist.aof.CommandsTarget;
@@ -10,30 +12,41 @@ import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.persist.store.SnapshotTarget;
 import io.vigil.core.propagation.Propagation;
 import io.vigil.core.session.ClientType;
+import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandTable;
+import io.vigil.core.spec.KeyPositions;
 import io.vigil.core.type.DataTypes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 
 /** What a server does for slots that change hands: it copies their keys and tells what changes. */
-final class SlotTransfer {
+class SlotTransfer implements SlotData {
   private static final byte[] NOTHING = {};
 
   /** What Valkey says between writes. */
   private static final List<String> FRAME = List.of("select", "multi", "exec", "ping");
 
+  /** The commands that may span slots, and the words that they take for each key. */
+  private static final Map<String, Integer> SPLIT = Map.of("mset", 2, "del", 1, "unlink", 1);
+
+  private final KeyPositions keys = new KeyPositions();
+  private final Node node;
+  private final int database;
   private final Keyspace keyspace;
   private final Persistence persistence;
   private final Propagation propagation;
   private final CommandTable table;
   private final Sessions sessions;
 
-  SlotTransfer(Node node) {
+  SlotTransfer(Node node, int database) {
+    this.node = node;
+    this.database = database;
     this.keyspace = node.keyspace;
     this.persistence = node.persistence;
     this.propagation = node.propagation;
@@ -41,40 +54,110 @@ final class SlotTransfer {
     this.sessions = node.sessions;
   }
 
-  void hearChanges(LocalServer.Changes listener, Routing routing) {
-    propagation.listener(listener == null ? null : words -> tell(listener, routing, words));
+  @Override
+  public long offset() {
+    if (!node.role().isReplica()) {
+      return node.stream.offset();
+    }
+    // Nobody is sent to a replica that answers LOADING.
+    return node.loading.isLoading() ? 0 : node.replica().appliedOffset();
   }
 
-  private void tell(LocalServer.Changes listener, Routing routing, Arguments words) {
-    if (words.is(0, "FLUSHALL") || words.is(0, "FLUSHDB")) {
+  @Override
+  public long keysIn(int slot) {
+    return keyspace.database(database).slotKeys().count(slot);
+  }
+
+  @Override
+  public int deleteKeysIn(int slot, int most) {
+    node.effects.alone(true);
+    int deleted = keyspace.database(database).slotKeys().delete(slot, most);
+    node.effects.alone(false);
+    return deleted;
+  }
+
+  @Override
+  public void hearChanges(Changes listener) {
+    propagation.listener(listener == null ? null : (index, words) -> tell(listener, index, words));
+  }
+
+  private void tell(Changes listener, int index, Arguments words) {
+    if (words.is(0, "FLUSHALL") || (index == database && words.is(0, "FLUSHDB"))) {
       listener.writtenEverywhere();
       return;
     }
-    Command command = table.find(words, 0);
-    int slot = command == null ? Routing.NO_SLOT : routing.slotOf(command, words);
-    if (slot == Routing.SEVERAL_SLOTS) {
-      listener.writtenEverywhere();
-    } else if (slot != Routing.NO_SLOT) {
+    Command command = index == database ? table.find(words, 0) : null;
+    int slot = command == null ? Routing.NO_SLOT : slotOf(command, words);
+    if (slot >= 0) {
       listener.written(slot, words);
+    } else if (slot == Routing.SEVERAL_SLOTS && SPLIT.containsKey(command.fullName())) {
+      int step = SPLIT.get(command.fullName());
+      for (int at = 1; at < words.count(); at += step) {
+        Arguments part =
+            step == 1
+                ? Arguments.of(words.copy(0), words.copy(at))
+                : Arguments.of(words.copy(0), words.copy(at), words.copy(at + 1));
+        listener.written(KeySlot.of(part, 1), part);
+      }
+    } else if (slot == Routing.SEVERAL_SLOTS) {
+      listener.writtenEverywhere();
     }
   }
 
-  /**
-   * True for what may stand in a stream of keys of these slots: writes to them, and what frames
-   * them.
-   */
-  boolean isAbout(BitSet slots, Arguments words, Routing routing) {
+  /** That of a write's keys; otherwise as {@link Routing#slotOf}. */
+  private int slotOf(Command command, Arguments words) {
+    if (!command.spec().has(CommandFlag.WRITE) || !command.findPlacedKeys(words, 0, keys)) {
+      return Routing.NO_SLOT;
+    }
+    int slot = Routing.NO_SLOT;
+    for (int i = 0; i < keys.count(); i++) {
+      int next = KeySlot.of(words, keys.position(i));
+      slot = i == 0 || next == slot ? next : Routing.SEVERAL_SLOTS;
+    }
+    return slot;
+  }
+
+  @Override
+  public boolean apply(Session source, BitSet slots, Arguments words) {
     Command command = table.find(words, 0);
     if (command == null || !command.acceptsCount(words.count())) {
       return false;
     }
-    int slot = routing.slotOf(command, words);
-    boolean writes =
-        command.spec().has(CommandFlag.WRITE) && !command.spec().has(CommandFlag.RUNS_SCRIPT);
-    return slot >= 0 ? writes && slots.get(slot) : FRAME.contains(command.spec().name());
+    int slot = slotOf(command, words);
+    boolean isAbout =
+        slot >= 0
+            ? slots.get(slot) && !command.spec().has(CommandFlag.RUNS_SCRIPT)
+            : FRAME.contains(command.spec().name());
+    return isAbout && node.core.apply(source, words);
   }
 
-  boolean copySlots(BitSet slots, LocalServer.Copy receiver) {
+  @Override
+  public boolean isSafe(long offset) {
+    return node.primary().isSafe(offset);
+  }
+
+  @Override
+  public boolean awaitsFsync(long offset) {
+    return node.replication.awaitsFsync(offset);
+  }
+
+  @Override
+  public long fullSynchronisations() {
+    return node.replication.counters.fullSyncs;
+  }
+
+  @Override
+  public MemoryBudget budget() {
+    return sessions.budget();
+  }
+
+  @Override
+  public boolean isPausedOrBusy() {
+    return sessions.pause().isActive() || node.core.isOccupied();
+  }
+
+  @Override
+  public boolean copySlots(BitSet slots, Copy receiver) {
     if (!persistence.mayStart()) {
       return false;
     }
@@ -87,7 +170,8 @@ final class SlotTransfer {
     return true;
   }
 
-  void endCopy() {
+  @Override
+  public void endCopy() {
     if (persistence.isRunning(Persistence.Purpose.SLOTS)) {
       persistence.cancel();
     }
@@ -95,11 +179,11 @@ final class SlotTransfer {
 
   /** Hands a copy on, in pieces at the end of each job. */
   private static final class Pieces implements SnapshotTarget {
-    private final LocalServer.Copy receiver;
+    private final Copy receiver;
     private final CommandsTarget translator;
     private List<byte[]> pieces = new ArrayList<>();
 
-    Pieces(DataTypes types, LocalServer.Copy receiver) {
+    Pieces(DataTypes types, Copy receiver) {
       this.receiver = receiver;
       this.translator = new CommandsTarget(types, this, NOTHING);
     }
@@ -128,7 +212,8 @@ final class SlotTransfer {
     }
   }
 
-  long mostUnsentBytes() {
+  @Override
+  public long mostUnsentBytes() {
     long hard = sessions.outputLimit(ClientType.REPLICA).hardBytes();
     long room = Math.max(sessions.budget().reserveBytes() / 2, sessions.budget().freeBytes() / 2);
     return hard == 0 ? room : Math.min(hard, room);

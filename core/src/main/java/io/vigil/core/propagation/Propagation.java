@@ -62,7 +62,7 @@ public final class Propagation {
   @FunctionalInterface
   public interface Listener {
     /** {@code words} are views that die with the call. */
-    void written(Arguments words);
+    void written(int database, Arguments words);
   }
 
   public Propagation(ReplicationStream stream) {
@@ -299,7 +299,7 @@ public final class Propagation {
 
   private void emit(int database, Arguments words, Recipients recipients) {
     if (listener != null && recipients.includeReplicas()) {
-      listener.written(words);
+      listener.written(database, words);
     }
     toStream = false;
     toFile = false;

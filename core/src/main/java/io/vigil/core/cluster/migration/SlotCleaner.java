@@ -1,6 +1,5 @@
 package io.vigil.core.cluster.migration;
 
-import io.vigil.core.cluster.local.ClusterContext;
 import java.util.BitSet;
 
 /**
@@ -12,17 +11,17 @@ public final class SlotCleaner {
   private static final int KEYS_PER_TURN = 100;
   private static final int WAIT_MS = 10;
 
-  private final ClusterContext context;
-  private final SlotMigrations migrations;
+  private final MigrationSite site;
+  private final SlotMoves migrations;
   private final MigrationPolicy policy;
   private final BitSet slots;
   private boolean scheduled;
 
-  SlotCleaner(ClusterContext context, SlotMigrations migrations, MigrationPolicy policy) {
-    this.context = context;
+  SlotCleaner(MigrationSite site, SlotMoves migrations, MigrationPolicy policy) {
+    this.site = site;
     this.migrations = migrations;
     this.policy = policy;
-    this.slots = context.map().unserved();
+    this.slots = site.unserved();
   }
 
   public void add(int slot) {
@@ -34,17 +33,17 @@ public final class SlotCleaner {
   public void resume() {
     if (!scheduled && next() >= 0) {
       scheduled = true;
-      context.schedule(mayDelete() ? 0 : WAIT_MS, this::clean);
+      site.schedule(mayDelete() ? 0 : WAIT_MS, this::clean);
     }
   }
 
   private boolean mayDelete() {
-    return !context.server().isPausedOrBusy() && policy.mayDeleteKeys();
+    return !site.server().isPausedOrBusy() && policy.mayDeleteKeys();
   }
 
   /** The next slot to be cleaned; -1 for none. */
   private int next() {
-    if (!context.myself().isPrimary()) {
+    if (!site.isPrimary()) {
       return -1;
     }
     int slot = slots.nextSetBit(0);
@@ -58,20 +57,14 @@ public final class SlotCleaner {
     scheduled = false;
     int left = mayDelete() ? KEYS_PER_TURN : 0;
     for (int slot = next(); slot >= 0 && left > 0; slot = next()) {
-      int deleted = isForeign(slot) ? context.server().deleteKeysIn(slot, left) : 0;
+      boolean foreign = !policy.trustsSlotMap() || site.isForeign(slot);
+      int deleted = foreign ? site.server().deleteKeysIn(slot, left) : 0;
       if (deleted < left) {
         slots.clear(slot);
-        context.changed();
+        site.unservedChanged();
       }
       left -= deleted;
     }
     resume();
-  }
-
-  /** A tool moves keys by hand into a slot that is marked as importing. */
-  private boolean isForeign(int slot) {
-    return !policy.trustsSlotMap()
-        || (context.map().owner(slot) != context.myself()
-            && context.map().importingFrom(slot) == null);
   }
 }

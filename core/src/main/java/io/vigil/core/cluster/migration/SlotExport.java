@@ -2,20 +2,15 @@ package io.vigil.core.cluster.migration;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.OutputBuffer;
-import io.vigil.core.cluster.local.ClusterContext;
-import io.vigil.core.cluster.local.LocalServer;
+import io.vigil.core.cluster.local.SlotData;
 import io.vigil.core.cluster.migration.SlotMigration.State;
-import io.vigil.core.cluster.topology.ClusterNode;
-import io.vigil.core.link.Credentials;
-import io.vigil.core.link.Dialer;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.resp.ReplyWriter;
-import io.vigil.core.session.ClientPause.Purpose;
 import java.util.List;
 import java.util.Locale;
 
 /**
- * Slots of this node on their way to another one: its half of what {@link SlotMigrations} shows.
+ * Slots of this node on their way to another one: its half of what {@link SlotMoves} shows.
  *
  * <p>Changes wait here while the copy is being sent, as they begin where it ends.
  *
@@ -23,7 +18,7 @@ import java.util.Locale;
  * says so, or says something else so much later that it cannot take them any more; or until it has
  * been silent for as long as makes others give it up.
  */
-final class SlotExport implements SlotLink.Events, LocalServer.Copy {
+final class SlotExport implements SlotLink.Events, SlotData.Copy {
   /** The copy waits while more than this is unsent. */
   private static final int COPY_AHEAD_BYTES = 1 << 20;
 
@@ -36,11 +31,11 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
   /** So soon after its writes have stopped the target must have asked for the slots. */
   private static final int PAUSE_MS = 5000;
 
-  private final ClusterContext context;
-  private final SlotMigrations migrations;
+  private final MigrationSite site;
+  private final SlotMoves migrations;
   private final Handoff handoff;
   private final SlotMigration record;
-  private final ClusterNode target;
+  private final MigrationSite.Target target;
   private final OutputBuffer changes = new OutputBuffer();
   private final ReplyWriter changeWriter = new ReplyWriter(changes);
   private SlotLink link;
@@ -60,18 +55,18 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
   private long stepMs;
 
   SlotExport(
-      ClusterContext context,
-      SlotMigrations migrations,
+      MigrationSite site,
+      SlotMoves migrations,
       Handoff handoff,
       SlotMigration record,
-      ClusterNode target) {
-    this.context = context;
+      MigrationSite.Target target) {
+    this.site = site;
     this.migrations = migrations;
     this.handoff = handoff;
     this.record = record;
     this.target = target;
 
-    this.heardMs = context.nowMs();
+    this.heardMs = site.nowMs();
   }
 
   Handoff handoff() {
@@ -83,21 +78,16 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
   }
 
   void start() {
-    Dialer dialer =
-        new Dialer(
-            context.env(),
-            context.settings().bindSourceAddr.orNull(),
-            context.settings().tlsReplication.get());
-    link = new SlotLink(context.env().clock(), this);
-    link.dial(dialer, target.address().client(), LinkPolicy.timeout(timeoutMs()));
+    link = new SlotLink(site.env().clock(), this);
+    link.dial(site.dialer(), target.address(), LinkPolicy.timeout(timeoutMs()));
   }
 
   private long timeoutMs() {
-    return context.settings().replTimeoutSeconds.get() * 1000;
+    return site.settings().replTimeoutSeconds.get() * 1000;
   }
 
   private void become(State state) {
-    stepMs = context.nowMs();
+    stepMs = site.nowMs();
     migrations.become(record, state, "");
   }
 
@@ -105,15 +95,13 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
 
   @Override
   public void opened() {
-    String password = context.settings().masterAuth.orNull();
-    String user = context.settings().masterUser.orNull();
-    if (link.sendAuth(new Credentials(user, password))) {
+    if (link.sendAuth(site.credentials())) {
       awaitedAnswers++;
     }
     awaitedAnswers++;
-    List<String> announcement = SlotMigrations.announcement(record);
+    List<String> announcement = SlotMoves.announcement(record);
     announcement.addAll(handoff.establishArguments());
-    link.say(announcement);
+    link.sendCommand(site.request(announcement));
   }
 
   @Override
@@ -129,7 +117,7 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
   }
 
   private void heard() {
-    heardMs = context.nowMs();
+    heardMs = site.nowMs();
     record.heardSeconds = migrations.nowSeconds();
   }
 
@@ -161,7 +149,7 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
   // ---- the copy, and what changes meanwhile
 
   private void copy() {
-    if (context.server().copySlots(record.slots, this)) {
+    if (site.server().copySlots(record.slots, this)) {
       copying = true;
       become(State.SNAPSHOTTING);
     }
@@ -180,7 +168,7 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
     link.flush();
     heldBytes = held;
     chargeCopy();
-    if (held > COPY_AHEAD_BYTES && context.server().budget().availableBytes() < 0) {
+    if (held > COPY_AHEAD_BYTES && site.server().budget().availableBytes() < 0) {
       end(State.FAILED, "A value does not fit in the source's free vigil_memory_budget");
     }
     if (record.isOver()) {
@@ -196,7 +184,7 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
 
   private void chargeCopy() {
     long bytes = record.isOver() ? 0 : heldBytes + unsentCopyBytes();
-    context.server().budget().charge(bytes - chargedBytes);
+    site.server().budget().charge(bytes - chargedBytes);
     chargedBytes = bytes;
   }
 
@@ -240,7 +228,7 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
     for (int i = 0; i < words.count(); i++) {
       changeWriter.bulk(words.array(i), words.offset(i), words.length(i));
     }
-    long most = context.server().mostUnsentBytes();
+    long most = site.server().mostUnsentBytes();
     if (most > 0 && changes.pendingBytes() + link.pendingBytes() - unsentCopyBytes() > most) {
       end(State.FAILED, "The target cannot keep up with the write rate");
     } else if (state == State.REPLICATING) {
@@ -253,28 +241,32 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
 
   private void pauseWhenDue() {
     boolean ready = pauseWanted && record.state() == State.REPLICATING;
-    long most = context.settings().slotMigrationMaxFailoverReplBytes.get();
+    long most = site.settings().slotMigrationMaxFailoverReplBytes.get();
     boolean near = most < 0 || link.pendingBytes() <= Math.max(most, LAST_BYTES);
-    if (ready && near && context.isFree()) {
-      context.server().pauseWrites(Purpose.SLOTS, 2 * PAUSE_MS);
+    if (ready && near && site.isFree()) {
       become(State.PAUSED);
+      site.hold(2 * PAUSE_MS);
       link.say("PAUSED");
     }
   }
 
   /** {@code targetGroup} is empty if the target named none. */
   private void grant(String targetGroup) {
+    if (record.state() == State.PAUSED && !site.isFree()) {
+      site.schedule(SlotImport.CHECK_MS, () -> grant(targetGroup));
+      return;
+    }
     if (record.state() != State.PAUSED || !isOwner() || !handoff.accepts(targetGroup)) {
       end(State.FAILED, "The target requested the slots at an unexpected stage");
       return;
     }
-    context.server().pauseWrites(Purpose.SLOTS, 2 * silenceMs());
+    site.hold(2 * silenceMs());
     become(State.GRANTED);
     handoff.release(record, targetGroup, () -> link.say("FAILOVER-GRANTED"));
   }
 
   private long silenceMs() {
-    return Math.max(context.timeoutMs(), 2 * SlotImport.TAKE_WITHIN_MS);
+    return Math.max(site.timeoutMs(), 2 * SlotImport.TAKE_WITHIN_MS);
   }
 
   /** True while writes wait for it. */
@@ -283,8 +275,11 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
   }
 
   private boolean isOwner() {
-    ClusterNode self = context.myself();
-    return record.slots.stream().allMatch(slot -> context.map().owner(slot) == self);
+    return belongTo(record.sourceId);
+  }
+
+  private boolean belongTo(String id) {
+    return record.slots.stream().allMatch(slot -> id.equals(site.ownerId(slot)));
   }
 
   /** Slots have changed hands: perhaps these. */
@@ -292,8 +287,7 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
     if (isOwner()) {
       return;
     }
-    boolean given = record.slots.stream().allMatch(slot -> context.map().owner(slot) == target);
-    if (given && record.state() == State.GRANTED) {
+    if (belongTo(target.id()) && record.state() == State.GRANTED) {
       end(State.SUCCESS, "");
     } else {
       end(State.FAILED, "Another node now owns one of the slots");
@@ -302,11 +296,11 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
 
   /** Does what is due; called ten times a second. */
   void tick(boolean acknowledge) {
-    long nowMs = context.nowMs();
+    long nowMs = site.nowMs();
     State state = record.state();
     if (state == State.GRANTED) {
       boolean fenced = nowMs - stepMs > 2 * SlotImport.TAKE_WITHIN_MS;
-      boolean denied = target.dataReceivedMs() - stepMs > 2 * SlotImport.TAKE_WITHIN_MS;
+      boolean denied = target.heardMs().getAsLong() - stepMs > 2 * SlotImport.TAKE_WITHIN_MS;
       if (fenced && (denied || nowMs - stepMs > silenceMs())) {
         end(State.FAILED, handoff.unconfirmedMessage());
       }
@@ -332,7 +326,7 @@ final class SlotExport implements SlotLink.Events, LocalServer.Copy {
     }
     migrations.become(record, state, message);
     if (copying) {
-      context.server().endCopy();
+      site.server().endCopy();
     }
     link.close("the slot migration has ended");
     changes.clear();

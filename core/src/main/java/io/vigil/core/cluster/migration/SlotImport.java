@@ -1,7 +1,6 @@
 package io.vigil.core.cluster.migration;
 
 import io.vigil.core.base.Arguments;
-import io.vigil.core.cluster.local.ClusterContext;
 import io.vigil.core.cluster.migration.SlotMigration.State;
 import io.vigil.core.command.common.Deferred;
 import io.vigil.core.resp.ReplyWriter;
@@ -11,23 +10,23 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Slots of another node on their way here: its half of what {@link SlotMigrations} shows.
+ * Slots of another node on their way here: its half of what {@link SlotMoves} shows.
  *
- * <p>Their keys lie among those of this node, marked as {@linkplain ClusterMap#unserved unserved};
- * the marks stand in the file, so that whatever happens they are deleted unless this node gets the
- * slots. Before it asks for them, a replica must have the keys too.
+ * <p>Their keys lie among those of this node, marked as {@linkplain MigrationSite#unserved
+ * unserved}; the marks stand in the file, so that whatever happens they are deleted unless this
+ * node gets the slots. Before it asks for them, a replica must have the keys too.
  */
 final class SlotImport implements Dialog {
   /** A grant that comes later than this after the question is too old to be used. */
   static final int TAKE_WITHIN_MS = 2000;
 
-  private static final int CHECK_MS = 5;
+  static final int CHECK_MS = 5;
 
   /** For so long a replica may keep the source waiting while its writes are stopped. */
   private static final int SAFETY_MS = 1000;
 
-  private final ClusterContext context;
-  private final SlotMigrations migrations;
+  private final MigrationSite site;
+  private final SlotMoves migrations;
   private final Handoff handoff;
   private final SlotMigration record;
   private final Session session;
@@ -40,18 +39,18 @@ final class SlotImport implements Dialog {
   private long toldReplicas;
 
   SlotImport(
-      ClusterContext context,
-      SlotMigrations migrations,
+      MigrationSite site,
+      SlotMoves migrations,
       Handoff handoff,
       SlotMigration record,
       Session session) {
 
-    this.context = context;
+    this.site = site;
     this.migrations = migrations;
     this.handoff = handoff;
     this.record = record;
     this.session = session;
-    this.heardMs = context.nowMs();
+    this.heardMs = site.nowMs();
   }
 
   Handoff handoff() {
@@ -70,7 +69,7 @@ final class SlotImport implements Dialog {
   /** Answers once the slots are empty and their marks on disk. */
   void start(Deferred answer) {
     record.slots.stream()
-        .filter(slot -> context.server().keysIn(slot) > 0)
+        .filter(slot -> site.server().keysIn(slot) > 0)
         .forEach(migrations.cleaner()::add);
     awaitEmptySlots(answer);
   }
@@ -79,12 +78,12 @@ final class SlotImport implements Dialog {
     if (record.isOver() || session.isClosing()) {
       end(State.FAILED, "The source disconnected");
     } else if (!handoff.isReadyToImport()
-        || record.slots.stream().anyMatch(slot -> context.server().keysIn(slot) > 0)) {
-      context.schedule(CHECK_MS, () -> awaitEmptySlots(answer));
+        || record.slots.stream().anyMatch(slot -> site.server().keysIn(slot) > 0)) {
+      site.schedule(CHECK_MS, () -> awaitEmptySlots(answer));
     } else {
       prepared = true;
-      context.map().unserved().or(record.slots);
-      context.file().save(error -> admit(answer, error));
+      site.unserved().or(record.slots);
+      site.saveUnserved(error -> admit(answer, error));
     }
   }
 
@@ -102,8 +101,8 @@ final class SlotImport implements Dialog {
   }
 
   private void tellReplicas() {
-    toldReplicas = context.server().fullSynchronisations();
-    migrations.tellReplicas(SlotMigrations.announcement(record));
+    toldReplicas = site.server().fullSynchronisations();
+    site.tellReplicas(SlotMoves.announcement(record));
   }
 
   private void become(State state) {
@@ -119,10 +118,10 @@ final class SlotImport implements Dialog {
     }
     boolean about = words.count() == 3 && words.is(0, "CLUSTER") && words.is(1, "SYNCSLOTS");
     if (about) {
-      heardMs = context.nowMs();
+      heardMs = site.nowMs();
       record.heardSeconds = migrations.nowSeconds();
       follow(words.text(2).toUpperCase(Locale.ROOT));
-    } else if (!context.server().apply(session, record.slots, words)) {
+    } else if (!site.server().apply(session, record.slots, words)) {
       end(
           State.FAILED,
           "The source sent "
@@ -142,7 +141,7 @@ final class SlotImport implements Dialog {
         become(State.WAITING_FOR_PAUSED);
         whenSafe(Long.MAX_VALUE, () -> say("REQUEST-PAUSE"));
       }
-      case "PAUSED" -> whenSafe(context.nowMs() + SAFETY_MS, this::ask);
+      case "PAUSED" -> whenSafe(site.nowMs() + SAFETY_MS, this::ask);
       case "FAILOVER-GRANTED" -> takeSlots();
       default -> end(State.FAILED, "The source sent " + word + ", which is not a known message");
     }
@@ -150,24 +149,24 @@ final class SlotImport implements Dialog {
 
   /** Runs {@code next} once a replica has what has come so far, or the time is up. */
   private void whenSafe(long untilMs, Runnable next) {
-    long offset = context.server().offset();
-    context.schedule(0, () -> checkSafety(offset, untilMs, next));
+    long offset = site.server().offset();
+    site.schedule(0, () -> checkSafety(offset, untilMs, next));
   }
 
   private void checkSafety(long offset, long untilMs, Runnable next) {
     if (record.isOver()) {
       return;
     }
-    boolean replicated = context.server().isSafe(offset) || context.nowMs() >= untilMs;
-    if (replicated && !context.server().awaitsFsync(offset)) {
+    boolean replicated = site.server().isSafe(offset) || site.nowMs() >= untilMs;
+    if (replicated && !site.server().awaitsFsync(offset) && site.isFree()) {
       next.run();
     } else {
-      context.schedule(CHECK_MS, () -> checkSafety(offset, untilMs, next));
+      site.schedule(CHECK_MS, () -> checkSafety(offset, untilMs, next));
     }
   }
 
   private void ask() {
-    requestedMs = context.nowMs();
+    requestedMs = site.nowMs();
     become(State.REQUESTED);
     handoff.request(record, this::say);
   }
@@ -182,14 +181,14 @@ final class SlotImport implements Dialog {
   }
 
   private void takeSlots() {
-    boolean timely = !handoff.grantExpires() || context.nowMs() - requestedMs < TAKE_WITHIN_MS;
+    boolean timely = !handoff.grantExpires() || site.nowMs() - requestedMs < TAKE_WITHIN_MS;
     if (record.state() != State.REQUESTED || !timely) {
       end(State.FAILED, "The source granted the slots too late");
       return;
     }
     become(State.GRANTED);
     // In the stream right behind the last key: a replica that has this has them all.
-    migrations.tellReplicas(List.of("FINISH", "STATE", "SUCCESS", "NAME", record.name));
+    site.tellReplicas(List.of("FINISH", "STATE", "SUCCESS", "NAME", record.name));
     handoff.take(record);
     end(State.SUCCESS, "");
   }
@@ -206,10 +205,7 @@ final class SlotImport implements Dialog {
 
   /** Slots have changed hands: perhaps these, and to somebody else. */
   void review() {
-    boolean kept =
-        record.slots.stream()
-            .mapToObj(context.map()::owner)
-            .allMatch(owner -> owner != null && owner.id().equals(record.sourceId));
+    boolean kept = record.slots.stream().mapToObj(site::ownerId).allMatch(record.sourceId::equals);
     if (!kept) {
       end(State.FAILED, "The source does not serve all of the slots any more");
     }
@@ -222,15 +218,15 @@ final class SlotImport implements Dialog {
     }
     // A grant may be waiting, so the target must soon ask the source's successor instead.
     boolean inDoubt = !handoff.grantExpires() && record.state() == State.REQUESTED;
-    if (context.nowMs() - heardMs
-        > (inDoubt ? TAKE_WITHIN_MS : context.settings().replTimeoutSeconds.get() * 1000)) {
+    if (site.nowMs() - heardMs
+        > (inDoubt ? TAKE_WITHIN_MS : site.settings().replTimeoutSeconds.get() * 1000)) {
       end(State.FAILED, "The source timed out");
       return;
     }
     if (acknowledge && record.state() != State.WAITING_FOR_ACK) {
       say("ACK");
     }
-    if (toldReplicas != context.server().fullSynchronisations()) {
+    if (toldReplicas != site.server().fullSynchronisations()) {
       tellReplicas();
     }
   }
@@ -249,7 +245,7 @@ final class SlotImport implements Dialog {
     }
     migrations.become(record, state, message);
     if (state != State.SUCCESS && prepared) {
-      migrations.tellReplicas(
+      site.tellReplicas(
           List.of("FINISH", "STATE", "FAILED", "NAME", record.name, "MESSAGE", message));
     }
     migrations.ended(this);

@@ -48,7 +48,7 @@ final class SlotLink extends Link {
 
   /** Says CLUSTER SYNCSLOTS and these words. */
   void say(List<String> about) {
-    sendCommand(SlotMigrations.sentence(about));
+    sendCommand(SlotMoves.sentence(about));
   }
 
   void say(String word) {

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 
 /** Hands slots over through the ledgers of two strong shards; see {@link SlotTransfers}. */
 final class LedgerHandoff implements Handoff {
-  private final StrongShard shard;
+  private final LedgerKeeper shard;
   private final SlotTransfers transfers;
   private final String sourceGroup;
 
@@ -16,7 +16,7 @@ final class LedgerHandoff implements Handoff {
   private Runnable afterCommit;
 
   /** {@code sourceGroup} is null at the source. */
-  LedgerHandoff(StrongShard shard, SlotTransfers transfers, String sourceGroup) {
+  LedgerHandoff(LedgerKeeper shard, SlotTransfers transfers, String sourceGroup) {
     this.shard = shard;
     this.transfers = transfers;
     this.sourceGroup = sourceGroup;
@@ -33,7 +33,7 @@ final class LedgerHandoff implements Handoff {
 
   @Override
   public List<String> establishArguments() {
-    return List.of("STRONG", shard.consensus.view().group());
+    return List.of("STRONG", shard.groupId());
   }
 
   @Override
@@ -57,7 +57,7 @@ final class LedgerHandoff implements Handoff {
 
   @Override
   public boolean isReadyToImport() {
-    return shard.consensus.isServing();
+    return shard.consensus().isServing();
   }
 
   @Override
@@ -66,7 +66,7 @@ final class LedgerHandoff implements Handoff {
         new SlotLedger.Transfer(
             migration.name(), true, sourceGroup, migration.sourceId(), migration.slots());
     shard.record(shard.ledger().with(transfer));
-    afterCommit = () -> send.accept(PREPARED + shard.consensus.view().group());
+    afterCommit = () -> send.accept(PREPARED + shard.groupId());
   }
 
   @Override

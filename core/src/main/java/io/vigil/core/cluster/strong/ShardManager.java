@@ -5,7 +5,6 @@ import io.vigil.core.base.KeySlot;
 import io.vigil.core.cluster.failover.Failover;
 import io.vigil.core.cluster.gossip.Membership;
 import io.vigil.core.cluster.local.ClusterContext;
-import io.vigil.core.cluster.migration.Handoff;
 import io.vigil.core.cluster.migration.SlotMigrations;
 import io.vigil.core.cluster.ownership.RoleChanges;
 import io.vigil.core.cluster.topology.ClusterMap;
@@ -200,11 +199,7 @@ public final class ShardManager implements Manager {
       failover.advanceElection(); // The voters may just have replied.
     }
     if (shard.consensus.isViewFinal() && map.myself().isPrimary() && context.isFree()) {
-      for (Handoff handoff : migrations.handoffs()) {
-        if (handoff instanceof LedgerHandoff logged) {
-          logged.committed();
-        }
-      }
+      transfers.committed(migrations);
       alignMap();
     }
   }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  *
  * @param shardId kept here because gossip may not have reached a replica before its primary fails
  */
-record SlotLedger(String shardId, BitSet owned, List<Transfer> transfers) {
+public record SlotLedger(String shardId, BitSet owned, List<Transfer> transfers) {
   /**
    * A migration whose outcome one of the two shards has yet to record.
    *
@@ -22,12 +22,12 @@ record SlotLedger(String shardId, BitSet owned, List<Transfer> transfers) {
    * @param group the other shard's group id
    * @param node a node of that shard, to ask first
    */
-  record Transfer(String name, boolean incoming, String group, String node, BitSet slots) {}
+  public record Transfer(String name, boolean incoming, String group, String node, BitSet slots) {}
 
   /**
    * @throws IllegalArgumentException if the text is malformed
    */
-  static SlotLedger parse(String text) {
+  public static SlotLedger parse(String text) {
     String[] parts = text.substring(text.indexOf('@') + 1).split("/", -1);
     List<Transfer> transfers = new ArrayList<>();
     for (int i = 1; i < parts.length; i++) {
@@ -56,7 +56,7 @@ record SlotLedger(String shardId, BitSet owned, List<Transfer> transfers) {
     return slots;
   }
 
-  String encode() {
+  public String encode() {
     StringBuilder text = new StringBuilder(shardId + "@" + ranges(owned));
     for (Transfer each : transfers) {
       text.append('/')
@@ -81,7 +81,7 @@ record SlotLedger(String shardId, BitSet owned, List<Transfer> transfers) {
   }
 
   /** The slots of all transfers in one direction; a copy. */
-  BitSet moving(boolean incoming) {
+  public BitSet moving(boolean incoming) {
     BitSet slots = new BitSet();
     transfers.stream()
         .filter(each -> each.incoming == incoming)
@@ -89,7 +89,7 @@ record SlotLedger(String shardId, BitSet owned, List<Transfer> transfers) {
     return slots;
   }
 
-  SlotLedger withOwned(BitSet slots, boolean owns) {
+  public SlotLedger withOwned(BitSet slots, boolean owns) {
     BitSet next = (BitSet) owned.clone();
     if (owns) {
       next.or(slots);
@@ -104,7 +104,7 @@ record SlotLedger(String shardId, BitSet owned, List<Transfer> transfers) {
         shardId, owned, Stream.concat(transfers.stream(), Stream.of(added)).toList());
   }
 
-  SlotLedger without(Transfer ended) {
+  public SlotLedger without(Transfer ended) {
     return new SlotLedger(
         shardId, owned, transfers.stream().filter(each -> !each.name.equals(ended.name)).toList());
   }

@@ -1,11 +1,12 @@
 package io.vigil.core.cluster.strong;
 
-import io.vigil.core.cluster.local.ClusterContext;
+import io.vigil.core.base.Address;
 import io.vigil.core.cluster.migration.Handoff;
 import io.vigil.core.cluster.migration.MigrationPolicy;
-import io.vigil.core.cluster.migration.SlotMigrations;
+import io.vigil.core.cluster.migration.SlotMoves;
 import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.consensus.Consensus;
+import io.vigil.core.env.Env;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
 import io.vigil.core.resp.Reply;
@@ -26,18 +27,18 @@ import java.util.function.Predicate;
  * 4. source: outgoing removed
  * </pre>
  */
-final class SlotTransfers implements MigrationPolicy {
+public final class SlotTransfers implements MigrationPolicy {
 
   private static final String OUTGOING = "outgoing";
   private static final String PENDING = "pending";
   private static final String UNKNOWN = "unknown";
 
-  private final ClusterContext context;
-  private final StrongShard shard;
+  private final Env env;
+  private final LedgerKeeper shard;
   private final Map<String, Inquiry> inquiries = new LinkedHashMap<>();
 
-  SlotTransfers(ClusterContext context, StrongShard shard) {
-    this.context = context;
+  public SlotTransfers(Env env, LedgerKeeper shard) {
+    this.env = env;
     this.shard = shard;
   }
 
@@ -58,7 +59,7 @@ final class SlotTransfers implements MigrationPolicy {
 
   @Override
   public boolean mayDeleteKeys() {
-    return !shard.isActive() || shard.consensus.isViewFinal();
+    return !shard.isActive() || shard.isFinal();
   }
 
   /** True unless the log has settled that this shard needs no key of {@code slot}. */
@@ -73,7 +74,16 @@ final class SlotTransfers implements MigrationPolicy {
     return !shard.isActive();
   }
 
-  void accept(String name) {
+  /** Call while the view is final: lets the migrations go on that wait for it. */
+  public void committed(SlotMoves moves) {
+    for (Handoff handoff : moves.handoffs()) {
+      if (handoff instanceof LedgerHandoff logged) {
+        logged.committed();
+      }
+    }
+  }
+
+  public void accept(String name) {
     SlotLedger.Transfer transfer = shard.ledger().find(name);
     if (transfer != null) {
       shard.record(shard.ledger().withOwned(transfer.slots(), true).without(transfer));
@@ -81,13 +91,13 @@ final class SlotTransfers implements MigrationPolicy {
   }
 
   /** Answers the other shard. The reply waits for a commit, so a deposed primary sends none. */
-  String outcome(String group, String name, boolean running) {
-    Consensus consensus = shard.consensus;
-    boolean dissolved = !consensus.view().isActive() && context.myself().isPrimary();
-    if (!consensus.view().group().equals(group) || !(consensus.isServing() || dissolved)) {
+  public String outcome(String group, String name, boolean running) {
+    Consensus consensus = shard.consensus();
+    boolean dissolved = !consensus.view().isActive() && shard.isPrimary();
+    if (!shard.groupId().equals(group) || !(consensus.isServing() || dissolved)) {
       throw new CommandError("ERR This node is not the serving primary of that shard");
     }
-    shard.log.holdReplyUntilCommit();
+    shard.log().holdReplyUntilCommit();
     SlotLedger.Transfer transfer = shard.ledger().find(name);
     if (transfer != null) {
       return transfer.incoming() ? PENDING : OUTGOING;
@@ -96,16 +106,16 @@ final class SlotTransfers implements MigrationPolicy {
   }
 
   /** Asks about the committed transfers whose migration link is gone. */
-  void resolve(Predicate<String> running) {
+  public void resolve(Predicate<String> running) {
     List<SlotLedger.Transfer> open =
-        shard.consensus.isServing() ? shard.ledger().transfers() : List.of();
+        shard.consensus().isServing() ? shard.ledger().transfers() : List.of();
     for (Inquiry inquiry : List.copyOf(inquiries.values())) {
       if (!open.contains(inquiry.transfer)) {
         inquiries.remove(inquiry.transfer.name()).close();
       }
     }
     for (SlotLedger.Transfer transfer : open) {
-      if (shard.consensus.isViewFinal() && !running.test(transfer.name())) {
+      if (shard.isFinal() && !running.test(transfer.name())) {
         inquiries.computeIfAbsent(transfer.name(), name -> new Inquiry(transfer)).ask();
       }
     }
@@ -123,53 +133,36 @@ final class SlotTransfers implements MigrationPolicy {
 
     void ask() {
       LinkPolicy policy = LinkPolicy.SLOT_OUTCOME;
-      if (context.nowMs() - askedMs < (link == null ? policy.redialMs() : policy.silenceMs())) {
+      if (env.clock().monotonicMs() - askedMs
+          < (link == null ? policy.redialMs() : policy.silenceMs())) {
         return;
       }
       close();
-      askedMs = context.nowMs();
-      ClusterNode node = nextNode();
-      if (node != null && node.hasAddress()) {
-        link = shard.log.connect(StrongShard.endpoint(node), policy, this);
+      askedMs = env.clock().monotonicMs();
+      Address node = shard.whomToAsk(transfer, attempts++);
+      if (node != null) {
+        link = shard.log().connect(node, policy, this);
       }
-    }
-
-    /** The recorded node may be gone, so every other attempt tries one of all primaries. */
-    private ClusterNode nextNode() {
-      ClusterNode known = context.map().find(transfer.node());
-      if (attempts++ % 2 == 0 && known != null && !known.isDoubted()) {
-        return known.shardPrimary();
-      }
-      List<ClusterNode> primaries =
-          context.map().nodes().stream()
-              .filter(node -> node.isPrimary() && node.isConnected() && !node.isDoubted())
-              .toList();
-      return primaries.isEmpty()
-          ? null
-          : primaries.get(Math.floorMod(attempts / 2, primaries.size()));
     }
 
     @Override
     public void opened() {
 
       link.send(
-          this::answered,
-          SlotMigrations.sentence(List.of("OUTCOME", transfer.group(), transfer.name())));
+          this::answered, shard.request(List.of("OUTCOME", transfer.group(), transfer.name())));
     }
 
     private void answered(Reply reply) {
       close();
       if (!(reply instanceof Reply.Bulk answer)) {
-        context
-            .log()
-            .verbose("No outcome of the slot migration " + transfer.name() + " yet: " + reply);
-      } else if (shard.consensus.isServing() && shard.ledger().find(transfer.name()) != null) {
+        env.log().verbose("No outcome of the slot migration " + transfer.name() + " yet: " + reply);
+      } else if (shard.isFinal()
+          && !shard.log().isBusy()
+          && shard.ledger().find(transfer.name()) != null) {
         if (answer.text().equals(UNKNOWN)) {
           shard.record(shard.ledger().without(transfer));
         } else if (answer.text().equals(OUTGOING) && transfer.incoming()) {
-          context
-              .log()
-              .notice("Completing the interrupted slot migration " + transfer.name() + ".");
+          env.log().notice("Completing the interrupted slot migration " + transfer.name() + ".");
           accept(transfer.name());
         }
       }

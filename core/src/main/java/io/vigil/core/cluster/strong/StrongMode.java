@@ -19,7 +19,7 @@ public final class StrongMode {
   public StrongMode(ClusterContext context) {
     this.context = context;
     this.shard = new StrongShard(context);
-    this.transfers = new SlotTransfers(context, shard);
+    this.transfers = new SlotTransfers(context.env(), shard);
   }
 
   public OwnershipPolicy ownership() {

@@ -4,6 +4,7 @@ import io.vigil.core.base.Address;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.cluster.bus.BusMessage;
 import io.vigil.core.cluster.local.ClusterContext;
+import io.vigil.core.cluster.migration.SlotMoves;
 import io.vigil.core.cluster.ownership.OwnershipPolicy;
 import io.vigil.core.cluster.topology.ClusterMap;
 import io.vigil.core.cluster.topology.ClusterNode;
@@ -15,7 +16,7 @@ import java.util.List;
  * This node's shard under {@code vigil-consistency strong}: its membership and {@link SlotLedger}.
  * While the mode is off, this and the other policies here give the answers of Redis Cluster.
  */
-public final class StrongShard implements OwnershipPolicy {
+public final class StrongShard implements OwnershipPolicy, LedgerKeeper {
   private final ClusterContext context;
   private final ClusterMap map;
 
@@ -36,7 +37,8 @@ public final class StrongShard implements OwnershipPolicy {
   }
 
   /** True if this node holds the data of a strong shard, whether or not it may lead it. */
-  boolean isActive() {
+  @Override
+  public boolean isActive() {
     return consensus != null && consensus.view().isActive();
   }
 
@@ -49,7 +51,8 @@ public final class StrongShard implements OwnershipPolicy {
     return consensus != null && consensus.takesPart();
   }
 
-  SlotLedger ledger() {
+  @Override
+  public SlotLedger ledger() {
     String text = isActive() ? consensus.view().slots() : "";
     if (!text.equals(ledgerText)) {
       ledgerText = text;
@@ -67,7 +70,54 @@ public final class StrongShard implements OwnershipPolicy {
     return ledger;
   }
 
-  void record(SlotLedger next) {
+  @Override
+  public Consensus consensus() {
+    return consensus;
+  }
+
+  @Override
+  public ReplicatedLog log() {
+    return log;
+  }
+
+  @Override
+  public boolean isPrimary() {
+    return map.myself().isPrimary();
+  }
+
+  @Override
+  public String groupId() {
+    return consensus.view().group();
+  }
+
+  @Override
+  public String[] request(List<String> words) {
+    return SlotMoves.sentence(words);
+  }
+
+  @Override
+  public Address whomToAsk(SlotLedger.Transfer transfer, int attempt) {
+    ClusterNode node = nextNode(transfer, attempt);
+    return node != null && node.hasAddress() ? endpoint(node) : null;
+  }
+
+  /** The recorded node may be gone, so every other attempt tries one of all primaries. */
+  private ClusterNode nextNode(SlotLedger.Transfer transfer, int attempt) {
+    ClusterNode known = context.map().find(transfer.node());
+    if (attempt % 2 == 0 && known != null && !known.isDoubted()) {
+      return known.shardPrimary();
+    }
+    List<ClusterNode> primaries =
+        context.map().nodes().stream()
+            .filter(node -> node.isPrimary() && node.isConnected() && !node.isDoubted())
+            .toList();
+    return primaries.isEmpty()
+        ? null
+        : primaries.get(Math.floorMod((attempt + 1) / 2, primaries.size()));
+  }
+
+  @Override
+  public void record(SlotLedger next) {
     consensus.changeSlots(next.encode());
   }
 
