@@ -733,8 +733,8 @@ public final class Consensus {
       log.fork();
     }
     voter.renew(env.entropy().nextId());
-    View alone =
-        new View(group, epoch, view.version() + 1, List.of(asVoter()), manager.initialSlots());
+    String slots = manager.nominatesItself() && !forks ? view.slots() : manager.initialSlots();
+    View alone = new View(group, epoch, view.version() + 1, List.of(asVoter()), slots);
     elected(manager.nominatesItself() && !forks ? alone.withLoss(lossIn(epoch)) : alone, nowMs());
   }
 

@@ -63,6 +63,7 @@ final class Routes {
           Route.EITHER;
       case "monitor", "client|kill", "client|unblock" -> Route.READ;
       case "client|reply", "client|tracking", "client|caching" -> Route.READ;
+      case "shards|status", "shards|await" -> Route.READ;
       case "client|pause", "client|unpause" -> Route.LOCAL;
       default -> classify(command.spec());
     };

@@ -48,6 +48,7 @@ final class Watchers {
   void review() {
     if (ledEpoch() != announcedEpoch) {
       announcedEpoch = ledEpoch();
+      watchers.forEach(each -> each.sentMap = ""); // A primary's map counts more.
       List.copyOf(watchers).forEach(Watcher::report);
     }
   }

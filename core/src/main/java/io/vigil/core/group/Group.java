@@ -41,6 +41,7 @@ public final class Group {
   final OutsidePrimary outside;
   final DonorSync donors;
   final GroupMemory memory = new GroupMemory(this);
+  final GroupSharding sharding = new GroupSharding(this);
   private final List<BiConsumer<Address, Address>> primaryListeners = new ArrayList<>();
   private final List<Consumer<GroupEvent>> eventListeners = new ArrayList<>();
 
@@ -71,6 +72,10 @@ public final class Group {
   /** For this node's {@link Consensus}. */
   public Manager manager() {
     return manager;
+  }
+
+  public GroupSharding sharding() {
+    return sharding;
   }
 
   public GroupMemory memory() {

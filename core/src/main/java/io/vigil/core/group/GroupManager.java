@@ -102,6 +102,7 @@ final class GroupManager implements Manager {
     if (group.consensus().leadership() != null || namesThisNode()) {
       group.watch.observe();
     }
+    group.sharding.review.run();
   }
 
   /** See {@link Group#waitingFor}. */
@@ -167,7 +168,8 @@ final class GroupManager implements Manager {
         inGroup ? group.founding.history() : group.founding.ownData(),
         group.outside.address(),
         group.clocks.reading(),
-        group.memory.own.get());
+        group.memory.own.get(),
+        group.sharding.line());
   }
 
   @Override
@@ -210,7 +212,8 @@ final class GroupManager implements Manager {
 
   @Override
   public String objectionTo(Status peer) {
-    return group.identities.objectionTo(peer);
+    String objection = group.identities.objectionTo(peer);
+    return objection == null ? group.sharding.objectionTo(peer) : objection;
   }
 
   @Override

@@ -17,6 +17,7 @@ import java.util.List;
  * @param outsidePrimary see {@link OutsidePrimary#address}
  * @param time null from release 0.3.0
  * @param limits none from release 0.3.0
+ * @param shards see {@link GroupSharding#line}
  */
 record Heartbeat(
     String runId,
@@ -28,7 +29,8 @@ record Heartbeat(
     Data data,
     Address outsidePrimary,
     Time time,
-    MemoryLimits limits) {
+    MemoryLimits limits,
+    String shards) {
   private static final int FIELDS = 9;
   private static final String NO_DATA = "-";
 
@@ -92,7 +94,8 @@ record Heartbeat(
         data,
         Address.parse(fields[8]),
         fields.length > FIELDS ? Time.parse(fields[FIELDS]) : null,
-        MemoryLimits.parse(fields.length > FIELDS + 1 ? fields[FIELDS + 1] : ""));
+        MemoryLimits.parse(fields.length > FIELDS + 1 ? fields[FIELDS + 1] : ""),
+        fields.length > FIELDS + 2 ? fields[FIELDS + 2] : "");
   }
 
   String encode() {
@@ -105,6 +108,6 @@ record Heartbeat(
         data == null ? NO_DATA + ";" : data.epoch() + ";" + String.join("/", data.histories()),
         outsidePrimary == null ? "" : outsidePrimary.toString(),
         time.encode(),
-        limits.encode());
+        limits.encode() + (shards.isEmpty() ? "" : ";" + shards));
   }
 }

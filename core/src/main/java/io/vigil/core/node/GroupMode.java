@@ -112,6 +112,11 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
     eviction.primaryNoted(note);
   }
 
+  @Override
+  public String objectionToData() {
+    return group.sharding().objectionToData();
+  }
+
   // ---- hand-over and stop
 
   @Override

@@ -1,17 +1,21 @@
 package io.vigil.core.node;
 
-import io.vigil.core.base.KeySlot;
 import io.vigil.core.config.Settings;
 import io.vigil.core.link.Dialer;
-import io.vigil.core.persist.store.DataSet;
+import io.vigil.core.role.ConsensusLog;
 import io.vigil.core.router.Directory;
+import io.vigil.core.script.LoadedScripts;
 import io.vigil.core.shards.OwnSlots;
-import java.util.BitSet;
+import io.vigil.core.shards.Shards;
+import io.vigil.core.shared.ShardEntries;
+import io.vigil.core.spec.CommandSpec;
+import java.util.List;
 
 /** A node with {@code vigil-shards}: a group's node, whose group is one shard of several. */
 final class ShardsMode extends GroupMode {
   final OwnSlots slots;
   final Directory directory;
+  private Shards shards;
 
   ShardsMode(Node node) {
     super(node);
@@ -23,10 +27,38 @@ final class ShardsMode extends GroupMode {
   }
 
   @Override
-  void create(DataSet data, String secret) {
-    super.create(data, secret);
-    BitSet all = new BitSet();
-    all.set(0, KeySlot.COUNT);
-    slots.update(all, new BitSet(), true, false);
+  void bind(ConsensusLog log) {
+    super.bind(log);
+    shards =
+        new Shards(
+            node.settings,
+            new Shards.Parts(
+                node.env,
+                node.replication,
+                log,
+                group,
+                new ShardEntries(node.shared),
+                new ShardData(node, slots.database()),
+                directory,
+                slots,
+                forwarding::announce));
+    node.observed.info.section("replication", out -> shards.writeInfo(out::field));
+  }
+
+  @Override
+  List<CommandSpec> adapt(List<CommandSpec> specs) {
+    return shards.adapt(
+        super.adapt(specs), node.observed.config, new LoadedScripts(node.scripting));
+  }
+
+  @Override
+  public void start() {
+    shards.start();
+  }
+
+  @Override
+  public void stop() {
+    super.stop();
+    shards.stop();
   }
 }

@@ -48,6 +48,7 @@ final class ReplconfCommand {
     request("REDIAL", Right.REPLICA, this::redial);
     request("VERIFY", Right.REPLICA, node.verification::replconf);
     request("HISTORY", Right.REPLICA, in -> ifBound(node.historyRequests, in));
+    request("SHARD", Right.REPLICA, in -> ifBound(node.shardRequests, in));
     request("SHARED-CHECK", Right.REPLICA, in -> ifBound(node.sharedChecks, in));
     request("SHARED", Right.ADMIN, in -> ifBound(node.sharedEdits, in));
     request("GROUP", Right.SENTINEL, orders::group);

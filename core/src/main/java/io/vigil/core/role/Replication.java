@@ -51,6 +51,7 @@ public final class Replication {
 
   public final HandOver handOver = new HandOver(this);
   Consumer<Invocation> historyRequests;
+  Consumer<Invocation> shardRequests;
   Consumer<Invocation> sharedEdits;
   Consumer<Invocation> sharedChecks;
   private Runnable afterRelease;
@@ -163,6 +164,11 @@ public final class Replication {
   /** Binds the handler of REPLCONF HISTORY, on a node of a group. */
   public void historyRequests(Consumer<Invocation> handler) {
     historyRequests = handler;
+  }
+
+  /** Binds the handler of REPLCONF SHARD, under {@code vigil-shards}. */
+  public void shardRequests(Consumer<Invocation> handler) {
+    shardRequests = handler;
   }
 
   /** Binds the handlers of REPLCONF SHARED and SHARED-CHECK, where nodes share state. */

@@ -25,6 +25,7 @@ public final class Directory {
   private List<KnownShard> shards;
   private ShardMap map;
   private boolean sharded;
+  private boolean hasMapFromPrimary;
   private long claims;
 
   /** The seeds are nodes of the first group, or for a proxy those of any one shard. */
@@ -94,9 +95,10 @@ public final class Directory {
     shards.forEach(each -> each.finder.stop());
   }
 
-  /** Takes a map if it is a later version of the present one. */
+  /** Takes a map if it is a later version, unless the first group's primary reports its own. */
   public void offer(ShardMap offered) {
-    if (offered != null && (map == null || offered.version() > map.version())) {
+    boolean hearsAuthor = hasMapFromPrimary && first().isReachable(first().primary());
+    if (offered != null && !hearsAuthor && (map == null || offered.version() > map.version())) {
       adopt(offered);
     }
   }
@@ -131,6 +133,7 @@ public final class Directory {
     }
     ShardMap reported = ShardMap.parse(news.map());
     if (reported != null && isPrimary && report.group().equals(reported.first().id())) {
+      hasMapFromPrimary = true;
       adopt(reported); // It is right even if its version has gone back.
     } else if (reported != null && (map == null || reported.first().id().equals(first().id()))) {
       offer(reported);

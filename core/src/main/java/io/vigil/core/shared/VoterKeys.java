@@ -158,6 +158,13 @@ final class VoterKeys {
   /** Puts the entries into effect. */
   void refresh() {
     trusted.values().removeIf(holder -> !holder.voterId.isEmpty());
+    for (String name : entries.names(Kind.SHARD_KEY)) {
+      String[] fields = entries.get(name).split(" ", -1);
+      String voterId = Kind.SHARD_KEY.id(name);
+      if (fields.length >= 2 && !node.isVoter(voterId) && !voters.isRemoved(voterId)) {
+        trusted.put(fields[0], new Holder(fields[1], voterId));
+      }
+    }
     for (String name : entries.names(Kind.VOTER_KEY)) {
       String[] fields = entries.get(name).split(" ", -1);
       String voterId = Kind.VOTER_KEY.id(name);

@@ -451,6 +451,7 @@ final class Rules {
             core + "cluster.strong",
             core + "group",
             core + "forwarding",
+            core + "shards",
             core + "node")
         .should()
         .dependOnClassesThat(
@@ -493,7 +494,7 @@ final class Rules {
         .that()
         .resideInAnyPackage(core + "lifecycle", core + "node", core + "service")
         .and()
-        .haveNameNotMatching(".*[.](NodeMode|ClusterMode|ClusterServer|GroupMode)")
+        .haveNameNotMatching(".*[.](NodeMode|ClusterMode|ClusterServer|GroupMode|ShardsMode)")
         .should()
         .accessTargetWhere(
             describe(

@@ -1,0 +1,61 @@
+package io.vigil.core.group;
+
+import io.vigil.core.consensus.Status;
+import io.vigil.core.consensus.View;
+
+/**
+ * Keeps nodes out of a shard that would serve every slot. A view has slots only once the group is
+ * one shard of several, and they begin with the number of the spread database and a dot.
+ */
+public final class GroupSharding {
+  private final Group group;
+  Runnable review = () -> {};
+
+  GroupSharding(Group group) {
+    this.group = group;
+  }
+
+  /** The action runs whenever the view, its commit or this node's leadership may have changed. */
+  public void onReview(Runnable action) {
+    review = action;
+  }
+
+  /** What heartbeats say: the spread database, or nothing without {@code vigil-shards}. */
+  String line() {
+    return group.settings.vigilShards.isSet() ? group.settings.vigilShardsDatabase.text() : "";
+  }
+
+  /** True if every voter runs with the same directives for shards. */
+  public boolean isUnanimous() {
+    View view = group.consensus().view();
+    long others =
+        group.roster.peers().stream()
+            .filter(peer -> view.contains(peer.id()) && !peer.id().equals(group.controls().id()))
+            .filter(peer -> peer.heartbeat() != null && peer.heartbeat().shards().equals(line()))
+            .map(Peer::id)
+            .distinct()
+            .count();
+    return others >= view.voters().size() - 1;
+  }
+
+  /** Why this node must not run with its data, or null. */
+  public String objectionToData() {
+    return objectionTo(line());
+  }
+
+  String objectionTo(Status peer) {
+    Heartbeat said = group.consensus().view().slots().isEmpty() ? null : Heartbeat.of(peer);
+    return said == null ? null : objectionTo(said.shards());
+  }
+
+  private String objectionTo(String line) {
+    String slots = group.consensus().view().slots();
+    int dot = slots.indexOf('.');
+    return dot < 0 || slots.startsWith(line + ".")
+        ? null
+        : "The group is a shard, so its nodes need release 0.4.0 or later, vigil-shards, and"
+            + " vigil-shards-database "
+            + slots.substring(0, dot)
+            + ".";
+  }
+}

@@ -1,0 +1,85 @@
+package io.vigil.core.node;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Ascii;
+import io.vigil.core.keyspace.Database;
+import io.vigil.core.persist.store.LibraryStore;
+import io.vigil.core.rdb.RdbException;
+import io.vigil.core.shards.ShardHost;
+import java.util.List;
+
+/** Binds the shards to the node's keyspace and functions. */
+final class ShardData extends SlotTransfer implements ShardHost {
+  private final Node node;
+  private final int spread;
+
+  ShardData(Node node, int spread) {
+    super(node, spread);
+    this.node = node;
+    this.spread = spread;
+  }
+
+  @Override
+  public boolean isSafe(long offset) {
+    return node.replication.isCommitted(offset);
+  }
+
+  @Override
+  public boolean awaitsFsync(long offset) {
+    return false; // A commit includes it.
+  }
+
+  @Override
+  public Load load() {
+    long wholeBytes = 0;
+    for (int i = 0; i < node.keyspace.databaseCount(); i++) {
+      Database database = node.keyspace.database(i);
+      wholeBytes += i == spread || database.size() == 0 ? 0 : database.allocator().usedBytes();
+    }
+    return new Load(
+        node.eviction.effectiveLimitBytes(),
+        node.keyspace.memory().usedBytes(),
+        wholeBytes,
+        node.keyspace.database(spread).size(),
+        node.observed.stats.commands,
+        node.eviction.isEnabled());
+  }
+
+  @Override
+  public boolean isEmpty() {
+    for (int i = 0; i < node.keyspace.databaseCount(); i++) {
+      if (node.keyspace.database(i).size() > 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  @Override
+  public List<byte[]> libraries() {
+    return node.scripting.functions().current().sources();
+  }
+
+  @Override
+  public String replaceLibraries(List<byte[]> sources) {
+    LibraryStore.Loading loading = node.functions.loadBeside();
+    try {
+      for (byte[] source : sources) {
+        loading.add(source);
+      }
+    } catch (RdbException wrong) {
+      return wrong.getMessage();
+    }
+    loading.commit();
+    node.persistence.state().changes++;
+    node.propagation.also(
+        0,
+        Arguments.of(
+            Ascii.bytes("FUNCTION"),
+            Ascii.bytes("RESTORE"),
+            node.functions.of(sources),
+            Ascii.bytes("FLUSH")));
+    node.propagation.flushOutsideUnit();
+    return null;
+  }
+}

@@ -1,0 +1,284 @@
+package io.vigil.core.shards;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.base.KeySlot;
+import io.vigil.core.config.Durability;
+import io.vigil.core.router.Shard;
+import io.vigil.core.router.ShardMap;
+import io.vigil.core.spec.CommandError;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Which groups are in the map: the first group's primary founds it, and lets shards in and out. */
+final class Admission {
+  static final String CROSS_SLOT = "cross-slot";
+  static final String SPREAD_ANYWAY = "spread-anyway";
+  static final String LAST_LOSS = "last-loss";
+
+  /** A new first group listens for this long for the shards of one that has lost its files. */
+  private static final long LISTEN_MS = 1_000;
+
+  private static final long FORGET_MS = 3_000;
+  private static final int MOST_NAMES = 32;
+
+  /** A group that asks to be polled; {@code map} is its copy, or null. */
+  record Caller(Shard shard, long database, boolean isEmpty, ShardMap map) {}
+
+  record Refused(Caller caller, String reason, long atMs) {}
+
+  /** By id. */
+  final Map<String, Refused> refused = new LinkedHashMap<>();
+
+  private final Shards node;
+  private long servingSinceMs = Long.MAX_VALUE;
+
+  /** The map of an earlier first group whose shards still run; null if none has called. */
+  private ShardMap inherited;
+
+  Admission(Shards node) {
+    this.node = node;
+  }
+
+  /** True while a group that is empty, or a copy, does not know whether it is alone. */
+  boolean isListening() {
+    return node.map() == null
+        && (node.host.isEmpty() || node.entries.note(Shards.MAP) != null)
+        && node.nowMs() - LISTEN_MS < servingSinceMs;
+  }
+
+  /** True if it must not start over with all slots. */
+  boolean isBlocked() {
+    return node.map() == null && inherited != null;
+  }
+
+  String waitingFor() {
+    if (isBlocked()) {
+      return lostFirstGroup();
+    }
+    return refused.values().stream()
+        .map(each -> each.caller.shard.name() + " to join: " + each.reason)
+        .findFirst()
+        .orElse("");
+  }
+
+  private String lostFirstGroup() {
+    return "the operator: the shards belong to an earlier first group, whose data this one lacks."
+        + " SHARDS ACCEPT-LOSS "
+        + node.nodes().getFirst().joined()
+        + " takes its place";
+  }
+
+  void step() {
+    servingSinceMs = Math.min(servingSinceMs, node.nowMs());
+    refused.values().removeIf(each -> node.nowMs() - each.atMs > FORGET_MS);
+    if (node.map() == null && !isListening() && !isBlocked()) {
+      publish(new ShardMap(1, node.slots.database(), false, List.of(self())));
+    } else if (node.map() != null && !node.map().spread()) {
+      ShardMap now =
+          new ShardMap(node.map().version() + 1, node.slots.database(), false, List.of(self()));
+      if (now.database() != node.map().database()
+          || !Set.copyOf(now.first().nodes()).equals(Set.copyOf(node.map().first().nodes()))) {
+        publish(now);
+      }
+    }
+    if (!node.slots.crossSlot.isEmpty()) {
+      Set<String> names = new TreeSet<>(node.slots.crossSlot);
+      node.slots.crossSlot.clear();
+      String noted = node.entries.note(CROSS_SLOT);
+      names.addAll(noted == null ? List.of() : List.of(noted.split(" ", -1)));
+      node.entries.note(
+          CROSS_SLOT, names.stream().limit(MOST_NAMES).collect(Collectors.joining(" ")));
+    }
+  }
+
+  private Shard self() {
+    return new Shard(node.own.groupId(), node.nodes(), false);
+  }
+
+  void publish(ShardMap map) {
+    node.entries.note(Shards.MAP, map.encode());
+    node.soon(0);
+  }
+
+  /** Takes back a map that this group has lost with some writes; true if it was one. */
+  boolean recall(ShardMap copy) {
+    boolean lost =
+        copy != null
+            && copy.first().id().equals(node.own.groupId())
+            && (node.map() == null
+                || copy.version() > node.map().version()
+                || !node.map().spread());
+    if (lost) {
+      resume(copy);
+    }
+    return lost;
+  }
+
+  private void resume(ShardMap map) {
+    node.own.unsettle();
+    long version = Math.max(map.version(), node.map() == null ? 0 : node.map().version());
+    publish(new ShardMap(version + 1, map.database(), true, map.shards()));
+  }
+
+  /** Returns the reply to JOIN. */
+  String called(Caller caller) {
+    step();
+    recall(caller.map);
+    ShardMap map = node.map();
+    String id = caller.shard.id();
+    if (map != null && map.find(id) != null && !id.equals(node.own.groupId())) {
+      return "OK";
+    }
+    if (caller.map != null && caller.map.first().id().equals(node.own.groupId())) {
+      return Joining.REMOVED;
+    }
+    String objection = caller.map == null ? objectionTo(caller) : inherit(caller.map);
+    if (objection != null) {
+      if (refused.size() < ShardMap.MAX_SHARDS || refused.containsKey(id)) {
+        refused.put(id, new Refused(caller, objection, node.nowMs()));
+      }
+      throw new CommandError("ERR " + objection);
+    }
+    if (caller.map == null) {
+      admit(caller.shard);
+    }
+    refused.remove(id);
+    return "OK";
+  }
+
+  private String inherit(ShardMap map) {
+    if (node.map() != null && node.map().spread()) {
+      return "it is a shard of another deployment";
+    }
+    inherited = inherited == null || map.version() > inherited.version() ? map : inherited;
+    if (node.map() == null && isRelaxed()) {
+      acceptLoss(node.nodes().getFirst());
+      return null;
+    }
+    return "it waits for " + lostFirstGroup();
+  }
+
+  /** At these levels a group comes back without an operator, and so do shards. */
+  private boolean isRelaxed() {
+    return node.settings.durability() != Durability.ALWAYS;
+  }
+
+  private String objectionTo(Caller caller) {
+    ShardMap map = node.map();
+    if (map == null) {
+      throw new CommandError("TRYAGAIN The first group is starting");
+    }
+    for (Shard shard : map.shards()) {
+      if (shard.nodes().stream().anyMatch(caller.shard.nodes()::contains)) {
+        if (shard.equals(map.first())
+            || !isRelaxed()
+            || !Set.copyOf(shard.nodes()).equals(Set.copyOf(caller.shard.nodes()))) {
+          return "it is a new group at the addresses of the shard "
+              + shard.name()
+              + ". If that shard's data are gone, run SHARDS ACCEPT-LOSS "
+              + shard.nodes().getFirst().joined();
+        }
+        acceptLoss(shard.nodes().getFirst());
+      }
+    }
+    if (caller.database != map.database()) {
+      return "its vigil-shards-database differs from the first group's";
+    }
+    if (!caller.isEmpty) {
+      return "a new shard must be empty, and it has keys";
+    }
+    if (node.map().shards().size() == ShardMap.MAX_SHARDS) {
+      return "there are " + ShardMap.MAX_SHARDS + " shards, which is the limit";
+    }
+    return map.spread() ? null : objectionToSpreading();
+  }
+
+  private String objectionToSpreading() {
+    if (!node.group.sharding().isUnanimous()) {
+      return "not all nodes of the first group run with the same vigil-shards directives";
+    }
+    String seen = node.entries.note(CROSS_SLOT);
+    return seen == null || node.entries.note(SPREAD_ANYWAY) != null
+        ? null
+        : "clients have sent commands that would get CROSSSLOT ("
+            + seen
+            + "). Give their keys a hash tag or another database, then run SHARDS SPREAD";
+  }
+
+  private void admit(Shard shard) {
+    if (!node.map().spread()) {
+      BitSet all = new BitSet();
+      all.set(0, KeySlot.COUNT);
+      node.own.settle(all);
+    }
+    List<Shard> shards = new ArrayList<>(node.map().shards());
+    shards.add(shard);
+    node.env.log().notice("The group " + shard.name() + " joins as a shard.");
+    publish(node.map().with(shards));
+  }
+
+  // ---- leaving
+
+  private Shard shardAt(Address address) {
+    ShardMap map = node.map();
+    Shard shard =
+        map == null
+            ? null
+            : map.shards().stream()
+                .filter(each -> each.nodes().contains(address))
+                .findFirst()
+                .orElse(null);
+    if (shard == null) {
+      throw new CommandError("ERR No shard has a node at that address. SHARDS STATUS lists them");
+    }
+    if (shard.equals(map.first())) {
+      throw new CommandError(
+          "ERR The first group cannot leave: it keeps the other databases and the map");
+    }
+    return shard;
+  }
+
+  void drain(Address address) {
+    Shard shard = shardAt(address);
+    Shard leaving = new Shard(shard.id(), shard.nodes(), true);
+    publish(
+        node.map()
+            .with(
+                node.map().shards().stream()
+                    .map(each -> each.equals(shard) ? leaving : each)
+                    .toList()));
+  }
+
+  void drop(Shard shard) {
+    node.env.log().notice("The shard " + shard.name() + " has been removed.");
+    publish(
+        node.map().with(node.map().shards().stream().filter(each -> !each.equals(shard)).toList()));
+  }
+
+  /** Gives up the shard at that address; its slots return empty. */
+  void acceptLoss(Address address) {
+    if (inherited != null && node.nodes().contains(address)) {
+      List<Shard> shards = new ArrayList<>(inherited.shards());
+      shards.set(0, self());
+      resume(inherited.with(shards));
+      inherited = null;
+      refused.clear();
+    } else {
+      Shard shard = shardAt(address);
+      ShardLink link = node.coordinator.links.get(shard.id());
+      if (link != null && link.problem.isEmpty()) {
+        throw new CommandError(
+            "ERR That shard works, so there is no loss to accept. SHARDS REMOVE drains it");
+      }
+      drop(shard);
+    }
+    node.env.log().warning("The keys of the shard at " + address + " are lost.");
+    node.entries.note(LAST_LOSS, Long.toString(node.env.clock().wallMs() / 1000));
+  }
+}

@@ -1,0 +1,168 @@
+package io.vigil.core.shards;
+
+import io.vigil.core.command.common.Deferred;
+import io.vigil.core.consensus.Leadership;
+import io.vigil.core.resp.ReplyWriter;
+import io.vigil.core.router.Shard;
+import io.vigil.core.router.ShardMap;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** The first group's primary, for one epoch. All that must outlast it is in the shared state. */
+final class Coordinator {
+  /** For so long a change of the shared state waits for a shard that seems to work. */
+  private static final long COPY_TIMEOUT_MS = 2_000;
+
+  final Leadership leadership;
+  final Admission admission;
+  final Rebalancer rebalancer;
+
+  /** In the order of the map. */
+  final Map<String, ShardLink> links = new LinkedHashMap<>();
+
+  /**
+   * Counts orders and changes. Reports that were all asked for after the last change are a
+   * snapshot.
+   */
+  long clock;
+
+  long changedAt;
+
+  /** The latest that has committed; null at first. */
+  CopiedState state;
+
+  private final Shards node;
+  private final List<Waiting> waiting = new ArrayList<>();
+  private CopiedState uncommitted;
+
+  private record Waiting(Deferred reply, long serial, long untilMs) {}
+
+  Coordinator(Shards node, Leadership leadership) {
+    this.node = node;
+    this.leadership = leadership;
+    admission = new Admission(node);
+    rebalancer = new Rebalancer(node, this);
+  }
+
+  /** Call while the view is final and the shared state may change. */
+  void step() {
+    admission.step();
+    ShardMap map = node.map();
+    if (map != null && map.spread()) {
+      node.directory.offer(map);
+      match(map);
+      refreshState();
+      // Without the lease, another primary may have changed this group's own ledger.
+      if (leadership.holdsLease(node.nowMs())) {
+        links.values().forEach(ShardLink::step);
+        if (!learnFromReports(map)) {
+          rebalancer.step(map);
+        }
+      } else {
+        node.soon(Shards.BUSY_MS);
+      }
+    }
+    waiting.removeIf(this::answer);
+  }
+
+  private void match(ShardMap map) {
+    for (ShardLink link : List.copyOf(links.values())) {
+      if (map.find(link.id) == null) {
+        links.remove(link.id).close();
+        changedAt = ++clock;
+      }
+    }
+    map.shards()
+        .forEach(shard -> links.computeIfAbsent(shard.id(), id -> new ShardLink(this, node, id)));
+  }
+
+  private void refreshState() {
+    if (uncommitted == null && state != node.state()) {
+      uncommitted = node.state();
+    }
+    if (uncommitted != null && node.replication.isCommitted(uncommitted.offset())) {
+      state = uncommitted;
+      uncommitted = null;
+    }
+    if (state != node.state()) {
+      node.soon(1);
+    }
+  }
+
+  /** True if the map has changed. */
+  private boolean learnFromReports(ShardMap map) {
+    Map<String, String> keys = new TreeMap<>();
+    List<Shard> shards = new ArrayList<>();
+    for (Shard shard : map.shards()) {
+      ShardReport report = links.get(shard.id()).report;
+      if (report != null && admission.recall(ShardMap.parse(report.map()))) {
+        return true;
+      }
+      boolean same = report == null || Set.copyOf(report.nodes()).equals(Set.copyOf(shard.nodes()));
+      shards.add(same ? shard : new Shard(shard.id(), report.nodes(), shard.leaving()));
+      keys.putAll(report == null ? Map.of() : report.voterKeys());
+    }
+    node.entries.trust(keys, links.values().stream().allMatch(link -> link.report != null));
+    if (!shards.equals(map.shards())) {
+      admission.publish(map.with(shards));
+    }
+    return !shards.equals(map.shards());
+  }
+
+  /** Replies once all shards have the shared state as it is now. */
+  void awaitCopies(Deferred reply) {
+    waiting.add(new Waiting(reply, node.serial(), node.nowMs() + COPY_TIMEOUT_MS));
+    node.soon(0);
+  }
+
+  private boolean answer(Waiting each) {
+    List<ShardLink> behind =
+        links.values().stream()
+            .filter(link -> !link.id.equals(node.own.groupId()))
+            .filter(
+                link ->
+                    !link.has(node.state())
+                        && (link.copied == null || link.copied.serial() < each.serial))
+            // One that has no slots yet gets none before it has caught up.
+            .filter(link -> link.report == null || link.report.settled())
+            .toList();
+    if (behind.isEmpty()) {
+      each.reply.complete(ReplyWriter::ok);
+    } else if (node.nowMs() >= each.untilMs) {
+      String names = behind.stream().map(link -> nameOf(link.id)).collect(Collectors.joining("; "));
+      each.reply.complete(
+          out ->
+              out.error(
+                  "ERR The change is in effect, except on these shards, which get it when they"
+                      + " reply again: "
+                      + names));
+    }
+    return behind.isEmpty() || node.nowMs() >= each.untilMs;
+  }
+
+  String nameOf(String id) {
+    Shard shard = node.map().find(id);
+    return shard == null ? id : shard.name();
+  }
+
+  /** Empty while nothing keeps the shards from getting their shares. */
+  String waitingFor() {
+    return admission.waitingFor().isEmpty() ? rebalancer.waitingFor : admission.waitingFor();
+  }
+
+  void close() {
+    links.values().forEach(ShardLink::close);
+    waiting.forEach(
+        each ->
+            each.reply.complete(
+                out ->
+                    out.error(
+                        "ERR The change is in effect on the first group, which has just lost its"
+                            + " primary. The other shards get it from the next one")));
+  }
+}

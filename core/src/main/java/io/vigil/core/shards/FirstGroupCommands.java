@@ -1,0 +1,80 @@
+package io.vigil.core.shards;
+
+import io.vigil.core.command.common.Invocation;
+import io.vigil.core.config.ConfigRegistry;
+import io.vigil.core.config.Directive;
+import io.vigil.core.script.LoadedScripts;
+import io.vigil.core.spec.CommandError;
+import io.vigil.core.spec.CommandSpec;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Keeps clients from changing, on another shard, what belongs to the first group. */
+record FirstGroupCommands(Shards node, ConfigRegistry config, LoadedScripts scripts) {
+  List<CommandSpec> adapt(List<CommandSpec> commands) {
+    return commands.stream().map(spec -> adapt(spec.name(), spec)).toList();
+  }
+
+  private CommandSpec adapt(String name, CommandSpec spec) {
+    return switch (name) {
+      case "acl", "config", "function", "script" ->
+          spec.withSubcommands(each -> adapt(name + "|" + each.name(), each));
+      case "acl|setuser",
+          "acl|deluser",
+          "acl|load",
+          "function|load",
+          "function|delete",
+          "function|flush",
+          "function|restore" ->
+          elsewhere(spec, in -> true, this::refuse);
+      case "config|set" -> elsewhere(spec, this::setsGroupWide, this::refuse);
+      case "script|load" -> elsewhere(spec, in -> true, this::cache);
+      default -> spec;
+    };
+  }
+
+  private CommandSpec elsewhere(
+      CommandSpec spec, Predicate<Invocation> applies, Consumer<Invocation> instead) {
+    return spec.withHandler(
+        context -> {
+          Invocation in = (Invocation) context;
+          if (in.origin().mustObey() || node.isFirst() || node.map() == null || !applies.test(in)) {
+            spec.handler().run(context);
+          } else {
+            instead.accept(in);
+          }
+        });
+  }
+
+  private boolean setsGroupWide(Invocation in) {
+    for (int i = 2; i + 1 < in.count(); i += 2) {
+      Directive directive = config.directive(in.text(i));
+      if (directive != null
+          && directive.isGroupWide()
+          && config.wouldChange(directive, in.text(i + 1))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void refuse(Invocation in) {
+    for (int i = 2; i < in.count(); i++) {
+      in.redact(i);
+    }
+    throw new CommandError(
+        "ERR Users, functions and group-wide settings are the same on all shards. Send this to a"
+            + " node of the first group: "
+            + node.map().first().name());
+  }
+
+  /** Cluster clients send it to every primary; the first group's copy follows. */
+  private void cache(Invocation in) {
+    String error = scripts.cache(in.arguments().copy(2));
+    if (error != null) {
+      throw new CommandError(error);
+    }
+    in.reply().bulk(LoadedScripts.digest(in.arguments(), 2));
+  }
+}

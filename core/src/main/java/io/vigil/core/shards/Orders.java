@@ -1,0 +1,245 @@
+package io.vigil.core.shards;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.base.Numbers;
+import io.vigil.core.base.SlotRanges;
+import io.vigil.core.cluster.migration.SlotMigration;
+import io.vigil.core.command.common.Invocation;
+import io.vigil.core.consensus.Consensus;
+import io.vigil.core.relay.Fields.Malformed;
+import io.vigil.core.router.KnownShard;
+import io.vigil.core.router.Shard;
+import io.vigil.core.router.ShardMap;
+import io.vigil.core.shared.ShardEntries;
+import io.vigil.core.spec.CommandError;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.SortedMap;
+
+/**
+ * REPLCONF SHARD, whose one argument is a message from another shard's primary.
+ *
+ * <pre>
+ *   JOIN id database empty|data nodes map     to the first group
+ *   ESTABLISH ..., OUTCOME ...                of a move, as in CLUSTER SYNCSLOTS
+ *   POLL  first epoch -                       from the first group; each gets a ShardReport
+ *   COPY  first epoch changes
+ *   MOVE  first epoch target slots
+ *   GRANT first epoch version slots           what this shard owns from now on
+ * </pre>
+ */
+final class Orders {
+  private static final CommandError NOT_NOW =
+      new CommandError("TRYAGAIN This node is not a serving primary");
+  private static final int ORDER_WORDS = 4;
+  private static final int JOIN_WORDS = 6;
+
+  private final Shards node;
+
+  // Of the latest order, so that a deposed primary's come too late.
+  private String firstId = "";
+  private long firstEpoch;
+
+  private String copiedDigest;
+
+  Orders(Shards node) {
+    this.node = node;
+  }
+
+  void receive(Invocation in) {
+    in.redact(2);
+    if (!node.group.isOfAnyShard(in.session()) || !in.mayBlock()) {
+      throw new CommandError("NOPERM Only the nodes of a shard may send this");
+    }
+    if (!node.own.isFree() || !node.entries.mayPublish()) {
+      throw NOT_NOW;
+    }
+    String message = in.text(2);
+    String[] words = message.split(" ", message.startsWith("COPY ") ? ORDER_WORDS : -1);
+    if (words[0].equals("ESTABLISH")) {
+      establish(in, List.of(words));
+    } else if (words[0].equals("OUTCOME") && words.length == 3) {
+      in.reply()
+          .bulk(node.own.transfers.outcome(words[1], words[2], node.own.moves.isRunning(words[2])));
+    } else if (words[0].equals("JOIN") && words.length == JOIN_WORDS) {
+      join(in, words);
+    } else if (words.length >= ORDER_WORDS && !node.isFirst()) {
+      requireLatest(words[1], number(words[2]));
+      obey(words);
+      node.joining.polled();
+      node.log.holdReplyUntilCommit();
+      in.reply().bulk(report().encode());
+    } else {
+      throw CommandError.SYNTAX;
+    }
+    node.soon(0);
+  }
+
+  private void join(Invocation in, String[] words) {
+    List<Address> nodes = ShardMap.addresses(words[4]);
+    if (nodes == null || !words[1].matches("[0-9a-f]{40}")) {
+      throw CommandError.SYNTAX;
+    }
+    if (!node.isFirst()) {
+      throw new CommandError(
+          "ERR vigil-shards must list the first group, with the addresses of its vigil-group line");
+    }
+    if (node.coordinator == null || !node.replication.consensus().isViewFinal()) {
+      throw NOT_NOW;
+    }
+    Admission.Caller caller =
+        new Admission.Caller(
+            new Shard(words[1], nodes, false),
+            number(words[2]),
+            words[3].equals("empty"),
+            ShardMap.parse(words[5]));
+    String answer = node.coordinator.admission.called(caller);
+    node.log.holdReplyUntilCommit();
+    in.reply().bulk(answer);
+  }
+
+  private void requireLatest(String id, long epoch) {
+    if (id.equals(firstId) && epoch < firstEpoch) {
+      throw new CommandError("ERR The first group has a later primary");
+    }
+    firstId = id;
+    firstEpoch = epoch;
+  }
+
+  /** Also for the first group's orders to itself. One that no longer fits changes nothing. */
+  void obey(String[] words) {
+    boolean isOurs = node.map() != null && node.map().first().id().equals(words[1]);
+    switch (words[0] + "/" + words.length) {
+      case "POLL/4" -> {}
+      case "COPY/4" -> copy(words[3].getBytes(StandardCharsets.ISO_8859_1));
+      case "MOVE/5" -> {
+        KnownShard target = node.directory.find(words[3]);
+        BitSet slots = slots(words[4]);
+        BitSet foreign = (BitSet) slots.clone();
+        foreign.andNot(node.own.ledger().owned());
+        if (isOurs
+            && isIdle()
+            && foreign.isEmpty()
+            && !slots.isEmpty()
+            && target != null
+            && target.primary() != null) {
+          node.own.give(slots, target);
+        }
+      }
+      case "GRANT/5" -> {
+        if (isOurs
+            && node.own.moves.isIdle()
+            && number(words[3]) == node.replication.consensus().view().version()) {
+          node.own.settle(slots(words[4]));
+        }
+      }
+      default -> throw CommandError.SYNTAX;
+    }
+  }
+
+  private boolean isIdle() {
+    return node.own.isSettled()
+        && node.own.moves.isIdle()
+        && node.own.ledger().transfers().isEmpty();
+  }
+
+  private void copy(byte[] changes) {
+    CopiedState before = node.state();
+    SortedMap<String, String> values;
+    try {
+      values = before.valuesAfter(changes);
+    } catch (Malformed wrong) {
+      throw new CommandError("ERR " + wrong.getMessage());
+    }
+    ShardMap map = values == null ? null : ShardMap.parse(ShardEntries.noteIn(values, Shards.MAP));
+    if (map == null
+        || map.find(node.own.groupId()) == null
+        || (node.map() != null && map.version() < node.map().version())) {
+      return;
+    }
+    if (copiedDigest != null && !copiedDigest.equals(before.digest())) {
+      node.env
+          .log()
+          .warning(
+              "Users or settings were changed in this shard's files, and the first group's replace"
+                  + " them. Make the change there.");
+    }
+    List<byte[]> libraries = CopiedState.librariesIn(values);
+    if (!Arrays.deepEquals(
+        libraries.toArray(), CopiedState.librariesIn(before.values()).toArray())) {
+      String error = node.host.replaceLibraries(libraries);
+      if (error != null) {
+        throw new CommandError("ERR " + error);
+      }
+    }
+    node.entries.copy(values);
+    copiedDigest = node.state().digest();
+  }
+
+  /** A replica's state follows its primary's copies. */
+  void deposed() {
+    copiedDigest = null;
+  }
+
+  /** ESTABLISH SOURCE id NAME name SLOTSRANGE first last ... STRONG id */
+  private void establish(Invocation in, List<String> words) {
+    if (words.size() < 10 || words.size() % 2 != 0 || !words.get(4).matches("[0-9a-f]{40}")) {
+      throw CommandError.SYNTAX;
+    }
+    BitSet slots = new BitSet();
+    for (int at = 6; at < words.size() - 2; at += 2) {
+      slots.or(slots(words.get(at) + "-" + words.get(at + 1)));
+    }
+    ShardMap map = node.map();
+    String source = words.get(2);
+    if (map == null
+        || map.find(source) == null
+        || map.find(node.own.groupId()).leaving()
+        || !isIdle()
+        || slots.intersects(node.own.ledger().owned())) {
+      throw new CommandError("ERR This shard cannot take these slots now");
+    }
+    in.session().database(node.slots.database());
+    node.own.moves.take(
+        words.get(4),
+        slots,
+        source,
+        node.own.transfers.importHandoff(source, null),
+        in.session(),
+        in.defer());
+  }
+
+  ShardReport report() {
+    Consensus consensus = node.replication.consensus();
+    SlotMigration last = node.own.moves.records().stream().findFirst().orElse(null);
+    boolean failed = last != null && last.export() && last.state() == SlotMigration.State.FAILED;
+    return new ShardReport(
+        node.own.groupId(),
+        node.nodes(),
+        consensus.view().version(),
+        node.own.ledger(),
+        node.own.isSettled(),
+        consensus.servesWithAllOf(consensus.view().voters().size())
+            && node.group.sharding().isUnanimous(),
+        node.state().digest(),
+        node.map() == null ? "" : node.map().encode(),
+        last == null || last.isOver() ? "" : SlotRanges.text(last.slots()),
+        failed ? last.message() : "",
+        node.host.load(),
+        node.entries.voterKeys());
+  }
+
+  private static long number(String word) {
+    return Numbers.parseLong(word).orElseThrow(() -> CommandError.SYNTAX);
+  }
+
+  private static BitSet slots(String word) {
+    BitSet slots = SlotRanges.parse(word);
+    if (slots == null) {
+      throw CommandError.SYNTAX;
+    }
+    return slots;
+  }
+}

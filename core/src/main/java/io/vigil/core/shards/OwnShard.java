@@ -1,0 +1,254 @@
+package io.vigil.core.shards;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.base.KeySlot;
+import io.vigil.core.cluster.local.SlotData;
+import io.vigil.core.cluster.migration.MigrationSite;
+import io.vigil.core.cluster.migration.SlotMoves;
+import io.vigil.core.cluster.strong.LedgerKeeper;
+import io.vigil.core.cluster.strong.SlotLedger;
+import io.vigil.core.cluster.strong.SlotTransfers;
+import io.vigil.core.config.Settings;
+import io.vigil.core.consensus.Consensus;
+import io.vigil.core.consensus.ReplicatedLog;
+import io.vigil.core.env.Env;
+import io.vigil.core.link.Credentials;
+import io.vigil.core.link.Dialer;
+import io.vigil.core.relay.Greeting;
+import io.vigil.core.router.KnownShard;
+import java.util.BitSet;
+import java.util.List;
+
+/**
+ * This group's ledger, and its end of the moves. The ledger's id is {@code database.epoch}, with
+ * the epoch of the last loss after which the first group has confirmed it.
+ */
+final class OwnShard implements LedgerKeeper, MigrationSite {
+  private static final long UNSETTLED = -1;
+
+  final SlotTransfers transfers;
+  final SlotMoves moves;
+  private final Shards node;
+  private final BitSet unserved = new BitSet();
+  private String ledgerText = "";
+  private SlotLedger ledger = SlotLedger.parse("");
+  private String hashedGroup = "";
+  private String id = "";
+
+  /** The ledger for which left-over keys were last looked for. */
+  private SlotLedger swept;
+
+  OwnShard(Shards node) {
+    this.node = node;
+    transfers = new SlotTransfers(node.env, this);
+    moves = new SlotMoves(this, transfers);
+  }
+
+  /** False until this group is one shard of several. */
+  boolean hasLedger() {
+    return !consensus().view().slots().isEmpty();
+  }
+
+  /**
+   * False in a new shard, and after a loss of writes, which may have undone a move. Such a shard
+   * serves no slot, and deletes no key, until the first group has compared all ledgers.
+   */
+  boolean isSettled() {
+    return ledger().shardId().equals(ledgerId(consensus().view().loss().epoch()));
+  }
+
+  private String ledgerId(long lossEpoch) {
+    return node.slots.database() + "." + lossEpoch;
+  }
+
+  void settle(BitSet owned) {
+    record(new SlotLedger(ledgerId(consensus().view().loss().epoch()), owned, List.of()));
+  }
+
+  void unsettle() {
+    moves.failAll("The shard's slots are in doubt");
+    record(new SlotLedger(ledgerId(UNSETTLED), ledger().owned(), ledger().transfers()));
+  }
+
+  /** Call between commands. */
+  void step() {
+    moves.tick();
+    moves.reviewExports();
+    transfers.resolve(moves::isRunning);
+    if (!isFinal() || !isFree()) {
+      return;
+    }
+    transfers.committed(moves);
+    endTransfersWithLostShards();
+    if (!ledger().equals(swept)) {
+      swept = ledger();
+      unserved.andNot(swept.owned());
+      for (int slot = swept.owned().nextClearBit(0);
+          slot < KeySlot.COUNT;
+          slot = swept.owned().nextClearBit(slot + 1)) {
+        if (server().keysIn(slot) > 0) {
+          moves.cleaner().add(slot);
+        }
+      }
+    }
+  }
+
+  /** A move begins only once both shards have a map with the other. */
+  private void endTransfersWithLostShards() {
+    for (SlotLedger.Transfer transfer : ledger().transfers()) {
+      if (node.map() != null
+          && node.map().find(transfer.group()) == null
+          && !moves.isRunning(transfer.name())) {
+        record(ledger().withOwned(transfer.slots(), transfer.incoming()).without(transfer));
+      }
+    }
+  }
+
+  void deposed() {
+    swept = null;
+    moves.failAll("This node is no longer the elected primary");
+  }
+
+  void give(BitSet slots, KnownShard target) {
+    Target to = new Target(target.id(), target.primary(), () -> Long.MIN_VALUE / 2);
+    moves.give(slots, to, transfers.exportHandoff(null));
+  }
+
+  // ---- the ledger
+
+  @Override
+  public SlotLedger ledger() {
+    String text = consensus().view().slots();
+    if (!text.equals(ledgerText)) {
+      ledgerText = text;
+      try {
+        ledger = SlotLedger.parse(text);
+      } catch (IllegalArgumentException damaged) {
+        node.env
+            .log()
+            .warning(
+                "The slots stored with the data are damaged, so the first group will assign them: "
+                    + damaged.getMessage());
+        ledger = SlotLedger.parse("");
+      }
+    }
+    return ledger;
+  }
+
+  @Override
+  public void record(SlotLedger next) {
+    consensus().changeSlots(next.encode());
+    node.updateSlots();
+  }
+
+  @Override
+  public String groupId() {
+    String group = consensus().view().group();
+    if (!group.equals(hashedGroup)) {
+      hashedGroup = group;
+      id = group.isEmpty() ? "" : Greeting.idOf(group);
+    }
+    return id;
+  }
+
+  @Override
+  public Consensus consensus() {
+    return node.replication.consensus();
+  }
+
+  @Override
+  public ReplicatedLog log() {
+    return node.log;
+  }
+
+  @Override
+  public boolean isActive() {
+    return true;
+  }
+
+  @Override
+  public boolean isPrimary() {
+    return consensus().leadership() != null;
+  }
+
+  @Override
+  public boolean isFinal() {
+    return consensus().isViewFinal() && isSettled();
+  }
+
+  @Override
+  public Address whomToAsk(SlotLedger.Transfer transfer, int attempt) {
+    KnownShard other = node.directory.find(transfer.group());
+    return other == null ? null : other.primary();
+  }
+
+  @Override
+  public String[] request(List<String> words) {
+    return new String[] {"REPLCONF", "SHARD", String.join(" ", words)};
+  }
+
+  // ---- the moves
+
+  @Override
+  public Env env() {
+    return node.env;
+  }
+
+  @Override
+  public Settings settings() {
+    return node.settings;
+  }
+
+  @Override
+  public SlotData server() {
+    return node.host;
+  }
+
+  @Override
+  public String selfId() {
+    return groupId();
+  }
+
+  @Override
+  public boolean isFree() {
+    return consensus().isServing() && !log().isBusy() && !node.host.isPausedOrBusy();
+  }
+
+  /** Slots that this shard has given up count as its own until the target reports them. */
+  @Override
+  public String ownerId(int slot) {
+    KnownShard owner = ledger().owned().get(slot) ? null : node.directory.ownerOf(slot);
+    return owner == null ? groupId() : owner.id();
+  }
+
+  @Override
+  public long timeoutMs() {
+    return node.settings.vigilGroupTimeoutMs.get();
+  }
+
+  @Override
+  public Dialer dialer() {
+    return node.replication.links.dialer();
+  }
+
+  @Override
+  public Credentials credentials() {
+    return node.replication.links.credentials();
+  }
+
+  @Override
+  public void hold(long forMs) {
+    node.updateSlots();
+  }
+
+  @Override
+  public void release() {
+    node.updateSlots();
+    node.soon(0);
+  }
+
+  @Override
+  public BitSet unserved() {
+    return unserved;
+  }
+}

@@ -1,0 +1,192 @@
+package io.vigil.core.shards;
+
+import io.vigil.core.base.KeySlot;
+import io.vigil.core.base.SlotRanges;
+import io.vigil.core.cluster.strong.SlotLedger;
+import io.vigil.core.router.Shard;
+import io.vigil.core.router.ShardMap;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Takes one step at a time towards the {@link Shares}, each from a snapshot of all ledgers. */
+final class Rebalancer {
+  private static final int MOST_SLOTS = 1024;
+  private static final long MOST_BYTES = 64 << 20;
+  private static final long RETRY_MS = 1_000;
+
+  /** A target must keep this part of its limit free. */
+  private static final int HEADROOM = 10;
+
+  /** Empty unless something holds the next step up. */
+  String waitingFor = "";
+
+  /** The move that was last ordered, until it has ended; otherwise null. */
+  Move move;
+
+  private final Shards node;
+  private final Coordinator coordinator;
+  private int mostSlots = MOST_SLOTS;
+  private long retryAtMs = Long.MIN_VALUE;
+
+  record Move(ShardLink source, ShardLink target, BitSet slots) {}
+
+  Rebalancer(Shards node, Coordinator coordinator) {
+    this.node = node;
+    this.coordinator = coordinator;
+  }
+
+  void step(ShardMap map) {
+    List<ShardLink> all = List.copyOf(coordinator.links.values());
+    for (ShardLink link : all) {
+      if (!link.problem.isEmpty()) {
+        waitingFor = "the shard " + name(link) + ": " + link.problem;
+        return;
+      }
+    }
+    // An outgoing transfer may wait for a target that is not settled.
+    if (all.stream().anyMatch(link -> link.isAwaiting() || link.askedAt <= coordinator.changedAt)
+        || all.stream()
+            .anyMatch(
+                link ->
+                    !link.report.move().isEmpty()
+                        || (link.report.settled() && !link.report.ledger().moving(true).isEmpty()))
+        || coordinator.state != node.state()
+        || !all.stream().allMatch(link -> link.has(coordinator.state))
+        || settle(all)
+        || all.stream().anyMatch(link -> link.report.isBusy())) {
+      return;
+    }
+    endMove();
+    if (node.nowMs() >= retryAtMs) {
+      waitingFor = "";
+      balance(map, all);
+    }
+  }
+
+  /** Confirms one ledger that is in doubt, or gives out the slots of a lost shard; true if so. */
+  private boolean settle(List<ShardLink> all) {
+    BitSet free = new BitSet();
+    free.set(0, KeySlot.COUNT);
+    all.stream()
+        .filter(link -> link.report.settled())
+        .forEach(link -> free.andNot(link.report.ledger().owned()));
+    List<ShardLink> doubted = all.stream().filter(link -> !link.report.settled()).toList();
+    if (doubted.isEmpty()
+        && (free.isEmpty() || all.stream().anyMatch(link -> link.report.isBusy()))) {
+      return false;
+    }
+    // One with data goes last, since it also gets what nobody claims.
+    ShardLink next =
+        doubted.stream()
+            .min(Comparator.comparingInt(link -> link.report.slots()))
+            .orElse(all.getFirst());
+    SlotLedger ledger = next.report.ledger();
+    if (doubted.isEmpty()) {
+      free.or(ledger.owned());
+    } else if (doubted.size() > 1) {
+      BitSet claimed = ledger.moving(true);
+      doubted.stream()
+          .filter(link -> link != next)
+          .forEach(link -> claimed.andNot(link.report.ledger().owned()));
+      claimed.or(ledger.owned());
+      free.and(claimed);
+    }
+    if (!free.equals(ledger.owned())) {
+      node.env
+          .log()
+          .warning(
+              "After a loss of data, the shard "
+                  + name(next)
+                  + " owns the slots ["
+                  + SlotRanges.text(free)
+                  + "] instead of ["
+                  + SlotRanges.text(ledger.owned())
+                  + "].");
+    }
+    next.order("GRANT", Long.toString(next.report.version()), free);
+    return true;
+  }
+
+  private void endMove() {
+    if (move != null && !move.target.report.ledger().owned().intersects(move.slots)) {
+      String failure = move.source.report.failure();
+      waitingFor =
+          "another attempt to move slots from "
+              + name(move.source)
+              + (failure.isEmpty() ? "" : ": " + failure);
+      retryAtMs = node.nowMs() + RETRY_MS;
+      mostSlots = Math.max(1, mostSlots / 2);
+    } else if (move != null) {
+      mostSlots = Math.min(MOST_SLOTS, 2 * mostSlots);
+    }
+    move = null;
+  }
+
+  private void balance(ShardMap map, List<ShardLink> all) {
+    for (Shard shard : map.shards()) {
+      if (shard.leaving() && coordinator.links.get(shard.id()).report.slots() == 0) {
+        coordinator.admission.drop(shard);
+        return;
+      }
+    }
+    Map<String, ShardHost.Load> loads = new LinkedHashMap<>();
+    all.forEach(link -> loads.put(link.id, link.report.load()));
+    Map<String, Integer> stored = Shares.parse(node.entries.note(Shares.NOTE));
+    // A shard that lacks a node may misjudge its limit.
+    boolean fit = all.stream().allMatch(link -> link.report.fit());
+    boolean sameShards =
+        map.shards().stream().allMatch(each -> stored.containsKey(each.id()) && !each.leaving())
+            && stored.size() == all.size();
+    Map<String, Integer> shares =
+        fit || !sameShards ? Shares.choose(stored, Shares.ideal(map, loads)) : stored;
+    if (!shares.equals(stored)) {
+      node.entries.note(Shares.NOTE, Shares.encode(shares));
+      node.soon(0);
+      return;
+    }
+    Comparator<ShardLink> bySurplus =
+        Comparator.comparingInt(link -> link.report.slots() - shares.get(link.id));
+    ShardLink source = all.stream().max(bySurplus).orElseThrow();
+    ShardLink target = all.stream().min(bySurplus).orElseThrow();
+    int count =
+        Math.min(
+            source.report.slots() - shares.get(source.id),
+            shares.get(target.id) - target.report.slots());
+    if (count > 0) {
+      begin(source, target, count);
+    }
+  }
+
+  private void begin(ShardLink source, ShardLink target, int wanted) {
+    ShardHost.Load from = source.report.load();
+    ShardHost.Load to = target.report.load();
+    long slotBytes = 1 + Math.max(0, from.usedBytes() - from.wholeBytes()) / source.report.slots();
+    long room =
+        to.evicts()
+            ? Long.MAX_VALUE
+            : to.limitBytes() - to.limitBytes() / HEADROOM - to.usedBytes();
+    if (!source.report.fit() || !target.report.fit()) {
+      waitingFor =
+          "all nodes of the shard " + name(source.report.fit() ? target : source) + " to be online";
+    } else if (room < slotBytes) {
+      waitingFor = "free memory in the shard " + name(target);
+    } else {
+      int count =
+          Math.clamp(Math.min(room, MOST_BYTES) / slotBytes, 1, Math.min(wanted, mostSlots));
+      BitSet owned = source.report.ledger().owned();
+      BitSet slots = new BitSet();
+      for (int slot = owned.length() - 1; count-- > 0; slot = owned.previousSetBit(slot - 1)) {
+        slots.set(slot);
+      }
+      move = new Move(source, target, slots);
+      source.order("MOVE", target.id, slots);
+    }
+  }
+
+  private String name(ShardLink link) {
+    return coordinator.nameOf(link.id);
+  }
+}

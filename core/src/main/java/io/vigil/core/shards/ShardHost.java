@@ -1,0 +1,28 @@
+package io.vigil.core.shards;
+
+import io.vigil.core.cluster.local.SlotData;
+import java.util.List;
+
+/** The node's data, as far as shards need them. */
+public interface ShardHost extends SlotData {
+  /**
+   * What a shard holds and may hold.
+   *
+   * @param wholeBytes of the databases that are not spread
+   * @param keys of the spread database
+   * @param commands since its primary's start
+   */
+  record Load(
+      long limitBytes, long usedBytes, long wholeBytes, long keys, long commands, boolean evicts) {}
+
+  Load load();
+
+  /** True without a key in any database. */
+  boolean isEmpty();
+
+  /** The sources of the function libraries; an unchanged one stays the same array. */
+  List<byte[]> libraries();
+
+  /** Replaces them here and on the replicas; returns why it cannot, or null. */
+  String replaceLibraries(List<byte[]> sources);
+}

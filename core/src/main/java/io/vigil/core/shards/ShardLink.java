@@ -1,0 +1,187 @@
+package io.vigil.core.shards;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.base.SlotRanges;
+import io.vigil.core.link.LinkPolicy;
+import io.vigil.core.link.RespLink;
+import io.vigil.core.relay.Fields.Malformed;
+import io.vigil.core.resp.Reply;
+import io.vigil.core.router.KnownShard;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+
+/**
+ * The first group's primary's link to one shard, which may be its own. It has one order in flight.
+ */
+final class ShardLink implements RespLink.Events {
+  static final long POLL_MS = 500;
+  private static final long RETRY_MS = 50;
+
+  final String id;
+
+  /** The latest; null before the first. */
+  ShardReport report;
+
+  /** When, by {@link Coordinator#clock}, the order left that {@link #report} answers. */
+  long askedAt;
+
+  /** The latest state that the shard is known to have; null if it has none of this primary's. */
+  CopiedState copied;
+
+  /** Why it does not reply; empty if it does. */
+  String problem = "it has not replied yet";
+
+  private final Coordinator coordinator;
+  private final Shards node;
+  private RespLink link;
+  private Address dialed;
+  private boolean awaiting;
+  private boolean retries;
+  private long sentMs = Long.MIN_VALUE / 2;
+
+  ShardLink(Coordinator coordinator, Shards node, String id) {
+    this.coordinator = coordinator;
+    this.node = node;
+    this.id = id;
+  }
+
+  private boolean isOwn() {
+    return id.equals(node.own.groupId());
+  }
+
+  boolean isAwaiting() {
+    return awaiting;
+  }
+
+  boolean has(CopiedState state) {
+    return isOwn() || (copied != null && state != null && copied.digest().equals(state.digest()));
+  }
+
+  void step() {
+    if (isOwn()) {
+      take(++coordinator.clock, node.orders.report(), null);
+      return;
+    }
+    KnownShard known = node.directory.find(id);
+    Address primary = known == null ? null : known.primary();
+    if (link != null && (!dialed.equals(primary) || (awaiting && link.isStale(LinkPolicy.RELAY)))) {
+      close();
+      problem = "its primary has changed or does not reply";
+    }
+    if (primary == null) {
+      problem = "it has no primary that the first group reaches";
+    } else if (!awaiting && isDue()) {
+      ask(primary);
+    }
+  }
+
+  private boolean isDue() {
+    boolean urgent =
+        report == null
+            || askedAt <= coordinator.changedAt
+            || (coordinator.state != null && !has(coordinator.state));
+    long waitMs = retries ? RETRY_MS : urgent ? 0 : report.isBusy() ? Shards.BUSY_MS : POLL_MS;
+    long leftMs = sentMs + waitMs - node.nowMs();
+    if (leftMs > 0 && waitMs < POLL_MS) {
+      node.soon(leftMs);
+    }
+    return leftMs <= 0;
+  }
+
+  private void ask(Address primary) {
+    CopiedState state = coordinator.state;
+    if (link == null) {
+      dialed = primary;
+      awaiting = true;
+      sentMs = node.nowMs();
+      link = node.log.connect(primary, LinkPolicy.RELAY, this);
+    } else if (report == null || state == null || has(state)) {
+      send("POLL", "-", null);
+    } else {
+      send("COPY", new String(state.changesFrom(copied), StandardCharsets.ISO_8859_1), state);
+    }
+  }
+
+  /** Only while it awaits nothing and has no problem. */
+  void order(String verb, String subject, BitSet slots) {
+    String rest = subject + " " + SlotRanges.text(slots);
+    if (isOwn()) {
+      node.orders.obey(String.join(" ", words(verb, rest)).split(" ", -1));
+    } else {
+      send(verb, rest, null);
+    }
+    coordinator.changedAt = ++coordinator.clock;
+    node.soon(0);
+  }
+
+  private List<String> words(String verb, String rest) {
+    return List.of(verb, node.own.groupId(), Long.toString(coordinator.leadership.epoch()), rest);
+  }
+
+  private void send(String verb, String rest, CopiedState sent) {
+    long at = ++coordinator.clock;
+    awaiting = true;
+    sentMs = node.nowMs();
+    link.send(reply -> replied(at, reply, sent), node.own.request(words(verb, rest)));
+  }
+
+  private void replied(long at, Reply reply, CopiedState sent) {
+    awaiting = false;
+    retries = true;
+    node.soon(0);
+    if (!(reply instanceof Reply.Bulk bulk)) {
+      problem = reply instanceof Reply.Failure error ? error.text() : "its reply is no report";
+      return;
+    }
+    try {
+      ShardReport next = ShardReport.decode(bulk.text().getBytes(StandardCharsets.ISO_8859_1));
+      if (next.id().equals(id)) {
+        take(at, next, sent);
+      } else {
+        problem = "another group runs at its addresses";
+      }
+    } catch (Malformed wrong) {
+      problem = "its report is malformed: " + wrong.getMessage();
+    }
+  }
+
+  private void take(long at, ShardReport next, CopiedState sent) {
+    if (report == null
+        || next.version() != report.version()
+        || next.settled() != report.settled()) {
+      coordinator.changedAt = ++coordinator.clock;
+      node.soon(0);
+    }
+    report = next;
+    askedAt = at;
+    problem = "";
+    copied =
+        Arrays.asList(coordinator.state, sent, copied).stream()
+            .filter(each -> each != null && each.digest().equals(next.digest()))
+            .findFirst()
+            .orElse(null);
+    retries = sent != null && copied == null;
+  }
+
+  @Override
+  public void opened() {
+    send("POLL", "-", null);
+  }
+
+  @Override
+  public void closed(String reason) {
+    link = null;
+    awaiting = false;
+    retries = true;
+    problem = reason;
+  }
+
+  void close() {
+    if (link != null) {
+      link.close();
+      closed("the link has been closed");
+    }
+  }
+}

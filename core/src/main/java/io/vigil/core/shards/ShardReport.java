@@ -1,0 +1,100 @@
+package io.vigil.core.shards;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.cluster.strong.SlotLedger;
+import io.vigil.core.relay.ByteQueue;
+import io.vigil.core.relay.Fields;
+import io.vigil.core.relay.Fields.Malformed;
+import io.vigil.core.router.ShardMap;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What a shard's primary tells the first group's in reply to every order.
+ *
+ * @param version of its view, which has the ledger
+ * @param settled see {@link OwnShard#isSettled}
+ * @param fit all its voters are online and have {@code vigil-shards}
+ * @param digest of its {@link CopiedState}
+ * @param map its copy, or empty
+ * @param move the slots that it is exporting or importing, or empty
+ * @param failure why its last export has failed, or empty
+ */
+record ShardReport(
+    String id,
+    List<Address> nodes,
+    long version,
+    SlotLedger ledger,
+    boolean settled,
+    boolean fit,
+    String digest,
+    String map,
+    String move,
+    String failure,
+    ShardHost.Load load,
+    SortedMap<String, String> voterKeys) {
+
+  /** True until a move has ended in both ledgers. */
+  boolean isBusy() {
+    return !move.isEmpty() || (settled && !ledger.transfers().isEmpty());
+  }
+
+  int slots() {
+    return ledger.owned().cardinality();
+  }
+
+  byte[] encode() {
+    ByteQueue out = new ByteQueue().text(id).text(Joining.text(nodes)).number(version);
+    out.text(ledger.encode()).number(settled ? 1 : 0).number(fit ? 1 : 0);
+    out.text(digest).text(map).text(move).text(failure);
+    out.number(load.limitBytes()).number(load.usedBytes()).number(load.wholeBytes());
+    out.number(load.keys()).number(load.commands()).number(load.evicts() ? 1 : 0);
+    out.number(voterKeys.size());
+    voterKeys.forEach((voterId, key) -> out.text(voterId).text(key));
+    return out.copy();
+  }
+
+  /** Fields that a later version appends are ignored. */
+  static ShardReport decode(byte[] bytes) throws Malformed {
+    Fields in = Fields.of(bytes);
+    return new ShardReport(
+        in.text(),
+        nodes(in.text()),
+        in.number(),
+        ledger(in.text()),
+        in.flag(),
+        in.flag(),
+        in.text(),
+        in.text(),
+        in.text(),
+        in.text(),
+        new ShardHost.Load(
+            in.number(), in.number(), in.number(), in.number(), in.number(), in.flag()),
+        voterKeys(in));
+  }
+
+  private static List<Address> nodes(String text) throws Malformed {
+    List<Address> nodes = ShardMap.addresses(text);
+    if (nodes == null) {
+      throw new Malformed("an address is invalid");
+    }
+    return nodes;
+  }
+
+  private static SlotLedger ledger(String text) throws Malformed {
+    try {
+      return SlotLedger.parse(text);
+    } catch (IllegalArgumentException wrong) {
+      throw new Malformed(wrong.getMessage());
+    }
+  }
+
+  private static SortedMap<String, String> voterKeys(Fields in) throws Malformed {
+    SortedMap<String, String> keys = new TreeMap<>();
+    for (long left = in.number(); left > 0; left--) {
+      keys.put(in.text(), in.text());
+    }
+    return keys;
+  }
+}

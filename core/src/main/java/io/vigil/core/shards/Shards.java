@@ -1,0 +1,296 @@
+package io.vigil.core.shards;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.base.KeySlot;
+import io.vigil.core.base.SlotRanges;
+import io.vigil.core.config.ConfigRegistry;
+import io.vigil.core.config.Settings;
+import io.vigil.core.consensus.Leadership;
+import io.vigil.core.consensus.ReplicatedLog;
+import io.vigil.core.env.Env;
+import io.vigil.core.env.Timers.Timer;
+import io.vigil.core.group.Group;
+import io.vigil.core.group.Member;
+import io.vigil.core.relay.NodeReport;
+import io.vigil.core.replication.InfoLines;
+import io.vigil.core.role.Replication;
+import io.vigil.core.router.Directory;
+import io.vigil.core.router.KnownShard;
+import io.vigil.core.router.ShardMap;
+import io.vigil.core.script.LoadedScripts;
+import io.vigil.core.shared.ShardEntries;
+import io.vigil.core.spec.CommandSpec;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/**
+ * A node's part in a sharded deployment (ADR 32).
+ *
+ * <pre>
+ *   every primary        OwnShard keeps the ledger and moves slots; Orders obeys the first group
+ *   of the first group   Coordinator keeps the map, polls the shards, and runs the Rebalancer
+ *   of another group     Joining calls the first group until that polls it
+ * </pre>
+ */
+public final class Shards {
+  /** The interval of steps and polls during a move. */
+  static final long BUSY_MS = 10;
+
+  static final String MAP = "map";
+
+  final Env env;
+  final Settings settings;
+  final Replication replication;
+  final ReplicatedLog log;
+  final Group group;
+  final ShardEntries entries;
+  final ShardHost host;
+  final Directory directory;
+  final OwnSlots slots;
+  final OwnShard own;
+  final Orders orders = new Orders(this);
+  final Joining joining = new Joining(this);
+
+  /** Null unless this node leads the first group. */
+  Coordinator coordinator;
+
+  private final Consumer<NodeReport.Sharding> announce;
+  private Leadership leadership;
+  private String mapText;
+  private ShardMap map;
+  private String announcedSlots = "";
+  private List<byte[]> libraries = List.of();
+  private long libraryChanges;
+  private CopiedState state;
+  private Timer timer;
+  private long timerMs;
+  private long directoryTickedMs = Long.MIN_VALUE / 2;
+  private boolean running;
+
+  /** The parts of the node; {@code announce} tells the routers that watch it. */
+  public record Parts(
+      Env env,
+      Replication replication,
+      ReplicatedLog log,
+      Group group,
+      ShardEntries entries,
+      ShardHost host,
+      Directory directory,
+      OwnSlots slots,
+      Consumer<NodeReport.Sharding> announce) {}
+
+  public Shards(Settings settings, Parts parts) {
+    this.settings = settings;
+    env = parts.env;
+    replication = parts.replication;
+    log = parts.log;
+    group = parts.group;
+    entries = parts.entries;
+    host = parts.host;
+    directory = parts.directory;
+    slots = parts.slots;
+    announce = parts.announce;
+    own = new OwnShard(this);
+    group.sharding().onReview(this::review);
+    directory.onChange(() -> soon(0));
+    replication.shardRequests(orders::receive);
+  }
+
+  public void start() {
+    running = true;
+    soon(0);
+  }
+
+  public void stop() {
+    running = false;
+    if (timer != null) {
+      timer.cancel();
+    }
+    resign();
+    directory.stop();
+  }
+
+  /** The command table's contents, with SHARDS and the limits of a shard that is not the first. */
+  public List<CommandSpec> adapt(
+      List<CommandSpec> specs, ConfigRegistry config, LoadedScripts scripts) {
+    List<CommandSpec> all =
+        new ArrayList<>(new FirstGroupCommands(this, config, scripts).adapt(specs));
+    all.add(new ShardsCommand(this).spec());
+    return all;
+  }
+
+  /** The stored map; null if it does not list this group, as in a copy of another's data. */
+  ShardMap map() {
+    String text = entries.note(MAP);
+    if (!Objects.equals(text, mapText)) {
+      mapText = text;
+      map = ShardMap.parse(text);
+    }
+    return map == null || map.find(own.groupId()) == null ? null : map;
+  }
+
+  boolean isFirst() {
+    if (map() != null) {
+      return map.first().id().equals(own.groupId());
+    }
+    return settings.vigilGroup.get().stream().anyMatch(settings.vigilShards.get()::contains);
+  }
+
+  List<Address> nodes() {
+    List<Address> members =
+        group.members().stream().map(Member::address).filter(Objects::nonNull).distinct().toList();
+    return members.isEmpty() ? settings.vigilGroup.get() : members;
+  }
+
+  /** Grows with every change of the state that shards share. */
+  long serial() {
+    List<byte[]> now = host.libraries();
+    if (!now.equals(libraries)) {
+      libraries = now;
+      libraryChanges++;
+    }
+    return entries.changes() + libraryChanges;
+  }
+
+  CopiedState state() {
+    long serial = serial();
+    if (state == null || state.serial() != serial) {
+      state = CopiedState.of(serial, log.offset(), entries.copied(), libraries);
+    }
+    return state;
+  }
+
+  // ---- steps
+
+  /** Runs with each step of consensus, and in the middle of a command that deposes this node. */
+  private void review() {
+    if (!running) {
+      return;
+    }
+    if (replication.consensus().leadership() != leadership) {
+      resign();
+      leadership = replication.consensus().leadership();
+    }
+    if (leadership == null) {
+      soon(0);
+    } else {
+      step();
+    }
+  }
+
+  private void resign() {
+    own.deposed();
+    orders.deposed();
+    joining.close();
+    if (coordinator != null) {
+      coordinator.close();
+      coordinator = null;
+    }
+  }
+
+  void soon(long delayMs) {
+    if (running && (timer == null || nowMs() + delayMs < timerMs)) {
+      if (timer != null) {
+        timer.cancel();
+      }
+      timerMs = nowMs() + delayMs;
+      timer =
+          env.timers()
+              .schedule(
+                  delayMs,
+                  () -> {
+                    timer = null;
+                    step();
+                  });
+    }
+  }
+
+  private void step() {
+    if (nowMs() - directoryTickedMs >= Directory.TICK_MS) {
+      directoryTickedMs = nowMs();
+      directory.tick();
+    }
+    if (log.isBusy()) {
+      return;
+    }
+    boolean leads = leadership != null && leadership == replication.consensus().leadership();
+    if (leads && isFirst() && coordinator == null) {
+      coordinator = new Coordinator(this, leadership);
+    }
+    own.step();
+    if (leads && replication.consensus().isViewFinal() && entries.mayPublish()) {
+      if (coordinator != null) {
+        coordinator.step();
+      } else {
+        joining.step();
+      }
+    }
+    updateSlots();
+    report();
+    if (leads && !own.moves.isIdle()) {
+      soon(BUSY_MS);
+    }
+  }
+
+  /** Slots that this shard has given up stay held until the routers can know their new owner. */
+  void updateSlots() {
+    boolean first = isFirst();
+    BitSet held = own.moves.held();
+    BitSet owned = (BitSet) held.clone();
+    boolean alone = first && !own.hasLedger();
+    if (alone && coordinator != null && coordinator.admission.isBlocked()) {
+      alone = false;
+    } else if (alone) {
+      owned.set(0, KeySlot.COUNT);
+      held.set(0, KeySlot.COUNT, coordinator != null && coordinator.admission.isListening());
+    } else if (own.isSettled()) {
+      owned.or(own.ledger().owned());
+    }
+    slots.update(owned, held, first, !alone);
+  }
+
+  /** A primary reports only what has committed. */
+  private void report() {
+    if (!own.isPrimary() || replication.consensus().isViewFinal()) {
+      announcedSlots = SlotRanges.text(own.isSettled() ? own.ledger().owned() : slots.owned());
+    }
+    directory.offer(map());
+    announce.accept(
+        new NodeReport.Sharding(
+            announcedSlots,
+            settings.vigilShardsClusterPort.getInt(),
+            map() == null ? "" : mapText));
+  }
+
+  long nowMs() {
+    return env.clock().monotonicMs();
+  }
+
+  /** Adds to INFO replication. */
+  public void writeInfo(InfoLines out) {
+    out.field("vigil_shard_id", own.groupId());
+    out.field("vigil_shard_is_first", isFirst() ? 1 : 0);
+    out.field("vigil_shard_slots", slots.owned().cardinality());
+    out.field(
+        "vigil_shard_waiting_for",
+        coordinator == null ? joining.waitingFor() : coordinator.waitingFor());
+    out.field("vigil_shards_database", slots.database());
+    out.field(
+        "vigil_shards_cross_slot_commands",
+        Objects.requireNonNullElse(entries.note(Admission.CROSS_SLOT), ""));
+    out.field("vigil_shards_count", directory.shards().size());
+    int index = 0;
+    for (KnownShard shard : directory.shards()) {
+      out.field(
+          "vigil_shards_member" + index++,
+          "nodes="
+              + shard.name()
+              + (",primary=" + (shard.primary() == null ? "" : shard.primary().joined()))
+              + (",slots=" + directory.slotsOf(shard).cardinality())
+              + (",leaving=" + (shard.isLeaving() ? 1 : 0)));
+    }
+  }
+}

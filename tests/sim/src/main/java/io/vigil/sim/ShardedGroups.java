@@ -1,0 +1,172 @@
+package io.vigil.sim;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.base.Arguments;
+import io.vigil.core.base.KeySlot;
+import io.vigil.core.cluster.strong.SlotLedger;
+import io.vigil.core.consensus.Consensus;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Groups of three with {@code vigil-shards}. Node n of shard s, both from 0, is 10.1.(s+1).(n+1).
+ */
+final class ShardedGroups {
+  static final int NODES = 3;
+  private static final long RECOVERY_MS = 120_000;
+
+  private final Scenario scenario;
+  private final String config;
+  private final List<List<SimMachine>> shards = new ArrayList<>();
+
+  /** Without a shard yet; every node gets these further config lines. */
+  ShardedGroups(Scenario scenario, String... config) {
+    this.scenario = scenario;
+    this.config = String.join("\n", config);
+  }
+
+  /** Starts {@code count} shards, and waits until each has its share. */
+  static ShardedGroups start(Scenario scenario, int count, String... config) {
+    ShardedGroups groups = new ShardedGroups(scenario, config);
+    IntStream.range(0, count).forEach(i -> groups.add());
+    return groups.awaitBalanced(count);
+  }
+
+  static List<Address> addresses(int shard) {
+    return IntStream.range(0, NODES)
+        .mapToObj(n -> new Address("10.1." + (shard + 1) + "." + (n + 1), SimMachine.SERVER_PORT))
+        .toList();
+  }
+
+  static String line(String directive, int shard) {
+    return addresses(shard).stream()
+        .map(Address::joined)
+        .collect(Collectors.joining(" ", directive + " ", "\n"));
+  }
+
+  /** Starts the next group. */
+  List<SimMachine> add() {
+    return add(line("vigil-shards", 0));
+  }
+
+  /** The same, with this in place of the {@code vigil-shards} line. */
+  List<SimMachine> add(String shardsLine) {
+    int index = shards.size();
+    shards.add(
+        addresses(index).stream()
+            .map(
+                each ->
+                    scenario.server(each.host(), line("vigil-group", index), shardsLine, config))
+            .toList());
+    return shards.getLast();
+  }
+
+  int count() {
+    return shards.size();
+  }
+
+  List<SimMachine> shard(int index) {
+    return shards.get(index);
+  }
+
+  List<SimMachine> nodes() {
+    return shards.stream().flatMap(List::stream).toList();
+  }
+
+  /** The running node that serves in the latest epoch, or null. */
+  SimMachine primary(int shard) {
+    SimMachine best = null;
+    for (SimMachine node : shards.get(shard)) {
+      if (node.isAlive()
+          && !node.isPaused()
+          && consensus(node).isServing()
+          && (best == null || consensus(node).view().epoch() > consensus(best).view().epoch())) {
+        best = node;
+      }
+    }
+    return best;
+  }
+
+  SimMachine awaitPrimary(int shard) {
+    scenario.await("a primary of shard " + shard, RECOVERY_MS, () -> primary(shard) != null);
+    return primary(shard);
+  }
+
+  static Consensus consensus(SimMachine node) {
+    return OneLineGroup.consensus(node);
+  }
+
+  static SlotLedger ledger(SimMachine node) {
+    return SlotLedger.parse(consensus(node).view().slots());
+  }
+
+  /** The shard whose primary's ledger has the key's slot. */
+  int ownerOf(String key) {
+    int slot = KeySlot.of(Arguments.of(key), 0);
+    return IntStream.range(0, count())
+        .filter(i -> primary(i) != null && ledger(primary(i)).owned().get(slot))
+        .findFirst()
+        .orElse(0);
+  }
+
+  /** The keys of database 0 that the shard's primary stores. */
+  long storedKeys(int shard) {
+    return awaitPrimary(shard).node().keyspace().database(0).size();
+  }
+
+  String status() {
+    return awaitPrimary(0).call("SHARDS", "STATUS");
+  }
+
+  /** Waits until so many shards have their shares, and none has a foreign key. */
+  ShardedGroups awaitBalanced(int count) {
+    long untilMs = scenario.nowMs() + RECOVERY_MS;
+    String status;
+    do {
+      scenario.awaitNoProblem(RECOVERY_MS, () -> problem(count));
+      scenario.run(200);
+      status = status();
+    } while (!(status.contains("state:balanced") && status.contains("shards:" + count + "\r"))
+        && scenario.nowMs() < untilMs);
+    String last = status;
+    scenario.awaitNoProblem(
+        RECOVERY_MS,
+        () ->
+            last.contains("state:balanced") && last.contains("shards:" + count + "\r")
+                ? problem(count)
+                : last);
+    return this;
+  }
+
+  private String problem(int count) {
+    BitSet all = new BitSet();
+    int owners = 0;
+    for (int i = 0; i < count(); i++) {
+      SimMachine primary = primary(i);
+      if (primary == null) {
+        if (i == 0) {
+          return "the first group has no primary";
+        }
+      } else if (consensus(primary).view().slots().isEmpty()) {
+        if (i == 0 && count == 1) {
+          return null;
+        }
+      } else {
+        BitSet owned = ledger(primary).owned();
+        long keys =
+            owned.stream().mapToLong(primary.node().keyspace().database(0).slotKeys()::count).sum();
+        if (keys != primary.node().keyspace().database(0).size() || all.intersects(owned)) {
+          return primary + " has foreign keys or slots";
+        }
+        all.or(owned);
+        owners += owned.isEmpty() ? 0 : 1;
+      }
+    }
+    return all.cardinality() == KeySlot.COUNT && owners == count
+        ? null
+        : owners + " shards own " + all.cardinality() + " slots";
+  }
+}

@@ -1,0 +1,209 @@
+package io.vigil.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** How shards form, balance, share their state and survive losses. */
+class ShardsTest {
+  private static final int KEYS = 300;
+  private static final String LIBRARY =
+      "#!lua name=lib\nredis.register_function('one', function() return 1 end)";
+
+  private final Scenario scenario = new Scenario(1);
+
+  private ShardedGroups filled(String... config) {
+    ShardedGroups groups = ShardedGroups.start(scenario, 1, config);
+    try (SimClient client = groups.primary(0).connect()) {
+      for (int i = 0; i < KEYS; i++) {
+        client.call("SET", "k" + i, "v" + i);
+      }
+    }
+    return groups;
+  }
+
+  private static long stored(ShardedGroups groups, int... shards) {
+    long keys = 0;
+    for (int shard : shards) {
+      keys += groups.storedKeys(shard);
+    }
+    return keys;
+  }
+
+  private void awaitStatus(ShardedGroups groups, String text) {
+    for (int i = 0; i < 50 && !groups.status().contains(text); i++) {
+      scenario.run(200);
+    }
+    assertThat(groups.status()).contains(text);
+  }
+
+  private static void wipe(List<SimMachine> nodes) {
+    nodes.forEach(SimMachine::kill);
+    nodes.forEach(node -> node.wipe().start());
+  }
+
+  @Test
+  void newGroupsGetTheirShareAndARemovedOneGivesItBack() {
+    ShardedGroups groups = filled();
+    groups.add();
+    groups.add();
+    groups.awaitBalanced(3);
+    assertThat(groups.status()).contains("slots=5461", "slots=5462");
+    assertThat(stored(groups, 0, 1, 2)).isEqualTo(KEYS);
+    assertThat(groups.storedKeys(2)).isGreaterThan(KEYS / 5);
+
+    groups.primary(0).require("SHARDS", "REMOVE", "10.1.2.3:6379");
+    groups.awaitBalanced(2);
+    assertThat(stored(groups, 0, 2)).isEqualTo(KEYS);
+    scenario.run(3_000);
+    assertThat(groups.primary(1).info("vigil_shard_waiting_for")).contains("has been removed");
+    assertThat(groups.primary(0).call("SHARDS", "REMOVE", "10.1.1.1:6379"))
+        .contains("cannot leave");
+    assertThat(groups.primary(0).call("SHARDS", "REMOVE", "10.1.9.1:6379")).contains("No shard");
+    assertThat(groups.primary(0).call("SHARDS", "ACCEPT-LOSS", "10.1.3.1:6379"))
+        .contains("no loss to accept");
+  }
+
+  @Test
+  void usersSettingsScriptsAndFunctionsAreTheSameEverywhere() {
+    ShardedGroups groups = filled();
+    SimMachine first = groups.primary(0);
+    first.require("ACL", "SETUSER", "early", "on", ">secret", "+@all", "~*");
+    groups.add();
+    groups.awaitBalanced(2);
+    first.require("ACL", "SETUSER", "late", "on");
+    first.call("ACL", "DELUSER", "early");
+    first.require("CONFIG", "SET", "hz", "17");
+    first.call("FUNCTION", "LOAD", LIBRARY);
+    first.call("SCRIPT", "LOAD", "return 7");
+    first.require("SHARDS", "AWAIT");
+    scenario.run(100);
+
+    for (SimMachine node : groups.shard(1)) {
+      assertThat(node.node().access().user("late")).isNotNull();
+      assertThat(node.node().access().user("early")).isNull();
+      assertThat(node.node().observed().config.settings().hz.get()).isEqualTo(17);
+      assertThat(node.info("number_of_functions")).isEqualTo("1");
+      assertThat(node.info("number_of_cached_scripts")).isEqualTo("1");
+    }
+  }
+
+  @Test
+  void aGroupWithKeysIsNotAdmittedAndKeepsThem() {
+    ShardedGroups groups = filled();
+    List<SimMachine> second = groups.add("");
+    groups.awaitPrimary(1).require("SET", "own", "1");
+    scenario.run(500);
+    second.forEach(
+        node ->
+            node.kill()
+                .config(node.config() + "\n" + ShardedGroups.line("vigil-shards", 0))
+                .start());
+
+    awaitStatus(groups, "a new shard must be empty");
+    assertThat(groups.storedKeys(1)).isEqualTo(1);
+    assertThat(groups.storedKeys(0)).isEqualTo(KEYS);
+  }
+
+  @Test
+  void aNodeWithoutTheLineDelaysSpreadingAndIsKeptOutAfterwards() {
+    ShardedGroups groups = filled();
+    SimMachine replica =
+        groups.shard(0).stream()
+            .filter(each -> each != groups.primary(0))
+            .findFirst()
+            .orElseThrow();
+    String withLine = replica.config();
+    String without = withLine.replaceAll("vigil-shards .*\n", "");
+    replica.kill().config(without).start();
+    scenario.run(1_000);
+    groups.add();
+    awaitStatus(groups, "not all nodes of the first group");
+
+    replica.kill().config(withLine).start();
+    groups.awaitBalanced(2);
+    replica.kill().config(without).start();
+    scenario.awaitLog("The group is a shard", 5_000);
+  }
+
+  @Test
+  void aWipedShardWaitsForTheOperator() {
+    ShardedGroups groups = filled();
+    groups.add();
+    groups.awaitBalanced(2);
+    long kept = groups.storedKeys(0);
+    wipe(groups.shard(1));
+    awaitStatus(groups, "SHARDS ACCEPT-LOSS 10.1.2.");
+    assertThat(groups.storedKeys(0)).isEqualTo(kept);
+
+    groups.primary(0).require("SHARDS", "ACCEPT-LOSS", "10.1.2.1:6379");
+    groups.awaitBalanced(2);
+    assertThat(stored(groups, 0, 1)).isEqualTo(kept);
+    assertThat(groups.status()).doesNotContain("last_loss_timestamp_seconds:0");
+  }
+
+  @Test
+  void aWipedFirstGroupDoesNotStartOver() {
+    ShardedGroups groups = filled();
+    groups.add();
+    groups.awaitBalanced(2);
+    long kept = groups.storedKeys(1);
+    wipe(groups.shard(0));
+    awaitStatus(groups, "an earlier first group");
+    scenario.run(3_000);
+    assertThat(groups.primary(0).info("vigil_shard_slots")).isEqualTo("0");
+
+    groups.primary(0).require("SHARDS", "ACCEPT-LOSS", "10.1.1.1:6379");
+    groups.awaitBalanced(2);
+    assertThat(groups.storedKeys(1)).isEqualTo(kept);
+  }
+
+  @Test
+  void cachesComeBackByThemselves() {
+    ShardedGroups groups = filled("vigil-group-durability memory");
+    groups.add();
+    groups.awaitBalanced(2);
+    long kept = groups.storedKeys(0);
+    groups.shard(1).forEach(SimMachine::powerOff);
+    groups.shard(1).forEach(SimMachine::start);
+    scenario.run(5_000);
+    groups.awaitBalanced(2);
+    assertThat(stored(groups, 0, 1)).isEqualTo(kept);
+
+    groups.nodes().forEach(SimMachine::powerOff);
+    groups.nodes().forEach(SimMachine::start);
+    scenario.run(5_000);
+    groups.awaitBalanced(2);
+    wipe(groups.shard(0));
+    scenario.run(5_000);
+    groups.awaitBalanced(2);
+    assertThat(groups.status()).contains("slots=8192");
+  }
+
+  @Test
+  void shardsStayConnectedThroughAPasswordChange() {
+    ShardedGroups groups = ShardedGroups.start(scenario, 2);
+    try (SimClient admin = groups.primary(0).connect()) {
+      scenario.run(1_000);
+      assertThat(admin.call("CONFIG", "SET", "requirepass", "new")).contains("OK");
+    }
+    scenario.run(2_000);
+    groups.primary(0).kill().start();
+    groups.primary(1).kill().start();
+    scenario.run(5_000);
+    try (SimClient admin = groups.awaitPrimary(0).connect()) {
+      admin.call("AUTH", "new");
+      assertThat(admin.call("SHARDS", "REMOVE", "10.1.2.1:6379")).contains("OK");
+      scenario.run(10_000);
+      assertThat(admin.call("SHARDS", "STATUS")).contains("state:balanced", "shards:1");
+    }
+  }
+
+  @Test
+  void onlyNodesMayGiveOrders() {
+    ShardedGroups groups = ShardedGroups.start(scenario, 2);
+    assertThat(groups.primary(1).call("REPLCONF", "SHARD", "GRANT a 1 1 0-16383"))
+        .contains("NOPERM");
+  }
+}
