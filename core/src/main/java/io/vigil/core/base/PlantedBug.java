@@ -101,6 +101,8 @@ public enum PlantedBug {
   STRONG_DIRTY_READ,
   /** A shard serves the slots of its gossip map, even those that it has given away. */
   STRONG_SLOTS_NOT_CHECKED,
+  /** A shard goes on serving the slots that it has given away. */
+  SHARD_SERVES_BY_MAP,
   /** A voter that has lost acknowledged writes in a restart votes as if it had them. */
   AMNESIA_IGNORED,
   /** A group gives up data although a majority may still have its state. */

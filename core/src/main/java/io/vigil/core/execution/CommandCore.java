@@ -143,7 +143,11 @@ public final class CommandCore implements CommandRunner, LongCommands.Surroundin
     }
   }
 
-  private void serveBetweenCommands() {
+  /** Serves the clients whose keys have been signalled. */
+  public void serveBetweenCommands() {
+    if (exclusive.isActive()) {
+      return; // Its end serves them.
+    }
     beginBurst();
     keyspace.setExpiryMode(expiryFor(Origin.CLIENT));
     serveBlocked();

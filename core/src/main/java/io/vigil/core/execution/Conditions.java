@@ -18,6 +18,11 @@ public interface Conditions extends ScriptConditions {
     return null;
   }
 
+  /** The same for a blocked command that is about to be served. */
+  default Refusal misplacedRetry(Invocation in) {
+    return null;
+  }
+
   /** What a script may reach, by the slots of its keys. */
   @Override
   default ScriptSlots slotsOf(Invocation in, boolean anySlots) {

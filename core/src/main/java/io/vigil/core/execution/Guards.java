@@ -209,6 +209,7 @@ public final class Guards implements Guard {
       return in.spec().has(DENYOOM) && in.services().role().forwards() ? roomForPrimary(in) : null;
     }
     Refusal refusal = permission(in, in.session());
+    refusal = refusal == null ? conditions.misplacedRetry(in) : refusal;
     return refusal == null && in.spec().has(DENYOOM) && conditions.isOutOfMemory()
         ? OUT_OF_MEMORY
         : refusal;

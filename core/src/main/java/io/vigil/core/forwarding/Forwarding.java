@@ -255,6 +255,26 @@ public final class Forwarding
     }
   }
 
+  /**
+   * Closes a client whose command is suspended or blocked, after the replies to all earlier ones.
+   * That command stays unanswered, so after a failover meanwhile the next primary decides on it.
+   */
+  public static void closeBeforeCommand(Session session, String reason) {
+    if (session.attachment() instanceof Journal journal && journal.defersClosing(reason)) {
+      return;
+    }
+    session.closeAfterReply(reason);
+    if (session.blockedReason() == BlockedReason.KEYS) {
+      session.cancelWait();
+      session.input().suspend(null, false); // Its input must not count as done.
+    }
+  }
+
+  /** Sets whether relays that do not know of shards are refused. */
+  public void requireRouters(boolean required) {
+    relayed.requireRouters(required);
+  }
+
   /** Where a relayed connection continues; null if that is unknown. */
   Resumption resume(String relay, long channel, Opening opening) throws Malformed {
     ReplyTable.Entry entry = table.entry(relay, channel);

@@ -78,6 +78,9 @@ final class Journal implements Attachment {
   /** Input up to here has a command that was too large to keep. */
   private long gapEnd;
 
+  /** Why the client is closed before its waiting command, once all replies have been released. */
+  private String closeReason;
+
   /** {@code replay} is null unless the connection has been resumed. */
   Journal(OwnClients owner, Session session, Replay replay, Attempts attempts) {
     this.attempts = attempts;
@@ -105,6 +108,9 @@ final class Journal implements Attachment {
       return;
     }
     long end = session.input().consumedBytes();
+    if (closeReason != null) {
+      closeReason = null; // That command has timed out, or starts over.
+    }
     if (openFrom >= 0 || stateIsStale) {
       if (openFrom >= 0 && end == openEndInSession) {
         dropOpen(); // It starts over.
@@ -274,7 +280,27 @@ final class Journal implements Attachment {
     resolveOpen();
     settleIfFinished();
     trim(committed);
-    return session.isClosing() || (answered.isEmpty() && messages.isEmpty() && !unresolved);
+    if (closeReason != null) {
+      String reason = closeReason;
+      closeReason = null;
+      if (session.isBlocked()) {
+        Forwarding.closeBeforeCommand(session, reason);
+      }
+    }
+    return session.isClosing()
+        || (answered.isEmpty() && messages.isEmpty() && !unresolved && closeReason == null);
+  }
+
+  /** True if an earlier command is still in doubt; a later sweep then closes the client. */
+  boolean defersClosing(String reason) {
+    if (frozenEpoch == 0 && answered.isEmpty() && !session.connection().written().isHeld()) {
+      return false;
+    }
+    closeReason = reason;
+    if (!listed) {
+      owner.list(this);
+    }
+    return true;
   }
 
   /** Frees the buffers of an idle client. */

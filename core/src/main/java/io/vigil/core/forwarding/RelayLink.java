@@ -14,6 +14,7 @@ import io.vigil.core.relay.Framing;
 import io.vigil.core.relay.Greeting;
 import io.vigil.core.relay.Opening;
 import io.vigil.core.relay.Welcome;
+import io.vigil.core.router.LocalSlots;
 import io.vigil.core.session.Attachment;
 import io.vigil.core.session.ClientInput;
 import io.vigil.core.session.ClientType;
@@ -350,7 +351,9 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
     if (reason == null) {
       forget(channel.number);
     } else {
-      node.relayed.logOut(relayId, channel.number);
+      if (!reason.equals(LocalSlots.MOVED)) { // If this frame is lost, the channel is resumed.
+        node.relayed.logOut(relayId, channel.number);
+      }
       sendClosed(channel.number, reason);
     }
   }

@@ -7,7 +7,9 @@ import io.vigil.core.base.Invariant;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.group.Member;
+import io.vigil.core.relay.Frame;
 import io.vigil.core.relay.Greeting;
+import io.vigil.core.router.LocalSlots;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.Command;
@@ -35,6 +37,9 @@ final class RelayedClients {
   private static final long GENERATION_MASK = (1L << 48) - 1;
   private static final ByteString LINK_NAME = ByteString.of("vigil-relay");
 
+  private static final String NO_ROUTER =
+      "This group is one of several shards: upgrade the proxy or node that forwards to it";
+
   private record Closed(String relayId, long channel) {}
 
   final BlockPool blocks = new BlockPool(64);
@@ -51,6 +56,7 @@ final class RelayedClients {
 
   private RelayedConnection longRunning;
   private RelayedConnection starting;
+  private boolean needsRouters;
 
   RelayedClients(Forwarding node) {
     this.node = node;
@@ -75,6 +81,9 @@ final class RelayedClients {
     }
     if (!node.leads() || node.epoch() < greeting.epoch()) {
       throw new CommandError("TRYAGAIN This node is not the primary");
+    }
+    if (needsRouters && greeting.revision() < Frame.SHARDS_REVISION) {
+      throw new CommandError("ERR " + NO_ROUTER);
     }
     String relayId = Greeting.idOf(greeting.secret());
     if (greeting.isNode()
@@ -108,6 +117,15 @@ final class RelayedClients {
             node.group.members().stream().map(Member::runId),
             links.stream().map(link -> link.relayId))
         .anyMatch(other -> Greeting.shareClientIds(relayId, other));
+  }
+
+  void requireRouters(boolean required) {
+    needsRouters = required;
+    for (RelayLink link : List.copyOf(links)) {
+      if (required && link.revision < Frame.SHARDS_REVISION) {
+        link.close(NO_ROUTER);
+      }
+    }
   }
 
   void remove(RelayLink link) {
@@ -178,7 +196,7 @@ final class RelayedClients {
 
   /** Precedes a relayed command; false if it has been refused. */
   boolean prepare(RelayedConnection connection, Arguments arguments, boolean fromNode) {
-    Command command = node.services.table().find(arguments, 0);
+    Command command = node.services.table().find(arguments, LocalSlots.isPart(arguments) ? 2 : 0);
     if (command != null && Secrets.inReply(command)) {
       connection.showsSecret();
     }

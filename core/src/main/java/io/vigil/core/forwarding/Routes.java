@@ -9,6 +9,7 @@ import io.vigil.core.group.sentinel.SentinelFacade;
 import io.vigil.core.link.Credentials;
 import io.vigil.core.relay.Greeting;
 import io.vigil.core.relay.Route;
+import io.vigil.core.router.LocalSlots;
 import io.vigil.core.session.ClientType;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Subscriptions;
@@ -89,8 +90,14 @@ final class Routes {
   Route of(Session session, Arguments arguments) {
     Command command = table.find(arguments, 0);
     session.lastCommand(command);
+    if (command == null && LocalSlots.isPart(arguments)) {
+      Command inner = table.find(arguments, 2);
+      return inner == null || inner.spec().has(CommandFlag.READONLY) ? Route.READ : Route.WRITE;
+    }
     if (command == null) {
-      return Replay.isRefused(arguments) ? Route.READ : Route.PROBE;
+      return Replay.isRefused(arguments) || LocalSlots.isScript(arguments)
+          ? Route.READ
+          : Route.PROBE;
     }
     CommandSpec spec = command.spec();
     if (session.isSubscribed()

@@ -477,6 +477,17 @@ public final class Keyspace {
     unservedSlots = slots;
   }
 
+  /** Runs {@code action} as if only the slots outside {@code slots} were served. */
+  public void withUnservedSlots(BitSet slots, Runnable action) {
+    BitSet usual = unservedSlots;
+    unservedSlots = slots;
+    try {
+      action.run();
+    } finally {
+      unservedSlots = usual;
+    }
+  }
+
   /** Those of {@code database}. The other databases of a shard are whole. */
   BitSet unservedSlots(Database database) {
     return database.index() == slotDatabase() ? unservedSlots : noSlots;
@@ -684,7 +695,8 @@ public final class Keyspace {
     }
     epochsSinceWhole++;
     epoch = epoch == 0xffff ? 1 : epoch + 1;
-    Database[] included = slots == null || !isSharded() ? databases : new Database[] {databases[slotDatabase()]};
+    Database[] included =
+        slots == null || !isSharded() ? databases : new Database[] {databases[slotDatabase()]};
     snapshot = new SnapshotCursor(this, clock, included, slots);
     return snapshot;
   }

@@ -23,6 +23,7 @@ import io.vigil.core.relay.Greeting;
 import io.vigil.core.role.ConsensusLog;
 import io.vigil.core.role.Fitness;
 import io.vigil.core.script.LoadedScripts;
+import io.vigil.core.session.CommandRunner;
 import io.vigil.core.spec.CommandSpec;
 import java.util.List;
 
@@ -71,8 +72,13 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
                 node.shared,
                 new LoadedScripts(node.scripting),
                 group,
-                node.core,
+                runner(),
                 secret));
+  }
+
+  /** What runs the commands that are not forwarded. */
+  CommandRunner runner() {
+    return node.core;
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.vigil.core.role.ServiceState;
 import io.vigil.core.script.ScriptSlots;
 import io.vigil.core.session.Exclusive;
 import io.vigil.core.session.Session;
+import io.vigil.core.shards.guard.SlotGuard;
 import io.vigil.core.spec.Obstacle;
 import io.vigil.core.spec.Refusal;
 
@@ -29,6 +30,9 @@ final class NodeConditions implements Conditions {
 
   /** Null where this node is in no cluster. */
   private Routing routing;
+
+  /** Null without {@code vigil-shards}. */
+  private SlotGuard guard;
 
   NodeConditions(Exclusive exclusive, LoadState loading) {
     this.exclusive = exclusive;
@@ -49,13 +53,25 @@ final class NodeConditions implements Conditions {
     routing = value;
   }
 
+  void guard(SlotGuard value) {
+    guard = value;
+  }
+
   @Override
   public Refusal misplacement(Invocation in, long flags) {
-    return routing == null ? null : routing.judge(in, flags);
+    return routing != null ? routing.judge(in, flags) : guard == null ? null : guard.check(in);
+  }
+
+  @Override
+  public Refusal misplacedRetry(Invocation in) {
+    return guard == null ? null : guard.recheck(in);
   }
 
   @Override
   public ScriptSlots slotsOf(Invocation in, boolean anySlots) {
+    if (guard != null && !in.origin().mustObey()) {
+      return guard.slotsOf(in);
+    }
     boolean free = routing == null || in.origin().mustObey();
     return free ? ScriptSlots.ANY : routing.slotsOf(in, anySlots);
   }

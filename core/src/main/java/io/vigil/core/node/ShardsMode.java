@@ -2,9 +2,11 @@ package io.vigil.core.node;
 
 import io.vigil.core.config.Settings;
 import io.vigil.core.link.Dialer;
+import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.role.ConsensusLog;
 import io.vigil.core.router.Directory;
 import io.vigil.core.script.LoadedScripts;
+import io.vigil.core.session.CommandRunner;
 import io.vigil.core.shards.OwnSlots;
 import io.vigil.core.shards.Shards;
 import io.vigil.core.shared.ShardEntries;
@@ -15,6 +17,7 @@ import java.util.List;
 final class ShardsMode extends GroupMode {
   final OwnSlots slots;
   final Directory directory;
+  GuardWiring guard;
   private Shards shards;
 
   ShardsMode(Node node) {
@@ -24,6 +27,18 @@ final class ShardsMode extends GroupMode {
     Dialer anonymous =
         new Dialer(node.env, settings.bindSourceAddr.orNull(), settings.tlsReplication.get());
     directory = new Directory(anonymous, settings.vigilShards.get());
+  }
+
+  @Override
+  void create(DataSet data, String secret) {
+    guard = new GuardWiring(this, directory);
+    super.create(data, secret);
+    guard.serve(slots);
+  }
+
+  @Override
+  CommandRunner runner() {
+    return guard.requests;
   }
 
   @Override
@@ -48,7 +63,7 @@ final class ShardsMode extends GroupMode {
   @Override
   List<CommandSpec> adapt(List<CommandSpec> specs) {
     return shards.adapt(
-        super.adapt(specs), node.observed.config, new LoadedScripts(node.scripting));
+        guard.adapt(super.adapt(specs)), node.observed.config, new LoadedScripts(node.scripting));
   }
 
   @Override

@@ -52,6 +52,8 @@ public record ConnectionState(
   /** The connection has more state than this value holds, and so cannot be continued elsewhere. */
   public static final int INCOMPLETE = 1 << 17;
 
+  public static final int CLUSTER_CLIENT = 1 << 18;
+
   public static final int SILENT = REPLY_OFF | REPLY_SKIP;
   public static final ConnectionState INITIAL =
       new ConnectionState(null, 0, 0, null, null, null, null, 0, List.of());
@@ -133,6 +135,7 @@ public record ConnectionState(
             | flag(NO_TOUCH, session.isNoTouch())
             | flag(IMPORT_SOURCE, session.isImportSource())
             | flag(REDIRECTS, session.canBeRedirected())
+            | flag(CLUSTER_CLIENT, session.isClusterClient())
             | flag(mode == ReplyMode.OFF ? REPLY_OFF : REPLY_SKIP, mode != ReplyMode.ON)
             | flag(MONITOR, session.isMonitor())
             | flag(WATCHING, session.isWatching() || session.isDirty())
@@ -167,6 +170,7 @@ public record ConnectionState(
     session.noTouch(has(NO_TOUCH));
     session.importSource(has(IMPORT_SOURCE));
     session.canBeRedirected(has(REDIRECTS));
+    session.clusterClient(has(CLUSTER_CLIENT));
   }
 
   /** {@code known} is a state that the receiver has, or null. */

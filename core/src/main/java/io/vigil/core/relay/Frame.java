@@ -60,7 +60,10 @@ public enum Frame {
    * Of the protocol. Release 0.3.0 has revision 0: it ignores fields at the end of a frame, and
    * lacks the lease, the roll call and resuming without a gap.
    */
-  public static final long REVISION = 1;
+  public static final long REVISION = 2;
+
+  /** From this revision on, a router stands in front of the relay. */
+  public static final long SHARDS_REVISION = 2;
 
   /** The most input or output in one frame, so that channels take turns. */
   public static final int CHUNK_BYTES = 32 * 1024;

@@ -1,5 +1,6 @@
 package io.vigil.core.router;
 
+import io.vigil.core.base.Arguments;
 import java.util.BitSet;
 
 /** What this node's shard may serve, by its own ledger. Only a serving primary's answers count. */
@@ -12,6 +13,18 @@ public interface LocalSlots {
 
   /** The request {@code SCRIPT source} caches a script as EVAL would. */
   String SCRIPT = "vigil script";
+
+  static boolean isPart(Arguments request) {
+    return request.length(0) == PART.length()
+        && request.count() > 2
+        && request.is(0, "VIGIL SLOTS");
+  }
+
+  static boolean isScript(Arguments request) {
+    return request.length(0) == SCRIPT.length()
+        && request.count() == 2
+        && request.is(0, "VIGIL SCRIPT");
+  }
 
   /** Hears of changes between commands. */
   @FunctionalInterface

@@ -25,6 +25,7 @@ public final class Doors {
   private final Served served;
   private final Listeners listeners;
   private final Listeners tlsListeners;
+  private final Listeners clusterListeners;
   private final TlsSetup tls;
   private final TlsReload tlsReload;
 
@@ -39,6 +40,7 @@ public final class Doors {
     this.served = served;
     listeners = new Listeners(network, log, served.acceptor());
     tlsListeners = new Listeners(network, log, served.acceptor(), () -> Encryption.TLS);
+    clusterListeners = new Listeners(network, log, served.acceptor(), this::clusterEncryption);
     tls = new TlsSetup(settings, network, log);
     tlsReload = new TlsReload(env, settings, tls);
   }
@@ -63,6 +65,11 @@ public final class Doors {
       log.warning("Failed listening on port " + tlsPort + " (TLS), aborting.");
       return false;
     }
+    if (!clusterListeners.listenTcp(settings.bindAddresses.get(), clusterPort(), backlog)) {
+      log.warning(
+          "Failed listening on port " + clusterPort() + " (vigil-shards-cluster-port), aborting.");
+      return false;
+    }
     if (!openToBus(backlog)) {
       return false;
     }
@@ -81,6 +88,20 @@ public final class Doors {
     tlsReload.schedule();
     followChanges();
     return true;
+  }
+
+  private int clusterPort() {
+    return settings.vigilShards.isSet() ? settings.vigilShardsClusterPort.getInt() : 0;
+  }
+
+  /** That of the port in the node's address. */
+  private Encryption clusterEncryption() {
+    return settings.tlsReplication.get() ? Encryption.TLS : Encryption.NONE;
+  }
+
+  private boolean clusterMoved() {
+    return clusterListeners.moveTcp(
+        settings.bindAddresses.get(), clusterPort(), settings.tcpBacklog.getInt());
   }
 
   private boolean setSocketGroup() {
@@ -129,7 +150,11 @@ public final class Doors {
     registry.onChange(
         "port", () -> moved() ? null : "Unable to listen on this port. Check server logs.");
     registry.onChange(
-        "bind", () -> moved() && tlsMoved() ? null : "Failed to bind to specified addresses.");
+        "bind",
+        () ->
+            moved() && tlsMoved() && clusterMoved()
+                ? null
+                : "Failed to bind to specified addresses.");
     registry.onChange("tls-port", this::tlsPortChanged);
     registry.afterChange("tls-auto-reload-interval", tlsReload::schedule);
     registry.afterChange("tls-cluster", this::reopenBus);
@@ -171,6 +196,7 @@ public final class Doors {
   public void close() {
     listeners.close();
     tlsListeners.close();
+    clusterListeners.close();
     if (busListeners != null) {
       busListeners.close();
     }

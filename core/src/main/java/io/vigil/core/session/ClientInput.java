@@ -497,6 +497,11 @@ public final class ClientInput {
     lastInteractionMs = sessions.nowMs();
   }
 
+  /** Replaces the {@link #postponed} command with the request that it was unwrapped from. */
+  public void postponeInstead(Arguments request) {
+    postponed = request.retain();
+  }
+
   /** The command that is held back outside the query buffer, or null. */
   public Arguments postponed() {
     return postponed;

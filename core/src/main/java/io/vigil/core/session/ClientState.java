@@ -43,6 +43,7 @@ public abstract class ClientState extends ClientMemory.Share {
   private boolean readOnly;
   private boolean canBeRedirected;
   private boolean asking;
+  private boolean clusterClient;
 
   private Transaction transaction;
   private boolean dirty;
@@ -229,6 +230,15 @@ public abstract class ClientState extends ClientMemory.Share {
 
   public final void readOnly(boolean value) {
     readOnly = value;
+  }
+
+  /** True if it has connected to a {@code vigil-shards-cluster-port}. */
+  public final boolean isClusterClient() {
+    return clusterClient;
+  }
+
+  public final void clusterClient(boolean value) {
+    clusterClient = value;
   }
 
   /** ASKING: its next command may use a slot whose keys are on their way here. */

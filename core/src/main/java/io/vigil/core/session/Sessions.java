@@ -205,7 +205,13 @@ public final class Sessions {
     if (settings.tcpKeepaliveSeconds.getInt() > 0 && !connection.isUnixSocket()) {
       connection.keepAlive(settings.tcpKeepaliveSeconds.getInt());
     }
-    return open(connection);
+    Session session = open(connection);
+    int clusterPort = settings.vigilShards.isSet() ? settings.vigilShardsClusterPort.getInt() : 0;
+    if (clusterPort != 0 && connection.localAddress().endsWith(":" + clusterPort)) {
+      session.clusterClient(true);
+      session.database(settings.vigilShardsDatabase.getInt());
+    }
+    return session;
   }
 
   void refuse(Connection connection, String refusal) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ObjIntConsumer;
 
 /**
  * The keys that clients WATCH, per database. A change of a key marks its watchers: their EXEC
@@ -99,6 +100,11 @@ public final class Watches {
       }
     }
     return false;
+  }
+
+  /** Shows each key that {@code client} watches, with its database. */
+  public static void forEach(ClientState client, ObjIntConsumer<ByteString> visitor) {
+    client.watched().forEach(watch -> visitor.accept(watch.key, watch.database));
   }
 
   /** The number of distinct watched keys. */

@@ -174,6 +174,19 @@ public final class SortCommands {
     return options;
   }
 
+  /** True if the BY and GET patterns lead only to keys in the slot of the sorted key. */
+  public static boolean staysInSlot(Arguments words) {
+    for (int i = 2; i + 1 < words.count(); i++) {
+      if (words.is(i, "STORE")) {
+        i++;
+      } else if ((words.is(i, "BY") || words.is(i, "GET"))
+          && !new SortPattern(words.copy(++i)).staysInSlot(KeySlot.of(words, 1))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /** A pattern's keys are undeclared: they need read access to all keys, and the command's slot. */
   private static void requireAccess(DataInvocation call, String option, SortPattern pattern) {
     if (!pattern.staysInSlot(KeySlot.of(call.arguments(), 1))) {

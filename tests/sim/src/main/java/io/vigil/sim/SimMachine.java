@@ -74,6 +74,9 @@ final class SimMachine {
       StartedFrom from = new StartedFrom(registry, loader, CONFIG_FILE, "vigil", null);
       served = serve(env, from);
       listen(env, port(), served.acceptor());
+      if (registry.settings().vigilShardsClusterPort.getInt() != 0) {
+        listen(env, registry.settings().vigilShardsClusterPort.getInt(), served.acceptor());
+      }
       if (served.bus() != null) {
         listen(env, served.bus().port(), served.bus().acceptor());
       }

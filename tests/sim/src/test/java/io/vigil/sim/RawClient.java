@@ -14,8 +14,12 @@ final class RawClient implements ConnectionEvents {
   private boolean closed;
 
   RawClient(Scenario scenario, SimMachine node) {
+    this(scenario, node, node.port());
+  }
+
+  RawClient(Scenario scenario, SimMachine node, int port) {
     this.scenario = scenario;
-    ConnectTarget target = new ConnectTarget(node.address(), node.port(), null, 500, false);
+    ConnectTarget target = new ConnectTarget(node.address(), port, null, 500, false);
     connection = scenario.clients.network().connect(target, this);
     scenario.await("a connection", 1_000, () -> open);
   }

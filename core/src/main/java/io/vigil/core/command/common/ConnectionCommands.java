@@ -157,7 +157,7 @@ public final class ConnectionCommands {
 
   private static void greet(Invocation in) {
     ReplyWriter reply = in.reply();
-    String mode = in.services().role().mode();
+    String mode = in.session().isClusterClient() ? "cluster" : in.services().role().mode();
     boolean sentinel = mode.equals("sentinel");
     String zone = in.services().sessions().settings().availabilityZone.get();
     reply.map((sentinel ? 6 : 7) + (zone.isEmpty() ? 0 : 1));

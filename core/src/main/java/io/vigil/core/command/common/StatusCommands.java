@@ -52,6 +52,10 @@ public final class StatusCommands {
     for (int i = 1; i < in.count(); i++) {
       sections.add(in.text(i));
     }
-    return observed.info.render(sections);
+    String text = observed.info.render(sections);
+    return in.session().isClusterClient()
+        ? text.replace("_mode:standalone\r", "_mode:cluster\r")
+            .replace("\ncluster_enabled:0", "\ncluster_enabled:1")
+        : text;
   }
 }

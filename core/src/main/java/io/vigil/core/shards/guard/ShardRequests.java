@@ -1,0 +1,120 @@
+package io.vigil.core.shards.guard;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Ascii;
+import io.vigil.core.base.KeySlot;
+import io.vigil.core.base.SlotRanges;
+import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.resp.RequestIndex;
+import io.vigil.core.router.LocalSlots;
+import io.vigil.core.script.LoadedScripts;
+import io.vigil.core.session.CommandRunner;
+import io.vigil.core.session.Session;
+import io.vigil.core.spec.CommandContext;
+import io.vigil.core.spec.CommandSpec;
+import java.util.BitSet;
+
+/**
+ * Runs a router's {@link LocalSlots#PART} and {@link LocalSlots#SCRIPT} as the commands that they
+ * stand for, so that those commands' rights and guards apply.
+ */
+public final class ShardRequests implements CommandRunner {
+  private final CommandRunner core;
+  private final LoadedScripts scripts;
+
+  /** The request that is running, or null for an ordinary command. */
+  private Arguments request;
+
+  private BitSet part;
+
+  public ShardRequests(CommandRunner core, LoadedScripts scripts) {
+    this.core = core;
+    this.scripts = scripts;
+  }
+
+  @Override
+  public void run(Session session, Arguments sent) {
+    if (session.inTransaction()) {
+      core.run(session, sent);
+    } else if (LocalSlots.isPart(sent)) {
+      part = SlotRanges.parse(sent.text(1));
+      Arguments inner = new Arguments();
+      for (int i = 2; i < sent.count(); i++) {
+        inner.add(sent.array(i), sent.offset(i), sent.length(i));
+      }
+      runAs(session, sent, part == null ? sent : inner);
+    } else if (LocalSlots.isScript(sent)) {
+      String name = session.identity().mayRun("eval") ? "EVAL" : "EVAL_RO";
+      runAs(session, sent, Arguments.of(Ascii.bytes(name), sent.copy(1), Ascii.bytes("0")));
+    } else {
+      core.run(session, sent);
+    }
+  }
+
+  private void runAs(Session session, Arguments sent, Arguments command) {
+    request = sent;
+    core.run(session, command);
+    request = null;
+    part = null;
+    Arguments postponed = session.input().postponed();
+    if (postponed != null && !postponed.isSame(0, sent, 0)) {
+      session.input().postponeInstead(sent);
+    }
+  }
+
+  /** The slots to which the running command is confined, or null. */
+  BitSet part() {
+    return part;
+  }
+
+  boolean onlyCaches() {
+    return request != null && part == null;
+  }
+
+  /** What the client has sent for the running command. */
+  Arguments asSent(Arguments command) {
+    return request == null ? command : request;
+  }
+
+  public CommandSpec adapt(CommandSpec spec) {
+    return switch (spec.name()) {
+      case "keys", "dbsize", "randomkey", "scan" -> spec.withHandler(in -> runInPart(spec, in));
+      case "eval", "eval_ro" -> spec.withHandler(in -> runOrCache(spec, (DataInvocation) in));
+      default -> spec;
+    };
+  }
+
+  private void runInPart(CommandSpec spec, CommandContext in) {
+    if (part == null) {
+      spec.handler().run(in);
+      return;
+    }
+    BitSet others = (BitSet) part.clone();
+    others.flip(0, KeySlot.COUNT);
+    ((DataInvocation) in).keyspace().withUnservedSlots(others, () -> spec.handler().run(in));
+  }
+
+  private void runOrCache(CommandSpec spec, DataInvocation in) {
+    if (onlyCaches()) {
+      scripts.cacheAsEval(in.arguments(), 1);
+      in.reply().ok();
+    } else {
+      spec.handler().run(in);
+    }
+  }
+
+  @Override
+  public long beginBurst() {
+    return core.beginBurst();
+  }
+
+  @Override
+  public void prepare(Session session, RequestIndex requests) {
+    core.prepare(session, requests);
+  }
+
+  @Override
+  public void endBurst(Session session) {
+    core.endBurst(session);
+  }
+}

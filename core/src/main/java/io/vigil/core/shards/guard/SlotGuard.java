@@ -1,0 +1,355 @@
+package io.vigil.core.shards.guard;
+
+import static io.vigil.core.shards.guard.Placement.ALL_SLOTS;
+import static io.vigil.core.shards.guard.Placement.NOWHERE;
+import static io.vigil.core.shards.guard.Placement.SEVERAL_DATABASES;
+import static io.vigil.core.shards.guard.Placement.SEVERAL_SLOTS;
+import static io.vigil.core.shards.guard.Placement.WHOLE;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.base.KeySlot;
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.command.common.Invocation;
+import io.vigil.core.command.common.Services;
+import io.vigil.core.command.data.BlockedCommands;
+import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.env.Timers.Timer;
+import io.vigil.core.forwarding.Forwarding;
+import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.router.LocalSlots;
+import io.vigil.core.script.ScriptSlots;
+import io.vigil.core.session.Session;
+import io.vigil.core.shards.guard.Placement.Kind;
+import io.vigil.core.spec.Command;
+import io.vigil.core.spec.CommandFlag;
+import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Refusal;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Decides whether this shard runs a command.
+ *
+ * <pre>
+ *                       a router's lane              a client of the cluster port
+ *   a held slot         waits                        waits
+ *   a foreign slot      is closed before it: moved   MOVED, once the owner is known
+ *   several slots       CROSSSLOT                    CROSSSLOT
+ * </pre>
+ */
+public final class SlotGuard {
+  private static final String REMEDY = ", or use a database that is not spread over the shards";
+
+  private static final Refusal SUBSCRIBER =
+      Refusal.error(
+          "ERR The cluster port gets only this shard's messages: use SSUBSCRIBE, or subscribe on"
+              + " the node's main port");
+
+  private final Services services;
+  private final Keyspace keyspace;
+  private final LocalSlots slots;
+  private final ShardRequests requests;
+  private final ClusterFacade cluster;
+  private final Placement placement;
+  private final Consumer<BlockedCommands.Judge> reviewBlocked;
+  private final List<Runnable> waiting = new ArrayList<>();
+
+  /** The slots that are foreign or held. */
+  private final BitSet unserved = new BitSet();
+
+  /** Ends the wait for a slot's owner. */
+  private Timer ownerTimeout;
+
+  private long changedMs;
+  private boolean reviewScheduled;
+
+  /** {@code reviewBlocked} judges the blocked clients, and then serves those that are ready. */
+  public SlotGuard(
+      Services services,
+      Keyspace keyspace,
+      LocalSlots slots,
+      ShardRequests requests,
+      ClusterFacade cluster,
+      Consumer<BlockedCommands.Judge> reviewBlocked) {
+    this.services = services;
+    this.keyspace = keyspace;
+    this.slots = slots;
+    this.requests = requests;
+    this.cluster = cluster;
+    this.reviewBlocked = reviewBlocked;
+    placement = new Placement(services.table(), slots.database(), keyspace.databaseCount());
+    keyspace.unservedSlots(unserved);
+    findUnserved();
+    slots.listen(this::slotsChanged);
+    cluster.onChange(this::scheduleReview);
+  }
+
+  // ---- commands
+
+  /** Null if the command may run here now. */
+  public Refusal check(Invocation in) {
+    Session session = in.session();
+    Kind kind = placement.kind(in.command());
+    if (kind == Kind.ONE_KEY && !session.inTransaction()) {
+      return admit(in, placement.of(in.command(), in.arguments(), session.database()));
+    }
+    return switch (kind) {
+      case KEYLESS -> null;
+      case SUBSCRIBE -> session.isClusterClient() && !namesOnlyEvents(in) ? SUBSCRIBER : null;
+      case SHARD_CHANNELS -> session.isClusterClient() ? checkChannels(in) : null;
+      case EXEC -> checkTransaction(in);
+      default -> session.inTransaction() ? checkQueued(in, kind) : checkAlone(in, kind);
+    };
+  }
+
+  private Refusal checkAlone(Invocation in, Kind kind) {
+    Session session = in.session();
+    int place = placement.of(in.command(), in.arguments(), session.database());
+    if (place == ALL_SLOTS) {
+      return checkKeyspace(in);
+    }
+    if (kind == Kind.SPLIT && place == SEVERAL_SLOTS && (!session.isClusterClient() || isAlone())) {
+      place =
+          unserved.isEmpty() ? NOWHERE : placement.anyIn(unserved, in.command(), in.arguments());
+    } else if (kind == Kind.WATCH) {
+      place = Placement.join(place, placement.ofWatched(session));
+    }
+    return requests.onlyCaches() ? null : admit(in, place);
+  }
+
+  /** A lane's transaction is placed at EXEC: no shard would take it if it has several slots. */
+  private Refusal checkQueued(Invocation in, Kind kind) {
+    Session session = in.session();
+    int database = session.transaction().database(session.database());
+    int place = kind == Kind.WATCH ? NOWHERE : placement.of(in.command(), in.arguments(), database);
+    return Placement.isCrossSlot(place) || session.isClusterClient() ? admit(in, place) : null;
+  }
+
+  private Refusal checkTransaction(Invocation in) {
+    Session session = in.session();
+    if (!session.inTransaction() || session.transaction().failed() || session.isDirty()) {
+      return null; // It runs nothing.
+    }
+    return admit(
+        in, Placement.join(placement.ofTransaction(session), placement.ofWatched(session)));
+  }
+
+  private Refusal checkKeyspace(Invocation in) {
+    BitSet part = requests.part();
+    if (part == null) {
+      boolean runs = isAlone() || in.session().isClusterClient();
+      return !runs ? turnAway(in) : slots.held().isEmpty() ? null : await(in);
+    }
+    BitSet foreign = (BitSet) part.clone();
+    foreign.andNot(slots.owned());
+    // A flush empties the whole database, so it must have been meant for all of it.
+    if (in.spec().has(CommandFlag.WRITE) ? !part.equals(slots.owned()) : !foreign.isEmpty()) {
+      return turnAway(in);
+    }
+    return part.intersects(slots.held()) ? await(in) : null;
+  }
+
+  private Refusal checkChannels(Invocation in) {
+    int place = placement.ofKeys(in.command(), in.arguments());
+    return place >= 0 && slots.owns(place) ? null : admit(in, place);
+  }
+
+  /** Keyspace events and invalidations belong to one node in Redis Cluster too. */
+  private static boolean namesOnlyEvents(Invocation in) {
+    for (int i = 1; i < in.count(); i++) {
+      if (!in.text(i).startsWith("__key") && !in.text(i).equals("__redis__:invalidate")) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private Refusal admit(Invocation in, int place) {
+    if (place >= 0 ? !unserved.get(place) : place == NOWHERE) {
+      return null;
+    }
+    if (place == WHOLE) {
+      return slots.isFirst() ? null : turnAway(in);
+    }
+    if (Placement.isCrossSlot(place)) {
+      String error = crossSlot(place, in.command());
+      return error == null ? null : Refusal.elsewhere(error);
+    }
+    if (slots.owns(place)) {
+      return await(in);
+    }
+    if (!in.session().isClusterClient()) {
+      return services.env().hasBug(PlantedBug.SHARD_SERVES_BY_MAP) ? null : turnAway(in);
+    }
+    String redirection = redirection(place);
+    return redirection == null ? await(in) : Refusal.elsewhere(redirection);
+  }
+
+  private boolean isAlone() {
+    return slots.isFirst() && !slots.isSpread();
+  }
+
+  /** The error for such a place; null while the first group is alone, and only takes note. */
+  private String crossSlot(int place, Command command) {
+    if (isAlone()) {
+      slots.sawCrossSlot(command.fullName());
+      return null;
+    }
+    return switch (place) {
+      case ALL_SLOTS ->
+          "CROSSSLOT A command for all keys spans the shards: send it outside MULTI and scripts"
+              + REMEDY;
+      case SEVERAL_DATABASES ->
+          "CROSSSLOT The spread database cannot be used together with another: send separate"
+              + " commands, such as DUMP and RESTORE";
+      default ->
+          "CROSSSLOT Keys in request don't hash to the same slot: give them one hash tag, as in"
+              + " {user:1}:name"
+              + REMEDY;
+    };
+  }
+
+  /** Why a blocked command must fail instead of being served, or null. */
+  public Refusal recheck(Invocation in) {
+    int place = placement.of(in.command(), in.arguments(), in.session().database());
+    return Placement.isCrossSlot(place) ? admit(in, place) : null;
+  }
+
+  /** A script that has begun can neither wait nor move, so it keeps to the place that it named. */
+  public ScriptSlots slotsOf(Invocation in) {
+    Session client = in.session();
+    Command script = in.command();
+    int declared =
+        client.inTransaction()
+            ? placement.ofTransaction(client)
+            : placement.of(script, in.arguments(), client.database());
+    return (session, command, arguments) -> {
+      int place = placement.of(command, arguments, session.database());
+      if (declared == NOWHERE && (place >= 0 || (place == WHOLE && !slots.isFirst()))) {
+        return crossSlot(SEVERAL_SLOTS, script) == null
+            ? null
+            : "CROSSSLOT The script uses a key but declares none: pass it in KEYS" + REMEDY;
+      }
+      int joined = place == NOWHERE ? NOWHERE : Placement.join(declared, place);
+      return Placement.isCrossSlot(joined) ? crossSlot(joined, script) : null;
+    };
+  }
+
+  /** Takes note of time series whose compaction rules lead to another slot. */
+  public CommandSpec adapt(CommandSpec spec) {
+    if (!spec.name().startsWith("ts.") || !spec.has(CommandFlag.WRITE)) {
+      return spec;
+    }
+    return spec.withHandler(
+        context -> {
+          spec.handler().run(context);
+          DataInvocation in = (DataInvocation) context;
+          if (in.unnamedKeys() != null && isAlone() && in.databaseIndex() == slots.database()) {
+            int slot = KeySlot.of(in.arguments(), 1);
+            if (in.unnamedKeys().stream().anyMatch(key -> KeySlot.of(key, 0, key.length) != slot)) {
+              slots.sawCrossSlot(spec.name());
+            }
+          }
+        });
+  }
+
+  // ---- waiting and turning away
+
+  private Refusal turnAway(Invocation in) {
+    in.session().input().suspend(requests.asSent(in.arguments()), false);
+    Forwarding.closeBeforeCommand(in.session(), LocalSlots.MOVED);
+    return Refusal.DROP;
+  }
+
+  private Refusal await(Invocation in) {
+    Session session = in.session();
+    Runnable runAgain = session.input().suspend(requests.asSent(in.arguments()));
+    Arguments kept = session.input().postponed();
+    waiting.add(
+        () -> {
+          if (session.input().postponed() == kept) { // Else a failover has taken it over.
+            runAgain.run();
+          }
+        });
+    return Refusal.DROP;
+  }
+
+  /** The error for a cluster client; null while the slot may be about to get its new owner. */
+  private String redirection(int slot) {
+    String redirection = cluster.redirection(slot);
+    long timeoutMs = services.sessions().settings().vigilGroupClientTimeoutMs.get();
+    long leftMs = changedMs + timeoutMs - services.env().clock().monotonicMs();
+    if (redirection != null || leftMs <= 0) {
+      return redirection == null ? "CLUSTERDOWN Hash slot not served" : redirection;
+    }
+    if (ownerTimeout == null) {
+      ownerTimeout = services.env().timers().schedule(leftMs, this::review);
+    }
+    return null;
+  }
+
+  // ---- changes
+
+  private void findUnserved() {
+    unserved.set(0, KeySlot.COUNT);
+    unserved.andNot(slots.owned());
+    unserved.or(slots.held());
+  }
+
+  private void slotsChanged(BitSet lost) {
+    findUnserved();
+    if (!lost.isEmpty()) {
+      services.tracking().allChanged();
+      services.sessions().forEach(session -> release(session, lost));
+    }
+    scheduleReview();
+  }
+
+  private void release(Session session, BitSet lost) {
+    int watched = placement.ofWatched(session);
+    if (watched >= 0 ? lost.get(watched) : Placement.isCrossSlot(watched)) {
+      session.markDirty();
+    }
+    if (session.isClusterClient()
+        && session.isSubscribed()
+        && session.subscriptions().shardChannels().stream()
+            .anyMatch(name -> lost.get(KeySlot.of(name.array(), 0, name.length())))) {
+      session.dismiss("the slot of its shard channel has moved");
+    }
+  }
+
+  private void scheduleReview() {
+    changedMs = services.env().clock().monotonicMs();
+    if (!reviewScheduled) {
+      reviewScheduled = true;
+      services.env().timers().schedule(0, this::review);
+    }
+  }
+
+  private void review() {
+    reviewScheduled = false;
+    if (ownerTimeout != null) {
+      ownerTimeout.cancel();
+      ownerTimeout = null;
+    }
+    keyspace.blockedKeys().signalAll(slots.database());
+    reviewBlocked.accept(this::objectionToWaiting);
+    List<Runnable> released = List.copyOf(waiting);
+    waiting.clear();
+    released.forEach(Runnable::run);
+  }
+
+  private String objectionToWaiting(Session session, Command command, byte[] key) {
+    int slot = KeySlot.of(key, 0, key.length);
+    if (session.database() != slots.database() || slots.owns(slot)) {
+      return null;
+    }
+    if (session.isClusterClient()) {
+      return redirection(slot);
+    }
+    Forwarding.closeBeforeCommand(session, LocalSlots.MOVED);
+    return null;
+  }
+}
