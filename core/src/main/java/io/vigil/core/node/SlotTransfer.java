@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Map;
 
 /** What a server does for slots that change hands: it copies their keys and tells what changes. */
 class SlotTransfer implements SlotData {
@@ -32,8 +31,8 @@ class SlotTransfer implements SlotData {
   /** What Valkey says between writes. */
   private static final List<String> FRAME = List.of("select", "multi", "exec", "ping");
 
-  /** The commands that may span slots, and the words that they take for each key. */
-  private static final Map<String, Integer> SPLIT = Map.of("mset", 2, "del", 1, "unlink", 1);
+  /** The writes that may span slots. */
+  private static final List<String> SPLIT = List.of("mset", "del", "unlink");
 
   private final KeyPositions keys = new KeyPositions();
   private final Node node;
@@ -90,8 +89,8 @@ class SlotTransfer implements SlotData {
     int slot = command == null ? Routing.NO_SLOT : slotOf(command, words);
     if (slot >= 0) {
       listener.written(slot, words);
-    } else if (slot == Routing.SEVERAL_SLOTS && SPLIT.containsKey(command.fullName())) {
-      int step = SPLIT.get(command.fullName());
+    } else if (slot == Routing.SEVERAL_SLOTS && SPLIT.contains(command.fullName())) {
+      int step = command.fullName().equals("mset") ? 2 : 1;
       for (int at = 1; at < words.count(); at += step) {
         Arguments part =
             step == 1

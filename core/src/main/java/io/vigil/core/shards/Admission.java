@@ -82,8 +82,7 @@ final class Admission {
     } else if (node.map() != null && !node.map().spread()) {
       ShardMap now =
           new ShardMap(node.map().version() + 1, node.slots.database(), false, List.of(self()));
-      if (now.database() != node.map().database()
-          || !Set.copyOf(now.first().nodes()).equals(Set.copyOf(node.map().first().nodes()))) {
+      if (now.database() != node.map().database() || !node.map().first().consistsOf(node.nodes())) {
         publish(now);
       }
     }
@@ -176,9 +175,7 @@ final class Admission {
     }
     for (Shard shard : map.shards()) {
       if (shard.nodes().stream().anyMatch(caller.shard.nodes()::contains)) {
-        if (shard.equals(map.first())
-            || !isRelaxed()
-            || !Set.copyOf(shard.nodes()).equals(Set.copyOf(caller.shard.nodes()))) {
+        if (shard.equals(map.first()) || !isRelaxed() || !shard.consistsOf(caller.shard.nodes())) {
           return "it is a new group at the addresses of the shard "
               + shard.name()
               + ". If that shard's data are gone, run SHARDS ACCEPT-LOSS "

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -103,9 +102,9 @@ final class Coordinator {
       if (report != null && admission.recall(ShardMap.parse(report.map()))) {
         return true;
       }
-      boolean same = report == null || Set.copyOf(report.nodes()).equals(Set.copyOf(shard.nodes()));
+      boolean same = report == null || shard.consistsOf(report.nodes());
       shards.add(same ? shard : new Shard(shard.id(), report.nodes(), shard.leaving()));
-      keys.putAll(report == null ? Map.of() : report.voterKeys());
+      keys.putAll(report == null ? new TreeMap<>() : report.voterKeys());
     }
     node.entries.trust(keys, links.values().stream().allMatch(link -> link.report != null));
     if (!shards.equals(map.shards())) {

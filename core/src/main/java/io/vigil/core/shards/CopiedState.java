@@ -47,7 +47,7 @@ record CopiedState(long serial, long offset, SortedMap<String, String> values, S
 
   /** The changes that make {@code base} this state; a null base stands for nothing. */
   byte[] changesFrom(CopiedState base) {
-    Map<String, String> before = base == null ? Map.of() : base.values;
+    Map<String, String> before = base == null ? new TreeMap<>() : base.values;
     ByteQueue out = new ByteQueue().text(base == null ? "" : base.digest);
     before.keySet().stream()
         .filter(name -> !values.containsKey(name))

@@ -28,6 +28,8 @@ import java.util.function.LongFunction;
  *
  * <p>{@code --relaxed} runs groups at the durability levels everysec and memory ({@link
  * RelaxedSeeds}).
+ *
+ * <p>{@code --shards} grows and shrinks a sharded deployment ({@link ShardWorld}).
  */
 public final class SimMain {
   private static final String CLUSTER = "--cluster";
@@ -43,7 +45,8 @@ public final class SimMain {
     if (range == null) {
       System.err.println(
           "usage: sim [--cluster | --cluster-incidents | --strong [--async] [--bug NAME]"
-              + " | --liveness [--bug NAME] | --group [--bug NAME] | --relaxed [--bug NAME]]"
+              + " | --liveness [--bug NAME] | --group [--bug NAME] | --relaxed [--bug NAME]"
+              + " | --shards [--bug NAME]]"
               + " --seeds FIRST..LAST | --hashes FIRST..LAST"
               + " | --seed N [--loud]");
       System.exit(2);
@@ -56,6 +59,8 @@ public final class SimMain {
       summary = selfManaged(range[0], range[1], words);
     } else if (words.contains("--relaxed")) {
       summary = relaxed(range[0], range[1], words);
+    } else if (words.contains("--shards")) {
+      summary = shards(range[0], range[1], words);
     } else if (words.contains("--strong")) {
       summary = strong(range[0], range[1], words);
     } else if (words.contains("--liveness")) {
@@ -198,6 +203,21 @@ public final class SimMain {
             totals,
             options.contains("--hashes"));
     return new Summary<>("--relaxed " + option(bug), last - first + 1, totals, failures);
+  }
+
+  /** Runs seeds of shards that join and leave. */
+  static Summary<ShardWorld.Counts> shards(long first, long last, List<String> options) {
+    PlantedBug bug = bug(options);
+    boolean loud = options.contains("--loud");
+    ShardWorld.Counts totals = new ShardWorld.Counts();
+    var failures =
+        run(
+            first,
+            last,
+            seed -> new ShardWorld(seed, bug, loud).run(),
+            totals,
+            options.contains("--hashes"));
+    return new Summary<>("--shards " + option(bug), last - first + 1, totals, failures);
   }
 
   private static PlantedBug bug(List<String> options) {

@@ -1,0 +1,190 @@
+package io.vigil.sim;
+
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.base.Rng;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+
+/**
+ * One shard grows to three and shrinks to two under a {@link ShardWorkload}, while primaries fail
+ * at the steps of the moves.
+ */
+final class ShardWorld {
+  private static final List<String> STEPS =
+      List.of(
+          "begins.",
+          "snapshotting",
+          "replicating",
+          "waiting-for-paused",
+          "failover-paused",
+          "failover-requested",
+          "failover-granted",
+          "success");
+  private static final int MOST_FAULTS = 3;
+  private static final int MOVES = 16;
+  private static final long LEDGER_CHECK_MS = 10;
+  private static final long TIMEOUT_MS = 60_000;
+
+  private final Scenario scenario;
+  private final Rng rng;
+  private final Counts counts = new Counts();
+  private final ShardedGroups groups;
+  private final ShardWorkload workload;
+
+  /** The shards that have not recovered from their last fault. */
+  private final BitSet hurt = new BitSet();
+
+  static final class Counts implements Totals<Counts> {
+    long answered;
+    long moves;
+    long faults;
+    long interrupted;
+
+    @Override
+    public void add(Counts other) {
+      answered += other.answered;
+      moves += other.moves;
+      faults += other.faults;
+      interrupted += other.interrupted;
+    }
+
+    @Override
+    public String missing() {
+      return Totals.zeros(
+          new Count("replies", answered), new Count("moves", moves), new Count("faults", faults));
+    }
+
+    @Override
+    public String toString() {
+      return "%d replies, %d moves, %d faults, %d moves completed by a later primary"
+          .formatted(answered, moves, faults, interrupted);
+    }
+  }
+
+  ShardWorld(long seed, PlantedBug bug, boolean loud) {
+    scenario = new Scenario(seed, bug, loud);
+    rng = scenario.rng("shard world");
+    String level = List.of("always", "always", "everysec", "memory").get(rng.nextInt(4));
+    groups =
+        new ShardedGroups(
+            scenario,
+            "vigil-group-timeout 300",
+            "vigil-group-client-timeout 120000",
+            "vigil-group-durability " + level);
+    workload = new ShardWorkload(scenario);
+  }
+
+  Outcome<Counts> run() {
+    Outcome<GroupTotals> outcome = scenario.outcomeOf(this::simulate);
+    counts.answered = workload.answered;
+    return new Outcome<>(
+        outcome.seed(), outcome.traceHash(), outcome.events(), counts, outcome.violation());
+  }
+
+  private void simulate() {
+    groups.add();
+    SimMachine proxy =
+        scenario.proxy(
+            scenario.newAddress(), ShardedGroups.addresses(0), "vigil-group-client-timeout 120000");
+    try (SimClient client = groups.awaitPrimary(0).connect()) {
+      for (int i = 0; i < ShardWorkload.STATIC_KEYS; i++) {
+        client.send("SET", "static" + i, "x");
+      }
+      for (int i = 0; i < ShardWorkload.STATIC_KEYS; i++) {
+        Violation.check(
+            SimClient.text(client.read()).equals("OK"), "the first group refuses a write");
+      }
+    }
+    scenario.onLog(this::logged);
+    checkLedgers();
+    workload.connect(proxy, any(groups.nodes()), false);
+    workload.connect(any(groups.nodes()), proxy, rng.nextInt(2) == 0);
+    groups.add();
+    scenario.run(rng.nextInt(1_500));
+    groups.add();
+    workload.connect(any(groups.nodes()), any(groups.nodes()), false);
+    groups.awaitBalanced(3);
+
+    workload.connect(any(groups.nodes()), proxy, false);
+    String leaving = ShardedGroups.addresses(1 + rng.nextInt(2)).getFirst().joined();
+    String reply = proxy.call("SHARDS", "REMOVE", leaving);
+    Violation.check(reply.equals("OK"), "SHARDS REMOVE got " + reply);
+    groups.awaitBalanced(2);
+    workload.finish(TIMEOUT_MS);
+    try (SimClient reader = proxy.connect()) {
+      workload.verify(reader);
+    }
+  }
+
+  private <T> T any(List<T> choices) {
+    return choices.get(rng.nextInt(choices.size()));
+  }
+
+  private void logged(SimMachine node, String line) {
+    counts.interrupted += line.startsWith("Completing the interrupted") ? 1 : 0;
+    if (!line.startsWith("Slot migration: ")) {
+      return;
+    }
+    counts.moves += line.contains("export") && line.endsWith("begins.") ? 1 : 0;
+    if (counts.faults < MOST_FAULTS
+        && line.endsWith(any(STEPS))
+        && rng.nextInt(MOVES) < MOST_FAULTS) {
+      int own = node.id().charAt("10.1.".length()) - '1';
+      int shard = rng.nextInt(2) == 0 ? own : rng.nextInt(groups.count());
+      scenario.after(rng.nextInt(2) * rng.nextInt(6), () -> strike(shard));
+    }
+  }
+
+  private void strike(int shard) {
+    SimMachine primary = groups.primary(shard);
+    if (primary == null
+        || hurt.get(shard)
+        || !ShardedGroups.consensus(primary).servesWithAllOf(ShardedGroups.NODES)) {
+      return;
+    }
+    counts.faults++;
+    hurt.set(shard);
+    long durationMs = 50 + rng.nextInt(1_000);
+    List<SimMachine> others = new ArrayList<>(groups.nodes());
+    int kind = rng.nextInt(5);
+    scenario.print("fault", kind + " at " + primary + " for " + durationMs + " ms");
+    switch (kind) {
+      case 0 -> scenario.after(durationMs, primary.kill()::start);
+      case 1 -> scenario.after(durationMs, primary.powerOff()::start);
+      case 2 -> primary.pause(durationMs);
+      case 3 -> {
+        others.remove(primary);
+        scenario.partition(List.of(primary), others, durationMs);
+      }
+      default -> {
+        others.removeAll(groups.shard(shard));
+        scenario.partition(groups.shard(shard), others, durationMs);
+      }
+    }
+    // A primary that has just restarted would lack the messages for the subscribers that it
+    // resumes.
+    scenario.after(durationMs + 3_000, () -> hurt.clear(shard));
+  }
+
+  private void checkLedgers() {
+    BitSet owned = new BitSet();
+    for (int shard = 0; shard < groups.count(); shard++) {
+      SimMachine primary = groups.primary(shard);
+      if (primary != null
+          && ShardedGroups.consensus(primary).isViewFinal()
+          && isLatest(primary, shard)) {
+        BitSet slots = ShardedGroups.ledger(primary).owned();
+        Violation.check(!owned.intersects(slots), primary + " owns slots of another shard");
+        owned.or(slots);
+      }
+    }
+    scenario.after(LEDGER_CHECK_MS, this::checkLedgers);
+  }
+
+  private boolean isLatest(SimMachine primary, int shard) {
+    long epoch = ShardedGroups.consensus(primary).view().epoch();
+    return groups.shard(shard).stream()
+        .allMatch(each -> ShardedGroups.consensus(each).view().epoch() <= epoch);
+  }
+}
