@@ -2,9 +2,10 @@ package io.vigil.embed;
 
 import io.vigil.embed.Waiting.Deadline;
 import java.time.Duration;
+import java.util.List;
 
 /** The operations of a {@link VigilGroup} that depend on who manages its failovers. */
-sealed interface GroupManager permits SentinelManager, SelfManager {
+sealed interface GroupManager permits SentinelManager, SelfManager, ShardsManager {
   /** An election may change the primary, so it is looked up again after this long. */
   Duration RECHECK = Duration.ofMillis(500);
 
@@ -12,6 +13,19 @@ sealed interface GroupManager permits SentinelManager, SelfManager {
   void start(Deadline deadline);
 
   VigilServer primary();
+
+  default List<VigilServer> primaries() {
+    return List.of(primary());
+  }
+
+  default VigilServer primaryOf(String key) {
+    return primary();
+  }
+
+  default void clear(List<VigilServer> servers) {
+    VigilServer primary = primary();
+    primary.clear(primary.othersIn(servers));
+  }
 
   VigilServer awaitFailover(VigilServer former, Deadline deadline);
 

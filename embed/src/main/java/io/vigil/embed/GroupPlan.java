@@ -2,6 +2,7 @@ package io.vigil.embed;
 
 import io.vigil.core.sentinel.NewGroup;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -12,12 +13,14 @@ import java.util.Map;
  * replicas, which it would otherwise learn in the course of some seconds.
  *
  * @param sentinels 0 for a self-managed group
+ * @param shards 0 without {@code vigil-shards}
  * @param ports of the servers, the first of which is the primary, then of the Sentinels
  */
 record GroupPlan(
     String name,
     int replicas,
     int sentinels,
+    int shards,
     long downAfterMs,
     VigilGroup.Durability durability,
     MemberOptions members,
@@ -28,15 +31,27 @@ record GroupPlan(
     return sentinels == 0;
   }
 
-  List<Blueprint> selfManagedServers() {
-    Object[] addresses = ports.stream().map(port -> Blueprint.LOOPBACK + ":" + port).toArray();
-    List<String> group =
-        List.of(
-            Blueprint.line("vigil-group", addresses),
-            Blueprint.line("vigil-group-name", name),
-            Blueprint.line("vigil-group-durability", durability.name().toLowerCase(Locale.ROOT)),
-            Blueprint.line("vigil-group-timeout", downAfterMs));
-    return ports.stream().map(port -> members.server(port, ports.size(), group)).toList();
+  /** The servers of one shard; a group without shards is number 0. */
+  List<Blueprint> selfManagedServers(int shard) {
+    List<String> group = new ArrayList<>();
+    if (shards > 0) {
+      group.add(Blueprint.line("vigil-shards", addressesOf(0)));
+    }
+    Collections.addAll(
+        group,
+        Blueprint.line("vigil-group", addressesOf(shard)),
+        Blueprint.line("vigil-group-name", name),
+        Blueprint.line("vigil-group-durability", durability.name().toLowerCase(Locale.ROOT)),
+        Blueprint.line("vigil-group-timeout", downAfterMs));
+    return portsOf(shard).stream().map(port -> members.server(port, ports.size(), group)).toList();
+  }
+
+  private List<Integer> portsOf(int shard) {
+    return ports.subList(shard * (replicas + 1), (shard + 1) * (replicas + 1));
+  }
+
+  private Object[] addressesOf(int shard) {
+    return portsOf(shard).stream().map(port -> Blueprint.LOOPBACK + ":" + port).toArray();
   }
 
   Blueprint server(int index) {

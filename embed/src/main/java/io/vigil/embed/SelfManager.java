@@ -27,9 +27,21 @@ final class SelfManager implements GroupManager {
 
   @Override
   public void start(Deadline deadline) {
-    for (Blueprint blueprint : plan.selfManagedServers()) {
+    begin(0);
+    awaitWhole(deadline);
+  }
+
+  void begin(int shard) {
+    for (Blueprint blueprint : plan.selfManagedServers(shard)) {
       servers.add(new VigilServer(blueprint, Life.begin(blueprint, faults)));
     }
+  }
+
+  List<VigilServer> servers() {
+    return servers;
+  }
+
+  void awaitWhole(Deadline deadline) {
     servers.forEach(server -> server.life().awaitReady());
     Waiting.all(
         List.of(servers.getFirst().when(node -> node.group().primary() != null)),
@@ -67,7 +79,7 @@ final class SelfManager implements GroupManager {
     return primary != null && primary.port() == server.port();
   }
 
-  private List<VigilServer> responsive() {
+  List<VigilServer> responsive() {
     return faults.largestSide(
         servers.stream().filter(each -> each.isRunning() && !each.life().isSuspended()).toList());
   }

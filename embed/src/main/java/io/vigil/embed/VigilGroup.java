@@ -1,5 +1,6 @@
 package io.vigil.embed;
 
+import io.vigil.core.router.ShardMap;
 import io.vigil.embed.Waiting.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,11 +38,13 @@ public final class VigilGroup implements AutoCloseable {
   private VigilGroup(GroupPlan plan) {
     name = plan.name();
     manager =
-        plan.isSelfManaged()
-            ? new SelfManager(plan, faults, servers)
-            : new SentinelManager(plan, faults, servers, sentinels);
+        plan.shards() > 0
+            ? new ShardsManager(plan, faults, servers)
+            : plan.isSelfManaged()
+                ? new SelfManager(plan, faults, servers)
+                : new SentinelManager(plan, faults, servers, sentinels);
     try {
-      manager.start(new Deadline(LONGEST_START));
+      manager.start(new Deadline(LONGEST_START.multipliedBy(Math.max(1, plan.shards()))));
     } catch (VigilException e) {
       close();
       throw e;
@@ -87,15 +90,31 @@ public final class VigilGroup implements AutoCloseable {
 
   /**
    * The primary according to most Sentinels, or the last one that a self-managed group elected. A
-   * failed primary is returned until the failover completes.
+   * failed primary is returned until the failover completes. With shards, it is that of the first
+   * group.
    */
   public VigilServer primary() {
     return manager.primary();
   }
 
-  /** All servers but {@link #primary}. */
+  /** The primary of each {@linkplain Builder#shards shard}; without shards, the only one. */
+  public List<VigilServer> primaries() {
+    return manager.primaries();
+  }
+
+  /**
+   * The primary of the shard that has {@code key} in the spread database.
+   *
+   * @throws VigilException if no server of that shard is running
+   */
+  public VigilServer primaryOf(String key) {
+    return manager.primaryOf(key);
+  }
+
+  /** All servers but the {@link #primaries}. */
   public List<VigilServer> replicas() {
-    return primary().othersIn(servers);
+    List<VigilServer> primaries = primaries();
+    return servers.stream().filter(server -> !primaries.contains(server)).toList();
   }
 
   // ---- what happens to it
@@ -162,8 +181,7 @@ public final class VigilGroup implements AutoCloseable {
 
   /** Deletes all keys, functions and scripts, and waits for the replicas to catch up. */
   public void clear() {
-    VigilServer primary = primary();
-    primary.clear(primary.othersIn(servers));
+    manager.clear(servers);
   }
 
   /** Stops all nodes and discards their data. Idempotent. */
@@ -207,6 +225,7 @@ public final class VigilGroup implements AutoCloseable {
     private String name = "mymaster";
     private int replicas = 2;
     private int sentinels = 3;
+    private int shards;
     private long downAfterMs = 1000;
     private Durability durability = Durability.ALWAYS;
 
@@ -227,6 +246,7 @@ public final class VigilGroup implements AutoCloseable {
     /** Sets the number of Sentinels: at least 1, default 3. */
     public Builder sentinels(int count) {
       sentinels = MemberOptions.atLeast(1, "sentinels", count);
+      shards = 0;
       return this;
     }
 
@@ -238,6 +258,19 @@ public final class VigilGroup implements AutoCloseable {
     public Builder selfManaged() {
       sentinels = 0;
       return this;
+    }
+
+    /**
+     * Runs 1 to 16 groups that share the keys ({@code vigil-shards}), each with its own {@link
+     * #replicas}. Any server serves every key. Implies {@link #selfManaged}.
+     */
+    public Builder shards(int count) {
+      if (count < 1 || count > ShardMap.MAX_SHARDS) {
+        throw new IllegalArgumentException(
+            "shards " + count + ": must be from 1 to " + ShardMap.MAX_SHARDS);
+      }
+      shards = count;
+      return selfManaged();
     }
 
     /** Sets {@code vigil-group-durability}, and implies {@link #selfManaged}. */
@@ -292,17 +325,17 @@ public final class VigilGroup implements AutoCloseable {
 
     /**
      * Starts the group and waits until it can fail over: the replicas are in sync and the
-     * Sentinels, if any, have discovered every node.
+     * Sentinels, if any, have discovered every node. Shards have received their slots.
      *
      * @throws VigilException if startup fails; all resources are released
      */
     public VigilGroup start() {
       return Ports.startAtFree(
-          1 + replicas + sentinels,
+          Math.max(1, shards) * (1 + replicas) + sentinels,
           ports ->
               new VigilGroup(
                   new GroupPlan(
-                      name, replicas, sentinels, downAfterMs, durability, members, ports)));
+                      name, replicas, sentinels, shards, downAfterMs, durability, members, ports)));
     }
   }
 }

@@ -132,6 +132,11 @@ public final class VigilServer extends VigilNode {
   /** As {@link #clear}; when it returns, {@code replicas} are empty too. */
   void clear(List<VigilServer> replicas) {
     clear();
+    awaitApplied(replicas);
+  }
+
+  /** Waits until {@code replicas} have applied all writes of this primary. */
+  void awaitApplied(List<VigilServer> replicas) {
     long offset = Waiting.answer(ask(node -> node.stream().offset()));
     for (VigilServer replica : replicas) {
       Waiting.answer(replica.when(node -> node.replica().appliedOffset() >= offset));

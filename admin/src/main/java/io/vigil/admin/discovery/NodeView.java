@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A node's place in its deployment, as its INFO tells. */
 public interface NodeView {
@@ -40,6 +41,24 @@ public interface NodeView {
 
   default boolean isSelfManaged() {
     return info().has("vigil_group_name");
+  }
+
+  /** The shards that it knows, the first group first; none without {@code vigil-shards}. */
+  default List<InfoFields> shards() {
+    return info().numbered("vigil_shards_member");
+  }
+
+  /** The nodes of one of {@link #shards}, or of a shard in SHARDS STATUS. */
+  static List<Address> nodesOf(InfoFields shard) {
+    return Stream.of(shard.text("nodes").split(" ", -1))
+        .map(Address::parse)
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
+  /** True if other groups have, or are about to get, some of the deployment's keys. */
+  default boolean isOneOfSeveralShards() {
+    return info().number("vigil_shards_count") > 1 || info().is("vigil_shard_is_first", "0");
   }
 
   default boolean isStrong() {
@@ -98,6 +117,7 @@ public interface NodeView {
     found.add(source());
     found.add(Address.parse(info().text("vigil_group_primary")));
     found.addAll(isSelfManaged() ? voters() : List.of());
+    shards().forEach(shard -> found.addAll(nodesOf(shard)));
     found.removeIf(Objects::isNull);
     return found;
   }

@@ -91,6 +91,14 @@ enum Check {
       "If that was intended, update the applications and the other nodes' files. Otherwise correct"
           + " this node's file and restart it."),
   NEEDLESS_SENTINEL("Give clients the data nodes as their Sentinel addresses, then stop it."),
+  CROSS_SLOT_COMMANDS(
+      "Give their keys one hash tag, or move them to a database that is not spread. Then run SHARDS"
+          + " SPREAD."),
+  SHARD_WAITING("Provide what it waits for. SHARDS STATUS and its log have the details."),
+  SHARD_UNREACHABLE(
+      "Restore a majority of its nodes, or the network between the shards. If its files are gone"
+          + " for good, run SHARDS ACCEPT-LOSS."),
+  SHARD_LOST("Write the lost keys again, or restore a backup."),
   STOCK_SENTINEL("Replace it with vigil-sentinel."),
   UNCOVERED_SLOTS("Restore their primary, or assign them with vigil-cli --cluster fix."),
   OPEN_SLOTS("Let the resharding finish, or run vigil-cli --cluster fix."),

@@ -58,6 +58,7 @@ public final class Doctor {
       DifferenceChecks.within(group, report);
       report.guarantee(group, Guarantee.of(group));
     }
+    new ShardChecks(found, report).run(insider);
     if (!seed.clusterView.isEmpty()) {
       DifferenceChecks.acrossShards(groups, report);
     }

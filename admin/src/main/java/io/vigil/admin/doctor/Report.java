@@ -35,6 +35,9 @@ public final class Report {
   private final Map<String, Set<String>> consoleGaps = new LinkedHashMap<>();
   private final boolean forConsole;
 
+  /** Null without {@code vigil-shards}. */
+  ShardTable shards;
+
   Report(boolean forConsole) {
     this.forConsole = forConsole;
   }
@@ -179,6 +182,7 @@ public final class Report {
     return new JsonObject()
         .put("status", STATUSES.get(exitCode()))
         .put("findings", worstFirst().stream().map(this::json).toList())
+        .put("shards", shards == null ? null : shards.json())
         .put(
             "unchecked",
             consoleGaps.entrySet().stream()

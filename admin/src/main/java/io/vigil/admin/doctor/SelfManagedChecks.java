@@ -5,8 +5,12 @@ import io.vigil.admin.discovery.Discovery;
 import io.vigil.admin.discovery.Member;
 import io.vigil.admin.discovery.Watch;
 import io.vigil.core.observe.InfoFields;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -29,10 +33,38 @@ record SelfManagedChecks(Discovery found, Report report) {
         && !found.at(node.source()).isSelfManaged();
   }
 
-  /** Returns the group for the checks that all groups get, or none if it has no primary. */
+  /** Returns the groups for the checks that all groups get, without those that have no primary. */
   List<Group> run() {
     List<Member> nodes = nodes();
-    String name = nodes.getFirst().groupName();
+    if (nodes.stream().noneMatch(Member::isOneOfSeveralShards)) {
+      return check(nodes.getFirst().groupName(), nodes);
+    }
+    List<Group> groups = new ArrayList<>();
+    for (Set<Member> shard : shards(nodes)) {
+      String name = ShardChecks.name(shard.stream().map(each -> each.address).toList());
+      groups.addAll(check(name, nodes.stream().filter(shard::contains).toList()));
+    }
+    return groups;
+  }
+
+  /** By who names whom, since a node that is new or has lost its files has no shard id. */
+  private List<Set<Member>> shards(List<Member> nodes) {
+    List<Set<Member>> shards = new ArrayList<>();
+    for (Member node : nodes) {
+      Set<Member> shard = new HashSet<>(Set.of(node));
+      node.peers.forEach(peer -> shard.add(found.at(peer)));
+      node.voters().forEach(voter -> shard.add(found.at(voter)));
+      if (node.peers.isEmpty()) {
+        node.listed().forEach(listed -> shard.add(found.at(listed)));
+      }
+      shards.stream().filter(other -> !Collections.disjoint(other, shard)).forEach(shard::addAll);
+      shards.removeIf(shard::containsAll);
+      shards.add(shard);
+    }
+    return shards;
+  }
+
+  private List<Group> check(String name, List<Member> nodes) {
     for (Member node : nodes) {
       if (!node.info.is(WAITING, "")) {
         report.warning(

@@ -2,8 +2,10 @@ package io.vigil.admin.doctor;
 
 import io.vigil.admin.discovery.Discovery;
 import io.vigil.admin.discovery.Member;
+import io.vigil.admin.discovery.NodeView;
 import io.vigil.admin.discovery.Watch;
 import io.vigil.core.base.JsonObject;
+import io.vigil.core.observe.InfoFields;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -19,7 +21,8 @@ public final class Status {
   /** The exit code when the answer could not be found. */
   public static final int UNKNOWN = Verdict.UNKNOWN.exitCode;
 
-  private static final Set<Check> OUTAGES = Set.of(Check.NO_PRIMARY, Check.UNCOVERED_SLOTS);
+  private static final Set<Check> OUTAGES =
+      Set.of(Check.NO_PRIMARY, Check.UNCOVERED_SLOTS, Check.SHARD_UNREACHABLE);
 
   private enum Verdict {
     OK(0, "yes"),
@@ -42,10 +45,14 @@ public final class Status {
   private final List<String> reasons = new ArrayList<>();
   private final Verdict verdict;
 
+  /** Null without {@code vigil-shards}. */
+  private final ShardTable shards;
+
   Status(Discovery found, List<Group> groups, Report report) {
     this.found = found;
     this.groups = groups.stream().sorted(Comparator.comparing(Group::name)).toList();
     this.rows = rows();
+    this.shards = report.shards;
     this.verdict = judge(report);
   }
 
@@ -79,6 +86,13 @@ public final class Status {
         reasons.add(member + ": " + String.join(" ", member.gaps));
       } else if (!member.isReachable() && !obstacles.isEmpty() && isHeardByOthers(row)) {
         reasons.add(member + ": The others hear it, but not this machine: " + member.failure + ".");
+      }
+    }
+    for (InfoFields shard : shards == null ? List.<InfoFields>of() : shards.shards()) {
+      if (!shard.is("primary", "")
+          && !shard.is("state", "unreachable")
+          && NodeView.nodesOf(shard).stream().map(found::at).noneMatch(Member::isKnown)) {
+        reasons.add(ShardTable.name(shard) + ": It serves, but could not be examined from here.");
       }
     }
     if (!reasons.isEmpty()) {
@@ -121,6 +135,10 @@ public final class Status {
                 withGroup(row.cells(), row.group() == null ? "-" : row.group().name(), named)));
     List<String> lines = aligned(table);
     lines.add("");
+    if (shards != null) {
+      lines.addAll(aligned(shards.rows()));
+      lines.addAll(List.of("", shards.summary()));
+    }
     lines.add("Can lose a node now: " + verdict.answer);
     reasons.forEach(reason -> lines.add("  " + reason));
     return Report.printable(lines);
@@ -151,6 +169,7 @@ public final class Status {
         .put("canLoseNode", verdict == Verdict.OK)
         .put("reasons", reasons)
         .put("members", rows.stream().map(StatusRow::json).toList())
+        .put("shards", shards == null ? null : shards.json())
         .toString();
   }
 }

@@ -141,7 +141,7 @@ record StatusRow(Discovery found, Member member, Group group) {
     return value == null ? absent : format.apply(value);
   }
 
-  private static String size(long bytes) {
+  static String size(long bytes) {
     int unit = Math.clamp((63 - Long.numberOfLeadingZeros(bytes)) / 10, 0, 4);
     return unit == 0
         ? bytes + " B"

@@ -9,6 +9,7 @@ import io.vigil.admin.client.RedisConnection;
 import io.vigil.admin.discovery.Connector;
 import io.vigil.admin.discovery.Monitor;
 import io.vigil.admin.discovery.Primary;
+import io.vigil.backup.capture.Sources;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.resp.Reply;
 import java.io.IOException;
@@ -99,7 +100,7 @@ final class Router implements AutoCloseable {
     links.close();
     links = new Links();
     try {
-      primaries = monitor.awaitPrimaries(PATIENCE_MS);
+      primaries = Sources.requireWhole(monitor.awaitPrimaries(PATIENCE_MS));
     } catch (IOException e) {
       throw new Failure(e.getMessage());
     }

@@ -13,10 +13,11 @@ final class DefaultDirectory {
    * Returns a directory under {@code base}.
    *
    * @param cluster the number of primaries, or -1 without {@code --cluster}
+   * @param shards -1 without {@code --shards}
    */
-  static Path choose(Path base, int port, int cluster, boolean selfManaged) {
+  static Path choose(Path base, int port, int cluster, int shards, boolean selfManaged) {
     if (selfManaged) {
-      return base.resolve(port + "-group");
+      return base.resolve(port + (shards < 0 ? "-group" : "-shards-" + shards));
     }
     Path byPort = base.resolve(Integer.toString(port));
     // Version 0.1.0 stored clusters by port alone, and their data must still be found.

@@ -88,13 +88,15 @@ final class GroupFolder implements Closeable {
           UpOptions.consistency(file + ": 'consistency'", stored.getProperty("consistency"))
               .equals("strong");
       checkSame(options, stored);
+      boolean sharded = stored.containsKey("shards");
       this.layout =
           new GroupLayout(
               directory,
               number(stored, "port"),
-              number(stored, "cluster"),
+              number(stored, sharded ? "shards" : "cluster"),
               number(stored, "replicas"),
-              number(stored, "sentinels"));
+              number(stored, "sentinels"),
+              sharded);
       this.password = stored.getProperty("password");
       this.durability = stored.getProperty("durability");
     }
@@ -113,9 +115,10 @@ final class GroupFolder implements Closeable {
     return new GroupLayout(
         options.directory(),
         options.port() < 0 ? UpOptions.DEFAULT_PORT : options.port(),
-        cluster ? options.cluster() : 1,
+        cluster ? options.cluster() : Math.max(1, options.shards()),
         options.replicas() < 0 ? usualReplicas : options.replicas(),
-        options.sentinels() < 0 ? usualSentinels : options.sentinels());
+        options.sentinels() < 0 ? usualSentinels : options.sentinels(),
+        options.shards() > 0);
   }
 
   /**
@@ -161,6 +164,12 @@ final class GroupFolder implements Closeable {
           directory
               + " holds a replication group, not a cluster. Choose another directory with --dir.");
     }
+    if (options.shards() > 0 && !stored.containsKey("shards")) {
+      throw new UpException(
+          directory
+              + " was created without --shards. Omit it, or choose another directory with --dir.");
+    }
+    check("shards", options.shards(), stored);
     check("cluster", options.cluster(), stored);
     check("replicas", options.replicas(), stored);
     check("sentinels", options.sentinels(), stored);
@@ -295,7 +304,9 @@ final class GroupFolder implements Closeable {
   private void storeGroup() throws IOException {
     StringBuilder text = new StringBuilder("# written by `vigil up` when it made this group\n");
     text.append("port=").append(layout.nodes().getFirst().port()).append('\n');
-    text.append("cluster=").append(layout.primaries()).append('\n');
+    text.append(layout.isSharded() ? "shards=" : "cluster=")
+        .append(layout.primaries())
+        .append('\n');
     text.append("replicas=").append(layout.replicas()).append('\n');
     text.append("sentinels=").append(layout.sentinels().size()).append('\n');
     if (selfManaged) {
@@ -391,7 +402,12 @@ final class GroupFolder implements Closeable {
     text.append("vigil-redis-version 8\n");
     if (selfManaged) {
       text.append("vigil-group");
-      layout.nodes().forEach(each -> text.append(' ').append(each.address()));
+      layout.groupOf(node).forEach(each -> text.append(' ').append(each.address()));
+      if (layout.isSharded()) {
+        text.append("\nvigil-shards");
+        List<Member> first = layout.groupOf(layout.nodes().getFirst());
+        first.forEach(each -> text.append(' ').append(each.address()));
+      }
       text.append("\nvigil-group-name ").append(MASTER_NAME).append('\n');
       if (durability != null) {
         text.append("vigil-group-durability ").append(durability).append('\n');

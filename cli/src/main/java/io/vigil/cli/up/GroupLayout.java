@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * Who belongs to a group, each with its port and folder: a primary, its replicas and Sentinels; or
- * the primaries of a cluster and the replicas of each.
+ * the primaries of a cluster or of shards, and the replicas of each.
  */
 final class GroupLayout {
   private static final int BUS_PORT_DISTANCE = 10_000;
@@ -18,19 +18,31 @@ final class GroupLayout {
   private final List<Member> nodes = new ArrayList<>();
   private final List<Member> sentinels = new ArrayList<>();
   private final int primaries;
+  private final boolean sharded;
+
+  GroupLayout(Path directory, int firstPort, int primaries, int replicas, int sentinelCount) {
+    this(directory, firstPort, primaries, replicas, sentinelCount, false);
+  }
 
   /**
    * Counts the ports from the first node's on.
    *
-   * @param primaries 1, or those of a cluster
+   * @param primaries 1, or those of a cluster or of the shards
    * @param replicas of each primary
    * @throws UpException if they do not fit below 65536, or are too many
    */
-  GroupLayout(Path directory, int firstPort, int primaries, int replicas, int sentinelCount) {
+  GroupLayout(
+      Path directory,
+      int firstPort,
+      int primaries,
+      int replicas,
+      int sentinelCount,
+      boolean sharded) {
     this.primaries = primaries;
+    this.sharded = sharded;
     if (primaries * (1 + replicas) > UpOptions.MAX_MEMBERS) {
       throw new UpException(
-          "--cluster "
+          (sharded ? "--shards " : "--cluster ")
               + primaries
               + " with --replicas "
               + replicas
@@ -65,7 +77,19 @@ final class GroupLayout {
   }
 
   boolean isCluster() {
-    return primaries > 1;
+    return primaries > 1 && !sharded;
+  }
+
+  /** True if the nodes have {@code vigil-shards}, even for one shard. */
+  boolean isSharded() {
+    return sharded;
+  }
+
+  /** The nodes of the self-managed group that {@code node} is in. */
+  List<Member> groupOf(Member node) {
+    int size = replicas() + 1;
+    int first = nodes.indexOf(node) / size * size;
+    return nodes.subList(first, first + size);
   }
 
   /** How many primaries there are. */

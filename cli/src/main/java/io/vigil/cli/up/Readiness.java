@@ -31,7 +31,32 @@ record Readiness(boolean serves, String problem) {
       }
       reports.put(node, new InfoFields(fields));
     }
-    return of(reports, primaryPorts, layout.replicas() + 1);
+    Readiness groups = of(reports, primaryPorts, layout.replicas() + 1);
+    if (!layout.isSharded() || !groups.serves) {
+      return groups;
+    }
+    Readiness shards = ofShards(reports, primaryPorts.size(), layout.primaries());
+    return shards.problem == null ? groups : shards;
+  }
+
+  /** Clients must wait for the first join, which a cross-slot command would prevent. */
+  static Readiness ofShards(Map<Member, InfoFields> reports, int primaries, int shards) {
+    InfoFields first =
+        reports.values().stream()
+            .filter(info -> info.has("vigil_shards_state"))
+            .findFirst()
+            .orElse(null);
+    if (primaries < shards || first == null) {
+      return new Readiness(false, primaries + " of " + shards + " shards have a primary");
+    }
+    if (first.is("vigil_shards_state", "balanced")
+        && first.number("vigil_shards_count") >= shards) {
+      return new Readiness(true, null);
+    }
+    String awaited = first.text("vigil_shard_waiting_for");
+    return new Readiness(
+        first.is("vigil_shards_spread", "1") || !first.is("vigil_shards_cross_slot_commands", ""),
+        "the first group waits for " + (awaited.isEmpty() ? "the other shards" : awaited));
   }
 
   /** {@code reports} has each node's INFO and CLUSTER INFO fields, none if it does not reply. */

@@ -249,6 +249,10 @@ final class Supervisor {
   }
 
   private String contents() {
+    if (layout.isSharded()) {
+      return "%s of %d nodes, strong consistency"
+          .formatted(counted(layout.primaries(), "shard"), layout.replicas() + 1);
+    }
     if (folder.isSelfManaged()) {
       return "a group of " + layout.nodes().size() + " nodes, strong consistency";
     }

@@ -2,6 +2,7 @@ package io.vigil.cli.up;
 
 import io.vigil.admin.client.RedisConnection;
 import io.vigil.admin.tool.Options;
+import io.vigil.core.router.ShardMap;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.List;
  * What {@code vigil up} was asked for.
  *
  * @param selfManaged whether {@code --group} was given
+ * @param shards number of groups that share the keys, or -1 if not said
  * @param cluster number of primaries of a cluster, or -1 if not said
  * @param replicas number of replicas of each primary, or -1 if not said
  * @param sentinels number of Sentinels, or -1 if not said
@@ -23,6 +25,7 @@ import java.util.List;
  */
 record UpOptions(
     boolean selfManaged,
+    int shards,
     int cluster,
     int replicas,
     int sentinels,
@@ -45,13 +48,14 @@ record UpOptions(
         and restarts processes that die. Ctrl-C stops everything.
 
         --group         start a group (recommended): three nodes with strong consistency, and no Sentinels
+        --shards N      with --group: start N groups (1 to 16) that share the keys, and serve as one
         --durability L  of a new group: always (default) fsyncs each write, everysec once a second, memory has no data files
         --cluster N     start a cluster of N primaries (3 to 33) with their replicas, and no Sentinels
         --replicas N    replicas of each primary (0 to 99, default 2, in a cluster 1)
         --sentinels N   Sentinels (0 to 99, default 3); at least 3 are needed to tolerate the loss of one
         --port P        nodes listen on P, P+1, ..., Sentinels on P+20000, ... (default 6379)
         --dir PATH      directory for data, configuration and logs; an existing group is resumed
-                        (default: P, P-group or P-cluster-N under ~/.local/state/vigil, or a clone's .vigil)
+                        (default: P, P-group, P-shards-N or P-cluster-N under ~/.local/state/vigil, or a clone's .vigil)
         --password X    password of every node and Sentinel
         --consistency M async (default) or strong: linearizable, with an AOF that is fsynced before each reply;
                         a strong cluster has 2 replicas per primary by default
@@ -67,6 +71,9 @@ record UpOptions(
     }
     if (selfManaged && "async".equals(consistency)) {
       throw new UpException("A group is always strong: omit --consistency.");
+    }
+    if (shards > 0 && !selfManaged) {
+      throw new UpException("--shards needs --group. For a Redis Cluster, use --cluster.");
     }
     if (durability != null && !selfManaged) {
       throw new UpException("--durability needs --group.");
@@ -84,14 +91,15 @@ record UpOptions(
   private static final Options.Syntax SYNTAX =
       new Options.Syntax(
           "--group",
-          "--(cluster|replicas|sentinels|port|dir|password|consistency|durability|(server|sentinel)-command)",
+          "--(shards|cluster|replicas|sentinels|port|dir|password|consistency|durability|(server|sentinel)-command)",
           "",
           false,
           word ->
               "Unknown option '"
                   + word
-                  + "' of vigil up. Options are --cluster, --group, --replicas, --sentinels,"
-                  + " --port, --dir, --password, --consistency, --durability and --help.");
+                  + "' of vigil up. Options are --cluster, --group, --shards, --replicas,"
+                  + " --sentinels, --port, --dir, --password, --consistency, --durability and"
+                  + " --help.");
 
   /** Whether the arguments ask for help and nothing else. */
   static boolean asksForHelp(String[] arguments) {
@@ -111,9 +119,11 @@ record UpOptions(
                 Options.require(
                     !given.all(name).contains(""), "The value of " + name + " is empty."));
     int cluster = given.number("--cluster", 3, MAX_MEMBERS / 3, -1);
+    int shards = given.number("--shards", 1, ShardMap.MAX_SHARDS, -1);
     int port = given.number("--port", 1, 65_535, -1);
     return new UpOptions(
         given.has("--group"),
+        shards,
         cluster,
         given.number("--replicas", 0, MAX_MEMBERS - 1, -1),
         given.number("--sentinels", 0, MAX_MEMBERS - 1, -1),
@@ -124,6 +134,7 @@ record UpOptions(
                 Installation.stateDirectory(),
                 port < 0 ? DEFAULT_PORT : port,
                 cluster,
+                shards,
                 given.has("--group")),
         given.text("--password"),
         given.has("--consistency")

@@ -19,21 +19,22 @@ class DefaultDirectoryTest {
 
   @Test
   void aSelfManagedGroupHasItsOwnDirectory() {
-    assertThat(DefaultDirectory.choose(base, 6379, -1, true)).hasFileName("6379-group");
+    assertThat(DefaultDirectory.choose(base, 6379, -1, -1, true)).hasFileName("6379-group");
+    assertThat(DefaultDirectory.choose(base, 6379, -1, 2, true)).hasFileName("6379-shards-2");
   }
 
   @Test
   void aClusterLeavesTheSentinelGroupsDirectoryAlone() throws IOException {
-    assertThat(DefaultDirectory.choose(base, 6379, 3, false)).hasFileName("6379-cluster-3");
+    assertThat(DefaultDirectory.choose(base, 6379, 3, -1, false)).hasFileName("6379-cluster-3");
     storeByPort(1);
-    assertThat(DefaultDirectory.choose(base, 6379, 3, false)).hasFileName("6379-cluster-3");
-    assertThat(DefaultDirectory.choose(base, 6379, -1, false)).hasFileName("6379");
+    assertThat(DefaultDirectory.choose(base, 6379, 3, -1, false)).hasFileName("6379-cluster-3");
+    assertThat(DefaultDirectory.choose(base, 6379, -1, -1, false)).hasFileName("6379");
   }
 
   @Test
   void aClusterStoredByTheFirstReleaseIsResumed() throws IOException {
     storeByPort(3);
-    assertThat(DefaultDirectory.choose(base, 6379, 3, false)).hasFileName("6379");
-    assertThat(DefaultDirectory.choose(base, 6379, 4, false)).hasFileName("6379-cluster-4");
+    assertThat(DefaultDirectory.choose(base, 6379, 3, -1, false)).hasFileName("6379");
+    assertThat(DefaultDirectory.choose(base, 6379, 4, -1, false)).hasFileName("6379-cluster-4");
   }
 }

@@ -55,8 +55,30 @@ class GroupFolderTest {
     }
   }
 
+  @Test
+  void eachShardIsAGroupThatNamesTheFirst() throws IOException {
+    assertThatThrownBy(() -> open("--shards", "2")).hasMessageContaining("needs --group");
+    try (GroupFolder folder = open("--group", "--shards", "2", "--port", "7000")) {
+      folder.prepare();
+    }
+    Files.delete(node(7004));
+    try (GroupFolder folder = open()) {
+      folder.prepare();
+      assertThat(folder.layout().all()).hasSize(6);
+    }
+    assertThat(node(7004))
+        .content()
+        .contains("vigil-group 127.0.0.1:7003 127.0.0.1:7004 127.0.0.1:7005\n")
+        .contains("vigil-shards 127.0.0.1:7000 127.0.0.1:7001 127.0.0.1:7002\n")
+        .doesNotContain("cluster-enabled");
+    assertThatThrownBy(() -> open("--group", "--shards", "3"))
+        .hasMessageContaining("created with --shards 2, not 3");
+  }
+
   @ParameterizedTest
   @CsvSource({
+    "--shards 17, --shards",
+    "--shards 16 --replicas 6, more than 100 nodes",
     "--cluster 3, exclude each other",
     "--sentinels 3, omit --sentinels",
     "--consistency async, always strong",

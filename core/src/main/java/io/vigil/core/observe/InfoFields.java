@@ -65,6 +65,15 @@ public record InfoFields(Map<String, String> all) {
     return pairs(text(name), ",");
   }
 
+  /** The pairs in the fields {@code prefix0}, {@code prefix1} and so on. */
+  public List<InfoFields> numbered(String prefix) {
+    List<InfoFields> each = new ArrayList<>();
+    while (has(prefix + each.size())) {
+      each.add(parts(prefix + each.size()));
+    }
+    return each;
+  }
+
   /** The {@code slaveN} fields. */
   public List<InfoFields> replicas() {
     List<InfoFields> replicas = new ArrayList<>();

@@ -11,6 +11,7 @@ import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.group.Group;
 import io.vigil.core.group.Member;
+import io.vigil.core.observe.InfoFields;
 import io.vigil.core.relay.NodeReport;
 import io.vigil.core.replication.InfoLines;
 import io.vigil.core.role.Replication;
@@ -281,6 +282,16 @@ public final class Shards {
     out.field(
         "vigil_shards_cross_slot_commands",
         Objects.requireNonNullElse(entries.note(Admission.CROSS_SLOT), ""));
+    out.field("vigil_shard_ranges", SlotRanges.text(slots.owned()));
+    out.field("vigil_shards_spread", slots.isSpread() ? 1 : 0);
+    out.field(
+        "vigil_shards_last_loss_timestamp_seconds",
+        Objects.requireNonNullElse(entries.note(Admission.LAST_LOSS), "0"));
+    if (coordinator != null) {
+      InfoFields status = InfoFields.parse(new ShardsCommand(this).status(coordinator));
+      out.field("vigil_shards_state", status.text("state"));
+      out.field("vigil_shards_slots_to_move", status.number("slots_to_move"));
+    }
     out.field("vigil_shards_count", directory.shards().size());
     int index = 0;
     for (KnownShard shard : directory.shards()) {

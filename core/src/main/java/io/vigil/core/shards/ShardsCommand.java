@@ -123,7 +123,7 @@ record ShardsCommand(Shards node) {
   }
 
   /** In the format of INFO. */
-  private String status(Coordinator coordinator) {
+  String status(Coordinator coordinator) {
     ShardMap map = node.map();
     Map<String, Integer> shares = Shares.parse(node.entries.note(Shares.NOTE));
     List<String> lines = new ArrayList<>();

@@ -106,6 +106,42 @@ class StatusIT {
 
   @Test
   @Tag("slow")
+  void shardsOfWhichOneIsLost() throws IOException {
+    try (VigilGroup group =
+        VigilGroup.builder().shards(2).downAfterMs(TestGroup.DOWN_AFTER_MS).start()) {
+      int first = group.primary().port();
+      VigilServer second = group.primaries().getLast();
+      assertThat(await(0, second.port(), ""))
+          .containsPattern(group.primary().address() + " +primary +yes .* shard ")
+          .containsPattern("shard \\S+ +" + second.address() + " +serving +8192 +8192 +0 ")
+          .contains("Shards: balanced\n");
+      Diagnosis.expect(first);
+
+      group.servers().subList(3, 6).forEach(VigilServer::kill);
+      JSONObject shards = new JSONObject(await(2, first, "--json")).getJSONObject("shards");
+      assertThat(shards.getJSONArray("members")).hasSize(2);
+      Diagnosis.expect(
+          first, "CRITICAL shard-unreachable", "WARNING shard-waiting", "WARNING unreachable");
+      Diagnosis.ok(first, "SHARDS ACCEPT-LOSS " + second.address());
+      Diagnosis.expect(first, "WARNING shard-lost");
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aFirstGroupThatHasSeenCrossSlotCommands() throws IOException {
+    try (VigilGroup group =
+        VigilGroup.builder().shards(1).downAfterMs(TestGroup.DOWN_AFTER_MS).start()) {
+      int port = group.replicas().getFirst().port();
+      Diagnosis.ok(port, "MSET a 1 c 2");
+      Diagnosis.expect(port);
+      Diagnosis.ok(port, "RENAME a b");
+      assertThat(Diagnosis.expect(port, "WARNING cross-slot-commands")).contains(": rename.");
+    }
+  }
+
+  @Test
+  @Tag("slow")
   void aCluster() {
     try (VigilCluster cluster =
         VigilCluster.builder().primaries(3).replicas(1).nodeTimeoutMs(20_000).start()) {

@@ -126,6 +126,24 @@ class UpIT {
     }
   }
 
+  @Test
+  void shardsServeAsOneAndResume() throws Exception {
+    int port = Ports.block(6);
+    try (RunningUp up = up("up.log", "--group", "--shards", "2", "--port", "" + port)) {
+      assertThat(up.awaitTable(6)).filteredOn(row -> row.role().equals("primary")).hasSize(2);
+      Await.until(
+          "balanced shards",
+          Await.PATIENCE,
+          () -> Resp.text(port, "SHARDS", "STATUS").matches("(?s)state:balanced.*shards:2.*"));
+      assertThat(Resp.text(port + 5, "MSET", "a", "1", "b", "2")).isEqualTo("OK");
+    }
+    try (RunningUp up = up("again.log")) {
+      up.awaitTable(6);
+      assertThat(up.output()).contains("2 shards of 3 nodes");
+      assertThat(Resp.text(port, "GET", "a") + Resp.text(port, "GET", "b")).isEqualTo("12");
+    }
+  }
+
   private static RunningUp.Row primaryOf(List<RunningUp.Row> rows) {
     return rows.stream().filter(row -> row.role().equals("primary")).findFirst().orElseThrow();
   }
