@@ -2,6 +2,7 @@ package io.vigil.core.node;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Ascii;
+import io.vigil.core.config.Durability;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.persist.store.LibraryStore;
 import io.vigil.core.rdb.RdbException;
@@ -24,6 +25,15 @@ final class ShardData extends SlotTransfer implements ShardHost {
     return node.replication.isCommitted(offset);
   }
 
+  /** At everysec, the source would otherwise delete keys of any age that only memory holds. */
+  @Override
+  public boolean isDurable(long offset) {
+    int voters = node.replication.consensus().view().voters().size();
+    return node.settings.durability() != Durability.EVERYSEC
+        || (node.aof.syncedOffset() >= offset ? 1 : 0) + node.primary().savedBy(offset)
+            > voters / 2;
+  }
+
   @Override
   public boolean awaitsFsync(long offset) {
     return false; // A commit includes it.
@@ -42,7 +52,7 @@ final class ShardData extends SlotTransfer implements ShardHost {
         wholeBytes,
         node.keyspace.database(spread).size(),
         node.observed.stats.commands,
-        node.eviction.isEnabled());
+        node.eviction.isEnabled() && node.settings.maxMemoryPolicy.text().startsWith("allkeys"));
   }
 
   @Override

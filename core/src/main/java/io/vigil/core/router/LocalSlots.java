@@ -43,7 +43,7 @@ public interface LocalSlots {
     return owned().get(slot);
   }
 
-  /** The owned slots that must not change now: those in the final pause of a move. */
+  /** The slots that must not change now: those in the last step of a move, in either direction. */
   BitSet held();
 
   default boolean isHeld(int slot) {

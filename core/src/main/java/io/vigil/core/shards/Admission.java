@@ -3,6 +3,7 @@ package io.vigil.core.shards;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.config.Durability;
+import io.vigil.core.consensus.View;
 import io.vigil.core.router.Shard;
 import io.vigil.core.router.ShardMap;
 import io.vigil.core.spec.CommandError;
@@ -25,6 +26,7 @@ final class Admission {
   private static final long LISTEN_MS = 1_000;
 
   private static final long FORGET_MS = 3_000;
+  private static final long GONE_MS = 5_000;
   private static final int MOST_NAMES = 32;
 
   /** A group that asks to be polled; {@code map} is its copy, or null. */
@@ -41,20 +43,24 @@ final class Admission {
   /** The map of an earlier first group whose shards still run; null if none has called. */
   private ShardMap inherited;
 
+  private long inheritedMs;
+
   Admission(Shards node) {
     this.node = node;
   }
 
-  /** True while a group that is empty, or a copy, does not know whether it is alone. */
+  /** True while a group that is empty, a copy or rolled back does not know whether it is alone. */
   boolean isListening() {
-    return node.map() == null
-        && (node.host.isEmpty() || node.entries.note(Shards.MAP) != null)
-        && node.nowMs() - LISTEN_MS < servingSinceMs;
+    View view = node.replication.consensus().view();
+    return node.nowMs() - LISTEN_MS < servingSinceMs
+        && (view.loss().epoch() == view.epoch()
+            || (node.map() == null
+                && (node.host.isEmpty() || node.entries.note(Shards.MAP) != null)));
   }
 
   /** True if it must not start over with all slots. */
   boolean isBlocked() {
-    return node.map() == null && inherited != null;
+    return inherited != null;
   }
 
   String waitingFor() {
@@ -77,6 +83,9 @@ final class Admission {
   void step() {
     servingSinceMs = Math.min(servingSinceMs, node.nowMs());
     refused.values().removeIf(each -> node.nowMs() - each.atMs > FORGET_MS);
+    if (node.map() != null && node.nowMs() - inheritedMs > FORGET_MS) {
+      inherited = null; // This group has served alone, and those shards have been stopped.
+    }
     if (node.map() == null && !isListening() && !isBlocked()) {
       publish(new ShardMap(1, node.slots.database(), false, List.of(self())));
     } else if (node.map() != null && !node.map().spread()) {
@@ -135,6 +144,7 @@ final class Admission {
       return "OK";
     }
     if (caller.map != null && caller.map.first().id().equals(node.own.groupId())) {
+      requireCompleteMap();
       return Joining.REMOVED;
     }
     String objection = caller.map == null ? objectionTo(caller) : inherit(caller.map);
@@ -151,12 +161,20 @@ final class Admission {
     return "OK";
   }
 
+  /** After a loss, another shard may have a later map. */
+  private void requireCompleteMap() {
+    if (isListening() || (node.own.hasLedger() && !node.own.isSettled())) {
+      throw new CommandError("TRYAGAIN The first group has yet to hear all shards");
+    }
+  }
+
   private String inherit(ShardMap map) {
     if (node.map() != null && node.map().spread()) {
       return "it is a shard of another deployment";
     }
     inherited = inherited == null || map.version() > inherited.version() ? map : inherited;
-    if (node.map() == null && isRelaxed()) {
+    inheritedMs = node.nowMs();
+    if (isRelaxed()) {
       acceptLoss(node.nodes().getFirst());
       return null;
     }
@@ -181,8 +199,13 @@ final class Admission {
               + ". If that shard's data are gone, run SHARDS ACCEPT-LOSS "
               + shard.nodes().getFirst().joined();
         }
-        acceptLoss(shard.nodes().getFirst());
+        drop(shard);
+        noteLoss(shard.nodes().getFirst());
       }
+    }
+    requireCompleteMap();
+    if (inherited != null) {
+      return "it waits for " + lostFirstGroup();
     }
     if (caller.database != map.database()) {
       return "its vigil-shards-database differs from the first group's";
@@ -266,16 +289,33 @@ final class Admission {
       resume(inherited.with(shards));
       inherited = null;
       refused.clear();
-    } else {
+    } else if (!node.coordinator.rebalancer.yields(linkAt(address))) {
       Shard shard = shardAt(address);
-      ShardLink link = node.coordinator.links.get(shard.id());
+      ShardLink link = linkAt(address);
+      if (link != null && !link.problem.isEmpty() && node.nowMs() - link.heardMs < GONE_MS) {
+        throw new CommandError(
+            "TRYAGAIN That shard has replied within the last " + GONE_MS / 1000 + " seconds");
+      }
       if (link != null && link.problem.isEmpty()) {
         throw new CommandError(
             "ERR That shard works, so there is no loss to accept. SHARDS REMOVE drains it");
       }
       drop(shard);
     }
-    node.env.log().warning("The keys of the shard at " + address + " are lost.");
+    noteLoss(address);
+  }
+
+  private ShardLink linkAt(Address address) {
+    List<Shard> shards = node.map() == null ? List.of() : node.map().shards();
+    return shards.stream()
+        .filter(each -> each.nodes().contains(address))
+        .findFirst()
+        .map(each -> node.coordinator.links.get(each.id()))
+        .orElse(null);
+  }
+
+  private void noteLoss(Address address) {
+    node.env.log().warning("Keys of the shard at " + address + " are lost.");
     node.entries.note(LAST_LOSS, Long.toString(node.env.clock().wallMs() / 1000));
   }
 }

@@ -228,7 +228,8 @@ final class Orders {
         last == null || last.isOver() ? "" : SlotRanges.text(last.slots()),
         failed ? last.message() : "",
         node.host.load(),
-        node.entries.voterKeys());
+        node.entries.voterKeys(),
+        node.own.isSettled() ? new BitSet() : node.own.stored());
   }
 
   private static long number(String word) {

@@ -83,14 +83,17 @@ final class OwnShard implements LedgerKeeper, MigrationSite {
     if (!ledger().equals(swept)) {
       swept = ledger();
       unserved.andNot(swept.owned());
-      for (int slot = swept.owned().nextClearBit(0);
-          slot < KeySlot.COUNT;
-          slot = swept.owned().nextClearBit(slot + 1)) {
-        if (server().keysIn(slot) > 0) {
-          moves.cleaner().add(slot);
-        }
-      }
+      stored().stream().filter(slot -> !swept.owned().get(slot)).forEach(moves.cleaner()::add);
     }
+  }
+
+  /** The slots of which this node has keys. */
+  BitSet stored() {
+    BitSet slots = new BitSet();
+    for (int slot = 0; slot < KeySlot.COUNT; slot++) {
+      slots.set(slot, server().keysIn(slot) > 0);
+    }
+    return slots;
   }
 
   /** A move begins only once both shards have a map with the other. */

@@ -5,6 +5,7 @@ import io.vigil.core.base.SlotRanges;
 import io.vigil.core.cluster.strong.SlotLedger;
 import io.vigil.core.router.Shard;
 import io.vigil.core.router.ShardMap;
+import io.vigil.core.spec.CommandError;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -13,6 +14,7 @@ import java.util.Map;
 
 /** Takes one step at a time towards the {@link Shares}, each from a snapshot of all ledgers. */
 final class Rebalancer {
+  private static final String CONFLICT = "conflict";
   private static final int MOST_SLOTS = 1024;
   private static final long MOST_BYTES = 64 << 20;
   private static final long RETRY_MS = 1_000;
@@ -29,6 +31,10 @@ final class Rebalancer {
   private final Shards node;
   private final Coordinator coordinator;
   private int mostSlots = MOST_SLOTS;
+
+  /** So many of the source's highest slots are passed over, because one of them fails to move. */
+  private int skipped;
+
   private long retryAtMs = Long.MIN_VALUE;
 
   record Move(ShardLink source, ShardLink target, BitSet slots) {}
@@ -55,6 +61,7 @@ final class Rebalancer {
                         || (link.report.settled() && !link.report.ledger().moving(true).isEmpty()))
         || coordinator.state != node.state()
         || !all.stream().allMatch(link -> link.has(coordinator.state))
+        || isInConflict(all)
         || settle(all)
         || all.stream().anyMatch(link -> link.report.isBusy())) {
       return;
@@ -64,6 +71,54 @@ final class Rebalancer {
       waitingFor = "";
       balance(map, all);
     }
+  }
+
+  /** The slots that two ledgers have, and that nobody serves therefore. */
+  static BitSet conflict(Shards node) {
+    String noted = node.entries.note(CONFLICT);
+    return noted == null ? new BitSet() : SlotRanges.parse(noted);
+  }
+
+  /** That takes a shard whose files were restored from before a move. */
+  private boolean isInConflict(List<ShardLink> all) {
+    BitSet seen = new BitSet();
+    BitSet twice = new BitSet();
+    for (ShardLink link : all) {
+      BitSet owned = link.report.settled() ? link.report.ledger().owned() : new BitSet();
+      BitSet again = (BitSet) owned.clone();
+      again.and(seen);
+      twice.or(again);
+      seen.or(owned);
+    }
+    node.entries.note(CONFLICT, twice.isEmpty() ? null : SlotRanges.text(twice));
+    if (!twice.isEmpty()) {
+      List<String> names =
+          all.stream()
+              .filter(link -> link.report.ledger().owned().intersects(twice))
+              .map(this::name)
+              .toList();
+      waitingFor =
+          "the operator: the shards "
+              + String.join(" and ", names)
+              + " claim the same slots, which none serves now. Run SHARDS ACCEPT-LOSS for the one"
+              + " with older data";
+    }
+    return !twice.isEmpty();
+  }
+
+  /** Takes the slots of a conflict from that shard; false if it has none. */
+  boolean yields(ShardLink link) {
+    BitSet conflict = conflict(node);
+    if (link == null || link.report == null || !link.report.ledger().owned().intersects(conflict)) {
+      return false;
+    }
+    if (link.isAwaiting() || !link.problem.isEmpty()) {
+      throw new CommandError("TRYAGAIN That shard has yet to reply");
+    }
+    BitSet kept = (BitSet) link.report.ledger().owned().clone();
+    kept.andNot(conflict);
+    link.order("GRANT", Long.toString(link.report.version()), kept);
+    return true;
   }
 
   /** Confirms one ledger that is in doubt, or gives out the slots of a lost shard; true if so. */
@@ -87,7 +142,10 @@ final class Rebalancer {
     if (doubted.isEmpty()) {
       free.or(ledger.owned());
     } else if (doubted.size() > 1) {
-      BitSet claimed = ledger.moving(true);
+      // The ledger may have lost an import whose keys are on disk.
+      BitSet claimed = (BitSet) next.report.stored().clone();
+      claimed.andNot(ledger.moving(false));
+      claimed.or(ledger.moving(true));
       doubted.stream()
           .filter(link -> link != next)
           .forEach(link -> claimed.andNot(link.report.ledger().owned()));
@@ -118,6 +176,7 @@ final class Rebalancer {
               + name(move.source)
               + (failure.isEmpty() ? "" : ": " + failure);
       retryAtMs = node.nowMs() + RETRY_MS;
+      skipped += mostSlots == 1 ? 1 : 0;
       mostSlots = Math.max(1, mostSlots / 2);
     } else if (move != null) {
       mostSlots = Math.min(MOST_SLOTS, 2 * mostSlots);
@@ -157,6 +216,8 @@ final class Rebalancer {
             shares.get(target.id) - target.report.slots());
     if (count > 0) {
       begin(source, target, count);
+    } else {
+      skipped = 0;
     }
   }
 
@@ -176,11 +237,11 @@ final class Rebalancer {
     } else {
       int count =
           Math.clamp(Math.min(room, MOST_BYTES) / slotBytes, 1, Math.min(wanted, mostSlots));
-      BitSet owned = source.report.ledger().owned();
+      skipped %= source.report.slots();
+      int end = source.report.slots() - skipped;
+      int start = Math.max(0, end - count);
       BitSet slots = new BitSet();
-      for (int slot = owned.length() - 1; count-- > 0; slot = owned.previousSetBit(slot - 1)) {
-        slots.set(slot);
-      }
+      source.report.ledger().owned().stream().limit(end).skip(start).forEach(slots::set);
       move = new Move(source, target, slots);
       source.order("MOVE", target.id, slots);
     }

@@ -33,6 +33,9 @@ final class ShardLink implements RespLink.Events {
   /** Why it does not reply; empty if it does. */
   String problem = "it has not replied yet";
 
+  /** When the shard last replied, even with an error; at first, when this object was made. */
+  long heardMs;
+
   private final Coordinator coordinator;
   private final Shards node;
   private RespLink link;
@@ -45,6 +48,7 @@ final class ShardLink implements RespLink.Events {
     this.coordinator = coordinator;
     this.node = node;
     this.id = id;
+    heardMs = node.nowMs();
   }
 
   private boolean isOwn() {
@@ -133,6 +137,7 @@ final class ShardLink implements RespLink.Events {
     node.soon(0);
     if (!(reply instanceof Reply.Bulk bulk)) {
       problem = reply instanceof Reply.Failure error ? error.text() : "its reply is no report";
+      heardMs = node.nowMs();
       return;
     }
     try {
@@ -154,6 +159,7 @@ final class ShardLink implements RespLink.Events {
       coordinator.changedAt = ++coordinator.clock;
       node.soon(0);
     }
+    heardMs = node.nowMs();
     report = next;
     askedAt = at;
     problem = "";

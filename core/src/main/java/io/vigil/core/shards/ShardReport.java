@@ -1,11 +1,13 @@
 package io.vigil.core.shards;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.SlotRanges;
 import io.vigil.core.cluster.strong.SlotLedger;
 import io.vigil.core.relay.ByteQueue;
 import io.vigil.core.relay.Fields;
 import io.vigil.core.relay.Fields.Malformed;
 import io.vigil.core.router.ShardMap;
+import java.util.BitSet;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -20,6 +22,7 @@ import java.util.TreeMap;
  * @param map its copy, or empty
  * @param move the slots that it is exporting or importing, or empty
  * @param failure why its last export has failed, or empty
+ * @param stored unless it is settled, the slots of which it has keys
  */
 record ShardReport(
     String id,
@@ -33,7 +36,8 @@ record ShardReport(
     String move,
     String failure,
     ShardHost.Load load,
-    SortedMap<String, String> voterKeys) {
+    SortedMap<String, String> voterKeys,
+    BitSet stored) {
 
   /** True until a move has ended in both ledgers. */
   boolean isBusy() {
@@ -52,7 +56,7 @@ record ShardReport(
     out.number(load.keys()).number(load.commands()).number(load.evicts() ? 1 : 0);
     out.number(voterKeys.size());
     voterKeys.forEach((voterId, key) -> out.text(voterId).text(key));
-    return out.copy();
+    return out.text(SlotRanges.text(stored)).copy();
   }
 
   /** Fields that a later version appends are ignored. */
@@ -71,7 +75,8 @@ record ShardReport(
         in.text(),
         new ShardHost.Load(
             in.number(), in.number(), in.number(), in.number(), in.number(), in.flag()),
-        voterKeys(in));
+        voterKeys(in),
+        slots(in.text()));
   }
 
   private static List<Address> nodes(String text) throws Malformed {
@@ -80,6 +85,14 @@ record ShardReport(
       throw new Malformed("an address is invalid");
     }
     return nodes;
+  }
+
+  private static BitSet slots(String text) throws Malformed {
+    BitSet slots = SlotRanges.parse(text);
+    if (slots == null) {
+      throw new Malformed("a slot range is invalid");
+    }
+    return slots;
   }
 
   private static SlotLedger ledger(String text) throws Malformed {

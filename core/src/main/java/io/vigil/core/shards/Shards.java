@@ -249,6 +249,8 @@ public final class Shards {
       held.set(0, KeySlot.COUNT, coordinator != null && coordinator.admission.isListening());
     } else if (own.isSettled()) {
       owned.or(own.ledger().owned());
+      owned.andNot(Rebalancer.conflict(this));
+      held.or(own.ledger().moving(true)); // A flush must not take their keys.
     }
     slots.update(owned, held, first, !alone);
   }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How shards form, balance, share their state and survive losses. */
 class ShardsTest {
@@ -137,6 +139,9 @@ class ShardsTest {
     awaitStatus(groups, "SHARDS ACCEPT-LOSS 10.1.2.");
     assertThat(groups.storedKeys(0)).isEqualTo(kept);
 
+    assertThat(groups.primary(0).call("SHARDS", "ACCEPT-LOSS", "10.1.2.1:6379"))
+        .startsWith("TRYAGAIN");
+    scenario.run(5_000);
     groups.primary(0).require("SHARDS", "ACCEPT-LOSS", "10.1.2.1:6379");
     groups.awaitBalanced(2);
     assertThat(stored(groups, 0, 1)).isEqualTo(kept);
@@ -157,6 +162,58 @@ class ShardsTest {
     groups.primary(0).require("SHARDS", "ACCEPT-LOSS", "10.1.1.1:6379");
     groups.awaitBalanced(2);
     assertThat(groups.storedKeys(1)).isEqualTo(kept);
+  }
+
+  @Test
+  void aWipedFirstGroupStopsOnceALateShardCalls() {
+    ShardedGroups groups = filled();
+    groups.add();
+    groups.awaitBalanced(2);
+    groups.shard(1).forEach(SimMachine::kill);
+    wipe(groups.shard(0));
+    groups.awaitBalanced(1);
+    groups.shard(1).forEach(SimMachine::start);
+    awaitStatus(groups, "an earlier first group");
+    assertThat(groups.primary(0).info("vigil_shard_slots")).isEqualTo("0");
+  }
+
+  @Test
+  void slotsThatARestoredShardClaimsAgainAreRefused() {
+    ShardedGroups groups = filled();
+    groups.add();
+    groups.awaitBalanced(2);
+    groups.shard(1).forEach(SimMachine::kill);
+    List<SimDisk> copies = groups.shard(1).stream().map(node -> node.disk().copy()).toList();
+    groups.shard(1).forEach(SimMachine::start);
+    groups.add();
+    groups.awaitBalanced(3);
+    groups.shard(1).forEach(SimMachine::kill);
+    for (int i = 0; i < ShardedGroups.NODES; i++) {
+      groups.shard(1).get(i).restore(copies.get(i)).start();
+    }
+    awaitStatus(groups, "claim the same slots");
+    scenario.run(1_100);
+    assertThat(groups.primary(2).info("vigil_shard_slots")).isEqualTo("2731");
+
+    groups.primary(0).require("SHARDS", "ACCEPT-LOSS", "10.1.2.1:6379");
+    groups.awaitBalanced(3);
+    assertThat(stored(groups, 0, 1, 2)).isEqualTo(KEYS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPowerCutAfterAMoveLosesNoOldKeyAtEverysec(boolean ofBoth) {
+    ShardedGroups groups = filled("vigil-group-durability everysec");
+    scenario.run(3_000);
+    List<SimMachine> second = groups.add();
+    scenario.await(
+        "a move", 30_000, () -> groups.primary(0).node().keyspace().database(0).size() < KEYS);
+    List<SimMachine> failing = ofBoth ? groups.nodes() : second;
+    failing.forEach(SimMachine::powerOff);
+    failing.forEach(SimMachine::start);
+    scenario.run(5_000);
+    groups.awaitBalanced(2);
+    assertThat(stored(groups, 0, 1)).isEqualTo(KEYS);
   }
 
   @Test

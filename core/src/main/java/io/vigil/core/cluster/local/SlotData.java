@@ -62,6 +62,13 @@ public interface SlotData {
   /** True when a replica has the stream up to an offset, or there is none that gets it. */
   boolean isSafe(long offset);
 
+  /**
+   * False while a power cut could take imported keys, up to an offset, that are older than it may.
+   */
+  default boolean isDurable(long offset) {
+    return true;
+  }
+
   /** True while {@code appendfsync always} has yet to fsync the stream up to an offset. */
   boolean awaitsFsync(long offset);
 

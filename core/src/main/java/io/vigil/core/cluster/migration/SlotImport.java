@@ -77,6 +77,7 @@ final class SlotImport implements Dialog {
   private void awaitEmptySlots(Deferred answer) {
     if (record.isOver() || session.isClosing()) {
       end(State.FAILED, "The source disconnected");
+      answer.complete(reply -> reply.error("ERR " + record.message()));
     } else if (!handoff.isReadyToImport()
         || record.slots.stream().anyMatch(slot -> site.server().keysIn(slot) > 0)) {
       site.schedule(CHECK_MS, () -> awaitEmptySlots(answer));
@@ -139,7 +140,8 @@ final class SlotImport implements Dialog {
       }
       case "SNAPSHOT-EOF" -> {
         become(State.WAITING_FOR_PAUSED);
-        whenSafe(Long.MAX_VALUE, () -> say("REQUEST-PAUSE"));
+        long offset = site.server().offset();
+        whenSafe(Long.MAX_VALUE, () -> requestPause(offset));
       }
       case "PAUSED" -> whenSafe(site.nowMs() + SAFETY_MS, this::ask);
       case "FAILOVER-GRANTED" -> takeSlots();
@@ -165,6 +167,14 @@ final class SlotImport implements Dialog {
     }
   }
 
+  private void requestPause(long copiedOffset) {
+    if (site.server().isDurable(copiedOffset)) {
+      say("REQUEST-PAUSE");
+    } else {
+      site.schedule(CHECK_MS, () -> whenSafe(Long.MAX_VALUE, () -> requestPause(copiedOffset)));
+    }
+  }
+
   private void ask() {
     requestedMs = site.nowMs();
     become(State.REQUESTED);
@@ -181,6 +191,10 @@ final class SlotImport implements Dialog {
   }
 
   private void takeSlots() {
+    if (record.state() == State.REQUESTED && !handoff.grantExpires() && !site.isFree()) {
+      site.schedule(CHECK_MS, this::takeSlots);
+      return;
+    }
     boolean timely = !handoff.grantExpires() || site.nowMs() - requestedMs < TAKE_WITHIN_MS;
     if (record.state() != State.REQUESTED || !timely) {
       end(State.FAILED, "The source granted the slots too late");
