@@ -69,6 +69,10 @@ public enum PlantedBug {
   MESSAGES_NOT_REPLAYED,
   /** A primary serves the clients of a relay that it has not heard from. */
   RELAY_LEASE_IGNORED,
+  /** A router sends a command by the new map while an earlier one for its slot is unanswered. */
+  SHARD_COMMAND_OVERTAKES,
+  /** A router sends a command again although its lane was lost with the outcome unknown. */
+  SHARD_RESENDS_AFTER_LOST_LINK,
   /** A node of a group sets and expires TTLs by its own wall clock. */
   OWN_CLOCK_TRUSTED,
   /** A group's primary fills its own memory, whatever the other nodes have. */

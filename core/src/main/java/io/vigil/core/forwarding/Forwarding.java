@@ -19,6 +19,7 @@ import io.vigil.core.propagation.KeyspaceEvents;
 import io.vigil.core.propagation.Propagation;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.relay.Channel;
+import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.Drain;
 import io.vigil.core.relay.EpochEnd;
 import io.vigil.core.relay.Fields.Malformed;
@@ -207,8 +208,7 @@ public final class Forwarding
   }
 
   private void runFirst(Session session, Arguments command) {
-    boolean followsOutsider = group.primary() == null && group.primaryForClients() != null;
-    if (followsOutsider || Routes.opensLink(command)) {
+    if (followsOutsider() || Routes.opensLink(command)) {
       session.attach(PINNED);
       core.run(session, command);
     } else if (draining) {
@@ -219,6 +219,23 @@ public final class Forwarding
       core.run(session, command); // It has heard Sentinel events since this node served.
     } else {
       relay.run(session, command);
+    }
+  }
+
+  private boolean followsOutsider() {
+    return group.primary() == null && group.primaryForClients() != null;
+  }
+
+  /** Starts a router's lane; see {@link Relay#begin}. */
+  void open(Session lane, ConnectionState state, String password) {
+    if (followsOutsider()) {
+      relay.mirror(lane, state);
+    } else if (serving == null) {
+      relay.begin(lane, state, password);
+    } else {
+      relay.mirror(lane, state);
+      own.begin(lane);
+      trackers.restore(lane, state);
     }
   }
 
@@ -518,6 +535,14 @@ public final class Forwarding
 
   // ---- the node
 
+  boolean serves() {
+    return serving != null;
+  }
+
+  boolean isDraining() {
+    return draining;
+  }
+
   boolean leads() {
     return replication.consensus().leadership() != null;
   }
@@ -548,16 +573,17 @@ public final class Forwarding
     relay.channels().forEach(each -> each.publish(channel, message));
   }
 
-  /** Closes the clients between commands, and then runs {@code done}. */
-  public void drain(long timeoutMs, Runnable done) {
+  /** Closes the clients between commands, and those of a router, and then runs {@code done}. */
+  public void drain(List<Session> routed, long timeoutMs, Runnable done) {
     draining = true;
-    List<Session> clients = new ArrayList<>();
+    List<Session> clients = new ArrayList<>(routed);
     sessions.forEach(
         session -> {
           boolean isClient =
               session.attachment() instanceof Journal || session.attachment() instanceof Channel;
           if ((isClient || (session.attachment() == null && session.isClosingAfterReply()))
               && session.peer() == null
+              && session.client() == null
               && session.blockedReason() != BlockedReason.SHUTDOWN) {
             clients.add(session);
           }

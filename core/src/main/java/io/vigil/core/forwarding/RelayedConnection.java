@@ -119,7 +119,8 @@ final class RelayedConnection implements Connection, Attachment {
     state = from.state();
     replay = Replay.of(from, 0);
     String objection = node.restorer.logIn(session, from, link.isTrusted());
-    login = passwordLogin();
+    // A proxy sends a password only once, so that login has yet to be recorded.
+    login = from.password() == null ? passwordLogin() : null;
     flush();
     return objection == null ? node.restore(session, from) : objection;
   }

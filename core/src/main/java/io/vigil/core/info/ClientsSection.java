@@ -23,7 +23,7 @@ public record ClientsSection(
           largest[0] = Math.max(largest[0], session.parser().heldBytes());
           largest[1] = Math.max(largest[1], session.outputBytes());
           replicas[0] += session.type() == ClientType.REPLICA ? 1 : 0;
-          subscribers[0] += session.isSubscribed() ? 1 : 0;
+          subscribers[0] += session.isSubscribed() && session.client() == null ? 1 : 0;
           watchers[0] += session.isWatching() ? 1 : 0;
         });
     int blocked = 0;

@@ -227,7 +227,7 @@ public final class MigrateCommand {
   }
 
   /** The key in its place, or those behind KEYS, which passwords before it may look like. */
-  private static boolean findKeys(Arguments words, int base, KeyPositions result) {
+  public static boolean findKeys(Arguments words, int base, KeyPositions result) {
     int flags = KeyFlag.RW.mask() | KeyFlag.ACCESS.mask() | KeyFlag.DELETE.mask();
     for (int i = base + 6; i < words.count(); i++) {
       if (words.is(i, "AUTH")) {

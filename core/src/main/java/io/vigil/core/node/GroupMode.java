@@ -81,13 +81,19 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
     return node.core;
   }
 
+  /** Says what takes the sessions' commands, and what follows each release of replies, if any. */
+  void install(CommandRunner runner, Runnable afterRelease) {
+    node.sessions.runner(runner);
+    node.replication.afterRelease(afterRelease);
+  }
+
   @Override
   void bind(ConsensusLog log) {
     ConsensusWiring.bind(node, log, group.manager());
     eviction =
         new GroupEviction(
             node.services, group, node.replication, node.keyspace, node.eviction, node.propagation);
-    node.sessions.runner(forwarding);
+    install(forwarding, null);
     node.sessions.reserveFor(new ReserveRules(node.services.table()));
     node.observed.info.section("replication", out -> group.writeInfo(out::field));
     node.observed.info.section("clients", out -> forwarding.writeInfo(out::field));
@@ -152,7 +158,7 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
 
   @Override
   public void drainClients(long timeoutMs, Runnable done) {
-    forwarding.drain(timeoutMs, done);
+    forwarding.drain(List.of(), timeoutMs, done);
   }
 
   @Override
@@ -179,8 +185,7 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
     Workload workload = new Workload(node.services.table(), node.settings);
     node.statistics.meters().set(workload, true);
     trips = new RoundTrips(forwarding, workload);
-    node.sessions.runner(trips);
-    node.replication.afterRelease(trips::afterRelease);
+    install(trips, trips::afterRelease);
     return workload;
   }
 

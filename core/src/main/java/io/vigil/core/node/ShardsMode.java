@@ -1,10 +1,12 @@
 package io.vigil.core.node;
 
 import io.vigil.core.config.Settings;
+import io.vigil.core.forwarding.HomeShard;
 import io.vigil.core.link.Dialer;
 import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.role.ConsensusLog;
 import io.vigil.core.router.Directory;
+import io.vigil.core.router.Router;
 import io.vigil.core.script.LoadedScripts;
 import io.vigil.core.session.CommandRunner;
 import io.vigil.core.shards.OwnSlots;
@@ -19,6 +21,7 @@ final class ShardsMode extends GroupMode {
   final Directory directory;
   GuardWiring guard;
   private Shards shards;
+  private Router router;
 
   ShardsMode(Node node) {
     super(node);
@@ -42,7 +45,29 @@ final class ShardsMode extends GroupMode {
   }
 
   @Override
+  void install(CommandRunner runner, Runnable afterRelease) {
+    Runnable collect = router::collect;
+    super.install(
+        router.before(runner),
+        afterRelease == null
+            ? collect
+            : () -> {
+              afterRelease.run();
+              collect.run();
+            });
+  }
+
+  @Override
   void bind(ConsensusLog log) {
+    router =
+        new Router(
+            node.env,
+            node.sessions,
+            node.services.table(),
+            directory,
+            new HomeShard(forwarding),
+            slots.database());
+    directory.onChange(router::refresh);
     super.bind(log);
     shards =
         new Shards(
@@ -68,12 +93,19 @@ final class ShardsMode extends GroupMode {
 
   @Override
   public void start() {
+    router.start();
     shards.start();
+  }
+
+  @Override
+  public void drainClients(long timeoutMs, Runnable done) {
+    forwarding.drain(router.drainable(), timeoutMs, done);
   }
 
   @Override
   public void stop() {
     super.stop();
     shards.stop();
+    router.stop();
   }
 }

@@ -5,10 +5,14 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.link.Dialer;
+import io.vigil.core.relay.ByteQueue;
+import io.vigil.core.relay.Channel;
 import io.vigil.core.relay.Drain;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Route;
 import io.vigil.core.router.Directory;
+import io.vigil.core.router.KnownShard;
+import io.vigil.core.router.Router;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.Command;
@@ -19,9 +23,11 @@ import io.vigil.core.spec.CommandTable;
 import io.vigil.core.spec.Identity;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** Runs every command of its clients on the primary, which also authenticates them. */
-public final class Proxy implements Relay.Site {
+public final class Proxy implements Relay.Site, Router.Home {
   private static final long TICK_MS = 250;
 
   /** The reply table does not cover their effects, and a new primary must not repeat them. */
@@ -35,9 +41,24 @@ public final class Proxy implements Relay.Site {
   private final Sessions sessions;
   private final Relay relay;
   private final Directory directory;
+  private final Supplier<CommandTable> routedCommands;
 
-  /** A command that is not in {@code commands} counts as a write. */
-  public Proxy(Env env, Settings settings, List<Address> nodes, CommandTable commands) {
+  /** Null until a node has reported that its group is a shard. */
+  private Router router;
+
+  private boolean spread;
+
+  /**
+   * @param commands a command that is not among them counts as a write
+   * @param routedCommands supplies all that have keys or that a router treats specially
+   */
+  public Proxy(
+      Env env,
+      Settings settings,
+      List<Address> nodes,
+      CommandTable commands,
+      Supplier<CommandTable> routedCommands) {
+    this.routedCommands = routedCommands;
     this.env = env;
     this.settings = settings;
     this.commands = commands;
@@ -50,7 +71,81 @@ public final class Proxy implements Relay.Site {
     relay = new Relay(env, sessions, this, env.entropy().nextId());
     sessions.runner(relay);
     directory = new Directory(dialer, nodes);
-    directory.onChange(relay::review);
+    directory.onChange(this::changed);
+  }
+
+  private void changed() {
+    if (router == null && directory.isSharded()) {
+      router = new Router(env, sessions, routedCommands.get(), directory, this, 0);
+      sessions.runner(router.before(relay));
+      env.network().beforeOutput(router::collect);
+      router.start();
+      relay.channels().forEach(this::readAgainIfUnsent);
+    }
+    relay.review();
+    if (router != null) {
+      router.refresh();
+    }
+    if (!spread && directory.isSpread()) {
+      spread = true;
+      closeUnrouted();
+    }
+  }
+
+  /** Gives the router a client that has waited for the first report. */
+  private void readAgainIfUnsent(Channel channel) {
+    Session session = channel.session();
+    if (channel.servedEpoch != 0 || session.isClosing() || session.input().hasEnded()) {
+      return;
+    }
+    ByteQueue input = channel.input();
+    if (session.input().postponed() != null) {
+      input.appendCommand(session.input().postponed(), null);
+    }
+    if (session.input().readAgain(input.array(), input.indexOf(input.start()), input.size())) {
+      relay.remove(channel);
+      session.attach(null);
+    }
+  }
+
+  /** A client whose password or subscriptions the router lacks has to connect again. */
+  private void closeUnrouted() {
+    List<Session> clients = new ArrayList<>();
+    for (Channel channel : relay.channels()) {
+      if (channel.session().client() == null && !yields(channel.session())) {
+        clients.add(channel.session());
+      }
+    }
+    Drain.start(env, clients, timeoutMs(), () -> {});
+  }
+
+  @Override
+  public boolean yields(Session session) {
+    if (session.client() != null
+        || !(session.attachment() instanceof Channel channel)
+        || channel.isBusy()
+        || channel.hasSentLogin
+        || !channel.state().isPlain()) {
+      return false;
+    }
+    relay.remove(channel);
+    session.attach(null);
+    return true;
+  }
+
+  @Override
+  public Relay.Site site() {
+    return this;
+  }
+
+  @Override
+  public boolean is(KnownShard shard) {
+    return shard == directory.first();
+  }
+
+  @Override
+  public boolean routes(Session session) {
+    return true;
   }
 
   public void start() {
@@ -67,6 +162,7 @@ public final class Proxy implements Relay.Site {
   public void drain(long timeoutMs, Runnable done) {
     List<Session> clients = new ArrayList<>();
     sessions.forEach(clients::add);
+    clients.removeIf(session -> session.client() != null);
     Drain.start(env, clients, timeoutMs, done);
   }
 
@@ -74,6 +170,7 @@ public final class Proxy implements Relay.Site {
     return sessions;
   }
 
+  @Override
   public Relay relay() {
     return relay;
   }
@@ -106,12 +203,20 @@ public final class Proxy implements Relay.Site {
   @Override
   public Route route(Session session, Arguments arguments) {
     Command command = commands.findTop(arguments, 0);
+    if (command == null && UNREPEATABLE.stream().anyMatch(name -> arguments.is(0, name))) {
+      return Route.UNREPEATABLE;
+    }
+    if (session.client() != null) {
+      return router.route(arguments);
+    }
     if (command == null) {
-      return UNREPEATABLE.stream().anyMatch(name -> arguments.is(0, name))
-          ? Route.UNREPEATABLE
-          : Route.WRITE;
+      return Route.WRITE;
     }
     CommandSpec spec = command.spec();
+    if (spec.has(CommandFlag.NO_AUTH) && session.attachment() instanceof Channel channel) {
+      channel.hasSentLogin |=
+          IntStream.range(0, arguments.count()).anyMatch(i -> arguments.is(i, "AUTH"));
+    }
     boolean reads = spec.has(CommandFlag.READONLY) || spec.group() == CommandGroup.CONNECTION;
     return reads ? Route.READ : Route.WRITE;
   }

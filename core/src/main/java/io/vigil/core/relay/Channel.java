@@ -63,6 +63,9 @@ public final class Channel implements Attachment {
   /** The epoch of the last primary that has had this client; 0 if none has. */
   public long servedEpoch;
 
+  /** The client has sent a password, which this process does not keep. */
+  public boolean hasSentLogin;
+
   boolean ranLocally;
   ConnectionState state;
   boolean presumed;
@@ -130,6 +133,11 @@ public final class Channel implements Attachment {
 
   public ConnectionState state() {
     return state;
+  }
+
+  /** Of a login that no primary has checked yet; otherwise null. */
+  public String password() {
+    return password;
   }
 
   public Attempts attempts() {

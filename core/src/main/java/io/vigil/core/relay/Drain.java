@@ -74,7 +74,8 @@ public final class Drain {
     }
   }
 
-  private static void hurry(Session session) {
+  /** Drops a command that blocks, here or on the primary. */
+  public static void hurry(Session session) {
     BlockedReason reason = session.blockedReason();
     if (reason == BlockedReason.KEYS || reason == BlockedReason.WAIT) {
       session.dismiss("shutdown");

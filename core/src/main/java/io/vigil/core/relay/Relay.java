@@ -20,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * Runs its clients' commands on the primary of a group, each exactly once and in order, through any
@@ -31,6 +32,9 @@ public final class Relay implements CommandRunner {
    * in order and fails a transaction. Its arguments are the error, and whether to close.
    */
   public static final String REFUSED = "vigil refused";
+
+  /** The reason for closing a client whose commands have all been refused, and not applied. */
+  public static final String NO_PRIMARY = "there is no primary";
 
   public static final String DATA_LOST = "the group has lost data that it may have used";
 
@@ -122,6 +126,16 @@ public final class Relay implements CommandRunner {
       return true;
     }
 
+    /** Visits the sessions that stand for this process's connections on the primary. */
+    default void forEachClient(Sessions sessions, Consumer<Session> visitor) {
+      sessions.forEach(
+          session -> {
+            if (!session.isRepresented()) {
+              visitor.accept(session);
+            }
+          });
+    }
+
     /** Null where no command is ever denied. */
     default AclLog aclLog() {
       return null;
@@ -135,6 +149,16 @@ public final class Relay implements CommandRunner {
 
   /** {@code secret} must be unguessable, and new at each start. */
   public Relay(Env env, Sessions sessions, Site site, String secret) {
+    this(env, sessions, secret, site);
+    sessions.firstId(Greeting.firstClientId(Greeting.idOf(secret)));
+  }
+
+  /** This process's relay to another shard. */
+  public Relay sibling(Site other) {
+    return new Relay(env, sessions, secret, other);
+  }
+
+  private Relay(Env env, Sessions sessions, String secret, Site site) {
     this.env = env;
     this.sessions = sessions;
     this.site = site;
@@ -142,7 +166,6 @@ public final class Relay implements CommandRunner {
     this.roster = new Roster(sessions, site);
     this.unavailableSinceMs = nowMs();
     this.lastTickMs = nowMs();
-    sessions.firstId(Greeting.firstClientId(Greeting.idOf(secret)));
   }
 
   // ---- commands
@@ -188,6 +211,19 @@ public final class Relay implements CommandRunner {
                 && session.identity().hasNoPassword());
     session.attach(channel);
     return channel;
+  }
+
+  /**
+   * Starts a new session with the state that its client has reached in another.
+   *
+   * @param password of a login that the primary must check, or null
+   */
+  public void begin(Session session, ConnectionState state, String password) {
+    mirror(session, state);
+    Channel channel = channelOf(session);
+    channel.state = state;
+    channel.password = password;
+    channel.presumed &= password == null;
   }
 
   /** Lets {@code other}, a new session, send commands as {@code client}, which has a channel. */
@@ -347,12 +383,16 @@ public final class Relay implements CommandRunner {
 
   /** Makes the client's own session equal to that on the primary, for local commands. */
   void mirror(Channel channel) {
-    Session session = channel.session;
-    channel.state.applySettings(session);
-    if (channel.state.user() == null) {
+    mirror(channel.session, channel.state);
+  }
+
+  /** Gives {@code session} the settings and the user of {@code state}. */
+  public void mirror(Session session, ConnectionState state) {
+    state.applySettings(session);
+    if (state.user() == null) {
       session.disown();
     } else {
-      session.authenticated(site.identity(channel.state.user()));
+      session.authenticated(site.identity(state.user()));
     }
   }
 
@@ -481,7 +521,8 @@ public final class Relay implements CommandRunner {
     if (lossEpoch == 0) {
       return;
     }
-    sessions.forEach(
+    site.forEachClient(
+        sessions,
         session -> {
           if (session.attachment() instanceof Channel channel
               && channel.servedEpoch > 0
@@ -593,7 +634,8 @@ public final class Relay implements CommandRunner {
 
   /** An error says that a command has not been applied, so one in doubt gets none. */
   private void giveUp(Channel channel) {
-    if (channel.isInDoubt() && nowMs() < promisedUntilMs) {
+    if ((channel.isInDoubt() && nowMs() < promisedUntilMs)
+        || channel.session.connection().outlastsOutage()) {
       return;
     }
     if (channel.isInDoubt() || channel.isTorn() || channel.hasDroppedInput()) {
@@ -604,7 +646,7 @@ public final class Relay implements CommandRunner {
               ? site.problem()
               : primary + " does not serve" + (failure == null ? "" : ": " + failure);
       channel.refuseAll("MASTERDOWN No primary: " + problem);
-      close(channel, "there is no primary");
+      close(channel, NO_PRIMARY);
     }
   }
 

@@ -18,7 +18,8 @@ public final class Roster {
 
   /** Answers a {@link Frame#ROLL_CALL}. */
   void report(Uplink link, long nowMs) {
-    sessions.forEach(
+    site.forEachClient(
+        sessions,
         session -> {
           if (isClient(session)) {
             describe(session, link, nowMs);

@@ -26,6 +26,11 @@ public final class KnownShard {
     return listed.id();
   }
 
+  /** The id that its primary has reported, or else {@link #id}. */
+  public String reportedId() {
+    return finder.group() == null ? id() : finder.group();
+  }
+
   public List<Address> nodes() {
     return listed.nodes();
   }

@@ -98,7 +98,7 @@ public final class ClientOutput implements OutputBuffer.Bound {
     if (connection.written().isOverflown()) {
       session.sessions.outputExceeded(session, true);
     } else if (connection.written().pendingBytes() > 0) {
-      session.sessions.counters().writes++;
+      session.sessions.counters().writes += session.client == null ? 1 : 0;
       connection.flush();
     }
   }

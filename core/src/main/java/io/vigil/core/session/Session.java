@@ -21,6 +21,12 @@ public final class Session extends ClientState implements ConnectionEvents {
   Session previous;
   Session next;
 
+  /** Null unless this is a lane. */
+  Session client;
+
+  /** Its lanes that are in the list of sessions. */
+  int listedLanes;
+
   private final Connection connection;
   private final RequestMemory memory;
   private final ClientInput input;
@@ -383,6 +389,16 @@ public final class Session extends ClientState implements ConnectionEvents {
   /** True for a client that has connected to another node, or to a proxy. */
   public boolean isRelayed() {
     return relayed;
+  }
+
+  /** For a router's lane to a shard, the session of its client; otherwise null. */
+  public Session client() {
+    return client;
+  }
+
+  /** True while a lane shows this client in CLIENT LIST, and has its id. */
+  public boolean isRepresented() {
+    return listedLanes > 0;
   }
 
   /** Null where commands are never forwarded. */

@@ -284,6 +284,16 @@ public final class Sessions {
   public Session open(Connection connection, long id) {
     String shortage = reserve.hasRules() && connection.carrier() != null ? shortage() : null;
     Session session = new Session(this, id == 0 ? nextId++ : id, connection, clock.monotonicMs());
+    link(session);
+    count++;
+    if (shortage != null) {
+      reserve.hold(session, shortage);
+    }
+    memory.update(session);
+    return session;
+  }
+
+  private void link(Session session) {
     session.previous = last;
     if (last == null) {
       first = session;
@@ -291,12 +301,32 @@ public final class Sessions {
       last.next = session;
     }
     last = session;
-    count++;
-    if (shortage != null) {
-      reserve.hold(session, shortage);
+  }
+
+  /**
+   * Makes the session of a router's lane, which does not count as another client.
+   *
+   * @param listed true for a lane to this process's own shard, which {@link #forEach} visits
+   */
+  public Session openLane(Connection lane, Session client, boolean listed) {
+    Session session = new Session(this, client.id(), lane, client.createdMs());
+    session.client = client;
+    session.input().noteInteraction();
+    if (listed) {
+      link(session);
+      client.listedLanes++;
     }
     memory.update(session);
     return session;
+  }
+
+  private void leaveLane(Session lane, String reason) {
+    if (isLinked(lane)) {
+      unlink(lane);
+      lane.client.listedLanes--;
+    }
+    memory.forget(lane);
+    release(lane, reason);
   }
 
   /** Numbers the clients from {@code id} on; once, before the first connection. */
@@ -322,10 +352,11 @@ public final class Sessions {
     return new Session(this, id, connection, clock.monotonicMs());
   }
 
-  void leave(Session session, String reason) {
-    if (session.previous == null && session != first) {
-      return; // It is in no list.
-    }
+  private boolean isLinked(Session session) {
+    return session.previous != null || session == first;
+  }
+
+  private void unlink(Session session) {
     if (session.previous == null) {
       first = session.next;
     } else {
@@ -336,6 +367,17 @@ public final class Sessions {
     } else {
       session.next.previous = session.previous;
     }
+  }
+
+  void leave(Session session, String reason) {
+    if (session.client != null) {
+      leaveLane(session, reason);
+      return;
+    }
+    if (!isLinked(session)) {
+      return;
+    }
+    unlink(session);
     count--;
     reserve.left(session);
     memory.forget(session);
@@ -345,6 +387,10 @@ public final class Sessions {
     } else {
       counters.departedOutputBytes += sent;
     }
+    release(session, reason);
+  }
+
+  private void release(Session session, String reason) {
     session.release(reason);
     for (Departure departure : departures) {
       departure.left(session);
@@ -356,7 +402,9 @@ public final class Sessions {
     Session session = first;
     while (session != null) {
       Session following = session.next;
-      visitor.accept(session);
+      if (!session.isClosing()) { // A client takes its lanes with it.
+        visitor.accept(session);
+      }
       session = following;
     }
   }
@@ -376,7 +424,7 @@ public final class Sessions {
   /** The client with this id, or null. */
   public Session byId(long id) {
     for (Session session = first; session != null; session = session.next) {
-      if (session.id() == id) {
+      if (session.id() == id && !session.isRepresented()) {
         return session;
       }
     }
@@ -450,6 +498,9 @@ public final class Sessions {
   }
 
   void countInput(Session session, int bytes) {
+    if (session.client != null) {
+      return;
+    }
     counters.reads++;
     if (session.isReplicationLink()) {
       counters.replicationInputBytes += bytes;
@@ -463,7 +514,7 @@ public final class Sessions {
     long total =
         replication ? counters.departedReplicationOutputBytes : counters.departedOutputBytes;
     for (Session session = first; session != null; session = session.next) {
-      if (session.isReplicationLink() == replication) {
+      if (session.isReplicationLink() == replication && session.client == null) {
         total += session.connection().written().consumedBytes();
       }
     }

@@ -114,6 +114,7 @@ final class ClientFilter {
     Sessions sessions = in.services().sessions();
     List<Session> selected = new ArrayList<>();
     sessions.forEach(selected::add);
+    selected.removeIf(Session::isRepresented);
     sessions.remote().addTo(selected);
     if (!ids.isEmpty()) {
       Map<Long, Session> byId = new HashMap<>();

@@ -1,0 +1,325 @@
+package io.vigil.core.router;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.base.KeySlot;
+import io.vigil.core.base.Numbers;
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.relay.ConnectionState;
+import io.vigil.core.spec.CommandFlag;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+
+/**
+ * Gives a client's requests to its lanes, in order. Once the directory has changed or a lane has
+ * returned requests, nothing is sent until all lanes have answered, so that no command overtakes
+ * another for its slot.
+ */
+final class Dispatch {
+  /** After "moved", if the directory has no news. */
+  private static final long RETRY_MS = 10;
+
+  /** A request that has stayed in a lane for this long had found its shard. */
+  private static final long SETTLED_MS = 1_000;
+
+  private final RoutedClient client;
+  private final Router router;
+
+  /** The shards that WAIT concerns. */
+  private final List<Backend> written = new ArrayList<>(1);
+
+  /** The first request that has not been sent, or null. */
+  Request unsent;
+
+  /** The exchanges that requests wait for. */
+  int inFlight;
+
+  /** The lane of the last request. */
+  Lane lastLane;
+
+  /** Unless it is null, all that is in flight is in this lane, and nothing may go elsewhere. */
+  private Lane onlyLane;
+
+  private boolean alone;
+  private boolean stuck;
+  private boolean rewinds;
+  private long version;
+  private long retryAtMs;
+  private long rewoundMs;
+
+  Dispatch(RoutedClient client) {
+    this.client = client;
+    this.router = client.router;
+  }
+
+  /** True if a request could not be sent. */
+  boolean isStuck() {
+    return stuck || rewinds;
+  }
+
+  boolean isRewinding() {
+    return rewinds;
+  }
+
+  boolean mayBeBlocked() {
+    return inFlight > 0 && (onlyLane != null || alone);
+  }
+
+  void run() {
+    if (inFlight == 0) {
+      if (rewinds && version == router.version && router.nowMs() < retryAtMs) {
+        router.retry(client, RETRY_MS);
+        return;
+      }
+      if (rewinds) {
+        rewinds = false;
+        rewoundMs = router.nowMs();
+        unsent = client.head;
+      }
+      onlyLane = null;
+      alone = false;
+      version = router.version;
+    }
+    if (!rewinds
+        && (version == router.version || router.env.hasBug(PlantedBug.SHARD_COMMAND_OVERTAKES))) {
+      while (unsent != null && !client.isEnding() && (unsent.done || (!alone && place(unsent)))) {
+        unsent = unsent.next;
+      }
+    }
+    stuck = unsent != null;
+  }
+
+  /** A lane has closed before it ran {@code request}. */
+  void returned(Request request, boolean moved) {
+    long nowMs = router.nowMs();
+    if (request.stalledMs == 0 || nowMs - rewoundMs > SETTLED_MS) {
+      request.stalledMs = Math.max(1, nowMs);
+    }
+    rewinds = true;
+    retryAtMs = moved ? nowMs + RETRY_MS : 0;
+  }
+
+  /** False if it must wait. */
+  private boolean place(Request request) {
+    if (request.transaction != null) {
+      return request.transaction.send(request);
+    }
+    if (request.replacement != null) {
+      client.answer(request, request.replacement);
+      return true;
+    }
+    if (hasStalled(request)) {
+      return giveUp(request);
+    }
+    if (request.kind == Kind.KEYED) {
+      return sendTo(router.ownerOf(request.slot), request);
+    }
+    if (request.kind.order.compareTo(Kind.Order.ALONE) >= 0 && inFlight > 0) {
+      return false;
+    }
+    if (request.fanout == null) {
+      request.fanout = fanoutOf(request);
+    }
+    if (request.fanout == null) {
+      return sendTo(shardOf(request), request);
+    }
+    if (onlyLane != null) {
+      return false;
+    }
+    if (!request.fanout.send(client.words(request))) {
+      return giveUp(request);
+    }
+    alone = request.kind.order != Kind.Order.SLOT && inFlight > 0;
+    return true;
+  }
+
+  /** Null if one lane can answer it. */
+  private Fanout fanoutOf(Request request) {
+    boolean spread = router.directory.isSpread();
+    return switch (request.kind) {
+      case MGET, MSET, COUNTING ->
+          spread && request.slot >= 0 && KeySplit.isNeeded(router, request, client.words(request))
+              ? new KeySplit(client, request, client.words(request))
+              : null;
+      case KEYS, DBSIZE, RANDOMKEY, FLUSHDB ->
+          spread && isInSpreadDatabase() ? new SlotSplit(client, request) : null;
+      case FLUSHALL -> spread ? new SlotSplit(client, request) : null;
+      case SHARED -> spread ? new SharedChange(client, request) : null;
+      case WAIT ->
+          new Broadcast(client, request, written.isEmpty() ? List.of(router.anyUp()) : written);
+      case INTERRUPT ->
+          new Broadcast(
+              client,
+              request,
+              router.backends.stream()
+                  .filter(each -> each == router.first() || (each.isNeeded() && !each.isDown()))
+                  .toList());
+      case STATE, LOGIN, TRACKING, CLIENT_ID, RESET, REPLY, SUBSCRIPTION, MONITOR ->
+          new StateChange(client, request);
+      default -> null;
+    };
+  }
+
+  private boolean isInSpreadDatabase() {
+    return client.session.database() == router.database;
+  }
+
+  /** Null if its slot has no owner. */
+  private Backend shardOf(Request request) {
+    if (request.watch != null) {
+      return router.ownerOf(request.watch.slot);
+    }
+    return switch (request.kind) {
+      case NODE, LINK -> router.homeBackend;
+      case ANY, EXEC, DISCARD, UNWATCH, CACHING -> anyShard();
+      case SCAN -> router.ownerOf(scansSlots() ? cursorSlot(client.words(request)) : Request.FIRST);
+      default -> router.ownerOf(request.slot);
+    };
+  }
+
+  /** A node answers for the connection even without a primary, unless the client tracks keys. */
+  Backend anyShard() {
+    return router.isNode && !client.lanes.tracks() ? router.homeBackend : router.anyUp();
+  }
+
+  /** Also while the first group is alone, so that a cursor stays valid when it no longer is. */
+  private boolean scansSlots() {
+    return router.directory.map() != null && isInSpreadDatabase();
+  }
+
+  private static int cursorSlot(Arguments scan) {
+    return (int) Numbers.parseLong(scan.array(1), scan.offset(1), scan.length(1), 0)
+        & (KeySlot.COUNT - 1);
+  }
+
+  private boolean sendTo(Backend backend, Request request) {
+    if (backend == null) {
+      return giveUp(request);
+    }
+    boolean listens =
+        request.kind == Kind.ANY && client.session.isSubscribed() && client.session.protocol() == 2;
+    Lane lane =
+        listens ? client.subscriber.laneTo(client.subscriber.lead()) : client.lanes.to(backend);
+    if (!mayUse(lane, request)) {
+      return false;
+    }
+    if (request.watch != null) {
+      request.watch.moveTo(lane);
+    }
+    if (request.kind == Kind.EVAL) {
+      shareScript(request, lane);
+    }
+    if (request.kind == Kind.SCAN && scansSlots()) {
+      Arguments words = client.words(request);
+      BitSet run = new BitSet();
+      run.set(cursorSlot(words), backend.slots.nextClearBit(cursorSlot(words)));
+      noteSent(lane, request);
+      lane.send(request, SlotSplit.part(run, words));
+    } else if (request.kind == Kind.BLOCKING && request.sentMs != 0) {
+      choose(lane, request);
+      noteSent(lane, request);
+      lane.send(request, RemainingWait.of(request, client.words(request), router.nowMs()));
+    } else {
+      request.sentMs = request.kind == Kind.BLOCKING ? Math.max(1, router.nowMs()) : 0;
+      send(lane, request);
+    }
+    return true;
+  }
+
+  boolean mayUse(Lane lane, Request request) {
+    return (onlyLane == null && request.kind.order == Kind.Order.SLOT) || lane.inFlight == inFlight;
+  }
+
+  void send(Lane lane, Request request) {
+    choose(lane, request);
+    noteSent(lane, request);
+    client.sendCopy(lane, request, request);
+  }
+
+  void noteSent(Lane lane, Request request) {
+    if (request.kind.order == Kind.Order.LANE) {
+      onlyLane = lane;
+    }
+    if (lastLane != lane) {
+      lastLane = lane;
+    }
+    if (!lane.hasWritten
+        && request.command != null
+        && (request.command.spec().has(CommandFlag.WRITE)
+            || request.command.spec().has(CommandFlag.MAY_REPLICATE))) {
+      lane.hasWritten = true;
+      written.removeIf(each -> each == lane.backend || each.hasLeft);
+      written.add(lane.backend);
+    }
+  }
+
+  /** Repeats the CLIENT CACHING that has preceded {@code request}. */
+  void choose(Lane lane, Request request) {
+    if (!request.chosen) {
+      return;
+    }
+    boolean optsIn = client.lanes.state.has(ConnectionState.OPT_IN);
+    lane.send(
+        new Exchange.Part(null) {
+          @Override
+          void answered(byte[] reply) {
+            if (Replies.isError(reply) && !Replies.isShardDown(reply)) {
+              lane.close(Replies.errorText(reply)); // The client would cache an untracked value.
+            }
+          }
+        },
+        Arguments.of("CLIENT", "CACHING", optsIn ? "YES" : "NO"));
+  }
+
+  /** Lets EVALSHA find the script of an EVAL on the other shards. */
+  void shareScript(Request request, Lane runsIn) {
+    if (router.backends.size() == 1) {
+      return;
+    }
+    Arguments words = client.words(request);
+    if (!router.isNewScript(words)) {
+      return;
+    }
+    for (Backend backend : router.backends) {
+      if (backend != runsIn.backend && !backend.isDown()) {
+        Arguments script = Fanout.add(Arguments.of(LocalSlots.SCRIPT), words, 1, 2);
+        client.lanes.to(backend).send(new Exchange.Part(null), script);
+      }
+    }
+  }
+
+  // ---- slots that nobody serves
+
+  boolean hasStalled(Request request) {
+    if (request.stalledMs == 0) {
+      return false;
+    }
+    // A client that may have gone may have repeated its command elsewhere.
+    long limitMs = client.session.input().hasEnded() ? SETTLED_MS : router.timeoutMs();
+    return router.nowMs() - request.stalledMs >= limitMs;
+  }
+
+  /** For a request that cannot be sent now: true once it has waited long enough. */
+  boolean isOverdue(Request request) {
+    request.stalledMs = request.stalledMs == 0 ? Math.max(1, router.nowMs()) : request.stalledMs;
+    return hasStalled(request) || router.hasLongLackedOwners();
+  }
+
+  private boolean giveUp(Request request) {
+    if (!isOverdue(request)) {
+      return false;
+    }
+    if (request.fanout != null) {
+      request.fanout.fail(unserved(Request.NONE));
+    } else {
+      client.answer(request, Replies.error(unserved(request.slot)));
+    }
+    return true;
+  }
+
+  static String unserved(int slot) {
+    return "MASTERDOWN No shard serves "
+        + (slot < 0 ? "all that the command needs" : "slot " + slot)
+        + ". See SHARDS STATUS";
+  }
+}

@@ -1,0 +1,283 @@
+package io.vigil.core.router;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.base.KeySlot;
+import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.base.Numbers;
+import io.vigil.core.relay.ConnectionState;
+import io.vigil.core.session.ClientOutput.ReplyMode;
+import io.vigil.core.session.MemoryDemand;
+import io.vigil.core.session.Session;
+import io.vigil.core.spec.Command;
+import io.vigil.core.spec.CommandFlag;
+import java.util.Locale;
+
+/** Turns a client's commands into requests, and keeps what one command means for the next. */
+final class Intake {
+  /** A command is copied to the queue, to its lane, and by that lane's session. */
+  private static final int COPIES = 3;
+
+  private final RoutedClient client;
+  private final Router router;
+  private final Session session;
+
+  /** Null outside MULTI. */
+  Transaction transaction;
+
+  /** Null while no key is watched. */
+  Transaction.Watch watch;
+
+  private ReplyMode replyMode = ReplyMode.ON;
+  private boolean chosen;
+
+  /** The next command is read once this one is done; or null. */
+  private Request barrier;
+
+  private boolean suspended;
+  private boolean needsIdle;
+
+  Intake(RoutedClient client) {
+    this.client = client;
+    this.router = client.router;
+    this.session = client.session;
+  }
+
+  void run(Arguments words) {
+    if (!client.hasRoom()) {
+      // Reading goes on behind a blocked command, so that the client's end is noticed.
+      suspend(words, !client.dispatch.mayBeBlocked());
+      return;
+    }
+    Command command = router.commands.find(words, 0);
+    session.lastCommand(command);
+    Kind kind = command == null ? Kind.NODE : router.kindOf(command);
+    if (kind.order != Kind.Order.SLOT && transaction == null && router.opensLink(kind, words)) {
+      if (!awaitsIdle(words)) {
+        router.release(client, words);
+      }
+    } else if (words.totalBytes() <= MemoryBudget.SMALL_BYTES || admits(words)) {
+      take(client.add(command, kind, words), words);
+    }
+  }
+
+  private boolean awaitsIdle(Arguments words) {
+    needsIdle = client.isBusy();
+    if (needsIdle) {
+      suspend(words, false);
+    }
+    return needsIdle;
+  }
+
+  private boolean admits(Arguments words) {
+    MemoryBudget budget = router.sessions.budget();
+    long needed = COPIES * MemoryBudget.arrayBytes(words.totalBytes());
+    if (needed <= budget.availableBytes()) {
+      return true;
+    }
+    if (!awaitsIdle(words)
+        && !session.memory().retryWith(MemoryDemand.ofBuffers(needed + budget.floorBytes()))) {
+      refuse(budget.refusal(), false);
+    }
+    return false;
+  }
+
+  private void suspend(Arguments words, boolean stopsReading) {
+    suspended = true;
+    session.input().suspend(words, stopsReading);
+  }
+
+  boolean isSuspended() {
+    return suspended;
+  }
+
+  /** False while a command may be changing the connection's state. */
+  boolean isSettled() {
+    return barrier == null || barrier.done;
+  }
+
+  /** Goes on reading if that is possible. */
+  void review() {
+    if (suspended && client.hasRoom() && isSettled() && !(needsIdle && client.isBusy())) {
+      suspended = false;
+      needsIdle = false;
+      barrier = null;
+      session.input().resume();
+    }
+  }
+
+  /** Answers what never became a command, in its turn. {@code error} may be null if it closes. */
+  void refuse(String error, boolean closes) {
+    Request request =
+        client.add(null, closes ? Kind.QUIT : Kind.KEYED, Arguments.of(LocalSlots.PART));
+    request.replacement = error == null ? "" : Replies.error(error.replaceAll("[\r\n]", " "));
+    if (closes) {
+      session.input().divert((buffer, offset, length) -> {});
+    } else {
+      mute(request);
+      if (transaction != null) {
+        join(request);
+      }
+    }
+  }
+
+  private void mute(Request request) {
+    if (replyMode != ReplyMode.ON) {
+      request.muted = true;
+      replyMode = replyMode == ReplyMode.OFF ? replyMode : ReplyMode.ON;
+    }
+  }
+
+  private void take(Request request, Arguments words) {
+    mute(request);
+    Command command = request.command;
+    if (chosen) {
+      request.chosen = transaction == null;
+      chosen = command != null && command.fullName().startsWith("client|");
+    }
+    if (command == null
+        || (!command.acceptsCount(words.count()) && (transaction == null || !request.is("exec")))
+        || (session.needsAuthentication() && !command.spec().has(CommandFlag.NO_AUTH))) {
+      request.kind = Kind.NODE; // It gets the usual error.
+    } else if (session.isSubscribed()
+        && session.protocol() == 2
+        && !command.spec().has(CommandFlag.WHILE_SUBSCRIBED)) {
+      request.kind = Kind.ANY;
+      request.replacement =
+          Replies.error(
+              "ERR Can't execute '"
+                  + command.fullName()
+                  + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed"
+                  + " in this context");
+    } else {
+      place(request, words);
+    }
+    if (transaction != null && request.kind != Kind.QUIT && request.kind != Kind.RESET) {
+      queue(request, words);
+    } else if (request.kind != Kind.KEYED) {
+      note(request, words);
+    }
+  }
+
+  private void place(Request request, Arguments words) {
+    int first = router.firstKey(request.command, words);
+    if (request.kind == Kind.MSET && words.count() % 2 == 0 && transaction == null) {
+      // It cannot be split, and no shard would take all of its keys.
+      request.replacement = Replies.error("ERR wrong number of arguments for 'mset' command");
+    } else if (first > 0) {
+      long database = transaction == null ? session.database() : transaction.database;
+      request.slot = database == router.database ? KeySlot.of(words, first) : Request.FIRST;
+    } else if (request.kind == Kind.SCRIPT_DEBUG && !words.is(2, "NO")) {
+      request.replacement =
+          Replies.error("ERR The Lua debugger needs a server without vigil-shards");
+    }
+  }
+
+  private void note(Request request, Arguments words) {
+    switch (request.kind) {
+      case MULTI -> {
+        transaction = new Transaction(client, watch);
+        join(request);
+      }
+      case WATCH -> {
+        watch = watch == null ? new Transaction.Watch(request.slot) : watch;
+        request.watch = watch;
+        refuseIfApart(request, watch.slot);
+      }
+      case UNWATCH -> {
+        request.watch = watch;
+        watch = null;
+      }
+      case CACHING -> {
+        ConnectionState state = client.lanes.state;
+        if (words.is(2, "YES")
+            ? state.has(ConnectionState.OPT_IN)
+            : words.is(2, "NO") && state.has(ConnectionState.OPT_OUT)) {
+          chosen = true; // It is sent along with the command that it concerns.
+          request.replacement = Replies.OK;
+        }
+      }
+      case SHARED -> {
+        if (request.is("config|set") && router.home.staysOnNode(session, words)) {
+          request.kind = Kind.NODE;
+        }
+      }
+      case RESET -> {
+        transaction = null;
+        watch = null;
+        replyMode = ReplyMode.ON;
+        request.muted = false;
+      }
+      case QUIT -> request.replacement = Replies.OK;
+      default -> {}
+    }
+    if (request.kind.order == Kind.Order.STATE) {
+      readNoFurtherThan(request);
+    }
+  }
+
+  private void readNoFurtherThan(Request request) {
+    barrier = request;
+    suspend(null, false);
+  }
+
+  private void join(Request request) {
+    request.transaction = transaction;
+    transaction.requests.add(request);
+  }
+
+  private void queue(Request request, Arguments words) {
+    join(request);
+    switch (request.kind) {
+      case EXEC, DISCARD -> {
+        if (request.kind == Kind.EXEC && transaction.slot == Request.NONE) {
+          transaction.slot = Request.FIRST;
+        }
+        if (request.kind == Kind.EXEC && transaction.changesState) {
+          readNoFurtherThan(request);
+        }
+        transaction = null;
+        watch = null;
+      }
+      case LOGIN, REPLY, SUBSCRIPTION, MONITOR ->
+          request.replacement =
+              Replies.error(
+                  "ERR With vigil-shards, send "
+                      + request.command.fullName().replace('|', ' ').toUpperCase(Locale.ROOT)
+                      + " outside MULTI");
+      case STATE, TRACKING -> {
+        transaction.changesState = true;
+        if (request.is("select")) {
+          transaction.database =
+              Numbers.parseLong(
+                  words.array(1), words.offset(1), words.length(1), transaction.database);
+        }
+      }
+      case WATCH -> {}
+      default -> {
+        transaction.slot = transaction.slot == Request.NONE ? request.slot : transaction.slot;
+        refuseIfApart(request, transaction.slot);
+      }
+    }
+  }
+
+  private void refuseIfApart(Request request, int slot) {
+    if (request.slot != slot && request.slot != Request.NONE && router.directory.isSpread()) {
+      request.replacement = Replies.error(Transaction.CROSS_SLOT);
+    }
+  }
+
+  /** The shard has refused MULTI, and the client has been told. */
+  void refused(Transaction refused) {
+    transaction = transaction == refused ? null : transaction;
+  }
+
+  /** A shard has accepted CLIENT REPLY. */
+  void replyMode(Request request, Arguments words) {
+    request.muted = !words.is(2, "ON");
+    if (!words.is(2, "SKIP")) {
+      replyMode = request.muted ? ReplyMode.OFF : ReplyMode.ON;
+    } else if (replyMode != ReplyMode.OFF) {
+      replyMode = ReplyMode.SKIP;
+    }
+  }
+}

@@ -1,0 +1,226 @@
+package io.vigil.core.router;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.base.ByteString;
+import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.env.Connection;
+import io.vigil.core.relay.ByteQueue;
+import io.vigil.core.relay.Channel;
+import io.vigil.core.relay.ConnectionState;
+import io.vigil.core.relay.Wait;
+import io.vigil.core.session.Session;
+import java.util.ArrayDeque;
+
+/**
+ * A client's in-memory connection to one shard, with an ordinary session at its other end. That
+ * session's calls only note what has happened: the router acts on it between commands.
+ */
+final class Lane implements Connection {
+  private static final int OWN_BYTES = 400;
+
+  final RoutedClient client;
+  final Backend backend;
+  final ArrayDeque<Exchange> awaited = new ArrayDeque<>(4);
+  final ReplyScanner scanner = new ReplyScanner();
+
+  /** A value that is read whole before it is used. */
+  final ByteQueue gathered = new ByteQueue();
+
+  private final ByteQueue unsent = new ByteQueue();
+  private final OutputBuffer output;
+  Session session;
+
+  /** It carries subscriptions or MONITOR and no keys, so that no move closes it. */
+  boolean listens;
+
+  /** The value that is being read goes to {@link #gathered}. */
+  boolean gathers;
+
+  /** Of {@link #awaited}, those that a request waits for. */
+  int inFlight;
+
+  /** The latest request that it has answered, which its pushes must not overtake; or null. */
+  Request answered;
+
+  boolean wantsState;
+  boolean hasServed;
+  boolean hasWritten;
+  boolean inputEnded;
+
+  /** Null while it is open. */
+  String closeReason;
+
+  /** Its output may have been cut short. */
+  boolean aborted;
+
+  private ConnectionState lastState;
+  private Channel lastChannel;
+  private ByteString resolved;
+  private boolean paused;
+
+  Lane(RoutedClient client, Backend backend) {
+    this.client = client;
+    this.backend = backend;
+    this.output = new OutputBuffer(client.router.blocks);
+  }
+
+  long heapBytes() {
+    return OWN_BYTES + unsent.heapBytes() + gathered.heapBytes();
+  }
+
+  void release() {
+    unsent.release();
+    gathered.release();
+  }
+
+  // ---- commands
+
+  void send(Exchange exchange, Arguments command) {
+    unsent.appendCommand(command, null);
+    await(exchange);
+  }
+
+  void send(Exchange exchange, byte[] command, int offset, int length) {
+    unsent.append(command, offset, length);
+    await(exchange);
+  }
+
+  private void await(Exchange exchange) {
+    awaited.add(exchange);
+    if (exchange.request() != null) {
+      inFlight++;
+      client.dispatch.inFlight++;
+    }
+  }
+
+  /** A request no longer waits for one of its exchanges. */
+  void settle() {
+    inFlight--;
+    client.dispatch.inFlight--;
+  }
+
+  boolean isBlocked() {
+    return awaited.peek() instanceof Request request && request.kind == Kind.BLOCKING;
+  }
+
+  boolean canFeed() {
+    return !unsent.isEmpty() && !paused && closeReason == null;
+  }
+
+  /** Call outside every burst, and not while output is being released. */
+  void feed() {
+    if (canFeed()) {
+      int length = unsent.size();
+      session.received(unsent.array(), unsent.indexOf(unsent.start()), length);
+      unsent.dropTo(unsent.start() + length);
+    }
+  }
+
+  /** Tells the session that the client may have gone, once it has all the input. */
+  void endInput() {
+    if (!inputEnded && unsent.isEmpty() && closeReason == null) {
+      inputEnded = true;
+      if (!session.inputEnded()) {
+        session.dismiss("Client closed connection");
+      }
+    }
+  }
+
+  /** Keeps what the session no longer shows once it has been frozen or closed. */
+  void burstEnded() {
+    lastChannel = session.attachment() instanceof Channel channel ? channel : null;
+    if (wantsState && lastChannel == null) {
+      lastState = ConnectionState.INITIAL.updatedFrom(session);
+    }
+  }
+
+  /** After the last command, which {@link #wantsState} has preceded. */
+  ConnectionState state() {
+    if (session.attachment() instanceof Channel channel) {
+      return channel.state();
+    }
+    boolean serves = session.attachment() != null && !session.attachment().isBusy();
+    if (serves || (lastChannel == null && lastState == null)) {
+      return ConnectionState.INITIAL.updatedFrom(session);
+    }
+    return lastChannel != null ? lastChannel.state() : lastState;
+  }
+
+  /** The blocked XREAD with an ID for each {@code $}, or null. */
+  ByteString resolvedCommand() {
+    return lastChannel != null ? lastChannel.opening().blocked().resolved() : resolved;
+  }
+
+  /** True once it has closed, and nothing more can be read. */
+  boolean hasEnded() {
+    return closeReason != null && (aborted || output.isEmpty());
+  }
+
+  // ---- the session's side
+
+  @Override
+  public OutputBuffer output() {
+    return output;
+  }
+
+  @Override
+  public void flush() {
+    client.wake();
+  }
+
+  @Override
+  public void close(String reason) {
+    closeReason = reason;
+    aborted = true;
+    client.wakeSoon();
+  }
+
+  @Override
+  public void closeAfterFlush(String reason) {
+    closeReason = closeReason == null ? reason : closeReason;
+    resolved = session.waiter() == null ? resolved : Wait.resolvedCommandOf(session);
+    client.wakeSoon();
+  }
+
+  @Override
+  public void pauseReading() {
+    paused = true;
+  }
+
+  @Override
+  public void resumeReading() {
+    paused = false;
+    if (!unsent.isEmpty()) {
+      client.wakeSoon();
+    }
+  }
+
+  /** The primary that returns replays the messages, or else closes it. */
+  @Override
+  public boolean outlastsOutage() {
+    return listens && closeReason == null && backend != client.subscriber.lead();
+  }
+
+  @Override
+  public String remoteAddress() {
+    return client.session.connection().remoteAddress();
+  }
+
+  @Override
+  public String localAddress() {
+    return client.session.connection().localAddress();
+  }
+
+  @Override
+  public boolean isUnixSocket() {
+    return client.session.connection().isUnixSocket();
+  }
+
+  @Override
+  public int descriptor() {
+    return client.session.connection().descriptor();
+  }
+
+  @Override
+  public void keepAlive(int seconds) {}
+}

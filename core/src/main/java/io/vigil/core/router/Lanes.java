@@ -1,0 +1,172 @@
+package io.vigil.core.router;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.relay.Channel;
+import io.vigil.core.relay.ConnectionState;
+import io.vigil.core.session.Session;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** A client's lanes, and the state of its connection, with which each new one starts. */
+final class Lanes {
+  private static final int PER_LANE =
+      ConnectionState.WATCHING
+          | ConnectionState.IN_TRANSACTION
+          | ConnectionState.TRANSACTION_FAILED
+          | ConnectionState.CACHING_CHOSEN
+          | ConnectionState.MONITOR
+          | ConnectionState.INCOMPLETE;
+  private static final int TRACKING =
+      ConnectionState.TRACKING
+          | ConnectionState.BROADCAST
+          | ConnectionState.OPT_IN
+          | ConnectionState.OPT_OUT
+          | ConnectionState.NO_LOOP;
+
+  /** Includes those that have closed and still have output. */
+  final List<Lane> all = new ArrayList<>(2);
+
+  private final RoutedClient client;
+  ConnectionState state;
+
+  /** Of a login that a primary may have to check again; otherwise null. */
+  String password;
+
+  /** Others may redirect invalidations to it, so it needs a session on every shard. */
+  boolean hasShownId;
+
+  /** The latest request that a lane which is gone has answered, or null. */
+  private Request answered;
+
+  Lanes(RoutedClient client) {
+    this.client = client;
+    this.state = ConnectionState.INITIAL.updatedFrom(client.session);
+  }
+
+  boolean tracks() {
+    return state.has(ConnectionState.TRACKING);
+  }
+
+  /** Null if there is none. */
+  Lane find(Backend backend, boolean listens) {
+    for (int i = 0; i < all.size(); i++) {
+      Lane lane = all.get(i);
+      if (lane.backend == backend && lane.listens == listens) {
+        return lane;
+      }
+    }
+    return null;
+  }
+
+  Lane to(Backend backend) {
+    Lane lane = find(backend, false);
+    return lane != null ? lane : open(backend, false);
+  }
+
+  Lane open(Backend backend, boolean listens) {
+    Router router = client.router;
+    Lane lane = new Lane(client, backend);
+    lane.listens = listens;
+    lane.answered = answered;
+    lane.session = router.sessions.openLane(lane, client.session, backend.isHome());
+    lane.session.readOnly(client.session.isReadOnly());
+    all.add(lane);
+    backend.lanes++;
+    // Only command lanes read keys, and each key must be invalidated once.
+    ConnectionState from = listens ? without(state, TRACKING) : state;
+    if (backend.isHome()) {
+      router.home.open(lane.session, from, password);
+    } else {
+      backend.relay.begin(lane.session, from, password);
+    }
+    return lane;
+  }
+
+  void close(Lane lane, String reason) {
+    all.remove(lane);
+    lane.backend.lanes--;
+    if (lane.answered != null && (answered == null || lane.answered.start > answered.start)) {
+      answered = lane.answered;
+    }
+    lane.closeReason = reason;
+    lane.session.closed(reason);
+    lane.output().discard();
+  }
+
+  /** No request may wait for them. */
+  void closeIf(Predicate<Lane> which) {
+    for (Lane lane : List.copyOf(all)) {
+      if (which.test(lane)) {
+        close(lane, "its client no longer needs it");
+      }
+    }
+  }
+
+  /** Opens the lanes on which something may arrive unasked. */
+  void complete() {
+    if (client.isEnding() || !(tracks() || hasShownId || client.subscriber.isActive())) {
+      return;
+    }
+    client.subscriber.complete();
+    for (Backend backend : client.router.backends) {
+      boolean isMissing =
+          find(backend, false) == null && (tracks() || (hasShownId && find(backend, true) == null));
+      if (isMissing && !backend.isDown()) {
+        // A relay opens a channel with its first command that is not local.
+        open(backend, false).send(new Exchange.Part(null), Arguments.of("UNWATCH"));
+      }
+    }
+  }
+
+  /** Takes the state that a command has left in {@code lane}. */
+  void adopt(Lane lane) {
+    ConnectionState reached = without(lane.state(), PER_LANE);
+    lane.wantsState = false;
+    state = reached;
+    client.router.home.relay().mirror(client.session, state);
+    if (client.router.home.site().isNode()) {
+      password = lane.session.attachment() instanceof Channel channel ? channel.password() : null;
+    }
+  }
+
+  void reset() {
+    state = without(state, TRACKING);
+    password = null;
+    hasShownId = false;
+    client.session.readOnly(false);
+    closeIf(lane -> true);
+  }
+
+  private static ConnectionState without(ConnectionState state, int flags) {
+    boolean tracks = (state.flags() & ~flags & ConnectionState.TRACKING) != 0;
+    return new ConnectionState(
+        state.user(),
+        state.database(),
+        state.flags() & ~flags,
+        state.name(),
+        state.libraryName(),
+        state.libraryVersion(),
+        null,
+        tracks ? state.redirectId() : 0,
+        tracks ? state.prefixes() : List.of());
+  }
+
+  /** Shows the sessions that stand for the client on that shard. */
+  void show(Backend backend, Consumer<Session> visitor) {
+    List<Lane> open = all.stream().filter(lane -> lane.backend == backend).toList();
+    open.forEach(lane -> visitor.accept(lane.session));
+    if (open.isEmpty()) {
+      visitor.accept(client.session);
+    }
+  }
+
+  long heapBytes() {
+    long bytes = state.heapBytes();
+    for (int i = 0; i < all.size(); i++) {
+      bytes += all.get(i).heapBytes();
+    }
+    return bytes;
+  }
+}

@@ -1,0 +1,74 @@
+package io.vigil.core.router;
+
+import io.vigil.core.relay.ByteQueue;
+import io.vigil.core.spec.Command;
+
+/** One command of a client, from when it is read until its reply has been passed on. */
+final class Request extends Exchange {
+  /** A {@link #slot} that stands for the first group. */
+  static final int FIRST = -1;
+
+  /** A {@link #slot} that leaves the shard open. */
+  static final int NONE = -2;
+
+  /** Null for an unknown command. */
+  final Command command;
+
+  /** Where it is in the client's input. */
+  final long start;
+
+  final int length;
+  Kind kind;
+  int slot = NONE;
+  Request next;
+  Transaction transaction;
+  Transaction.Watch watch;
+
+  /** Null unless it has several parts. */
+  Fanout fanout;
+
+  /** CLIENT REPLY drops its reply. */
+  boolean muted;
+
+  /** CLIENT CACHING has preceded it. */
+  boolean chosen;
+
+  boolean done;
+
+  /** Its lane has closed, and it may have been applied. */
+  boolean lost;
+
+  /** What the client gets in place of the shard's reply, or null. */
+  String replacement;
+
+  /** Its reply, while earlier ones are missing; or null. */
+  ByteQueue output;
+
+  /** The pushes that must follow its reply, or null. */
+  ByteQueue pushes;
+
+  /** When it was first sent, if it may block; otherwise 0. */
+  long sentMs;
+
+  /** What a blocked XREAD has made of {@code $}, or null. */
+  byte[] resolved;
+
+  /** Since when it has found no shard that runs it; 0 if it has not had to look again. */
+  long stalledMs;
+
+  Request(Command command, Kind kind, long start, int length) {
+    this.command = command;
+    this.kind = kind;
+    this.start = start;
+    this.length = length;
+  }
+
+  @Override
+  Request request() {
+    return this;
+  }
+
+  boolean is(String name) {
+    return command != null && command.fullName().equals(name);
+  }
+}

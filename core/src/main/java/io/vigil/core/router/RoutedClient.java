@@ -1,0 +1,573 @@
+package io.vigil.core.router;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.base.ByteString;
+import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.relay.ByteQueue;
+import io.vigil.core.relay.ConnectionState;
+import io.vigil.core.relay.Drain;
+import io.vigil.core.relay.Relay;
+import io.vigil.core.resp.RequestParser;
+import io.vigil.core.session.Attachment;
+import io.vigil.core.session.BlockedReason;
+import io.vigil.core.session.Session;
+import io.vigil.core.spec.Command;
+import java.util.List;
+
+/**
+ * One client of a router: its unanswered requests, whose replies it passes on in their order.
+ *
+ * <pre>
+ *   session -> Intake -> queue -> Dispatch -> lanes -> collect -> session
+ * </pre>
+ */
+final class RoutedClient implements Attachment {
+  private static final int OWN_BYTES = 500;
+  private static final int REQUEST_BYTES = 110;
+  private static final int MAX_REQUESTS = 8192;
+  private static final int WINDOW_BYTES = 1 << 20;
+  private static final int PRESSURE_WINDOW_BYTES = 8 * 1024;
+  private static final long STALL_MS = 10_000;
+  private static final String IDLE = "idle";
+
+  final Router router;
+  final Session session;
+  final Lanes lanes;
+  final Subscriber subscriber;
+  final Dispatch dispatch;
+  final Intake intake;
+
+  /** The commands of the queue, and of the transactions that it belongs to. */
+  private final ByteQueue input = new ByteQueue();
+
+  /** The oldest request whose reply has not been passed on, or null. */
+  Request head;
+
+  /** Of replies and pushes that wait for their turn. */
+  long keptBytes;
+
+  boolean isReady;
+  boolean isDue;
+  boolean retries;
+  private Request tail;
+  private int requests;
+
+  /** Part of the reply of {@link #head} has been passed on. */
+  private boolean streaming;
+
+  private boolean wrote;
+  private String endReason;
+  private long sentBytes;
+  private long sentMs;
+
+  RoutedClient(Router router, Session session) {
+    this.router = router;
+    this.session = session;
+    lanes = new Lanes(this);
+    subscriber = new Subscriber(this);
+    dispatch = new Dispatch(this);
+    intake = new Intake(this);
+  }
+
+  // ---- requests
+
+  boolean hasRoom() {
+    if (head == null) {
+      return endReason == null;
+    }
+    long bytes = input.end() - head.start;
+    return endReason == null
+        && !dispatch.isStuck()
+        && requests < MAX_REQUESTS
+        && (bytes < PRESSURE_WINDOW_BYTES || (bytes < WINDOW_BYTES && !budget().isUnderPressure()));
+  }
+
+  Request add(Command command, Kind kind, Arguments words) {
+    long start = input.end();
+    input.appendCommand(words, session.parser());
+    Request request = new Request(command, kind, start, (int) (input.end() - start));
+    if (head == null) {
+      head = request;
+    } else {
+      tail.next = request;
+    }
+    tail = request;
+    requests++;
+    if (dispatch.unsent == null) {
+      dispatch.unsent = request;
+    }
+    return request;
+  }
+
+  /** Views that are valid until the next request is added or passed on. */
+  Arguments words(Request request) {
+    return parse(input.array(), input.indexOf(request.start), request.length);
+  }
+
+  static Arguments parse(byte[] command, int offset, int length) {
+    RequestParser parser = new RequestParser();
+    parser.maxBulkBytes(Long.MAX_VALUE);
+    parser.feed(command, offset, length);
+    Arguments words = new Arguments();
+    parser.next(words);
+    return words;
+  }
+
+  void sendCopy(Lane lane, Exchange exchange, Request request) {
+    lane.send(exchange, input.array(), input.indexOf(request.start), request.length);
+  }
+
+  boolean watches(Lane lane) {
+    return intake.watch != null && intake.watch.isOn(lane);
+  }
+
+  /** Sends what can be sent. Call outside every burst, and not while output is being released. */
+  void step() {
+    if (session.attachment() != this || session.isClosing()) {
+      return;
+    }
+    dispatch.run();
+    for (int i = 0; i < lanes.all.size(); i++) {
+      lanes.all.get(i).feed();
+    }
+    if (session.input().hasEnded()) {
+      endInput();
+    }
+    collect();
+  }
+
+  /** Its lanes learn of it once they have all that they will get. */
+  private void endInput() {
+    boolean isRead = !intake.isSuspended() && !session.input().isReadingPaused();
+    if ((isRead && !dispatch.isStuck()) || (intake.isSuspended() && dispatch.mayBeBlocked())) {
+      List.copyOf(lanes.all).stream().filter(lane -> lane.inFlight > 0).forEach(Lane::endInput);
+    } else if (dispatch.mayBeBlocked() && dispatch.isStuck()) {
+      List.copyOf(lanes.all).stream().filter(Lane::isBlocked).forEach(Lane::endInput);
+    }
+  }
+
+  void wake() {
+    router.collectLater(this);
+  }
+
+  void wakeSoon() {
+    router.stepSoon(this);
+  }
+
+  // ---- replies
+
+  /** Passes on what the lanes have released. It runs no command. */
+  void collect() {
+    if (session.attachment() != this || session.isClosing()) {
+      return;
+    }
+    int inFlight = dispatch.inFlight;
+    boolean progress = true;
+    while (progress && !session.isClosing()) {
+      progress = deliver();
+      for (int i = 0; i < lanes.all.size(); i++) {
+        Lane lane = lanes.all.get(i);
+        progress |= read(lane);
+        if (lane.hasEnded() && lanes.all.contains(lane)) {
+          ended(lane);
+          progress = true;
+        }
+      }
+    }
+    if (wrote) {
+      wrote = false;
+      session.pushed();
+    }
+    if (endReason != null && (head == null || head.lost || dispatch.inFlight == 0)) {
+      lanes.closeIf(lane -> true);
+      router.home.relay().close(session, endReason);
+      return;
+    }
+    boolean hasWork = dispatch.isStuck() && dispatch.inFlight != inFlight;
+    for (int i = 0; i < lanes.all.size(); i++) {
+      hasWork |= lanes.all.get(i).canFeed();
+    }
+    if (hasWork) {
+      wakeSoon();
+    }
+    intake.review();
+    session.input().closeIfFinished();
+  }
+
+  private boolean read(Lane lane) {
+    OutputBuffer output = lane.output();
+    boolean progress = false;
+    while (!lane.aborted && output.sendableBytes() > 0 && mayRead(lane)) {
+      byte[] bytes = output.headArray();
+      int from = output.headOffset();
+      int end = from + (int) Math.min(output.headLength(), output.sendableBytes());
+      Request plain = lane.awaited.peek() instanceof Request request ? request : null;
+      if (lane.scanner.isBetweenValues()) {
+        lane.gathers = lane.listens || bytes[from] == '>' || isInspected(plain, bytes[from]);
+      }
+      int length = lane.scanner.scan(bytes, from, end) - from;
+      if (lane.gathers) {
+        append(lane.gathered, bytes, from, length);
+      } else {
+        write(plain, bytes, from, length);
+      }
+      output.consume(length);
+      progress = true;
+      if (lane.scanner.isBetweenValues() && !session.isClosing()) {
+        valueEnded(lane);
+      }
+    }
+    if (progress && output.isEmpty() && !lane.session.isClosing()) {
+      lane.session.drained();
+    }
+    return progress;
+  }
+
+  private static boolean isInspected(Request request, byte type) {
+    return request == null
+        || request.replacement != null
+        || (type == '-' && request.transaction != null);
+  }
+
+  /** What is not read stays with the shard, under its limits. */
+  private boolean mayRead(Lane lane) {
+    if (isBackedUp()) {
+      return false;
+    }
+    Request next = keptBytes < WINDOW_BYTES || lane.awaited.isEmpty() ? null : awaitedBy(lane);
+    return next == null || next == head || dispatch.isRewinding() || endReason != null;
+  }
+
+  private static Request awaitedBy(Lane lane) {
+    return lane.awaited.element().request();
+  }
+
+  private boolean isBackedUp() {
+    long pending = session.connection().written().pendingBytes();
+    return pending > PRESSURE_WINDOW_BYTES
+        && pending > budget().slackBytes() / 2
+        && !session.isSubscribed();
+  }
+
+  private void valueEnded(Lane lane) {
+    byte[] value = null;
+    if (lane.gathers) {
+      value = lane.gathered.copy();
+      lane.gathered.restartAt(0);
+      if (lane.awaited.isEmpty() || (lane.listens ? Replies.isMessage(value) : value[0] == '>')) {
+        push(lane, value);
+        return;
+      }
+    }
+    Exchange exchange = lane.awaited.element();
+    Request request = exchange.request();
+    if (request != null) {
+      lane.answered = request;
+      lane.hasServed = true;
+    }
+    if (!(exchange instanceof Exchange.Part part)) {
+      lane.awaited.remove();
+      lane.settle();
+      answered(request, value);
+      return;
+    }
+    part.repliesLeft = Replies.isError(value) ? 0 : part.repliesLeft - 1;
+    if (part.repliesLeft == 0) {
+      lane.awaited.remove();
+      if (request != null) {
+        lane.settle();
+      }
+    }
+    part.answered(value);
+  }
+
+  /** {@code reply} is null if it has been written. */
+  private void answered(Request request, byte[] reply) {
+    if (request.transaction != null) {
+      request.transaction.answered(request, reply != null && Replies.isError(reply) ? reply : null);
+    } else if (request.watch != null) {
+      request.watch.confirm();
+    }
+    if (request.replacement != null) {
+      answer(request, request.replacement);
+    } else if (reply != null) {
+      write(request, reply, 0, reply.length);
+    }
+    request.done = true;
+    if (request == head) {
+      deliver();
+    }
+  }
+
+  /** Answers without a shard. */
+  void answer(Request request, String reply) {
+    write(request, ByteString.of(reply).array(), 0, reply.length());
+    request.done = true;
+  }
+
+  void finish(Fanout fanout) {
+    ByteQueue reply = new ByteQueue();
+    if (hasMemoryFor(fanout.keptBytes)) {
+      fanout.merge(reply);
+      write(fanout.request, reply.array(), reply.indexOf(0), reply.size());
+    }
+    keptBytes -= fanout.keptBytes;
+    fanout.request.fanout = null;
+    fanout.request.done = true;
+  }
+
+  private void write(Request request, byte[] bytes, int offset, int length) {
+    if (request.muted) {
+      return;
+    }
+    if (request == head && request.output == null) {
+      streaming = true;
+      emit(bytes, offset, length);
+    } else {
+      request.output = keep(request.output, bytes, offset, length);
+    }
+  }
+
+  /** An invalidation must not overtake the value that it cancels. */
+  private void push(Lane lane, byte[] value) {
+    if (head != null && (lane.answered == null || lane.answered.start < head.start)) {
+      lane.answered = streaming || head.pushes != null ? head : null;
+    }
+    if (head == null || lane.answered == null) {
+      emit(value, 0, value.length);
+    } else {
+      lane.answered.pushes = keep(lane.answered.pushes, value, 0, value.length);
+    }
+  }
+
+  private ByteQueue keep(ByteQueue kept, byte[] bytes, int offset, int length) {
+    ByteQueue queue = kept == null ? new ByteQueue() : kept;
+    append(queue, bytes, offset, length);
+    keptBytes += length;
+    return queue;
+  }
+
+  private void append(ByteQueue queue, byte[] bytes, int offset, int length) {
+    if (hasMemoryFor((long) queue.size() + length)) {
+      queue.append(bytes, offset, length);
+    }
+  }
+
+  /** False if the client has been closed, because so large a reply could not be copied. */
+  private boolean hasMemoryFor(long bytes) {
+    if (bytes > WINDOW_BYTES && 2 * bytes > budget().freeBytes() && !session.isClosing()) {
+      router.sessions.evictClient(session);
+    }
+    return !session.isClosing();
+  }
+
+  private void emit(byte[] bytes, int offset, int length) {
+    wrote = true;
+    session.pushWriter().output().write(bytes, offset, length);
+  }
+
+  private void emit(ByteQueue kept) {
+    keptBytes -= kept.size();
+    emit(kept.array(), kept.indexOf(0), kept.size());
+  }
+
+  private boolean deliver() {
+    Request first = head;
+    while (head != null && !session.isClosing()) {
+      Request request = head;
+      if (request.output != null) {
+        streaming = true;
+        emit(request.output);
+        request.output = null;
+      }
+      if (!request.done) {
+        break;
+      }
+      streaming = false;
+      if (request.pushes != null) {
+        emit(request.pushes);
+        request.pushes = null;
+      }
+      pass(request);
+    }
+    return head != first;
+  }
+
+  private void pass(Request request) {
+    head = request.next;
+    request.next = null;
+    requests--;
+    if (dispatch.unsent == request) {
+      dispatch.unsent = head;
+    }
+    if (head == null) {
+      tail = null;
+    }
+    Transaction open = head == null ? intake.transaction : head.transaction;
+    input.dropTo(open != null ? open.multi().start : head == null ? input.end() : head.start);
+    if (request.kind == Kind.QUIT) {
+      closeAfterReplies("quit");
+    }
+  }
+
+  // ---- lanes that close
+
+  private void ended(Lane lane) {
+    String reason = lane.closeReason;
+    boolean moved = !lane.aborted && reason.equals(LocalSlots.MOVED);
+    boolean down = !lane.aborted && reason.equals(Relay.NO_PRIMARY);
+    boolean ranNothing =
+        moved
+            || down
+            || reason.equals(IDLE)
+            || router.env.hasBug(PlantedBug.SHARD_RESENDS_AFTER_LOST_LINK);
+    boolean mattered = lane.inFlight > 0 || (lane.backend.isNeeded() && !lane.inputEnded);
+    boolean fatal = mattered && (!ranNothing || lane.listens);
+    if (down && lane.hasServed && lanes.tracks()) {
+      fatal |= !invalidateAll(lane);
+    }
+    if (fatal || (reason.equals(IDLE) && lane == dispatch.lastLane && isIdle())) {
+      closeAfterReplies(reason);
+    }
+    ByteString resolved = lane.resolvedCommand();
+    lanes.close(lane, reason);
+    for (Exchange exchange : lane.awaited) {
+      Request request = exchange.request();
+      if (request == null) {
+        continue;
+      }
+      lane.settle();
+      request.lost = fatal;
+      if (resolved != null && request.kind == Kind.BLOCKING) {
+        request.resolved = resolved.array();
+      }
+      resolved = null;
+      if (!fatal) {
+        dispatch.returned(request, moved);
+        if (exchange instanceof Exchange.Part part) {
+          part.returned();
+        }
+      }
+    }
+    lane.awaited.clear();
+    if (moved) {
+      lanes.complete();
+    }
+  }
+
+  private boolean isIdle() {
+    return head == null && !subscriber.isActive();
+  }
+
+  /** The shard can no longer invalidate what it has served; false if nor can the router. */
+  private boolean invalidateAll(Lane lane) {
+    if (lanes.state.redirectId() != 0) {
+      return false;
+    }
+    if (lanes.state.has(ConnectionState.RESP3)) {
+      push(lane, ByteString.of(">2\r\n$10\r\ninvalidate\r\n_\r\n").array());
+    }
+    return true;
+  }
+
+  /** Closes it after the replies that can still be given in order. */
+  void closeAfterReplies(String reason) {
+    endReason = endReason == null ? reason : endReason;
+  }
+
+  boolean isEnding() {
+    return endReason != null;
+  }
+
+  // ---- the router's calls
+
+  /** Call when the directory has changed, and now and then. */
+  void review() {
+    for (Lane lane : List.copyOf(lanes.all)) {
+      if (lane.backend.hasLeft && lane.inFlight == 0) {
+        lanes.close(lane, "its shard has left");
+      } else if (lane.backend.hasLeft && !lane.backend.hasDialed) {
+        lane.session.dismiss(LocalSlots.MOVED);
+      }
+    }
+    if (head != null && head.fanout instanceof StateChange change) {
+      change.skipAbsentShards();
+    } else if (endReason == null && intake.isSettled()) {
+      lanes.complete();
+    }
+    if (head != null || lanes.all.stream().anyMatch(Lane::canFeed)) {
+      wakeSoon();
+    }
+  }
+
+  /** Frees the buffers of an idle client, and closes one that neither reads nor can go on. */
+  void tick(long nowMs) {
+    if (head == null) {
+      input.release();
+      lanes.all.forEach(Lane::release);
+    }
+    long consumed = session.connection().written().consumedBytes();
+    if (consumed != sentBytes || !isBackedUp() || !intake.isSuspended()) {
+      sentBytes = consumed;
+      sentMs = nowMs;
+    } else if (nowMs - sentMs >= STALL_MS) {
+      router.sessions.evictClient(session);
+    }
+  }
+
+  boolean awaitsShutdown() {
+    return lanes.all.stream()
+        .anyMatch(lane -> lane.session.blockedReason() == BlockedReason.SHUTDOWN);
+  }
+
+  private MemoryBudget budget() {
+    return router.sessions.budget();
+  }
+
+  // ---- the session's calls
+
+  @Override
+  public long heapBytes() {
+    int queued = intake.transaction == null ? 0 : intake.transaction.requests.size();
+    long queue = input.heapBytes() + (long) REQUEST_BYTES * (requests + queued);
+    return OWN_BYTES + queue + keptBytes + lanes.heapBytes();
+  }
+
+  /** The shards judge whether it is idle. */
+  @Override
+  public boolean isForwarded() {
+    return head != null || !lanes.all.isEmpty();
+  }
+
+  @Override
+  public boolean isBusy() {
+    return head != null;
+  }
+
+  @Override
+  public void inputEnded() {
+    wakeSoon();
+  }
+
+  @Override
+  public void finish() {
+    List.copyOf(lanes.all).forEach(lane -> Drain.hurry(lane.session));
+  }
+
+  @Override
+  public void drained() {
+    for (int i = 0; i < lanes.all.size(); i++) {
+      if (lanes.all.get(i).output().sendableBytes() > 0) {
+        wakeSoon();
+      }
+    }
+  }
+
+  @Override
+  public void left() {
+    subscriber.clear();
+    lanes.closeIf(lane -> true);
+  }
+}

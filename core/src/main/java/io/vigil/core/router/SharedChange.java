@@ -1,0 +1,51 @@
+package io.vigil.core.router;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.relay.ByteQueue;
+
+/** A change of users, scripts, functions or settings, whose reply waits for the other shards. */
+final class SharedChange extends Fanout {
+  private byte[] result;
+
+  SharedChange(RoutedClient client, Request request) {
+    super(client, request);
+  }
+
+  @Override
+  boolean sendParts(Arguments words) {
+    Lane lane = client.lanes.to(client.router.first());
+    client.router.forgetScripts();
+    if (result == null) {
+      client.dispatch.noteSent(lane, request);
+      lane.send(
+          new Piece() {
+            @Override
+            void take(byte[] reply) {
+              result = reply;
+            }
+          },
+          words);
+    }
+    // A client needs the reply of SCRIPT LOAD or FUNCTION LOAD even if a shard lags.
+    boolean mayFail = request.is("config|set") || request.command.fullName().startsWith("acl");
+    lane.send(
+        new Piece() {
+          @Override
+          boolean counts() {
+            return mayFail;
+          }
+
+          @Override
+          void take(byte[] reply) {}
+        },
+        Arguments.of("SHARDS", "AWAIT"));
+    return true;
+  }
+
+  @Override
+  void merge(ByteQueue out) {
+    if (!writeError(out, false)) {
+      out.append(result, 0, result.length);
+    }
+  }
+}

@@ -1,0 +1,193 @@
+package io.vigil.core.router;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.relay.ByteQueue;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A command that changes the connection. One lane leads and gives the reply. The others get a copy
+ * if they have something to keep; otherwise they are closed, and start anew with the new state.
+ */
+final class StateChange extends Fanout {
+  private final List<byte[]> replies = new ArrayList<>();
+  private final List<Copy> copies = new ArrayList<>();
+  private Arguments command;
+  private Lane lead;
+  private boolean copied;
+
+  StateChange(RoutedClient client, Request request) {
+    super(client, request);
+  }
+
+  private final class Copy extends Piece {
+    final Lane lane;
+    boolean failed;
+
+    Copy(Lane lane) {
+      this.lane = lane;
+    }
+
+    @Override
+    boolean counts() {
+      return false;
+    }
+
+    @Override
+    void take(byte[] reply) {
+      failed |= Replies.isError(reply);
+    }
+
+    /** A lane that is opened again starts with the new state. */
+    @Override
+    void returned() {
+      dismiss();
+    }
+
+    void detach() {
+      request = null;
+      lane.settle();
+      dismiss();
+    }
+  }
+
+  private boolean listens() {
+    return request.kind == Kind.SUBSCRIPTION || request.kind == Kind.MONITOR;
+  }
+
+  @Override
+  boolean sendParts(Arguments words) {
+    command = words.retain();
+    Lanes lanes = client.lanes;
+    if (request.kind == Kind.RESET) {
+      client.subscriber.clear();
+      lanes.reset();
+    }
+    if (listens()) {
+      lead = client.subscriber.prepare(words);
+    } else {
+      lead = lanes.to(client.dispatch.anyShard());
+      lead.wantsState = true;
+    }
+    Piece piece =
+        new Piece() {
+          @Override
+          void take(byte[] reply) {
+            replies.add(keep(reply));
+          }
+        };
+    piece.repliesLeft = expectedReplies();
+    lead.send(piece, request.kind == Kind.REPLY ? replyOn(words) : words);
+    if (!copied && request.kind != Kind.REPLY) {
+      copied = true;
+      sendCopies(words);
+    }
+    return true;
+  }
+
+  private int expectedReplies() {
+    return request.kind == Kind.SUBSCRIPTION
+        ? client.subscriber.confirmations(request, command)
+        : 1;
+  }
+
+  /** Lanes always reply. This only checks the user's rights and the syntax. */
+  private static Arguments replyOn(Arguments words) {
+    boolean valid = words.count() == 3 && (words.is(2, "OFF") || words.is(2, "SKIP"));
+    return valid ? add(add(new Arguments(), words, 0, 2), Arguments.of("ON"), 0, 1) : words;
+  }
+
+  private void sendCopies(Arguments words) {
+    Lanes lanes = client.lanes;
+    if (request.kind == Kind.TRACKING || request.kind == Kind.CLIENT_ID) {
+      client.router.backends.stream().filter(each -> !each.isDown()).forEach(lanes::to);
+    }
+    for (Lane lane : List.copyOf(lanes.all)) {
+      if (lane != lead && needsCopy(lane)) {
+        Copy copy = new Copy(lane);
+        copy.repliesLeft = expectedReplies();
+        copies.add(copy);
+        lane.send(copy, words);
+      }
+    }
+    skipAbsentShards();
+  }
+
+  private boolean needsCopy(Lane lane) {
+    if (listens()) {
+      return lane.listens;
+    }
+    if (request.kind == Kind.TRACKING || request.kind == Kind.CLIENT_ID) {
+      return !lane.listens;
+    }
+    return lane.listens || client.lanes.tracks() || client.lanes.hasShownId || client.watches(lane);
+  }
+
+  /** A shard without a primary fails only its own commands. */
+  void skipAbsentShards() {
+    for (Copy copy : List.copyOf(copies)) {
+      Backend backend = copy.lane.backend;
+      if (copy.request != null
+          && copy.lane.awaited.contains(copy)
+          && (backend.isDown() || !backend.isNeeded())) {
+        copy.detach();
+      }
+    }
+  }
+
+  @Override
+  void merge(ByteQueue out) {
+    if (error == null) {
+      apply();
+    }
+    if (error != null) {
+      writeError(out, false);
+    } else {
+      replies.forEach(reply -> out.append(reply, 0, reply.length));
+    }
+    client.subscriber.tidy();
+    client.lanes.complete();
+  }
+
+  private void apply() {
+    Lanes lanes = client.lanes;
+    for (Copy copy : copies) {
+      if (copy.failed && copy.lane.listens && lanes.all.contains(copy.lane)) {
+        client.closeAfterReplies("a shard has refused what the others have accepted");
+      }
+    }
+    switch (request.kind) {
+      case SUBSCRIPTION -> {
+        request.muted = false; // Confirmations are pushes.
+        client.subscriber.apply(request, command);
+      }
+      case MONITOR -> client.subscriber.monitor(command);
+      case REPLY -> client.intake.replyMode(request, command);
+      case CLIENT_ID -> lanes.hasShownId = true;
+      default -> {
+        noteLogin();
+        lanes.adopt(lead);
+        if (request.is("readonly") || request.is("readwrite")) {
+          client.session.readOnly(request.is("readonly"));
+        }
+        List<Lane> kept =
+            copies.stream().filter(copy -> !copy.failed).map(copy -> copy.lane).toList();
+        lanes.closeIf(lane -> lane != lead && !lane.listens && !kept.contains(lane));
+        lanes.all.forEach(lane -> lane.session.readOnly(client.session.isReadOnly()));
+      }
+    }
+  }
+
+  private void noteLogin() {
+    if (request.is("auth")) {
+      client.lanes.password = command.text(command.count() - 1);
+    }
+    for (int i = 2;
+        request.is("hello") && i < command.count();
+        i += command.is(i, "AUTH") ? 3 : 2) {
+      if (command.is(i, "AUTH")) {
+        client.lanes.password = command.text(i + 2);
+      }
+    }
+  }
+}

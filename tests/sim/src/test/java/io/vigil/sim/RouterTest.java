@@ -1,0 +1,373 @@
+package io.vigil.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A plain client of a node or proxy sees the shards as one server. */
+class RouterTest {
+  private static final String INVALIDATE_ALL = ">2 $10 invalidate _";
+
+  private final Scenario scenario = new Scenario(1);
+  private ShardedGroups groups;
+
+  /** Keys of the first and of the second of two shards. */
+  private String a;
+
+  private String b;
+
+  enum Entry {
+    FIRST_PRIMARY,
+    SECOND_PRIMARY,
+    SECOND_REPLICA,
+    PROXY
+  }
+
+  private void start(int shards, String... config) {
+    groups = ShardedGroups.start(scenario, shards, config);
+    a = keyOf(0);
+    b = shards > 1 ? keyOf(1) : null;
+  }
+
+  private String keyOf(int shard) {
+    return IntStream.range('a', 'z')
+        .mapToObj(Character::toString)
+        .filter(key -> groups.ownerOf(key) == shard)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private SimMachine replica(int shard) {
+    return groups.shard(shard).stream().filter(n -> n != groups.primary(shard)).findFirst().get();
+  }
+
+  private SimMachine proxy(int shard) {
+    return scenario.proxy(
+        "10.0.1.1", ShardedGroups.addresses(shard), "vigil-group-client-timeout 3000");
+  }
+
+  private SimMachine at(Entry entry) {
+    return switch (entry) {
+      case FIRST_PRIMARY -> groups.primary(0);
+      case SECOND_PRIMARY -> groups.primary(1);
+      case SECOND_REPLICA -> replica(1);
+      case PROXY -> proxy(1);
+    };
+  }
+
+  private RawClient connect(SimMachine machine) {
+    return new RawClient(scenario, machine);
+  }
+
+  /** Sends commands in which A and B stand for {@link #a} and {@link #b}. */
+  private String call(RawClient client, String... commands) {
+    return client.send(Arrays.stream(commands).map(this::fill).toArray(String[]::new)).read(200);
+  }
+
+  private String fill(String text) {
+    return text.replaceAll("\\bA\\b", a).replaceAll("\\bB\\b", String.valueOf(b));
+  }
+
+  private void removeSecondShard() {
+    groups.primary(0).require("SHARDS", "REMOVE", "10.1.2.1:6379");
+    groups.awaitBalanced(1);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void commandsSpanShards(Entry entry) {
+    start(2);
+    RawClient client = connect(at(entry));
+    assertThat(call(client, "SET B 5", "SET A 1", "INCR B", "PING", "INCR A", "NOPE"))
+        .startsWith("+OK +OK :6 +PONG :2 -ERR unknown command");
+    assertThat(call(client, "MSET A 3 B 4", "MGET B none A B", "EXISTS A B B", "TOUCH A B"))
+        .isEqualTo("+OK *4 $1 4 $-1 $1 3 $1 4 :3 :2");
+    assertThat(call(client, "DBSIZE", "KEYS *"))
+        .isIn(fill(":2 *2 $1 A $1 B"), fill(":2 *2 $1 B $1 A"));
+    assertThat(call(client, "RANDOMKEY")).isIn("$1 " + a, "$1 " + b);
+    assertThat(call(client, "WAIT 1 0")).isIn(":1", ":2");
+    assertThat(call(client, "MSETNX A 1 B 2")).startsWith("-CROSSSLOT");
+    assertThat(call(client, "MSET A 1 B")).startsWith("-ERR wrong number");
+    assertThat(call(client, "SELECT 1", "MSETNX A 1 B 2", "DBSIZE", "SELECT 0", "DEL A B none"))
+        .isEqualTo("+OK :1 :2 +OK :2");
+    assertThat(call(client, "MSET A 1 B 1", "FLUSHDB", "DBSIZE", "RANDOMKEY"))
+        .isEqualTo("+OK +OK :0 $-1");
+    assertThat(call(client, "SET B 1", "SELECT 1", "FLUSHALL", "DBSIZE", "SELECT 0", "GET B"))
+        .isEqualTo("+OK +OK +OK :0 +OK $-1");
+    assertThat(call(client, "CLIENT REPLY SKIP", "INCR A", "INCR B")).isEqualTo(":1");
+    assertThat(call(client, "CLIENT REPLY OFF", "INCR B", "DBSIZE", "CLIENT REPLY ON", "GET B"))
+        .isEqualTo("+OK $1 2");
+    assertThat(call(client, "INCR B", "QUIT", "INCR A")).isEqualTo(":3 +OK");
+    assertThat(client.isClosed()).isTrue();
+    assertThat(groups.primary(1).call("GET", a)).isEqualTo("1");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void transactionsGoToTheShardOfTheirKeys(Entry entry) {
+    start(2);
+    RawClient client = connect(at(entry));
+    assertThat(call(client, "MULTI", "INCR A", "EXEC", "MULTI", "INCR B", "INCR B", "EXEC"))
+        .isEqualTo("+OK +QUEUED *1 :1 +OK +QUEUED +QUEUED *2 :1 :2");
+    for (String key : List.of("A", "B")) {
+      assertThat(call(client, "MULTI")).isEqualTo("+OK");
+      assertThat(call(client, "PING")).isEqualTo("+QUEUED");
+      assertThat(call(client, "SET " + key + " 7")).isEqualTo("+QUEUED");
+      assertThat(call(client, "EXEC")).isEqualTo("*2 +PONG +OK");
+    }
+    assertThat(call(client, "MULTI", "INCR A", "INCR B", "EXEC", "MGET A B"))
+        .matches("\\+OK \\+QUEUED -CROSSSLOT .* -EXECABORT .* \\*2 \\$1 7 \\$1 7");
+    assertThat(call(client, "MULTI", "NOPE")).contains("-ERR unknown");
+    assertThat(call(client, "INCR B", "EXEC")).startsWith("+QUEUED -EXECABORT");
+    assertThat(call(client, "MULTI", "DISCARD", "MULTI", "EXEC", "EXEC"))
+        .isEqualTo("+OK +OK +OK *0 -ERR EXEC without MULTI");
+    assertThat(call(client, "WATCH B", "CLIENT SETNAME x", "MULTI", "INCR B", "EXEC"))
+        .isEqualTo("+OK +OK +OK +QUEUED *1 :8");
+    assertThat(call(client, "WATCH B", "INCR B", "MULTI", "INCR B", "EXEC"))
+        .isEqualTo("+OK :9 +OK +QUEUED *-1");
+    assertThat(call(client, "MULTI", "SELECT 1", "INCR B", "EXEC", "DBSIZE"))
+        .isEqualTo("+OK +QUEUED +QUEUED *2 +OK :1 :1");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void loginsUsersAndScriptsHoldOnEveryShard(Entry entry) {
+    start(2);
+    groups.primary(0).require("CONFIG", "SET", "requirepass", "secret");
+    scenario.run(200);
+    RawClient client = connect(at(entry));
+    assertThat(call(client, "GET A", "MGET A B", "DBSIZE")).matches("(-NOAUTH[^-]*){3}");
+    assertThat(call(client, "AUTH secret", "MSET A 1 B 2")).isEqualTo("+OK +OK");
+    client.send(fill("ACL SETUSER u on >p ~B +@all"), "AUTH u p", fill("GET B"), fill("GET A"));
+    assertThat(client.read(2_000)).startsWith("+OK +OK $1 2 -NOPERM");
+    assertThat(call(client, "MSET A 3 B 4")).matches("-NOPERM.*applied on other shards\\)");
+    assertThat(call(client, "HELLO 3 AUTH default secret")).startsWith("%7");
+    assertThat(call(client, "MGET A none", "GET {B}none")).isEqualTo("*2 $1 1 _ _");
+    String sha = "e0e1f9fabfc9d4800c877a703b823ac0578ff8db";
+    client.write(RawClient.encode("EVAL", "return 1", "1", a));
+    assertThat(call(client, "EVALSHA " + sha + " 1 B")).isEqualTo(":1 :1");
+
+    SimMachine lost = groups.primary(entry == Entry.FIRST_PRIMARY ? 1 : 0);
+    lost.kill();
+    assertThat(client.send(fill("MGET A B")).read(3_000)).isEqualTo("*2 $1 1 $1 4");
+    assertThat(call(client, "RESET", "GET B")).startsWith("+RESET -NOAUTH");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aMoveLooksLikeAFailover(Entry entry) {
+    start(2);
+    SimMachine node = at(entry);
+    RawClient queued = connect(node);
+    RawClient watching = connect(node);
+    RawClient popping = connect(node);
+    RawClient timed = connect(node);
+    RawClient reading = connect(node);
+    RawClient tracking = connect(node);
+    call(queued, "XADD {B}s 1 f v", "MULTI", "INCR B");
+    call(watching, "WATCH B");
+    call(popping, "BLPOP {B}list 0");
+    call(reading, "XREAD BLOCK 0 STREAMS {B}s $");
+    call(tracking, "HELLO 3", "CLIENT TRACKING ON", "GET B");
+    long startMs = scenario.nowMs();
+    call(timed, "BLPOP {B}none 30");
+    removeSecondShard();
+
+    assertThat(tracking.read(0)).contains(INVALIDATE_ALL);
+    assertThat(call(watching, "MULTI", "INCR B", "EXEC")).isEqualTo("+OK +QUEUED *-1");
+    assertThat(call(queued, "INCR B", "EXEC")).isEqualTo("+QUEUED *2 :1 :2");
+    assertThat(call(queued, "RPUSH {B}list x", "XADD {B}s 2 f w")).isEqualTo(":1 $3 2-0");
+    assertThat(popping.read(0)).endsWith("$1 x");
+    assertThat(reading.read(0)).endsWith("2-0 *2 $1 f $1 w");
+    assertThat(timed.read(startMs + 29_900 - scenario.nowMs())).isEmpty();
+    assertThat(timed.read(300)).isEqualTo("*-1");
+  }
+
+  @Test
+  void pipelinesAndScansRunThroughGrowthAndFailovers() {
+    start(1);
+    List<RawClient> clients = List.of(connect(replica(0)), connect(proxy(0)));
+    RawClient scanner = connect(replica(0));
+    String[] keys = IntStream.range(0, 100).mapToObj(i -> "k" + i).toArray(String[]::new);
+    scanner.call(Arrays.stream(keys).map(key -> "SET " + key + " v").toArray(String[]::new));
+    groups.add();
+    groups.add();
+    StringBuilder expected = new StringBuilder();
+    List<String> seen = new ArrayList<>();
+    String cursor = "0";
+    for (int round = 1; round <= 300; round++) {
+      for (int c = 0; c < clients.size(); c++) {
+        String prefix = "INCR c" + c + ":";
+        clients
+            .get(c)
+            .send(IntStream.range(0, 10).mapToObj(i -> prefix + i).toArray(String[]::new));
+      }
+      expected.append((":" + round + " ").repeat(10));
+      if (round == 150) {
+        groups.awaitPrimary(0).kill();
+      }
+      if (cursor != null && round % 10 == 0 && round < 150) {
+        cursor = scan(scanner, cursor, seen);
+      }
+      scenario.run(20);
+    }
+    groups.shard(0).stream().filter(node -> !node.isAlive()).forEach(SimMachine::start);
+    groups.awaitBalanced(3);
+    while (cursor != null) {
+      cursor = scan(scanner, cursor, seen);
+    }
+    clients.forEach(client -> assertThat(client.read(100)).isEqualTo(expected.toString().strip()));
+    assertThat(seen).contains(keys);
+    assertThat(scanner.call("DBSIZE")).isEqualTo(":120");
+  }
+
+  /** Returns the next cursor, or null at the end. */
+  private static String scan(RawClient client, String cursor, List<String> seen) {
+    List<String> words = List.of(client.call("SCAN " + cursor + " COUNT 5").split(" "));
+    seen.addAll(words);
+    return words.get(2).equals("0") ? null : words.get(2);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void subscribersHearEveryShardOnce(Entry entry) {
+    start(2, "notify-keyspace-events E$");
+    SimMachine node = at(entry);
+    RawClient subscriber = connect(node);
+    RawClient client = connect(node);
+    assertThat(call(subscriber, "GET B", "SUBSCRIBE c __keyevent@0__:set", "PING", "GET B"))
+        .startsWith("$-1 *3 $9 subscribe $1 c :1 *3 $9 subscribe $18 __keyevent@0__:set :2")
+        .contains(":2 *2 $4 pong $0  -ERR Can't execute 'get'");
+    assertThat(call(client, "PUBLISH c m")).isEqualTo(":1");
+    assertThat(subscriber.read(0)).isEqualTo("*3 $7 message $1 c $1 m");
+    groups.add();
+    groups.awaitBalanced(3);
+    for (int shard = 0; shard < 3; shard++) {
+      String key = keyOf(shard);
+      client.call("SET " + key + " 1");
+      assertThat(subscriber.read(0)).isEqualTo("*3 $7 message $18 __keyevent@0__:set $1 " + key);
+    }
+    assertThat(call(subscriber, "UNSUBSCRIBE", "DBSIZE")).endsWith("__:set :0 :3");
+    assertThat(call(client, "PUBLISH c m", "SET B 1")).isEqualTo(":0 +OK");
+    assertThat(subscriber.read(0)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void everyShardInvalidates(Entry entry) {
+    start(2);
+    SimMachine node = at(entry);
+    RawClient client = connect(node);
+    RawClient writer = connect(replica(0));
+    call(client, "HELLO 3", "SUBSCRIBE c");
+    assertThat(call(client, "CLIENT TRACKING ON OPTIN", "GET A", "CLIENT CACHING YES", "GET B"))
+        .isEqualTo("+OK _ +OK _");
+    call(writer, "MSET A 1 B 1");
+    assertThat(client.read(0)).isEqualTo(fill(">2 $10 invalidate *1 $1 B"));
+
+    RawClient target = connect(replica(1));
+    RawClient redirecting = connect(node);
+    String id = call(target, "CLIENT ID").substring(1);
+    assertThat(call(redirecting, "CLIENT TRACKING ON BCAST REDIRECT " + id)).isEqualTo("+OK");
+    call(target, "SUBSCRIBE __redis__:invalidate");
+    for (String key : List.of(a, b)) {
+      call(writer, "INCR " + key);
+      assertThat(target.read(0)).isEqualTo("*3 $7 message $20 __redis__:invalidate *1 $1 " + key);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SECOND_PRIMARY", "SECOND_REPLICA", "PROXY"})
+  void aShardWithoutAMajorityFailsOnlyItsOwnCommands(Entry entry) {
+    start(2, "vigil-group-client-timeout 3000");
+    RawClient client = connect(at(entry));
+    assertThat(call(client, "MSET A 1 B 2")).isEqualTo("+OK");
+    groups.shard(0).forEach(SimMachine::kill);
+    scenario.run(5_000);
+    assertThat(call(client, "GET B", "INCR A", "PING", "CLIENT SETNAME x", "INCR B"))
+        .matches("\\$1 2 -MASTERDOWN .* \\+PONG \\+OK :3");
+    assertThat(call(client, "MULTI", "INCR A", "EXEC", "GET B"))
+        .matches("\\+OK -MASTERDOWN .* -(MASTERDOWN|EXECABORT) .* \\$1 3");
+    groups.shard(0).forEach(SimMachine::start);
+    groups.awaitPrimary(0);
+    scenario.run(2_000);
+    assertThat(call(client, "MGET A B")).isEqualTo("*2 $1 1 $1 3");
+  }
+
+  @Test
+  void aSubscriberOutlastsAnotherShardsOutage() {
+    start(2, "vigil-group-client-timeout 3000");
+    RawClient subscriber = connect(replica(0));
+    call(subscriber, "SUBSCRIBE c");
+    groups.shard(1).forEach(SimMachine::kill);
+    scenario.run(5_000);
+    assertThat(call(subscriber, "SUBSCRIBE d")).isEqualTo("*3 $9 subscribe $1 d :2");
+    assertThat(call(connect(groups.primary(0)), "PUBLISH d m")).isEqualTo(":1");
+    assertThat(subscriber.read(0)).isEqualTo("*3 $7 message $1 d $1 m");
+  }
+
+  @Test
+  void eachClientIsListedOnceAndLeavesNothingBehind() {
+    start(2);
+    SimMachine proxy = proxy(0);
+    RawClient admin = connect(groups.primary(1));
+    List<RawClient> clients = new ArrayList<>();
+    for (SimMachine node : List.of(groups.primary(0), groups.primary(1), replica(1), proxy)) {
+      clients.add(connect(node));
+      call(clients.getLast(), "CLIENT SETNAME app", "MSET A 1 B 1");
+    }
+    String list = admin.send("CLIENT LIST").read(2_000);
+    List<String> ids =
+        list.lines()
+            .filter(line -> line.contains(" name=app "))
+            .map(line -> line.replaceAll(".*\\bid=(\\d+) .*", "$1"))
+            .collect(Collectors.toList());
+    assertThat(ids).as(list).hasSize(4).doesNotHaveDuplicates();
+    call(clients.get(2), "BLPOP {B}list 0");
+    assertThat(ids.stream().map(id -> call(admin, "CLIENT UNBLOCK " + id))).containsOnlyOnce(":1");
+    ids.forEach(id -> assertThat(call(admin, "CLIENT KILL ID " + id)).isEqualTo(":1"));
+    assertThat(clients).allMatch(RawClient::isClosed);
+    admin.connection.close("done");
+    scenario.run(500);
+    for (int shard = 0; shard < 2; shard++) {
+      assertThat(groups.primary(shard).info("vigil_relayed_clients")).isEqualTo("0");
+    }
+  }
+
+  @Test
+  void aClientThatHasEndedItsInputIsAnsweredButTakesNothingLater() {
+    start(2);
+    RawClient client = connect(groups.primary(0));
+    client.send(fill("INCR B"), fill("INCR A"), fill("BLPOP {B}list 0")).shutdownOutput();
+    assertThat(client.read(500)).isEqualTo(":1 :1");
+    assertThat(client.isClosed()).isTrue();
+    assertThat(call(connect(replica(0)), "RPUSH {B}list x", "LLEN {B}list")).isEqualTo(":1 :1");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aShutdownAnswersWhatItHasApplied(Entry entry) {
+    start(2);
+    SimMachine node = at(entry);
+    RawClient client = connect(node);
+    call(client, "PING");
+    for (int i = 0; i < 60; i++) {
+      client.send(fill("INCR A"), fill("INCR B"));
+      if (i == 30) {
+        node.terminate();
+      }
+      scenario.run(1);
+    }
+    String[] replies = client.read(5_000).split(" ");
+    assertThat(node.isAlive()).isFalse();
+    assertThat(call(connect(groups.primary(0)), "MGET A B"))
+        .isEqualTo("*2 $2 " + (replies.length + 1) / 2 + " $2 " + replies.length / 2);
+  }
+}
