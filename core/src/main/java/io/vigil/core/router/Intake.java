@@ -90,9 +90,9 @@ final class Intake {
     return suspended;
   }
 
-  /** False while a command may be changing the connection's state. */
+  /** False while a command may be changing the connection's state, or ending it. */
   boolean isSettled() {
-    return barrier == null || barrier.done;
+    return barrier == null || (barrier.done && barrier.kind != Kind.QUIT);
   }
 
   /** Goes on reading if that is possible. */
