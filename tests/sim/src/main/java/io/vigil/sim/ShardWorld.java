@@ -23,8 +23,8 @@ final class ShardWorld {
           "success");
   private static final int MOST_FAULTS = 3;
   private static final int MOVES = 16;
-  private static final long LEDGER_CHECK_MS = 10;
-  private static final long TIMEOUT_MS = 60_000;
+  private static final long LEDGER_CHECK_MS = 20;
+  private static final long TIMEOUT_MS = 20_000;
 
   private final Scenario scenario;
   private final Rng rng;

@@ -16,7 +16,8 @@ import java.util.stream.IntStream;
  */
 final class ShardedGroups {
   static final int NODES = 3;
-  private static final long RECOVERY_MS = 120_000;
+  private static final long RECOVERY_MS = 60_000;
+  private static final long CHECK_MS = 200;
 
   private final Scenario scenario;
   private final String config;
@@ -124,21 +125,22 @@ final class ShardedGroups {
   /** Waits until so many shards have their shares, and none has a foreign key. */
   ShardedGroups awaitBalanced(int count) {
     long untilMs = scenario.nowMs() + RECOVERY_MS;
-    String status;
-    do {
-      scenario.awaitNoProblem(RECOVERY_MS, () -> problem(count));
-      scenario.run(200);
-      status = status();
-    } while (!(status.contains("state:balanced") && status.contains("shards:" + count + "\r"))
-        && scenario.nowMs() < untilMs);
-    String last = status;
-    scenario.awaitNoProblem(
-        RECOVERY_MS,
-        () ->
-            last.contains("state:balanced") && last.contains("shards:" + count + "\r")
-                ? problem(count)
-                : last);
-    return this;
+    while (true) {
+      scenario.run(CHECK_MS);
+      String problem = problem(count);
+      if (problem == null) {
+        String status = status();
+        boolean balanced =
+            status.contains("state:balanced") && status.contains("shards:" + count + "\r");
+        problem = balanced ? problem(count) : status;
+      }
+      if (problem == null) {
+        return this;
+      }
+      if (scenario.nowMs() >= untilMs) {
+        throw new Violation("the shards do not balance: " + problem + "\n" + status());
+      }
+    }
   }
 
   private String problem(int count) {
