@@ -79,11 +79,24 @@ public final class Directory {
 
   /** A new set of the slots for which {@link #ownerOf} is {@code shard}. */
   public BitSet slotsOf(KnownShard shard) {
+    if (!isSpread()) {
+      BitSet all = new BitSet();
+      all.set(0, KeySlot.COUNT, shard == first());
+      return all;
+    }
     BitSet slots = new BitSet();
-    for (int slot = 0; slot < owners.length; slot++) {
-      slots.set(slot, owners[slot] == shard);
+    for (KnownShard each : byClaim()) {
+      if (each == shard) {
+        slots.or(each.slots);
+      } else {
+        slots.andNot(each.slots);
+      }
     }
     return slots;
+  }
+
+  private List<KnownShard> byClaim() {
+    return shards.stream().sorted(Comparator.comparingLong(each -> each.claimedAt)).toList();
   }
 
   /** Dials the nodes that are not connected, and checks the others. */
@@ -178,8 +191,7 @@ public final class Directory {
   private void assignOwners() {
     Arrays.fill(owners, isSpread() ? null : first());
     if (isSpread()) {
-      shards.stream()
-          .sorted(Comparator.comparingLong(each -> each.claimedAt))
+      byClaim()
           .forEach(
               each ->
                   SlotRanges.forEach(

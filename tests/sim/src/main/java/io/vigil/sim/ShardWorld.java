@@ -19,10 +19,12 @@ final class ShardWorld {
           "waiting-for-paused",
           "failover-paused",
           "failover-requested",
+          "failover-requested",
+          "failover-granted",
           "failover-granted",
           "success");
-  private static final int MOST_FAULTS = 3;
-  private static final int MOVES = 16;
+  private static final int MOST_FAULTS = 4;
+
   private static final long LEDGER_CHECK_MS = 20;
   private static final long TIMEOUT_MS = 20_000;
 
@@ -127,9 +129,7 @@ final class ShardWorld {
       return;
     }
     counts.moves += line.contains("export") && line.endsWith("begins.") ? 1 : 0;
-    if (counts.faults < MOST_FAULTS
-        && line.endsWith(any(STEPS))
-        && rng.nextInt(MOVES) < MOST_FAULTS) {
+    if (counts.faults < MOST_FAULTS && line.endsWith(any(STEPS)) && rng.nextInt(3) == 0) {
       int own = node.id().charAt("10.1.".length()) - '1';
       int shard = rng.nextInt(2) == 0 ? own : rng.nextInt(groups.count());
       scenario.after(rng.nextInt(2) * rng.nextInt(6), () -> strike(shard));
@@ -164,7 +164,7 @@ final class ShardWorld {
     }
     // A primary that has just restarted would lack the messages for the subscribers that it
     // resumes.
-    scenario.after(durationMs + 3_000, () -> hurt.clear(shard));
+    scenario.after(durationMs + (kind < 2 ? 3_000 : 0), () -> hurt.clear(shard));
   }
 
   private void checkLedgers() {

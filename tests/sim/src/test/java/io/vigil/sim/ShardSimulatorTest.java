@@ -1,0 +1,42 @@
+package io.vigil.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.core.base.PlantedBug;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Shards pass the simulator's checks, and each control fails them. */
+final class ShardSimulatorTest {
+  private static final int SEARCHED_SEEDS = 40;
+
+  @Test
+  void aSeedHoldsAndReplaysIdentically() {
+    var outcome = new ShardWorld(1, PlantedBug.NONE, false).run();
+    assertThat(outcome.violation()).isNull();
+    assertThat(new ShardWorld(1, PlantedBug.NONE, false).run().traceHash())
+        .isEqualTo(outcome.traceHash());
+  }
+
+  @Test
+  @Tag("slow")
+  void everySeedHolds() {
+    var summary = SimMain.shards(1, 100, List.of());
+    assertThat(summary.failures()).as(summary.toString()).isEmpty();
+    assertThat(summary.totals().missing()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @Tag("slow")
+  @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "SHARD_.*")
+  void aPlantedBugIsFound(PlantedBug bug) {
+    assertThat(
+            LongStream.rangeClosed(1, SEARCHED_SEEDS)
+                .anyMatch(seed -> new ShardWorld(seed, bug, false).run().violation() != null))
+        .isTrue();
+  }
+}
