@@ -27,6 +27,7 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
   private final List<String> options = new ArrayList<>();
   private List<String> environment = List.of();
   private int neverElected;
+  private GroupProcesses firstGroup;
 
   GroupProcesses(Path folder) throws IOException {
     this(folder, NODES);
@@ -34,7 +35,7 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
 
   public GroupProcesses(Path folder, int nodes) throws IOException {
     this.folder = folder;
-    int first = Ports.block(2 * NODES);
+    int first = Ports.block(3 * NODES);
     ports = IntStream.range(first, first + nodes).boxed().toList();
   }
 
@@ -49,6 +50,12 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
     return this;
   }
 
+  /** Makes this a shard, with a {@link #clusterPort} on each node; {@code first} may be itself. */
+  GroupProcesses shardOf(GroupProcesses first) {
+    firstGroup = first;
+    return this;
+  }
+
   public GroupProcesses withoutPassword() {
     return with("--requirepass", "");
   }
@@ -60,10 +67,15 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
   }
 
   public void start() throws IOException {
+    launch();
+    awaitWhole();
+  }
+
+  /** Starts the processes without waiting for the group. */
+  void launch() throws IOException {
     for (int port : ports) {
       start(port);
     }
-    awaitWhole();
   }
 
   void start(int port) throws IOException {
@@ -92,8 +104,17 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
     arguments.addAll(List.of("--vigil-group-timeout", Integer.toString(TestGroup.DOWN_AFTER_MS)));
     arguments.addAll(List.of("--vigil-http-port", Integer.toString(httpPort(port))));
     arguments.addAll(port == neverElected ? List.of("--replica-priority", "0") : List.of());
+    if (firstGroup != null) {
+      arguments.add("--vigil-shards");
+      firstGroup.ports.forEach(each -> arguments.add("127.0.0.1:" + each));
+      arguments.addAll(List.of("--vigil-shards-cluster-port", Integer.toString(clusterPort(port))));
+    }
     arguments.addAll(options);
     return arguments;
+  }
+
+  static int clusterPort(int port) {
+    return port + 2 * NODES;
   }
 
   static int httpPort(int port) {
