@@ -18,7 +18,9 @@ final class GuardWiring {
 
   GuardWiring(GroupMode mode, Directory directory) {
     this.mode = mode;
-    requests = new ShardRequests(mode.node.core, new LoadedScripts(mode.node.scripting));
+    requests =
+        new ShardRequests(
+            mode.node.core, mode.node.services.table(), new LoadedScripts(mode.node.scripting));
     facade = new ClusterFacade(directory, mode.node.settings, () -> mode.group.self());
   }
 

@@ -157,8 +157,12 @@ class ShardsClusterClientIT {
       values[n] = value;
     }
     System.out.printf(
-        "%s: %d commands, %d applied without a reply, errors %s%n",
-        counter.library, counter.results.size(), unanswered, errors(counter));
+        "%s: %d commands, %d applied without a reply, %d errors %s%n",
+        counter.library,
+        counter.results.size(),
+        unanswered,
+        errors(counter).size(),
+        errors(counter).stream().map(error -> error.split(" ", 2)[1]).distinct().toList());
     assertThat(unanswered).as(counter.library).isLessThanOrEqualTo(KILLS);
     assertThat(errors(counter))
         .noneMatch(error -> error.matches(".*(MOVED|CROSSSLOT|CLUSTERDOWN).*"));

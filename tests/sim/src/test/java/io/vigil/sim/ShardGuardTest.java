@@ -282,6 +282,7 @@ class ShardGuardTest {
     assertThat(weak.write(part(owned(0), "FLUSHALL") + script).read(100))
         .matches("-NOPERM .* -NOPERM .*");
     assertThat(weak.write(part("x", "DBSIZE")).read(100)).startsWith("-ERR unknown command");
+    assertThat(weak.write(part("0-1", "GET b")).read(100)).startsWith("-ERR unknown command");
 
     assertThat(clusterClient(node(1, false)).write(script).read(100)).isEqualTo("+OK");
     assertThat(groups.primary(1).info("number_of_cached_scripts")).isEqualTo("1");
@@ -317,6 +318,32 @@ class ShardGuardTest {
     assertThat(client.send("INCR a").read(3_000)).isEqualTo(":2");
     assertThat(client.call("CLUSTER SLOTS")).doesNotContain(old.address());
     assertThat(client.call("GET b")).isEqualTo(moved(KEPT, 0));
+  }
+
+  @Test
+  void aRemovedShardStillRedirects() {
+    start(2);
+    RawClient client = clusterClient(node(1, false));
+    groups.primary(0).require("SHARDS", "REMOVE", groups.primary(1).address() + ":6379");
+    groups.awaitBalanced(1);
+    scenario.run(2_000);
+    assertThat(client.call("GET a")).isEqualTo(moved(GIVEN, 0));
+    assertThat(client.call("CLUSTER NODES")).contains("myself", "connected 0-16383");
+  }
+
+  @Test
+  void keysOfHeldSlotsAreNotEvicted() {
+    start(1, "maxmemory-policy allkeys-lru");
+    fill();
+    var keyspace = groups.primary(0).node().keyspace();
+    var keys = keyspace.database(0).slotKeys();
+    groups.add();
+    scenario.await("a hold", 60_000, () -> keys.servedSize() < KEYS.size());
+    long held = KEYS.size() - keys.servedSize();
+    for (int i = 0; i < 10_000; i++) {
+      keyspace.evictor().evictOne();
+    }
+    assertThat(keyspace.database(0).size()).isEqualTo(held);
   }
 
   @Test

@@ -232,9 +232,15 @@ public final class ClusterFacade {
     }
   }
 
+  /** Clients need a line for this node, even if its shard has yet to join or has left. */
   private String nodes() {
+    List<View> views = views();
+    if (self.get() != null && directory.shards().stream().noneMatch(this::isOwn)) {
+      Address own = new Address(self.get().host(), settings.vigilShardsClusterPort.getInt());
+      views.add(new View(new BitSet(), List.of(new Node(idOf(self.get()), own, true))));
+    }
     StringBuilder text = new StringBuilder();
-    for (View view : views()) {
+    for (View view : views) {
       Node primary = view.nodes.getFirst();
       for (Node node : view.nodes) {
         text.append(node.id).append(' ').append(node.address).append("@0 ");

@@ -10,16 +10,23 @@ import io.vigil.core.router.LocalSlots;
 import io.vigil.core.script.LoadedScripts;
 import io.vigil.core.session.CommandRunner;
 import io.vigil.core.session.Session;
+import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandContext;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.CommandTable;
 import java.util.BitSet;
+import java.util.List;
 
 /**
  * Runs a router's {@link LocalSlots#PART} and {@link LocalSlots#SCRIPT} as the commands that they
  * stand for, so that those commands' rights and guards apply.
  */
 public final class ShardRequests implements CommandRunner {
+  private static final List<String> PARTS =
+      List.of("keys", "dbsize", "randomkey", "scan", "flushdb", "flushall");
+
   private final CommandRunner core;
+  private final CommandTable table;
   private final LoadedScripts scripts;
 
   /** The request that is running, or null for an ordinary command. */
@@ -27,7 +34,8 @@ public final class ShardRequests implements CommandRunner {
 
   private BitSet part;
 
-  public ShardRequests(CommandRunner core, LoadedScripts scripts) {
+  public ShardRequests(CommandRunner core, CommandTable table, LoadedScripts scripts) {
+    this.table = table;
     this.core = core;
     this.scripts = scripts;
   }
@@ -36,7 +44,7 @@ public final class ShardRequests implements CommandRunner {
   public void run(Session session, Arguments sent) {
     if (session.inTransaction()) {
       core.run(session, sent);
-    } else if (LocalSlots.isPart(sent)) {
+    } else if (LocalSlots.isPart(sent) && coversKeyspace(table.find(sent, 2))) {
       part = SlotRanges.parse(sent.text(1));
       Arguments inner = new Arguments();
       for (int i = 2; i < sent.count(); i++) {
@@ -49,6 +57,10 @@ public final class ShardRequests implements CommandRunner {
     } else {
       core.run(session, sent);
     }
+  }
+
+  private static boolean coversKeyspace(Command command) {
+    return command != null && PARTS.contains(command.fullName());
   }
 
   private void runAs(Session session, Arguments sent, Arguments command) {
