@@ -1,5 +1,6 @@
 package io.vigil.core.node;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.router.Directory;
 import io.vigil.core.router.LocalSlots;
 import io.vigil.core.script.LoadedScripts;
@@ -8,25 +9,24 @@ import io.vigil.core.shards.guard.ShardRequests;
 import io.vigil.core.shards.guard.SlotGuard;
 import io.vigil.core.spec.CommandSpec;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Binds a shard's end of the command path. */
 final class GuardWiring {
   final ShardRequests requests;
-  private final GroupMode mode;
+  private final Node node;
   private final ClusterFacade facade;
   private SlotGuard guard;
 
-  GuardWiring(GroupMode mode, Directory directory) {
-    this.mode = mode;
+  GuardWiring(Node node, Directory directory, Supplier<Address> self) {
+    this.node = node;
     requests =
-        new ShardRequests(
-            mode.node.core, mode.node.services.table(), new LoadedScripts(mode.node.scripting));
-    facade = new ClusterFacade(directory, mode.node.settings, () -> mode.group.self());
+        new ShardRequests(node.core, node.services.table(), new LoadedScripts(node.scripting));
+    facade = new ClusterFacade(directory, node.settings, self);
   }
 
   /** From now on the node serves by {@code slots}. */
   void serve(LocalSlots slots) {
-    Node node = mode.node;
     guard =
         new SlotGuard(
             node.services,
@@ -39,7 +39,6 @@ final class GuardWiring {
               node.core.serveBetweenCommands();
             });
     node.conditions.guard(guard);
-    slots.listen(lost -> mode.forwarding.requireRouters(slots.isSpread()));
   }
 
   List<CommandSpec> adapt(List<CommandSpec> specs) {

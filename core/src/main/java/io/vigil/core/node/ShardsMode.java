@@ -19,7 +19,7 @@ import java.util.List;
 final class ShardsMode extends GroupMode {
   final OwnSlots slots;
   final Directory directory;
-  GuardWiring guard;
+  private GuardWiring guard;
   private Shards shards;
   private Router router;
 
@@ -34,9 +34,10 @@ final class ShardsMode extends GroupMode {
 
   @Override
   void create(DataSet data, String secret) {
-    guard = new GuardWiring(this, directory);
+    guard = new GuardWiring(node, directory, () -> group.self());
     super.create(data, secret);
     guard.serve(slots);
+    slots.listen(lost -> forwarding.requireRouters(slots.isSpread()));
   }
 
   @Override

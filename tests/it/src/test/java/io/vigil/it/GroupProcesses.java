@@ -27,7 +27,6 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
   private final List<String> options = new ArrayList<>();
   private List<String> environment = List.of();
   private int neverElected;
-  private GroupProcesses firstGroup;
 
   GroupProcesses(Path folder) throws IOException {
     this(folder, NODES);
@@ -50,12 +49,6 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
     return this;
   }
 
-  /** Makes this a shard, with a {@link #clusterPort} on each node; {@code first} may be itself. */
-  GroupProcesses shardOf(GroupProcesses first) {
-    firstGroup = first;
-    return this;
-  }
-
   public GroupProcesses withoutPassword() {
     return with("--requirepass", "");
   }
@@ -67,15 +60,10 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
   }
 
   public void start() throws IOException {
-    launch();
-    awaitWhole();
-  }
-
-  /** Starts the processes without waiting for the group. */
-  void launch() throws IOException {
     for (int port : ports) {
       start(port);
     }
+    awaitWhole();
   }
 
   void start(int port) throws IOException {
@@ -104,15 +92,14 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
     arguments.addAll(List.of("--vigil-group-timeout", Integer.toString(TestGroup.DOWN_AFTER_MS)));
     arguments.addAll(List.of("--vigil-http-port", Integer.toString(httpPort(port))));
     arguments.addAll(port == neverElected ? List.of("--replica-priority", "0") : List.of());
-    if (firstGroup != null) {
-      arguments.add("--vigil-shards");
-      firstGroup.ports.forEach(each -> arguments.add("127.0.0.1:" + each));
+    if (options.contains("--vigil-shards")) {
       arguments.addAll(List.of("--vigil-shards-cluster-port", Integer.toString(clusterPort(port))));
     }
     arguments.addAll(options);
     return arguments;
   }
 
+  /** Only the nodes of a shard have one. */
   static int clusterPort(int port) {
     return port + 2 * NODES;
   }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -21,18 +20,12 @@ class ShardsClusterClientIT {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
 
-  private GroupProcesses first;
-
   @Test
   void oneShardGrowsToThreeAndShrinksToTwo() throws IOException {
-    try (GroupProcesses one = group();
-        GroupProcesses two = group();
-        GroupProcesses three = group()) {
-      first = one;
-      one.shardOf(one).start();
-      int port = GroupProcesses.clusterPort(one.ports.getFirst());
-      Await.until(
-          "the port serves", Await.PATIENCE, () -> "OK".equals(Resp.text(port, "SET", "a", "1")));
+    try (ShardProcesses shards =
+        new ShardProcesses(folder, "--requirepass", "", "--vigil-group-timeout", "2000")) {
+      shards.start();
+      int port = GroupProcesses.clusterPort(shards.entry);
       List<ClusterCounter> counters;
       try (ClusterCounter jedis = ClusterCounter.jedis(port);
           ClusterCounter lettuce = ClusterCounter.lettuce(port);
@@ -43,57 +36,22 @@ class ShardsClusterClientIT {
         counters = List.of(jedis, lettuce, ioredis, redisPy);
         awaitRound(counters);
 
-        two.shardOf(one).launch();
-        three.shardOf(one).launch();
-        killPrimaryOnceItHas(one, slots -> slots < 16_384);
-        awaitBalanced(3);
+        GroupProcesses leaving = shards.add();
+        shards.add();
+        shards.killDuringMove("from");
+        shards.awaitBalanced(3);
         awaitRound(counters);
         benchmark(port);
 
-        int leaving = two.awaitWhole();
-        int share = slotsOf(leaving);
-        assertThat(Resp.text(one.awaitWhole(), "SHARDS", "REMOVE", "127.0.0.1:" + leaving))
-            .isEqualTo("OK");
-        killPrimaryOnceItHas(two, slots -> slots < share);
-        awaitBalanced(2);
-        for (int node : two.ports) {
-          two.process(node).close();
-        }
+        shards.remove(leaving);
+        shards.killDuringMove("to");
+        shards.awaitBalanced(2);
+        leaving.close();
         awaitRound(counters);
         benchmark(port);
       }
       counters.forEach(ShardsClusterClientIT::verify);
     }
-  }
-
-  private GroupProcesses group() throws IOException {
-    return new GroupProcesses(folder).withoutPassword().with("--vigil-group-timeout", "2000");
-  }
-
-  private static int slotsOf(int port) throws IOException {
-    return Integer.parseInt(Resp.field(Resp.text(port, "INFO"), "vigil_shard_slots"));
-  }
-
-  private static void killPrimaryOnceItHas(GroupProcesses group, Predicate<Integer> slots)
-      throws IOException {
-    int primary = group.awaitWhole();
-    Await.until("the moves begin", Await.PATIENCE, () -> slots.test(slotsOf(primary)));
-    System.out.printf("Killing %d, which has %d slots%n", primary, slotsOf(primary));
-    group.process(primary).close();
-    group.awaitSuccessor(primary);
-    group.start(primary);
-  }
-
-  private void awaitBalanced(int shards) {
-    String[] status = {""};
-    Await.until(
-        () -> shards + " balanced shards: " + status[0],
-        Await.PATIENCE,
-        () -> {
-          status[0] = Resp.text(first.awaitWhole(), "SHARDS", "STATUS");
-          return status[0].contains("state:balanced")
-              && status[0].contains("shards:" + shards + "\r");
-        });
   }
 
   /** Waits until each library has incremented all its keys in a row. */
@@ -144,7 +102,7 @@ class ShardsClusterClientIT {
 
   /**
    * No answered increment is lost. A library's own connection to a killed node is lost, so each
-   * kill may cost it an error, or make it repeat a command.
+   * kill may cost it errors, or make it repeat a command.
    */
   private static void verify(ClusterCounter counter) {
     long[] values = new long[ClusterCounter.KEYS];

@@ -186,6 +186,26 @@ class ShardGuardTest {
         .isEqualTo(":1 " + moved(KEPT, 0));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void plainClientsFollowASlotThatLeaves(boolean onPrimary) {
+    start(1);
+    SimMachine node = node(0, onPrimary);
+    RawClient blocked = new RawClient(scenario, node).send("INCR a", "BLPOP {a}list 0", "INCR a");
+    RawClient reader = new RawClient(scenario, node).send("XREAD BLOCK 0 STREAMS {a}stream $");
+    RawClient queued = new RawClient(scenario, node);
+    queued.call("MULTI", "INCR {a}2");
+    groups.add();
+    scenario.await("the move", 60_000, () -> groups.ownerOf(GIVEN) == 1);
+    // The entry arrives before the reader's command does.
+    scenario.delay(List.of(node), groups.shard(1), 200, 1_000);
+    clusterClient(groups.primary(1)).send("XADD {a}stream 1-1 f v", "RPUSH {a}list x");
+
+    assertThat(blocked.read(5_000)).isEqualTo(":1 *2 $7 {a}list $1 x :2");
+    assertThat(reader.read(0)).contains("1-1");
+    assertThat(queued.call("EXEC")).isEqualTo("*1 :1");
+  }
+
   @Test
   void theLastStepOfAMoveHoldsOnlyItsSlots() {
     start(1);

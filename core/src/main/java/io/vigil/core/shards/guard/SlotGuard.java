@@ -144,11 +144,12 @@ public final class SlotGuard {
     }
     BitSet foreign = (BitSet) part.clone();
     foreign.andNot(slots.owned());
-    // A flush empties the whole database, so it must have been meant for all of it.
-    if (in.spec().has(CommandFlag.WRITE) ? !part.equals(slots.owned()) : !foreign.isEmpty()) {
+    // A flush empties the whole database, the slots that are about to arrive included.
+    boolean flushes = in.spec().has(CommandFlag.WRITE);
+    if (flushes ? !part.equals(slots.owned()) : !foreign.isEmpty()) {
       return turnAway(in);
     }
-    return part.intersects(slots.held()) ? await(in) : null;
+    return (flushes ? !slots.held().isEmpty() : part.intersects(slots.held())) ? await(in) : null;
   }
 
   private Refusal checkChannels(Invocation in) {
