@@ -302,3 +302,30 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: f}
             exp_annotations: {summary: "The archive of f has a new gap. Run vigil backup list."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'vigil_shards{instance="good"}', values: 2x30}
+      - {series: 'vigil_shards{instance="bad"}', values: 2x30}
+      - {series: 'vigil_shards_member_has_primary{instance="good", shard="d:1"}', values: 1x19 0 1x10}
+      - {series: 'vigil_shards_member_has_primary{instance="bad", shard="d:1"}', values: 0x30}
+      - {series: 'vigil_shard_waiting{instance="good"}', values: 0x15 1x15}
+      - {series: 'vigil_shard_waiting{instance="bad"}', values: 1x30}
+      - {series: 'vigil_shards_last_loss_timestamp_seconds{instance="good"}', values: 0x30}
+      - {series: 'vigil_shards_last_loss_timestamp_seconds{instance="bad"}', values: 0x9 600x20}
+    alert_rule_test:
+      - alertname: VigilShardUnreachable
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: bad, shard: "d:1"}
+            exp_annotations: {summary: "bad reaches no primary of the shard d:1."}
+      - alertname: VigilShardWaiting
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad}
+            exp_annotations: {summary: "The shard of bad cannot join, or slots cannot move. Run vigil status."}
+      - alertname: VigilShardLost
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad}
+            exp_annotations: {summary: "bad reports that a shard's keys were given up within the last hour."}

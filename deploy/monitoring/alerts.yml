@@ -110,6 +110,26 @@ groups:
         annotations:
           summary: "A majority of the group of {{ $labels.instance }} lost its state within the last hour, and answered writes may be gone."
 
+      - alert: VigilShardUnreachable
+        expr: vigil_shards_member_has_primary == 0 and on (job, instance) vigil_shards > 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} reaches no primary of the shard {{ $labels.shard }}."
+
+      - alert: VigilShardWaiting
+        expr: vigil_shard_waiting == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The shard of {{ $labels.instance }} cannot join, or slots cannot move. Run vigil status."
+
+      - alert: VigilShardLost
+        expr: vigil_shards_last_loss_timestamp_seconds > 0 and time() - vigil_shards_last_loss_timestamp_seconds < 3600
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} reports that a shard's keys were given up within the last hour."
+
       - alert: VigilClusterDown
         expr: redis_cluster_state == 0 or redis_cluster_slots_ok < 16384
         for: 1m

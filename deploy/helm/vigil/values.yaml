@@ -71,6 +71,9 @@ group:
   # always: fsyncs each write. everysec: a power cut of most nodes loses about a second.
   # memory: no data files; the volumes keep only votes, users, scripts and settings.
   durability: always
+  # 1 to 16 groups of server.count nodes that share the keys; 0 for a plain group. Changing it grows or drains.
+  # It cannot return to 0.
+  shards: 0
 
 cluster:
   shards: 3

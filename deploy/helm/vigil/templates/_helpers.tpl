@@ -15,20 +15,27 @@ app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end }}
 
-{{/* The StatefulSets of the release, by component, as YAML. */}}
+{{/* group.shards, which the values of an earlier release lack. */}}
+{{- define "vigil.shards" -}}
+{{ (.Values.group).shards | default 0 | int }}
+{{- end }}
+
+{{/* The StatefulSets of the release, by component, as YAML. The first shard is "server", and the others "shard-N". */}}
 {{- define "vigil.components" -}}
 {{- $counts := dict "server" .Values.server.count "sentinel" .Values.sentinel.count }}
 {{- if eq .Values.mode "cluster" }}
 {{- $counts = dict "server" (mul .Values.cluster.shards (add1 .Values.cluster.replicasPerShard)) }}
 {{- else if eq .Values.mode "group" }}
 {{- $counts = dict "server" .Values.server.count }}
+{{- range untilStep 1 (include "vigil.shards" . | int) 1 }}{{ $_ := set $counts (print "shard-" .) $.Values.server.count }}{{ end }}
 {{- end }}
 {{- range $component, $count := $counts }}
 {{- $name := printf "%s-%s" (include "vigil.name" $) $component }}
-{{- $port := ternary 6379 26379 (eq $component "server") }}
+{{- $port := ternary 26379 6379 (eq $component "sentinel") }}
 {{- $domain := printf "%s.%s.svc.%s" $name $.Release.Namespace $.Values.clusterDomain }}
 {{ $component }}:
   name: {{ $name }}
+  kind: {{ ternary "sentinel" "server" (eq $component "sentinel") }}
   count: {{ $count }}
   port: {{ $port }}
   domain: {{ $domain }}
@@ -101,6 +108,11 @@ vigil-group-timeout {{ int .Values.group.timeoutMilliseconds }}
 {{- end }}
 vigil-consistency strong
 appendfsync always
+{{- end }}
+{{- if include "vigil.shards" . | int }}
+{{- if ne .Values.mode "group" }}{{ fail "group.shards needs mode=group" }}{{ end }}
+{{- /* Only three, so that a change of server.count restarts no pod. */}}
+vigil-shards {{ slice (include "vigil.components" . | fromYaml).server.addresses 0 3 | join " " }}
 {{- end }}
 {{- if eq .Values.mode "cluster" }}
 cluster-node-timeout {{ int .Values.cluster.nodeTimeoutMilliseconds }}

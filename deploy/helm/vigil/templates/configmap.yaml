@@ -7,8 +7,8 @@ metadata:
   name: {{ $set.name }}
   labels: {{- include "vigil.labels" $ | nindent 4 }}
 data:
-  vigil.conf: | {{- include (print "vigil.config." $component) $ | nindent 4 }}
-  {{- range $listed, $other := $components }}
+  vigil.conf: | {{- include (print "vigil.config." $set.kind) $ | nindent 4 }}
+  {{- range $listed, $other := ternary (dict "server" $set) $components (eq $.Values.mode "group") }}
   {{ $listed }}-addresses: {{ join "," $other.addresses }}
   {{- end }}
 {{- end }}

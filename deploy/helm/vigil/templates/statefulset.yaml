@@ -12,7 +12,7 @@ metadata:
   annotations:
     vigil.io/update-guard: "true"
   {{- end }}
-{{- $values := get $.Values $component }}
+{{- $values := get $.Values $set.kind }}
 spec:
   serviceName: {{ $set.name }}
   replicas: {{ $set.count }}
@@ -25,7 +25,7 @@ spec:
     metadata:
       labels: {{- toYaml $set.selector | nindent 8 }}
       annotations:
-        checksum/config: {{ include (print "vigil.config." $component) $ | sha256sum }}
+        checksum/config: {{ include (print "vigil.config." $set.kind) $ | sha256sum }}
         {{- with $.Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       {{- include "vigil.pod.spec" $ | nindent 6 }}
@@ -69,7 +69,7 @@ spec:
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
             # From the ConfigMap, because a list in this template would restart every pod when it changes.
-            {{- range $listed, $_ := $components }}
+            {{- range $listed, $_ := ternary (dict "server" $set) $components (eq $.Values.mode "group") }}
             - name: {{ upper $listed }}_ADDRESSES
               valueFrom:
                 configMapKeyRef: {name: {{ $set.name }}, key: {{ $listed }}-addresses}

@@ -163,6 +163,28 @@ async function selfManaged(page) {
   await seeHistory(page);
 }
 
+async function shards(page) {
+  write(first);
+  await see(page, "#shards .badge", "balanced");
+  await see(page, "#shards tr", /serving8192 \(50%\)\d.*% of.*\d$/, 1);
+  await see(page, "#doctor", "No findings");
+  await capture(page, "shards");
+  await capture(page, "shards-narrow", "dark", { width: 360, height: 700 });
+  const text = await (await fetch(`${url}metrics`)).text();
+  assert.match(text, new RegExp(`vigil_shards_member_slots{shard="127.0.0.1:${first + 3}"} 8192`));
+
+  // Slow snapshots make the drain outlast the doctor's period.
+  await openNode(page, first);
+  cli(first, "mset", ...Array.from({ length: 2000 }, (_, i) => [`secret${i}`, i]).flat());
+  for (let i = 3; i < 6; i++) ok(first + i, "config", "set", "rdb-key-save-delay", "30000");
+  ok(first, "shards", "remove", `127.0.0.1:${first + 3}`);
+  await see(page, "#shards p", /Moving slots .* slots left to move/);
+  await see(page, "#shards tr", /leaving\d+ → 0/);
+  await capture(page, "shards-moving");
+  for (let i = 3; i < 6; i++) ok(first + i, "config", "set", "rdb-key-save-delay", "0");
+  await see(page, "#shards tr", "16384 (100%)");
+}
+
 async function cluster(page) {
   await see(page, "#topology", "16384 of 16384 slots served");
   await openNode(page, first + 3);
@@ -227,7 +249,7 @@ async function main() {
   page.on("request", (request) => new URL(request.url()).hostname !== "127.0.0.1" && faults.push(request.url()));
   try {
     assert.match((await page.goto(url)).headers()["content-security-policy"], /^default-src 'none'/);
-    await { group, strong, selfManaged, cluster }[scenario](page);
+    await { group, strong, selfManaged, shards, cluster }[scenario](page);
     for (const base of [url, `http://127.0.0.1:${first + 3101}/`]) {
       for (const path of ["console/status", "metrics"]) assert.doesNotMatch(await (await fetch(base + path)).text(), /secret/);
     }

@@ -1,5 +1,6 @@
 package io.vigil.core.observe;
 
+import java.util.List;
 import java.util.regex.Pattern;
 
 /**
@@ -75,9 +76,21 @@ public final class Exposition {
 
   private void ownField(String name, String value) {
     switch (name) {
-      case "vigil_group_id" -> {} // Hexadecimal, even if it has only digits.
+      case "vigil_group_id", "vigil_shard_id" -> {} // Hexadecimal, even if it has only digits.
       case "vigil_group_name" -> {} // Text, even if it has only digits.
       case "vigil_group_clock_offset_ms" -> {} // The group exports it in seconds.
+      case "vigil_shard_ranges" -> {}
+      case "vigil_shard_waiting_for" ->
+          out.gauge(
+              "vigil_shard_waiting",
+              "1 while this primary's shard cannot work, or slots cannot move.",
+              value.isEmpty() ? 0 : 1);
+      case "vigil_shards_cross_slot_commands" ->
+          out.gauge(
+              name,
+              "How many kinds of command were seen that would get CROSSSLOT.",
+              value.isEmpty() ? 0 : value.split(" ", -1).length);
+      case "vigil_shards_count" -> shards();
       case "vigil_unavailable_ms" ->
           out.gauge(
               "vigil_unavailable_seconds",
@@ -93,6 +106,21 @@ public final class Exposition {
   }
 
   // ---- fields that tell several things
+
+  private void shards() {
+    List<InfoFields> shards = fields.numbered("vigil_shards_member");
+    out.gauge("vigil_shards", "The shards that this node knows.", shards.size());
+    for (InfoFields shard : shards) {
+      String[] labels = {"shard", shard.text("nodes").split(" ", 2)[0]};
+      out.gauge(
+          "vigil_shards_member_slots", "Slots by shard.", shard.number("slots"), labels);
+      out.gauge(
+          "vigil_shards_member_has_primary",
+          "1 if this node knows the shard's primary.",
+          shard.is("primary", "") ? 0 : 1,
+          labels);
+    }
+  }
 
   private void instance() {
     out.gauge(

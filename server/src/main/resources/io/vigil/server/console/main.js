@@ -2,6 +2,7 @@ import { showActivity, showConsoles } from "./activity.js";
 import { addHistory, addSample, clearCharts } from "./charts.js";
 import { showDetails } from "./details.js";
 import { doctorBadge, showDoctor } from "./doctor.js";
+import { showShards } from "./shards.js";
 import { showFailovers } from "./timeline.js";
 import { showTopology } from "./topology.js";
 import { showTransfers } from "./transfers.js";
@@ -79,6 +80,7 @@ function show({ status, history }) {
   showConsoles(status);
   showActivity(status);
   showDoctor(status);
+  showShards(status);
   showDetails(status);
   showTransfers(status);
   showFailovers(status);

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -40,16 +42,17 @@ class ConsoleIT {
     browse("cluster", "--cluster=3", 6);
   }
 
-  private void browse(String scenario, String option, int processes) throws IOException {
+  @Test
+  void shards() throws IOException {
+    browse("shards", "--group --shards=2", 6);
+  }
+
+  private void browse(String scenario, String options, int processes) throws IOException {
     int port = Ports.block(8);
-    try (RunningUp up =
-        RunningUp.start(
-            folder,
-            "up.txt",
-            "--port=" + port,
-            "--dir=" + folder + "/group",
-            "--password=secret-password",
-            option)) {
+    List<String> arguments = new ArrayList<>(List.of(options.split(" ", -1)));
+    arguments.addAll(
+        List.of("--port=" + port, "--dir=" + folder + "/group", "--password=secret-password"));
+    try (RunningUp up = RunningUp.start(folder, "up.txt", arguments.toArray(String[]::new))) {
       up.awaitTable(processes);
       Matcher url = Pattern.compile("Console: (\\S+)").matcher(up.output());
       assertThat(url.find()).as(up.output()).isTrue();

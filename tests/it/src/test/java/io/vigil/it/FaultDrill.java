@@ -115,7 +115,7 @@ final class FaultDrill {
         });
   }
 
-  private static void awaitUnlessStuck(long sinceNanos, BooleanSupplier condition) {
+  static void awaitUnlessStuck(long sinceNanos, BooleanSupplier condition) {
     while (!condition.getAsBoolean() && System.nanoTime() - sinceNanos < STUCK.toNanos()) {
       Await.pause();
     }

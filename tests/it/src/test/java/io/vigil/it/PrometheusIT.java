@@ -58,6 +58,7 @@ class PrometheusIT {
     int backupMetrics = first + 5;
     GroupProcesses group = new GroupProcesses(folder);
     int member = group.ports.getFirst();
+    group.with("--vigil-shards", "127.0.0.1:" + member);
     List<Integer> targets =
         List.of(
             GroupProcesses.httpPort(member),

@@ -1,0 +1,63 @@
+# Two shards of three servers each (6380-6382 and 6383-6385). Any port serves every key.
+# All nodes share the network of one idle container, so 127.0.0.1:PORT is the same node to them and to clients on the host.
+name: vigil-shards
+
+x-node: &node
+  image: &image ${VIGIL_IMAGE:-vigil:0.4.0}
+  pull_policy: never
+  network_mode: service:network
+  restart: unless-stopped
+  stop_grace_period: 1m
+  environment:
+    VIGIL_PASSWORD: ${VIGIL_PASSWORD:-foobared}
+    # always (the default), everysec or memory
+    VIGIL_DURABILITY: ${VIGIL_DURABILITY:-}
+    REDISCLI_AUTH: ${VIGIL_PASSWORD:-foobared}
+# Each shard is a group. shards.conf names the first, and a further group with that file joins by itself.
+x-first: &first --servers=127.0.0.1:6380,127.0.0.1:6381,127.0.0.1:6382
+x-second: &second --servers=127.0.0.1:6383,127.0.0.1:6384,127.0.0.1:6385
+
+services:
+  network:
+    image: *image
+    pull_policy: never
+    command: [sleep, infinity]
+    user: redis
+    init: true
+    restart: unless-stopped
+    healthcheck:
+      disable: true
+    ports:
+      - 127.0.0.1:6380-6385:6380-6385
+  server-1:
+    <<: *node
+    command: [vigil, join, group, "--self=127.0.0.1:6380", *first, --config=/etc/vigil.conf]
+    volumes: ["server-1:/data", "./shards.conf:/etc/vigil.conf:ro"]
+  server-2:
+    <<: *node
+    command: [vigil, join, group, "--self=127.0.0.1:6381", *first, --config=/etc/vigil.conf]
+    volumes: ["server-2:/data", "./shards.conf:/etc/vigil.conf:ro"]
+  server-3:
+    <<: *node
+    command: [vigil, join, group, "--self=127.0.0.1:6382", *first, --config=/etc/vigil.conf]
+    volumes: ["server-3:/data", "./shards.conf:/etc/vigil.conf:ro"]
+  server-4:
+    <<: *node
+    command: [vigil, join, group, "--self=127.0.0.1:6383", *second, --config=/etc/vigil.conf]
+    volumes: ["server-4:/data", "./shards.conf:/etc/vigil.conf:ro"]
+  server-5:
+    <<: *node
+    command: [vigil, join, group, "--self=127.0.0.1:6384", *second, --config=/etc/vigil.conf]
+    volumes: ["server-5:/data", "./shards.conf:/etc/vigil.conf:ro"]
+  server-6:
+    <<: *node
+    command: [vigil, join, group, "--self=127.0.0.1:6385", *second, --config=/etc/vigil.conf]
+    volumes: ["server-6:/data", "./shards.conf:/etc/vigil.conf:ro"]
+
+volumes:
+  server-1:
+  server-2:
+  server-3:
+  server-4:
+  server-5:
+  server-6:

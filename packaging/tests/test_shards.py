@@ -1,0 +1,65 @@
+"""The chart's shards, and the hook that drains them."""
+
+import os
+
+from support import InstallTest, run
+from test_helm import CHART, TLS, render
+
+
+def shards(count, *options):
+    return render("--namespace=default", f"--set=mode=group,group.shards={count},auth.password=x", *options)
+
+
+def address(name):
+    return f"vigil-{name}-0.vigil-{name}.default.svc.cluster.local:6379"
+
+
+class ShardsTest(InstallTest):
+    def test_each_shard_is_a_group_that_names_the_first(self):
+        items = shards(3, f"--set={TLS}")
+        first = items["ConfigMap", "vigil-server"]["data"]["server-addresses"].replace(",", " ")
+        for name in "server", "shard-1", "shard-2":
+            data = items["ConfigMap", f"vigil-{name}"]["data"]
+            self.assertIn(f"\nvigil-shards {first}\n", data["vigil.conf"])
+            self.assertTrue(data["server-addresses"].startswith(address(name)))
+            self.assertEqual(items["StatefulSet", f"vigil-{name}"]["spec"]["replicas"], 3)
+            self.assertIn(("PodDisruptionBudget", f"vigil-{name}"), items)
+        self.assertNotIn("app.kubernetes.io/component", items["Service", "vigil"]["spec"]["selector"])
+        self.assertIn("--tls", items["Job", "vigil-drain"]["spec"]["template"]["spec"]["containers"][0]["args"])
+
+    def test_scaling_changes_no_pod(self):
+        before, after = shards(2), shards(3, "--set=server.count=5")
+        for key in ("StatefulSet", "vigil-server"), ("StatefulSet", "vigil-shard-1"):
+            self.assertEqual(before[key]["spec"]["template"], after[key]["spec"]["template"])
+
+    def test_shards_need_a_group(self):
+        self.assertIn("needs mode=group", run("helm", "template", CHART, "--set=group.shards=2", status=1))
+
+    def drain(self, count, *statuses):
+        """Runs the hook against these replies to SHARDS STATUS, and returns what it has removed."""
+        for number, status in enumerate(statuses):
+            (self.scratch / f"status{number}").write_text(status)
+        programs = {
+            "vigil-cli": 'case $* in *remove*) echo "$5" >> removed;; *) set -- status*; cat "$1"; rm "$1";; esac',
+            "getent": "test -e status1 -o -e status2",
+            "sleep": "",
+        }
+        for name, text in programs.items():
+            (self.scratch / name).write_text(f"#!/bin/sh\n{text}\n")
+            (self.scratch / name).chmod(0o755)
+        (self.scratch / "removed").touch()
+        (job,) = shards(count)["Job", "vigil-drain"]["spec"]["template"]["spec"]["containers"]
+        run(*job["command"], *job["args"], cwd=self.scratch, env={"PATH": f"{self.scratch}:{os.environ['PATH']}"})
+        self.assertEqual(list(self.scratch.glob("status*")), [])
+        return (self.scratch / "removed").read_text().split()
+
+    def test_the_hook_waits_until_the_surplus_shards_have_left(self):
+        def status(*names):
+            lines = [f"shard{i}:id=1,nodes={address(name)} b:1,primary=b:1" for i, name in enumerate(names)]
+            return "\r\n".join(["state:moving", "waiting_for:", "slots_to_move:1", *lines, ""])
+
+        removed = self.drain(2, "MASTERDOWN", status("server", "shard-10", "shard-1"), status("server", "shard-1"))
+        self.assertEqual(removed, [address("shard-10")])
+
+    def test_the_hook_lets_a_group_without_shards_upgrade(self):
+        self.assertEqual(self.drain(2, "ERR unknown command"), [])
