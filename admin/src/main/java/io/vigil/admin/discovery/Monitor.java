@@ -68,7 +68,7 @@ public final class Monitor implements AutoCloseable {
     }
     if (layout == null && !samples.isEmpty()) {
       boolean cluster = !samples.getFirst().clusterNodes().isEmpty();
-      layout = cluster ? new ClusterLayout() : new GroupLayout(seeds, histories);
+      layout = cluster ? new ClusterLayout() : new ShardsLayout(new GroupLayout(seeds, histories));
     }
     List<Primary> primaries =
         layout == null ? List.of() : layout.primaries(samples, clock.getAsLong());

@@ -10,11 +10,17 @@ import java.util.List;
 
 /**
  * The slots that a primary said it had when its stream was at {@code offset}. Outside a cluster,
- * that is all of them.
+ * and without shards, that is all of them.
  *
+ * @param epoch in a cluster; with {@code vigil-shards}, -1 minus the spread database
  * @param open slots that were migrating or importing, key by key
  */
 public record Checkpoint(long ms, long offset, long epoch, BitSet slots, BitSet open) {
+  /** With {@code vigil-shards}, the only database to which the slots apply; otherwise -1. */
+  public int spreadDatabase() {
+    return epoch < 0 ? (int) (-1 - epoch) : -1;
+  }
+
   void write(DataOutput out) throws IOException {
     out.writeLong(ms);
     out.writeLong(offset);

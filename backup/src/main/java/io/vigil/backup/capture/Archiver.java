@@ -146,7 +146,7 @@ public final class Archiver {
 
   private void archive(Monitor monitor) throws IOException {
     List<Primary> primaries = discover(monitor);
-    Source own = sources.of(Sources.requireWhole(primaries));
+    Source own = sources.of(primaries);
     if (own == null) {
       return; // Stopped before it found a primary.
     }
@@ -206,7 +206,7 @@ public final class Archiver {
   }
 
   private void tick(Monitor monitor) throws IOException {
-    List<Primary> primaries = Sources.requireWhole(monitor.poll());
+    List<Primary> primaries = monitor.poll();
     Source source = sources.of(primaries);
     if (source != null) {
       journal.source(source);

@@ -24,19 +24,6 @@ public final class Sources {
     machine = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
   }
 
-  /** Throws if the primaries have only a part of their deployment's keys. */
-  public static List<Primary> requireWhole(List<Primary> primaries) throws IOException {
-    for (Primary primary : primaries) {
-      if (primary.sample() != null && primary.sample().isOneOfSeveralShards()) {
-        throw new IOException(
-            primary.address()
-                + " is one of several shards (vigil-shards), which vigil backup does not support:"
-                + " it would cover only that shard's keys");
-      }
-    }
-    return primaries;
-  }
-
   /** Null if no primary answers. */
   public Source of(List<Primary> primaries) {
     String name = "";

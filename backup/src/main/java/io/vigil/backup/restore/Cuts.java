@@ -3,6 +3,7 @@ package io.vigil.backup.restore;
 import io.vigil.backup.archive.Catalog;
 import io.vigil.backup.archive.Checkpoint;
 import io.vigil.core.base.ByteString;
+import io.vigil.core.base.KeySlot;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -21,6 +22,9 @@ import java.util.Map;
  *       have begun to delete the keys;
  *   <li>a slot that changes hands is still complete at its source or already at its target.
  * </ul>
+ *
+ * <p>With {@code vigil-shards} the streams do not mark moves, so only a checkpoint proves that a
+ * slot is complete.
  */
 final class Cuts {
   /** The halves of a MIGRATE arrive within this time of each other. */
@@ -28,6 +32,7 @@ final class Cuts {
 
   private final List<Shard> shards;
   private final long atMs;
+  private final boolean unmarked;
   private final List<Migration> migrations = new ArrayList<>();
 
   private record Half(Shard shard, Shard.Move move) {
@@ -41,6 +46,7 @@ final class Cuts {
   private Cuts(List<Shard> shards, long atMs) {
     this.shards = shards;
     this.atMs = atMs;
+    unmarked = shards.stream().anyMatch(each -> each.spreadDatabase() >= 0);
   }
 
   /**
@@ -52,6 +58,9 @@ final class Cuts {
     for (Shard shard : shards) {
       shard.checkpoints.sort(
           Comparator.comparingLong(Checkpoint::offset).thenComparingLong(Checkpoint::ms));
+      if (cuts.unmarked) {
+        uniteAtEqualOffsets(shard.checkpoints);
+      }
     }
     cuts.pair();
     boolean moved = true;
@@ -59,6 +68,14 @@ final class Cuts {
       moved = cuts.keepMigrationsWhole() || cuts.precedeLosses() || cuts.findOwners();
     }
     return cuts.assign();
+  }
+
+  /** A slot that is held for a move is still complete while nothing has been written. */
+  private static void uniteAtEqualOffsets(List<Checkpoint> checkpoints) {
+    Map<Long, BitSet> slots = new HashMap<>();
+    checkpoints.forEach(c -> slots.computeIfAbsent(c.offset(), any -> new BitSet()).or(c.slots()));
+    checkpoints.replaceAll(
+        c -> new Checkpoint(c.ms(), c.offset(), c.epoch(), slots.get(c.offset()), c.open()));
   }
 
   private void pair() {
@@ -96,7 +113,9 @@ final class Cuts {
     boolean moved = false;
     for (Shard shard : shards) {
       Checkpoint before = before(shard);
-      if (shard.cut > before.offset() && !minus(before.slots(), after(shard).slots()).isEmpty()) {
+      boolean unknown = unmarked && passed(shard) == shard.checkpoints.size();
+      if (shard.cut > before.offset()
+          && (unknown || !minus(before.slots(), after(shard).slots()).isEmpty())) {
         shard.cut = before.offset();
         moved = true;
       }
@@ -107,6 +126,7 @@ final class Cuts {
   /** Takes a shard back to when it had a slot that its next owner does not have yet. */
   private boolean findOwners() {
     BitSet homeless = new BitSet();
+    homeless.set(0, KeySlot.COUNT, unmarked);
     for (Shard shard : shards) {
       shard.checkpoints.stream()
           .filter(each -> each.offset() > shard.cut)
@@ -131,7 +151,7 @@ final class Cuts {
     List<Shard> ranked = new ArrayList<>(shards);
     ranked.sort(
         Comparator.comparing((Shard each) -> !each.live)
-            .thenComparingLong(each -> -before(each).epoch()));
+            .thenComparingLong(each -> unmarked ? -before(each).ms() : -before(each).epoch()));
     BitSet taken = new BitSet();
     BitSet open = new BitSet();
     for (Shard shard : ranked) {
@@ -152,7 +172,7 @@ final class Cuts {
     Checkpoint after = after(shard);
     boolean receiving =
         shard.migrationSteps.stream().anyMatch(at -> at >= shard.cut && at < after.offset());
-    return receiving ? new BitSet() : minus(after.slots(), before(shard).slots());
+    return receiving || unmarked ? new BitSet() : minus(after.slots(), before(shard).slots());
   }
 
   private Checkpoint before(Shard shard) {

@@ -2,6 +2,7 @@ package io.vigil.backup.restore;
 
 import static io.vigil.backup.restore.LargeValue.bytes;
 
+import io.vigil.admin.discovery.Primary;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.memory.Pages;
 import io.vigil.core.rdb.DumpPayload;
@@ -20,7 +21,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
@@ -135,7 +135,7 @@ public final class Dataset implements Closeable {
   private final Map<String, byte[]> libraries = new TreeMap<>();
   private final Map<String, Entry> samples = new TreeMap<>();
   private final Map<String, Stratum> strata = new TreeMap<>();
-  private final long[] slotBytes = new long[KeySlot.COUNT];
+  private final Map<Integer, long[]> slotBytesByDatabase = new TreeMap<>();
   private long smallKeys;
   private int lastDatabase;
   private int version = RdbFormat.WRITTEN_VERSION;
@@ -167,6 +167,8 @@ public final class Dataset implements Closeable {
     lastDatabase = Math.max(lastDatabase, entry.database);
     version = Math.max(version, entry.version());
     if (!isExpired(entry)) {
+      long[] slotBytes =
+          slotBytesByDatabase.computeIfAbsent(entry.database, any -> new long[KeySlot.COUNT]);
       slotBytes[entry.slot()] += entry.memoryBytes;
       String stratum = kind + (entry.expiryMs < 0) + Long.numberOfLeadingZeros(entry.memoryBytes);
       strata.computeIfAbsent(stratum, any -> new Stratum(entry)).memoryBytes += entry.memoryBytes;
@@ -215,9 +217,15 @@ public final class Dataset implements Closeable {
     return smallKeys + large.size();
   }
 
-  /** Of the keys in these slots that have not expired, by MEMORY USAGE. */
-  long memoryBytes(BitSet slots) {
-    return slots.stream().mapToLong(slot -> slotBytes[slot]).sum();
+  /** Of the keys for that primary that have not expired, by MEMORY USAGE. */
+  long memoryBytes(Primary primary) {
+    long bytes = 0;
+    for (Map.Entry<Integer, long[]> database : slotBytesByDatabase.entrySet()) {
+      for (int slot = 0; slot < KeySlot.COUNT; slot++) {
+        bytes += primary.holds(database.getKey(), slot) ? database.getValue()[slot] : 0;
+      }
+    }
+    return bytes;
   }
 
   /** Takes how much more a replayed shard needed than the MEMORY USAGE of its keys. */

@@ -133,10 +133,10 @@ final class Fit {
   /** The peak: large values come first, and one may need memory beyond its own while it arrives. */
   private long need(Primary primary, double ratio) {
     double scale = ratio * dataset.overheadRatio();
-    long peak = (long) (dataset.memoryBytes(primary.slots()) * scale);
+    long peak = (long) (dataset.memoryBytes(primary) * scale);
     long sum = 0;
     for (Transfer transfer : transfers) {
-      if (primary.slots().get(transfer.entry().slot())) {
+      if (primary.holds(transfer.entry().database(), transfer.entry().slot())) {
         sum += (long) (transfer.entry().memoryBytes() * scale);
         peak = Math.max(peak, sum + transfer.extraBytes());
       }
@@ -162,7 +162,7 @@ final class Fit {
             ask.run();
             database[0] = entry.database();
           }
-          if (primary.slots().get(entry.slot())) {
+          if (primary.holds(entry.database(), entry.slot())) {
             questions.add(usage(entry.key()));
           }
         };

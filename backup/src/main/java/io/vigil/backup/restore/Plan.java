@@ -49,6 +49,9 @@ final class Plan {
   /** Slots in key-by-key migration, whose keys may be in any part. */
   BitSet open;
 
+  /** With {@code vigil-shards}, the only database that is divided by slots; otherwise -1. */
+  final int spreadDatabase;
+
   private final Archive archive;
   private final Catalog catalog;
   private final boolean includesDiscarded;
@@ -67,24 +70,34 @@ final class Plan {
     source = catalog.source(atMs);
     noteNewHistories();
     requireIntact(new Interval(atMs, moment instanceof Moment.Latest ? Long.MAX_VALUE : atMs));
-    List<Shard> shards = shards(LOOK_BACK_MS);
+    List<Shard> shards = shards(LOOK_BACK_MS, false);
+    spreadDatabase = shards.stream().mapToInt(Shard::spreadDatabase).max().orElse(-1);
     // An event has an exact place in its own shard's stream, even if it arrived late.
     boolean exact = !events.isEmpty() && shards.size() == 1 && hasAllSlots(shards.getFirst());
     if (!exact && catalog.summary().covered().stream().noneMatch(each -> each.contains(atMs))) {
       throw notRestorable();
     }
     if (shards.stream().anyMatch(each -> each.marks.floorKey(limit(each)) == null)) {
-      shards = shards(FAR_LOOK_BACK_MS);
+      shards = shards(FAR_LOOK_BACK_MS, spreadDatabase >= 0);
+    } else if (spreadDatabase >= 0 && shards.size() == 1) {
+      shards = shards(LOOK_BACK_MS, true); // It may be about to give slots to a new shard.
     }
     shards.forEach(this::cut);
     open = Cuts.settle(shards, atMs);
     for (Shard shard : shards) {
-      if (!shard.slots.isEmpty() || !open.isEmpty()) {
+      if (!shard.slots.isEmpty() || !open.isEmpty() || spreadDatabase >= 0) {
         add(shard);
       }
     }
     if (parts.isEmpty()) {
       throw notRestorable();
+    }
+    BitSet slots = new BitSet();
+    parts.forEach(part -> slots.or(part.slots));
+    if (spreadDatabase >= 0 && slots.cardinality() < KeySlot.COUNT) {
+      throw new IOException(
+          "%s cannot restore %s: no shard served slot %d then. Choose another time"
+              .formatted(archive, Units.time(atMs), slots.nextClearBit(0)));
     }
   }
 
@@ -167,7 +180,7 @@ final class Plan {
   }
 
   /** The shards that were being followed at the time, with their surroundings. */
-  private List<Shard> shards(long lookBackMs) throws IOException {
+  private List<Shard> shards(long lookBackMs, boolean alwaysLooksAhead) throws IOException {
     Map<String, Shard> shards = new LinkedHashMap<>();
     for (Span span : catalog.summary().spans()) {
       if (span.time().overlaps(new Interval(atMs - SUCCESSION_MS, atMs))) {
@@ -184,10 +197,11 @@ final class Plan {
             .map(each -> new Window(each, catalog.lineage(each.history), shards.size() > 1))
             .toList();
     Interval time = new Interval(atMs - lookBackMs, atMs + LOOK_AHEAD_MS);
-    if (shards.size() > 1) {
+    boolean looksAhead = alwaysLooksAhead || shards.size() > 1;
+    if (looksAhead) {
       requireIntact(new Interval(atMs, time.to()));
     }
-    for (Segment segment : segments(shards.size() > 1 ? time : new Interval(time.from(), atMs))) {
+    for (Segment segment : segments(looksAhead ? time : new Interval(time.from(), atMs))) {
       archive.read(
           segment,
           chunk -> {

@@ -80,7 +80,8 @@ public final class Restoration implements Closeable {
   private void sort(Dataset.Entry entry, Plan.Part part, Set<Place> seen, Dataset strays)
       throws IOException {
     int slot = KeySlot.of(entry.key(), 0, entry.key().length);
-    if (part.slots().get(slot)) {
+    boolean whole = plan.spreadDatabase >= 0 && entry.database() != plan.spreadDatabase;
+    if (whole || part.slots().get(slot)) {
       dataset.add(entry);
       if (plan.open.get(slot)) {
         seen.add(new Place(entry));

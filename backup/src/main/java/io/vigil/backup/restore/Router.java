@@ -9,7 +9,6 @@ import io.vigil.admin.client.RedisConnection;
 import io.vigil.admin.discovery.Connector;
 import io.vigil.admin.discovery.Monitor;
 import io.vigil.admin.discovery.Primary;
-import io.vigil.backup.capture.Sources;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.resp.Reply;
 import java.io.IOException;
@@ -100,7 +99,7 @@ final class Router implements AutoCloseable {
     links.close();
     links = new Links();
     try {
-      primaries = Sources.requireWhole(monitor.awaitPrimaries(PATIENCE_MS));
+      primaries = monitor.awaitPrimaries(PATIENCE_MS);
     } catch (IOException e) {
       throw new Failure(e.getMessage());
     }
@@ -121,8 +120,14 @@ final class Router implements AutoCloseable {
     Primary first = primaries.getFirst();
     fenced =
         first.sample().info().has("vigil_group_name")
+            && !isSpread()
             && alone(first.address(), List.of(WATCH, words("MULTI"), words("EXEC"))).stream()
                 .noneMatch(Router::isDenial);
+  }
+
+  /** No transaction can span such shards. */
+  private boolean isSpread() {
+    return primaries.stream().anyMatch(each -> each.sample().info().is("vigil_shards_spread", "1"));
   }
 
   /** Whether an error says that a command is forbidden or unknown. */
@@ -305,7 +310,12 @@ final class Router implements AutoCloseable {
       try {
         return task.get(WATCH_MS, TimeUnit.MILLISECONDS);
       } catch (TimeoutException late) {
-        if (watches == MOST_WATCHES || hasNewPrimary()) {
+        // Without a fence, it must wait for the node, which may yet run what it was sent.
+        if (isSpread() && watches == MOST_WATCHES) {
+          now.close();
+          throw new Failure("a primary has stopped replying. Stop it before you restore again");
+        }
+        if (!isSpread() && (watches == MOST_WATCHES || hasNewPrimary())) {
           now.close();
           throw new IOException("a primary has stopped replying");
         }

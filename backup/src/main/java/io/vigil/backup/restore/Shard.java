@@ -37,4 +37,9 @@ final class Shard {
   Shard(String history) {
     this.history = history;
   }
+
+  /** See {@link Checkpoint#spreadDatabase}. */
+  int spreadDatabase() {
+    return checkpoints.stream().mapToInt(Checkpoint::spreadDatabase).max().orElse(-1);
+  }
 }

@@ -79,7 +79,7 @@ public final class Exposition {
       case "vigil_group_id", "vigil_shard_id" -> {} // Hexadecimal, even if it has only digits.
       case "vigil_group_name" -> {} // Text, even if it has only digits.
       case "vigil_group_clock_offset_ms" -> {} // The group exports it in seconds.
-      case "vigil_shard_ranges" -> {}
+      case "vigil_shard_ranges", "vigil_shard_held_ranges" -> {}
       case "vigil_shard_waiting_for" ->
           out.gauge(
               "vigil_shard_waiting",
@@ -112,8 +112,7 @@ public final class Exposition {
     out.gauge("vigil_shards", "The shards that this node knows.", shards.size());
     for (InfoFields shard : shards) {
       String[] labels = {"shard", shard.text("nodes").split(" ", 2)[0]};
-      out.gauge(
-          "vigil_shards_member_slots", "Slots by shard.", shard.number("slots"), labels);
+      out.gauge("vigil_shards_member_slots", "Slots by shard.", shard.number("slots"), labels);
       out.gauge(
           "vigil_shards_member_has_primary",
           "1 if this node knows the shard's primary.",

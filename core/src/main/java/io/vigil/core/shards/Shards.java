@@ -285,6 +285,7 @@ public final class Shards {
         "vigil_shards_cross_slot_commands",
         Objects.requireNonNullElse(entries.note(Admission.CROSS_SLOT), ""));
     out.field("vigil_shard_ranges", SlotRanges.text(slots.owned()));
+    out.field("vigil_shard_held_ranges", SlotRanges.text(slots.held()));
     out.field("vigil_shards_spread", slots.isSpread() ? 1 : 0);
     out.field(
         "vigil_shards_last_loss_timestamp_seconds",
@@ -303,7 +304,8 @@ public final class Shards {
               + shard.name()
               + (",primary=" + (shard.primary() == null ? "" : shard.primary().joined()))
               + (",slots=" + directory.slotsOf(shard).cardinality())
-              + (",leaving=" + (shard.isLeaving() ? 1 : 0)));
+              + (",leaving=" + (shard.isLeaving() ? 1 : 0))
+              + (",id=" + Objects.requireNonNullElse(shard.id(), "")));
     }
   }
 }

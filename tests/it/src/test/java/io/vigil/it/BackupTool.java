@@ -109,12 +109,6 @@ final class BackupTool implements AutoCloseable {
     return log.toString(StandardCharsets.UTF_8);
   }
 
-  /** Waits for {@code run} to end by itself. */
-  Result awaitEnd() {
-    Await.until(() -> "the end of the backup:\n" + log(), Await.PATIENCE, running::isDone);
-    return new Result(running.join(), log());
-  }
-
   void stop() {
     stop.complete(null);
     assertThat(running.join()).as(log()).isZero();

@@ -85,7 +85,13 @@ class ShardClientsIT {
           if (tally.errors() + tally.lostUpTo(last) + tally.duplicated() > 0) {
             faults.add(
                 "%s through the %s: %d errors, %d lost, %d duplicated; %s"
-                    .formatted(library, entry.label, tally.errors(), tally.lostUpTo(last), tally.duplicated(), tally));
+                    .formatted(
+                        library,
+                        entry.label,
+                        tally.errors(),
+                        tally.lostUpTo(last),
+                        tally.duplicated(),
+                        tally));
           }
         });
     return faults.stream();

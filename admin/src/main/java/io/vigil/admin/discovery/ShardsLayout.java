@@ -1,0 +1,114 @@
+package io.vigil.admin.discovery;
+
+import io.vigil.admin.client.Address;
+import io.vigil.core.base.KeySlot;
+import io.vigil.core.base.SlotRanges;
+import io.vigil.core.observe.InfoFields;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The seeds' group and, once that has {@code vigil-shards}, all shards. The first group's primary
+ * lists them, and each primary speaks for its own slots.
+ */
+final class ShardsLayout implements Layout {
+  private final GroupLayout group;
+  private final Map<String, Primary> lastById = new HashMap<>();
+
+  /** The latest INFO that had the map; null without one. */
+  private NodeView guide;
+
+  /** Of the seeds' primary. */
+  private String ownId = "";
+
+  ShardsLayout(GroupLayout group) {
+    this.group = group;
+  }
+
+  @Override
+  public Set<Address> members() {
+    Set<Address> members = new LinkedHashSet<>(group.members());
+    if (guide != null) {
+      guide.shards().forEach(shard -> members.addAll(NodeView.nodesOf(shard)));
+    }
+    return members;
+  }
+
+  @Override
+  public List<Primary> primaries(List<Sample> samples, long nowMs) {
+    List<Primary> own = group.primaries(samples, nowMs);
+    Sample seen = own.isEmpty() ? null : own.getFirst().sample();
+    if (seen != null) {
+      ownId = seen.info().text("vigil_shard_id");
+      boolean first = !seen.info().is("vigil_shard_is_first", "0");
+      guide = first || guide == null ? withMap(seen) : guide;
+      if (guide == null && seen.isOneOfSeveralShards()) {
+        return List.of();
+      }
+    }
+    if (guide == null) {
+      return own;
+    }
+    Sample first = primaryOf(guide.shards().getFirst(), samples);
+    guide = first == null || withMap(first) == null ? guide : first;
+    // While it is alone, a group may be reached by other addresses than those in the map.
+    boolean alone = guide.shards().size() == 1 && guide.shards().getFirst().is("id", ownId);
+    if (alone && !own.isEmpty()) {
+      Primary primary = own.getFirst();
+      return List.of(describe(ownId, primary.address(), primary.sample(), primary.members()));
+    }
+    List<Primary> primaries = new ArrayList<>();
+    for (InfoFields shard : guide.shards()) {
+      List<Address> nodes = NodeView.nodesOf(shard);
+      List<Sample> members =
+          samples.stream().filter(each -> nodes.contains(each.address())).toList();
+      Sample primary = primaryOf(shard, members);
+      Primary last = lastById.get(shard.text("id"));
+      Address address =
+          primary != null ? primary.address() : last != null ? last.address() : nodes.getFirst();
+      primaries.add(describe(shard.text("id"), address, primary, members));
+    }
+    return primaries;
+  }
+
+  private static Sample withMap(Sample node) {
+    return node.shards().isEmpty() || node.shards().getFirst().is("id", "") ? null : node;
+  }
+
+  /** A new group at the same addresses has another id. */
+  private static Sample primaryOf(InfoFields shard, List<Sample> samples) {
+    List<Address> nodes = NodeView.nodesOf(shard);
+    return samples.stream()
+        .filter(each -> nodes.contains(each.address()) && each.isPrimary())
+        .filter(each -> each.info().is("vigil_shard_id", shard.text("id")))
+        .max(Comparator.comparingLong(each -> each.info().number("vigil_epoch")))
+        .orElse(null);
+  }
+
+  private Primary describe(String id, Address address, Sample sample, List<Sample> members) {
+    Primary last = lastById.get(id);
+    BitSet slots = sample != null ? slotsOf(sample) : last != null ? last.slots() : new BitSet();
+    long database = guide.info().number("vigil_shards_database");
+    Primary now = new Primary(address, sample, members, -1 - database, slots, new BitSet(), true);
+    lastById.put(id, now);
+    return now;
+  }
+
+  /** It may already be deleting the keys of slots that it holds at the end of a move. */
+  private static BitSet slotsOf(Sample primary) {
+    BitSet slots = new BitSet();
+    if (primary.info().is("vigil_shards_spread", "0")) {
+      slots.set(0, KeySlot.COUNT);
+    } else {
+      slots.or(SlotRanges.parse(primary.info().text("vigil_shard_ranges")));
+      slots.andNot(SlotRanges.parse(primary.info().text("vigil_shard_held_ranges")));
+    }
+    return slots;
+  }
+}
