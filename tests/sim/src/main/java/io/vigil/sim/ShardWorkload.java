@@ -30,6 +30,9 @@ final class ShardWorkload {
   private boolean running = true;
   long answered;
 
+  /** Until then, a primary may have just loaded its data, and so lack a subscriber's messages. */
+  long lacksMessagesUntilMs = -1;
+
   private static final class Counter {
     final Set<Long> given = new TreeSet<>();
     long sent;
@@ -102,7 +105,7 @@ final class ShardWorkload {
     private boolean subscribed;
     private boolean scanning;
 
-    /** One of its nodes has ended, so it no longer knows its keys. */
+    /** One of its connections was rightly closed, so it no longer knows its keys. */
     private boolean lost;
 
     Client(String name, SimMachine endpoint, SimMachine other, boolean wholeDatabase) {
@@ -133,7 +136,8 @@ final class ShardWorkload {
           endpoint.port(),
           () -> {
             check(
-                !process.isAlive(),
+                !process.isAlive()
+                    || (role.equals("subscriber") && scenario.nowMs() <= lacksMessagesUntilMs),
                 "its " + role + " at " + endpoint + " was closed with " + pending);
             lost = true;
             close();

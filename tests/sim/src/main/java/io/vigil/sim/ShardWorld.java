@@ -26,6 +26,7 @@ final class ShardWorld {
   private static final int MOST_FAULTS = 4;
 
   private static final long LEDGER_CHECK_MS = 20;
+  private static final long RELOAD_MS = 3_000;
   private static final long TIMEOUT_MS = 20_000;
 
   private final Scenario scenario;
@@ -36,6 +37,9 @@ final class ShardWorld {
 
   /** The shards that have not recovered from their last fault. */
   private final BitSet hurt = new BitSet();
+
+  /** For each shard, until when a node that has failed may have just restarted or rewound. */
+  private final long[] reloadedUntilMs = new long[3];
 
   static final class Counts implements Totals<Counts> {
     long answered;
@@ -162,9 +166,12 @@ final class ShardWorld {
         scenario.partition(groups.shard(shard), others, durationMs);
       }
     }
-    // A primary that has just restarted would lack the messages for the subscribers that it
-    // resumes.
-    scenario.after(durationMs + (kind < 2 ? 3_000 : 0), () -> hurt.clear(shard));
+    scenario.after(durationMs, () -> hurt.clear(shard));
+    long untilMs = scenario.nowMs() + durationMs + RELOAD_MS;
+    if (scenario.nowMs() < reloadedUntilMs[shard]) {
+      workload.lacksMessagesUntilMs = Math.max(workload.lacksMessagesUntilMs, untilMs);
+    }
+    reloadedUntilMs[shard] = untilMs;
   }
 
   private void checkLedgers() {
