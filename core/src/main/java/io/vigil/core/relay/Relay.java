@@ -4,6 +4,7 @@ import io.vigil.core.acl.AclLog;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.base.PlantedBug;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.link.Dialer;
@@ -591,6 +592,9 @@ public final class Relay implements CommandRunner {
       link = null;
       backlog.clear();
       channels.values().forEach(Channel::linkLost);
+      if (env.hasBug(PlantedBug.SHARD_RESENDS_AFTER_LOST_LINK)) {
+        channels().stream().filter(Channel::isInDoubt).forEach(each -> close(each, reason));
+      }
       becomeUnavailable();
     }
   }

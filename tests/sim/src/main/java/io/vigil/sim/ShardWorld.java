@@ -104,6 +104,10 @@ final class ShardWorld {
     }
     scenario.onLog(this::logged);
     checkLedgers();
+    if (rng.nextInt(2) == 0) {
+      // The proxy then hears of a move from its target, before the source refuses a command.
+      scenario.delay(List.of(proxy), groups.shard(0), 10 + rng.nextInt(60), TIMEOUT_MS);
+    }
     workload.connect(proxy, any(groups.nodes()), false);
     workload.connect(any(groups.nodes()), proxy, rng.nextInt(2) == 0);
     groups.add();
