@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -136,6 +137,7 @@ class RouterTest {
         .isEqualTo("+OK +QUEUED +QUEUED *2 +OK :1 :1");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource
   void loginsUsersAndScriptsHoldOnEveryShard(Entry entry) {
@@ -160,6 +162,7 @@ class RouterTest {
     assertThat(call(client, "RESET", "GET B")).startsWith("+RESET -NOAUTH");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource
   void aMoveLooksLikeAFailover(Entry entry) {
@@ -235,6 +238,7 @@ class RouterTest {
     return words.get(2).equals("0") ? null : words.get(2);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource
   void subscribersHearEveryShardOnce(Entry entry) {
@@ -259,6 +263,7 @@ class RouterTest {
     assertThat(subscriber.read(0)).isEmpty();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource
   void everyShardInvalidates(Entry entry) {
@@ -299,6 +304,34 @@ class RouterTest {
     groups.awaitPrimary(0);
     scenario.run(2_000);
     assertThat(call(client, "MGET A B")).isEqualTo("*2 $1 1 $1 3");
+  }
+
+  @Test
+  void aSubscriberThatAlsoUsesKeysMissesNothingInAMove() {
+    start(2);
+    RawClient client = connect(replica(1));
+    call(client, "HELLO 3", "SUBSCRIBE c", "BLPOP {B}list 0");
+    removeSecondShard();
+    assertThat(call(connect(replica(0)), "PUBLISH c m", "RPUSH {B}list x")).isEqualTo(":1 :1");
+    assertThat(client.read(0)).containsOnlyOnce("message $1 c $1 m").contains("list $1 x");
+  }
+
+  @Test
+  void largeRepliesAndLongPipelinesKeepTheirOrder() {
+    start(2);
+    RawClient client = connect(proxy(0));
+    String large = "x".repeat(600_000);
+    String bulk = "$" + large.length() + " " + large;
+    assertThat(client.send("MSET " + a + " " + large + " " + b + " " + large).read(1_000))
+        .isEqualTo("+OK");
+    client.send(fill("GET B"), fill("GET A"), fill("GET A"), fill("MGET A B"), fill("DEL A B"));
+    StringBuilder expected = new StringBuilder((bulk + " ").repeat(3));
+    expected.append("*2 ").append((bulk + " ").repeat(2)).append(":2");
+    for (int i = 1; i <= 10_000; i++) {
+      expected.append(" :").append(i).append(" :").append(-i);
+    }
+    client.write((RawClient.encode("INCR", a) + RawClient.encode("DECR", b)).repeat(10_000));
+    assertThat(client.read(5_000)).isEqualTo(expected.toString());
   }
 
   @Test
@@ -351,6 +384,7 @@ class RouterTest {
     assertThat(call(connect(replica(0)), "RPUSH {B}list x", "LLEN {B}list")).isEqualTo(":1 :1");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource
   void aShutdownAnswersWhatItHasApplied(Entry entry) {
