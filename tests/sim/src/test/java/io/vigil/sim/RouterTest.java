@@ -335,6 +335,27 @@ class RouterTest {
   }
 
   @Test
+  void aProxyKeepsItsClientsWhenItsGroupBecomesAShard() {
+    groups = new ShardedGroups(scenario);
+    List<SimMachine> first = groups.add("");
+    groups.awaitPrimary(0);
+    SimMachine proxy = proxy(0);
+    RawClient client = connect(proxy);
+    RawClient subscriber = connect(proxy);
+    assertThat(client.send("CLIENT SETNAME app", "MSET a 1 b 1").read(2_000)).isEqualTo("+OK +OK");
+    subscriber.call("SUBSCRIBE c");
+    String lines = ShardedGroups.line("vigil-shards", 0);
+    for (SimMachine node : first) {
+      node.kill().config(node.config() + "\n" + lines).start();
+      scenario.run(3_000);
+    }
+    groups.add();
+    groups.awaitBalanced(2);
+    assertThat(client.call("INCR a", "INCR b", "CLIENT GETNAME")).isEqualTo(":2 :2 $3 app");
+    assertThat(subscriber.isClosed()).as("it would miss the second shard's messages").isTrue();
+  }
+
+  @Test
   void aSubscriberOutlastsAnotherShardsOutage() {
     start(2, "vigil-group-client-timeout 3000");
     RawClient subscriber = connect(replica(0));
