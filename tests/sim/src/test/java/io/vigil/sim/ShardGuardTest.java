@@ -341,6 +341,16 @@ class ShardGuardTest {
   }
 
   @Test
+  void aNodeThatHasHeardNoOtherShardStillShowsEverySlot() {
+    start(2);
+    SimMachine node = node(1, false).kill();
+    scenario.partition(List.of(node), groups.shard(0), 5_000);
+    node.start();
+    scenario.run(1_000);
+    assertThat(clusterClient(node).call("CLUSTER NODES")).contains("myself", "connected 0-16383");
+  }
+
+  @Test
   void aRemovedShardStillRedirects() {
     start(2);
     RawClient client = clusterClient(node(1, false));

@@ -84,17 +84,33 @@ public final class ClusterFacade {
     return Greeting.idOf(String.valueOf(node));
   }
 
-  /** A slot between two owners is shown with this shard, which holds its commands meanwhile. */
+  /**
+   * Clients need every slot, and this node even before its shard has joined. So a slot without a
+   * known node is shown with this shard, which holds its commands or redirects them.
+   */
   private List<View> views() {
     List<View> views = new ArrayList<>();
+    BitSet rest = new BitSet();
+    rest.set(0, KeySlot.COUNT);
+    List<Node> own = List.of();
+    int ownIndex = 0;
     for (KnownShard shard : directory.shards()) {
-      BitSet slots = directory.slotsOf(shard);
+      View view = new View(directory.slotsOf(shard), nodesOf(shard));
       if (isOwn(shard)) {
-        slots.or(directory.slotsOf(null));
+        own = view.nodes;
+        ownIndex = views.size();
+      } else if (!view.nodes.isEmpty()) {
+        views.add(view);
+        rest.andNot(view.slots);
       }
-      views.add(new View(slots, nodesOf(shard)));
     }
-    views.removeIf(view -> view.nodes.isEmpty());
+    if (own.isEmpty() && self.get() != null) {
+      Address address = new Address(self.get().host(), settings.vigilShardsClusterPort.getInt());
+      own = List.of(new Node(idOf(self.get()), address, true));
+    }
+    if (!own.isEmpty()) {
+      views.add(ownIndex, new View(rest, own));
+    }
     return views;
   }
 
@@ -232,15 +248,9 @@ public final class ClusterFacade {
     }
   }
 
-  /** Clients need a line for this node, even if its shard has yet to join or has left. */
   private String nodes() {
-    List<View> views = views();
-    if (self.get() != null && directory.shards().stream().noneMatch(this::isOwn)) {
-      Address own = new Address(self.get().host(), settings.vigilShardsClusterPort.getInt());
-      views.add(new View(new BitSet(), List.of(new Node(idOf(self.get()), own, true))));
-    }
     StringBuilder text = new StringBuilder();
-    for (View view : views) {
+    for (View view : views()) {
       Node primary = view.nodes.getFirst();
       for (Node node : view.nodes) {
         text.append(node.id).append(' ').append(node.address).append("@0 ");
