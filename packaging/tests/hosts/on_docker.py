@@ -94,8 +94,10 @@ class UsageTest(ContainerTest):
 
 
 class MemoryTest(ContainerTest):
-    def overfill_and_restart(self, limit_mib, options=""):
-        client = self.start(f"-m {limit_mib}m {options}", "--maxmemory-policy", "allkeys-lru", "--appendonly", "yes")
+    def overfill_and_restart(self, limit_mib):
+        """With the manual's stop timeout, since the guest takes more than ten seconds to save a full cache."""
+        options = f"-m {limit_mib}m --stop-timeout=120"
+        client = self.start(options, "--maxmemory-policy", "allkeys-lru", "--appendonly", "yes")
         cgroup = Path(f"/sys/fs/cgroup/system.slice/docker-{inspect()['Id']}.scope")
         for aof, save in ("no", ""), ("yes", "60 10000"):
             client.config_set("appendonly", aof, "save", save)
@@ -114,4 +116,4 @@ class MemoryTest(ContainerTest):
         self.overfill_and_restart(256)
 
     def test_1g(self):
-        self.overfill_and_restart(1024, "--stop-timeout=120")
+        self.overfill_and_restart(1024)

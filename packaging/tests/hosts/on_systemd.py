@@ -132,6 +132,18 @@ class UnitsTest(PackageTest):
         self.stop(SERVER)
         self.assertIn("TLS provider: OpenSSL", Path("/var/log/vigil/vigil.log").read_text())
 
+    def test_a_port_below_1024_needs_the_drop_in_from_the_manual(self):
+        self.configure("port 379")
+        systemctl("start", SERVER, status=1)
+        systemctl("stop", SERVER)
+        drop_in = "[Service]\nCapabilityBoundingSet=CAP_NET_BIND_SERVICE\nAmbientCapabilities=CAP_NET_BIND_SERVICE\n"
+        run("systemctl", "edit", "--stdin", SERVER, input=drop_in)
+        self.addCleanup(systemctl, "revert", SERVER)
+        systemctl("reset-failed")
+        systemctl("start", SERVER)
+        self.assertTrue(redis.Redis(port=379).ping())
+        self.stop(SERVER)
+
     def test_a_node_is_ready_and_stops_without_its_peers(self):
         for line in "replicaof localhost 6390", "vigil-group localhost:6379 localhost:6390 localhost:6391":
             shutil.copyfile("/usr/share/vigil/vigil.conf", "/etc/vigil/vigil.conf")
