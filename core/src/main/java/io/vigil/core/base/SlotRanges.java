@@ -6,6 +6,9 @@ import java.util.List;
 
 /** Sets of hash slots as the ranges that people read. */
 public final class SlotRanges {
+  /** Every slot as a range of its own. */
+  public static final int MAX_TEXT_BYTES = KeySlot.COUNT * "16383-16383,".length();
+
   private SlotRanges() {}
 
   /** Takes a range of slots, both ends included. */
@@ -34,6 +37,9 @@ public final class SlotRanges {
 
   /** Reads {@link #text}; null if it is malformed. */
   public static BitSet parse(String text) {
+    if (text.length() > MAX_TEXT_BYTES) {
+      return null;
+    }
     BitSet slots = new BitSet();
     for (String range : text.isEmpty() ? new String[0] : text.split(",", -1)) {
       int dash = range.indexOf('-');

@@ -232,6 +232,10 @@ public final class Forwarding
       relay.mirror(lane, state);
     } else if (serving == null) {
       relay.begin(lane, state, password);
+    } else if (password != null
+        && state.user() != null
+        && !services.access().authenticate(lane, state.user(), password, "AUTH")) {
+      lane.dismiss("its password is no longer valid");
     } else {
       relay.mirror(lane, state);
       own.begin(lane);

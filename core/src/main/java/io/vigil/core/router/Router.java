@@ -188,7 +188,13 @@ public final class Router implements CommandRunner {
   void release(RoutedClient client, Arguments command) {
     client.left();
     client.session.attach(null);
-    inner.run(client.session, command);
+    if (client.lanes.password != null && !home.opensLink(command)) {
+      // A replica may have checked it against outdated users.
+      home.open(client.session, client.lanes.state, client.lanes.password);
+    }
+    if (!client.session.isClosing()) {
+      inner.run(client.session, command);
+    }
   }
 
   @Override

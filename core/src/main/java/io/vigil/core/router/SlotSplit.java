@@ -50,7 +50,12 @@ final class SlotSplit extends Fanout {
         if (!flushes()) { // A shard flushes all of its slots or none.
           slots.and(unanswered);
         }
-        parts.put(backend, slots);
+        if (slots.stream().allMatch(unanswered::get)) {
+          parts.put(backend, slots);
+        } else if (error == null) {
+          // A second flush would erase what other clients have written there since the first.
+          error = "TRYAGAIN Slots have moved during the flush";
+        }
       }
     }
     if (unowned.isEmpty()) {

@@ -33,6 +33,15 @@ final class StateChange extends Fanout {
       return false;
     }
 
+    /** Nobody waits for a detached copy, but its lane must not keep the earlier state. */
+    @Override
+    void answered(byte[] reply) {
+      if (request == null && Replies.isError(reply) && !Replies.isShardDown(reply)) {
+        lane.close(Replies.errorText(reply));
+      }
+      super.answered(reply);
+    }
+
     @Override
     void take(byte[] reply) {
       failed |= Replies.isError(reply);
@@ -139,6 +148,9 @@ final class StateChange extends Fanout {
   void merge(ByteQueue out) {
     if (error == null) {
       apply();
+    } else if (!listens()
+        && copies.stream().anyMatch(copy -> copy.request != null && !copy.failed)) {
+      client.closeAfterReplies("a shard has accepted what another has refused");
     }
     if (error != null) {
       writeError(out, false);

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A plain client of a node or proxy sees the shards as one server. */
 class RouterTest {
@@ -108,6 +109,32 @@ class RouterTest {
     assertThat(call(client, "INCR B", "QUIT", "INCR A")).isEqualTo(":3 +OK");
     assertThat(client.isClosed()).isTrue();
     assertThat(groups.primary(1).call("GET", a)).isEqualTo("1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"GET", "REPLCONF"})
+  void aLoginThatOnlyAnOutdatedReplicaHasCheckedGrantsNothing(String first) {
+    start(1, "vigil-group-client-timeout 300");
+    groups.primary(0).require("ACL", "SETUSER", "alice", "on", ">old", "+@all", "~*");
+    scenario.run(200);
+    SimMachine outdated = replica(0);
+    scenario.partition(
+        List.of(outdated),
+        groups.nodes().stream().filter(each -> each != outdated).toList(),
+        5_000);
+    groups.primary(0).require("ACL", "SETUSER", "alice", "resetpass", ">new");
+    scenario.run(3_000);
+    RawClient client = connect(outdated);
+    assertThat(call(client, "AUTH alice old")).isEqualTo("+OK");
+    client.send(first.equals("GET") ? "GET k" : "REPLCONF capa eof").read(4_000);
+    if (first.equals("GET")) {
+      groups.primary(0).require("FAILOVER", "TO", outdated.address(), "6379");
+      scenario.await("the hand-over", 5_000, () -> groups.primary(0) == outdated);
+    }
+
+    String reply = client.send("SET k 1").read(5_000);
+    assertThat(reply).doesNotContain("+OK");
+    assertThat(client.isClosed()).as(reply).isTrue();
   }
 
   @ParameterizedTest

@@ -45,7 +45,7 @@ public final class ShardRequests implements CommandRunner {
     if (session.inTransaction()) {
       core.run(session, sent);
     } else if (LocalSlots.isPart(sent) && coversKeyspace(table.find(sent, 2))) {
-      part = SlotRanges.parse(sent.text(1));
+      part = SlotRanges.parse(sent.text(1, SlotRanges.MAX_TEXT_BYTES + 1));
       Arguments inner = new Arguments();
       for (int i = 2; i < sent.count(); i++) {
         inner.add(sent.array(i), sent.offset(i), sent.length(i));
