@@ -54,9 +54,7 @@ public record HomeShard(Forwarding node) implements Router.Home {
 
   @Override
   public boolean opensLink(Arguments command) {
-    return Routes.opensLink(command)
-        || (command.count() > 1 && command.is(0, "SHARDS") && command.is(1, "PEER"))
-        || (command.count() > 1 && command.is(0, "CLUSTER") && command.is(1, "SYNCSLOTS"));
+    return Routes.opensLink(command);
   }
 
   @Override

@@ -126,7 +126,7 @@ class RouterTest {
     scenario.run(3_000);
     RawClient client = connect(outdated);
     assertThat(call(client, "AUTH alice old")).isEqualTo("+OK");
-    client.send(first.equals("GET") ? "GET k" : "REPLCONF capa eof").read(4_000);
+    client.send(first.equals("GET") ? "GET k" : "REPLCONF unknown option").read(4_000);
     if (first.equals("GET")) {
       groups.primary(0).require("FAILOVER", "TO", outdated.address(), "6379");
       scenario.await("the hand-over", 5_000, () -> groups.primary(0) == outdated);
