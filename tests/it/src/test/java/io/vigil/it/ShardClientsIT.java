@@ -54,6 +54,8 @@ class ShardClientsIT {
         entries.forEach(Applications::awaitWork);
         tallies(entries).forEach(Tally::forgetErrors);
 
+        // Redisson starts with a script over two slots, to find out whether it has a cluster.
+        assertThat(GroupProcesses.ask(shards.entry, "SHARDS", "SPREAD").utf8()).isEqualTo("OK");
         GroupProcesses second = shards.add();
         shards.killDuringMove("from");
         shards.awaitBalanced(2);
