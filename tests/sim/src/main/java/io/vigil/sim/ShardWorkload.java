@@ -49,6 +49,16 @@ final class ShardWorkload {
     clients.add(new Client("c" + clients.size(), endpoint, other, wholeDatabase));
   }
 
+  /** Has every client write now, so that a fault meets unanswered commands. */
+  void surge() {
+    for (Client client : clients) {
+      for (int i = 0; i < OWN_KEYS && running && !client.lost; i++) {
+        String key = client.anyKey();
+        client.expect(client.increment(key), "INCR", key);
+      }
+    }
+  }
+
   /** Stops sending, and waits for all replies and messages. */
   void finish(long timeoutMs) {
     running = false;

@@ -140,7 +140,8 @@ final class ShardWorld {
     if (counts.faults < MOST_FAULTS && line.endsWith(any(STEPS)) && rng.nextInt(3) == 0) {
       int own = node.id().charAt("10.1.".length()) - '1';
       int shard = rng.nextInt(2) == 0 ? own : rng.nextInt(groups.count());
-      scenario.after(rng.nextInt(2) * rng.nextInt(6), () -> strike(shard));
+      scenario.after(0, workload::surge);
+      scenario.after(rng.nextInt(8), () -> strike(shard));
     }
   }
 

@@ -2,7 +2,9 @@ package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.router.ShardMap;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -255,6 +257,29 @@ class ShardsTest {
       scenario.run(10_000);
       assertThat(admin.call("SHARDS", "STATUS")).contains("state:balanced", "shards:1");
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void aNodesIdleWorkGrowsNoFasterThanTheShards() {
+    ShardedGroups groups = ShardedGroups.start(scenario, 2);
+    long withTwo = idleEventsPerNode(groups);
+    while (groups.count() < ShardMap.MAX_SHARDS) {
+      groups.add();
+    }
+    groups.awaitBalanced(ShardMap.MAX_SHARDS);
+    long withSixteen = idleEventsPerNode(groups);
+    assertThat(withSixteen).isLessThan(withTwo * ShardMap.MAX_SHARDS / 2);
+
+    groups.add();
+    awaitStatus(groups, "which is the limit");
+  }
+
+  private long idleEventsPerNode(ShardedGroups groups) {
+    scenario.run(1_000);
+    long before = scenario.scheduler.executed();
+    scenario.run(2_000);
+    return (scenario.scheduler.executed() - before) / groups.nodes().size();
   }
 
   @Test
