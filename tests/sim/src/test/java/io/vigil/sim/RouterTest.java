@@ -137,6 +137,29 @@ class RouterTest {
     assertThat(client.isClosed()).as(reply).isTrue();
   }
 
+  /** As Celery's result backend does, in a whole database. */
+  @ParameterizedTest
+  @EnumSource(names = {"PROXY", "SECOND_REPLICA"})
+  void aSubscriberThatChangesChannelsHearsEveryTransaction(Entry entry) {
+    groups = ShardedGroups.start(scenario, 1);
+    RawClient subscriber = connect(entry == Entry.PROXY ? proxy(0) : replica(0));
+    RawClient worker = connect(replica(0));
+    worker.call("SELECT 1");
+    subscriber.call("SELECT 1");
+    for (int task = 0; task < 6; task++) {
+      if (task == 2) {
+        groups.add();
+        groups.awaitBalanced(2);
+      }
+      subscriber.send("SUBSCRIBE task" + task).read(50);
+      String reply =
+          worker.call(
+              "MULTI", "SETEX task" + task + " 60 done", "PUBLISH task" + task + " done", "EXEC");
+      assertThat(subscriber.read(50)).as(task + ": " + reply).endsWith("task" + task + " $4 done");
+      subscriber.send("UNSUBSCRIBE task" + task, "UNSUBSCRIBE task" + task);
+    }
+  }
+
   @ParameterizedTest
   @EnumSource
   void transactionsGoToTheShardOfTheirKeys(Entry entry) {
