@@ -9,7 +9,6 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.StringJoiner;
 
 /**
  * KEYS, DBSIZE, RANDOMKEY or a flush. Each part names its slots, so a move neither hides a key nor
@@ -34,9 +33,7 @@ final class SlotSplit extends Fanout {
 
   /** The request that runs {@code words} over {@code slots}. */
   static Arguments part(BitSet slots, Arguments words) {
-    StringJoiner ranges = new StringJoiner(",");
-    SlotRanges.forEach(slots, (first, last) -> ranges.add(first + "-" + last));
-    return add(Arguments.of(LocalSlots.PART, ranges.toString()), words, 0, words.count());
+    return add(Arguments.of(LocalSlots.PART, SlotRanges.text(slots)), words, 0, words.count());
   }
 
   @Override
