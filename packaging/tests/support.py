@@ -49,6 +49,18 @@ def connect(port, **options):
     return client
 
 
+def await_shards(node, ports):
+    """Returns the port of the second shard's primary, once both shards have their share."""
+
+    def primary():
+        first, second = ([node(port).info() for port in half] for half in (ports[:3], ports[3:]))
+        if any(info.get("vigil_shards_state") == "balanced" and info["vigil_shards_count"] == 2 for info in first):
+            return next((info["tcp_port"] for info in second if info.get("vigil_voters_online") == 3), None)
+        return None
+
+    return eventually("two balanced shards", primary)
+
+
 def certificate(directory):
     """Writes a self-signed certificate under the names of a Kubernetes TLS Secret."""
     run(

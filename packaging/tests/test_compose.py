@@ -6,7 +6,7 @@ from pathlib import Path
 
 import redis
 from containers import check_health, entrypoint, from_image
-from support import CLONE, InstallTest, connect, eventually, run
+from support import CLONE, InstallTest, await_shards, connect, eventually, run
 from workload import Workload
 
 AUTH = {"password": "foobared", "socket_timeout": 5}
@@ -64,6 +64,12 @@ class ComposeTest(InstallTest):
         self.survive_kill(
             containers, f"server-{ports.index(primary) + 1}", primary, lambda: sentinels.master_for("mymaster")
         )
+
+    def test_a_client_of_one_shard_follows_a_failover_of_the_other(self):
+        ports = range(6380, 6386)
+        containers = self.up("shards", ports)
+        primary = await_shards(node, ports)
+        self.survive_kill(containers, f"server-{primary - 6379}", primary, lambda: node(6380))
 
     def test_a_client_follows_a_cluster_failover(self):
         containers = self.up("cluster", range(7001, 7007))

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import redis
 from engine import IMAGE, build_image, docker
-from support import CLONE, InstallTest, connect, eventually
+from support import CLONE, InstallTest, await_shards, connect, eventually
 from workload import Workload
 
 PASSWORD = "foobared"
@@ -84,6 +84,11 @@ class ComposeTest(InstallTest):
             "three voters", lambda: [port for port in SERVERS if node(port).info().get("vigil_voters_online") == 3]
         )
         self.survive(f"server-{SERVERS.index(primary) + 1}", SERVERS, 2, lambda: primary_by(SERVERS))
+
+    def test_shards(self):
+        ports = range(6380, 6386)
+        self.up(CLONE / "deploy/compose/shards.yaml")
+        self.survive(f"server-{await_shards(node, ports) - 6379}", ports, 4, lambda: node(6380))
 
     def test_sentinel(self):
         self.up(CLONE / "deploy/compose/sentinel.yaml")
