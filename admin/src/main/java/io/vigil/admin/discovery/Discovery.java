@@ -6,7 +6,7 @@ import io.vigil.admin.client.RedisConnection;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.resp.Reply;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -28,7 +28,7 @@ public final class Discovery implements AutoCloseable {
       Pattern.compile("([^,]+),(\\d{1,5}),\\w{40},\\d+,(.*),[^,]+,\\d+,\\d+");
 
   private final Access access;
-  private final List<Member> opened = new ArrayList<>();
+  private final Set<Member> opened = new HashSet<>();
 
   /** A process may have several addresses. */
   private final Map<Address, Member> byAddress = new LinkedHashMap<>();
@@ -44,25 +44,28 @@ public final class Discovery implements AutoCloseable {
   }
 
   public void explore(Address seed) throws IOException {
-    for (List<Address> next = List.of(seed); !next.isEmpty(); next = unvisited()) {
-      List<Member> wave = next.stream().map(Member::new).toList();
-      opened.addAll(wave);
-      Survey.of(wave, each -> each.read(access, sentinelAddresses.contains(each.address)));
-      wave.forEach(this::register);
-      Insider insider = access.insider();
-      at(seed).watches.stream()
-          .map(Watch::name)
-          .filter(name -> insider == null || name.equals(insider.view.group()))
-          .forEach(groupNames::add);
-      // One wait covers all data nodes that are connected to each other.
-      if (insider == null && unvisited().isEmpty() && groupNames.isEmpty()) {
-        findSentinels();
-      }
-    }
+    Survey.from(
+        seed,
+        address -> new Member(address).read(access, sentinelAddresses.contains(address)),
+        survey -> follow(seed, survey.answers().values()));
     if (!dataNodes().isEmpty()) {
       Pause.forMs(SAMPLE_MS);
       Survey.of(dataNodes(), Member::resample);
     }
+  }
+
+  private List<Address> follow(Address seed, Collection<Member> read) {
+    read.stream().filter(opened::add).forEach(this::register);
+    Insider insider = access.insider();
+    at(seed).watches.stream()
+        .map(Watch::name)
+        .filter(name -> insider == null || name.equals(insider.view.group()))
+        .forEach(groupNames::add);
+    // One wait covers all data nodes that are connected to each other.
+    if (insider == null && unvisited().isEmpty() && groupNames.isEmpty()) {
+      findSentinels();
+    }
+    return unvisited();
   }
 
   /** A group's node goes by its own address, not that of a proxy or tunnel that leads to it. */

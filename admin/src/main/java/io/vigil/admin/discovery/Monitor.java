@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /** Polls every node of a deployment. For use by one thread. */
@@ -23,6 +22,7 @@ public final class Monitor implements AutoCloseable {
   private List<Address> remembered = List.of();
   private Set<String> histories = Set.of();
   private Layout layout;
+  private List<Primary> primaries = List.of();
   private boolean polled;
   private boolean found;
 
@@ -47,22 +47,23 @@ public final class Monitor implements AutoCloseable {
    */
   public List<Primary> poll() throws IOException {
     List<Address> seeds = connector.seeds();
-    boolean failing = seedsFail();
     if (layout == null
-        && failing
+        && seedsFail()
         && seeds.stream().map(survey.failures()::get).anyMatch(Monitor::refuses)) {
       throw new IOException(failures());
     }
-    Set<Address> wanted = new LinkedHashSet<>(seeds);
-    boolean familiar =
-        survey.answers().values().stream()
-            .anyMatch(each -> seeds.contains(each.address()) && each.hadAny(histories));
-    if (!found && (failing || familiar)) {
-      wanted.addAll(remembered);
-    }
-    wanted.addAll(layout == null ? Set.of() : layout.members());
-    wanted.remove(null);
-    List<Sample> samples = ask(wanted);
+    survey.walk(wanted(), any -> follow(), found ? REPLY_WAIT_MS : FRESH_MS / 2);
+    // The first reply may come from a deposed primary, so slow neighbours get a second poll.
+    found |= polled && !primaries.isEmpty();
+    polled = true;
+    return found ? primaries : List.of();
+  }
+
+  private Set<Address> follow() throws IOException {
+    List<Address> seeds = connector.seeds();
+    long nowMs = clock.getAsLong();
+    List<Sample> samples =
+        survey.answers().values().stream().filter(each -> nowMs - each.ms() <= FRESH_MS).toList();
     if (!found) {
       Seeds.requireOneDeployment(seeds, samples);
     }
@@ -70,12 +71,22 @@ public final class Monitor implements AutoCloseable {
       boolean cluster = !samples.getFirst().clusterNodes().isEmpty();
       layout = cluster ? new ClusterLayout() : new ShardsLayout(new GroupLayout(seeds, histories));
     }
-    List<Primary> primaries =
-        layout == null ? List.of() : layout.primaries(samples, clock.getAsLong());
-    // The first answer may come from a deposed primary, so its neighbours are heard too.
-    found |= polled && !primaries.isEmpty() && wanted.containsAll(layout.members());
-    polled = true;
-    return found ? primaries : List.of();
+    primaries = layout == null ? List.of() : layout.primaries(samples, nowMs);
+    return wanted();
+  }
+
+  private Set<Address> wanted() {
+    List<Address> seeds = connector.seeds();
+    Set<Address> wanted = new LinkedHashSet<>(seeds);
+    boolean familiar =
+        survey.answers().values().stream()
+            .anyMatch(each -> seeds.contains(each.address()) && each.hadAny(histories));
+    if (!found && (seedsFail() || familiar)) {
+      wanted.addAll(remembered);
+    }
+    wanted.addAll(layout == null ? Set.of() : layout.members());
+    wanted.remove(null);
+    return wanted;
   }
 
   private boolean seedsFail() {
@@ -86,24 +97,13 @@ public final class Monitor implements AutoCloseable {
     return failure instanceof Connector.Refusal refusal && !refusal.isPassing();
   }
 
-  private List<Sample> ask(Set<Address> wanted) {
-    survey
-        .round(wanted)
-        .completeOnTimeout(null, found ? REPLY_WAIT_MS : FRESH_MS / 2, TimeUnit.MILLISECONDS)
-        .join();
-    long nowMs = clock.getAsLong();
-    return survey.answers().values().stream()
-        .filter(each -> nowMs - each.ms() <= FRESH_MS)
-        .toList();
-  }
-
   /** Polls until every shard has a primary that serves, and returns those. */
   public List<Primary> awaitPrimaries(long timeoutMs) throws IOException {
     long deadlineMs = clock.getAsLong() + timeoutMs;
     while (true) {
-      List<Primary> primaries = poll().stream().filter(Primary::required).toList();
-      if (!primaries.isEmpty() && primaries.stream().allMatch(each -> each.sample() != null)) {
-        return primaries;
+      List<Primary> required = poll().stream().filter(Primary::required).toList();
+      if (!required.isEmpty() && required.stream().allMatch(each -> each.sample() != null)) {
+        return required;
       }
       boolean unreachable = layout == null && seedsFail();
       if (unreachable || clock.getAsLong() > deadlineMs) {
@@ -122,6 +122,6 @@ public final class Monitor implements AutoCloseable {
 
   @Override
   public void close() {
-    survey.round(List.of()).join();
+    survey.retain(List.of());
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Finds a deployment: {@code NodeClient} asks a node, {@code Survey} asks many, and {@code
- * NodeView.neighbours} says whom to ask next. {@code Discovery} goes on until it has read every
- * member, and {@code Monitor} keeps track of the primaries.
+ * Finds a deployment: {@code NodeClient} asks a node, {@code NodeView.neighbours} says whom to ask
+ * next, and {@code Survey} walks from node to node. {@code Discovery} reads every member in one
+ * walk, and {@code Monitor} repeats the walk to keep track of the primaries.
  */
 package io.vigil.admin.discovery;

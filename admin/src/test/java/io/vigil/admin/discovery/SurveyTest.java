@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.entry;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -31,25 +32,39 @@ class SurveyTest {
 
   private final Survey<String, Integer> survey = new Survey<>(Counter::new);
 
+  private void walk(long waitMs, String... nodes) throws IOException {
+    survey.walk(List.of(nodes), any -> List.of(), waitMs);
+  }
+
   @Test
-  void aNodeHasEitherAnAnswerOrAFailure() {
-    survey.round(List.of("b")).join();
-    survey.round(List.of("a", "b")).join();
+  void aWalkAsksEachNamedNodeOnce() throws IOException {
+    Map<String, List<String>> peers =
+        Map.of("a", List.of("b"), "b", List.of("a", "c"), "c", List.of("b"));
+    survey.walk(
+        List.of("a"),
+        seen -> seen.answers().keySet().stream().flatMap(each -> peers.get(each).stream()).toList(),
+        Long.MAX_VALUE);
+    assertThat(survey.answers()).containsExactly(entry("a", 1), entry("b", 1), entry("c", 1));
+  }
+
+  @Test
+  void aNodeHasEitherAnAnswerOrAFailure() throws IOException {
+    walk(Long.MAX_VALUE, "b");
+    walk(Long.MAX_VALUE, "a", "b");
     assertThat(survey.answers()).containsExactly(entry("a", 1));
     assertThat(survey.failures()).containsOnlyKeys("b");
-    survey.round(List.of("b")).join();
+    walk(Long.MAX_VALUE, "b");
     assertThat(survey.answers()).containsExactly(entry("b", 3));
     assertThat(survey.failures()).isEmpty();
   }
 
   @Test
-  void aFrozenNodeDelaysNoLaterRoundAndIsClosedAfterItsReply() {
-    CompletableFuture<Void> first = survey.round(List.of("frozen"));
-    survey.round(List.of("frozen", "a")).join();
+  void aFrozenNodeDelaysNoLaterWalkAndIsClosedAfterItsReply() throws IOException {
+    walk(0, "frozen");
+    walk(Long.MAX_VALUE, "frozen", "a");
     assertThat(survey.answers()).containsExactly(entry("a", 1));
-    assertThat(first).isNotDone();
 
-    survey.round(List.of("a")).join();
+    walk(Long.MAX_VALUE, "a");
     assertThat(closed).isNotDone();
     frozen.complete(1);
     closed.join();

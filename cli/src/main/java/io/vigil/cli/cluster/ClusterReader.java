@@ -4,10 +4,13 @@ import io.vigil.admin.client.TlsRequiredException;
 import io.vigil.admin.discovery.NodeClient;
 import io.vigil.admin.discovery.NodeLine;
 import io.vigil.admin.discovery.NodeView;
+import io.vigil.admin.discovery.Survey;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.resp.Reply;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Finds the nodes of a cluster by asking one of them for the others, and each for itself. */
 final class ClusterReader {
@@ -36,13 +39,29 @@ final class ClusterReader {
 
   /** Reads the cluster of a node that is connected. */
   Cluster read(Node first) throws IOException {
-    Cluster cluster = new Cluster();
-    cluster.nodes.add(first);
     List<NodeLine> lines = client.clusterNodes(first);
     NodeLine.myself(lines).ifPresent(first::describe);
+    Map<Node, NodeLine> others = new LinkedHashMap<>();
     for (NodeLine line : lines) {
       if (!line.isMyself()) {
-        join(cluster, line);
+        Node node = new Node(NodeAddress.parse(line.endpoint()));
+        node.describe(line);
+        others.put(node, line);
+      }
+    }
+    Survey<Node, Boolean> survey = Survey.of(others.keySet(), this::reach);
+    Map<Node, Boolean> reached = survey.answers();
+    Cluster cluster = new Cluster();
+    cluster.nodes.add(first);
+    for (Node node : others.keySet()) {
+      if (!reached.containsKey(node)) {
+        report.error("[ERR] Unable to load info for node " + node + "\n");
+      }
+      if (reached.getOrDefault(node, false)
+          && others.get(node).flags().stream().noneMatch(GONE::contains)) {
+        cluster.nodes.add(node);
+      } else if (!node.isReplica()) {
+        cluster.unreachableMasters++;
       }
     }
     countReplicas(cluster);
@@ -100,26 +119,12 @@ final class ClusterReader {
     }
   }
 
-  /** Adds a node that another one knows, if it can be asked. */
-  private void join(Cluster cluster, NodeLine line) throws IOException {
-    Node node = new Node(NodeAddress.parse(line.endpoint()));
-    node.describe(line);
-    boolean isGone = line.flags().stream().anyMatch(GONE::contains);
-    if (node.given.port() != 0 && links.connect(node) && describes(node) && !isGone) {
-      cluster.nodes.add(node);
-    } else if (!node.isReplica()) {
-      cluster.unreachableMasters++;
-    }
-  }
-
-  private boolean describes(Node node) throws IOException {
-    try {
-      describe(node);
-      return true;
-    } catch (IOException e) {
-      report.error("[ERR] Unable to load info for node " + node + "\n");
+  private boolean reach(Node node) throws IOException {
+    if (node.given.port() == 0 || !links.connect(node)) {
       return false;
     }
+    describe(node);
+    return true;
   }
 
   private void countReplicas(Cluster cluster) throws IOException {

@@ -8,6 +8,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,8 @@ final class Links implements Closeable {
   private final Access access;
   private final Report report;
   private final PrintStream err;
-  private final Map<Node, RedisConnection> connections = new IdentityHashMap<>();
+  private final Map<Node, RedisConnection> connections =
+      Collections.synchronizedMap(new IdentityHashMap<>());
 
   Links(Access access, Report report, PrintStream err) {
     this.access = access;
@@ -41,7 +43,9 @@ final class Links implements Closeable {
       order(node, RedisConnection.authentication(access.user(), access.password()));
       return true;
     } catch (Refusal refusal) {
-      refusal.show(report);
+      synchronized (report) { // Several nodes are connected at once.
+        refusal.show(report);
+      }
       return false;
     }
   }

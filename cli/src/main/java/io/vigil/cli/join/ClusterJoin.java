@@ -3,6 +3,7 @@ package io.vigil.cli.join;
 import io.vigil.admin.client.Address.Tcp;
 import io.vigil.admin.client.Replies;
 import io.vigil.admin.discovery.NodeLine;
+import io.vigil.admin.discovery.Survey;
 import io.vigil.core.cluster.NewCluster;
 import io.vigil.core.env.Log;
 import io.vigil.core.observe.InfoFields;
@@ -56,12 +57,14 @@ final class ClusterJoin {
     if (me.primary() != null || !me.slots().isEmpty()) {
       return "a member of its cluster";
     }
-    Map<Tcp, List<NodeLine>> views = new LinkedHashMap<>();
+    Survey<Tcp, List<NodeLine>> survey =
+        Survey.of(options.others(options.servers()), peers::clusterNodes);
+    Map<Tcp, List<NodeLine>> views = survey.answers();
     List<String> pending = new ArrayList<>();
-    for (Tcp server : options.others(options.servers())) {
+    survey.failures().values().forEach(why -> pending.add(why.getMessage()));
+    for (Map.Entry<Tcp, List<NodeLine>> view : views.entrySet()) {
       try {
-        views.put(server, peers.clusterNodes(server));
-        meet(server, myself(views.get(server)), known);
+        meet(view.getKey(), myself(view.getValue()), known);
       } catch (IOException e) {
         pending.add(e.getMessage());
       }
