@@ -538,7 +538,9 @@ class ReplicaSideTest extends PlayedPrimary {
     lastLink().sendRaw(refused);
     assertThat(lastLink().isClosed()).isTrue();
     assertThat(tester.world().logged())
-        .contains("Unexpected reply to PSYNC from master: -NOAUTH Authentication required.");
+        .contains(
+            "Unexpected reply to PSYNC from master: -NOAUTH Authentication required. Set masterauth"
+                + " to its password.");
     assertThat(get("old")).isEqualTo(bulk("data"));
     assertThat(tester.text("INFO", "replication")).contains("master_link_status:down\r\n");
     tester.world().advanceMs(1100);

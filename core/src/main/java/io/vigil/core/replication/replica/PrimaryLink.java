@@ -370,7 +370,8 @@ final class PrimaryLink extends Link implements SyncSource {
       connection().flush();
       awaitPayload();
     } else {
-      log().warning("Unexpected reply to PSYNC from master: " + text);
+      String remedy = text.startsWith("-NOAUTH") ? " Set masterauth to its password." : "";
+      log().warning("Unexpected reply to PSYNC from master: " + text + remedy);
       fail(false);
     }
   }
