@@ -41,8 +41,10 @@ function migration({ slots, from, to, state, keys, sentBytes }, nodes) {
   );
 }
 
-export function showTransfers({ nodes, mode, migrations = [] }) {
+export function showTransfers({ nodes, mode, migrations = [], doctor }) {
   const rows = [...nodes.filter((node) => node.link === "syncing").map(sync), ...migrations.map((each) => migration(each, nodes))];
+  const move = doctor?.shards?.move;
+  if (move) rows.push(row(`Slots ${move.ranges}: ${move.from} → ${move.to}`, "moving"));
   const empty = mode === "sentinel" ? "None in progress." : "None in progress on this node.";
   render(byId("transfers"), rows.length > 0 ? rows : el("p.muted", empty));
 }
