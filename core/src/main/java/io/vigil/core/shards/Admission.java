@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -29,8 +30,9 @@ final class Admission {
   private static final long GONE_MS = 5_000;
   private static final int MOST_NAMES = 32;
 
-  /** A group that asks to be polled; {@code map} is its copy, or null. */
-  record Caller(Shard shard, long database, boolean isEmpty, ShardMap map) {}
+  /** A group that asks to be polled; {@code map} and {@code state} are its copies, or null. */
+  record Caller(
+      Shard shard, long database, boolean isEmpty, ShardMap map, SortedMap<String, String> state) {}
 
   record Refused(Caller caller, String reason, long atMs) {}
 
@@ -42,6 +44,9 @@ final class Admission {
 
   /** The map of an earlier first group whose shards still run; null if none has called. */
   private ShardMap inherited;
+
+  /** The shared state that belongs to that map; null until a shard has sent it. */
+  private SortedMap<String, String> inheritedState;
 
   private long inheritedMs;
 
@@ -147,7 +152,7 @@ final class Admission {
       requireCompleteMap();
       return Joining.REMOVED;
     }
-    String objection = caller.map == null ? objectionTo(caller) : inherit(caller.map);
+    String objection = caller.map == null ? objectionTo(caller) : inherit(caller);
     if (objection != null) {
       if (refused.size() < ShardMap.MAX_SHARDS || refused.containsKey(id)) {
         refused.put(id, new Refused(caller, objection, node.nowMs()));
@@ -158,7 +163,7 @@ final class Admission {
       admit(caller.shard);
     }
     refused.remove(id);
-    return "OK";
+    return isBlocked() ? Joining.SEND_STATE : "OK";
   }
 
   /** After a loss, another shard may have a later map. */
@@ -168,12 +173,21 @@ final class Admission {
     }
   }
 
-  private String inherit(ShardMap map) {
+  private String inherit(Caller caller) {
     if (node.map() != null && node.map().spread()) {
       return "it is a shard of another deployment";
     }
-    inherited = inherited == null || map.version() > inherited.version() ? map : inherited;
+    if (inherited == null || caller.map.version() > inherited.version()) {
+      inherited = caller.map;
+      inheritedState = null;
+    }
     inheritedMs = node.nowMs();
+    if (inheritedState == null) {
+      inheritedState = caller.map.version() == inherited.version() ? caller.state : null;
+      if (inheritedState == null) {
+        return null;
+      }
+    }
     if (isRelaxed()) {
       acceptLoss(node.nodes().getFirst());
       return null;
@@ -284,6 +298,11 @@ final class Admission {
   /** Gives up the shard at that address; its slots return empty. */
   void acceptLoss(Address address) {
     if (inherited != null && node.nodes().contains(address)) {
+      if (inheritedState == null) {
+        throw new CommandError("TRYAGAIN No shard has sent its users and functions yet");
+      }
+      node.orders.adopt(inheritedState);
+      inheritedState = null;
       List<Shard> shards = new ArrayList<>(inherited.shards());
       shards.set(0, self());
       resume(inherited.with(shards));

@@ -4,11 +4,16 @@ import io.vigil.core.base.Address;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
 import io.vigil.core.resp.Reply;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Calls the first group for as long as that does not poll this shard. */
 final class Joining implements RespLink.Events {
   static final String REMOVED = "REMOVED";
+
+  /** The reply of a first group that has lost the shared state, and wants this shard's copy. */
+  static final String SEND_STATE = "STATE";
+
   static final long REPEAT_MS = 200;
   private static final long UNPOLLED_MS = 2 * ShardLink.POLL_MS;
 
@@ -18,6 +23,7 @@ final class Joining implements RespLink.Events {
   private long calledMs = Long.MIN_VALUE / 2;
   private long polledMs = Long.MIN_VALUE / 2;
   private String problem = "";
+  private boolean sendsState;
 
   Joining(Shards node) {
     this.node = node;
@@ -73,13 +79,19 @@ final class Joining implements RespLink.Events {
             Integer.toString(node.slots.database()),
             node.host.isEmpty() ? "empty" : "data",
             text(node.nodes()),
-            node.map() == null ? "-" : node.map().encode());
+            node.map() == null ? "-" : node.map().encode(),
+            sendsState
+                ? new String(node.state().changesFrom(null), StandardCharsets.ISO_8859_1)
+                : "-");
+    sendsState = false;
     link.send(this::answered, node.own.request(words));
   }
 
   private void answered(Reply reply) {
     if (reply instanceof Reply.Failure error && !error.text().startsWith("TRYAGAIN")) {
       waitFor("the first group, which says: " + error.text());
+    } else if (reply instanceof Reply.Bulk answer && answer.text().equals(SEND_STATE)) {
+      sendsState = true;
     } else if (reply instanceof Reply.Bulk answer && answer.text().equals(REMOVED)) {
       waitFor(
           "nothing: this shard has been removed. Stop it, or delete its nodes' files to add it"

@@ -22,7 +22,7 @@ import java.util.SortedMap;
  * REPLCONF SHARD, whose one argument is a message from another shard's primary.
  *
  * <pre>
- *   JOIN id database empty|data nodes map     to the first group
+ *   JOIN id database empty|data nodes map state   to the first group
  *   ESTABLISH ..., OUTCOME ...                of a move, as in CLUSTER SYNCSLOTS
  *   POLL  first epoch -                       from the first group; each gets a ShardReport
  *   COPY  first epoch changes
@@ -34,7 +34,7 @@ final class Orders {
   private static final CommandError NOT_NOW =
       new CommandError("TRYAGAIN This node is not a serving primary");
   private static final int ORDER_WORDS = 4;
-  private static final int JOIN_WORDS = 6;
+  private static final int JOIN_WORDS = 7;
 
   private final Shards node;
 
@@ -57,7 +57,10 @@ final class Orders {
       throw NOT_NOW;
     }
     String message = in.text(2);
-    String[] words = message.split(" ", message.startsWith("COPY ") ? ORDER_WORDS : -1);
+    // These two end in binary data.
+    int most =
+        message.startsWith("COPY ") ? ORDER_WORDS : message.startsWith("JOIN ") ? JOIN_WORDS : -1;
+    String[] words = message.split(" ", most);
     if (words[0].equals("ESTABLISH")) {
       establish(in, List.of(words));
     } else if (words[0].equals("OUTCOME") && words.length == 3) {
@@ -94,7 +97,8 @@ final class Orders {
             new Shard(words[1], nodes, false),
             number(words[2]),
             words[3].equals("empty"),
-            ShardMap.parse(words[5]));
+            ShardMap.parse(words[5]),
+            words[6].equals("-") ? null : valuesAfter(words[6]));
     String answer = node.coordinator.admission.called(caller);
     node.log.holdReplyUntilCommit();
     in.reply().bulk(answer);
@@ -113,7 +117,7 @@ final class Orders {
     boolean isOurs = node.map() != null && node.map().first().id().equals(words[1]);
     switch (words[0] + "/" + words.length) {
       case "POLL/4" -> {}
-      case "COPY/4" -> copy(words[3].getBytes(StandardCharsets.ISO_8859_1));
+      case "COPY/4" -> copy(valuesAfter(words[3]));
       case "MOVE/5" -> {
         KnownShard target = node.directory.find(words[3]);
         BitSet slots = slots(words[4]);
@@ -145,37 +149,43 @@ final class Orders {
         && node.own.ledger().transfers().isEmpty();
   }
 
-  private void copy(byte[] changes) {
-    CopiedState before = node.state();
-    SortedMap<String, String> values;
+  private SortedMap<String, String> valuesAfter(String changes) {
     try {
-      values = before.valuesAfter(changes);
+      return node.state().valuesAfter(changes.getBytes(StandardCharsets.ISO_8859_1));
     } catch (Malformed wrong) {
       throw new CommandError("ERR " + wrong.getMessage());
     }
+  }
+
+  private void copy(SortedMap<String, String> values) {
     ShardMap map = values == null ? null : ShardMap.parse(ShardEntries.noteIn(values, Shards.MAP));
     if (map == null
         || map.find(node.own.groupId()) == null
         || (node.map() != null && map.version() < node.map().version())) {
       return;
     }
-    if (copiedDigest != null && !copiedDigest.equals(before.digest())) {
+    if (copiedDigest != null && !copiedDigest.equals(node.state().digest())) {
       node.env
           .log()
           .warning(
               "Users or settings were changed in this shard's files, and the first group's replace"
                   + " them. Make the change there.");
     }
+    adopt(values);
+    copiedDigest = node.state().digest();
+  }
+
+  /** Replaces this group's shared state. */
+  void adopt(SortedMap<String, String> values) {
     List<byte[]> libraries = CopiedState.librariesIn(values);
     if (!Arrays.deepEquals(
-        libraries.toArray(), CopiedState.librariesIn(before.values()).toArray())) {
+        libraries.toArray(), CopiedState.librariesIn(node.state().values()).toArray())) {
       String error = node.host.replaceLibraries(libraries);
       if (error != null) {
         throw new CommandError("ERR " + error);
       }
     }
     node.entries.copy(values);
-    copiedDigest = node.state().digest();
   }
 
   /** A replica's state follows its primary's copies. */

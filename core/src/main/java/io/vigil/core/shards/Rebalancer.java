@@ -15,7 +15,7 @@ import java.util.Map;
 /** Takes one step at a time towards the {@link Shares}, each from a snapshot of all ledgers. */
 final class Rebalancer {
   private static final String CONFLICT = "conflict";
-  private static final int MOST_SLOTS = 1024;
+  private static final int MOST_SLOTS = 4096;
   private static final long MOST_BYTES = 64 << 20;
   private static final long RETRY_MS = 1_000;
 

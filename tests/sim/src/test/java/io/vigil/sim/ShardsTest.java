@@ -166,6 +166,25 @@ class ShardsTest {
     assertThat(groups.storedKeys(1)).isEqualTo(kept);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"always", "memory"})
+  void aNewFirstGroupTakesUsersAndFunctionsFromTheShards(String level) {
+    ShardedGroups groups = ShardedGroups.start(scenario, 2, "vigil-group-durability " + level);
+    groups.primary(0).require("ACL", "SETUSER", "app", "on", ">secret");
+    groups.primary(0).call("FUNCTION", "LOAD", LIBRARY);
+    wipe(groups.shard(0));
+    if (level.equals("always")) {
+      awaitStatus(groups, "an earlier first group");
+      scenario.run(1_000);
+      groups.primary(0).require("SHARDS", "ACCEPT-LOSS", "10.1.1.1:6379");
+    }
+    groups.awaitBalanced(2);
+    for (SimMachine node : groups.nodes()) {
+      assertThat(node.call("AUTH", "app", "secret")).isEqualTo("OK");
+      assertThat(node.info("number_of_functions")).isEqualTo("1");
+    }
+  }
+
   @Test
   void aWipedFirstGroupStopsOnceALateShardCalls() {
     ShardedGroups groups = filled();
