@@ -21,7 +21,7 @@ final class RelayMemoryCheck {
 
   static void run(SelfManagedGroup group) {
     Scenario scenario = group.scenario;
-    awaitZero(group, CONNECTIONS);
+    awaitNoConnections(scenario, group.servers());
     for (SimMachine proxy : group.proxies()) {
       scenario.await(
           "an idle proxy",
@@ -29,25 +29,29 @@ final class RelayMemoryCheck {
           () -> proxy.isAlive() && proxy.proxy().relay().forwardedClients() == 0);
     }
     if (scenario.totals.crashes + scenario.totals.restarts == 0) {
-      awaitZero(group, TABLE);
+      awaitZero(scenario, group.servers(), TABLE);
     } else if (group.rng.nextInt(EXPIRY_SAMPLE) == 0) {
       for (SimMachine node : group.servers()) {
         node.require("CONFIG", "SET", "vigil-group-client-timeout", "1000");
       }
-      awaitZero(group, TABLE);
+      awaitZero(scenario, group.servers(), TABLE);
     }
   }
 
-  private static void awaitZero(SelfManagedGroup group, List<String> fields) {
-    long deadlineMs = group.scenario.nowMs() + TIMEOUT_MS;
-    for (SimMachine node : group.servers()) {
+  static void awaitNoConnections(Scenario scenario, List<SimMachine> nodes) {
+    awaitZero(scenario, nodes, CONNECTIONS);
+  }
+
+  private static void awaitZero(Scenario scenario, List<SimMachine> nodes, List<String> fields) {
+    long deadlineMs = scenario.nowMs() + TIMEOUT_MS;
+    for (SimMachine node : nodes) {
       try (SimClient client = node.connect()) {
         String info = client.call("INFO", "clients");
         while (!areZero(info, fields)) {
           Violation.check(
-              group.scenario.nowMs() < deadlineMs,
+              scenario.nowMs() < deadlineMs,
               node + " keeps memory for clients that have left: " + info);
-          group.scenario.run(POLL_MS);
+          scenario.run(POLL_MS);
           info = client.call("INFO", "clients");
         }
       }

@@ -49,6 +49,11 @@ final class ShardWorkload {
     clients.add(new Client("c" + clients.size(), endpoint, other, wholeDatabase));
   }
 
+  /** The keys that all clients of the spread database change. */
+  static List<String> sharedKeys() {
+    return IntStream.range(0, SHARED_KEYS).mapToObj(i -> "shared" + i).toList();
+  }
+
   /** Has every client write now, so that a fault meets unanswered commands. */
   void surge() {
     for (Client client : clients) {

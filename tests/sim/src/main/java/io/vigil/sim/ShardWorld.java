@@ -23,7 +23,11 @@ final class ShardWorld {
           "failover-granted",
           "failover-granted",
           "success");
-  private static final int MOST_FAULTS = 4;
+
+  private static final int MOST_ORDERS = 4;
+
+  /** The lanes of a killed node take long to expire, so only one seed in so many waits for that. */
+  private static final int LANE_SAMPLE = 50;
 
   private static final long LEDGER_CHECK_MS = 20;
   private static final long RELOAD_MS = 3_000;
@@ -34,6 +38,13 @@ final class ShardWorld {
   private final Counts counts = new Counts();
   private final ShardedGroups groups;
   private final ShardWorkload workload;
+
+  /** Whether the operator flushes the spread database, which the workload then leaves alone. */
+  private final boolean flushes;
+
+  private ShardOperator operator;
+  private int orders;
+  private int faultsLeft;
 
   /** The shards that have not recovered from their last fault. */
   private final BitSet hurt = new BitSet();
@@ -79,6 +90,7 @@ final class ShardWorld {
             "vigil-group-client-timeout 120000",
             "vigil-group-durability " + level);
     workload = new ShardWorkload(scenario);
+    flushes = rng.nextInt(6) == 0;
   }
 
   Outcome<Counts> run() {
@@ -102,28 +114,42 @@ final class ShardWorld {
             SimClient.text(client.read()).equals("OK"), "the first group refuses a write");
       }
     }
+    faultsLeft = 1 + rng.nextInt(2);
     scenario.onLog(this::logged);
     checkLedgers();
     if (rng.nextInt(2) == 0) {
       // The proxy then hears of a move from its target, before the source refuses a command.
-      scenario.delay(List.of(proxy), groups.shard(0), 10 + rng.nextInt(60), TIMEOUT_MS);
+      scenario.delay(List.of(proxy), groups.shard(0), 5 + rng.nextInt(30), TIMEOUT_MS);
     }
-    workload.connect(proxy, any(groups.nodes()), false);
-    workload.connect(any(groups.nodes()), proxy, rng.nextInt(2) == 0);
+    operator = new ShardOperator(scenario, proxy, this::checkUser);
+    TrackingClient cache = new TrackingClient(scenario, proxy, ShardWorkload.sharedKeys());
+    workload.connect(proxy, any(groups.nodes()), flushes);
+    workload.connect(any(groups.nodes()), proxy, flushes || rng.nextInt(2) == 0);
     groups.add();
-    scenario.run(rng.nextInt(1_500));
+    scenario.run(rng.nextInt(600));
     groups.add();
-    workload.connect(any(groups.nodes()), any(groups.nodes()), false);
+    workload.connect(any(groups.nodes()), any(groups.nodes()), flushes);
     groups.awaitBalanced(3);
 
-    workload.connect(any(groups.nodes()), proxy, false);
+    workload.connect(any(groups.nodes()), proxy, flushes);
+    faultsLeft += rng.nextInt(2);
     String leaving = ShardedGroups.addresses(1 + rng.nextInt(2)).getFirst().joined();
     String reply = proxy.call("SHARDS", "REMOVE", leaving);
     Violation.check(reply.equals("OK"), "SHARDS REMOVE got " + reply);
     groups.awaitBalanced(2);
+    scenario.network.heal();
     workload.finish(TIMEOUT_MS);
     try (SimClient reader = proxy.connect()) {
       workload.verify(reader);
+      cache.verify(reader, TIMEOUT_MS);
+    }
+    if (flushes) {
+      operator.count();
+    }
+    scenario.await("the operator's replies", TIMEOUT_MS, operator::isIdle);
+    operator.close();
+    if (rng.nextInt(LANE_SAMPLE) == 0) {
+      RelayMemoryCheck.awaitNoConnections(scenario, groups.nodes());
     }
   }
 
@@ -137,7 +163,11 @@ final class ShardWorld {
       return;
     }
     counts.moves += line.contains("export") && line.endsWith("begins.") ? 1 : 0;
-    if (counts.faults < MOST_FAULTS && line.endsWith(any(STEPS)) && rng.nextInt(3) == 0) {
+    if (orders < MOST_ORDERS && line.endsWith(any(STEPS)) && rng.nextInt(3) == 0) {
+      orders++;
+      scenario.after(rng.nextInt(8), flushes ? operator::flush : operator::addUser);
+    }
+    if (faultsLeft > 0 && line.endsWith(any(STEPS)) && rng.nextInt(3) == 0) {
       int own = node.id().charAt("10.1.".length()) - '1';
       int shard = rng.nextInt(2) == 0 ? own : rng.nextInt(groups.count());
       scenario.after(0, workload::surge);
@@ -148,13 +178,15 @@ final class ShardWorld {
   private void strike(int shard) {
     SimMachine primary = groups.primary(shard);
     if (primary == null
+        || faultsLeft == 0
         || hurt.get(shard)
         || !ShardedGroups.consensus(primary).servesWithAllOf(ShardedGroups.NODES)) {
       return;
     }
     counts.faults++;
+    faultsLeft--;
     hurt.set(shard);
-    long durationMs = 50 + rng.nextInt(1_000);
+    long durationMs = 50 + rng.nextInt(700);
     List<SimMachine> others = new ArrayList<>(groups.nodes());
     int kind = rng.nextInt(5);
     scenario.print("fault", kind + " at " + primary + " for " + durationMs + " ms");
@@ -177,6 +209,18 @@ final class ShardWorld {
       workload.lacksMessagesUntilMs = Math.max(workload.lacksMessagesUntilMs, untilMs);
     }
     reloadedUntilMs[shard] = untilMs;
+  }
+
+  private void checkUser(String name) {
+    for (int shard = 0; shard < groups.count(); shard++) {
+      SimMachine primary = groups.primary(shard);
+      Violation.check(
+          primary == null
+              || !isLatest(primary, shard)
+              || ShardedGroups.ledger(primary).owned().isEmpty()
+              || primary.node().access().user(name) != null,
+          primary + " lacks the acknowledged " + name);
+    }
   }
 
   private void checkLedgers() {
