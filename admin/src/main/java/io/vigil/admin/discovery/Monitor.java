@@ -46,12 +46,7 @@ public final class Monitor implements AutoCloseable {
    *     not change, or if the seeds are not one deployment
    */
   public List<Primary> poll() throws IOException {
-    List<Address> seeds = connector.seeds();
-    if (layout == null
-        && seedsFail()
-        && seeds.stream().map(survey.failures()::get).anyMatch(Monitor::refuses)) {
-      throw new IOException(failures());
-    }
+
     survey.walk(wanted(), any -> follow(), found ? REPLY_WAIT_MS : FRESH_MS / 2);
     // The first reply may come from a deposed primary, so slow neighbours get a second poll.
     found |= polled && !primaries.isEmpty();
@@ -61,6 +56,11 @@ public final class Monitor implements AutoCloseable {
 
   private Set<Address> follow() throws IOException {
     List<Address> seeds = connector.seeds();
+    if (layout == null
+        && seedsFail()
+        && seeds.stream().map(survey.failures()::get).anyMatch(Monitor::refuses)) {
+      throw new IOException(failures());
+    }
     long nowMs = clock.getAsLong();
     List<Sample> samples =
         survey.answers().values().stream().filter(each -> nowMs - each.ms() <= FRESH_MS).toList();
