@@ -1,9 +1,14 @@
 """The chart's shards, and the hook that drains them."""
 
 import os
+import signal
 
-from support import InstallTest, run
+import redis
+import yaml
+from pods import Release
+from support import InstallTest, eventually, run
 from test_helm import CHART, TLS, render
+from workload import Workload
 
 
 def shards(count, *options):
@@ -26,6 +31,30 @@ class ShardsTest(InstallTest):
             self.assertIn(("PodDisruptionBudget", f"vigil-{name}"), items)
         self.assertNotIn("app.kubernetes.io/component", items["Service", "vigil"]["spec"]["selector"])
         self.assertIn("--tls", items["Job", "vigil-drain"]["spec"]["template"]["spec"]["containers"][0]["args"])
+
+    def test_the_pods_form_two_shards_and_survive_a_killed_primary(self):
+        values = "--set=mode=group,group.shards=2,auth.password=x"
+        rendered = run("helm", "template", "vigil", CHART, "--namespace=default", values)
+        release = Release(self, filter(None, yaml.safe_load_all(rendered)), {})
+        release.start()
+        first, second = ([pod for pod in release.pods if name in pod.name] for name in ("server", "shard-1"))
+
+        def client(pod):
+            return redis.Redis(pod.ip, password="x", socket_timeout=10, decode_responses=True)
+
+        def is_balanced():
+            status = client(first[0]).execute_command("SHARDS", "STATUS").split()
+            return "state:balanced" in status and "shards:2" in status
+
+        eventually("two shards", is_balanced)
+        release.await_available(*release.pods)
+        workload = Workload(self, lambda: client(first[0]))
+        (primary,) = (pod for pod in second if client(pod).info().get("vigil_consensus_state") == "serving")
+        primary.delete(signal.SIGKILL)
+        workload.verify()
+        primary.start()
+        release.await_available(primary)
+        workload.verify()
 
     def test_scaling_changes_no_pod(self):
         before, after = shards(2), shards(3, "--set=server.count=5")

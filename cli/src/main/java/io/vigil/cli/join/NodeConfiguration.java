@@ -63,7 +63,12 @@ final class NodeConfiguration {
             host,
             log,
             options.mode() == JoinOptions.Mode.SENTINEL);
-    loader.load(options.config(), null, passwordLine);
+    if (options.mode() == JoinOptions.Mode.GROUP) {
+      // The file may have directives that need the vigil-group line. The server checks the whole.
+      loader.loadPart(options.config(), null, passwordLine);
+    } else {
+      loader.load(options.config(), null, passwordLine);
+    }
     if (settings.replicaOf.host() != null
         || settings.daemonize.get()
         || !SystemHost.resolve(host, "").equals(directory)) {

@@ -45,6 +45,19 @@ class NodeConfigurationTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"vigil-shards a:7000 b:7000", "vigil-group-durability memory"})
+  void aGroupNodesFileMayHaveLinesThatNeedTheList(String line) throws Exception {
+    Files.writeString(folder.resolve("my.conf"), line);
+    SystemHost host = new SystemHost(status -> {});
+    host.changeDirectory(folder.toString());
+    JoinOptions options =
+        JoinOptions.parse("group", "--self=b:7000", "--servers=a:7000,b:7000", "--config=my.conf");
+    new NodeConfiguration(options, "secret", host, NO_WARNINGS).write(options.self());
+    assertThat(Files.readAllLines(folder.resolve("join-group.conf")))
+        .contains(line, "vigil-group a:7000 b:7000");
+  }
+
+  @ParameterizedTest
   @CsvSource({"UTF-16LE, my.conf", "UTF-8, my.conf", "UTF-8, m*.conf"})
   void theFileIsCopiedAsTheServerReadsIt(String charset, String name) throws Exception {
     Files.writeString(

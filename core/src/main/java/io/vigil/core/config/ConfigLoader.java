@@ -102,6 +102,14 @@ public final class ConfigLoader {
    * @throws ConfigError when something is wrong; settings are then half changed
    */
   public void load(String file, String standardInput, String options) throws ConfigError {
+    loadPart(file, standardInput, options);
+    checkWhole();
+  }
+
+  /**
+   * Like {@link #load}, for lines that will get more: directives may still lack or exclude others.
+   */
+  public void loadPart(String file, String standardInput, String options) throws ConfigError {
     StringBuilder text = new StringBuilder();
     if (file != null) {
       for (String match : files(file)) {
@@ -120,7 +128,6 @@ public final class ConfigLoader {
     parse(text.toString(), file, linesOfFile);
     checkLogFile();
     settings.savePoints.endLoading();
-    checkWhole();
   }
 
   /**
