@@ -4,7 +4,6 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.cluster.local.SlotData;
-import io.vigil.core.cluster.ownership.Routing;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.persist.aof.CommandsTarget;
 import io.vigil.core.persist.store.KeyspaceSnapshot;
@@ -26,6 +25,8 @@ import java.util.List;
 
 /** What a server does for slots that change hands: it copies their keys and tells what changes. */
 class SlotTransfer implements SlotData {
+  private static final int NO_SLOT = -1;
+  private static final int SEVERAL_SLOTS = -2;
   private static final byte[] NOTHING = {};
 
   /** What Valkey says between writes. */
@@ -86,10 +87,10 @@ class SlotTransfer implements SlotData {
       return;
     }
     Command command = index == database ? table.find(words, 0) : null;
-    int slot = command == null ? Routing.NO_SLOT : slotOf(command, words);
+    int slot = command == null ? NO_SLOT : slotOf(command, words);
     if (slot >= 0) {
       listener.written(slot, words);
-    } else if (slot == Routing.SEVERAL_SLOTS && SPLIT.contains(command.fullName())) {
+    } else if (slot == SEVERAL_SLOTS && SPLIT.contains(command.fullName())) {
       int step = command.fullName().equals("mset") ? 2 : 1;
       for (int at = 1; at < words.count(); at += step) {
         Arguments part =
@@ -98,20 +99,20 @@ class SlotTransfer implements SlotData {
                 : Arguments.of(words.copy(0), words.copy(at), words.copy(at + 1));
         listener.written(KeySlot.of(part, 1), part);
       }
-    } else if (slot == Routing.SEVERAL_SLOTS) {
+    } else if (slot == SEVERAL_SLOTS) {
       listener.writtenEverywhere();
     }
   }
 
-  /** That of a write's keys; otherwise as {@link Routing#slotOf}. */
+  /** That of a write's keys, {@link #SEVERAL_SLOTS}, or else {@link #NO_SLOT}. */
   private int slotOf(Command command, Arguments words) {
     if (!command.spec().has(CommandFlag.WRITE) || !command.findPlacedKeys(words, 0, keys)) {
-      return Routing.NO_SLOT;
+      return NO_SLOT;
     }
-    int slot = Routing.NO_SLOT;
+    int slot = NO_SLOT;
     for (int i = 0; i < keys.count(); i++) {
       int next = KeySlot.of(words, keys.position(i));
-      slot = i == 0 || next == slot ? next : Routing.SEVERAL_SLOTS;
+      slot = i == 0 || next == slot ? next : SEVERAL_SLOTS;
     }
     return slot;
   }

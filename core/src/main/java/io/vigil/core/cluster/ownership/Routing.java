@@ -46,8 +46,7 @@ public final class Routing {
   private static final Refusal DOWN_READ_ONLY =
       Refusal.elsewhere("CLUSTERDOWN The cluster is down and only accepts read commands");
   private static final Refusal NOT_SERVED = Refusal.elsewhere("CLUSTERDOWN Hash slot not served");
-  public static final int NO_SLOT = -1;
-  public static final int SEVERAL_SLOTS = -2;
+  private static final int NO_SLOT = -1;
 
   private final ClusterContext context;
   private final Health health;
@@ -157,15 +156,6 @@ public final class Routing {
     return refusal == DOWN
         ? "ERR Script attempted to execute a command while the cluster is down"
         : "ERR Script attempted to access a non local key in a cluster node";
-  }
-
-  /**
-   * The slot of the keys of a command, whoever serves it: {@link #NO_SLOT} for one without keys,
-   * {@link #SEVERAL_SLOTS} where they are of more than one.
-   */
-  public int slotOf(Command command, Arguments words) {
-    slot = NO_SLOT;
-    return findSlot(command, words) == CROSS_SLOT ? SEVERAL_SLOTS : slot;
   }
 
   private Refusal findSlot(Transaction transaction) {
