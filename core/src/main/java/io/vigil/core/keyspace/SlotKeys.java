@@ -22,8 +22,13 @@ public final class SlotKeys {
   private static final int UNSERVED_TRIES = 1000;
 
   private static final int SLOT_BITS = Integer.numberOfTrailingZeros(KeySlot.COUNT);
-  private static final int POSITION_BITS = 24;
-  private static final int ORDER_BITS = 15;
+  private static final int WIDTH_BITS = 5;
+
+  /** Some clients make a floating-point number of a cursor. */
+  private static final int CURSOR_BITS = 53;
+
+  /** SCAN returns a slot of up to so many keys whole, and a larger one in pieces of about that. */
+  private static final int PIECE_KEYS = 1024;
 
   private final Database database;
 
@@ -106,35 +111,51 @@ public final class SlotKeys {
 
   /**
    * One step of SCAN on a shard, within one run of served slots. Its cursor is valid on every node.
-   * The order within a slot is each process's own, so another one starts that slot over.
+   * The order within a slot is each process's own, so a step stops only between slots, unless one
+   * is large. Another process then starts that slot over, and all bits that the position does not
+   * need tell the processes apart.
    *
    * <pre>
-   *   52 ........ 38 37 ............ 14 13 .... 0
-   *   [ the order  ][ position in slot ][  slot  ]
+   *   52 .............................. 19 18 ... 14 13 .... 0
+   *   [  the order  ][ position in slot  ][ its bits ][  slot  ]
    * </pre>
    *
    * @return the next cursor; after the run, the slot that follows it, or 0
    */
   public long scanServed(long cursor, int count, List<byte[]> keys) {
-    long order = database.keyspace().orderId() >>> (Long.SIZE - ORDER_BITS);
     int slot = unserved().nextClearBit(KeyTable.slotOf(cursor));
     int end = unserved().nextSetBit(slot) < 0 ? KeySlot.COUNT : unserved().nextSetBit(slot);
-    boolean continues = isServedAt(cursor) && cursor >>> (SLOT_BITS + POSITION_BITS) == order;
-    long position = continues ? cursor >>> SLOT_BITS << (Long.SIZE - POSITION_BITS) : 0;
+    int bits = (int) (cursor >>> SLOT_BITS) & (1 << WIDTH_BITS) - 1;
+    long position = bits == 0 ? 0 : cursor >>> (SLOT_BITS + WIDTH_BITS) << (Long.SIZE - bits);
+    position = cursorAt(slot, position) == cursor ? position : 0;
     long wanted = (long) keys.size() + count;
     long buckets = 10L * count;
-    // A position with more bits than the cursor has for it is no place to stop.
-    while (slot < end
-        && (keys.size() < wanted && buckets-- > 0 || position << POSITION_BITS != 0)) {
+    while (slot < end && (keys.size() < wanted && buckets-- > 0 || !mayStop(slot, position))) {
       position = table().stepInSlot(slot, position, record -> keys.add(database.key(record)));
       if (position == 0) {
         int next = table().nextSlotWithKeys(slot + 1);
         slot = next < 0 ? end : Math.min(next, end);
       }
     }
-    return position == 0
-        ? slot % KeySlot.COUNT
-        : (order << POSITION_BITS | position >>> (Long.SIZE - POSITION_BITS)) << SLOT_BITS | slot;
+    return cursorAt(slot % KeySlot.COUNT, position);
+  }
+
+  private static int bitsOf(long position) {
+    return Long.SIZE - Long.numberOfTrailingZeros(position);
+  }
+
+  private boolean mayStop(int slot, long position) {
+    int bits = bitsOf(position);
+    return bits == 0 || (bits < 1 << WIDTH_BITS && count(slot) > (long) PIECE_KEYS << (bits - 1));
+  }
+
+  private long cursorAt(int slot, long position) {
+    if (position == 0) {
+      return slot;
+    }
+    int bits = bitsOf(position);
+    long place = database.keyspace().orderId() << bits | position >>> (Long.SIZE - bits);
+    return ((place << WIDTH_BITS | bits) << SLOT_BITS | slot) & (1L << CURSOR_BITS) - 1;
   }
 
   // ---- the keys of a slot

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -96,18 +97,28 @@ class ShardKeyspaceTest {
 
   @Test
   void anotherNodeStartsTheSlotOver() {
-    List<String> keys = fill(spread, "{tag}", 1000);
+    List<String> keys = fill(spread, "{tag}", 10_000);
     Database other = keyspace(2).database(SPREAD);
-    fill(other, "{tag}", 1000);
+    fill(other, "{tag}", 10_000);
 
     List<String> found = new ArrayList<>();
     long cursor = 0;
     while (found.size() < 500) {
       cursor = scan(spread, cursor, found);
     }
+    assertThat(found).hasSizeLessThan(5_000);
     while (cursor != 0) {
       cursor = scan(other, cursor, found);
     }
-    assertThat(found).containsAll(keys);
+    assertThat(Set.copyOf(found)).hasSameSizeAs(keys);
+  }
+
+  @Test
+  void aCursorBetweenOrdinarySlotsIsTheSameOnEveryNode() {
+    List<String> keys = fill(spread, "{b}", 1024);
+    fill(spread, "{a}", 1);
+    List<String> found = new ArrayList<>();
+    assertThat(scan(spread, 0, found)).isEqualTo(slot("a"));
+    assertThat(found).hasSameSizeAs(keys);
   }
 }
