@@ -567,6 +567,13 @@ public final class Forwarding
     return env.clock().monotonicMs();
   }
 
+  /** Call before and after the files are loaded: until then this node could not find a primary. */
+  public void restartTimeout() {
+    if (relay.welcome() == null) {
+      relay.restartTimeout();
+    }
+  }
+
   /** Tells the routers that watch this node about its shard, if that is news. */
   public void announce(NodeReport.Sharding sharding) {
     watchers.announce(sharding);

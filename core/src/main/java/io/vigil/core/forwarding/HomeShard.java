@@ -24,13 +24,16 @@ public record HomeShard(Forwarding node) implements Router.Home {
 
   @Override
   public boolean is(KnownShard shard) {
+    if (node.group.isLoading()) {
+      return node.group.members().stream().anyMatch(each -> shard.nodes().contains(each.address()));
+    }
     return (isKnown() && Greeting.idOf(groupId()).equals(shard.reportedId()))
         || (node.group.self() != null && shard.nodes().contains(node.group.self()));
   }
 
   @Override
   public boolean isKnown() {
-    return groupId() != null && !groupId().isEmpty();
+    return node.group.isLoading() || (groupId() != null && !groupId().isEmpty());
   }
 
   private String groupId() {

@@ -92,6 +92,11 @@ public final class Group {
     return controls().isRunning() ? watch.primary() : hearsay.primary();
   }
 
+  /** True until this node has loaded its files. Meanwhile {@link #self} is null. */
+  public boolean isLoading() {
+    return !controls().isRunning();
+  }
+
   /** As {@link #primary}, or until the group has formed the outside primary that it follows. */
   public Address primaryForClients() {
     return primary() != null ? primary() : outside.address();

@@ -129,7 +129,17 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
     return group.sharding().objectionToData();
   }
 
-  // ---- hand-over and stop
+  // ---- start, hand-over and stop
+
+  @Override
+  public void open() {
+    forwarding.restartTimeout();
+  }
+
+  @Override
+  public void start() {
+    forwarding.restartTimeout();
+  }
 
   @Override
   public void unfit(Fitness.Verdict verdict) {

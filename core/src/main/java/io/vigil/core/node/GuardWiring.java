@@ -21,7 +21,11 @@ final class GuardWiring {
   GuardWiring(Node node, Directory directory, Supplier<Address> self) {
     this.node = node;
     requests =
-        new ShardRequests(node.core, node.services.table(), new LoadedScripts(node.scripting));
+        new ShardRequests(
+            node.core,
+            node.services.table(),
+            new LoadedScripts(node.scripting),
+            node.settings.vigilShardsDatabase.getInt());
     facade = new ClusterFacade(directory, node.settings, self);
   }
 

@@ -1,6 +1,7 @@
 package io.vigil.core.node;
 
 import io.vigil.core.config.Settings;
+import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.forwarding.HomeShard;
 import io.vigil.core.link.Dialer;
 import io.vigil.core.persist.store.DataSet;
@@ -22,6 +23,7 @@ final class ShardsMode extends GroupMode {
   private GuardWiring guard;
   private Shards shards;
   private Router router;
+  private Timer loadingTimer;
 
   ShardsMode(Node node) {
     super(node);
@@ -93,7 +95,34 @@ final class ShardsMode extends GroupMode {
   }
 
   @Override
+  public boolean isSpread(int database) {
+    return slots.isSpread() && database == slots.database();
+  }
+
+  @Override
+  public void open() {
+    super.open();
+    router.refresh();
+    watchWhileLoading();
+  }
+
+  /** The router needs no data, so a node that loads its files can serve its clients. */
+  private void watchWhileLoading() {
+    loadingTimer =
+        node.env
+            .timers()
+            .schedule(
+                Directory.TICK_MS,
+                () -> {
+                  directory.tick();
+                  watchWhileLoading();
+                });
+  }
+
+  @Override
   public void start() {
+    super.start();
+    loadingTimer.cancel();
     router.start();
     shards.start();
   }
@@ -106,6 +135,9 @@ final class ShardsMode extends GroupMode {
   @Override
   public void stop() {
     super.stop();
+    if (loadingTimer != null) {
+      loadingTimer.cancel();
+    }
     shards.stop();
     router.stop();
   }

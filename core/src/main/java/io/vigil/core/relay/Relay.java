@@ -67,6 +67,8 @@ public final class Relay implements CommandRunner {
   private Address primary;
   private long epoch;
   private long generation;
+  private long knownLossEpoch;
+  private Runnable onLoss = () -> {};
 
   /** Why the last link to {@link #primary} has failed, or null. */
   private String failure;
@@ -507,7 +509,7 @@ public final class Relay implements CommandRunner {
     unavailableSinceMs = Math.min(unavailableSinceMs, nowMs());
   }
 
-  /** This process has been the primary until now, so its clients have not waited yet. */
+  /** This process has been the primary or starting, so its clients have not waited yet. */
   public void restartTimeout() {
     unavailableSinceMs = nowMs();
   }
@@ -517,10 +519,19 @@ public final class Relay implements CommandRunner {
     return unavailableSinceMs != AVAILABLE && nowMs() - unavailableSinceMs >= site.timeoutMs();
   }
 
+  /** The listener runs when the group reports a new loss of writes, before any command is sent. */
+  public void onLoss(Runnable listener) {
+    onLoss = listener;
+  }
+
   /** Closes the clients that may have seen writes which were lost before {@code lossEpoch}. */
   public void closeOutdated(long lossEpoch) {
     if (lossEpoch == 0) {
       return;
+    }
+    if (lossEpoch != knownLossEpoch) {
+      knownLossEpoch = lossEpoch;
+      onLoss.run();
     }
     site.forEachClient(
         sessions,

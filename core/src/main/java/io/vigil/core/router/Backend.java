@@ -29,12 +29,18 @@ final class Backend implements Relay.Site {
     this.router = router;
     this.shard = shard;
     this.relay = router.home.relay().sibling(this);
+    relay.onLoss(this::lostWrites);
   }
 
   /** The home shard. */
   Backend(Router router) {
     this.router = router;
     this.relay = router.home.relay();
+    relay.onLoss(this::lostWrites);
+  }
+
+  private void lostWrites() {
+    router.forEachClient(client -> client.shardLostWrites(this));
   }
 
   boolean isHome() {

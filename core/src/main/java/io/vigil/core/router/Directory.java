@@ -24,6 +24,11 @@ public final class Directory {
   private final KnownShard[] owners = new KnownShard[KeySlot.COUNT];
   private List<KnownShard> shards;
   private ShardMap map;
+
+  /** The map that a node has last sent, parsed once for all nodes. */
+  private ShardMap reportedMap;
+
+  private String reportedText = "";
   private boolean sharded;
   private boolean hasMapFromPrimary;
   private long claims;
@@ -144,7 +149,11 @@ public final class Directory {
       assignOwners();
       changed = true;
     }
-    ShardMap reported = ShardMap.parse(news.map());
+    if (!news.map().isEmpty() && !news.map().equals(reportedText)) {
+      reportedText = news.map();
+      reportedMap = ShardMap.parse(reportedText);
+    }
+    ShardMap reported = news.map().isEmpty() ? null : reportedMap;
     if (reported != null && isPrimary && report.group().equals(reported.first().id())) {
       hasMapFromPrimary = true;
       adopt(reported); // It is right even if its version has gone back.

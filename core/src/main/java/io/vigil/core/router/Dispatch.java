@@ -80,13 +80,32 @@ final class Dispatch {
       alone = false;
       version = router.version;
     }
-    if (!rewinds
-        && (version == router.version || router.env.hasBug(PlantedBug.SHARD_COMMAND_OVERTAKES))) {
-      while (unsent != null && !client.isEnding() && (unsent.done || (!alone && place(unsent)))) {
-        unsent = unsent.next;
+    boolean isCurrent =
+        version == router.version || router.env.hasBug(PlantedBug.SHARD_COMMAND_OVERTAKES);
+    while (unsent != null && !rewinds && !client.isEnding()) {
+      if (!unsent.done && !overlap(unsent) && !(isCurrent && !alone && place(unsent))) {
+        break;
       }
+      unsent = unsent.next;
     }
     stuck = unsent != null;
+  }
+
+  /**
+   * Sends a subscriber's command without waiting for its earlier ones; false for any other. Clients
+   * rely on SUBSCRIBE before it is confirmed, so no other shard may keep it from the first group.
+   */
+  private boolean overlap(Request request) {
+    if (inFlight == 0 || request.kind == Kind.KEYED || !client.subscriber.mayOverlap(request)) {
+      return false;
+    }
+    alone = true;
+    if (request.kind == Kind.SUBSCRIPTION) {
+      request.fanout = new StateChange(client, request);
+      return request.fanout.send(client.words(request));
+    }
+    send(client.subscriber.laneTo(client.subscriber.lead()), request);
+    return true;
   }
 
   /** A lane has closed before it ran {@code request}. */
@@ -144,7 +163,7 @@ final class Dispatch {
       case KEYS, DBSIZE, RANDOMKEY, FLUSHDB ->
           spread && isInSpreadDatabase() ? new SlotSplit(client, request) : null;
       case FLUSHALL -> spread ? new SlotSplit(client, request) : null;
-      case SHARED -> spread ? new SharedChange(client, request) : null;
+      case SHARED -> new SharedChange(client, request);
       case WAIT ->
           new Broadcast(client, request, written.isEmpty() ? List.of(router.anyUp()) : written);
       case INTERRUPT ->

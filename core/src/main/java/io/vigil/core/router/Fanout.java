@@ -44,8 +44,8 @@ abstract class Fanout {
     /** Takes a reply, which may be an error. */
     abstract void take(byte[] reply);
 
-    /** False if the request does not fail with it. */
-    boolean counts() {
+    /** False if the request does not fail with this error. */
+    boolean failsWith(byte[] error) {
       return true;
     }
 
@@ -54,10 +54,10 @@ abstract class Fanout {
       if (request == null) {
         return;
       }
-      if (counts() && Replies.isError(reply)) {
-        error = error == null ? Replies.errorText(reply) : error;
-      } else if (counts()) {
+      if (!Replies.isError(reply)) {
         succeeded = true;
+      } else if (error == null && failsWith(reply)) {
+        error = Replies.errorText(reply);
       }
       take(reply);
       if (repliesLeft == 0) {
@@ -89,6 +89,12 @@ abstract class Fanout {
       client.finish(this);
     }
     return true;
+  }
+
+  /** Call from {@link Piece#take}: {@link #sendParts} runs again once all lanes have answered. */
+  final void sendMoreLater() {
+    incomplete = true;
+    client.dispatch.returned(request, false);
   }
 
   final void fail(String text) {

@@ -30,7 +30,7 @@ final class Intake {
   private ReplyMode replyMode = ReplyMode.ON;
   private boolean chosen;
 
-  /** The next command is read once this one is done; or null. */
+  /** The next command, unless both are a subscriber's, is read once this one is done; or null. */
   private Request barrier;
 
   private boolean suspended;
@@ -51,7 +51,11 @@ final class Intake {
     Command command = router.commands.find(words, 0);
     session.lastCommand(command);
     Kind kind = command == null ? Kind.NODE : router.kindOf(command);
-    if (kind.order != Kind.Order.SLOT && transaction == null && router.opensLink(kind, words)) {
+    if (!isSettled() && !Subscriber.isOwn(command, kind, words.count())) {
+      suspend(words, false); // What it means depends on the subscriptions.
+    } else if (kind.order != Kind.Order.SLOT
+        && transaction == null
+        && router.opensLink(kind, words)) {
       if (!awaitsIdle(words)) {
         router.release(client, words);
       }
@@ -210,7 +214,9 @@ final class Intake {
       case QUIT -> request.replacement = Replies.OK;
       default -> {}
     }
-    if (request.kind.order == Kind.Order.STATE) {
+    if (request.kind == Kind.SUBSCRIPTION) {
+      barrier = request;
+    } else if (request.kind.order == Kind.Order.STATE) {
       readNoFurtherThan(request);
     }
   }

@@ -60,7 +60,7 @@ enum Kind {
     LANE,
     /** Nothing. */
     ALONE,
-    /** Nothing, and the next command is not even read. */
+    /** Nothing, and the next command is not even read. But see {@link Subscriber#mayOverlap}. */
     STATE
   }
 

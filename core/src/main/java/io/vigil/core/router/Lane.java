@@ -57,6 +57,8 @@ final class Lane implements Connection {
   private Channel lastChannel;
   private ByteString resolved;
   private boolean paused;
+  private long channels;
+  private long patterns;
 
   Lane(RoutedClient client, Backend backend) {
     this.client = client;
@@ -99,6 +101,24 @@ final class Lane implements Connection {
     client.dispatch.inFlight--;
   }
 
+  /** How many of its kind a subscription's confirmation leaves; -1 for any other reply. */
+  long subscriptionsAfter(byte[] reply) {
+    if (!Replies.hasAt(reply, 1, "3\r\n$")) {
+      return -1;
+    }
+    int name = Replies.nextLine(reply, Replies.nextLine(reply, 0));
+    long count = Replies.lastNumber(reply);
+    if (Replies.hasAt(reply, name, "ss") || Replies.hasAt(reply, name, "sun")) {
+      return count;
+    }
+    if (reply[name] == 'p') {
+      patterns = count - channels;
+      return patterns;
+    }
+    channels = count - patterns;
+    return channels;
+  }
+
   boolean isBlocked() {
     return awaited.peek() instanceof Request request && request.kind == Kind.BLOCKING;
   }
@@ -132,6 +152,10 @@ final class Lane implements Connection {
     if (wantsState && lastChannel == null) {
       lastState = ConnectionState.INITIAL.updatedFrom(session);
     }
+  }
+
+  boolean hasUsedPrimary() {
+    return hasServed && (lastChannel == null || lastChannel.servedEpoch > 0);
   }
 
   /** After the last command, which {@link #wantsState} has preceded. */

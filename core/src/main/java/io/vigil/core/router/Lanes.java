@@ -28,6 +28,9 @@ final class Lanes {
   /** Includes those that have closed and still have output. */
   final List<Lane> all = new ArrayList<>(2);
 
+  /** The shards whose primary has answered in a lane that is gone. */
+  private final List<Backend> served = new ArrayList<>(0);
+
   private final RoutedClient client;
   ConnectionState state;
 
@@ -90,9 +93,22 @@ final class Lanes {
     if (lane.answered != null && (answered == null || lane.answered.start > answered.start)) {
       answered = lane.answered;
     }
+    if (lane.hasUsedPrimary() && !served.contains(lane.backend)) {
+      served.removeIf(each -> each.hasLeft);
+      served.add(lane.backend);
+    }
     lane.closeReason = reason;
     lane.session.closed(reason);
     lane.output().discard();
+  }
+
+  boolean wasServedBy(Backend backend) {
+    return served.contains(backend);
+  }
+
+  /** True if every command in flight is in a lane that carries subscriptions. */
+  boolean awaitOnlyListeners() {
+    return all.stream().allMatch(lane -> lane.listens || lane.inFlight == 0);
   }
 
   /** No request may wait for them. */

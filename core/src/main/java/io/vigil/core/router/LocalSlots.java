@@ -11,6 +11,9 @@ public interface LocalSlots {
   /** The request {@code PART ranges command...} runs a whole-keyspace command over those slots. */
   String PART = "vigil slots";
 
+  /** Before the ranges of a flush: it deletes those slots' keys, and leaves all others. */
+  String ONLY = "only ";
+
   /** The request {@code SCRIPT source} caches a script as EVAL would. */
   String SCRIPT = "vigil script";
 

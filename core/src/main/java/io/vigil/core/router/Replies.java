@@ -65,6 +65,15 @@ final class Replies {
     return end + 1;
   }
 
+  /** The integer with which an array ends. */
+  static long lastNumber(byte[] value) {
+    int at = value.length - 1;
+    while (at > 0 && value[at] != ':') {
+      at--;
+    }
+    return number(value, at);
+  }
+
   /** The integer, or the length of the array, at {@code at}. */
   static long number(byte[] value, int at) {
     return Numbers.parseLong(value, at + 1, nextLine(value, at) - at - 3, -1);

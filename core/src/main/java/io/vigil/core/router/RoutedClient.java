@@ -6,6 +6,7 @@ import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.relay.ByteQueue;
+import io.vigil.core.relay.Channel;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.Drain;
 import io.vigil.core.relay.Relay;
@@ -271,10 +272,12 @@ final class RoutedClient implements Attachment {
       lane.awaited.remove();
       lane.settle();
       answered(request, value);
+      if (lane.listens) {
+        subscriber.tidy();
+      }
       return;
     }
-    part.repliesLeft = Replies.isError(value) ? 0 : part.repliesLeft - 1;
-    if (part.repliesLeft == 0) {
+    if (part.endsWith(value, lane)) {
       lane.awaited.remove();
       if (request != null) {
         lane.settle();
@@ -483,6 +486,19 @@ final class RoutedClient implements Attachment {
 
   // ---- the router's calls
 
+  /** As in a group, a client that may have seen the lost writes is closed, even between lanes. */
+  void shardLostWrites(Backend backend) {
+    if (lanes.wasServedBy(backend)) {
+      closeAfterReplies(Relay.DATA_LOST);
+      for (Lane lane : lanes.all) {
+        if (lane.backend == backend && lane.session.attachment() instanceof Channel channel) {
+          backend.relay.close(channel, Relay.DATA_LOST);
+        }
+      }
+      wakeSoon();
+    }
+  }
+
   /** Call when the directory has changed, and now and then. */
   void review() {
     for (Lane lane : List.copyOf(lanes.all)) {
@@ -492,6 +508,7 @@ final class RoutedClient implements Attachment {
         lane.session.dismiss(LocalSlots.MOVED);
       }
     }
+    subscriber.skipAbsentShards();
     if (head != null && head.fanout instanceof StateChange change) {
       change.skipAbsentShards();
     } else if (endReason == null && intake.isSettled()) {

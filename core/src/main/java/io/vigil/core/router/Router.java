@@ -4,6 +4,7 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.BlockPool;
 import io.vigil.core.base.Crc64;
 import io.vigil.core.base.KeySlot;
+import io.vigil.core.base.SlotRanges;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.relay.ConnectionState;
@@ -392,7 +393,9 @@ public final class Router implements CommandRunner {
     version++;
     forgetScripts();
     Arrays.fill(owners, null);
-    backends.forEach(each -> each.slots.stream().forEach(slot -> owners[slot] = each));
+    for (Backend each : backends) {
+      SlotRanges.forEach(each.slots, (from, to) -> Arrays.fill(owners, from, to + 1, each));
+    }
     int owned = backends.stream().mapToInt(each -> each.slots.cardinality()).sum();
     unownedSinceMs = owned == KeySlot.COUNT ? Long.MAX_VALUE : nowMs();
   }
@@ -417,7 +420,7 @@ public final class Router implements CommandRunner {
     leaving.removeIf(each -> each.lanes == 0);
   }
 
-  private void forEachClient(Consumer<RoutedClient> visitor) {
+  void forEachClient(Consumer<RoutedClient> visitor) {
     List<RoutedClient> clients = new ArrayList<>();
     sessions.forEach(
         session -> {

@@ -28,11 +28,13 @@ final class SharedChange extends Fanout {
     }
     // A client needs the reply of SCRIPT LOAD or FUNCTION LOAD even if a shard lags.
     boolean mayFail = request.is("config|set") || request.command.fullName().startsWith("acl");
+    // The primary knows best whether there are other shards. In a rolling restart it may lack
+    // SHARDS.
     lane.send(
         new Piece() {
           @Override
-          boolean counts() {
-            return mayFail;
+          boolean failsWith(byte[] error) {
+            return mayFail && !Replies.hasAt(error, 0, "-ERR unknown command");
           }
 
           @Override

@@ -6,19 +6,20 @@ import io.vigil.core.base.SlotRanges;
 import io.vigil.core.relay.ByteQueue;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * KEYS, DBSIZE, RANDOMKEY or a flush. Each part names its slots, so a move neither hides a key nor
  * shows it twice.
  */
 final class SlotSplit extends Fanout {
+  /** Such a part is propagated key by key, so it is kept small. */
+  private static final int ONLY_SLOTS = 32;
+
   private final BitSet unanswered = new BitSet();
   private final List<byte[]> replies = new ArrayList<>();
 
-  /** FLUSHALL also empties the other databases, even if the first group has no slots. */
+  /** FLUSHALL begins with the whole first group, where it also empties the other databases. */
   private boolean needsFirst;
 
   SlotSplit(RoutedClient client, Request request) {
@@ -33,46 +34,58 @@ final class SlotSplit extends Fanout {
 
   /** The request that runs {@code words} over {@code slots}. */
   static Arguments part(BitSet slots, Arguments words) {
-    return add(Arguments.of(LocalSlots.PART, SlotRanges.text(slots)), words, 0, words.count());
+    return part(SlotRanges.text(slots), words);
+  }
+
+  private static Arguments part(String ranges, Arguments words) {
+    return add(Arguments.of(LocalSlots.PART, ranges), words, 0, words.count());
   }
 
   @Override
   boolean sendParts(Arguments words) {
-    Map<Backend, BitSet> parts = new LinkedHashMap<>();
     BitSet unowned = (BitSet) unanswered.clone();
-    for (Backend backend : client.router.backends) {
+    client.router.backends.forEach(each -> unowned.andNot(each.slots));
+    if (!unowned.isEmpty()) {
+      return false;
+    }
+    for (Backend backend : needsFirst ? List.of(client.router.first()) : client.router.backends) {
       BitSet slots = (BitSet) backend.slots.clone();
-      unowned.andNot(slots);
-      if (slots.intersects(unanswered) || (needsFirst && backend == client.router.first())) {
-        if (!flushes()) { // A shard flushes all of its slots or none.
-          slots.and(unanswered);
-        }
-        if (slots.stream().allMatch(unanswered::get)) {
-          parts.put(backend, slots);
-        } else if (error == null) {
-          // A second flush would erase what other clients have written there since the first.
-          error = "TRYAGAIN Slots have moved during the flush";
-        }
+      slots.and(unanswered);
+      if (flushes() && !slots.equals(backend.slots)) {
+        flushOnly(backend, slots, words);
+      } else if (needsFirst || !slots.isEmpty()) {
+        sendPart(backend, slots, part(slots, words));
       }
     }
-    if (unowned.isEmpty()) {
-      parts.forEach((backend, slots) -> sendPart(client.lanes.to(backend), words, slots));
-    }
-    return unowned.isEmpty();
+    return true;
   }
 
-  private void sendPart(Lane lane, Arguments words, BitSet slots) {
+  /** The shard's other slots have been flushed, and clients may have written to them since. */
+  private void flushOnly(Backend backend, BitSet slots, Arguments words) {
+    for (int from = slots.nextSetBit(0); from >= 0; from = slots.nextSetBit(from + ONLY_SLOTS)) {
+      BitSet some = new BitSet();
+      some.set(from, from + ONLY_SLOTS);
+      some.and(slots);
+      sendPart(backend, some, part(LocalSlots.ONLY + SlotRanges.text(some), words));
+    }
+  }
+
+  private void sendPart(Backend backend, BitSet slots, Arguments part) {
+    Lane lane = client.lanes.to(backend);
     client.dispatch.noteSent(lane, request);
     lane.send(
         new Piece() {
           @Override
           void take(byte[] reply) {
             unanswered.andNot(slots);
-            needsFirst &= lane.backend != client.router.first();
             replies.add(keep(reply));
+            if (needsFirst && error == null) {
+              needsFirst = false;
+              sendMoreLater();
+            }
           }
         },
-        part(slots, words));
+        part);
   }
 
   @Override

@@ -29,7 +29,7 @@ final class StateChange extends Fanout {
     }
 
     @Override
-    boolean counts() {
+    boolean failsWith(byte[] error) {
       return false;
     }
 
@@ -89,15 +89,19 @@ final class StateChange extends Fanout {
     lead.send(piece, request.kind == Kind.REPLY ? replyOn(words) : words);
     if (!copied && request.kind != Kind.REPLY) {
       copied = true;
-      sendCopies(words);
+      sendCopies();
+    }
+    if (request.kind == Kind.SUBSCRIPTION) {
+      client.subscriber.changes.add(this);
     }
     return true;
   }
 
   private int expectedReplies() {
-    return request.kind == Kind.SUBSCRIPTION
-        ? client.subscriber.confirmations(request, command)
-        : 1;
+    if (request.kind != Kind.SUBSCRIPTION) {
+      return 1;
+    }
+    return command.count() > 1 ? command.count() - 1 : Exchange.Part.UNTIL_NONE_LEFT;
   }
 
   /** Lanes always reply. This only checks the user's rights and the syntax. */
@@ -106,20 +110,30 @@ final class StateChange extends Fanout {
     return valid ? add(add(new Arguments(), words, 0, 2), Arguments.of("ON"), 0, 1) : words;
   }
 
-  private void sendCopies(Arguments words) {
+  private void sendCopies() {
     Lanes lanes = client.lanes;
     if (request.kind == Kind.TRACKING || request.kind == Kind.CLIENT_ID) {
       client.router.backends.stream().filter(each -> !each.isDown()).forEach(lanes::to);
     }
     for (Lane lane : List.copyOf(lanes.all)) {
       if (lane != lead && needsCopy(lane)) {
-        Copy copy = new Copy(lane);
-        copy.repliesLeft = expectedReplies();
-        copies.add(copy);
-        lane.send(copy, words);
+        copyTo(lane);
       }
     }
-    skipAbsentShards();
+  }
+
+  void copyTo(Lane lane) {
+    Copy copy = new Copy(lane);
+    copy.repliesLeft = expectedReplies();
+    copies.add(copy);
+    lane.send(copy, command);
+    if (isAbsent(lane.backend)) {
+      copy.detach();
+    }
+  }
+
+  private static boolean isAbsent(Backend backend) {
+    return backend.isDown() || !backend.isNeeded();
   }
 
   private boolean needsCopy(Lane lane) {
@@ -135,10 +149,7 @@ final class StateChange extends Fanout {
   /** A shard without a primary fails only its own commands. */
   void skipAbsentShards() {
     for (Copy copy : List.copyOf(copies)) {
-      Backend backend = copy.lane.backend;
-      if (copy.request != null
-          && copy.lane.awaited.contains(copy)
-          && (backend.isDown() || !backend.isNeeded())) {
+      if (copy.request != null && isAbsent(copy.lane.backend) && copy.lane.awaited.contains(copy)) {
         copy.detach();
       }
     }
@@ -146,6 +157,7 @@ final class StateChange extends Fanout {
 
   @Override
   void merge(ByteQueue out) {
+    client.subscriber.changes.remove(this);
     if (error == null) {
       apply();
     } else if (!listens()

@@ -4,8 +4,11 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.session.Subscriptions;
+import io.vigil.core.spec.Command;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * A client's subscriptions and MONITOR, which every shard gets. The names are kept in the client's
@@ -15,6 +18,9 @@ final class Subscriber {
   private static final List<String> COMMANDS = List.of("SUBSCRIBE", "PSUBSCRIBE", "SSUBSCRIBE");
 
   private final RoutedClient client;
+
+  /** The changes of its subscriptions that have been sent and not confirmed, oldest first. */
+  final ArrayDeque<StateChange> changes = new ArrayDeque<>(2);
 
   /** Null unless it has sent MONITOR. */
   private Arguments monitor;
@@ -27,7 +33,38 @@ final class Subscriber {
   }
 
   boolean isActive() {
-    return monitor != null || client.session.isSubscribed();
+    return monitor != null || client.session.isSubscribed() || !changes.isEmpty();
+  }
+
+  /** True for a command that a subscriber's lanes can take whatever its subscriptions are. */
+  static boolean isOwn(Command command, Kind kind, int words) {
+    return command != null
+        && (kind == Kind.SUBSCRIPTION || command.fullName().equals("ping"))
+        && command.acceptsCount(words);
+  }
+
+  /** True if {@code request} need not wait for what is in flight, which shares its lanes. */
+  boolean mayOverlap(Request request) {
+    boolean isOwn =
+        request.kind == Kind.SUBSCRIPTION || (request.kind == Kind.ANY && request.is("ping"));
+    return isOwn
+        && request.transaction == null
+        && request.replacement == null
+        && !staysHome
+        && client.lanes.awaitOnlyListeners()
+        && !namesSentinelEvent(client.words(request));
+  }
+
+  private boolean namesSentinelEvent(Arguments words) {
+    return IntStream.range(1, words.count())
+        .anyMatch(i -> client.router.home.isSentinelEvent(words.text(i, Byte.MAX_VALUE)));
+  }
+
+  /** The oldest first, so that they are confirmed in their order. */
+  void skipAbsentShards() {
+    if (!changes.isEmpty()) {
+      List.copyOf(changes).forEach(StateChange::skipAbsentShards);
+    }
   }
 
   /** The shard that confirms its commands, and without which it cannot go on. */
@@ -37,9 +74,8 @@ final class Subscriber {
 
   /** Opens the lanes for one of its commands, and returns the one that leads. */
   Lane prepare(Arguments words) {
-    for (int i = 1; i < words.count() && !isActive(); i++) {
-      staysHome |= client.router.home.isSentinelEvent(words.text(i, Byte.MAX_VALUE));
-    }
+    skipAbsentShards();
+    staysHome |= !isActive() && namesSentinelEvent(words);
     if (!staysHome) {
       client.router.backends.forEach(this::laneTo);
     }
@@ -73,6 +109,9 @@ final class Subscriber {
     if (monitor != null) {
       repeat(lane, monitor);
     }
+    for (StateChange change : changes) {
+      change.copyTo(lane);
+    }
     return lane;
   }
 
@@ -100,10 +139,6 @@ final class Subscriber {
         name.startsWith("p") ? 1 : name.startsWith("ss") || name.startsWith("sun") ? 2 : 0);
   }
 
-  int confirmations(Request request, Arguments words) {
-    return words.count() > 1 ? words.count() - 1 : Math.max(1, names(request).size());
-  }
-
   /** The shards have confirmed a command. */
   void apply(Request request, Arguments words) {
     Subscriptions all = client.session.subscriptions();
@@ -126,11 +161,11 @@ final class Subscriber {
 
   /** Gives up the lanes of a client that no longer listens. */
   void tidy() {
-    if (isActive()) {
+    Lanes lanes = client.lanes;
+    if (isActive() || lanes.all.stream().anyMatch(lane -> lane.listens && lane.inFlight > 0)) {
       return;
     }
     staysHome = false;
-    Lanes lanes = client.lanes;
     for (Lane lane : lanes.all) {
       boolean reusable =
           lane.awaited.isEmpty() && !lanes.tracks() && lanes.find(lane.backend, false) == null;
@@ -140,6 +175,7 @@ final class Subscriber {
   }
 
   void clear() {
+    changes.clear();
     monitor = null;
     staysHome = false;
     for (int kind = 0; kind < COMMANDS.size() && client.session.isSubscribed(); kind++) {

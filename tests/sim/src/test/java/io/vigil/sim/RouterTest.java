@@ -160,6 +160,90 @@ class RouterTest {
     }
   }
 
+  /** Celery does not wait for the confirmation before its task runs. */
+  @ParameterizedTest
+  @EnumSource(names = {"PROXY", "FIRST_PRIMARY", "SECOND_REPLICA"})
+  void noOtherShardDelaysASubscription(Entry entry) {
+    start(2);
+    SimMachine node = at(entry);
+    RawClient subscriber = connect(node);
+    RawClient worker = connect(replica(0));
+    call(subscriber, "SUBSCRIBE c d", "PSUBSCRIBE p*");
+    groups.shard(1).stream().filter(each -> each != node).forEach(each -> each.pause(600));
+
+    subscriber.send("UNSUBSCRIBE c").read(20);
+    subscriber.send("SUBSCRIBE e", "PING", "UNSUBSCRIBE", "PUNSUBSCRIBE").read(20);
+    subscriber.send("UNSUBSCRIBE", "SUBSCRIBE f", "GET k").read(20);
+    assertThat(worker.call("PUBLISH f m", "PUBLISH e m")).isEqualTo(":1 :0");
+    assertThat(subscriber.read(3_000).replaceAll("[*$]\\d+ ", ""))
+        .startsWith(
+            "unsubscribe c :2 subscribe e :3 pong  unsubscribe d :2 unsubscribe e :1"
+                + " punsubscribe p* :0 unsubscribe $-1 :0 subscribe f :1 message f m -ERR Can't");
+    assertThat(call(subscriber, "UNSUBSCRIBE f", "PING", "INCR B")).endsWith(":0 +PONG :1");
+  }
+
+  @Test
+  void aShardThatJoinsGetsTheUnconfirmedSubscriptions() {
+    start(2, "notify-keyspace-events K$");
+    RawClient subscriber = connect(replica(0));
+    call(subscriber, "SUBSCRIBE c");
+    scenario.delay(List.of(replica(0)), groups.shard(1), 150, 4_000);
+    groups.add();
+    for (int i = 0; i < 40; i++) {
+      subscriber.send("PSUBSCRIBE __keyspace@0__:*" + i);
+      scenario.run(100);
+    }
+    groups.awaitBalanced(3);
+    assertThat(subscriber.read(1_000)).endsWith(":*39 :41");
+    RawClient writer = connect(groups.primary(2));
+    for (int i = 10; i < 40; i++) {
+      assertThat(writer.call("SET {" + keyOf(2) + "}" + i + " v")).isEqualTo("+OK");
+      assertThat(subscriber.read(0)).contains("__keyspace@0__:*" + i + " ");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"PROXY", "FIRST_PRIMARY"})
+  void aLossOfWritesClosesThatShardsClientsEvenBetweenLanes(Entry entry) {
+    start(2, "vigil-group-durability everysec");
+    SimMachine node = at(entry);
+    RawClient writer = connect(node);
+    RawClient bystander = connect(node);
+    assertThat(call(writer, "INCR B", "CLIENT SETNAME x")).isEqualTo(":1 +OK");
+    assertThat(call(bystander, "INCR A")).isEqualTo(":1");
+    groups.shard(1).forEach(SimMachine::powerOff);
+    groups.shard(1).forEach(SimMachine::start);
+    groups.awaitBalanced(2);
+    scenario.run(1_000);
+    assertThat(writer.isClosed()).isTrue();
+    assertThat(call(bystander, "INCR A", "SET B 1")).isEqualTo(":2 +OK");
+  }
+
+  /** The router learns of the move only after one shard has been flushed. */
+  @ParameterizedTest
+  @ValueSource(strings = {"FLUSHDB", "FLUSHALL"})
+  void aFlushThatMeetsAMoveEmptiesEachSlotOnce(String flush) {
+    start(2, "vigil-group-client-timeout 60000");
+    SimMachine proxy =
+        scenario.proxy("10.0.1.1", ShardedGroups.addresses(0), "vigil-group-client-timeout 60000");
+    RawClient flusher = connect(proxy);
+    RawClient writer = connect(groups.primary(0));
+    call(flusher, "PING");
+    assertThat(call(flusher, "MSET A old B old")).isEqualTo("+OK");
+    call(writer, "SELECT 1", "SET whole old", "SELECT 0");
+    scenario.delay(List.of(proxy), groups.shard(1), 1_200, 1_200);
+    flusher.send(flush).read(50);
+    groups.primary(0).require("SHARDS", "REMOVE", "10.1.2.1:6379");
+    assertThat(writer.call("GET " + a, "SET " + a + " new")).isEqualTo("$-1 +OK");
+    scenario.await("the move", 1_000, () -> groups.ownerOf(b) == 0);
+
+    assertThat(flusher.read(10_000)).isEqualTo("+OK");
+    groups.awaitBalanced(1);
+    assertThat(call(writer, "MGET A B", "SELECT 1", "DBSIZE"))
+        .isEqualTo("*2 $3 new $-1 +OK " + (flush.equals("FLUSHDB") ? ":1" : ":0"));
+    assertThat(replica(0).node().keyspace().database(0).size()).isEqualTo(1);
+  }
+
   @ParameterizedTest
   @EnumSource
   void transactionsGoToTheShardOfTheirKeys(Entry entry) {

@@ -155,6 +155,41 @@ class ShardGuardTest {
     assertThat(blocked.read(0)).startsWith("-CROSSSLOT");
   }
 
+  @Test
+  void redissonsProbeForAClusterDoesNotKeepTheGroupAlone() {
+    start(1);
+    RawClient client = new RawClient(scenario, node(0, false));
+    String probe = "redis.call('get', KEYS[1]) redis.call('get', KEYS[2])";
+    assertThat(eval(client, probe, "test1", "test2")).isEqualTo("$-1");
+    grow();
+    assertThat(eval(client, probe, "test1", "test2")).startsWith("-CROSSSLOT");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {GIVEN, "c"})
+  void aCompactionRuleAcrossSlotsRefusesSamplesUntilItIsRemoved(String destination) {
+    start(1);
+    RawClient client = new RawClient(scenario, node(0, false));
+    client.call("TS.CREATE b", "TS.CREATE " + destination);
+    client.call("TS.CREATERULE b " + destination + " AGGREGATION sum 10", "TS.ADD b 1 1");
+    groups.primary(0).require("SHARDS", "SPREAD");
+    grow();
+    for (String write : List.of("TS.ADD b 20 1", "TS.INCRBY b 1", "TS.DEL b 0 5")) {
+      assertThat(client.call(write)).as(write).startsWith("-CROSSSLOT").contains("TS.DELETERULE");
+    }
+    assertThat(client.call("TS.DELETERULE b " + destination, "TS.ADD b 20 1")).isEqualTo("+OK :20");
+    groups.awaitPrimary(0).kill().start();
+    assertThat(client.send("TS.ADD b 30 1").read(5_000)).isEqualTo(":30");
+  }
+
+  @Test
+  void defaultCompactionsNeedAHashTag() {
+    start(2, "ts-compaction-policy sum:1m:1h");
+    RawClient client = new RawClient(scenario, node(0, false));
+    assertThat(client.call("TS.ADD b 1 1")).startsWith("-CROSSSLOT").contains("hash tag");
+    assertThat(client.call("DBSIZE", "TS.ADD {b} 1 1", "DBSIZE")).isEqualTo(":0 :1 :2");
+  }
+
   // ---- moves
 
   @ParameterizedTest
@@ -348,6 +383,39 @@ class ShardGuardTest {
     node.start();
     scenario.run(1_000);
     assertThat(clusterClient(node).call("CLUSTER NODES")).contains("myself", "connected 0-16383");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aNodeThatLoadsItsFilesForwards(int shard) {
+    start(2);
+    String own = shard == 0 ? KEPT : GIVEN;
+    String foreign = shard == 0 ? GIVEN : KEPT;
+    for (int i = 0; i < 30; i++) {
+      groups.primary(0).require("SET", "{" + own + "}" + i, "x".repeat(2_000));
+    }
+    SimMachine node = groups.primary(shard).kill();
+    groups.awaitPrimary(shard);
+    String slow = "\nkey-load-delay 600000\nloading-process-events-interval-bytes 1024\n";
+    node.config(node.config() + slow).start();
+    RawClient early = clusterClient(node).send("INCR " + own, "GET " + foreign);
+    scenario.run(7_000);
+    RawClient late = clusterClient(node).send("INCR " + own, "CLUSTER SLOTS");
+    RawClient plain = new RawClient(scenario, node).send("INCR " + foreign);
+    scenario.run(4_000);
+
+    assertThat(List.of(early.read(0), late.read(0), plain.read(0)))
+        .satisfies(
+            replies -> {
+              assertThat(replies.get(0))
+                  .as("%s", replies)
+                  .isEqualTo(":1 " + moved(foreign, 1 - shard));
+              assertThat(replies.get(1))
+                  .startsWith(":2 *2 ")
+                  .contains(groups.primary(shard).address());
+              assertThat(replies.get(2)).isEqualTo(":1");
+            });
+    assertThat(node.info("loading")).isEqualTo("1");
   }
 
   @Test

@@ -28,6 +28,11 @@ public interface ServerRole {
     return true;
   }
 
+  /** True if this database is spread over several shards. */
+  default boolean isSpread(int database) {
+    return false;
+  }
+
   /** True while a hash slot is moved key by key, to or from this node. */
   default boolean isInTransit(int slot) {
     return false;

@@ -28,6 +28,10 @@ public final class ClusterFacade {
   private static final CommandError READ_ONLY =
       new CommandError("ERR The shards manage themselves: see SHARDS STATUS");
 
+  /** Clients then ask another node, as they do with Redis. */
+  private static final CommandError STARTING =
+      new CommandError("LOADING This node does not know its place among the shards yet");
+
   private final Directory directory;
   private final Settings settings;
   private final Supplier<Address> self;
@@ -80,6 +84,13 @@ public final class ClusterFacade {
     return nodes;
   }
 
+  private String ownId() {
+    if (self.get() == null) {
+      throw STARTING;
+    }
+    return idOf(self.get());
+  }
+
   private static String idOf(Address node) {
     return Greeting.idOf(String.valueOf(node));
   }
@@ -110,6 +121,8 @@ public final class ClusterFacade {
     }
     if (!own.isEmpty()) {
       views.add(ownIndex, new View(rest, own));
+    } else if (!rest.isEmpty()) {
+      throw STARTING;
     }
     return views;
   }
@@ -144,7 +157,7 @@ public final class ClusterFacade {
             case "shards" -> shards(reply);
             case "nodes" -> reply.verbatim("txt", nodes());
             case "info" -> reply.verbatim("txt", info());
-            case "myid" -> reply.bulk(idOf(self.get()));
+            case "myid" -> reply.bulk(ownId());
             case "keyslot" -> reply.integer(KeySlot.of(in.arguments(), 2));
             case "countkeysinslot" -> reply.integer(count(in));
             case "getkeysinslot" -> keys(in);
@@ -249,12 +262,13 @@ public final class ClusterFacade {
   }
 
   private String nodes() {
+    String ownId = ownId();
     StringBuilder text = new StringBuilder();
     for (View view : views()) {
       Node primary = view.nodes.getFirst();
       for (Node node : view.nodes) {
         text.append(node.id).append(' ').append(node.address).append("@0 ");
-        text.append(node.id.equals(idOf(self.get())) ? "myself," : "");
+        text.append(node.id.equals(ownId) ? "myself," : "");
         text.append(node == primary ? "master" : "slave").append(node.reachable ? " " : ",fail ");
         text.append(node == primary ? "-" : primary.id).append(" 0 0 ").append(epoch());
         text.append(node.reachable ? " connected" : " disconnected");

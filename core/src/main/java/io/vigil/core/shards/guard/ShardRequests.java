@@ -5,6 +5,7 @@ import io.vigil.core.base.Ascii;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.SlotRanges;
 import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.keyspace.SlotKeys;
 import io.vigil.core.resp.RequestIndex;
 import io.vigil.core.router.LocalSlots;
 import io.vigil.core.script.LoadedScripts;
@@ -12,10 +13,12 @@ import io.vigil.core.session.CommandRunner;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandContext;
+import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.CommandTable;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Runs a router's {@link LocalSlots#PART} and {@link LocalSlots#SCRIPT} as the commands that they
@@ -25,16 +28,24 @@ public final class ShardRequests implements CommandRunner {
   private static final List<String> PARTS =
       List.of("keys", "dbsize", "randomkey", "scan", "flushdb", "flushall");
 
+  private static final byte[] DEL = Ascii.bytes("DEL");
+
   private final CommandRunner core;
   private final CommandTable table;
   private final LoadedScripts scripts;
+  private final int spreadDatabase;
 
   /** The request that is running, or null for an ordinary command. */
   private Arguments request;
 
   private BitSet part;
 
-  public ShardRequests(CommandRunner core, CommandTable table, LoadedScripts scripts) {
+  /** See {@link LocalSlots#ONLY}. */
+  private boolean only;
+
+  public ShardRequests(
+      CommandRunner core, CommandTable table, LoadedScripts scripts, int spreadDatabase) {
+    this.spreadDatabase = spreadDatabase;
     this.table = table;
     this.core = core;
     this.scripts = scripts;
@@ -45,7 +56,9 @@ public final class ShardRequests implements CommandRunner {
     if (session.inTransaction()) {
       core.run(session, sent);
     } else if (LocalSlots.isPart(sent) && coversKeyspace(table.find(sent, 2))) {
-      part = SlotRanges.parse(sent.text(1, SlotRanges.MAX_TEXT_BYTES + 1));
+      String ranges = sent.text(1, SlotRanges.MAX_TEXT_BYTES + 1);
+      only = ranges.startsWith(LocalSlots.ONLY);
+      part = SlotRanges.parse(only ? ranges.substring(LocalSlots.ONLY.length()) : ranges);
       Arguments inner = new Arguments();
       for (int i = 2; i < sent.count(); i++) {
         inner.add(sent.array(i), sent.offset(i), sent.length(i));
@@ -79,6 +92,11 @@ public final class ShardRequests implements CommandRunner {
     return part;
   }
 
+  /** True if the running flush leaves the slots outside its {@link #part}. */
+  boolean flushesOnlyPart() {
+    return part != null && only;
+  }
+
   boolean onlyCaches() {
     return request != null && part == null;
   }
@@ -91,6 +109,7 @@ public final class ShardRequests implements CommandRunner {
   public CommandSpec adapt(CommandSpec spec) {
     return switch (spec.name()) {
       case "keys", "dbsize", "randomkey", "scan" -> spec.withHandler(in -> runInPart(spec, in));
+      case "flushdb", "flushall" -> spec.withHandler(in -> flush(spec, (DataInvocation) in));
       case "eval", "eval_ro" -> spec.withHandler(in -> runOrCache(spec, (DataInvocation) in));
       default -> spec;
     };
@@ -104,6 +123,25 @@ public final class ShardRequests implements CommandRunner {
     BitSet others = (BitSet) part.clone();
     others.flip(0, KeySlot.COUNT);
     ((DataInvocation) in).keyspace().withUnservedSlots(others, () -> spec.handler().run(in));
+  }
+
+  private void flush(CommandSpec spec, DataInvocation in) {
+    if (!flushesOnlyPart()) {
+      spec.handler().run(in);
+      return;
+    }
+    if (spec.name().equals("flushdb") && in.databaseIndex() != spreadDatabase) {
+      throw CommandError.SYNTAX; // The guard has not checked its slots.
+    }
+    SlotKeys keys = in.keyspace().database(spreadDatabase).slotKeys();
+    Consumer<byte[]> deleted =
+        key -> {
+          in.modified(spreadDatabase, key, 0, key.length);
+          in.alsoPropagateIn(spreadDatabase, DEL, key);
+        };
+    in.preventPropagation();
+    part.stream().forEach(slot -> in.dirty(keys.delete(slot, Integer.MAX_VALUE, deleted)));
+    in.reply().ok();
   }
 
   private void runOrCache(CommandSpec spec, DataInvocation in) {

@@ -42,6 +42,10 @@ import java.util.function.Consumer;
 public final class SlotGuard {
   private static final String REMEDY = ", or use a database that is not spread over the shards";
 
+  /** Redisson sends this when it starts, and takes CROSSSLOT for the sign of a cluster. */
+  private static final String REDISSON_PROBE =
+      "redis.call('get', KEYS[1]) redis.call('get', KEYS[2])";
+
   private static final Refusal SUBSCRIBER =
       Refusal.error(
           "ERR The cluster port gets only this shard's messages: use SSUBSCRIBE, or subscribe on"
@@ -115,8 +119,21 @@ public final class SlotGuard {
           unserved.isEmpty() ? NOWHERE : placement.anyIn(unserved, in.command(), in.arguments());
     } else if (kind == Kind.WATCH) {
       place = Placement.join(place, placement.ofWatched(session));
+    } else if (place == SEVERAL_SLOTS && in.spec().name().equals("ts.deleterule")) {
+      // It removes a rule from before the first move. Like a flush, it makes a move start over.
+      return slots.held().isEmpty() ? admit(in, KeySlot.of(in.arguments(), 1)) : await(in);
     }
-    return requests.onlyCaches() ? null : admit(in, place);
+    return requests.onlyCaches() || isHarmlessProbe(in) ? null : admit(in, place);
+  }
+
+  /** Redisson works with either reply, so this must not keep the first group from spreading. */
+  private boolean isHarmlessProbe(Invocation in) {
+    return in.count() == 5
+        && isAlone()
+        && in.spec().name().equals("eval")
+        && in.arguments().text(1, REDISSON_PROBE.length() + 1).equals(REDISSON_PROBE)
+        && in.text(3).equals("test1")
+        && in.text(4).equals("test2");
   }
 
   /** A lane's transaction is placed at EXEC: no shard would take it if it has several slots. */
@@ -145,7 +162,7 @@ public final class SlotGuard {
     BitSet foreign = (BitSet) part.clone();
     foreign.andNot(slots.owned());
     // A flush empties the whole database, the slots that are about to arrive included.
-    boolean flushes = in.spec().has(CommandFlag.WRITE);
+    boolean flushes = in.spec().has(CommandFlag.WRITE) && !requests.flushesOnlyPart();
     if (flushes ? !part.equals(slots.owned()) : !foreign.isEmpty()) {
       return turnAway(in);
     }
@@ -220,6 +237,9 @@ public final class SlotGuard {
 
   /** A script that has begun can neither wait nor move, so it keeps to the place that it named. */
   public ScriptSlots slotsOf(Invocation in) {
+    if (isHarmlessProbe(in)) {
+      return (session, command, arguments) -> null;
+    }
     Session client = in.session();
     Command script = in.command();
     int declared =

@@ -21,6 +21,11 @@ final class Links {
   private static final CommandError IN_TRANSIT =
       new CommandError("TRYAGAIN A compaction rule's keys are on different nodes during rehashing");
 
+  private static final CommandError CROSS_SLOT =
+      new CommandError(
+          "CROSSSLOT A compaction rule of this series leads to another slot: remove it with"
+              + " TS.DELETERULE, and give the series and its destinations one hash tag");
+
   private final Database database;
   private final ToLongFunction<byte[]> lookup;
 
@@ -48,6 +53,11 @@ final class Links {
   static boolean mayLink(Database database, ByteString one, ByteString other) {
     return !one.equals(other)
         && (!database.slotKeys().forbidsLinksAcrossSlots() || slot(one) == slot(other));
+  }
+
+  /** True if the keys may be on different shards, whichever has them now. */
+  static boolean areApart(DataInvocation call, ByteString one, ByteString other) {
+    return call.services().role().isSpread(call.databaseIndex()) && slot(one) != slot(other);
   }
 
   private static int slot(ByteString key) {
@@ -126,9 +136,15 @@ final class Links {
 
   /**
    * While a slot moves key by key, the other end of a link may be on the other node. A command that
-   * needs it must wait for the migration, or it would drop the rule.
+   * needs it must wait for the migration, or it would drop the rule. So would one on a shard whose
+   * rule is from before the first move.
    */
   static void requireLocal(DataInvocation call, Series series) {
+    for (int i = 0; i < series.rules().size() && !call.origin().mustObey(); i++) {
+      if (areApart(call, series.key(), series.rules().get(i).destination)) {
+        throw CROSS_SLOT;
+      }
+    }
     ServerRole role = call.services().role();
     if (!role.isClustered() || call.origin().mustObey() || !role.isInTransit(slot(series.key()))) {
       return;

@@ -91,11 +91,16 @@ final class RuleCommands {
     Rule rule = Links.ruleTo(source, ByteString.copyOf(call.arguments(), 2));
     Series destination =
         rule == null ? null : Links.forWriting(call.database()).destination(source, rule);
-    if (destination == null) {
+    boolean mayBeElsewhere =
+        rule != null
+            && (call.origin().mustObey() || Links.areApart(call, source.key(), rule.destination));
+    if (destination == null && !mayBeElsewhere) {
       throw new CommandError("ERR TSDB: compaction rule does not exist");
     }
     Links.removeRuleTo(source, rule.destination);
-    destination.setLinks(null, destination.rules());
+    if (destination != null) {
+      destination.setLinks(null, destination.rules());
+    }
     changed(call, "ts.deleterule");
   }
 

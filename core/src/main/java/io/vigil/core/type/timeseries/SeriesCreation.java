@@ -8,6 +8,7 @@ import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.config.TimeSeriesDefaults;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.spec.Command;
+import io.vigil.core.spec.CommandError;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -56,7 +57,13 @@ final class SeriesCreation {
         withRules ? defaults.compactions() : List.of();
     long bytes = 4L * Series.OBJECT_BYTES + options.heapBytes() + 4L * call.arguments().length(1);
     call.requireRoom(bytes * (1 + compactions.size()));
-    Series series = create(ByteString.copyOf(call.arguments(), 1), options);
+    ByteString key = ByteString.copyOf(call.arguments(), 1);
+    if (compactions.stream().anyMatch(each -> Links.areApart(call, key, destinationOf(each)))) {
+      throw new CommandError(
+          "CROSSSLOT ts-compaction-policy would create keys in other slots: give the series a hash"
+              + " tag, as in {sensor:1}");
+    }
+    Series series = create(key, options);
     for (TimeSeriesDefaults.Compaction compaction : compactions) {
       addCompaction(series, compaction);
     }
@@ -71,12 +78,16 @@ final class SeriesCreation {
     return SeriesValues.create(call.database(), key, newOptions);
   }
 
+  private ByteString destinationOf(TimeSeriesDefaults.Compaction compaction) {
+    String aggregator = Aggregator.named(compaction.aggregator()).upperCase;
+    String alignment = compaction.alignmentMs() == 0 ? "" : "_" + compaction.alignmentMs();
+    return ByteString.of(call.text(1) + "_" + aggregator + "_" + compaction.bucketMs() + alignment);
+  }
+
   private void addCompaction(Series source, TimeSeriesDefaults.Compaction compaction) {
     Aggregator aggregator = Aggregator.named(compaction.aggregator());
     String duration = Long.toString(compaction.bucketMs());
-    String alignment = compaction.alignmentMs() == 0 ? "" : "_" + compaction.alignmentMs();
-    String suffix = "_" + aggregator.upperCase + "_" + duration + alignment;
-    ByteString key = ByteString.of(call.text(1) + suffix);
+    ByteString key = destinationOf(compaction);
     Database database = call.database();
     if (!Links.mayLink(database, source.key(), key)
         || database.lookupWrite(key.array(), 0, key.length()) != 0) {
