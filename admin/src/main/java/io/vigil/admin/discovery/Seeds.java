@@ -59,6 +59,7 @@ final class Seeds {
     if (node.info().has("vigil_group_id")) {
       ids.add(node.info().text("vigil_group_id"));
     }
+    node.shards().stream().limit(1).forEach(first -> ids.add(first.text("id")));
     ids.removeIf(id -> id.matches("0*"));
     return ids;
   }

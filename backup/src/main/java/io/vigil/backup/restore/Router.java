@@ -120,14 +120,14 @@ final class Router implements AutoCloseable {
     Primary first = primaries.getFirst();
     fenced =
         first.sample().info().has("vigil_group_name")
-            && !isSpread()
+            && !isSharded()
             && alone(first.address(), List.of(WATCH, words("MULTI"), words("EXEC"))).stream()
                 .noneMatch(Router::isDenial);
   }
 
-  /** No transaction can span such shards. */
-  private boolean isSpread() {
-    return primaries.stream().anyMatch(each -> each.sample().info().is("vigil_shards_spread", "1"));
+  /** A transaction over several slots would fail, or keep a lone shard from growing. */
+  private boolean isSharded() {
+    return primaries.stream().anyMatch(Primary::routes);
   }
 
   /** Whether an error says that a command is forbidden or unknown. */
@@ -311,11 +311,11 @@ final class Router implements AutoCloseable {
         return task.get(WATCH_MS, TimeUnit.MILLISECONDS);
       } catch (TimeoutException late) {
         // Without a fence, it must wait for the node, which may yet run what it was sent.
-        if (isSpread() && watches == MOST_WATCHES) {
+        if (isSharded() && watches == MOST_WATCHES) {
           now.close();
           throw new Failure("a primary has stopped replying. Stop it before you restore again");
         }
-        if (!isSpread() && (watches == MOST_WATCHES || hasNewPrimary())) {
+        if (!isSharded() && (watches == MOST_WATCHES || hasNewPrimary())) {
           now.close();
           throw new IOException("a primary has stopped replying");
         }

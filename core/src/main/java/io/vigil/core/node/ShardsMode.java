@@ -32,6 +32,7 @@ final class ShardsMode extends GroupMode {
     Dialer anonymous =
         new Dialer(node.env, settings.bindSourceAddr.orNull(), settings.tlsReplication.get());
     directory = new Directory(anonymous, settings.vigilShards.get());
+    directory.expectFirstGroupAt(settings.vigilShards.get());
   }
 
   @Override

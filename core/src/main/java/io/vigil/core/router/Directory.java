@@ -32,12 +32,18 @@ public final class Directory {
   private boolean sharded;
   private boolean hasMapFromPrimary;
   private long claims;
+  private List<Address> configuredFirst = List.of();
 
   /** The seeds are nodes of the first group, or for a proxy those of any one shard. */
   public Directory(Dialer dialer, List<Address> seeds) {
     this.dialer = dialer;
     shards = List.of(watch(new Shard("", seeds, false)));
     assignOwners();
+  }
+
+  /** A node's seeds. They are watched also if the map has the first group elsewhere. */
+  public void expectFirstGroupAt(List<Address> nodes) {
+    configuredFirst = nodes;
   }
 
   /** The listener runs after any change of the map, a primary or a slot's owner. */
@@ -180,7 +186,11 @@ public final class Directory {
               .orElseGet(() -> watch(listed));
       left.remove(known);
       known.listed = listed;
-      known.finder.list(listed.nodes());
+      List<Address> dialed = new ArrayList<>(listed.located() ? listed.nodes() : List.of());
+      if (now.isEmpty() && listed.lacksAll(configuredFirst)) {
+        dialed.addAll(configuredFirst);
+      }
+      known.finder.list(dialed);
       now.add(known);
     }
     shards = List.copyOf(now);

@@ -34,7 +34,7 @@ public record ShardMap(long version, int database, boolean spread, List<Shard> s
     StringBuilder text = new StringBuilder(version + ";" + database + (spread ? ";1" : ";0"));
     for (Shard shard : shards) {
       text.append(';').append(shard.id()).append(shard.leaving() ? "/1/" : "/0/");
-      text.append(shard.name().replace(' ', ','));
+      text.append(shard.name().replace(' ', ',')).append(shard.located() ? "" : "/?");
     }
     return text.toString();
   }
@@ -52,7 +52,7 @@ public record ShardMap(long version, int database, boolean spread, List<Shard> s
       if (nodes == null) {
         return null;
       }
-      shards.add(new Shard(parts[0], nodes, parts[1].equals("1")));
+      shards.add(new Shard(parts[0], nodes, parts[1].equals("1"), parts.length == 3));
     }
     long version = Numbers.parseLong(fields[0]).orElse(-1);
     long database = Numbers.parseLong(fields[1]).orElse(-1);

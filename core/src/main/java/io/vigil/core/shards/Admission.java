@@ -100,6 +100,9 @@ final class Admission {
         publish(now);
       }
     }
+    if (node.isDisplaced() && node.map().first().lacksAll(node.nodes())) {
+      publish(node.map().with(node.map().shards().stream().map(this::afterMove).toList()));
+    }
     if (!node.slots.crossSlot.isEmpty()) {
       Set<String> names = new TreeSet<>(node.slots.crossSlot);
       node.slots.crossSlot.clear();
@@ -108,6 +111,34 @@ final class Admission {
       node.entries.note(
           CROSS_SLOT, names.stream().limit(MOST_NAMES).collect(Collectors.joining(" ")));
     }
+  }
+
+  private Shard afterMove(Shard shard) {
+    return shard.equals(node.map().first())
+        ? self()
+        : new Shard(shard.id(), shard.nodes(), shard.leaving(), false);
+  }
+
+  /** Follows a shard to new addresses, unless it still replies at the old ones. */
+  private void locate(Shard listed, List<Address> nodes) {
+    if (listed.located() && !listed.lacksAll(nodes)) {
+      return;
+    }
+    ShardLink link = node.coordinator.links.get(listed.id());
+    if (listed.located() && (link == null || node.nowMs() - link.heardMs < GONE_MS)) {
+      throw new CommandError(
+          "ERR it is a copy of the shard " + listed.name() + ", or that has only just stopped");
+    }
+    node.env
+        .log()
+        .notice("The shard " + listed.name() + " calls from " + Joining.text(nodes) + ".");
+    replace(listed, new Shard(listed.id(), nodes, listed.leaving()));
+  }
+
+  private void replace(Shard shard, Shard next) {
+    List<Shard> shards = new ArrayList<>(node.map().shards());
+    shards.set(shards.indexOf(shard), next);
+    publish(node.map().with(shards));
   }
 
   private Shard self() {
@@ -146,6 +177,7 @@ final class Admission {
     ShardMap map = node.map();
     String id = caller.shard.id();
     if (map != null && map.find(id) != null && !id.equals(node.own.groupId())) {
+      locate(map.find(id), caller.shard.nodes());
       return "OK";
     }
     if (caller.map != null && caller.map.first().id().equals(node.own.groupId())) {
@@ -189,7 +221,9 @@ final class Admission {
       }
     }
     if (isRelaxed()) {
-      acceptLoss(node.nodes().getFirst());
+      if (!isListening()) { // Another shard may have a later map.
+        acceptLoss(node.nodes().getFirst());
+      }
       return null;
     }
     return "it waits for " + lostFirstGroup();
@@ -280,13 +314,10 @@ final class Admission {
 
   void drain(Address address) {
     Shard shard = shardAt(address);
-    Shard leaving = new Shard(shard.id(), shard.nodes(), true);
-    publish(
-        node.map()
-            .with(
-                node.map().shards().stream()
-                    .map(each -> each.equals(shard) ? leaving : each)
-                    .toList()));
+    if (!shard.leaving()) {
+      node.coordinator.rebalancer.requireRoomWithout(shard);
+      replace(shard, new Shard(shard.id(), shard.nodes(), true, shard.located()));
+    }
   }
 
   void drop(Shard shard) {

@@ -14,6 +14,9 @@ final class Joining implements RespLink.Events {
   /** The reply of a first group that has lost the shared state, and wants this shard's copy. */
   static final String SEND_STATE = "STATE";
 
+  /** The note of a removed shard, whose copies of the map and the users are outdated. */
+  private static final String LEFT = "removed";
+
   static final long REPEAT_MS = 200;
   private static final long UNPOLLED_MS = 2 * ShardLink.POLL_MS;
 
@@ -58,7 +61,11 @@ final class Joining implements RespLink.Events {
       return;
     }
     calledMs = node.nowMs();
-    if (primary == null) {
+    if (node.entries.note(LEFT) != null) {
+      waitFor(
+          "nothing: this shard has been removed. Stop it, or delete its nodes' files to add it"
+              + " again");
+    } else if (primary == null) {
       problem = "the first group: " + node.directory.first().problem("node");
     } else if (node.map() == null && !node.group.sharding().isUnanimous()) {
       waitFor("all nodes of this group to run with the same vigil-shards directives");
@@ -93,10 +100,8 @@ final class Joining implements RespLink.Events {
     } else if (reply instanceof Reply.Bulk answer && answer.text().equals(SEND_STATE)) {
       sendsState = true;
     } else if (reply instanceof Reply.Bulk answer && answer.text().equals(REMOVED)) {
-      waitFor(
-          "nothing: this shard has been removed. Stop it, or delete its nodes' files to add it"
-              + " again");
-      if (node.own.isSettled() && node.own.isFree()) {
+      if (node.own.isFree() && node.entries.mayPublish()) {
+        node.entries.note(LEFT, "1");
         node.own.unsettle();
       }
     }

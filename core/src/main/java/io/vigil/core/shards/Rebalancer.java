@@ -223,12 +223,9 @@ final class Rebalancer {
 
   private void begin(ShardLink source, ShardLink target, int wanted) {
     ShardHost.Load from = source.report.load();
-    ShardHost.Load to = target.report.load();
+
     long slotBytes = 1 + Math.max(0, from.usedBytes() - from.wholeBytes()) / source.report.slots();
-    long room =
-        to.evicts()
-            ? Long.MAX_VALUE
-            : to.limitBytes() - to.limitBytes() / HEADROOM - to.usedBytes();
+    long room = roomBytes(target.report.load());
     if (!source.report.fit() || !target.report.fit()) {
       waitingFor =
           "all nodes of the shard " + name(source.report.fit() ? target : source) + " to be online";
@@ -244,6 +241,34 @@ final class Rebalancer {
       source.report.ledger().owned().stream().limit(end).skip(start).forEach(slots::set);
       move = new Move(source, target, slots);
       source.order("MOVE", target.id, slots);
+    }
+  }
+
+  private static long roomBytes(ShardHost.Load load) {
+    return load.evicts()
+        ? Long.MAX_VALUE / ShardMap.MAX_SHARDS
+        : load.limitBytes() - load.limitBytes() / HEADROOM - load.usedBytes();
+  }
+
+  /** A drain that does not fit would fill the other shards, and never end. */
+  void requireRoomWithout(Shard leaving) {
+    long spareBytes = 0;
+    for (Shard shard : node.map().shards()) {
+      ShardLink link = coordinator.links.get(shard.id());
+      if (link == null || link.report == null) {
+        return; // Nothing moves before all shards reply.
+      }
+      ShardHost.Load load = link.report.load();
+      spareBytes +=
+          shard.leaving() || shard.equals(leaving)
+              ? -load.usedBytes()
+              : Math.max(0, roomBytes(load));
+    }
+    if (spareBytes < 0) {
+      throw new CommandError(
+          "ERR The other shards lack "
+              + -spareBytes
+              + " bytes for its keys. Add memory or a shard first");
     }
   }
 

@@ -133,6 +133,11 @@ public final class Shards {
     return map == null || map.find(own.groupId()) == null ? null : map;
   }
 
+  /** True if this group has moved or is a copy, so that the map's addresses may be another's. */
+  boolean isDisplaced() {
+    return map() != null && map.find(own.groupId()).lacksAll(settings.vigilGroup.get());
+  }
+
   boolean isFirst() {
     if (map() != null) {
       return map.first().id().equals(own.groupId());
@@ -260,12 +265,11 @@ public final class Shards {
     if (!own.isPrimary() || replication.consensus().isViewFinal()) {
       announcedSlots = SlotRanges.text(own.isSettled() ? own.ledger().owned() : slots.owned());
     }
-    directory.offer(map());
+    boolean offers = map() != null && !isDisplaced();
+    directory.offer(offers ? map : null);
     announce.accept(
         new NodeReport.Sharding(
-            announcedSlots,
-            settings.vigilShardsClusterPort.getInt(),
-            map() == null ? "" : mapText));
+            announcedSlots, settings.vigilShardsClusterPort.getInt(), offers ? mapText : ""));
   }
 
   long nowMs() {
@@ -302,7 +306,7 @@ public final class Shards {
           "vigil_shards_member" + index++,
           "nodes="
               + shard.name()
-              + (",primary=" + (shard.primary() == null ? "" : shard.primary().joined()))
+              + (",primary=" + (shard.isReachable(shard.primary()) ? shard.primary().joined() : ""))
               + (",slots=" + directory.slotsOf(shard).cardinality())
               + (",leaving=" + (shard.isLeaving() ? 1 : 0))
               + (",id=" + Objects.requireNonNullElse(shard.id(), "")));

@@ -3,6 +3,7 @@ package io.vigil.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.router.ShardMap;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -299,6 +300,89 @@ class ShardsTest {
     long before = scenario.scheduler.executed();
     scenario.run(2_000);
     return (scenario.scheduler.executed() - before) / groups.nodes().size();
+  }
+
+  /** Starts copies of a shard's machines at the addresses of the shard {@code at}. */
+  private List<SimMachine> copy(List<SimMachine> nodes, int at, int first) {
+    List<SimMachine> copies = new ArrayList<>();
+    for (int i = 0; i < nodes.size(); i++) {
+      String config =
+          ShardedGroups.line("vigil-group", at) + ShardedGroups.line("vigil-shards", first);
+      SimMachine copy = scenario.server(ShardedGroups.addresses(at).get(i).host(), config).kill();
+      String own = copy.config();
+      copies.add(copy.restore(nodes.get(i).disk().copy()).config(own).start());
+    }
+    return copies;
+  }
+
+  private static void assertAllKeys(SimMachine node) {
+    assertThat(node.call("DBSIZE")).isEqualTo("" + KEYS);
+  }
+
+  @Test
+  void aCopyLeavesTheOriginalShardsAlone() {
+    ShardedGroups groups = filled();
+    groups.add();
+    groups.awaitBalanced(2);
+    List<SimMachine> staging = copy(groups.shard(0), 4, 4);
+    copy(groups.shard(1), 5, 0);
+    scenario.run(7_000);
+    assertThat(groups.status()).contains("state:balanced").doesNotContain("10.1.5.", "10.1.6.");
+    assertThat(groups.primary(1).call("INFO", "replication")).doesNotContain("10.1.5.");
+
+    staging.forEach(node -> node.call("CONSISTENCY", "FORK"));
+    scenario.run(3_000);
+    staging.getFirst().require("FLUSHALL");
+    assertAllKeys(groups.primary(1));
+  }
+
+  @Test
+  void allShardsMoveToNewAddresses() {
+    ShardedGroups groups = filled();
+    groups.add();
+    groups.awaitBalanced(2);
+    groups.nodes().forEach(SimMachine::kill);
+    List<SimMachine> second = copy(groups.shard(1), 5, 4);
+    scenario.run(1_000);
+    List<SimMachine> first = copy(groups.shard(0), 4, 4);
+    scenario.run(4_000);
+    assertThat(first.getFirst().call("SHARDS", "STATUS")).contains("state:balanced", "10.1.6.1");
+    assertAllKeys(first.getLast());
+    assertAllKeys(second.getLast());
+  }
+
+  @Test
+  void aDeadShardHasNoPrimaryInInfo() {
+    ShardedGroups groups = ShardedGroups.start(scenario, 2);
+    groups.shard(1).forEach(SimMachine::kill);
+    scenario.run(100);
+    assertThat(groups.primary(0).info("vigil_shards_member1")).contains("primary=,");
+  }
+
+  @Test
+  void aDrainThatDoesNotFitIsRefused() {
+    ShardedGroups groups = ShardedGroups.start(scenario, 2);
+    for (int i = 0; i < 100; i++) {
+      groups.primary(0).require("SET", "k" + i, "x".repeat(20_000));
+    }
+    long usedBytes = Long.parseLong(groups.primary(0).info("used_memory"));
+    groups.primary(0).require("CONFIG", "SET", "maxmemory", "" + (usedBytes + 500_000));
+    scenario.run(1_000);
+    assertThat(groups.primary(0).call("SHARDS", "REMOVE", "10.1.2.1:6379"))
+        .contains("other shards lack");
+    assertThat(groups.status()).doesNotContain("leaving");
+  }
+
+  @Test
+  void aRemovedShardGivesANewFirstGroupNothing() {
+    ShardedGroups groups = ShardedGroups.start(scenario, 2, "vigil-group-durability memory");
+    groups.primary(0).require("ACL", "SETUSER", "old");
+    groups.primary(0).require("SHARDS", "REMOVE", "10.1.2.1:6379");
+    scenario.awaitLog("This group is not a working shard. It waits for nothing", 10_000);
+    wipe(groups.shard(0));
+    scenario.run(4_000);
+    assertThat(groups.status()).contains("shards:1\r");
+    assertThat(groups.primary(0).call("ACL", "GETUSER", "old")).isEqualTo("nil");
   }
 
   @Test
