@@ -54,8 +54,8 @@ class ShardClientsIT {
         entries.forEach(Applications::awaitWork);
         tallies(entries).forEach(Tally::forgetErrors);
 
-        // Redisson starts with a script over two slots, to find out whether it has a cluster.
-        assertThat(GroupProcesses.ask(shards.entry, "SHARDS", "SPREAD").utf8()).isEqualTo("OK");
+        InfoFields status = shards.await("a status", each -> each.has("cross_slot_commands"));
+        assertThat(status.text("cross_slot_commands")).isEmpty();
         GroupProcesses second = shards.add();
         shards.killDuringMove("from");
         shards.awaitBalanced(2);

@@ -2,6 +2,7 @@ package io.vigil.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.observe.InfoFields;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,13 +40,12 @@ class ShardsClusterClientIT {
         GroupProcesses leaving = shards.add();
         shards.add();
         shards.killDuringMove("from");
-        shards.awaitBalanced(3);
+        benchmarkUntilBalanced(shards, 3);
         awaitRound(counters);
-        benchmark(port);
 
         shards.remove(leaving);
         shards.killDuringMove("to");
-        shards.awaitBalanced(2);
+        benchmarkUntilBalanced(shards, 2);
         leaving.close();
         awaitRound(counters);
         benchmark(port);
@@ -68,6 +68,22 @@ class ShardsClusterClientIT {
                 && all.stream().skip(from).allMatch(ShardsClusterClientIT::isReply);
           });
     }
+  }
+
+  /** It ends, as with Redis Cluster, if a node dies or one that had no slots gets some. */
+  private void benchmarkUntilBalanced(ShardProcesses shards, int count) throws IOException {
+    InfoFields status =
+        shards.await(
+            "slots on every shard",
+            each ->
+                each.numbered("shard").stream().filter(shard -> shard.number("slots") > 0).count()
+                    >= count);
+    do {
+      System.out.println("redis-benchmark with " + status.text("slots_to_move") + " slots to move");
+      benchmark(GroupProcesses.clusterPort(shards.entry));
+      status = shards.await("a status", each -> each.has("state"));
+    } while (!status.is("state", "balanced"));
+    shards.awaitBalanced(count);
   }
 
   private void benchmark(int port) throws IOException {
@@ -123,6 +139,6 @@ class ShardsClusterClientIT {
         errors(counter).stream().map(error -> error.split(" ", 2)[1]).distinct().toList());
     assertThat(unanswered).as(counter.library).isLessThanOrEqualTo(KILLS);
     assertThat(errors(counter))
-        .noneMatch(error -> error.matches(".*(MOVED|CROSSSLOT|CLUSTERDOWN).*"));
+        .noneMatch(error -> error.matches(".*(MOVED|CROSSSLOT|CLUSTERDOWN|MASTERDOWN|LOADING).*"));
   }
 }

@@ -22,7 +22,8 @@ public final class ConsistencyCheck {
     this.options = options;
     this.programs = programs;
     this.directory = directory;
-    history = new History(new Rng(options.seed()), List.of(Deployment.TAG), this::elapsedMs);
+    List<String> tags = options.shards() ? Resharding.TAGS : List.of(Deployment.TAG);
+    history = new History(new Rng(options.seed()), tags, this::elapsedMs);
   }
 
   /** The working directory must be the root of the clone. */
@@ -82,23 +83,31 @@ public final class ConsistencyCheck {
   private void runFailovers(Deployment deployment) throws IOException {
     Poll.value("the nodes to start", deployment::healthyPrimary);
     try (Clients clients = new Clients(deployment, history)) {
-      Random random = new Random(options.seed());
-      Faults faults = new Faults(deployment, clients, random);
-
-      Member primary = awaitRecovery(deployment, clients);
-      for (int round = 0, failovers = 0; failovers < options.failovers(); round++) {
-
-        Faults.Kind kind = faults.choose(round);
-        faults.run(kind, primary);
-        Member next = awaitRecovery(deployment, clients);
-        failovers += next == primary ? 0 : 1;
-        System.out.printf(
-            "%7.1f s  %d/%d  %-17s %s -> %s%n",
-            elapsedMs() / 1e3, failovers, options.failovers(), kind, primary, next);
-        primary = next;
+      if (options.shards()) {
+        new Resharding(deployment, clients, this::report).run();
+      } else {
+        runFaults(deployment, clients);
       }
       clients.finish();
     }
+  }
+
+  private void runFaults(Deployment deployment, Clients clients) throws IOException {
+    Faults faults = new Faults(deployment, clients, new Random(options.seed()));
+    Member primary = awaitRecovery(deployment, clients);
+    for (int round = 0, failovers = 0; failovers < options.failovers(); round++) {
+      Faults.Kind kind = faults.choose(round);
+      faults.run(kind, primary);
+      Member next = awaitRecovery(deployment, clients);
+      failovers += next == primary ? 0 : 1;
+      report(
+          "%d/%d  %-17s %s -> %s".formatted(failovers, options.failovers(), kind, primary, next));
+      primary = next;
+    }
+  }
+
+  private void report(String step) {
+    System.out.printf("%7.1f s  %s%n", elapsedMs() / 1e3, step);
   }
 
   private static Member awaitRecovery(Deployment deployment, Clients clients) throws IOException {

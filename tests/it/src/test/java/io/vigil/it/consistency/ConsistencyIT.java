@@ -38,6 +38,12 @@ class ConsistencyIT {
 
   @Test
   @Tag("slow")
+  void shardsAreLinearizableWhileTheyGrowAndShrink() throws IOException {
+    assertThat(failureOf("--shards --down-after 2000")).isNull();
+  }
+
+  @Test
+  @Tag("slow")
   void aClusterIsLinearizableUnderEveryFault() throws IOException {
     assertThat(failureOf("--cluster --failovers 8")).isNull();
   }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,8 +29,12 @@ final class Deployment implements AutoCloseable {
   /** Three Sentinels, or the single nodes of two more shards; none in a self-managed group. */
   final List<Member> managers = new ArrayList<>();
 
+  /** With {@code --shards}, the groups that have been started, {@link #servers} first. */
+  final List<List<Member>> shards = new CopyOnWriteArrayList<>(List.of(servers));
+
   private final Path programs;
   private final Path directory;
+  private int lastHost;
 
   /** Random, so that concurrent runs do not meet. */
   private final String subnet =
@@ -54,7 +59,7 @@ final class Deployment implements AutoCloseable {
     if (options.cluster()) {
       configureCluster();
     } else if (options.group()) {
-      configureGroup();
+      configureGroup(servers);
     } else {
       configureSentinels();
     }
@@ -63,8 +68,22 @@ final class Deployment implements AutoCloseable {
     }
   }
 
+  /** Starts a group that joins as a shard. */
+  List<Member> addShard() throws IOException {
+    List<Member> group = new ArrayList<>();
+    for (int i = 0; i < options.nodes(); i++) {
+      group.add(newMember("vigil-server"));
+    }
+    configureGroup(group);
+    shards.add(group);
+    for (Member member : group) {
+      member.start();
+    }
+    return group;
+  }
+
   private Member newMember(String program) throws IOException {
-    InetAddress host = InetAddress.ofLiteral(subnet + (members().size() + 1));
+    InetAddress host = InetAddress.ofLiteral(subnet + ++lastHost);
     return new Member(programs.resolve(program), directory, host, freePort(host, 7_000), network);
   }
 
@@ -94,13 +113,16 @@ final class Deployment implements AutoCloseable {
         .formatted(options.strong() ? "strong" : "async", server.ip, server.port);
   }
 
-  private void configureGroup() throws IOException {
-    String list =
-        servers.stream().map(each -> each.ip + ":" + each.port).collect(Collectors.joining(" "));
-    for (Member server : servers) {
+  private void configureGroup(List<Member> group) throws IOException {
+    for (Member server : group) {
       server.configure(
-          "vigil-group %s\nvigil-group-timeout %d\n".formatted(list, options.downAfterMs()));
+          "vigil-group %s\nvigil-group-timeout %d\n".formatted(list(group), options.downAfterMs())
+              + (options.shards() ? "vigil-shards " + list(servers) + "\n" : ""));
     }
+  }
+
+  private static String list(List<Member> group) {
+    return group.stream().map(Member::address).collect(Collectors.joining(" "));
   }
 
   private void configureSentinels() throws IOException {
@@ -167,7 +189,13 @@ final class Deployment implements AutoCloseable {
   }
 
   List<Member> members() {
-    return Stream.concat(servers.stream(), managers.stream()).toList();
+    return Stream.concat(shards.stream().flatMap(List::stream), managers.stream()).toList();
+  }
+
+  /** With {@code --shards}, every node takes every command. */
+  Member anyNode() {
+    List<Member> all = members();
+    return all.get(ThreadLocalRandom.current().nextInt(all.size()));
   }
 
   /** Those that clients ask for the primary. */

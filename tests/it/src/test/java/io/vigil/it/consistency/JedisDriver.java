@@ -21,15 +21,17 @@ import redis.clients.jedis.util.JedisClusterCRC16;
 
 /** Jedis over RESP2, with the connection providers of its Sentinel and Cluster clients. */
 final class JedisDriver implements Driver {
+  private final Deployment deployment;
+  private final JedisClientConfig config =
+      DefaultJedisClientConfig.builder().resp2().timeoutMillis(1_000).build();
   private final ConnectionProvider provider;
 
   JedisDriver(Deployment deployment) {
+    this.deployment = deployment;
     Set<HostAndPort> seeds =
         deployment.seeds().stream()
             .map(each -> new HostAndPort(each.ip, each.port))
             .collect(Collectors.toSet());
-    JedisClientConfig config =
-        DefaultJedisClientConfig.builder().resp2().timeoutMillis(1_000).build();
     provider =
         deployment.options.cluster()
             ? new ClusterConnectionProvider(seeds, config)
@@ -40,6 +42,11 @@ final class JedisDriver implements Driver {
   public Link connect(int timeoutMs) throws IOException {
     JedisLink link = null;
     try {
+      if (deployment.options.shards()) {
+        Member node = deployment.anyNode();
+        return new JedisLink(
+            new Connection(new HostAndPort(node.ip, node.port), config), timeoutMs);
+      }
       if (provider instanceof ClusterConnectionProvider cluster) {
         cluster.renewSlotCache();
         return new JedisLink(

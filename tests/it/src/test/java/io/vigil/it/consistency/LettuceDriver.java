@@ -38,12 +38,14 @@ final class LettuceDriver implements Driver {
   private static final Logger LIBRARY_LOG = Logger.getLogger("io.lettuce");
 
   private final RedisClient client = RedisClient.create();
+  private final Deployment deployment;
   private final List<RedisURI> managers;
 
   /** Null under Sentinel. */
   private final RedisClusterClient cluster;
 
   LettuceDriver(Deployment deployment) {
+    this.deployment = deployment;
     LIBRARY_LOG.setLevel(Level.SEVERE); // It warns of every lookup at a node that is down.
     // After a reconnect, Lettuce would send the unanswered commands again.
     client.setOptions(ClientOptions.builder().autoReconnect(false).build());
@@ -68,7 +70,8 @@ final class LettuceDriver implements Driver {
     StatefulRedisConnection<String, String> connection = null;
     try {
       connection = client.connect(primary().withTimeout(CONNECT_TIMEOUT).build());
-      if (cluster == null && !connection.sync().role().getFirst().equals("master")) {
+      boolean needsPrimary = cluster == null && !deployment.options.shards();
+      if (needsPrimary && !connection.sync().role().getFirst().equals("master")) {
         throw new RedisException("not the primary");
       }
       return new LettuceLink(connection, timeoutMs);
@@ -81,6 +84,10 @@ final class LettuceDriver implements Driver {
   }
 
   private RedisURI.Builder primary() throws IOException {
+    if (deployment.options.shards()) {
+      Member node = deployment.anyNode();
+      return RedisURI.Builder.redis(node.ip, node.port);
+    }
     if (cluster == null) {
       RedisURI.Builder builder = RedisURI.builder().withSentinelMasterId(Deployment.NAME);
       managers.forEach(builder::withSentinel);

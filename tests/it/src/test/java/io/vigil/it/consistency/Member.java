@@ -37,6 +37,10 @@ final class Member {
     this.port = network.expose(host, ownPort);
   }
 
+  String address() {
+    return ip + ":" + port;
+  }
+
   /** A node id for the cluster bus or the Sentinels. */
   String id() {
     return "%040x".formatted(host.getAddress()[3]);

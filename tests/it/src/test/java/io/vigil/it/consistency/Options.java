@@ -7,6 +7,7 @@ import java.util.List;
 record Options(
     boolean cluster,
     boolean group,
+    boolean shards,
     int nodes,
     int failovers,
     int downAfterMs,
@@ -21,6 +22,7 @@ record Options(
         --failovers N     end after the primary has changed N times (default 10)
         --cluster         use a cluster instead of Sentinels
         --group           use a self-managed group (vigil-group) instead of Sentinels
+        --shards          grow one group to three shards and shrink them to two, and kill a primary in each step
         --nodes N         data nodes of the group, or of the tested shard (3 to 9, default 3)
         --down-after MS   down-after-milliseconds, cluster-node-timeout or vigil-group-timeout (default 500)
         --async           run without strong consistency, to see the check fail
@@ -32,9 +34,10 @@ record Options(
   static Options parse(String... arguments) {
     boolean cluster = false;
     boolean group = false;
+    boolean shards = false;
     boolean strong = true;
     int nodes = 3;
-    int failovers = 10;
+    int failovers = 0;
     int downAfterMs = 500;
     long seed = System.currentTimeMillis() % 1_000_000;
     for (Iterator<String> rest = List.of(arguments).iterator(); rest.hasNext(); ) {
@@ -42,6 +45,7 @@ record Options(
       switch (name) {
         case "--cluster" -> cluster = true;
         case "--group" -> group = true;
+        case "--shards" -> shards = true;
         case "--async" -> strong = false;
         case "--nodes" -> nodes = number(name, rest, 3, 9);
         case "--failovers" -> failovers = number(name, rest, 1, 10_000);
@@ -50,10 +54,18 @@ record Options(
         default -> throw new IllegalArgumentException("unknown option '" + name + "'; see --help");
       }
     }
-    if (group && (cluster || !strong)) {
-      throw new IllegalArgumentException("--group goes with neither --cluster nor --async");
+    if ((group || shards) && (cluster || !strong)) {
+      throw new IllegalArgumentException(
+          (shards ? "--shards" : "--group") + " goes with neither --cluster nor --async");
     }
-    return new Options(cluster, group, nodes, failovers, downAfterMs, strong, seed);
+    if (shards && failovers != 0) {
+      throw new IllegalArgumentException("--shards has a fixed number of failovers");
+    }
+    if (failovers == 0) {
+      failovers = shards ? Resharding.FAILOVERS : 10;
+    }
+    return new Options(
+        cluster, group || shards, shards, nodes, failovers, downAfterMs, strong, seed);
   }
 
   private static int number(String name, Iterator<String> rest, int min, int max) {
