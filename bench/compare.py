@@ -26,6 +26,7 @@ from group_speed import forwarded_rows, idle_rows, level_rows
 from group_sync import group_stall_rows, group_sync_rows
 from production import SCENARIOS, TLS_PORT_OFFSET, Scenario, create_certificate, measure
 from servers import Server
+from shards import move_rows, other_shard_rows, own_shard_rows, shard_pipeline_rows
 
 PREVIOUS_RELEASE, PREVIOUS_COMMIT = "0.3.0", "a1f0ea21"
 CPU = "CPU per command, µs"
@@ -93,6 +94,10 @@ ROWS: dict[str, Callable[[argparse.Namespace], Iterator[Row]]] = {
     "memory": partial(level_rows, "memory"),
     "everysec": partial(level_rows, "everysec"),
     "forwarded": forwarded_rows,
+    "shard-own": own_shard_rows,
+    "shard-other": other_shard_rows,
+    "shard-pipeline": shard_pipeline_rows,
+    "shard-move": move_rows,
     "idle": idle_rows,
     "sync": partial(sync_rows, apart=False),
     "sync-apart": partial(sync_rows, apart=True),
@@ -137,6 +142,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--seconds", type=float, default=2, help="of a round of a group's rows, or a warm-up round of tail")
     parser.add_argument("--idle-seconds", type=float, default=180, help="before an idle node is measured")
     parser.add_argument("--sync-keys", type=int, default=3_000_000, help="keys in a full sync")
+    parser.add_argument("--move-keys", type=int, default=1_000_000, help="keys in shard-move, of which half move")
     parser.add_argument("--stall-megabytes", type=int, default=2000, help="of data on each node in group-stalls")
     parser.add_argument("--durability", choices=("always", "everysec"), default="everysec", help="of group-stalls")
     parser.add_argument("--tail-keys", type=int, default=10_000_000, help="keys in the open-loop run")
@@ -145,7 +151,8 @@ def parse_arguments() -> argparse.Namespace:
     args.rows = args.rows.split(",")
     if not set(args.rows) <= set(ROWS):
         parser.error(f"--rows accepts {', '.join(ROWS)}")
-    if args.warm_up < 0 or args.idle_seconds <= 0 or min(args.rounds, args.scale, args.seconds, args.sync_keys, args.tail_keys, args.tail_seconds) <= 0:
+    if args.warm_up < 0 or args.idle_seconds <= 0 or min(args.rounds, args.scale, args.seconds, args.sync_keys, args.move_keys, args.tail_keys,
+                                                         args.tail_seconds) <= 0:
         parser.error("counts and durations must be positive")
     if "sync-apart" in args.rows and len(os.sched_getaffinity(0)) < 2:
         parser.error("sync-apart needs two CPUs")

@@ -11,6 +11,7 @@ from contextlib import ExitStack
 from pathlib import Path
 from typing import NamedTuple, TypeVar
 
+from clusters import SLOTS
 from servers import Server
 
 ROOT = Path(__file__).resolve().parent.parent
@@ -90,7 +91,8 @@ def compiled(name: str, *flags: str) -> Path:
     return program
 
 
-def load(work: str, port: int, keys: int, clients: int = 1, seconds: float = 0, rate: int = 0, depth: int = 1) -> Load:
+def load(work: str, port: int, keys: int, clients: int = 1, seconds: float = 0, rate: int = 0, depth: int = 1,
+         slots: int = SLOTS) -> Load:
     """See load.c."""
-    command = [str(word) for word in (compiled("load"), work, port, clients, keys, seconds, rate, depth)]
+    command = [str(word) for word in (compiled("load"), work, port, clients, keys, seconds, rate, depth, slots)]
     return Load(*map(float, subprocess.run(command, stdout=subprocess.PIPE, text=True, check=True).stdout.split()))

@@ -38,10 +38,11 @@ CACHE = workloads(("SET", "set"), ("nine GETs to one SET", "reads"))
 FORWARDED = workloads(("SET", "set"), ("GET", "get"))
 
 
-def start_group(cleanup: ExitStack, build: Build, port: int, level: str) -> list[Server]:
+def start_group(cleanup: ExitStack, build: Build, port: int, level: str, *options: str) -> list[Server]:
     """Returns the nodes, the primary first."""
     members = [f"127.0.0.1:{port + index}" for index in range(3)]
-    nodes = [start(cleanup, build, port + index, "--vigil-group-durability", level, "--vigil-group", *members) for index in range(3)]
+    nodes = [start(cleanup, build, port + index, "--vigil-group-durability", level, "--vigil-group", *members, *options)
+             for index in range(3)]
     primary = wait_until(lambda: serving_primary(nodes), "the group to form")
     return sorted(nodes, key=lambda node: node is not primary)
 

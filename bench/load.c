@@ -1,7 +1,7 @@
 /*
  * A load generator that costs little more than its system calls, for RESP servers and etcd.
  *
- *   load WORK PORT CLIENTS KEYS SECONDS RATE [DEPTH]
+ *   load WORK PORT CLIENTS KEYS SECONDS RATE [DEPTH [SLOTS]]
  *
  * WORK   set       SET of a random key to 100 bytes
  *        waitaof   the same with WAITAOF 1 1 0 in the same packet
@@ -14,6 +14,7 @@
  * RATE   0: each client waits for its reply. Otherwise requests per second on a fixed schedule,
  *        with latency counted from the scheduled time, so that a pause delays all that fall into it.
  * DEPTH  requests that a client sends at once, without a RATE; 1 by default
+ * SLOTS  random keys are of the hash slots below this; 16384 by default
  *
  * Prints requests per second, the p99, p99.9, worst and median latency in milliseconds, and the number of replies.
  * Any error reply ends it with status 1.
@@ -32,13 +33,15 @@
 #include <time.h>
 
 enum { VALUE_BYTES = 100, KEY_BYTES = 16, MAX_REQUEST_BYTES = 512, FILL_BATCH = 500, MAX_DEPTH = 64, PATIENCE_S = 60 };
-enum { BUCKET_BITS = 8, BUCKETS = 64 << BUCKET_BITS };
+enum { SLOTS = 16384, BUCKET_BITS = 8, BUCKETS = 64 << BUCKET_BITS };
 enum { DATA = 0, HEADERS = 1, RESET = 3, SETTINGS = 4, PING = 6, GOAWAY = 7, WINDOW_UPDATE = 8 };
 enum { END_STREAM = 1, ACK = 1, END_HEADERS = 4, FRAME_HEADER_BYTES = 9 };
 
 static const int64_t SECOND = 1000000000;
 static const char *const WORK_NAMES[] = {"set", "waitaof", "etcd", "cache", "get", "reads", "fill", "fill-ttl"};
 static enum work { SET, WAITAOF, ETCD, CACHE, GET, READS, FILL, FILL_TTL, WORKS } work;
+
+static long *chosen; /* the keys that may be used; NULL for all */
 
 struct client {
   int socket, index;
@@ -135,7 +138,7 @@ static char *put_grpc(char *at, long key, int64_t earlier_calls) {
 static void send_request(struct client *client) {
   char request[MAX_DEPTH * MAX_REQUEST_BYTES], *end = request;
   for (int i = 0; i < depth; i++, client->sent++) {
-    long key = random() % keys;
+    long key = chosen ? chosen[random() % keys] : random() % keys;
     end = work == ETCD ? put_grpc(end, key, client->sent) : put_resp(end, key);
   }
   client->sent_at = now();
@@ -244,17 +247,36 @@ static void run(struct client *all, int epoll, int64_t end) {
   }
 }
 
+static void choose_keys(int slots) {
+  long count = 0;
+  chosen = malloc(keys * sizeof *chosen);
+  require(chosen != NULL, "load");
+  for (long key = 0; key < keys; key++) {
+    char name[MAX_REQUEST_BYTES];
+    uint16_t crc = 0;
+    sprintf(name, "key:%012ld", key);
+    for (int i = 0; i < KEY_BYTES; i++) {
+      crc ^= name[i] << 8;
+      for (int bit = 0; bit < 8; bit++) crc = crc << 1 ^ (crc & 0x8000 ? 0x1021 : 0);
+    }
+    if (crc % SLOTS < slots) chosen[count++] = key;
+  }
+  if (count == 0) fail("no key is in these SLOTS", "", 0);
+  keys = count;
+}
+
 int main(int count, char **arguments) {
-  bool complete = count == 7 || count == 8;
+  bool complete = count >= 7 && count <= 9;
   while (complete && work < WORKS && strcmp(arguments[1], WORK_NAMES[work]) != 0) work++;
-  if (!complete || work == WORKS) fail("usage: load WORK PORT CLIENTS KEYS SECONDS RATE [DEPTH]", "", 0);
+  if (!complete || work == WORKS) fail("usage: load WORK PORT CLIENTS KEYS SECONDS RATE [DEPTH [SLOTS]]", "", 0);
   clients = work >= FILL ? 1 : atol(arguments[3]);
   keys = atol(arguments[4]);
   rate = work >= FILL ? 0 : atol(arguments[6]);
   if (clients < 1 || keys < 1 || rate < 0) fail("CLIENTS and KEYS must be positive, and RATE at least 0", "", 0);
-  depth = count == 8 ? atol(arguments[7]) : 1;
+  depth = count >= 8 ? atol(arguments[7]) : 1;
   if (depth < 1 || depth > (rate ? 1 : MAX_DEPTH)) fail("DEPTH must be 1 to 64, and 1 with a RATE", "", 0);
   if (rate && work == ETCD) fail("etcd takes no RATE: its calls may end out of order", "", 0);
+  if (count == 9 && work < FILL && atoi(arguments[8]) < SLOTS) choose_keys(atoi(arguments[8]));
   memset(value, 'x', VALUE_BYTES);
   srandom(now());
   prctl(PR_SET_TIMERSLACK, 10000);

@@ -27,13 +27,15 @@ class ShardsClusterClientIT {
         new ShardProcesses(folder, "--requirepass", "", "--vigil-group-timeout", "2000")) {
       shards.start();
       int port = GroupProcesses.clusterPort(shards.entry);
+      // Debian's redis-py 4 cannot refresh its slots after a lost connection.
+      Path python = Programs.root().resolve(".build/packages/redis-py/bin/python");
       List<ClusterCounter> counters;
       try (ClusterCounter jedis = ClusterCounter.jedis(port);
           ClusterCounter lettuce = ClusterCounter.lettuce(port);
           ClusterCounter ioredis =
               ClusterCounter.script("ioredis", "node", "cluster_counter.js", port);
           ClusterCounter redisPy =
-              ClusterCounter.script("redis-py", "/usr/bin/python3", "cluster_counter.py", port)) {
+              ClusterCounter.script("redis-py", python.toString(), "cluster_counter.py", port)) {
         counters = List.of(jedis, lettuce, ioredis, redisPy);
         awaitRound(counters);
 
