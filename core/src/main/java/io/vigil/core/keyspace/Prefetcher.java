@@ -33,6 +33,9 @@ final class Prefetcher {
     int count = keys.count();
     for (int i = 0; i < count; i++) {
       hashes[i] = records.keyHash(keys.array(), keys.offset(i), keys.length(i));
+    }
+    // Where keys are kept by slot, each has a table of its own to be read.
+    for (int i = 0; i < count; i++) {
       lines[i] = table.homeLine(hashes[i]);
     }
     // A key that is not in its home bucket is in the next one.
