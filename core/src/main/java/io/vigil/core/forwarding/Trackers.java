@@ -5,6 +5,7 @@ import static io.vigil.core.relay.ConnectionState.CACHING_CHOSEN;
 import static io.vigil.core.relay.ConnectionState.NO_LOOP;
 import static io.vigil.core.relay.ConnectionState.OPT_IN;
 import static io.vigil.core.relay.ConnectionState.OPT_OUT;
+import static io.vigil.core.relay.ConnectionState.RESP3;
 import static io.vigil.core.relay.ConnectionState.TRACKING;
 
 import io.vigil.core.command.common.Services;
@@ -27,17 +28,22 @@ final class Trackers {
   }
 
   void restore(Session session, ConnectionState state) {
+    if (state.has(RESP3)) {
+      services.tracking().redirectAgainTo(session);
+    }
     if (!state.has(TRACKING)) {
       return;
     }
     CacheMode mode = new CacheMode();
     mode.set(state.has(BROADCAST), state.has(OPT_IN), state.has(OPT_OUT), state.has(NO_LOOP), null);
     mode.choose(state.has(CACHING_CHOSEN));
+    if (state.redirectId() != 0) {
+      mode.awaitRedirect(state.redirectId());
+    }
     services.tracking().enable(session, mode, state.prefixes());
     if (state.redirectId() == 0) {
       services.tracking().invalidateAll(session);
     } else {
-      mode.awaitRedirect(state.redirectId());
       findTarget(session, mode, RETRIES);
     }
   }

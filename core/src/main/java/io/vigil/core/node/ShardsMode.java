@@ -1,7 +1,6 @@
 package io.vigil.core.node;
 
 import io.vigil.core.config.Settings;
-import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.forwarding.HomeShard;
 import io.vigil.core.link.Dialer;
 import io.vigil.core.persist.store.DataSet;
@@ -23,7 +22,6 @@ final class ShardsMode extends GroupMode {
   private GuardWiring guard;
   private Shards shards;
   private Router router;
-  private Timer loadingTimer;
 
   ShardsMode(Node node) {
     super(node);
@@ -103,27 +101,12 @@ final class ShardsMode extends GroupMode {
   @Override
   public void open() {
     super.open();
-    router.refresh();
-    watchWhileLoading();
-  }
-
-  /** The router needs no data, so a node that loads its files can serve its clients. */
-  private void watchWhileLoading() {
-    loadingTimer =
-        node.env
-            .timers()
-            .schedule(
-                Directory.TICK_MS,
-                () -> {
-                  directory.tick();
-                  watchWhileLoading();
-                });
+    router.startWhileLoading();
   }
 
   @Override
   public void start() {
     super.start();
-    loadingTimer.cancel();
     router.start();
     shards.start();
   }
@@ -136,9 +119,6 @@ final class ShardsMode extends GroupMode {
   @Override
   public void stop() {
     super.stop();
-    if (loadingTimer != null) {
-      loadingTimer.cancel();
-    }
     shards.stop();
     router.stop();
   }

@@ -46,6 +46,10 @@ final class Dispatch {
   private long version;
   private long retryAtMs;
   private long rewoundMs;
+  private boolean wasInFlight;
+
+  /** Until then the unsent requests have waited for earlier ones, and not for a shard. */
+  private long heldUpMs;
 
   Dispatch(RoutedClient client) {
     this.client = client;
@@ -66,6 +70,10 @@ final class Dispatch {
   }
 
   void run() {
+    if (isStuck() && wasInFlight && router.nowMs() - rewoundMs > SETTLED_MS) {
+      heldUpMs = router.nowMs();
+    }
+    wasInFlight = inFlight > 0;
     if (inFlight == 0) {
       if (rewinds && version == router.version && router.nowMs() < retryAtMs) {
         router.retry(client, RETRY_MS);
@@ -89,6 +97,7 @@ final class Dispatch {
       unsent = unsent.next;
     }
     stuck = unsent != null;
+    wasInFlight = inFlight > 0;
   }
 
   /**
@@ -315,7 +324,7 @@ final class Dispatch {
     }
     // A client that may have gone may have repeated its command elsewhere.
     long limitMs = client.session.input().hasEnded() ? SETTLED_MS : router.timeoutMs();
-    return router.nowMs() - request.stalledMs >= limitMs;
+    return router.nowMs() - Math.max(request.stalledMs, heldUpMs) >= limitMs;
   }
 
   /** For a request that cannot be sent now: true once it has waited long enough. */

@@ -105,6 +105,7 @@ final class Intake {
       suspended = false;
       needsIdle = false;
       barrier = null;
+      watch = watch != null && watch.isConfirmed() ? watch : null;
       session.input().resume();
     }
   }
@@ -183,7 +184,10 @@ final class Intake {
         join(request);
       }
       case WATCH -> {
-        watch = watch == null ? new Transaction.Watch(request.slot) : watch;
+        if (watch == null) {
+          watch = new Transaction.Watch(request.slot);
+          readNoFurtherThan(request); // Unless it fails, it ties the next transaction to its slot.
+        }
         request.watch = watch;
         refuseIfApart(request, watch.slot);
       }

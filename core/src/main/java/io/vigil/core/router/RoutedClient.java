@@ -229,7 +229,7 @@ final class RoutedClient implements Attachment {
   private static boolean isInspected(Request request, byte type) {
     return request == null
         || request.replacement != null
-        || (type == '-' && request.transaction != null);
+        || (type == '-' && (request.transaction != null || request.watch != null));
   }
 
   /** What is not read stays with the shard, under its limits. */
@@ -290,7 +290,7 @@ final class RoutedClient implements Attachment {
   private void answered(Request request, byte[] reply) {
     if (request.transaction != null) {
       request.transaction.answered(request, reply != null && Replies.isError(reply) ? reply : null);
-    } else if (request.watch != null) {
+    } else if (request.watch != null && (reply == null || !Replies.isError(reply))) {
       request.watch.confirm();
     }
     if (request.replacement != null) {
@@ -455,7 +455,7 @@ final class RoutedClient implements Attachment {
       }
     }
     lane.awaited.clear();
-    if (moved) {
+    if (moved || reason.equals(IDLE)) {
       lanes.complete();
     }
   }

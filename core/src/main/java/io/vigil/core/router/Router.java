@@ -141,7 +141,23 @@ public final class Router implements CommandRunner {
     Arrays.fill(owners, homeBackend);
   }
 
+  /** A router needs no data. Until {@link #start}, it ticks the directory for its node. */
+  public void startWhileLoading() {
+    refresh();
+    timer =
+        env.timers()
+            .schedule(
+                Directory.TICK_MS,
+                () -> {
+                  directory.tick();
+                  startWhileLoading();
+                });
+  }
+
   public void start() {
+    if (timer != null) {
+      timer.cancel();
+    }
     tick();
   }
 

@@ -43,6 +43,9 @@ final class SlotSplit extends Fanout {
 
   @Override
   boolean sendParts(Arguments words) {
+    if (error != null) {
+      return true;
+    }
     BitSet unowned = (BitSet) unanswered.clone();
     client.router.backends.forEach(each -> unowned.andNot(each.slots));
     if (!unowned.isEmpty()) {

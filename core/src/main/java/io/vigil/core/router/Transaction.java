@@ -70,6 +70,10 @@ final class Transaction {
       confirmed = true;
     }
 
+    boolean isConfirmed() {
+      return confirmed;
+    }
+
     boolean isOn(Lane other) {
       return lane == other;
     }
@@ -140,6 +144,7 @@ final class Transaction {
     }
     client.lanes.closeIf(each -> each == lane);
     lane = target;
+    client.lanes.complete();
     if (watch != null) {
       watch.moveTo(target);
     }

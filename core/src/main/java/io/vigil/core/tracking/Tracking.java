@@ -71,6 +71,7 @@ public final class Tracking {
 
   private boolean running;
   private boolean isolated;
+  private boolean hasHadRedirects;
 
   /** A command goes on later: its client has read a part of the answer. */
   private boolean suspended;
@@ -109,6 +110,7 @@ public final class Tracking {
   public void enable(Session session, CacheMode mode, List<ByteString> prefixes) {
     session.cacheMode(mode);
     clients.put(session.id(), session);
+    hasHadRedirects |= mode.redirectId() != 0;
     if (mode.isBroadcast()) {
       for (ByteString prefix : prefixes.isEmpty() ? List.of(ByteString.EMPTY) : prefixes) {
         mode.addPrefix(prefix);
@@ -124,7 +126,7 @@ public final class Tracking {
     CacheMode mode = session.cacheMode();
     if (mode != null) {
       mode.prefixes().forEach(prefix -> broadcasts.remove(prefix, session));
-      clients.remove(session.id());
+      clients.remove(session.id(), session); // A router may have opened its successor already.
       session.cacheMode(null);
     }
   }
@@ -146,6 +148,20 @@ public final class Tracking {
       }
     }
     isolated = lostMajority;
+  }
+
+  /** A router has replaced a lane, which others may have had their invalidations sent to. */
+  public void redirectAgainTo(Session target) {
+    for (Session client : hasHadRedirects ? List.copyOf(clients.values()) : List.<Session>of()) {
+      CacheMode mode = client.cacheMode();
+      if (mode != null
+          && mode.redirectId() == target.id()
+          && !mode.awaitsRedirect()
+          && mode.redirect() == null) {
+        mode.set(mode.isBroadcast(), mode.isOptIn(), mode.isOptOut(), mode.isNoLoop(), target);
+        invalidateAll(client);
+      }
+    }
   }
 
   /** Clients that are told. */

@@ -267,6 +267,8 @@ class RouterTest {
         .isEqualTo("+OK +OK +OK +QUEUED *1 :8");
     assertThat(call(client, "WATCH B", "INCR B", "MULTI", "INCR B", "EXEC"))
         .isEqualTo("+OK :9 +OK +QUEUED *-1");
+    assertThat(call(client, "WATCH A B", "WATCH A", "MULTI", "INCR A", "EXEC"))
+        .matches("-CROSSSLOT .* \\+OK \\+OK \\+QUEUED \\*1 :8");
     assertThat(call(client, "MULTI", "SELECT 1", "INCR B", "EXEC", "DBSIZE"))
         .isEqualTo("+OK +QUEUED +QUEUED *2 +OK :1 :1");
   }
@@ -438,6 +440,46 @@ class RouterTest {
     groups.awaitPrimary(0);
     scenario.run(2_000);
     assertThat(call(client, "MGET A B")).isEqualTo("*2 $1 1 $1 3");
+  }
+
+  @Test
+  void aCommandBehindABlockedOneOutlastsItsMove() {
+    start(1, "vigil-group-client-timeout 3000");
+    RawClient client = connect(replica(0)).send("BLPOP {a}list 0", "SET b 1", "INCR b");
+    groups.add();
+    groups.awaitBalanced(2);
+    assertThat(List.of(groups.ownerOf("b"), groups.ownerOf("a"))).containsExactly(0, 1);
+    scenario.run(5_000);
+    assertThat(groups.primary(1).call("RPUSH", "{a}list", "x")).isEqualTo("1");
+    assertThat(client.read(200)).endsWith("$1 x +OK :2");
+  }
+
+  @Test
+  void trackingOutlastsALaneThatIsOpenedAgain() {
+    start(2);
+    RawClient client = connect(replica(0));
+    call(client, "HELLO 3", "CLIENT TRACKING ON", "GET B");
+    call(client, "MULTI", "SELECT 0", "GET A", "EXEC");
+    call(client, "GET B");
+    groups.primary(1).require("SET", b, "1");
+    assertThat(client.read(200)).isEqualTo(fill(">2 $10 invalidate *1 $1 B"));
+  }
+
+  @Test
+  void invalidationsFollowATargetWhoseLaneAMoveHasClosed() {
+    start(1);
+    RawClient target = connect(replica(0));
+    RawClient reader = connect(replica(0));
+    target.call("HELLO 3");
+    String id = target.call("CLIENT ID").substring(1);
+    assertThat(reader.call("CLIENT TRACKING ON REDIRECT " + id)).isEqualTo("+OK");
+    target.send("BLPOP {a}list 0");
+    groups.add();
+    groups.awaitBalanced(2);
+    reader.call("GET b");
+    target.read(0);
+    groups.primary(0).require("SET", "b", "1");
+    assertThat(target.read(200)).isEqualTo(">2 $10 invalidate *1 $1 b");
   }
 
   @Test

@@ -318,6 +318,8 @@ class ShardGuardTest {
     groups.primary(0).require("CLIENT", "PAUSE", "200");
     assertThat(lane.write(part("0-3999", "DBSIZE")).read(500)).isEqualTo(":" + low);
 
+    assertThat(lane.write(part(LocalSlots.ONLY + "0-3999", "FLUSHDB typo")).read(100))
+        .isEqualTo("-ERR syntax error");
     lane.write(part("0-3999", "FLUSHDB")).read(100);
     assertThat(lane.isClosed()).isTrue();
     assertThat(groups.storedKeys(0) + groups.storedKeys(1)).isEqualTo(KEYS.size());

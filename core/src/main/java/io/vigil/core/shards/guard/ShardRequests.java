@@ -130,8 +130,11 @@ public final class ShardRequests implements CommandRunner {
       spec.handler().run(in);
       return;
     }
-    if (spec.name().equals("flushdb") && in.databaseIndex() != spreadDatabase) {
-      throw CommandError.SYNTAX; // The guard has not checked its slots.
+    boolean hasMode = in.count() == 2 && (in.is(1, "SYNC") || in.is(1, "ASYNC"));
+    // In another database, the guard has not checked the slots of FLUSHDB.
+    if ((in.count() > 1 && !hasMode)
+        || (spec.name().equals("flushdb") && in.databaseIndex() != spreadDatabase)) {
+      throw CommandError.SYNTAX;
     }
     SlotKeys keys = in.keyspace().database(spreadDatabase).slotKeys();
     Consumer<byte[]> deleted =
