@@ -27,6 +27,11 @@ final class ShardData extends SlotTransfer implements ShardHost {
 
   /** At everysec, the source would otherwise delete keys of any age that only memory holds. */
   @Override
+  public boolean delaysClients(long offset) {
+    return !isSafe(offset);
+  }
+
+  @Override
   public boolean isDurable(long offset) {
     int voters = node.replication.consensus().view().voters().size();
     return node.settings.durability() != Durability.EVERYSEC

@@ -38,10 +38,16 @@ final class OwnShard implements LedgerKeeper, MigrationSite {
   /** The ledger for which left-over keys were last looked for. */
   private SlotLedger swept;
 
+  /**
+   * The ledger against which the moves were last checked, slot by slot; null if others have news.
+   */
+  private SlotLedger reviewed;
+
   OwnShard(Shards node) {
     this.node = node;
     transfers = new SlotTransfers(node.env, this);
     moves = new SlotMoves(this, transfers);
+    node.directory.onChange(() -> reviewed = null);
   }
 
   /** False until this group is one shard of several. */
@@ -73,7 +79,10 @@ final class OwnShard implements LedgerKeeper, MigrationSite {
   /** Call between commands. */
   void step() {
     moves.tick();
-    moves.reviewExports();
+    if (reviewed != ledger()) {
+      reviewed = ledger();
+      moves.reviewExports();
+    }
     transfers.resolve(moves::isRunning);
     if (!isFinal() || !isFree()) {
       return;

@@ -72,6 +72,11 @@ public interface SlotData {
   /** True while {@code appendfsync always} has yet to fsync the stream up to an offset. */
   boolean awaitsFsync(long offset);
 
+  /** True while replies to clients would wait for the stream up to this offset. */
+  default boolean delaysClients(long offset) {
+    return false;
+  }
+
   /** How many replicas have been sent all data so far. */
   long fullSynchronisations();
 

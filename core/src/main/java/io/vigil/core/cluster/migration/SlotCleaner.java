@@ -15,6 +15,7 @@ public final class SlotCleaner {
   private final SlotMoves migrations;
   private final MigrationPolicy policy;
   private final BitSet slots;
+  private final Pace pace;
   private boolean scheduled;
 
   SlotCleaner(MigrationSite site, SlotMoves migrations, MigrationPolicy policy) {
@@ -22,23 +23,30 @@ public final class SlotCleaner {
     this.migrations = migrations;
     this.policy = policy;
     this.slots = site.unserved();
+    this.pace = new Pace(site);
   }
 
   public void add(int slot) {
     slots.set(slot);
-    resume();
+    schedule(); // Thousands are added at once, so this must not search them.
   }
 
   /** Goes on with what is left. */
   public void resume() {
     if (!scheduled && next() >= 0) {
+      schedule();
+    }
+  }
+
+  private void schedule() {
+    if (!scheduled) {
       scheduled = true;
       site.schedule(mayDelete() ? 0 : WAIT_MS, this::clean);
     }
   }
 
   private boolean mayDelete() {
-    return !site.server().isPausedOrBusy() && policy.mayDeleteKeys();
+    return !site.server().isPausedOrBusy() && policy.mayDeleteKeys() && !pace.isAhead();
   }
 
   /** The next slot to be cleaned; -1 for none. */

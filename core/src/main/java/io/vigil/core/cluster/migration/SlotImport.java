@@ -30,6 +30,7 @@ final class SlotImport implements Dialog {
   private final Handoff handoff;
   private final SlotMigration record;
   private final Session session;
+  private final Pace pace;
 
   /** True once the keys that were here before are gone. */
   private boolean prepared;
@@ -50,6 +51,7 @@ final class SlotImport implements Dialog {
     this.handoff = handoff;
     this.record = record;
     this.session = session;
+    this.pace = new Pace(site);
     this.heardMs = site.nowMs();
   }
 
@@ -128,6 +130,20 @@ final class SlotImport implements Dialog {
           "The source sent "
               + words.text(0)
               + ", which failed or is not a write to the migrating slots");
+    } else if (pace.isAhead()) {
+      session.input().suspend(null, true);
+      site.schedule(1, this::resumeInTime);
+    }
+  }
+
+  private void resumeInTime() {
+    if (record.isOver()) {
+      return;
+    }
+    if (pace.isAhead()) {
+      site.schedule(1, this::resumeInTime);
+    } else {
+      session.input().resume();
     }
   }
 
