@@ -281,7 +281,7 @@ class ShardsTest {
 
   @Test
   @Tag("slow")
-  void aNodesIdleWorkGrowsNoFasterThanTheShards() {
+  void aNodesIdleWorkAndMemoryGrowNoFasterThanTheShards() {
     ShardedGroups groups = ShardedGroups.start(scenario, 2);
     long withTwo = idleEventsPerNode(groups);
     while (groups.count() < ShardMap.MAX_SHARDS) {
@@ -290,6 +290,9 @@ class ShardsTest {
     groups.awaitBalanced(ShardMap.MAX_SHARDS);
     long withSixteen = idleEventsPerNode(groups);
     assertThat(withSixteen).isLessThan(withTwo * ShardMap.MAX_SHARDS / 2);
+    for (SimMachine node : groups.nodes()) {
+      assertThat(node.node().sessions().budget().bufferBytes()).isLessThan(1 << 20);
+    }
 
     groups.add();
     awaitStatus(groups, "which is the limit");
