@@ -425,7 +425,7 @@ final class RoutedClient implements Attachment {
         moved
             || down
             || reason.equals(IDLE)
-            || router.env.hasBug(PlantedBug.SHARD_RESENDS_AFTER_LOST_LINK);
+            || (router.env.hasBug(PlantedBug.SHARD_RESENDS_AFTER_LOST_LINK) && !lane.inputEnded);
     boolean mattered = lane.inFlight > 0 || (lane.backend.isNeeded() && !lane.inputEnded);
     boolean fatal = mattered && (!ranNothing || lane.listens);
     if (down && lane.hasServed && lanes.tracks()) {
