@@ -25,12 +25,12 @@ final class ShardData extends SlotTransfer implements ShardHost {
     return node.replication.isCommitted(offset);
   }
 
-  /** At everysec, the source would otherwise delete keys of any age that only memory holds. */
   @Override
   public boolean delaysClients(long offset) {
     return !isSafe(offset);
   }
 
+  /** At everysec, the source would otherwise delete keys of any age that only memory holds. */
   @Override
   public boolean isDurable(long offset) {
     int voters = node.replication.consensus().view().voters().size();
