@@ -83,6 +83,7 @@ final class Dispatch {
         rewinds = false;
         rewoundMs = router.nowMs();
         unsent = client.head;
+        interruptLaterTransaction();
       }
       onlyLane = null;
       alone = false;
@@ -115,6 +116,19 @@ final class Dispatch {
     }
     send(client.subscriber.laneTo(client.subscriber.lead()), request);
     return true;
+  }
+
+  /** An earlier request that is sent again must not be queued in a transaction behind it. */
+  private void interruptLaterTransaction() {
+    Request returned = unsent;
+    while (returned != null && returned.done) {
+      returned = returned.next;
+    }
+    for (Request each = returned; each != null; each = each.next) {
+      if (each.transaction != null && each.transaction != returned.transaction) {
+        each.transaction.leaveLane();
+      }
+    }
   }
 
   /** A lane has closed before it ran {@code request}. */

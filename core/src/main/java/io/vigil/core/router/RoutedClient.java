@@ -265,7 +265,10 @@ final class RoutedClient implements Attachment {
     Exchange exchange = lane.awaited.element();
     Request request = exchange.request();
     if (request != null) {
-      lane.answered = request;
+      // One that was sent again can be answered after later ones, which a push must still follow.
+      if (lane.answered == null || request.start > lane.answered.start) {
+        lane.answered = request;
+      }
       lane.hasServed = true;
     }
     if (!(exchange instanceof Exchange.Part part)) {

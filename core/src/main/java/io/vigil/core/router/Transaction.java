@@ -120,6 +120,16 @@ final class Transaction {
     return true;
   }
 
+  /** Unless it has ended, it is queued again with its next request. Nothing may be in flight. */
+  void leaveLane() {
+    Request last = requests.getLast();
+    boolean hasEnded = last.done && (last.kind == Kind.EXEC || last.kind == Kind.DISCARD);
+    if (!hasEnded && lane != null && lane.closeReason == null) {
+      client.lanes.closeIf(each -> each == lane);
+      client.lanes.complete();
+    }
+  }
+
   private boolean giveUp(Request request) {
     if (!client.dispatch.isOverdue(request) || client.dispatch.inFlight > 0) {
       return false;

@@ -61,6 +61,7 @@ final class TrackingClient extends Link {
   }
 
   private void take(Reply reply) {
+    scenario.print("cache", pending.peek() + " => " + SimClient.text(reply));
     Violation.check(!(reply instanceof Reply.Failure), "the cache got " + reply);
     if (!(reply instanceof Reply.PushReply push)) {
       cache.put(pending.remove(), reply instanceof Reply.Bulk value ? value.text() : "nil");
