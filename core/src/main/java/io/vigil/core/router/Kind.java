@@ -35,7 +35,8 @@ enum Kind {
   MULTI(Order.SLOT),
   EXEC(Order.SLOT),
   DISCARD(Order.SLOT),
-  WATCH(Order.SLOT),
+  /** An earlier EXEC that a move sends to the same lane would end the watch. */
+  WATCH(Order.ALONE),
   UNWATCH(Order.SLOT),
   CACHING(Order.SLOT),
   SCRIPT_DEBUG(Order.SLOT),
