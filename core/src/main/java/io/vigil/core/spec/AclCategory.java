@@ -32,7 +32,8 @@ public enum AclCategory {
   CMS,
   TOPK,
   TDIGEST,
-  TIMESERIES;
+  TIMESERIES,
+  SEARCH;
 
   /** The name without the leading {@code @}. */
   public String wireName() {

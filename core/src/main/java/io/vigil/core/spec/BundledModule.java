@@ -4,7 +4,9 @@ package io.vigil.core.spec;
 public enum BundledModule {
   JSON("ReJSON"),
   BLOOM("bf"),
-  TIMESERIES("timeseries");
+  TIMESERIES("timeseries"),
+  SEARCH("search"),
+  VECTORSET("vectorset");
 
   /** The release whose behaviour they have, 8.8.0, as MODULE LIST reports it. */
   public static final int VERSION = 80800;

@@ -53,8 +53,10 @@ final class Rules {
           "script",
           "propagation",
           "rdb",
+          "vector",
           "type",
           "sort",
+          "search",
           "persist",
           "link",
           "relay",
@@ -160,7 +162,10 @@ final class Rules {
                 "are commands, or outside keyspace and types",
                 (JavaClass item) ->
                     item.getName().matches(".*Commands?([$].*)?")
-                        || !resideInAnyPackage(root + ".core.keyspace", root + ".core.type..")
+                        || !resideInAnyPackage(
+                                root + ".core.keyspace",
+                                root + ".core.type..",
+                                root + ".core.search.index")
                             .test(item)))
         .should()
         .dependOnClassesThat()
