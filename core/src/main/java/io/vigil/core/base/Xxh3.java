@@ -67,6 +67,12 @@ public final class Xxh3 {
     return length > 16 ? hashUpTo128(text) : hashUpTo16(text);
   }
 
+  public static long hash(byte[] array, int offset, int length) {
+    return hash(
+        length,
+        (from, target, size) -> System.arraycopy(array, offset + (int) from, target, 0, size));
+  }
+
   private static long longAt(byte[] array, int at) {
     return (long) LONGS.get(array, at);
   }

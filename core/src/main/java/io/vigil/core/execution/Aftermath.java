@@ -8,6 +8,7 @@ import io.vigil.core.observe.StepTimes;
 import io.vigil.core.persist.store.SaveState;
 import io.vigil.core.propagation.Propagation;
 import io.vigil.core.reply.ReplyGate;
+import io.vigil.core.session.BlockedReason;
 import io.vigil.core.spec.AfterCommand;
 import io.vigil.core.spec.CommandClock;
 import io.vigil.core.spec.CommandContext;
@@ -67,7 +68,9 @@ public final class Aftermath implements AfterCommand {
       times.add(StepTimes.Kind.PRE_IMAGE, durationNanos);
     }
     long flags = invocation.spec().flags();
-    if (!monitors.isEmpty() && (flags & HIDDEN_FROM_MONITORS) == 0) {
+    if (!monitors.isEmpty()
+        && (flags & HIDDEN_FROM_MONITORS) == 0
+        && invocation.session().blockedReason() != BlockedReason.POSTPONED) {
       monitors.feed(invocation, invocation.session().database(), clock.wallMicros());
     }
     if (tracking.concerns(invocation.client(), flags) && !isAboutScript(invocation)) {

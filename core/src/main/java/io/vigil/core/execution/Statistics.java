@@ -8,6 +8,7 @@ import io.vigil.core.config.NumberDirective;
 import io.vigil.core.config.Settings;
 import io.vigil.core.observe.CommandLog;
 import io.vigil.core.observe.Observations;
+import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.AfterCommand;
 import io.vigil.core.spec.Command;
@@ -70,6 +71,10 @@ public final class Statistics implements AfterCommand {
     long micros = durationNanos / 1000;
     // One that waits has not been answered yet: its time is told when it is served.
     boolean waits = invocation.session().isBlocked();
+    if (waits && invocation.session().blockedReason() == BlockedReason.POSTPONED) {
+      observed.stats.commandNanos += durationNanos;
+      return; // It counts when it runs again.
+    }
     observed.stats.commands++;
     // The time of EXEC or of a script includes that of its commands.
     boolean queued = context.inTransaction() && !invocation.spec().has(CommandFlag.NOT_QUEUED);

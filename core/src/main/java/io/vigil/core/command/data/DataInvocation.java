@@ -65,6 +65,7 @@ public final class DataInvocation extends Invocation {
   private final Keyspace keyspace;
   private final EffectSink sink;
   private final BlockedCommands blockedCommands;
+  private final SlicedReads slicedReads;
   private long dirty;
   private long workingBytes;
   private boolean needsCompaction;
@@ -104,6 +105,11 @@ public final class DataInvocation extends Invocation {
     this.keyspace = keyspace;
     this.sink = sink;
     this.blockedCommands = new BlockedCommands(keyspace.blockedKeys(), this::retry);
+    this.slicedReads = new SlicedReads(services.env().timers(), services.sessions().budget());
+  }
+
+  public SlicedReads slicedReads() {
+    return slicedReads;
   }
 
   // ---- Scripts ----
