@@ -109,15 +109,22 @@ final class RuleText {
   /** The rules about commands, with blanks between. */
   String commands(Selector selector) {
     if (version().showsAclRulesAsGiven()) {
-      List<String> rules = new ArrayList<>(selector.commandRules());
-      rules.addFirst(selector.allowsFutureCommands() ? "+@all" : "-@all");
-      return String.join(" ", rules);
+      return asGiven(selector);
     }
-    StringBuilder summary = new StringBuilder(new Description(selector).words());
+    List<String> summary = new Description(selector).words();
+    if (summary.stream().anyMatch(AbsentCommands::isNewGrant)) {
+      return asGiven(selector); // A file must still load after a rollback.
+    }
     selector.commandRules().stream()
         .filter(rule -> AbsentCommands.isDenial(table, rule))
-        .forEach(rule -> summary.append(' ').append(rule));
-    return summary.toString();
+        .forEach(summary::add);
+    return String.join(" ", summary);
+  }
+
+  private static String asGiven(Selector selector) {
+    List<String> rules = new ArrayList<>(selector.commandRules());
+    rules.addFirst(selector.allowsFutureCommands() ? "+@all" : "-@all");
+    return String.join(" ", rules);
   }
 
   /** The description of one selector's commands, as far as it has come. */
@@ -143,7 +150,7 @@ final class RuleText {
       this.adds = !selector.allowsFutureCommands();
     }
 
-    String words() {
+    List<String> words() {
       words.add(adds ? "-@all" : "+@all");
       said.set(0, table.all().size(), !adds);
       Set<AclCategory> open = EnumSet.allOf(AclCategory.class);
@@ -159,7 +166,7 @@ final class RuleText {
           command.subcommands().forEach(this::single);
         }
       }
-      return String.join(" ", words);
+      return words;
     }
 
     /** The category that fits best: fewest misses, then most hits; null when none fits. */

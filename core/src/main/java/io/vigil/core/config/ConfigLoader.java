@@ -368,7 +368,9 @@ public final class ConfigLoader {
 
   /** Accepts the lines with which Redis 8 and Redis Stack load what Vigil has built in. */
   private static void loadModule(List<String> words, Place place) throws Malformed {
-    if (!words.get(1).matches("(.*/)?(lib)?(rejson|json|redisbloom|redistimeseries)\\.so")) {
+    if (!words
+        .get(1)
+        .matches("(.*/)?(lib)?(rejson|json|redisbloom|redistimeseries|redisearch)\\.so")) {
       throw new Malformed(Settings.missing(place.line(), "loadable modules"));
     }
     if (words.size() > 2) {

@@ -33,15 +33,14 @@ class NewerAclTest {
   @ParameterizedTest
   @ValueSource(strings = {"7", "8"})
   void denialsOfAbsentCommandsAreKept(String version) throws IOException {
-    startWithFile("user u on nopass +@all -VADD -cluster|migration -@search -ft.dropindex\n");
+    startWithFile("user u on nopass +@all -cluster|migration -FT.DEBUG\n");
     tester.configure("vigil-redis-version", version);
     assertThat(tester.text("ACL", "SAVE")).isEqualTo("+OK\r\n");
-    assertThat(tester.disk().readText("users.acl"))
-        .contains("+@all -vadd -cluster|migration -@search -ft.dropindex");
+    assertThat(tester.disk().readText("users.acl")).contains("+@all -cluster|migration -ft.debug");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"+vadd", "+@search", "-flushal"})
+  @ValueSource(strings = {"+ft.debug", "+@graph", "-flushal"})
   void grantsOfAbsentCommandsAndTyposAreRefused(String rule) {
     assertThat(tester.text("ACL", "SETUSER", "u", rule)).contains("Unknown command or category");
   }

@@ -12,7 +12,7 @@ class ModuleCommandsTest {
     assertThat(tester.text("MODULE", "UNLOAD", "ReJSON")).contains("data types, can't unload");
     assertThat(tester.text("MODULE", "LOAD", "/usr/lib/search.so", "x"))
         .isEqualTo("-ERR Error loading the extension. Please check the server logs.\r\n");
-    assertThat(tester.text("MODULE", "UNLOAD", "search"))
+    assertThat(tester.text("MODULE", "UNLOAD", "graph"))
         .isEqualTo("-ERR Error unloading module: no such module with that name\r\n");
   }
 
@@ -21,8 +21,8 @@ class ModuleCommandsTest {
     CommandTester tester = new CommandTester("vigil-redis-version 8");
     String list = tester.text("MODULE", "LIST");
     assertThat(list.replace("\r\n", " "))
-        .startsWith("*3 *8 $4 name $6 ReJSON $3 ver :80800 $4 path $0  $4 args *0 ")
-        .contains(" bf ", " timeseries ");
+        .startsWith("*5 *8 $4 name $6 ReJSON $3 ver :80800 $4 path $0  $4 args *0 ")
+        .contains(" bf ", " timeseries ", " search ", " vectorset ");
     assertThat(tester.text("HELLO", "2")).endsWith(list);
     assertThat(tester.text("INFO", "modules")).contains("\r\nmodule:name=bf,ver=80800,api=1,");
   }
@@ -30,18 +30,21 @@ class ModuleCommandsTest {
   @Test
   void aConfigurationMayLoadWhatIsBuiltIn() {
     CommandTester tester =
-        new CommandTester("loadmodule ./modules/rejson.so\nloadmodule /lib/redisbloom.so");
+        new CommandTester(
+            "loadmodule ./modules/rejson.so\n"
+                + "loadmodule /lib/redisbloom.so\n"
+                + "loadmodule redisearch.so");
     assertThat(tester.text("PING")).isEqualTo("+PONG\r\n");
     assertThatThrownBy(() -> new CommandTester("loadmodule redisbloom.so ERROR_RATE 0.1"))
         .hasMessageContaining("takes no arguments");
-    assertThatThrownBy(() -> new CommandTester("loadmodule redisearch.so"))
+    assertThatThrownBy(() -> new CommandTester("loadmodule redisgraph.so"))
         .hasMessageContaining("needs loadable modules");
   }
 
   @Test
   void loadingNeedsASetting() {
     CommandTester tester = new CommandTester("enable-debug-command yes");
-    assertThat(tester.text("MODULE", "LIST")).startsWith("*3\r\n");
+    assertThat(tester.text("MODULE", "LIST")).startsWith("*5\r\n");
     assertThat(tester.text("MODULE", "LOADEX", "/usr/lib/search.so"))
         .isEqualTo(
             "-ERR MODULE command not allowed. If the enable-module-command option is set to"
