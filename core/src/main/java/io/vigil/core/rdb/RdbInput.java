@@ -61,6 +61,13 @@ public final class RdbInput {
   /** The RDB version, which decides what the types above 21 mean. */
   int version;
 
+  /** Reads the whole of {@code source} in place. */
+  public static RdbInput of(byte[] source, long longestString) {
+    RdbInput input = new RdbInput();
+    input.wrap(source, 0, source.length, longestString);
+    return input;
+  }
+
   /** Reads complete input in place; nothing may be appended. */
   void wrap(byte[] source, int offset, int length, long longestString) {
     complete = true;

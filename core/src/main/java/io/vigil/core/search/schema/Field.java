@@ -1,5 +1,8 @@
 package io.vigil.core.search.schema;
 
+import io.vigil.core.base.Numbers;
+import java.util.List;
+
 /**
  * One field of a schema. Strings have one character per byte.
  *
@@ -53,5 +56,29 @@ public record Field(
 
   public boolean has(Option option) {
     return (options & 1 << option.ordinal()) != 0;
+  }
+
+  void addArguments(List<String> out) {
+    out.addAll(List.of(path, "AS", name, type.name()));
+    if (type == Type.TEXT) {
+      out.addAll(List.of("WEIGHT", Numbers.doubleText(weight)));
+    } else if (type == Type.TAG) {
+      out.addAll(List.of("SEPARATOR", String.valueOf(separator)));
+    } else if (type == Type.VECTOR) {
+      out.addAll(vector.isHnsw ? List.of("HNSW", "14") : List.of("FLAT", "6"));
+      out.addAll(List.of("TYPE", "FLOAT32", "DIM", Integer.toString(vector.dimension)));
+      out.addAll(List.of("DISTANCE_METRIC", vector.metric.name()));
+      if (vector.isHnsw) {
+        out.addAll(List.of("M", Integer.toString(vector.m)));
+        out.addAll(List.of("EF_CONSTRUCTION", Integer.toString(vector.efConstruction)));
+        out.addAll(List.of("EF_RUNTIME", Integer.toString(vector.efRuntime)));
+        out.addAll(List.of("EPSILON", Numbers.doubleText(vector.epsilon)));
+      }
+    }
+    for (Option option : Option.values()) {
+      if (has(option)) {
+        out.add(option.name());
+      }
+    }
   }
 }

@@ -1,5 +1,8 @@
 package io.vigil.core.search.schema;
 
+import io.vigil.core.base.Numbers;
+import io.vigil.core.search.text.Stopwords;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 
@@ -25,5 +28,25 @@ public record Schema(
       }
     }
     return -1;
+  }
+
+  public boolean isStopword(String word) {
+    return (customStopwords == null ? Stopwords.DEFAULT : customStopwords).contains(word);
+  }
+
+  /** The FT.CREATE command that parses to an equal schema. This is the stored form. */
+  public List<String> toArguments() {
+    List<String> out = new ArrayList<>(List.of("FT.CREATE", name, "ON", isJson ? "JSON" : "HASH"));
+    out.addAll(List.of("PREFIX", Integer.toString(prefixes.size())));
+    out.addAll(prefixes);
+    if (customStopwords != null) {
+      out.addAll(List.of("STOPWORDS", Integer.toString(customStopwords.size())));
+      out.addAll(customStopwords);
+    }
+    out.addAll(List.of("SCORE", Numbers.doubleText(defaultScore), "SCHEMA"));
+    for (Field field : fields) {
+      field.addArguments(out);
+    }
+    return out;
   }
 }
