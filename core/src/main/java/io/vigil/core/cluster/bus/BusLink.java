@@ -26,6 +26,7 @@ public final class BusLink extends Link {
 
   private final Events events;
   private final boolean inbound;
+  private final long createdWallMs;
   private byte[] input = NOTHING;
   private int inputBytes;
 
@@ -70,12 +71,18 @@ public final class BusLink extends Link {
     super(clock);
     this.events = events;
     this.inbound = node == null;
+    this.createdWallMs = clock.wallMs();
     this.node = node;
   }
 
   /** True when the other side made it. */
   public boolean isInbound() {
     return inbound;
+  }
+
+  /** Clients tell links apart by it. Derived from the monotonic time, it would vary. */
+  public long createdWallMs() {
+    return createdWallMs;
   }
 
   public ClusterNode node() {

@@ -180,11 +180,10 @@ final class ClusterReplies {
   }
 
   private void link(BusLink link) {
-    long createdMs = link.createdMs() + context.env().clock().wallMs() - context.nowMs();
     reply.map(6);
     field("direction", link.isInbound() ? "from" : "to");
     field("node", link.node().id());
-    field("create-time", createdMs);
+    field("create-time", link.createdWallMs());
     field("events", link.pendingBytes() > 0 ? "rw" : "r");
     field("send-buffer-allocated", link.connection().written().heldBytes());
     field("send-buffer-used", link.pendingBytes());
