@@ -122,7 +122,15 @@ class StatusIT {
       assertThat(shards.getJSONArray("members")).hasSize(2);
       Diagnosis.expect(
           first, "CRITICAL shard-unreachable", "WARNING shard-waiting", "WARNING unreachable");
-      Diagnosis.ok(first, "SHARDS ACCEPT-LOSS " + second.address());
+      // The doctor reports the outage at once, but a shard is given up only after a silence.
+      Await.until(
+          "the loss to be accepted",
+          Await.PATIENCE,
+          () -> {
+            String reply = Resp.text(first, "SHARDS", "ACCEPT-LOSS", second.address());
+            assertThat(reply).matches("OK|TRYAGAIN That shard has replied .*");
+            return reply.equals("OK");
+          });
       Diagnosis.expect(first, "WARNING shard-lost");
     }
   }
