@@ -165,8 +165,7 @@ final class Lexer {
   /** Has no code, since clients look for its first words. */
   static CommandError error(String message, Token token) {
     String near = token.kind == Kind.END ? "the end of the query" : brief(token.text);
-    return new CommandError(
-        message + " at offset " + token.offset + " near " + near);
+    return new CommandError(message + " at offset " + token.offset + " near " + near);
   }
 
   static String unescape(String text) {
