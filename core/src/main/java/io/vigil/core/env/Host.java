@@ -51,6 +51,11 @@ public interface Host {
     return false;
   }
 
+  /** The fastest distance kernels that this process has. Asking for them loads nothing costly. */
+  default Kernels kernels() {
+    return Kernels.SCALAR;
+  }
+
   /** Physical memory of the machine or its control group, in bytes. */
   long physicalMemoryBytes();
 

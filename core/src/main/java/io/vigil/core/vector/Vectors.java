@@ -1,0 +1,200 @@
+package io.vigil.core.vector;
+
+import io.vigil.core.env.Kernels;
+import io.vigil.core.memory.Allocator;
+import io.vigil.core.memory.Pages;
+import io.vigil.core.structure.Rows;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/** The vectors of a graph by node, and the distances between them. */
+final class Vectors {
+  /** Long vectors are cut into segments of a size for which the allocator wastes nothing. */
+  private static final int SEGMENT_BYTES = 3072;
+
+  private static final VarHandle FLOAT =
+      MethodHandles.byteArrayViewVarHandle(float[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+  private final Pages pages;
+  private final Kernels kernels;
+  private final int dimension;
+  private final Metric metric;
+  private final Encoding encoding;
+  private final int componentBytes;
+  private final Rows[] segments;
+  private long distances;
+
+  /** Keeps the compiler from removing the reads that prefetch. */
+  int prefetched;
+
+  Vectors(Allocator allocator, Kernels kernels, int dimension, Metric metric, Encoding encoding) {
+    this.pages = allocator.pages();
+    this.kernels = kernels;
+    this.dimension = dimension;
+    this.metric = metric;
+    this.encoding = encoding;
+    this.componentBytes = encoding.componentBytes(dimension);
+    this.segments = new Rows[Math.ceilDiv(componentBytes, SEGMENT_BYTES)];
+    Arrays.setAll(segments, i -> new Rows(allocator, rowBytes(i)));
+  }
+
+  /** The same vectors in rows that are derived from these: a copy or a view. */
+  Vectors derive(Allocator allocator, UnaryOperator<Rows> how) {
+    Vectors derived = new Vectors(allocator, kernels, dimension, metric, encoding);
+    Arrays.setAll(derived.segments, i -> how.apply(segments[i]));
+    return derived;
+  }
+
+  List<Rows> rows() {
+    return Arrays.asList(segments);
+  }
+
+  private int rowBytes(int segment) {
+    return segment < segments.length - 1
+        ? SEGMENT_BYTES
+        : encoding.bytes(dimension) - segment * SEGMENT_BYTES;
+  }
+
+  Probe encode(float[] vector) {
+    double squares = 0;
+    if (metric == Metric.COSINE) {
+      for (float component : vector) {
+        squares += (double) component * component;
+      }
+    }
+    double scale = squares == 0 ? 1 : 1 / Math.sqrt(squares);
+    byte[] bytes = new byte[componentBytes];
+    for (int i = 0; i < dimension; i++) {
+      FLOAT.set(bytes, i * Float.BYTES, (float) (vector[i] * scale));
+    }
+    return new Probe(bytes);
+  }
+
+  void addZero() {
+    for (Rows segment : segments) {
+      segment.add(0);
+    }
+  }
+
+  void remove(int node) {
+    for (Rows segment : segments) {
+      segment.remove(node);
+    }
+  }
+
+  void set(int node, Probe vector) {
+    for (int i = 0; i < segments.length; i++) {
+      pages.copyIn(vector.bytes(), i * SEGMENT_BYTES, segments[i].writable(node), rowBytes(i));
+    }
+  }
+
+  Probe get(int node) {
+    byte[] bytes = new byte[encoding.bytes(dimension)];
+    for (int i = 0; i < segments.length; i++) {
+      pages.copyOut(segments[i].address(node), bytes, i * SEGMENT_BYTES, rowBytes(i));
+    }
+    return new Probe(bytes);
+  }
+
+  boolean holds(int node, Probe vector) {
+    for (int i = 0; i < segments.length; i++) {
+      if (!pages.equal(segments[i].address(node), vector.bytes(), i * SEGMENT_BYTES, rowBytes(i))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  boolean areTwins(int one, int other) {
+    for (int i = 0; i < segments.length; i++) {
+      long at = segments[i].address(other);
+      if (!pages.equal(segments[i].address(one), pages.array(at), Pages.index(at), rowBytes(i))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  long distances() {
+    return distances;
+  }
+
+  /** A cautious estimate that is the same on every machine. */
+  int nanosPerDistance() {
+    return 100 + componentBytes / 3;
+  }
+
+  /** Reads the start of each vector, so that the cache misses overlap. */
+  void prefetch(int[] nodes, int count) {
+    int sum = 0;
+    for (int i = 0; i < count; i++) {
+      sum += pages.getByte(segments[0].address(nodes[i]));
+    }
+    prefetched = sum;
+  }
+
+  float distance(Probe probe, int node) {
+    double sum = 0;
+    for (int i = 0; i < segments.length; i++) {
+      sum += partial(probe.bytes(), i * SEGMENT_BYTES, i, node);
+    }
+    return finish(
+        sum, encoding == Encoding.Q8 ? (float) FLOAT.get(probe.bytes(), dimension) : 0, node);
+  }
+
+  float distance(int one, int other) {
+    double sum = 0;
+    for (int i = 0; i < segments.length; i++) {
+      long address = segments[i].address(one);
+      sum += partial(pages.array(address), Pages.index(address), i, other);
+    }
+    return finish(sum, encoding == Encoding.Q8 ? range(one) : 0, other);
+  }
+
+  private double partial(byte[] a, int aAt, int segment, int node) {
+    long address = segments[segment].address(node);
+    byte[] b = pages.array(address);
+    int bAt = Pages.index(address);
+    int bytes = Math.min(SEGMENT_BYTES, componentBytes - segment * SEGMENT_BYTES);
+    if (encoding == Encoding.FLOAT32) {
+      return metric == Metric.L2
+          ? kernels.squaredDistance(a, aAt, b, bAt, bytes)
+          : kernels.dot(a, aAt, b, bAt, bytes);
+    }
+    return encoding == Encoding.Q8
+        ? kernels.dotBytes(a, aAt, b, bAt, bytes)
+        : differingBits(a, aAt, b, bAt, bytes);
+  }
+
+  private static int differingBits(byte[] a, int aAt, byte[] b, int bAt, int bytes) {
+    int count = 0;
+    for (int i = 0; i < bytes; i += Long.BYTES) {
+      count += Long.bitCount((long) LONG.get(a, aAt + i) ^ (long) LONG.get(b, bAt + i));
+    }
+    return count;
+  }
+
+  private float finish(double sum, float otherRange, int node) {
+    distances++;
+    float distance = (float) sum;
+    if (encoding == Encoding.Q8) {
+      distance = 1 - Math.clamp(distance * (otherRange / 127 * (range(node) / 127)), -1f, 1f);
+    } else if (encoding == Encoding.BINARY) {
+      distance = distance * 2 / dimension;
+    } else if (metric != Metric.L2) {
+      distance = 1 - distance;
+    }
+    return Float.isNaN(distance) ? Float.POSITIVE_INFINITY : distance;
+  }
+
+  private float range(int node) {
+    int last = segments.length - 1;
+    return Float.intBitsToFloat(segments[last].getInt(node, dimension - last * SEGMENT_BYTES));
+  }
+}
