@@ -13,6 +13,7 @@ final class Arrangement extends Stage {
   private record Key(int column, boolean descending) {}
 
   private final Columns columns;
+  private final boolean countsAll;
   private final List<Key> keys = new ArrayList<>();
   private long offset;
   private long limit = -1;
@@ -21,7 +22,11 @@ final class Arrangement extends Stage {
   private Sorter sorter;
   private long position;
 
-  Arrangement(Columns columns) {
+  /**
+   * With {@code countsAll} it reads beyond the limit, since clients page by the number of groups.
+   */
+  Arrangement(Columns columns, boolean countsAll) {
+    this.countsAll = countsAll;
     this.columns = columns;
   }
 
@@ -63,11 +68,11 @@ final class Arrangement extends Stage {
   @Override
   boolean accept(Object[] row) {
     seen++;
-    if (limit == 0) {
-      return true; // LIMIT 0 0 asks for the count.
+    if (limit == 0 || (sorter == null && seen > offset + limit)) {
+      return true; // Only counted.
     }
     if (sorter == null) {
-      return seen <= offset || (next.accept(row) && seen < offset + limit);
+      return seen <= offset || (next.accept(row) && (countsAll || seen < offset + limit));
     }
     encoder.clear();
     for (Key key : keys) {

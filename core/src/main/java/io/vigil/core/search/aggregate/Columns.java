@@ -1,5 +1,6 @@
 package io.vigil.core.search.aggregate;
 
+import io.vigil.core.search.schema.SearchErrors;
 import io.vigil.core.spec.CommandError;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,8 @@ final class Columns {
 
   int add(String name) {
     if (find(name) >= 0) {
-      throw new CommandError("Property `" + Values.brief(name) + "` specified more than once");
+      throw new CommandError(
+          "Property `" + SearchErrors.brief(name) + "` specified more than once");
     }
     if (size() == MAX_COLUMNS) {
       throw new CommandError("ERR an aggregation may have at most " + MAX_COLUMNS + " properties");

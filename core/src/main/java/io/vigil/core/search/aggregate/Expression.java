@@ -1,5 +1,6 @@
 package io.vigil.core.search.aggregate;
 
+import io.vigil.core.search.schema.SearchErrors;
 import io.vigil.core.spec.CommandError;
 
 /** The compiled argument of APPLY or FILTER. */
@@ -14,7 +15,7 @@ interface Expression {
         throw new CommandError(
             "Could not find the value for a parameter name, consider using EXISTS if applicable for"
                 + " "
-                + Values.brief(name));
+                + SearchErrors.brief(name));
       }
       meter.work(Values.cost(row[column]));
       return row[column];

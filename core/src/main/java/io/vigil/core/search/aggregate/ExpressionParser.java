@@ -1,5 +1,6 @@
 package io.vigil.core.search.aggregate;
 
+import io.vigil.core.search.schema.SearchErrors;
 import io.vigil.core.spec.CommandError;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +42,7 @@ final class ExpressionParser {
 
   private CommandError syntaxError() {
     return new CommandError(
-        "Syntax error at offset " + at + " near '" + Values.brief(text.substring(at)) + "'");
+        "Syntax error at offset " + at + " near '" + SearchErrors.brief(text.substring(at)) + "'");
   }
 
   /** Skips blanks; returns 0 at the end. */
@@ -247,7 +248,7 @@ final class ExpressionParser {
     return switch (name) {
       case "NULL" -> constant(Values.NULL);
       case "inf" -> constant(Double.POSITIVE_INFINITY);
-      default -> throw new CommandError("Unknown symbol '" + Values.brief(name) + "'");
+      default -> throw new CommandError("Unknown symbol '" + SearchErrors.brief(name) + "'");
     };
   }
 }

@@ -1,5 +1,7 @@
 package io.vigil.core.search.aggregate;
 
+import io.vigil.core.search.schema.SearchErrors;
+import io.vigil.core.search.text.Tokenizer;
 import io.vigil.core.spec.CommandError;
 import java.time.LocalDateTime;
 import java.time.temporal.ChronoUnit;
@@ -38,8 +40,8 @@ final class Functions {
       case "exp" -> math(StrictMath::exp);
       case "log" -> math(StrictMath::log);
       case "log2" -> math(Functions::log2);
-      case "lower" -> letters(Values::lower);
-      case "upper" -> letters(text -> Values.mapLetters(text, Character::toUpperCase));
+      case "lower" -> letters(Tokenizer::fold);
+      case "upper" -> letters(Values::upper);
       case "strlen" -> of(1, 1, v -> (double) string(v, 0).length());
       case "startswith" ->
           of(2, 2, v -> ExpressionParser.truth(string(v, 0).startsWith(string(v, 1))));
@@ -72,7 +74,7 @@ final class Functions {
       case "year" -> time(LocalDateTime::getYear);
       case "matched_terms" ->
           throw new CommandError("ERR the function matched_terms is not supported");
-      default -> throw new CommandError("Unknown function name '" + Values.brief(name) + "'");
+      default -> throw new CommandError("Unknown function name '" + SearchErrors.brief(name) + "'");
     };
   }
 
@@ -270,7 +272,7 @@ final class Functions {
     return set;
   }
 
-  /** Metres, to two decimals, between two places: each "longitude,latitude" or two numbers. */
+  /** Metres, to two decimals, between two points: each "longitude,latitude" or two numbers. */
   private static Object distance(Object[] values) {
     List<Double> degrees = new ArrayList<>();
     for (Object value : values) {

@@ -4,6 +4,8 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.search.schema.Field;
 import io.vigil.core.search.schema.Schema;
+import io.vigil.core.search.schema.SearchErrors;
+import io.vigil.core.search.text.Tokenizer;
 import io.vigil.core.spec.CommandError;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,7 +143,8 @@ public final class Pipeline {
     }
     int field = schema.indexOf(name);
     if (columns != sourceColumns || (field < 0 && !loadsAll && !name.equals(Input.KEY))) {
-      throw new CommandError("Property `" + Values.brief(name) + "` not loaded nor in schema");
+      throw new CommandError(
+          "Property `" + SearchErrors.brief(name) + "` not loaded nor in schema");
     }
     boolean folds = field >= 0 && !loadsAll && isNormalized(schema.fields().get(field));
     loads.add(new Load(new Input(name, field), columns.add(name), folds));
@@ -163,7 +166,7 @@ public final class Pipeline {
     for (int i = 0; i < keys.length; i++) {
       String property = properties.get(i);
       if (!property.startsWith("@")) {
-        String shown = Values.brief(property);
+        String shown = SearchErrors.brief(property);
         throw Reducer.badArguments(
             "GROUPBY", "Unknown property `" + shown + "`. Did you mean `@" + shown + "`?");
       }
@@ -182,7 +185,7 @@ public final class Pipeline {
         at += 2;
       } else {
         String joined = String.join(",", arguments.stream().map(Columns::withoutSigil).toList());
-        output.add(Values.lower("__generated_alias" + name + joined));
+        output.add(Tokenizer.fold("__generated_alias" + name + joined));
       }
     }
     stages.add(new Grouping(keys, reducers, output));
@@ -232,7 +235,7 @@ public final class Pipeline {
 
   private Arrangement arrangement() {
     if (arrangement == null) {
-      arrangement = new Arrangement(columns);
+      arrangement = new Arrangement(columns, columns != sourceColumns);
       stages.add(arrangement);
       filtersAfterArrangement = false;
     }
@@ -253,7 +256,7 @@ public final class Pipeline {
       String property = list.get(i);
       if (!property.startsWith("@")) {
         throw new CommandError(
-            "MISSING ASC or DESC after sort field (" + Values.brief(property) + ")");
+            "MISSING ASC or DESC after sort field (" + SearchErrors.brief(property) + ")");
       }
       String order = i + 1 < list.size() ? list.get(i + 1) : "";
       arrangement.sortBy(column(property), order.equalsIgnoreCase("DESC"));
@@ -313,7 +316,7 @@ public final class Pipeline {
       row[load.column] = values[i];
       if (load.folds && values[i] instanceof String text) {
         meter.work(Values.cost(text));
-        row[load.column] = Values.lower(text);
+        row[load.column] = Tokenizer.fold(text);
       }
     }
     row[row.length - 1] = loadsAll ? values[loads.size()] : null;

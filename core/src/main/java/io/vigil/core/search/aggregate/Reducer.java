@@ -1,6 +1,7 @@
 package io.vigil.core.search.aggregate;
 
 import io.vigil.core.base.Rng;
+import io.vigil.core.search.schema.SearchErrors;
 import io.vigil.core.spec.CommandError;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -36,7 +37,7 @@ abstract class Reducer {
           case "FIRST_VALUE" -> words.size() == 3 || words.size() == 4 ? words.size() : 1;
           case "HLL", "HLL_SUM", "COLLECT" ->
               throw new CommandError("ERR the reducer " + kind + " is not supported");
-          default -> throw new CommandError("No such reducer: " + Values.brief(name));
+          default -> throw new CommandError("No such reducer: " + SearchErrors.brief(name));
         };
     if (words.size() != expected) {
       throw badArguments(kind, "wrong number of arguments");

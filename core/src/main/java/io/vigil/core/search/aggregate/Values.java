@@ -6,7 +6,6 @@ import java.math.MathContext;
 import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.function.IntUnaryOperator;
 
 /**
  * The values in rows: Double, String with one character per byte, List, {@link #NULL}, or null for
@@ -110,29 +109,20 @@ public final class Values {
     return value instanceof String string ? 1 + string.length() / 32 : 1;
   }
 
-  static String lower(String text) {
-    return mapLetters(text, Character::toLowerCase);
-  }
-
   /** In text that is not UTF-8, only ASCII changes. */
-  static String mapLetters(String text, IntUnaryOperator change) {
+  static String upper(String text) {
     String decoded = new String(bytes(text), StandardCharsets.UTF_8);
     StringBuilder changed = new StringBuilder();
     if (decoded.indexOf(0xfffd) >= 0 || decoded.length() == text.length()) {
-      text.chars().forEach(c -> changed.append((char) (c < 128 ? change.applyAsInt(c) : c)));
+      text.chars().forEach(c -> changed.append((char) (c < 128 ? Character.toUpperCase(c) : c)));
       return changed.toString();
     }
-    decoded.codePoints().map(change).forEach(changed::appendCodePoint);
+    decoded.codePoints().map(Character::toUpperCase).forEach(changed::appendCodePoint);
     return new String(
         changed.toString().getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
   }
 
   static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.ISO_8859_1);
-  }
-
-  /** The start of a client's text, for an error. */
-  static String brief(String text) {
-    return text.length() > 100 ? text.substring(0, 100) + "..." : text;
   }
 }

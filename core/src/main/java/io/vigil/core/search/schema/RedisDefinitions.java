@@ -19,7 +19,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Reads the index definitions that Redis Stack 7.2 to Redis 8.8 save in an RDB file.
+ * Reads the index definitions that Redis Stack 7.2 to Redis 8.10 save in an RDB file.
  *
  * <pre>
  *   record := id phase count index* 0
@@ -33,7 +33,8 @@ public final class RedisDefinitions {
   private static final int OLDEST_VERSION = 23;
   private static final int INDEX_ALL_SINCE = 24;
   private static final int EPSILON_SINCE = 25;
-  private static final int NEWEST_VERSION = 26;
+  private static final int RERANK_SINCE = 27;
+  private static final int NEWEST_VERSION = 27;
   private static final int SIGNED_INTEGER = 1;
   private static final int LONGEST_STRING = 1 << 16;
 
@@ -160,6 +161,9 @@ public final class RedisDefinitions {
       separator = text.charAt(0);
     }
     Field.Vector vector = type == Type.VECTOR ? vector() : null;
+    if (vector != null && vector.isHnsw() && version >= RERANK_SINCE) {
+      integer(); // RERANK, which concerns only indexes on disk.
+    }
     return new Field(path, name, type, options, weight, separator, vector);
   }
 

@@ -28,7 +28,7 @@ public final class QueryParser {
   /** Counts a parameter each time it is used. */
   public static final int MAX_BYTES = 1 << 20;
 
-  /** Words, tags and filters. */
+  /** Words, tags, filters, text field names, and the operators {@code - ~ *}. */
   public static final int MAX_TERMS = 16_384;
 
   public static final int MAX_DEPTH = 128;
@@ -108,7 +108,11 @@ public final class QueryParser {
   }
 
   private Query allOrExpression() {
-    return lexer.accept("*") ? new Query.All() : expression(0);
+    if (!lexer.accept("*")) {
+      return expression(0);
+    }
+    countTerm();
+    return new Query.All();
   }
 
   /** Parses clauses for as long as they bind more tightly than {@code pending}. */
@@ -197,6 +201,7 @@ public final class QueryParser {
       lexer.expect(")");
       return inner;
     } else if (token.is("-") || token.is("~")) {
+      countTerm();
       Query part = expression(token.is("-") ? binding.not : binding.optional);
       return part == null ? null : token.is("-") ? new Query.Not(part) : new Query.Optional(part);
     }
@@ -205,7 +210,10 @@ public final class QueryParser {
 
   private Query withAttributes(Query clause) {
     Map<String, String> attributes = new TreeMap<>();
-    Attributes.read(lexer, attributes);
+    // Adjacent lists are merged: rebuilding the clause for each would take quadratic time.
+    do {
+      Attributes.read(lexer, attributes);
+    } while (!lexer.isFollowedBy('[') && lexer.accept("=>"));
     Query query = clause instanceof Query.Weighted weighted ? weighted.part() : clause;
     double weight = clause instanceof Query.Weighted weighted ? weighted.weight() : 1;
     if (query instanceof Query.VectorRange range) {
@@ -337,6 +345,7 @@ public final class QueryParser {
     if (names.size() == 1 && lexer.peek().is("(") && lexer.isFollowedBy('{')) {
       return tagUnion(field(name, Type.TAG));
     }
+    countTerm();
     BitSet outer = scope;
     scope = new BitSet();
     for (Token each : names) {

@@ -55,17 +55,19 @@ public final class Tokenizer {
     return word.toString();
   }
 
-  /** Passes on each tag, trimmed, empty ones included. A separator of 0 does not split. */
+  /**
+   * Passes on each tag, trimmed, empty ones included. A separator of 0 neither splits nor trims.
+   */
   public static void tags(
       byte[] value, char separator, boolean caseSensitive, Consumer<String> tags) {
     int start = 0;
     for (int at = 0; at <= value.length; at++) {
       if (at == value.length || (separator != 0 && (value[at] & 0xff) == separator)) {
         int end = at;
-        while (start < end && isSpace(value[start])) {
+        while (separator != 0 && start < end && isSpace(value[start])) {
           start++;
         }
-        while (start < end && isSpace(value[end - 1])) {
+        while (separator != 0 && start < end && isSpace(value[end - 1])) {
           end--;
         }
         String tag = new String(value, start, end - start, ISO_8859_1);

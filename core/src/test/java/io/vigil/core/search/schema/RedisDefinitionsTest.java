@@ -1,0 +1,104 @@
+package io.vigil.core.search.schema;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vigil.core.rdb.ModuleId;
+import io.vigil.core.rdb.ModuleValue;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RedisDefinitionsTest {
+  private static final byte LENGTH_64 = (byte) 0x81;
+
+  /** Encodes integers, doubles and strings. In a string, {@code !} stands for NUL. */
+  private static byte[] record(int version, String values) {
+    ByteBuffer out =
+        ByteBuffer.allocate(4096).put(LENGTH_64).putLong(ModuleId.of("ft_index0", version));
+    for (String value : ("1 " + values).split(" +")) {
+      if (value.matches("-?\\d+")) {
+        out.put((byte) ModuleValue.INTEGER).put(LENGTH_64).putLong(Long.parseLong(value));
+      } else if (value.matches("\\d\\.\\d+")) {
+        long bits = Double.doubleToLongBits(Double.parseDouble(value));
+        out.put((byte) ModuleValue.DOUBLE).putLong(Long.reverseBytes(bits));
+      } else {
+        out.put((byte) ModuleValue.STRING).put((byte) value.length());
+        out.put(value.replace('!', '\0').getBytes(ISO_8859_1));
+      }
+    }
+    return Arrays.copyOf(out.put((byte) ModuleValue.END).array(), out.position());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "23, 1024 1024, 1024 8 100 20, '', 0.01",
+    "24, 1024 1024, 1024 8 100 20, 0, 0.01",
+    "25, '', 8 100 20 0.5, 0, 0.5",
+    "26, '', 8 100 20 0.5, 0, 0.5",
+    "27, '', 8 100 20 0.5 1, 0, 0.5"
+  })
+  void readsEveryEncodingAndRefusesItsTruncations(
+      int version, String flat, String hnsw, String indexAll, String epsilon) {
+    byte[] record =
+        record(
+            version,
+            String.join(
+                " ",
+                "1 idx! 91 6",
+                "t! 1 title! 1 3 0 0 2.0",
+                "g! 0 8 768 -1 3 ;",
+                "n! 0 2 0 -1",
+                "p! 0 4 4 -1",
+                "f! 0 16 0 -1 12 0 0 3 1 0 " + flat,
+                "h! 0 16 0 -1 16 2 1 1024 0 4 2 0 " + hnsw,
+                "HASH! 2 a:! b:! 0 0 0 0 0.5 0 " + indexAll,
+                "1 stop 0 1 alias!"));
+    Schema expected =
+        Schemas.of(
+            "PREFIX 2 a: b: SCORE 0.5 STOPWORDS 1 stop SCHEMA title AS t TEXT WEIGHT 2 NOSTEM"
+                + " SORTABLE g TAG SEPARATOR ; CASESENSITIVE INDEXEMPTY INDEXMISSING n NUMERIC p"
+                + " GEO NOINDEX f VECTOR FLAT 6 TYPE FLOAT32 DIM 3 DISTANCE_METRIC IP h VECTOR HNSW"
+                + " 14 TYPE FLOAT32 DIM 4 DISTANCE_METRIC COSINE M 8 EF_CONSTRUCTION 100 EF_RUNTIME"
+                + " 20 EPSILON "
+                + epsilon);
+    assertThat(RedisDefinitions.parse(record))
+        .containsExactly(new RedisDefinitions.Definition(expected, List.of("alias")));
+    for (int length = 0; length < record.length; length++) {
+      byte[] truncated = Arrays.copyOf(record, length);
+      assertThatThrownBy(() -> RedisDefinitions.parse(truncated)).hasMessageContaining("damaged");
+    }
+  }
+
+  @Test
+  void aJsonTagHasNoSeparator() {
+    byte[] record = record(24, "1 idx! 83 1 g! 1 $.g! 8 0 -1 6 ! JSON! 1 ! 0 0 0 0 1.0 0 0 0 0");
+    assertThat(RedisDefinitions.parse(record).getFirst().schema())
+        .isEqualTo(Schemas.of("ON JSON SCHEMA $.g AS g TAG"));
+  }
+
+  @Test
+  void anyEncodingWithoutIndexesLoads() {
+    assertThat(RedisDefinitions.parse(record(99, "0"))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "22, 83, encoding version 22",
+    "28, 83, encoding version 28",
+    "26, 339, FT.SYNUPDATE",
+    "26, 83 1 s! 0 32, GEOSHAPE",
+    "26, 83 1 t! 0 1 8, PHONETIC",
+    "26, 83 1 v! 0 16 0 -1 8 2 3, SVS-VAMANA",
+    "26, 83 1 v! 0 16 0 -1 8 0 1, FLOAT64",
+    "26, 83 0 HASH! 0 1, FILTER"
+  })
+  void namesWhatItCannotLoad(int version, String values, String feature) {
+    assertThatThrownBy(() -> RedisDefinitions.parse(record(version, "1 idx! " + values)))
+        .hasMessageEndingWith(feature + " is not supported");
+  }
+}
