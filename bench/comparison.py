@@ -1,15 +1,17 @@
 """What the rows of compare.py share: the contestants, the table's lines and the load generator."""
 import argparse
+import ctypes
 import functools
+import itertools
 import os
 import shutil
 import statistics
 import subprocess
 import time
 from collections.abc import Callable, Iterable, Sequence
-from contextlib import ExitStack
+from contextlib import ExitStack, closing
 from pathlib import Path
-from typing import NamedTuple, TypeVar
+from typing import Any, NamedTuple, TypeVar
 
 from clusters import SLOTS
 from servers import Server
@@ -54,6 +56,24 @@ def start(cleanup: ExitStack, build: Build, port: int, *options: object) -> Serv
 
 def start_all(cleanup: ExitStack, args: argparse.Namespace, *options: object) -> dict[str, Server]:
     return {build.name: start(cleanup, build, port, *options) for port, build in enumerate(args.builds, PORT)}
+
+
+def pipelined(server: Server, commands: Iterable[Sequence[object]]) -> list[Any]:
+    """The replies, none of which may be an error."""
+    replies, remaining = [], iter(commands)
+    with closing(server.client()) as client:
+        while batch := list(itertools.islice(remaining, 100)):
+            client.sock.sendall(b"".join(map(client.encode, batch)))
+            replies += [client.read() for _ in batch]
+    return replies
+
+
+def cpu_seconds(server: Server) -> float:
+    """Of all its threads, without the 10 ms steps of Server.cpu_s."""
+    clock = ctypes.c_int()
+    if error := ctypes.CDLL(None).clock_getcpuclockid(server.pid, ctypes.byref(clock)):
+        raise OSError(error, os.strerror(error))
+    return time.clock_gettime(clock.value)
 
 
 def medians(subjects: dict[str, Subject], measure: Callable[[Subject], Sequence[float]], rounds: int,
