@@ -43,6 +43,15 @@ record KeyPattern(byte[] bytes, String pattern, int rights) {
         false);
   }
 
+  /** True if it surely matches every key with the prefix. A class or escape may hide a star. */
+  boolean covers(String prefix) {
+    return pattern.equals("*")
+        || (pattern.endsWith("*")
+            && pattern.indexOf('[') < 0
+            && pattern.indexOf('\\') < 0
+            && matches(Arguments.of(prefix), 0));
+  }
+
   /** The rule that makes this pattern. */
   String rule() {
     return switch (rights) {

@@ -277,11 +277,10 @@ final class Selector {
     return false;
   }
 
-  /** True when any key at all may be used as {@code keyFlags} say. */
-  boolean allowsEveryKey(int keyFlags) {
+  /** True when any key with the prefix may be used as {@code keyFlags} say. */
+  boolean allowsEveryKey(String prefix, int keyFlags) {
     int wanted = KeyPattern.rightsFor(keyFlags);
-    return allKeys
-        || keys.stream().anyMatch(key -> key.grants(wanted) && key.pattern().equals("*"));
+    return allKeys || keys.stream().anyMatch(key -> key.grants(wanted) && key.covers(prefix));
   }
 
   private Denial checkChannels(ChannelUse use, Arguments words, int base) {

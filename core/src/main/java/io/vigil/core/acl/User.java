@@ -214,9 +214,11 @@ public final class User implements Identity {
   }
 
   @Override
-  public boolean mayUseEveryKey(Command command, Arguments words, int database, int keyFlags) {
+  public boolean mayUseEveryKey(
+      Command command, Arguments words, int database, String prefix, int keyFlags) {
     return unrestricted
-        || mayRunWith(command, words, database, selector -> selector.allowsEveryKey(keyFlags));
+        || mayRunWith(
+            command, words, database, selector -> selector.allowsEveryKey(prefix, keyFlags));
   }
 
   @Override

@@ -218,6 +218,9 @@ public final class CopiedData implements DataCopies {
   /** Effects of which nobody hears. */
   private record Unheard(Keyspace keyspace) implements EffectSink {
     @Override
+    public void touched(int database, byte[] key, int offset, int length) {}
+
+    @Override
     public boolean isHeard() {
       return false;
     }

@@ -73,13 +73,22 @@ public final class NodeEffects implements EffectSink, Effects {
 
   @Override
   public void modified(int database, byte[] key, int offset, int length) {
-    touched(database, key, offset, length);
+    changed(database, key, offset, length);
     if (!tracking.isIdle()) {
       tracking.modified(key, offset, length);
     }
   }
 
-  private void touched(int database, byte[] key, int offset, int length) {
+  @Override
+  public void touched(int database, byte[] key, int offset, int length) {
+    watches.touch(database, key, offset, length, this);
+    if (!tracking.isIdle()) {
+      tracking.modified(key, offset, length);
+    }
+  }
+
+  private void changed(int database, byte[] key, int offset, int length) {
+    keyspace.reindex(database, key, offset, length);
     localDeadlines.written(database, key, offset, length);
     if (!watches.isEmpty()) {
       watches.touch(database, key, offset, length, this);
@@ -228,7 +237,7 @@ public final class NodeEffects implements EffectSink, Effects {
 
   private void deleted(int database, byte[] key, boolean lazily) {
     propagation.also(database, Propagation.deletion(lazily ? "UNLINK" : "DEL", key));
-    touched(database, key, 0, key.length);
+    changed(database, key, 0, key.length);
     if (!tracking.isIdle()) {
       tracking.removed(key, 0, key.length);
     }
@@ -247,7 +256,7 @@ public final class NodeEffects implements EffectSink, Effects {
       }
       propagation.also(database, Arguments.of(words));
     }
-    touched(database, key, 0, key.length);
+    changed(database, key, 0, key.length);
     if (!tracking.isIdle()) {
       tracking.removed(key, 0, key.length);
     }
@@ -262,7 +271,7 @@ public final class NodeEffects implements EffectSink, Effects {
   @Override
   public void evicted(int database, byte[] key, int offset, int length) {
     gate.beginRemoval(key, offset, length);
-    touched(database, key, offset, length);
+    changed(database, key, offset, length);
     if (!tracking.isIdle()) {
       tracking.removedBefore(key, offset, length);
     }

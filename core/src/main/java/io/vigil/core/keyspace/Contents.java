@@ -13,6 +13,9 @@ public final class Contents {
   final KeyTable table;
   public final SizeCensus sizes;
 
+  /** Null until the first search index. */
+  KeyIndexes keyIndexes;
+
   /** Keys that have a deadline. */
   long deadlines;
 

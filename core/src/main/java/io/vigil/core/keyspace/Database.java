@@ -271,6 +271,13 @@ public final class Database {
     };
   }
 
+  /** Marks a record that was found without a lookup as read, for eviction. */
+  public void touchForRead(long record) {
+    if (keyspace.settings().evictionPolicy.countsReads()) {
+      touch(record);
+    }
+  }
+
   private void touch(long record) {
     int old = records.clock(record);
     int fresh = clock.touched(old);

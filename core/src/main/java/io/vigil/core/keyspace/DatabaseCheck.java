@@ -27,6 +27,9 @@ final class DatabaseCheck {
     records.allocator.verify();
     contents.sizes.verify(database);
     database.keys().forEach(this::count);
+    if (contents.keyIndexes != null) {
+      contents.keyIndexes.structures().forEach(index -> blockBytes += index.blockBytes());
+    }
     Invariant.check(
         deadlines == contents.deadlines && fieldDeadlines == contents.fieldDeadlines,
         "keys with a deadline miscounted");

@@ -112,6 +112,20 @@ public final class Expiry {
     return sums[1] == 0 ? 0 : sums[0] / sums[1];
   }
 
+  /**
+   * Deletes the key if it has expired, or else some of its expired fields. Returns the work done.
+   */
+  public long expireNow(long record) {
+    if (!database.isExpired(record)) {
+      return earliestFieldMs(record) < clock.wallMs()
+          ? 1 + database.fields(record).removeDue(record)
+          : 1;
+    }
+    database.contents().sizes.lend(record);
+    expire(record);
+    return 1;
+  }
+
   long expire(long record) {
     byte[] key = database.records().key(record);
     database.store().remove(record);
@@ -156,7 +170,7 @@ public final class Expiry {
   }
 
   /** The deadline of a key, or a moment no later than those of its fields, if that is earlier. */
-  long earliestDeadlineMs(long record) {
+  public long earliestDeadlineMs(long record) {
     long ownMs =
         database.records().hasDeadline(record) ? database.deadlineMs(record) : Long.MAX_VALUE;
     return Math.min(ownMs, earliestFieldMs(record));

@@ -23,7 +23,7 @@ import java.util.Arrays;
  * another, maybe in the next filling, until the length is reached.
  *
  * <pre>
- *   image  [bytes of image 4][flags 1: 1 continuation, 2 items follow][type 1][encoding 1][frequency 1][idle seconds 4][database 4]
+ *   image  [bytes of image 4][flags 1: 1 continuation, 2 items follow, 3 index record][type 1][encoding 1][frequency 1][idle seconds 4][database 4]
  *          [deadline 8][whole length of value 8][length of key 4][length of piece 4][key][piece]
  * </pre>
  */
@@ -98,6 +98,11 @@ public final class ImageBuffer {
   /** True when this is a further piece of the value of the image before. */
   public boolean isContinuation() {
     return array[image + 4] == 1;
+  }
+
+  /** True when the piece is an {@link io.vigil.core.base.IndexRecord}, and there is no key. */
+  public boolean isIndexRecord() {
+    return array[image + 4] == 3;
   }
 
   /** True when the value is a big collection, whose items follow as continuations. */
@@ -229,6 +234,12 @@ public final class ImageBuffer {
     array[image + 7] = 0;
     INT.set(array, image + 8, 0);
     LONG.set(array, image + 16, Database.NO_DEADLINE);
+  }
+
+  void addIndexRecord(byte[] record) {
+    open(0, 0, record.length, record.length);
+    array[image + 4] = 3;
+    System.arraycopy(record, 0, array, valueOffset(), record.length);
   }
 
   private void open(int database, int keyLength, long valueLength, int pieceLength) {

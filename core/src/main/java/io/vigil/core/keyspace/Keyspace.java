@@ -80,6 +80,7 @@ public final class Keyspace {
 
   private final BlockedKeys blockedKeys = new BlockedKeys();
   private Effects effects = Effects.NONE;
+  private KeyIndexes.Factory indexFactory;
   private ExpiryMode expiryMode = ExpiryMode.DELETE;
   private BooleanSupplier isLinearizable = () -> false;
   private SnapshotCursor snapshot;
@@ -167,6 +168,7 @@ public final class Keyspace {
     this.samplingRng = main.samplingRng;
     this.reclaimer = main.reclaimer;
     this.evictor = main.evictor;
+    this.indexFactory = main.indexFactory;
     this.epoch = main.epoch;
     this.expiryMode = ExpiryMode.KEEP;
     this.databases = new Database[options.databases()];
@@ -271,6 +273,36 @@ public final class Keyspace {
   /** Chance for figures that are estimated: what is drawn here changes nothing else. */
   Rng samplingRng() {
     return samplingRng;
+  }
+
+  // ---- Search indexes ----
+
+  public void bindIndexes(KeyIndexes.Factory factory) {
+    indexFactory = factory;
+  }
+
+  /** Null if there never was one. */
+  public KeyIndexes indexes() {
+    return databases[0].contents().keyIndexes;
+  }
+
+  public boolean hasIndexes() {
+    return indexes() != null && !indexes().isEmpty();
+  }
+
+  /** As {@link #indexes}, for adding one. */
+  public KeyIndexes openIndexes() {
+    if (indexes() == null) {
+      databases[0].contents().keyIndexes = indexFactory.create(databases[0]);
+    }
+    return indexes();
+  }
+
+  /** Must follow every change of a key. */
+  public void reindex(int database, byte[] key, int offset, int length) {
+    if (database == 0 && indexes() != null) {
+      indexes().changed(key, offset, length);
+    }
   }
 
   // ---- Memory ----
@@ -512,9 +544,13 @@ public final class Keyspace {
 
   /** Exchanges the contents of two databases. */
   public void swap(int one, int other) {
+    KeyIndexes indexes = indexes();
     Contents contents = databases[one].contents();
     databases[one].setContents(databases[other].contents());
     databases[other].setContents(contents);
+    if (indexes != null && indexes != indexes()) {
+      indexes.moveTo(openIndexes());
+    }
     blockedKeys.signalAll(one);
     blockedKeys.signalAll(other);
     views.restart();
@@ -566,7 +602,7 @@ public final class Keyspace {
     Contents old = database.contents();
     long count = old.table.count();
     database.dropViews();
-    if (count == 0 && old.records.allocator.slabsTaken() == 0) {
+    if (count == 0 && old.records.allocator.slabsTaken() == 0 && old.keyIndexes == null) {
       pool.trim();
       return 0;
     }
@@ -614,6 +650,7 @@ public final class Keyspace {
   /** The codes of the types that have values. */
   public BitSet typesInUse() {
     BitSet codes = new BitSet();
+    codes.set(KeyIndexes.TYPE_CODE, hasIndexes());
     for (Database database : databases) {
       database.contents().sizes.addTypesTo(codes);
     }

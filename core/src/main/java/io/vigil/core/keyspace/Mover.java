@@ -273,6 +273,9 @@ public final class Mover {
     contents = chosen;
     cursor = 0;
     walked = false;
+    if (chosen.keyIndexes != null) {
+      structures.addAll(chosen.keyIndexes.structures());
+    }
   }
 
   /** Begins to free slabs and whole pages in all databases, unless a pass is under way. */

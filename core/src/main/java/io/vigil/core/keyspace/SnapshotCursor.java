@@ -37,6 +37,7 @@ public final class SnapshotCursor {
   private static final int STEPS_PER_PIECE = 64;
 
   private static final int PREFETCH_BUCKETS = 8;
+  private static final int INDEX_RECORD_UNITS = 256;
 
   private final Keyspace keyspace;
   private final AccessClock clock;
@@ -49,6 +50,9 @@ public final class SnapshotCursor {
 
   private final long totalRecords;
   private int part;
+
+  /** Read before the keys; null once it has been, or without indexes. */
+  private KeyIndexes.Snapshot indexes;
 
   /** The slots wanted, or null for everything, and the one being read. */
   private final BitSet slots;
@@ -92,10 +96,11 @@ public final class SnapshotCursor {
     this.clock = clock;
     this.slots = slots;
     this.slot = slots == null ? -1 : slots.nextSetBit(0);
+    indexes = slots == null && keyspace.hasIndexes() ? keyspace.indexes().snapshot() : null;
     long total = 0;
     for (Database database : databases) {
       Contents contents = database.contents();
-      if (contents.table.count() > 0) {
+      if (contents.table.count() > 0 || (indexes != null && database.index() == 0)) {
         contents.snapshot = this;
         contents.snapshotDatabase = database.index();
         parts.add(contents);
@@ -177,7 +182,9 @@ public final class SnapshotCursor {
     int capacity = target.capacity();
     while (used < workUnits && target.length() < capacity && !isDone()) {
       int before = target.length();
-      if (structure != null) {
+      if (indexes != null) {
+        used += copyIndexRecord(target);
+      } else if (structure != null) {
         used += copyItems(target) / 64;
       } else if (longValue != null) {
         copyPiece(target);
@@ -191,6 +198,24 @@ public final class SnapshotCursor {
       used += 2 + (target.length() - before) / 64;
     }
     return used;
+  }
+
+  /** Returns the work besides the bytes. */
+  private int copyIndexRecord(ImageBuffer target) {
+    byte[] record = indexes.next();
+    if (record == null) {
+      closeIndexes();
+      return 0;
+    }
+    target.addIndexRecord(record);
+    return INDEX_RECORD_UNITS;
+  }
+
+  private void closeIndexes() {
+    if (indexes != null) {
+      indexes.close();
+      indexes = null;
+    }
   }
 
   private void copyBucket(ImageBuffer target) {
@@ -429,6 +454,7 @@ public final class SnapshotCursor {
     for (Contents contents : parts) {
       contents.snapshot = null;
     }
+    closeIndexes();
     items.abandon();
     structure = null;
     if (longValue != null) {

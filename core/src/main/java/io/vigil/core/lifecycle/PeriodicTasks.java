@@ -14,6 +14,7 @@ import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.role.Replication;
 import io.vigil.core.role.ServiceState;
+import io.vigil.core.search.Search;
 
 /** The work that {@link Housekeeper} schedules: active expiry, saves, rewrites and sampling. */
 public record PeriodicTasks(
@@ -29,7 +30,8 @@ public record PeriodicTasks(
     Replication replication,
     SnapshotThrottle throttle,
     MemoryUse memory,
-    StatsSection stats)
+    StatsSection stats,
+    Search search)
     implements Housekeeper.Tasks {
   @Override
   public int runsPerSecond() {
@@ -84,6 +86,7 @@ public record PeriodicTasks(
     expireLocal();
     if (!loading.isLoading()) {
       core.serveDue();
+      search.tick();
     }
     stats.sample(services.clock().monotonicMs());
     memory.sample();

@@ -64,6 +64,7 @@ import io.vigil.core.role.Replication;
 import io.vigil.core.role.ReplicationInfo;
 import io.vigil.core.script.LoadedScripts;
 import io.vigil.core.script.Scripting;
+import io.vigil.core.search.Search;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.shared.SharedState;
 import io.vigil.core.spec.CommandClock;
@@ -113,6 +114,7 @@ public final class Node {
   final DataLoader loader;
   final Replication replication;
   final MigrateCommand migrate;
+  final Search search;
 
   /** Null unless users, scripts and settings are replicated. */
   final SharedState shared;
@@ -165,6 +167,7 @@ public final class Node {
     events = new KeyspaceEvents(services.pubSub());
     effects = new NodeEffects(sessions.watches(), tracking, events, propagation, keyspace);
     keyspace.bindEffects(effects);
+    search = new Search(env, keyspace, types, propagation, new SearchConditions(this));
     DataInvocation invocation = new DataInvocation(services, dispatcher, keyspace, effects);
     core = new CommandCore(services, dispatcher, invocation);
     invocation.longCommands(new LongCommands(invocation, sessions.exclusive(), env.timers(), core));
@@ -338,7 +341,8 @@ public final class Node {
             replication,
             throttle,
             memory,
-            stats);
+            stats,
+            search);
     return new Housekeeper(services, keyspace, observed.steps, stats.movingTime(), tasks);
   }
 
@@ -450,6 +454,7 @@ public final class Node {
     if (shared != null) {
       shared.stop();
     }
+    search.stop();
     lifecycle.stop();
   }
 

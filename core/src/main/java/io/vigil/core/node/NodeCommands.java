@@ -57,6 +57,7 @@ final class NodeCommands {
     specs.add(node.migrate.spec());
     specs.addAll(node.mode.clusterCommands().all());
     specs.addAll(node.scripting.commands(node.functions));
-    return node.mode.adapt(specs);
+    specs.addAll(node.search.commands());
+    return node.mode.adapt(specs).stream().map(node.search::adapt).toList();
   }
 }

@@ -177,6 +177,11 @@ public final class RdbInput {
     return checksum;
   }
 
+  /** A copy of what has been read since the last commit. */
+  byte[] uncommitted() {
+    return Arrays.copyOfRange(buffer, mark, position);
+  }
+
   /** Makes what has been read final. */
   public void commit() {
     if (checksums) {

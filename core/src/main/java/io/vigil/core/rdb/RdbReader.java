@@ -1,5 +1,7 @@
 package io.vigil.core.rdb;
 
+import io.vigil.core.base.IndexRecord;
+import io.vigil.core.keyspace.KeyIndexes;
 import io.vigil.core.rdb.RdbException.Kind;
 import java.util.Arrays;
 
@@ -19,6 +21,7 @@ import java.util.Arrays;
  */
 public final class RdbReader {
   private static final int MOST_EMPTY_FIELDS = 16;
+  private static final int MOST_DEFINITION_BYTES = 16 << 20;
 
   private final RdbInput input = new RdbInput();
   private final ValueDecoder types;
@@ -207,7 +210,12 @@ public final class RdbReader {
     input.string();
     String name = input.text();
     input.string();
-    if (!input.starved()) {
+    if (input.starved()) {
+      return;
+    }
+    if (name.equals(IndexRecord.FIELD)) {
+      visitor.indexRecord(input.copyString());
+    } else {
       visitor.aux(name, input.text());
     }
   }
@@ -221,11 +229,15 @@ public final class RdbReader {
   }
 
   /**
-   * Skips a record that holds only zeros, such as the counts of indexes and dictionaries that an
-   * unused RediSearch 2 writes into every file of Redis Stack.
+   * Skips a record that holds only zeros, such as the count of dictionaries that an unused
+   * RediSearch 2 writes into every file of Redis Stack.
    */
   private void moduleAux(long at) throws RdbException {
     String module = ModuleId.name(input.identifier());
+    if (module.equals(KeyIndexes.TYPE_NAME)) {
+      redisIndexes(at);
+      return;
+    }
     boolean empty = input.length() == ModuleValue.INTEGER;
     input.length(); // Whether it precedes or follows the keys.
     long tag = input.length();
@@ -240,12 +252,35 @@ public final class RdbReader {
               + module
               + "'"
               + switch (module) {
-                case "ft_index0", "Vk-Search" ->
-                    ". Vigil has no search: drop the indexes with FT.DROPINDEX, which keeps the"
-                        + " keys";
-                case "scdtype00" -> ". Vigil has no search: empty the dictionaries with FT.DICTDEL";
+                case "Vk-Search" ->
+                    ". Drop valkey-search's indexes with FT.DROPINDEX, which keeps the keys, and"
+                        + " create them again in Vigil";
+                case "scdtype00" ->
+                    ". Vigil has no spelling correction: empty the dictionaries with FT.DICTDEL";
                 default -> "";
               });
+    }
+  }
+
+  /** Passes the record on whole, unless it is only a phase and a count of zero. */
+  private void redisIndexes(long at) throws RdbException {
+    int fields = 0;
+    for (long tag = input.length();
+        tag != ModuleValue.END && !input.starved();
+        tag = input.length()) {
+      if (tag == ModuleValue.STRING) {
+        input.string();
+      } else if (tag <= ModuleValue.INTEGER) {
+        fields += input.identifier() == 0 ? 0 : 1;
+      } else {
+        input.littleEndian(tag == ModuleValue.DOUBLE ? Double.BYTES : Float.BYTES);
+      }
+      if (tag > ModuleValue.STRING || input.offset() - at > MOST_DEFINITION_BYTES) {
+        throw RdbInput.corrupt(at, "Invalid search index definitions");
+      }
+    }
+    if (!input.starved() && fields > 1) {
+      visitor.indexRecord(input.uncommitted());
     }
   }
 

@@ -12,6 +12,9 @@ public interface RdbVisitor {
    */
   default void library(byte[] source) throws RdbException {}
 
+  /** An {@link io.vigil.core.base.IndexRecord}. */
+  default void indexRecord(byte[] record) throws RdbException {}
+
   /** True if a long string may come as {@link RdbValue.LongText}. */
   default boolean takesStringParts() {
     return false;

@@ -1,6 +1,7 @@
 package io.vigil.core.rdb;
 
 import io.vigil.core.base.Crc64;
+import io.vigil.core.base.IndexRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -56,6 +57,14 @@ public final class RdbWriter {
   public void library(byte[] source) throws IOException {
     encoder.octet(RdbFormat.FUNCTION2);
     encoder.string(source, 0, source.length);
+    flushIfFull();
+  }
+
+  /** An {@link IndexRecord}; they stand before the first database. */
+  public void indexRecord(byte[] array, int offset, int length) throws IOException {
+    encoder.octet(RdbFormat.AUX);
+    encoder.string(IndexRecord.FIELD);
+    encoder.string(array, offset, length);
     flushIfFull();
   }
 

@@ -1,6 +1,7 @@
 package io.vigil.core.replication;
 
 import io.vigil.core.base.Numbers;
+import io.vigil.core.keyspace.KeyIndexes;
 import io.vigil.core.rdb.FieldTtlFormat;
 import io.vigil.core.rdb.RdbFormat;
 import io.vigil.core.type.DataTypes;
@@ -37,7 +38,7 @@ public final class ReplicaFormats {
   public static String moduleCapability(DataTypes types) {
     return types.moduleTypes().stream()
         .map(type -> type.valueType().redisName())
-        .collect(Collectors.joining(",", MODULE_TYPES, ""));
+        .collect(Collectors.joining(",", MODULE_TYPES, "," + KeyIndexes.TYPE_NAME));
   }
 
   public boolean isVigil() {

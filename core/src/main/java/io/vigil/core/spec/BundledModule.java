@@ -20,4 +20,13 @@ public enum BundledModule {
   public String wireName() {
     return wireName;
   }
+
+  /** True for the upper-case name of a search command that Redis has and Vigil does not. */
+  static boolean leavesOut(String command) {
+    return command.startsWith("FT.")
+        && command
+            .substring(3)
+            .matches(
+                "HYBRID|PROFILE|SPELLCHECK|CONFIG|DROP|ADD|DEL|M?GET|(EXPLAIN|SUG|SYN|DICT).*");
+  }
 }

@@ -188,6 +188,11 @@ public final class Dispatcher {
               + arguments.text(0).toUpperCase(java.util.Locale.ROOT)
               + " HELP.");
     }
+    String name = preview(arguments, 0, PREVIEW_BYTES).toUpperCase(java.util.Locale.ROOT);
+    if (context.origin() == Origin.CLIENT && BundledModule.leavesOut(name)) {
+      return Refusal.error(
+          "ERR unknown command '" + name + "': it is not supported by Vigil's search");
+    }
     StringBuilder text = new StringBuilder("ERR unknown command '");
     text.append(preview(arguments, 0, PREVIEW_BYTES)).append('\'');
     if (arguments.count() > 1 || !context.redisVersion().hasSpecificErrors()) {

@@ -29,10 +29,11 @@ public interface Identity {
   Denial check(Command command, Arguments words, int base, int database);
 
   /**
-   * True when {@code command} may be run and, besides, any key may be used as {@code keyFlags} (a
-   * set of {@link KeyFlag} masks) say.
+   * True when {@code command} may be run and, besides, any key with the prefix may be used as
+   * {@code keyFlags} (a set of {@link KeyFlag} masks) say.
    */
-  boolean mayUseEveryKey(Command command, Arguments words, int database, int keyFlags);
+  boolean mayUseEveryKey(
+      Command command, Arguments words, int database, String prefix, int keyFlags);
 
   /** As {@link #mayUseEveryKey}, for one key that the command does not name. */
   boolean mayUseKey(Command command, Arguments words, int database, byte[] key, int keyFlags);
@@ -73,7 +74,8 @@ public interface Identity {
     }
 
     @Override
-    public boolean mayUseEveryKey(Command command, Arguments words, int database, int keyFlags) {
+    public boolean mayUseEveryKey(
+        Command command, Arguments words, int database, String prefix, int keyFlags) {
       return true;
     }
 

@@ -27,6 +27,11 @@ public interface DataType {
   /** The commands, in groups. */
   List<List<CommandSpec>> commands();
 
+  /** Null unless search can index the values. */
+  default DocumentType documents() {
+    return null;
+  }
+
   /** The RDB types that {@link #read} accepts. */
   List<Integer> rdbTypes();
 

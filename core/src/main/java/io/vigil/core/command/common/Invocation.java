@@ -105,8 +105,13 @@ public class Invocation extends CommandContext {
    * keys.
    */
   public final boolean mayUseEveryKey(int keyFlags) {
+    return mayUseEveryKey(session.database(), "", keyFlags);
+  }
+
+  /** The same for the keys of a database that start with a prefix. */
+  public final boolean mayUseEveryKey(int database, String prefix, int keyFlags) {
     return origin().mustObey()
-        || session.identity().mayUseEveryKey(command(), arguments(), session.database(), keyFlags);
+        || session.identity().mayUseEveryKey(command(), arguments(), database, prefix, keyFlags);
   }
 
   /** As {@link #mayUseEveryKey}, for one key. */

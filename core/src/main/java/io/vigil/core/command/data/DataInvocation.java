@@ -648,6 +648,12 @@ public final class DataInvocation extends Invocation {
     modified(databaseIndex(), words.array(index), words.offset(index), words.length(index));
   }
 
+  /** The key at argument {@code index} is unchanged, but WATCH and tracking must react. */
+  public void touched(int index) {
+    Arguments words = arguments();
+    sink.touched(databaseIndex(), words.array(index), words.offset(index), words.length(index));
+  }
+
   /** A key was changed or removed. */
   public void modified(byte[] key) {
     modified(databaseIndex(), key, 0, key.length);

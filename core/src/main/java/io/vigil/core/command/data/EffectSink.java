@@ -13,6 +13,9 @@ public interface EffectSink extends Watches.Keys {
   /** A key was changed or removed. */
   void modified(int database, byte[] key, int offset, int length);
 
+  /** As {@link #modified} for clients, although the key is unchanged. */
+  void touched(int database, byte[] key, int offset, int length);
+
   /**
    * A whole database is about to be emptied, or replaced by {@code replacement} (-1 for nothing).
    */

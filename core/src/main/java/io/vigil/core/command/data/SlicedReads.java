@@ -18,7 +18,7 @@ public final class SlicedReads {
       new CommandError("ERR the query is too costly for a transaction or script; send it alone");
 
   /** About a millisecond. */
-  private static final long SLICE_UNITS = 20_000;
+  public static final long SLICE_UNITS = 20_000;
 
   /** What a command may spend where it cannot let others run. */
   private static final long UNSLICED_UNITS = 50 * SLICE_UNITS;
@@ -43,7 +43,8 @@ public final class SlicedReads {
   /** Counts the work and the heap of one job. */
   public final class Slice {
     private Job job;
-    private long deadlineMs;
+    private long startMs;
+    private long timeoutMs;
     private long units;
     private long heldBytes;
     private CommandError awaited;
@@ -70,13 +71,27 @@ public final class SlicedReads {
       budget.charge(bytes);
     }
 
+    public void releaseAll() {
+      hold(-heldBytes);
+    }
+
+    /** Lets this slice go on for at least so many units. */
+    public void extend(long count) {
+      units = Math.max(units, count);
+    }
+
+    /** Counts from the start of the command; 0 is none. */
+    public void timeout(long ms) {
+      timeoutMs = ms;
+    }
+
     /** The job waits for something else. A command that may not wait fails with {@code error}. */
     public void await(CommandError error) {
       awaited = error;
     }
 
     private void end() {
-      hold(-heldBytes);
+      releaseAll();
       job.close();
     }
   }
@@ -99,11 +114,12 @@ public final class SlicedReads {
     if (slice == null) {
       slice = new Slice();
       slice.job = factory.get();
-      slice.deadlineMs = timeoutMs == 0 ? Long.MAX_VALUE : nowMs + Math.min(timeoutMs, 1L << 40);
+      slice.startMs = nowMs;
+      slice.timeoutMs = timeoutMs;
     }
     boolean continues = false;
     try {
-      if (nowMs > slice.deadlineMs) {
+      if (slice.timeoutMs > 0 && nowMs - slice.startMs > slice.timeoutMs) {
         throw TIMED_OUT;
       }
       slice.units = call.mayBlock() ? SLICE_UNITS : UNSLICED_UNITS;

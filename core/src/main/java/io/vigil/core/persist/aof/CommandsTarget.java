@@ -85,6 +85,7 @@ public final class CommandsTarget implements SnapshotTarget {
   public void finish() throws IOException {
     try {
       reader.end();
+      translation.end();
     } catch (RdbException e) {
       throw new IOException(e.getMessage(), e);
     }

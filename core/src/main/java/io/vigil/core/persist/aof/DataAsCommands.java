@@ -1,5 +1,6 @@
 package io.vigil.core.persist.aof;
 
+import io.vigil.core.base.IndexRecord;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.base.SharedRecord;
 import io.vigil.core.rdb.RdbEntry;
@@ -17,6 +18,7 @@ final class DataAsCommands implements RdbVisitor {
   private final CommandWriter commands;
   private int database = -1;
   private long deadlineMs;
+  private boolean hasIndexes;
 
   DataAsCommands(DataTypes types, OutputBuffer output) {
     this.types = types;
@@ -40,6 +42,22 @@ final class DataAsCommands implements RdbVisitor {
     out.bulk("FUNCTION");
     out.bulk("LOAD");
     out.bulk(source);
+  }
+
+  @Override
+  public void indexRecord(byte[] record) {
+    hasIndexes = true;
+    out.array(2);
+    for (byte[] word : IndexRecord.command(record)) {
+      out.bulk(word);
+    }
+  }
+
+  /** After the last key. */
+  void end() {
+    if (hasIndexes) {
+      indexRecord(new byte[] {IndexRecord.END});
+    }
   }
 
   @Override

@@ -139,7 +139,8 @@ final class DataFileLoad extends DataFileVisitor {
     if (!keepsExpired
         && facts().view().isEmpty()
         && entry.deadlineMs() != RdbEntry.NONE
-        && entry.deadlineMs() < nowMs) {
+        && entry.deadlineMs() < nowMs
+        && !loading.hasIndexes()) {
       expired++;
       if (facts().knowsHistory()) {
         owner.expired(entry.database(), entry.key());

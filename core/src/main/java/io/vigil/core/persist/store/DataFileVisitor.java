@@ -47,6 +47,11 @@ public abstract class DataFileVisitor implements RdbVisitor {
   }
 
   @Override
+  public void indexRecord(byte[] record) throws RdbException {
+    data.indexRecord(record);
+  }
+
+  @Override
   public void sizes(int database, long keys, long keysWithDeadline) {
     // A table that is sized in advance is a little larger than one that has grown.
     if (data.hasAmpleRoomFor(facts.usedBytes())) {

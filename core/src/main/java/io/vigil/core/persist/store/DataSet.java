@@ -45,9 +45,9 @@ public final class DataSet {
     shared = store;
   }
 
-  /** True when no database has a key. */
+  /** True when there is no key and no search index. */
   public boolean isEmpty() {
-    return keyspace.size() == 0;
+    return keyspace.size() == 0 && !keyspace.hasIndexes();
   }
 
   /** Keys of all databases. */
@@ -138,6 +138,23 @@ public final class DataSet {
     }
 
     @Override
+    public void indexRecord(byte[] record) throws RdbException {
+      String problem = beside.openIndexes().apply(record);
+      if (problem != null) {
+        throw problem.startsWith("OOM")
+            ? ValueLoader.noRoom(beside.database(0))
+            : problem.startsWith("ERR ")
+                ? new RdbException(RdbException.Kind.UNSUPPORTED, 0, problem.substring(4))
+                : RdbException.corrupt(problem);
+      }
+    }
+
+    /** True if a saved graph may need the vectors of keys that have expired since. */
+    public boolean hasIndexes() {
+      return beside.hasIndexes();
+    }
+
+    @Override
     public boolean takesStringParts() {
       return true;
     }
@@ -222,6 +239,7 @@ public final class DataSet {
         }
       } else {
         value.attach(open.keyArray(), open.keyOffset(), open.keyLength(), deadlineOf(open));
+        beside.reindex(open.database(), open.keyArray(), open.keyOffset(), open.keyLength());
         restoreUse(beside.database(open.database()), open);
       }
     }
@@ -229,6 +247,9 @@ public final class DataSet {
     /** Replaces the old data. */
     public void commit() {
       keyspace.takeOver(beside);
+      if (keyspace.hasIndexes()) {
+        keyspace.indexes().loaded();
+      }
       newLibraries.commit();
       if (shared != null) {
         shared.replace(records);

@@ -48,6 +48,8 @@ final class ImageEncoder {
     while (images.next()) {
       if (images.isContinuation()) {
         continuation(images);
+      } else if (images.isIndexRecord()) {
+        writer.indexRecord(images.array(), images.valueOffset(), images.pieceLength());
       } else {
         begin(images);
       }

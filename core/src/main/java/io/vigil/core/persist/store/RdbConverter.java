@@ -1,13 +1,16 @@
 package io.vigil.core.persist.store;
 
+import io.vigil.core.base.ByteText;
 import io.vigil.core.rdb.ModuleValue;
 import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.rdb.RdbEntry;
+import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbFormat;
 import io.vigil.core.rdb.RdbValue;
 import io.vigil.core.rdb.RdbVisitor;
 import io.vigil.core.rdb.RdbWriter;
 import io.vigil.core.rdb.ValueVisitor;
+import io.vigil.core.search.index.RecordReader;
 import io.vigil.core.type.DataType;
 import io.vigil.core.type.DataTypes;
 import io.vigil.core.type.ValueConverter;
@@ -52,6 +55,15 @@ public final class RdbConverter implements RdbVisitor {
   @Override
   public void database(int index) {
     write(() -> writer.database(index, 0, 0));
+  }
+
+  @Override
+  public void indexRecord(byte[] record) throws RdbException {
+    RecordReader.definitions(record)
+        .forEach(
+            each ->
+                unsupported.accept(
+                    "the search index '" + ByteText.decode(each.schema().name()) + "'"));
   }
 
   @Override

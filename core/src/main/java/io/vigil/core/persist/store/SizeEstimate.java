@@ -1,5 +1,6 @@
 package io.vigil.core.persist.store;
 
+import io.vigil.core.base.IndexRecord;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.memory.Allocator;
@@ -81,6 +82,11 @@ public final class SizeEstimate implements RdbVisitor, ValueVisitor {
   @Override
   public void aux(String name, String text) {
     writtenByVigil |= name.equals(Position.RDB_FIELD);
+  }
+
+  @Override
+  public void indexRecord(byte[] record) {
+    extrapolatedBytes += Math.clamp(IndexRecord.indexBytes(record), 0, 1L << 48);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.vigil.core.replication.backlog;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.IndexRecord;
 import io.vigil.core.base.SharedRecord;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.persist.aof.PositionAnnotations;
@@ -109,7 +110,7 @@ public final class AofTail {
   }
 
   private static boolean isWrite(Arguments words) {
-    return (!words.is(0, "PING") || SharedRecord.isChange(words))
+    return (!words.is(0, "PING") || SharedRecord.isChange(words) || IndexRecord.isCarriedBy(words))
         && !words.is(0, "REPLCONF")
         && !words.is(0, "CLUSTER")
         && !words.is(0, "PUBLISH")

@@ -1,6 +1,7 @@
 package io.vigil.core.replication.primary;
 
 import io.vigil.core.config.Settings;
+import io.vigil.core.keyspace.KeyIndexes;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.type.ModuleType;
@@ -38,9 +39,9 @@ final class ModuleTypeGate {
     /** The stream has no values after this offset; the largest number while there are some. */
     long endOffset = Long.MIN_VALUE;
 
-    Use(ModuleType type) {
-      name = type.valueType().redisName();
-      code = type.valueType().code();
+    Use(String name, int code) {
+      this.name = name;
+      this.code = code;
     }
 
     boolean isCurrent() {
@@ -58,8 +59,11 @@ final class ModuleTypeGate {
     this.settings = settings;
     this.isReplica = isReplica;
     for (ModuleType type : persistence.types().moduleTypes()) {
-      uses.add(new Use(type));
-      unused |= 1 << type.valueType().code();
+      uses.add(new Use(type.valueType().redisName(), type.valueType().code()));
+    }
+    uses.add(new Use(KeyIndexes.TYPE_NAME, KeyIndexes.TYPE_CODE));
+    for (Use use : uses) {
+      unused |= 1 << use.code;
     }
   }
 
@@ -126,8 +130,8 @@ final class ModuleTypeGate {
   }
 
   private static String explanation(Replica replica, Use use) {
-    return "the dataset has keys of type "
-        + use.name
+    return "the dataset has "
+        + (use.code == KeyIndexes.TYPE_CODE ? "search indexes" : "keys of type " + use.name)
         + (replica.formats.isVigil()
             ? ", which the replica's release of Vigil cannot hold. Upgrade the replica"
             : ", which the replica can hold only with a module. If it has the module, set"

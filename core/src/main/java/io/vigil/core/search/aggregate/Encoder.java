@@ -111,6 +111,7 @@ final class Encoder {
     };
   }
 
+  @SuppressWarnings("ByteBufferBackingArray") // It wraps a whole array.
   private static String decodeString(ByteBuffer source) {
     byte[] bytes = source.array();
     int from = source.position();

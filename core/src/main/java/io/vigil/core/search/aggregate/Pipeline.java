@@ -52,6 +52,13 @@ public final class Pipeline {
     }
   }
 
+  /** One that accepts any property, and only serves to find where the steps end. */
+  public static Pipeline lenient(Schema schema) {
+    Pipeline outline = new Pipeline(schema, List.of());
+    outline.loadsAll = true;
+    return outline;
+  }
+
   // ---- Parsing
 
   /** Consumes the step at {@code at} and returns the index after it; {@code at} if it is none. */

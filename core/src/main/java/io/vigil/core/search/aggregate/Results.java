@@ -102,8 +102,21 @@ public final class Results extends Stage {
   /** Writes a whole reply with the next rows, and forgets them. */
   public void write(ReplyWriter out, int maxRows) {
     int rows = Math.min(maxRows, remaining());
-    if (protocol() == 2) {
-      out.array(1L + rows);
+    writeHead(out, total, rows);
+    for (long left = replyBytes(rows); left > 0; ) {
+      int length = (int) Math.min(left, buffer.headLength());
+      out.raw(buffer.headArray(), buffer.headOffset(), length);
+      buffer.consume(length);
+      left -= length;
+    }
+    sent += rows;
+    writeTail(out, total);
+  }
+
+  /** What precedes the rows of FT.SEARCH and FT.AGGREGATE. */
+  public static void writeHead(ReplyWriter out, long total, long elements) {
+    if (out.protocol() == 2) {
+      out.array(1L + elements);
       out.integer(total);
     } else {
       out.map(5);
@@ -112,16 +125,12 @@ public final class Results extends Stage {
       out.simple("format");
       out.simple("STRING");
       out.simple("results");
-      out.array(rows);
+      out.array(elements);
     }
-    for (long left = replyBytes(rows); left > 0; ) {
-      int length = (int) Math.min(left, buffer.headLength());
-      out.raw(buffer.headArray(), buffer.headOffset(), length);
-      buffer.consume(length);
-      left -= length;
-    }
-    sent += rows;
-    if (protocol() == 3) {
+  }
+
+  public static void writeTail(ReplyWriter out, long total) {
+    if (out.protocol() == 3) {
       out.simple("total_results");
       out.integer(total);
       out.simple("warning");

@@ -1,6 +1,7 @@
 package io.vigil.core.search.schema;
 
 import io.vigil.core.base.Numbers;
+import io.vigil.core.vector.Metric;
 import java.util.List;
 
 /**
@@ -37,12 +38,6 @@ public record Field(
     WITHSUFFIXTRIE,
     INDEXEMPTY,
     INDEXMISSING
-  }
-
-  public enum Metric {
-    L2,
-    IP,
-    COSINE
   }
 
   public record Vector(

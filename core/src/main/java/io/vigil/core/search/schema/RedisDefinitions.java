@@ -13,6 +13,7 @@ import io.vigil.core.rdb.RdbInput;
 import io.vigil.core.search.schema.Field.Option;
 import io.vigil.core.search.schema.Field.Type;
 import io.vigil.core.spec.CommandError;
+import io.vigil.core.vector.Metric;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -181,7 +182,7 @@ public final class RedisDefinitions {
     refuseIf(type != 0, "vector TYPE " + VECTOR_TYPES.get(type));
     int dimension = count();
     int metric = count();
-    require(metric < Field.Metric.values().length);
+    require(metric < Metric.values().length);
     refuseIf(integer() != 0, "a path to several vectors");
     if (version < EPSILON_SINCE) {
       integer(); // INITIAL_CAP
@@ -192,7 +193,7 @@ public final class RedisDefinitions {
     return new Field.Vector(
         isHnsw,
         dimension,
-        Field.Metric.values()[metric],
+        Metric.values()[metric],
         isHnsw ? count() : VECTOR_DEFAULTS.m(),
         isHnsw ? count() : VECTOR_DEFAULTS.efConstruction(),
         isHnsw ? count() : VECTOR_DEFAULTS.efRuntime(),

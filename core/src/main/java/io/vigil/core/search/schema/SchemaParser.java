@@ -7,11 +7,11 @@ import static io.vigil.core.search.schema.SearchErrors.unsupported;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Numbers;
-import io.vigil.core.search.schema.Field.Metric;
 import io.vigil.core.search.schema.Field.Option;
 import io.vigil.core.search.schema.Field.Type;
 import io.vigil.core.search.text.Tokenizer;
 import io.vigil.core.spec.CommandError;
+import io.vigil.core.vector.Metric;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;

@@ -108,6 +108,13 @@ public final class Pattern {
     return prefix.toString();
   }
 
+  /** An upper bound of the work of {@link #matches} for a term of this length. */
+  public long steps(int length) {
+    return symbols == null || (kind == Kind.FUZZY && length > bytes.length + 4 * distance)
+        ? length / 8
+        : (long) length * symbols.length;
+  }
+
   public boolean matches(byte[] term, int offset, int length) {
     return switch (kind) {
       case EXACT -> length == bytes.length && isAt(term, offset);

@@ -258,8 +258,18 @@ public final class SlotGuard {
     };
   }
 
-  /** Takes note of time series whose compaction rules lead to another slot. */
+  /** Takes note of queries, and of time series whose compaction rules lead to another slot. */
   public CommandSpec adapt(CommandSpec spec) {
+    if (slots.database() == 0
+        && List.of("ft.search", "ft.aggregate", "ft.tagvals").contains(spec.name())) {
+      return spec.withHandler(
+          context -> {
+            spec.handler().run(context);
+            if (isAlone()) {
+              slots.sawCrossSlot(spec.name());
+            }
+          });
+    }
     if (!spec.name().startsWith("ts.") || !spec.has(CommandFlag.WRITE)) {
       return spec;
     }

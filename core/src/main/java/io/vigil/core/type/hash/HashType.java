@@ -14,6 +14,7 @@ import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.type.CollectionBuilder;
 import io.vigil.core.type.CommandWriter;
 import io.vigil.core.type.DataType;
+import io.vigil.core.type.DocumentType;
 import io.vigil.core.type.Fingerprint;
 import io.vigil.core.type.ItemWriter;
 import io.vigil.core.type.ValueConverter;
@@ -145,5 +146,10 @@ public final class HashType implements DataType {
   public ValueConverter converter(RdbEncoder out, int sourceType, int version) {
     int withTtls = FieldWriter.rdbType(FieldTtlFormat.of(version));
     return new HashConverter(out, sourceType >= TYPE_HASH_DEADLINES_EARLY ? withTtls : TYPE_HASH);
+  }
+
+  @Override
+  public DocumentType documents() {
+    return new HashDocuments();
   }
 }

@@ -85,6 +85,18 @@ public final class HashValues extends CollectionValues implements Expiry.Fields 
     return get(record, words.array(field), words.offset(field), words.length(field));
   }
 
+  /** The value of a field even if it has expired, or null. Leaves a command's item alone. */
+  Item stored(long record, byte[] field) {
+    if (isBig(record)) {
+      long element = table(record).find(field, 0, field.length);
+      return element == 0 ? null : table(record).value(element, new Item());
+    }
+    int entry = find(record, field, 0, field.length);
+    return entry == Listpack.NONE
+        ? null
+        : new Item().entry(array(record), Listpack.end(array(record), entry));
+  }
+
   /** The entry of a field of a small hash, or {@link Listpack#NONE}. */
   private int find(long record, byte[] field, int offset, int length) {
     byte[] array = array(record);

@@ -5,6 +5,7 @@ import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.spec.BundledModule;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.type.DocumentType;
 import io.vigil.core.type.ModuleBuilder;
 import io.vigil.core.type.ModuleType;
 import io.vigil.core.type.ModuleWriter;
@@ -51,5 +52,10 @@ public final class JsonType extends ModuleType {
     return version < CBOR_RDB_VERSION
         ? new TextConverter(out)
         : super.converter(out, sourceType, version);
+  }
+
+  @Override
+  public DocumentType documents() {
+    return new JsonDocuments();
   }
 }

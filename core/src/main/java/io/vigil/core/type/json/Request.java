@@ -266,7 +266,7 @@ final class Request {
     if (changed) {
       changed(event, 1);
     } else {
-      call.modified(1);
+      call.touched(1);
     }
   }
 }

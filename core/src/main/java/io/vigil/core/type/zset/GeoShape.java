@@ -1,5 +1,6 @@
 package io.vigil.core.type.zset;
 
+import io.vigil.core.base.Earth;
 import io.vigil.core.base.PreciseTrigonometry;
 import io.vigil.core.type.zset.Geohash.Area;
 import io.vigil.core.type.zset.Geohash.Point;
@@ -18,7 +19,7 @@ import java.util.List;
  */
 record GeoShape(Point center, boolean box, double width, double height, double unit)
     implements GeoArea {
-  private static final double EARTH_RADIUS_M = 6372797.560856;
+  private static final double EARTH_RADIUS_M = Earth.RADIUS_M;
   private static final double MERCATOR_MAX_M = 20037726.37;
   private static final double DEGREE = StrictMath.PI / 180;
   private static final int[][] NEIGHBORS = {
@@ -27,18 +28,7 @@ record GeoShape(Point center, boolean box, double width, double height, double u
 
   /** Metres between two places along a great circle. */
   static double distance(Point one, Point other) {
-    double sinLongitude =
-        StrictMath.sin((other.longitude() * DEGREE - one.longitude() * DEGREE) / 2);
-    if (sinLongitude == 0) {
-      return latitudeDistance(one.latitude(), other.latitude());
-    }
-    double from = one.latitude() * DEGREE;
-    double to = other.latitude() * DEGREE;
-    double sinLatitude = StrictMath.sin((to - from) / 2);
-    double a =
-        sinLatitude * sinLatitude
-            + StrictMath.cos(from) * StrictMath.cos(to) * sinLongitude * sinLongitude;
-    return 2 * EARTH_RADIUS_M * StrictMath.asin(StrictMath.sqrt(a));
+    return Earth.distance(one.longitude(), one.latitude(), other.longitude(), other.latitude());
   }
 
   /** The same to the last digit that is stored, and ten times slower. */

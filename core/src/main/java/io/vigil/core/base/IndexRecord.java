@@ -1,0 +1,65 @@
+package io.vigil.core.base;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+
+/**
+ * A piece of the search indexes' state, in forms that other servers ignore. Its first byte is its
+ * kind; ADR 33 has the layouts.
+ *
+ * <pre>
+ *   RDB              the auxiliary field vigil-index, before the keys
+ *   stream and AOF   PING "vigil-index:RECORD"
+ * </pre>
+ */
+public final class IndexRecord {
+  public static final String FIELD = "vigil-index";
+
+  public static final byte DEFINITION = 'D';
+  public static final byte MEMBERS = 'M';
+  public static final byte NODES = 'N';
+  public static final byte ENTRY_POINT = 'P';
+
+  /** All keys of the saved indexes have arrived. The end of an RDB implies it. */
+  public static final byte END = 'E';
+
+  /** The keys that a primary's build has indexed, in order. */
+  public static final byte PROGRESS = 'B';
+
+  /** Redis's own definitions, whose first byte is the RDB opcode of module data. */
+  public static final byte REDIS = (byte) 247;
+
+  private static final String PREFIX = FIELD + ":";
+
+  private IndexRecord() {}
+
+  public static byte[][] command(byte[] record) {
+    byte[] text = Arrays.copyOf(Ascii.bytes(PREFIX), PREFIX.length() + record.length);
+    System.arraycopy(record, 0, text, PREFIX.length(), record.length);
+    return new byte[][] {Ascii.bytes("PING"), text};
+  }
+
+  public static boolean isCarriedBy(Arguments ping) {
+    return ping.count() == 2
+        && ping.length(1) > PREFIX.length()
+        && ping.byteAt(1, 6) == 'i' // Spares each relayed write's record the comparison.
+        && ping.text(1, PREFIX.length()).equals(PREFIX);
+  }
+
+  public static byte[] of(Arguments ping) {
+    return Arrays.copyOfRange(
+        ping.array(1), ping.offset(1) + PREFIX.length(), ping.offset(1) + ping.length(1));
+  }
+
+  public static boolean definesIndex(byte[] record) {
+    return record.length > Long.BYTES && (record[0] == DEFINITION || record[0] == REDIS);
+  }
+
+  /** The memory that a defined index took when it was saved; 0 if the record does not say. */
+  public static long indexBytes(byte[] record) {
+    return definesIndex(record) && record[0] == DEFINITION
+        ? ByteBuffer.wrap(record).order(ByteOrder.LITTLE_ENDIAN).getLong(1)
+        : 0;
+  }
+}

@@ -1,0 +1,136 @@
+package io.vigil.core.search;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.base.IndexRecord;
+import io.vigil.core.base.Quote;
+import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.env.Env;
+import io.vigil.core.propagation.Propagation;
+import io.vigil.core.search.index.Build;
+import io.vigil.core.search.index.SearchIndex;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** Runs the builds of a node's indexes in short steps between commands. */
+final class Builder {
+  private static final long STEP_NANOS = 1_000_000;
+
+  /** Ends a step where the clock stands still, as in a simulation. */
+  private static final long STEP_UNITS = 40_000;
+
+  /** Clients' writes commit behind these steps, which the replicas must repeat. */
+  private static final int MAX_UNCOMMITTED_STEPS = 8;
+
+  private final Search search;
+  private final Env env;
+  private final Propagation propagation;
+  private final Search.Conditions node;
+  private final ArrayDeque<Long> uncommitted = new ArrayDeque<>();
+  private boolean isScheduled;
+  private boolean isStopped;
+  private int turn;
+
+  Builder(Search search, Env env, Propagation propagation, Search.Conditions node) {
+    this.search = search;
+    this.env = env;
+    this.propagation = propagation;
+    this.node = node;
+  }
+
+  /** Follows FT.CREATE and FT.ALTER. A small database is indexed within the command. */
+  void begin(DataInvocation call, SearchIndex index) {
+    if (!call.origin().mustObey() || !index.hasHnsw()) {
+      List<byte[]> keys = work(index, Long.MAX_VALUE);
+      if (index.build.isThrough()) {
+        index.build.finish();
+      }
+      if (guides(index)) {
+        byte[][] command = new byte[call.count()][];
+        Arrays.setAll(command, call.arguments()::copy);
+        call.alsoPropagate(command);
+        call.rewrite(IndexRecord.command(index.build.report(keys)));
+      }
+    }
+    wake();
+  }
+
+  void wake() {
+    if (!isScheduled && !pending().isEmpty()) {
+      isScheduled = true;
+      env.timers().afterOutput(this::step);
+    }
+  }
+
+  void stop() {
+    isStopped = true;
+  }
+
+  private boolean guides(SearchIndex index) {
+    return index.hasHnsw() && propagation.isPrimary();
+  }
+
+  private List<SearchIndex> pending() {
+    return search.all().stream()
+        .filter(index -> !index.build.isComplete() && !index.build.isRestoring())
+        .filter(index -> propagation.isPrimary() || !index.build.followsPrimary())
+        .toList();
+  }
+
+  /** After an obstacle, the next periodic task tries again. */
+  private void step() {
+    isScheduled = false;
+    List<SearchIndex> pending = pending();
+    if (isStopped || pending.isEmpty() || !node.mayBuild()) {
+      return;
+    }
+    SearchIndex index = pending.get(Math.floorMod(turn++, pending.size()));
+    Build build = index.build;
+    uncommitted.removeIf(
+        offset -> !propagation.isPrimary() || offset > node.offset() || node.isCommitted(offset));
+    // No query may see a graph that the next primary could still build differently.
+    if (uncommitted.size() >= (build.isThrough() ? 1 : MAX_UNCOMMITTED_STEPS)) {
+      turn--;
+      isScheduled = true;
+      env.timers().schedule(1, this::step);
+      return;
+    }
+    boolean lackedMemory = build.lacksMemory();
+    List<byte[]> keys = List.of();
+    if (build.isThrough()) {
+      build.finish();
+    } else {
+      build.lacksMemory(node.lacksMemory());
+      keys = work(index, env.clock().monotonicNanos() + STEP_NANOS);
+    }
+    if (guides(index) && (!keys.isEmpty() || build.isComplete())) {
+      propagation.also(0, Arguments.of(IndexRecord.command(build.report(keys))));
+      propagation.flushOutsideUnit();
+      uncommitted.add(node.offset());
+      node.changed();
+    }
+    if (build.lacksMemory() && !lackedMemory) {
+      env.log()
+          .warning(
+              "The search index "
+                  + Quote.of(index.schema().name())
+                  + " lacks memory. Its queries fail until it is complete.");
+    }
+    if (!pending.stream().allMatch(each -> each.build.lacksMemory())) {
+      wake();
+    }
+  }
+
+  private List<byte[]> work(SearchIndex index, long endNanos) {
+    Build build = index.build;
+    List<byte[]> keys = new ArrayList<>();
+    for (long units = 0; units < STEP_UNITS && !build.isThrough() && !build.lacksMemory(); ) {
+      units += build.step(keys);
+      if (env.clock().monotonicNanos() > endNanos) {
+        break;
+      }
+    }
+    return keys;
+  }
+}

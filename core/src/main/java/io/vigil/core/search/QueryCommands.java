@@ -1,0 +1,117 @@
+package io.vigil.core.search;
+
+import static io.vigil.core.search.Search.declare;
+import static io.vigil.core.spec.ArgumentSpec.arg;
+import static io.vigil.core.spec.CommandFlag.READONLY;
+
+import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.resp.ReplyWriter;
+import io.vigil.core.search.aggregate.Cursors;
+import io.vigil.core.search.index.SearchIndex;
+import io.vigil.core.search.query.AggregateJob;
+import io.vigil.core.search.query.IndexJob;
+import io.vigil.core.search.query.SearchJob;
+import io.vigil.core.search.query.TagValuesJob;
+import io.vigil.core.search.schema.Schema;
+import io.vigil.core.search.schema.SchemaInfo;
+import io.vigil.core.spec.ArgumentSpec;
+import io.vigil.core.spec.ArgumentSpec.Type;
+import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.KeyFlag;
+import java.util.List;
+
+/** The commands that read indexes. */
+final class QueryCommands {
+  private static final double MEGABYTE = 1 << 20;
+
+  private final Search search;
+
+  QueryCommands(Search search) {
+    this.search = search;
+  }
+
+  List<CommandSpec> all() {
+    ArgumentSpec index = arg("index", Type.STRING);
+    ArgumentSpec query = arg("query", Type.STRING);
+    ArgumentSpec options = arg("option", Type.STRING).optional().multiple();
+    return List.of(
+        declare("ft.search", -3, "Returns the documents that match a query.", READONLY)
+            .arguments(index, query, options)
+            .complexity("O(N) for N documents that match the rarest condition")
+            .handler((DataInvocation call) -> run(call, SearchJob::new)),
+        declare(
+                "ft.aggregate",
+                -3,
+                "Groups, transforms and sorts the matches of a query.",
+                READONLY)
+            .arguments(index, query, options)
+            .complexity("O(N log N) for N matches")
+            .handler(
+                (DataInvocation call) ->
+                    run(
+                        call,
+                        (first, found, slice) ->
+                            new AggregateJob(first, found, slice, search.cursors))),
+        declare("ft.tagvals", 3, "Lists the distinct tags of a field.", READONLY)
+            .arguments(index, arg("field", Type.STRING))
+            .complexity("O(N) for N tags")
+            .handler((DataInvocation call) -> run(call, TagValuesJob::new)),
+        declare("ft.info", 2, "Describes an index.", READONLY)
+            .arguments(index)
+            .handler((DataInvocation call) -> info(call)),
+        declare("ft._list", 1, "Lists the indexes.", READONLY)
+            .handler((DataInvocation call) -> list(call)));
+  }
+
+  private void run(DataInvocation call, IndexJob.Factory factory) {
+    call.slicedReads().run(call, 0, () -> new IndexJob(this::findWhole, factory));
+  }
+
+  private SearchIndex findWhole(DataInvocation call) {
+    Search.requireWholeDatabase(call, call.services().role().isSpread(0));
+    return search.find(call, 1);
+  }
+
+  private void list(DataInvocation call) {
+    List<Schema> visible =
+        search.all().stream()
+            .map(SearchIndex::schema)
+            .filter(schema -> Search.hasRights(call, schema, KeyFlag.ACCESS))
+            .toList();
+    call.reply().set(visible.size());
+    visible.forEach(schema -> call.reply().bulk(schema.name()));
+  }
+
+  private void info(DataInvocation call) {
+    SearchIndex index = search.find(call, 1);
+    ReplyWriter out = call.reply();
+    out.map(SchemaInfo.pairs(index.schema()) + 12L);
+    SchemaInfo.write(out, index.schema());
+    named(out, "num_docs").integer(index.documents.size());
+    named(out, "max_doc_id").integer(index.documents.end());
+    named(out, "num_terms").integer(index.terms.size());
+    named(out, "num_records").integer(index.terms.postingCount());
+    named(out, "inverted_sz_mb").doubleValue((index.blockBytes() - index.vectorBytes()) / MEGABYTE);
+    named(out, "vector_index_sz_mb").doubleValue(index.vectorBytes() / MEGABYTE);
+    named(out, "total_index_memory_sz_mb").doubleValue(index.blockBytes() / MEGABYTE);
+    named(out, "hash_indexing_failures").integer(index.documents.failures());
+    named(out, "indexing").integer(index.build.isComplete() ? 0 : 1);
+    named(out, "percent_indexed").doubleValue(index.build.progress());
+    named(out, "cursor_stats").map(4);
+    named(out, "global_idle").integer(search.cursors.count());
+    named(out, "global_total").integer(search.cursors.count());
+    named(out, "index_capacity").integer(Cursors.MAX_PER_INDEX);
+    named(out, "index_total").integer(search.cursors.count(index.schema().name()));
+    named(out, "Index Errors").map(4);
+    named(out, "indexing failures").integer(index.documents.failures());
+    named(out, "last indexing error").bulk(index.lastFailure());
+    named(out, "last indexing error key").bulk(index.lastFailedKey());
+    named(out, "background indexing status")
+        .simple(index.build.lacksMemory() ? "OOM failure" : "OK");
+  }
+
+  private static ReplyWriter named(ReplyWriter out, String name) {
+    out.simple(name);
+    return out;
+  }
+}

@@ -1,0 +1,203 @@
+package io.vigil.core.search;
+
+import io.vigil.core.base.IndexRecord;
+import io.vigil.core.base.RedisVersion;
+import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.env.Env;
+import io.vigil.core.keyspace.Database;
+import io.vigil.core.keyspace.KeyIndexes;
+import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.propagation.Propagation;
+import io.vigil.core.search.aggregate.Cursors;
+import io.vigil.core.search.index.Catalog;
+import io.vigil.core.search.index.SearchIndex;
+import io.vigil.core.search.schema.Schema;
+import io.vigil.core.search.schema.SearchErrors;
+import io.vigil.core.spec.AclCategory;
+import io.vigil.core.spec.BundledModule;
+import io.vigil.core.spec.CommandError;
+import io.vigil.core.spec.CommandFlag;
+import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.KeyFlag;
+import io.vigil.core.type.DataTypes;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A node's search: its commands, and its way to the indexes of the present dataset. */
+public final class Search implements KeyIndexes.Factory {
+  private static final CommandError DENIED =
+      new CommandError("NOPERM User does not have the required permissions to query the index");
+
+  final Cursors cursors = new Cursors();
+  final Builder builder;
+  private final Env env;
+  private final Keyspace keyspace;
+  private final DataTypes types;
+
+  /** What builds ask of the node. */
+  public interface Conditions {
+    /** False while the data load, a script runs, or the stream must not move. */
+    boolean mayBuild();
+
+    /** Evicts keys if it may; true if the data are still above {@code maxmemory}. */
+    boolean lacksMemory();
+
+    long offset();
+
+    /** True outside strong mode. */
+    boolean isCommitted(long offset);
+
+    /** There is something new to save. */
+    void changed();
+  }
+
+  public Search(
+      Env env, Keyspace keyspace, DataTypes types, Propagation propagation, Conditions conditions) {
+    this.env = env;
+    this.keyspace = keyspace;
+    this.types = types;
+    builder = new Builder(this, env, propagation, conditions);
+    keyspace.bindIndexes(this);
+  }
+
+  @Override
+  public KeyIndexes create(Database database) {
+    return new Catalog(database, types, env);
+  }
+
+  public List<CommandSpec> commands() {
+    List<CommandSpec> all = new ArrayList<>(new IndexCommands(this).all());
+    all.addAll(new QueryCommands(this).all());
+    all.replaceAll(this::onLiveData);
+    all.add(cursors.spec());
+    return all;
+  }
+
+  /** SCRIPT DEBUG YES runs on a copy of the keys, which has no indexes. */
+  private CommandSpec onLiveData(CommandSpec spec) {
+    return spec.withHandler(
+        context -> {
+          if (((DataInvocation) context).keyspace() != keyspace) {
+            throw SearchErrors.unsupported("search in SCRIPT DEBUG YES");
+          }
+          spec.handler().run(context);
+        });
+  }
+
+  /** Lets PING carry {@link IndexRecord}s from a primary or an AOF. */
+  public CommandSpec adapt(CommandSpec spec) {
+    if (!spec.name().equals("ping")) {
+      return spec;
+    }
+    return spec.withHandler(
+        context -> {
+          if (context.origin().mustObey() && IndexRecord.isCarriedBy(context.arguments())) {
+            apply((DataInvocation) context, IndexRecord.of(context.arguments()));
+          } else {
+            spec.handler().run(context);
+          }
+        });
+  }
+
+  void apply(DataInvocation call, byte[] record) {
+    String problem = catalog().apply(record);
+    if (problem != null) {
+      if (call.origin().mustObey()) {
+        call.session().fail(problem);
+      }
+      throw new CommandError("ERR cannot restore the index: " + problem);
+    }
+    call.dirty(1);
+    call.reply().ok();
+    builder.wake();
+  }
+
+  /** A periodic task. */
+  public void tick() {
+    if (keyspace.indexes() != null) {
+      all().forEach(SearchIndex::maintain);
+      builder.wake();
+    }
+  }
+
+  public void stop() {
+    builder.stop();
+  }
+
+  Catalog catalog() {
+    return (Catalog) keyspace.openIndexes();
+  }
+
+  List<SearchIndex> all() {
+    return keyspace.indexes() == null ? List.of() : catalog().all();
+  }
+
+  /** By name or alias; null if there is none. */
+  SearchIndex lookUp(String name) {
+    if (keyspace.indexes() == null) {
+      return null;
+    }
+    SearchIndex index = catalog().named(name);
+    return index == null ? catalog().aliased(name) : index;
+  }
+
+  /** The index that an argument names, if the user may read its keys. */
+  SearchIndex find(DataInvocation call, int argument) {
+    SearchIndex index = lookUp(call.text(argument));
+    if (index == null) {
+      throw notFound(call, SearchErrors.brief(call.text(argument)));
+    }
+    requireRights(call, index.schema(), KeyFlag.ACCESS);
+    return index;
+  }
+
+  /** Clients compare these texts, which differ by command in Redis Stack. */
+  private static CommandError notFound(DataInvocation call, String name) {
+    if (call.redisVersion() == RedisVersion.V8) {
+      return new CommandError("SEARCH_INDEX_NOT_FOUND Index not found: " + name);
+    }
+    return new CommandError(
+        switch (call.spec().name()) {
+          case "ft.search", "ft.aggregate" -> name + ": no such index";
+          case "ft.dropindex" -> "Unknown Index name";
+          default -> "Unknown index name";
+        });
+  }
+
+  /** Counts and scores reveal other keys too, so rights to some of them are not enough. */
+  static boolean hasRights(DataInvocation call, Schema schema, KeyFlag use) {
+    for (String prefix : schema.prefixes()) {
+      if (!call.mayUseEveryKey(0, prefix, use.mask())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  static void requireRights(DataInvocation call, Schema schema, KeyFlag use) {
+    if (!hasRights(call, schema, use)) {
+      throw DENIED;
+    }
+  }
+
+  /** An index of one node's keys would give partial results. */
+  static void requireWholeDatabase(DataInvocation call, boolean isSpread) {
+    call.refuseInCluster("ERR search indexes are not supported in Cluster mode");
+    if (isSpread) {
+      throw new CommandError(
+          "ERR search indexes are not supported on a spread database: they need database 0, so"
+              + " vigil-shards-database must name another");
+    }
+  }
+
+  static CommandSpec.Builder declare(String name, int arity, String summary, CommandFlag... flags) {
+    return CommandSpec.command(name)
+        .module(BundledModule.SEARCH)
+        .since("1.0.0")
+        .arity(arity)
+        .flags(flags)
+        .categories(AclCategory.SEARCH)
+        .summary(summary)
+        .complexity("O(1)");
+  }
+}

@@ -1,0 +1,190 @@
+package io.vigil.core.search.index;
+
+import io.vigil.core.base.Quote;
+import io.vigil.core.env.Env;
+import io.vigil.core.keyspace.Contents;
+import io.vigil.core.keyspace.Database;
+import io.vigil.core.keyspace.KeyIndexes;
+import io.vigil.core.rdb.RdbException;
+import io.vigil.core.search.schema.Schema;
+import io.vigil.core.spec.CommandError;
+import io.vigil.core.type.DataType;
+import io.vigil.core.type.DataTypes;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The indexes and aliases of one dataset. */
+public final class Catalog implements KeyIndexes {
+  private final Contents contents;
+  private final DataTypes types;
+  private final Env env;
+  private final Map<String, SearchIndex> indexes = new TreeMap<>();
+  private final Map<String, String> aliases = new TreeMap<>();
+
+  /** Dropped indexes that the open snapshot may still read; null without one. */
+  private List<SearchIndex> retired;
+
+  private long workUnits;
+
+  public Catalog(Database database, DataTypes types, Env env) {
+    this.contents = database.contents();
+    this.types = types;
+    this.env = env;
+  }
+
+  public List<SearchIndex> all() {
+    return List.copyOf(indexes.values());
+  }
+
+  /** Null if there is none. */
+  public SearchIndex named(String name) {
+    return indexes.get(name);
+  }
+
+  /** Null if there is no such alias. */
+  public SearchIndex aliased(String alias) {
+    return aliases.containsKey(alias) ? indexes.get(aliases.get(alias)) : null;
+  }
+
+  public int aliasCount() {
+    return aliases.size();
+  }
+
+  List<String> aliasesOf(SearchIndex index) {
+    return aliases.keySet().stream().filter(alias -> aliased(alias) == index).toList();
+  }
+
+  /** Null removes it. */
+  public void setAlias(String alias, SearchIndex index) {
+    aliases.compute(alias, (name, old) -> index == null ? null : index.schema().name());
+  }
+
+  /** An empty index, which replaces any of the same name and inherits its aliases. */
+  public SearchIndex create(Schema schema) {
+    String typeName = schema.isJson() ? "ReJSON-RL" : "hash";
+    DataType type =
+        types.all().stream()
+            .filter(each -> each.valueType().redisName().equals(typeName))
+            .findFirst()
+            .orElseThrow();
+    SearchIndex index = new SearchIndex(contents, schema, type, env.host().kernels());
+    SearchIndex replaced = indexes.put(schema.name(), index);
+    if (replaced != null) {
+      retire(replaced);
+    }
+    contents.keyspace.storedTypes |= 1 << TYPE_CODE;
+    return index;
+  }
+
+  public void drop(SearchIndex index) {
+    aliasesOf(index).forEach(aliases::remove);
+    indexes.remove(index.schema().name());
+    retire(index);
+  }
+
+  private void retire(SearchIndex index) {
+    index.drop();
+    if (retired == null) {
+      index.release();
+    } else {
+      retired.add(index);
+    }
+  }
+
+  private void rebuild(SearchIndex old) {
+    Build build = create(old.schema()).build;
+    build.begin();
+    build.isGuided = old.build.isGuided;
+    build.wasComplete = old.build.wasComplete;
+  }
+
+  @Override
+  public long workUnits() {
+    return workUnits;
+  }
+
+  @Override
+  public boolean isEmpty() {
+    return indexes.isEmpty();
+  }
+
+  @Override
+  public void changed(byte[] key, int offset, int length) {
+    for (SearchIndex index : indexes.values()) {
+      if (index.covers(key, offset, length)) {
+        workUnits -= index.workUnits();
+        index.update(Arrays.copyOfRange(key, offset, offset + length));
+        workUnits += index.workUnits();
+      }
+    }
+  }
+
+  @Override
+  public String apply(byte[] record) {
+    try {
+      new RecordReader(record).applyTo(this);
+      return null;
+    } catch (RdbException | CommandError e) {
+      return e.getMessage();
+    }
+  }
+
+  void endRestore() {
+    for (SearchIndex index : all()) {
+      if (index.build.isRestoring() && --index.build.restoreDepth == 0) {
+        boolean isDamaged = index.vectors.stream().anyMatch(each -> each.isLoading);
+        // Links cannot be repaired well among nodes whose vectors are unknown.
+        boolean isSparse =
+            index.hasHnsw() && index.documents.absentCount() > index.documents.size() / 10;
+        if (isDamaged || isSparse) {
+          env.log()
+              .warning(
+                  "Rebuilding the search index "
+                      + Quote.of(index.schema().name())
+                      + (isDamaged
+                          ? ": its saved graph is damaged."
+                          : ": many of its keys are gone."));
+          rebuild(index);
+        }
+      }
+    }
+  }
+
+  @Override
+  public void loaded() {
+    endRestore();
+    for (SearchIndex index : all()) {
+      index.build.isGuided &= index.build.isComplete() || !index.build.wasComplete;
+    }
+  }
+
+  @Override
+  public KeyIndexes.Snapshot snapshot() {
+    retired = new ArrayList<>();
+    return new IndexSnapshot(
+        this,
+        () -> {
+          retired.forEach(SearchIndex::release);
+          retired = null;
+        });
+  }
+
+  @Override
+  public void moveTo(KeyIndexes successor) {
+    Catalog next = (Catalog) successor;
+    next.aliases.putAll(aliases);
+    for (SearchIndex index : all()) {
+      next.rebuild(index);
+      drop(index);
+    }
+  }
+
+  @Override
+  public List<SearchIndex> structures() {
+    return retired == null ? all() : Stream.concat(all().stream(), retired.stream()).toList();
+  }
+}

@@ -1,0 +1,2 @@
+/** The FT commands, and the background builds of indexes. See ADR 33. */
+package io.vigil.core.search;

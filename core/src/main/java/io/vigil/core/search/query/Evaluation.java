@@ -1,0 +1,273 @@
+package io.vigil.core.search.query;
+
+import io.vigil.core.base.Earth;
+import io.vigil.core.command.data.SlicedReads.Slice;
+import io.vigil.core.search.index.Documents;
+import io.vigil.core.search.index.Entry;
+import io.vigil.core.search.index.GeoPoint;
+import io.vigil.core.search.index.PairCursor;
+import io.vigil.core.search.index.SearchIndex;
+import io.vigil.core.search.index.Terms;
+import io.vigil.core.search.query.Clause.Source;
+import io.vigil.core.search.syntax.Pattern;
+import io.vigil.core.search.syntax.Query;
+import io.vigil.core.spec.CommandError;
+import io.vigil.core.structure.SortedPairs;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+
+/** Turns a query into clauses, and holds what they share. */
+final class Evaluation {
+  /** One document cannot be interrupted, so this bounds how long other clients wait. */
+  private static final long MAX_DOCUMENT_UNITS = 1_000_000;
+
+  final SearchIndex index;
+  final Documents documents;
+
+  /** The vector clauses whose distances have names. */
+  final Map<String, VectorSearch> distances = new LinkedHashMap<>();
+
+  // Fixed at the start, so that the scores of different slices compare.
+  final int documentCount;
+  final double averageLength;
+
+  /** Whether HNSW graphs are left aside. */
+  boolean isExact;
+
+  final Slice slice;
+  private long units;
+  private long limitUnits = Long.MAX_VALUE;
+
+  private interface Scorer {
+    double score(int document, Entry entry);
+  }
+
+  private record Composed(long estimate, Supplier<Source> source, Scorer scorer) implements Clause {
+    @Override
+    public double score(int document, Entry entry) {
+      return scorer.score(document, entry);
+    }
+
+    @Override
+    public Source candidates() {
+      return source.get();
+    }
+  }
+
+  Evaluation(SearchIndex index, Slice slice) {
+    this.index = index;
+    this.slice = slice;
+    documents = index.documents;
+    documentCount = documents.size();
+    averageLength = Math.max(documents.averageLength(), Double.MIN_NORMAL);
+  }
+
+  void spend(long count) {
+    slice.spend(count);
+    units += count;
+    if (units > limitUnits) {
+      throw new CommandError("ERR the query exceeds the cost limit for one document");
+    }
+  }
+
+  long units() {
+    return units;
+  }
+
+  /** As {@link Clause#score}, for any number. */
+  double score(Clause clause, int document) {
+    if (!documents.isIndexed(document)) {
+      return Clause.NO_MATCH;
+    }
+    Entry entry = documents.entry(document);
+    spend(3 + entry.bytes() / 512);
+    limitUnits = units + MAX_DOCUMENT_UNITS;
+    double score = clause.score(document, entry);
+    limitUnits = Long.MAX_VALUE;
+    return score;
+  }
+
+  Source allDocuments() {
+    return Source.counting(documents.end(), document -> document);
+  }
+
+  Clause compile(Query query) {
+    slice.hold(512);
+    return switch (query) {
+      case Query.All all -> scanning((document, entry) -> 0);
+      case Query.None none -> or(List.of());
+      case Query.And and -> and(compile(and.parts()));
+      case Query.Or or -> or(compile(or.parts()));
+      case Query.Not not -> {
+        Clause part = compile(not.part());
+        yield scanning((document, entry) -> part.score(document, entry) < 0 ? 0 : Clause.NO_MATCH);
+      }
+      case Query.Optional optional -> {
+        Clause part = compile(optional.part());
+        yield scanning((document, entry) -> Math.max(0, part.score(document, entry)));
+      }
+      case Query.Weighted weighted -> {
+        Clause part = compile(weighted.part());
+        yield new Composed(
+            part.estimate(),
+            part::candidates,
+            (document, entry) -> {
+              double score = part.score(document, entry);
+              return score <= 0 ? score : Math.min(score * weighted.weight(), Float.MAX_VALUE);
+            });
+      }
+      case Query.Word word -> new WordClause(this, word);
+      case Query.Near near -> near(near);
+      case Query.Tags tags -> new TermClause(this, tags.field(), tags.patterns());
+      case Query.Missing missing ->
+          new TermClause(
+              this,
+              Terms.MISSING,
+              List.of(Pattern.exact(index.schema().fields().get(missing.field()).name())));
+      case Query.Range range ->
+          numbers(
+              range.field(),
+              SortedPairs.keyOf(range.min()),
+              SortedPairs.keyOf(range.max()),
+              number -> true);
+      case Query.Circle circle -> circle(circle);
+      case Query.VectorRange range -> {
+        VectorSearch search = vectorSearch(range.field(), range.vector(), range.distanceName());
+        float radius = (float) range.radius();
+        yield new Composed(
+            search.rangeEstimate(),
+            () -> search.within(radius),
+            (document, entry) -> search.distance(document) <= radius ? 0 : Clause.NO_MATCH);
+      }
+      case Query.Nearest nearest -> compile(nearest.filter());
+    };
+  }
+
+  private List<Clause> compile(List<Query> parts) {
+    return parts.stream().map(this::compile).toList();
+  }
+
+  VectorSearch vectorSearch(int field, Query.Floats vector, String distanceName) {
+    slice.hold(2L * vector.values.length * Float.BYTES);
+    VectorSearch search = new VectorSearch(this, field, vector.values);
+    if (distanceName != null) {
+      distances.put(distanceName, search);
+    }
+    return search;
+  }
+
+  private Clause scanning(Scorer scorer) {
+    return new Composed(documentCount, this::allDocuments, scorer);
+  }
+
+  private Clause and(List<Clause> parts) {
+    Clause rarest = Collections.min(parts, Comparator.comparingLong(Clause::estimate));
+    return new Composed(
+        rarest.estimate(),
+        rarest::candidates,
+        (document, entry) -> {
+          double sum = 0;
+          for (Clause part : parts) {
+            spend(1);
+            double score = part.score(document, entry);
+            if (score < 0) {
+              return score;
+            }
+            sum += score;
+          }
+          return sum;
+        });
+  }
+
+  private Clause or(List<? extends Clause> parts) {
+    long estimate = parts.stream().mapToLong(Clause::estimate).sum();
+    Scorer scorer =
+        (document, entry) -> {
+          double sum = Clause.NO_MATCH;
+          spend(parts.size());
+          for (Clause part : parts) {
+            double score = part.score(document, entry);
+            sum = score < 0 ? sum : Math.max(0, sum) + score;
+          }
+          return sum;
+        };
+    return estimate > 4L * documentCount
+        ? scanning(scorer)
+        : new Composed(estimate, () -> Source.chain(parts, Clause::candidates), scorer);
+  }
+
+  private Clause near(Query.Near near) {
+    List<List<WordClause>> parts = new ArrayList<>();
+    for (Query part : near.parts()) {
+      List<Query> words = part instanceof Query.Or or ? or.parts() : List.of(part);
+      parts.add(words.stream().map(word -> (WordClause) compile(word)).toList());
+    }
+    Clause all = and(parts.stream().map(this::or).toList());
+    Proximity proximity = new Proximity(this, parts, near.slop(), near.inOrder());
+    return new Composed(
+        all.estimate(),
+        all::candidates,
+        (document, entry) -> {
+          double score = all.score(document, entry);
+          return score >= 0 && proximity.holds(entry) ? score : Clause.NO_MATCH;
+        });
+  }
+
+  /** The candidates lie in a band of latitudes. */
+  private Clause circle(Query.Circle circle) {
+    double height = circle.meters() / Earth.RADIUS_M / Earth.DEGREE + 1e-6;
+    double south = Math.max(-90, circle.latitude() - height);
+    double north = Math.min(90, circle.latitude() + height);
+    double width = height / StrictMath.cos(Math.max(-south, north) * Earth.DEGREE);
+    return numbers(
+        circle.field(),
+        GeoPoint.of(-180, south),
+        GeoPoint.of(180, north),
+        point -> {
+          double across = Math.abs(GeoPoint.longitude(point) - circle.longitude());
+          if (Math.min(across, 360 - across) > width) {
+            return false;
+          }
+          spend(4);
+          return Earth.distance(
+                  circle.longitude(),
+                  circle.latitude(),
+                  GeoPoint.longitude(point),
+                  GeoPoint.latitude(point))
+              <= circle.meters();
+        });
+  }
+
+  private Clause numbers(int field, long min, long max, LongPredicate accepts) {
+    Supplier<Source> source =
+        () -> {
+          PairCursor cursor = index.range(field, min, max);
+          return sink ->
+              cursor.resume(
+                  (number, document) ->
+                      sink.test(accepts.test(number) ? document : Source.NOTHING));
+        };
+    return new Composed(
+        index.range(field, min, max).count(),
+        source,
+        (document, entry) -> {
+          spend(entry.numberCount() / 16);
+          for (int i = 0; i < entry.numberCount(); i++) {
+            long number = entry.number(i);
+            if (entry.numberField(i) == field
+                && number >= min
+                && number <= max
+                && accepts.test(number)) {
+              return 0;
+            }
+          }
+          return Clause.NO_MATCH;
+        });
+  }
+}
