@@ -23,7 +23,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -301,5 +304,53 @@ class ServerRestoreTest {
     assertThat(client.call("AUTH", "app", "pw").asText()).isEqualTo("OK");
     assertThat(client.call("SET", "b:1", "1").asText()).isEqualTo("OK");
     assertThat(client.call("SET", "a:1", "1").toString()).contains("NOPERM");
+  }
+
+  @Test
+  void searchIndexesReturnWithTheirGraphs() throws IOException {
+    Random random = new Random(1);
+    Supplier<String> vector =
+        () ->
+            IntStream.range(0, 8)
+                .mapToObj(i -> "aa" + (char) ('0' + random.nextInt(70)) + "A")
+                .collect(Collectors.joining());
+    List<String> writes =
+        new ArrayList<>(
+            List.of(
+                "FLUSHALL",
+                "FT.CREATE i SCHEMA v VECTOR HNSW 10 TYPE FLOAT32 DIM 8 DISTANCE_METRIC L2 M 3"
+                    + " EF_CONSTRUCTION 6",
+                "FT.ALIASADD a i"));
+    IntStream.range(0, 900).forEach(i -> writes.add("HSET d" + i % 700 + " v " + vector.get()));
+    for (String write : writes) {
+      feed.write(write);
+      client.call(write.split(" "));
+    }
+    List<String> probes = Stream.generate(vector).limit(20).toList();
+    List<Reply> expected = nearest(probes);
+    assertThat(expected).allMatch(reply -> reply.elements().size() == 11);
+
+    assertThat(restore("--yes")).as(tool.output).isZero();
+    assertThat(nearest(probes)).isEqualTo(expected);
+
+    client.call("ACL", "SETUSER", "default", "-ft._restore");
+    assertThat(restore("--yes")).as(tool.output).isZero();
+    assertThat(tool.output)
+        .contains("will not be restored", "FT.CREATE i ON HASH", "FT.ALIASADD a i");
+
+    assertThat(tool.run("restore", "--at", "latest", "--yes", "--rdb", folder + "/dump.rdb"))
+        .isZero();
+    assertThat(client.call("DEBUG", "RELOAD", "NOSAVE").asText()).isEqualTo("OK");
+    assertThat(nearest(probes)).isEqualTo(expected);
+  }
+
+  private List<Reply> nearest(List<String> probes) throws IOException {
+    List<Reply> replies = new ArrayList<>();
+    for (String probe : probes) {
+      replies.add(
+          client.call(
+              "FT.SEARCH", "a", "*=>[KNN 5 @v $q]", "PARAMS", "2", "q", probe, "DIALECT", "2"));
+    }
+    return replies;
   }
 }

@@ -9,8 +9,10 @@ import io.vigil.core.env.Clock;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
 import io.vigil.core.keyspace.Database;
+import io.vigil.core.keyspace.KeyIndexes;
 import io.vigil.core.lifecycle.ShutdownSequence;
 import io.vigil.core.persist.store.DumpCommands;
+import io.vigil.core.rdb.ByteSink;
 import io.vigil.core.service.Doors;
 import io.vigil.core.service.ServedNode;
 import io.vigil.core.service.StartedFrom;
@@ -24,6 +26,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -108,7 +111,7 @@ public final class ScratchNode implements Log {
    * keeps links to other keys, such as the compaction rules of a time series.
    */
   public int serialize(int index, byte[] key, OutputStream out) throws IOException {
-    CompletableFuture<Integer> result = new CompletableFuture<>();
+
     Consumer<OutputBuffer> drain =
         buffer -> {
           try {
@@ -118,19 +121,36 @@ public final class ScratchNode implements Log {
           }
           buffer.consume(buffer.pendingBytes());
         };
-    transport.execute(
+    return inCore(
         () -> {
           Database database = served.node().keyspace().database(index);
           long record = database.peekStored(key, 0, key.length);
+          return DumpCommands.serialize(database, record, served.node().persistence(), drain);
+        });
+  }
+
+  /** Writes the records of the search indexes, each with one call. */
+  public void saveIndexes(ByteSink out) throws IOException {
+    KeyIndexes.Snapshot snapshot = inCore(() -> served.node().keyspace().openIndexes().snapshot());
+    for (byte[] record = inCore(snapshot::next); record != null; record = inCore(snapshot::next)) {
+      out.write(record, 0, record.length);
+    }
+    transport.execute(snapshot::close);
+  }
+
+  private <T> T inCore(Supplier<T> task) throws IOException {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    transport.execute(
+        () -> {
           try {
-            result.complete(
-                DumpCommands.serialize(database, record, served.node().persistence(), drain));
+            result.complete(task.get());
           } catch (UncheckedIOException e) {
             result.completeExceptionally(e.getCause());
           }
         });
     try {
-      if (CompletableFuture.anyOf(result, stopped).join() == null) {
+      CompletableFuture.anyOf(result, stopped).join();
+      if (!result.isDone()) {
         throw new IOException("the scratch node has stopped");
       }
     } catch (CompletionException e) {

@@ -10,6 +10,7 @@ import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.rdb.RdbFormat;
 import io.vigil.core.rdb.RdbWriter;
 import io.vigil.core.shared.SharedValues;
+import io.vigil.server.ScratchNode;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
@@ -126,6 +127,10 @@ public final class Dataset implements Closeable {
     void accept(Entry entry) throws IOException;
   }
 
+  interface RecordSink {
+    void accept(byte[] record) throws IOException;
+  }
+
   /** The users, scripts and settings of the source, if it replicated them. */
   public final SharedValues shared = new SharedValues();
 
@@ -137,6 +142,7 @@ public final class Dataset implements Closeable {
   private final Map<String, Stratum> strata = new TreeMap<>();
   private final Map<Integer, long[]> slotBytesByDatabase = new TreeMap<>();
   private long smallKeys;
+  private long indexRecords;
   private int lastDatabase;
   private int version = RdbFormat.WRITTEN_VERSION;
   private double overheadRatio = 1;
@@ -184,6 +190,36 @@ public final class Dataset implements Closeable {
   void addLibrary(byte[] source) {
     String header = new String(source, StandardCharsets.ISO_8859_1).split("\n", 2)[0];
     libraries.putIfAbsent(header.replaceFirst("(?i).*name=(\\S+).*\\s*", "$1"), source);
+  }
+
+  /** Takes the search indexes of a replayed node, unless an earlier shard had some. */
+  void addIndexes(ScratchNode node) throws IOException {
+    if (indexRecords == 0) {
+      try (var records =
+          new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(indexFile())))) {
+        node.saveIndexes(
+            (record, offset, length) -> {
+              records.writeInt(length);
+              records.write(record, offset, length);
+              indexRecords++;
+            });
+      }
+    }
+  }
+
+  private Path indexFile() {
+    return file.resolveSibling("indexes");
+  }
+
+  void forEachIndexRecord(RecordSink sink) throws IOException {
+    if (indexRecords > 0) {
+      try (var in =
+          new DataInputStream(new BufferedInputStream(Files.newInputStream(indexFile())))) {
+        for (long i = 0; i < indexRecords; i++) {
+          sink.accept(read(in));
+        }
+      }
+    }
   }
 
   void forEach(Sink sink) throws IOException {

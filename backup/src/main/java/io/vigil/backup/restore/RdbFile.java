@@ -43,6 +43,7 @@ public final class RdbFile {
       for (byte[] library : dataset.libraries()) {
         rdb.writer.library(library);
       }
+      dataset.forEachIndexRecord(record -> rdb.writer.indexRecord(record, 0, record.length));
       dataset.forEach(
           entry -> {
             rdb.add(entry);

@@ -142,6 +142,10 @@ final class Replay implements Closeable {
     }
   }
 
+  void exportIndexes(Dataset dataset) throws IOException {
+    dataset.addIndexes(node);
+  }
+
   /** Passes on the keys that match {@code pattern} and have not expired. */
   void export(byte[] pattern, Dataset.Sink sink, Progress progress) throws IOException {
     InfoFields keyspace = InfoFields.parse(call(words("INFO", "keyspace")).utf8());

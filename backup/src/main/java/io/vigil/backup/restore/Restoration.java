@@ -62,6 +62,7 @@ public final class Restoration implements Closeable {
         try (Replay replay = Replay.load(files, plan.atMs, request.forValkey, directory)) {
           dataset.shared.merge(files.shared);
           replay.libraries().forEach(dataset::addLibrary);
+          replay.exportIndexes(dataset);
           replay.export(request.pattern, entry -> sort(entry, files.part, seen, strays), progress);
           replay.noteOverhead(dataset, Arrays.equals(request.pattern, new byte[] {'*'}));
         }

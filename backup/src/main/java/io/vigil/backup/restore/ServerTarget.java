@@ -29,6 +29,7 @@ public final class ServerTarget implements AutoCloseable {
   private final Sources sources;
   private final Consumer<String> notes;
   private final SharedTarget shared;
+  private final IndexTarget indexes;
 
   /** By run id. */
   private final Map<String, Long> evictedBefore = new HashMap<>();
@@ -44,6 +45,7 @@ public final class ServerTarget implements AutoCloseable {
     sources = new Sources(connector);
     router = new Router(connector, groupName);
     shared = new SharedTarget(router, notes);
+    indexes = new IndexTarget(router);
   }
 
   public void discover() throws IOException {
@@ -91,6 +93,9 @@ public final class ServerTarget implements AutoCloseable {
           Fit fit = new Fit(router, dataset, transfers, replacesAll);
           fit.check();
           shared.check(values);
+          if (replacesAll) {
+            indexes.check(dataset, notes);
+          }
           router.fence();
           fit.notes.forEach(notes);
         });
@@ -139,6 +144,7 @@ public final class ServerTarget implements AutoCloseable {
       throws IOException {
     if (replacesAll) {
       router.retry(() -> empty(dataset));
+      indexes.begin(dataset);
     }
     evictedBefore.clear();
     router.retry(this::countEvictions);
@@ -163,6 +169,7 @@ public final class ServerTarget implements AutoCloseable {
           progress.advance(1);
         });
     batch.send();
+    indexes.end();
   }
 
   /** Outside strong mode, a new primary may lack acknowledged writes. */

@@ -6,6 +6,7 @@ import io.vigil.core.rdb.RdbReader;
 import io.vigil.core.rdb.RdbValue;
 import io.vigil.core.rdb.RdbVisitor;
 import io.vigil.core.rdb.ValueVisitor;
+import io.vigil.core.search.index.RecordReader;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import io.vigil.transport.SystemErrors;
 import java.io.IOException;
@@ -91,6 +92,12 @@ final class RdbCheck implements RdbVisitor {
   @Override
   public void aux(String name, String value) {
     say(reader.offset(), "AUX FIELD " + name + " = '" + value + "'");
+  }
+
+  @Override
+  public void indexRecord(byte[] record) throws RdbException {
+    RecordReader.definitions(record)
+        .forEach(each -> say(reader.offset(), "Search index '" + each.schema().name() + "'"));
   }
 
   @Override
