@@ -107,6 +107,8 @@ public enum PlantedBug {
   STRONG_SLOTS_NOT_CHECKED,
   /** A shard goes on serving the slots that it has given away. */
   SHARD_SERVES_BY_MAP,
+  /** Each node builds an HNSW graph in the order of its own keys. */
+  INDEX_ORDER_NOT_SENT,
   /** A voter that has lost acknowledged writes in a restart votes as if it had them. */
   AMNESIA_IGNORED,
   /** A group gives up data although a majority may still have its state. */

@@ -2,6 +2,7 @@ package io.vigil.core.search;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.IndexRecord;
+import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Quote;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.env.Env;
@@ -68,7 +69,9 @@ final class Builder {
   }
 
   private boolean guides(SearchIndex index) {
-    return index.hasHnsw() && propagation.isPrimary();
+    return index.hasHnsw()
+        && propagation.isPrimary()
+        && !env.hasBug(PlantedBug.INDEX_ORDER_NOT_SENT);
   }
 
   private List<SearchIndex> pending() {

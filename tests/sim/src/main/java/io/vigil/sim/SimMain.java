@@ -30,6 +30,8 @@ import java.util.function.LongFunction;
  * RelaxedSeeds}).
  *
  * <p>{@code --shards} grows and shrinks a sharded deployment ({@link ShardWorld}).
+ *
+ * <p>{@code --search} checks search indexes through faults ({@link SearchWorld}).
  */
 public final class SimMain {
   private static final String CLUSTER = "--cluster";
@@ -46,7 +48,7 @@ public final class SimMain {
       System.err.println(
           "usage: sim [--cluster | --cluster-incidents | --strong [--async] [--bug NAME]"
               + " | --liveness [--bug NAME] | --group [--bug NAME] | --relaxed [--bug NAME]"
-              + " | --shards [--bug NAME]]"
+              + " | --shards [--bug NAME] | --search [--bug NAME]]"
               + " --seeds FIRST..LAST | --hashes FIRST..LAST"
               + " | --seed N [--loud]");
       System.exit(2);
@@ -61,6 +63,8 @@ public final class SimMain {
       summary = relaxed(range[0], range[1], words);
     } else if (words.contains("--shards")) {
       summary = shards(range[0], range[1], words);
+    } else if (words.contains("--search")) {
+      summary = search(range[0], range[1], words);
     } else if (words.contains("--strong")) {
       summary = strong(range[0], range[1], words);
     } else if (words.contains("--liveness")) {
@@ -162,62 +166,58 @@ public final class SimMain {
 
   /** Runs seeds of outages on slow machines. */
   static Summary<LivenessWorld.Counts> liveness(long first, long last, List<String> options) {
-    PlantedBug bug = bug(options);
-    boolean loud = options.contains("--loud");
-    LivenessWorld.Counts totals = new LivenessWorld.Counts(false);
-    var failures =
-        run(
-            first,
-            last,
-            seed -> new LivenessWorld(seed, LivenessPlan.draw(seed), bug, loud).run(),
-            totals,
-            options.contains("--hashes"));
-    return new Summary<>("--liveness " + option(bug), last - first + 1, totals, failures);
+    return seeds(
+        "--liveness ",
+        first,
+        last,
+        options,
+        new LivenessWorld.Counts(false),
+        (seed, bug, loud) -> new LivenessWorld(seed, LivenessPlan.draw(seed), bug, loud).run());
   }
 
   /** Runs seeds of self-managed groups. */
   static Summary<GroupSeeds> selfManaged(long first, long last, List<String> options) {
-    PlantedBug bug = bug(options);
-    boolean loud = options.contains("--loud");
-    GroupSeeds totals = new GroupSeeds();
-    var failures =
-        run(
-            first,
-            last,
-            seed -> GroupSeeds.run(seed, bug, loud),
-            totals,
-            options.contains("--hashes"));
-    return new Summary<>("--group " + option(bug), last - first + 1, totals, failures);
+    return seeds("--group ", first, last, options, new GroupSeeds(), GroupSeeds::run);
   }
 
   /** Runs seeds of groups at the relaxed durability levels. */
   static Summary<RelaxedSeeds> relaxed(long first, long last, List<String> options) {
-    PlantedBug bug = bug(options);
-    boolean loud = options.contains("--loud");
-    RelaxedSeeds totals = new RelaxedSeeds();
-    var failures =
-        run(
-            first,
-            last,
-            seed -> RelaxedSeeds.run(seed, bug, loud),
-            totals,
-            options.contains("--hashes"));
-    return new Summary<>("--relaxed " + option(bug), last - first + 1, totals, failures);
+    return seeds("--relaxed ", first, last, options, new RelaxedSeeds(), RelaxedSeeds::run);
   }
 
   /** Runs seeds of shards that join and leave. */
   static Summary<ShardWorld.Counts> shards(long first, long last, List<String> options) {
+    return seeds(
+        "--shards ",
+        first,
+        last,
+        options,
+        new ShardWorld.Counts(),
+        (seed, bug, loud) -> new ShardWorld(seed, bug, loud).run());
+  }
+
+  /** Runs seeds of a group with a search index. */
+  static Summary<SearchWorld.Counts> search(long first, long last, List<String> options) {
+    return seeds(
+        "--search ",
+        first,
+        last,
+        options,
+        new SearchWorld.Counts(),
+        (seed, bug, loud) -> new SearchWorld(seed, bug, loud).run());
+  }
+
+  private interface Seeded<T extends Totals<T>> {
+    Outcome<T> run(long seed, PlantedBug bug, boolean loud);
+  }
+
+  private static <T extends Totals<T>> Summary<T> seeds(
+      String mode, long first, long last, List<String> options, T totals, Seeded<T> world) {
     PlantedBug bug = bug(options);
     boolean loud = options.contains("--loud");
-    ShardWorld.Counts totals = new ShardWorld.Counts();
     var failures =
-        run(
-            first,
-            last,
-            seed -> new ShardWorld(seed, bug, loud).run(),
-            totals,
-            options.contains("--hashes"));
-    return new Summary<>("--shards " + option(bug), last - first + 1, totals, failures);
+        run(first, last, seed -> world.run(seed, bug, loud), totals, options.contains("--hashes"));
+    return new Summary<>(mode + option(bug), last - first + 1, totals, failures);
   }
 
   private static PlantedBug bug(List<String> options) {

@@ -1,0 +1,65 @@
+package io.vigil.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.core.base.PlantedBug;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Search in groups and shards. */
+final class SearchSimulatorTest {
+  @Test
+  void aFewSeedsHold() {
+    var summary = SimMain.search(1, 3, List.of());
+    assertThat(summary.failures()).as(summary.toString()).isEmpty();
+  }
+
+  @Test
+  @Tag("slow")
+  void everySeedHolds() {
+    var summary = SimMain.search(4, 50, List.of());
+    assertThat(summary.failures()).as(summary.toString()).isEmpty();
+    assertThat(summary.totals().missing()).isEmpty();
+  }
+
+  @Test
+  void controlReplicasThatBuildByThemselvesAnswerDifferently() {
+    assertThat(new SearchWorld(1, PlantedBug.INDEX_ORDER_NOT_SENT, false).run().violation())
+        .contains("answers differently");
+  }
+
+  @Test
+  void shardsSearchDatabaseZeroOnlyIfItIsWhole() {
+    String[] create = "FT.CREATE i SCHEMA t TAG".split(" ");
+    assertThat(ShardedGroups.start(new Scenario(1), 1).primary(0).call(create))
+        .contains("not supported on a spread database");
+    SimMachine other =
+        ShardedGroups.start(new Scenario(1), 2, "vigil-shards-database 1").primary(1);
+    other.require(create);
+    other.call("HSET", "k", "t", "a");
+    assertThat(other.call("FT.SEARCH", "i", "@t:{a}")).isEqualTo("[1, k, [t, a]]");
+  }
+
+  @Test
+  void aGroupThatIsQueriedDoesNotSpreadWithoutTheOperator() {
+    Scenario scenario = new Scenario(1);
+    ShardedGroups groups = new ShardedGroups(scenario);
+    List<SimMachine> first = groups.add("");
+    groups.awaitPrimary(0).require("FT.CREATE", "i", "SCHEMA", "t", "TAG");
+    scenario.run(500);
+    first.forEach(
+        node ->
+            node.kill()
+                .config(node.config() + "\n" + ShardedGroups.line("vigil-shards", 0))
+                .start());
+    assertThat(groups.awaitPrimary(0).call("FT.SEARCH", "i", "*")).isEqualTo("[0]");
+    groups.add();
+    scenario.run(5_000);
+    assertThat(groups.status()).contains("ft.search", "SHARDS SPREAD");
+    groups.primary(0).require("SHARDS", "SPREAD");
+    groups.awaitBalanced(2);
+    assertThat(groups.primary(1).call("FT.SEARCH", "i", "*")).contains("spread database");
+    groups.primary(1).require("FT.DROPINDEX", "i");
+  }
+}
