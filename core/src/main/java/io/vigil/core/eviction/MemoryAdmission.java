@@ -23,6 +23,7 @@ import io.vigil.core.propagation.Propagation;
 import io.vigil.core.session.MemoryDemand;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Transaction;
+import io.vigil.core.spec.BundledModule;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Origin;
@@ -150,6 +151,9 @@ public final class MemoryAdmission {
       buffers += 2 * budget.floorBytes(); // Messages and effects whose size is not known yet.
     }
     long data = has(flags, DENYOOM) ? EXTRA_DATA_BYTES + size : 0;
+    if (data > 0 && keyspace.usesIndexes) {
+      data += indexBytes(spec, size);
+    }
     if (spec.has(RUNS_SCRIPT) && eviction.isEnabled()) {
       data = budget.floorBytes() + size; // Nothing can be evicted in the middle of a script.
     }
@@ -159,6 +163,14 @@ public final class MemoryAdmission {
       memory.publishedToBus(MemoryBudget.arrayBytes(size + BUS_HEADER_BYTES));
     }
     return refusal;
+  }
+
+  /** A usual figure. An index that needs more fails its queries until there is room. */
+  private long indexBytes(CommandSpec spec, long size) {
+    return keyspace.hasIndexes()
+            && (spec.group() == CommandGroup.HASH || spec.module() == BundledModule.JSON)
+        ? 2 * size
+        : 0;
   }
 
   private static long sizeOf(Arguments arguments) {
@@ -205,7 +217,7 @@ public final class MemoryAdmission {
       long bytes = sizeOf(queued.arguments());
       database = selectedBy(queued, database);
       if (spec.has(DENYOOM)) {
-        data += bytes + furtherGrowth(in, queued, database, growth);
+        data += bytes + indexBytes(spec, bytes) + furtherGrowth(in, queued, database, growth);
       }
       scripts |= spec.has(RUNS_SCRIPT);
       if ((spec.flags() & PROPAGATES) != 0 && propagation.copies() > 0) {

@@ -10,6 +10,7 @@ import io.vigil.core.propagation.Propagation;
 import io.vigil.core.reply.ReplyGate;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.spec.AfterCommand;
+import io.vigil.core.spec.BundledModule;
 import io.vigil.core.spec.CommandClock;
 import io.vigil.core.spec.CommandContext;
 import io.vigil.core.spec.CommandFlag;
@@ -21,6 +22,8 @@ import io.vigil.core.tracking.Tracking;
 public final class Aftermath implements AfterCommand {
   private static final long HIDDEN_FROM_MONITORS =
       CommandFlag.SKIP_MONITOR.mask() | CommandFlag.ADMIN.mask();
+
+  private static final long COSTLY_NANOS = 20_000;
 
   private final Monitors monitors;
   private final Tracking tracking;
@@ -66,6 +69,10 @@ public final class Aftermath implements AfterCommand {
     if (keyspace.preImages() != preImagesSeen) {
       preImagesSeen = keyspace.preImages();
       times.add(StepTimes.Kind.PRE_IMAGE, durationNanos);
+    }
+    if (durationNanos > COSTLY_NANOS
+        && (keyspace.hasIndexes() || invocation.spec().module() == BundledModule.VECTORSET)) {
+      invocation.services().sessions().costlyNanos += durationNanos;
     }
     long flags = invocation.spec().flags();
     if (!monitors.isEmpty()

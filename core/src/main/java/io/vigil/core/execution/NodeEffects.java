@@ -88,7 +88,9 @@ public final class NodeEffects implements EffectSink, Effects {
   }
 
   private void changed(int database, byte[] key, int offset, int length) {
-    keyspace.reindex(database, key, offset, length);
+    if (keyspace.usesIndexes) {
+      keyspace.reindex(database, key, offset, length);
+    }
     localDeadlines.written(database, key, offset, length);
     if (!watches.isEmpty()) {
       watches.touch(database, key, offset, length, this);

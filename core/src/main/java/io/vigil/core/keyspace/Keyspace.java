@@ -124,6 +124,9 @@ public final class Keyspace {
   /** A bit for the code of each type of which a value was stored since its reader cleared this. */
   public int storedTypes;
 
+  /** False until the first search index. A field, because every write asks. */
+  public boolean usesIndexes;
+
   /** A keyspace for strings and the given collection types. */
   public Keyspace(Settings config, List<ValueType> collections, Options options) {
     this(collections, options, new KeyspaceSettings(config));
@@ -287,13 +290,14 @@ public final class Keyspace {
   }
 
   public boolean hasIndexes() {
-    return indexes() != null && !indexes().isEmpty();
+    return usesIndexes && indexes() != null && !indexes().isEmpty();
   }
 
   /** As {@link #indexes}, for adding one. */
   public KeyIndexes openIndexes() {
     if (indexes() == null) {
       databases[0].contents().keyIndexes = indexFactory.create(databases[0]);
+      usesIndexes = true;
     }
     return indexes();
   }
@@ -586,6 +590,7 @@ public final class Keyspace {
    * The contents of {@code loaded}, made by {@link #beside}, take the place of all that is here.
    */
   public void takeOver(Keyspace loaded) {
+    usesIndexes |= loaded.usesIndexes;
     loaded.mover.restart();
     for (int i = 0; i < databases.length; i++) {
       flush(databases[i]);

@@ -25,6 +25,10 @@ import java.util.List;
 
 /** A node's search: its commands, and its way to the indexes of the present dataset. */
 public final class Search implements KeyIndexes.Factory {
+  public static final String SPREAD =
+      "ERR search indexes are not supported on a spread database: they need database 0, so"
+          + " vigil-shards-database must name another";
+
   private static final CommandError DENIED =
       new CommandError("NOPERM User does not have the required permissions to query the index");
 
@@ -114,7 +118,7 @@ public final class Search implements KeyIndexes.Factory {
 
   /** A periodic task. */
   public void tick() {
-    if (keyspace.indexes() != null) {
+    if (keyspace.usesIndexes) {
       all().forEach(SearchIndex::maintain);
       builder.wake();
     }
@@ -184,9 +188,7 @@ public final class Search implements KeyIndexes.Factory {
   static void requireWholeDatabase(DataInvocation call, boolean isSpread) {
     call.refuseInCluster("ERR search indexes are not supported in Cluster mode");
     if (isSpread) {
-      throw new CommandError(
-          "ERR search indexes are not supported on a spread database: they need database 0, so"
-              + " vigil-shards-database must name another");
+      throw new CommandError(SPREAD);
     }
   }
 

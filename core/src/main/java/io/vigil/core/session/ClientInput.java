@@ -142,6 +142,7 @@ public final class ClientInput {
     lastInteractionMs = runner.beginBurst();
     readLimits();
     int commands = 0;
+    long endOfWork = sessions.costlyNanos + Sessions.COSTLY_BURST_NANOS;
     OutputBuffer output = session.pushWriter().output();
     long slack = sessions.budget().slackBytes();
     boolean pressure = slack < 0 && session.isSubjectToBackpressure();
@@ -150,7 +151,9 @@ public final class ClientInput {
             ? THROTTLE_BYTES
             : output.pendingBytes() + Math.clamp(slack / 16, THROTTLE_BYTES, BURST_OUTPUT_BYTES);
     while (!session.isBlocked() && !session.isClosing() && !session.isClosingAfterReply()) {
-      if (commands == BURST_COMMANDS || output.pendingBytes() >= enough) {
+      if (commands == BURST_COMMANDS
+          || output.pendingBytes() >= enough
+          || sessions.costlyNanos > endOfWork) {
         throttled = pressure && output.pendingBytes() >= enough && parser.pendingBytes() > 0;
         if (throttled) {
           connection.pauseReading();

@@ -30,6 +30,8 @@ import java.util.function.Predicate;
 
 /** All clients of a node, in the order in which they connected, and what they share. */
 public final class Sessions {
+  public static final long COSTLY_BURST_NANOS = 2_000_000;
+
   private static final String TOO_MANY = "-ERR max number of clients reached\r\n";
   private static final String TOO_MANY_IN_CLUSTER =
       "-ERR max number of clients + cluster connections reached\r\n";
@@ -53,6 +55,14 @@ public final class Sessions {
   private final WaitingLine delayedWriters = new WaitingLine();
   private final WaitingLine awaitingData = new WaitingLine();
   private final Exclusive exclusive = new Exclusive();
+
+  /**
+   * The time that commands have spent searching and indexing. Each can take milliseconds, so a
+   * burst ends after {@link #COSTLY_BURST_NANOS} of it, lest one pipeline hold up all other
+   * clients.
+   */
+  public long costlyNanos;
+
   private final Arguments arguments = new Arguments();
   private final RequestIndex requestIndex = new RequestIndex();
   private final SpareArrays spareArrays = new SpareArrays(SPARE_ARRAYS);

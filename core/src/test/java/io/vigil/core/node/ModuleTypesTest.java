@@ -140,7 +140,7 @@ class ModuleTypesTest {
   }
 
   @Test
-  void aFileWithASearchIndexIsRefused() {
+  void aFileWithADamagedSearchIndexIsRefused() {
     byte[] file = Recording.resource("search/files/unused-search-2.x.rdb");
     file[0x69] = 1; // The number of indexes.
     Arrays.fill(file, file.length - 8, file.length, (byte) 0);
@@ -149,7 +149,7 @@ class ModuleTypesTest {
     CommandTester refusing = node("", disk);
     assertThat(refusing.world().exitStatus()).isOne();
     assertThat(String.join("\n", refusing.world().logged()))
-        .contains("'ft_index0'", "FT.DROPINDEX");
+        .contains("search indexes: the definition is damaged");
   }
 
   @Test

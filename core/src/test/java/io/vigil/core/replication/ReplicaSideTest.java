@@ -390,7 +390,7 @@ class ReplicaSideTest extends PlayedPrimary {
         new String[] {
           incr,
           transaction,
-          TestClient.encode("FT.CREATE", "k"),
+          TestClient.encode("FT.SUGADD", "k"),
           TestClient.encode("SET", "k"),
           TestClient.encode("SELECT", "99")
         }) {
@@ -402,7 +402,7 @@ class ReplicaSideTest extends PlayedPrimary {
       assertThat(lastLink().takeText()).isEmpty();
       assertThat(tester.text("INFO", "replication"))
           .contains("master_link_status:down", "master_repl_offset:0")
-          .containsPattern("vigil_sync_error:(unknown command FT.CREATE|\\w+ failed with ERR)");
+          .containsPattern("vigil_sync_error:(unknown command FT.SUGADD|\\w+ failed with ERR)");
       tester.world().advanceMs(20_000);
     }
   }

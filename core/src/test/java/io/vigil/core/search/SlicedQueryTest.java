@@ -138,4 +138,17 @@ class SlicedQueryTest {
     assertThat(Integer.parseInt(tester.run("GET", "slices").utf8())).isGreaterThan(10);
     tester.node().keyspace().verify();
   }
+
+  @Test
+  void aPipelineOfCostlyWritesLetsOthersRun() {
+    create();
+    tester.world().runTurns();
+    tester.world().eachLookTakes(500_000);
+    reader.arrives(TestClient.encode(corpus.write(1)).repeat(50));
+    String first = reader.takeText();
+    assertThat(first.lines()).hasSizeBetween(1, 5);
+    tester.world().eachLookTakes(0);
+    reader.pump();
+    assertThat(first + reader.takeText()).hasLineCount(50);
+  }
 }

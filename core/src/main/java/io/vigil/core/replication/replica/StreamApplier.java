@@ -7,6 +7,7 @@ import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.resp.RequestIndex;
 import io.vigil.core.resp.RequestParser;
 import io.vigil.core.session.Session;
+import io.vigil.core.session.Sessions;
 
 /**
  * Runs the commands of the primary's stream and passes the same bytes on to our own stream: what is
@@ -39,6 +40,9 @@ final class StreamApplier {
 
   private boolean retries;
 
+  /** Costly commands go on in the next iteration. Reading waits, lest the link end before them. */
+  private boolean yields;
+
   StreamApplier(ReplicaSide side, Session session) {
     this.side = side;
     this.session = session;
@@ -47,12 +51,14 @@ final class StreamApplier {
 
   void apply(byte[] buffer, int offset, int length) {
     parser.feed(buffer, offset, length);
+    yields = false;
     if (mustWait()) {
       parser.retain();
       readWhileThereIsRoom();
       return;
     }
     side.runner.beginBurst();
+    long endOfWork = side.sessions.costlyNanos + Sessions.COSTLY_BURST_NANOS;
     RequestParser.Outcome outcome = parser.next(arguments, index);
     while (outcome == RequestParser.Outcome.COMMAND) {
       side.runner.run(session, arguments);
@@ -69,6 +75,11 @@ final class StreamApplier {
       passOn();
       side.passedOn();
       if (session.isClosing()) {
+        break;
+      }
+      if (side.sessions.costlyNanos > endOfWork && parser.pendingBytes() > 0) {
+        yields = true;
+        retryIn(0);
         break;
       }
       if (index.startsPipeline()) {
@@ -121,11 +132,15 @@ final class StreamApplier {
       return false;
     }
     side.primarySide().dropSlowestReceiver();
+    retryIn(1);
+    return true;
+  }
+
+  private void retryIn(long delayMs) {
     if (!retries) {
       retries = true;
-      side.env.timers().schedule(1, this::retry);
+      side.env.timers().schedule(delayMs, this::retry);
     }
-    return true;
   }
 
   private void retry() {
@@ -138,9 +153,10 @@ final class StreamApplier {
   private void readWhileThereIsRoom() {
     boolean wasFull = full;
     full =
-        mustWait()
-            && parser.pendingBytes()
-                > Math.min(MOST_KEPT_BYTES, side.sessions.budget().capacityBytes() / 8);
+        yields
+            || (mustWait()
+                && parser.pendingBytes()
+                    > Math.min(MOST_KEPT_BYTES, side.sessions.budget().capacityBytes() / 8));
     if (full && !wasFull) {
       session.connection().pauseReading();
     } else if (wasFull && !full) {

@@ -90,6 +90,7 @@ final class Placement {
       case "keys", "dbsize", "randomkey", "scan", "flushdb" -> Kind.KEYSPACE;
       case "flushall" -> Kind.FLUSHALL;
       case "sort", "sort_ro" -> Kind.SORT;
+      case "ft._list", "ft.info" -> Kind.KEYLESS;
       case "move" -> Kind.MOVE;
       case "copy" -> Kind.COPY;
       case "swapdb" -> Kind.SWAPDB;

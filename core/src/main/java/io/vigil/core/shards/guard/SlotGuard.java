@@ -18,8 +18,10 @@ import io.vigil.core.forwarding.Forwarding;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.router.LocalSlots;
 import io.vigil.core.script.ScriptSlots;
+import io.vigil.core.search.Search;
 import io.vigil.core.session.Session;
 import io.vigil.core.shards.guard.Placement.Kind;
+import io.vigil.core.spec.BundledModule;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandSpec;
@@ -215,6 +217,9 @@ public final class SlotGuard {
       slots.sawCrossSlot(command.fullName());
       return null;
     }
+    if (command.spec().module() == BundledModule.SEARCH) {
+      return Search.SPREAD;
+    }
     return switch (place) {
       case ALL_SLOTS ->
           "CROSSSLOT A command for all keys spans the shards: send it outside MULTI and scripts"
@@ -258,18 +263,8 @@ public final class SlotGuard {
     };
   }
 
-  /** Takes note of queries, and of time series whose compaction rules lead to another slot. */
+  /** Takes note of time series whose compaction rules lead to another slot. */
   public CommandSpec adapt(CommandSpec spec) {
-    if (slots.database() == 0
-        && List.of("ft.search", "ft.aggregate", "ft.tagvals").contains(spec.name())) {
-      return spec.withHandler(
-          context -> {
-            spec.handler().run(context);
-            if (isAlone()) {
-              slots.sawCrossSlot(spec.name());
-            }
-          });
-    }
     if (!spec.name().startsWith("ts.") || !spec.has(CommandFlag.WRITE)) {
       return spec;
     }
