@@ -18,6 +18,8 @@ set_up_packages() {
           micromamba create -q -y -p "$packages/${package%%=*}" --override-channels -c conda-forge || status=1
         PATH+=:$packages/${package%%=*}/bin ;;
       npm) install_locally "$package" npm install --silent --no-audit --no-fund --save-exact --prefix "$packages" || status=1 ;;
+      maven) install_locally "$package=$(sha256sum < "$package/pom.xml" | cut -c1-12)" dev/fetch-suite maven || status=1 ;;
+      sid) install_locally "$package" dev/fetch-suite sid || status=1 ;;
       *) echo "dev/packages: unknown source '$source' for $package" >&2; exit 2 ;;
     esac
   done

@@ -45,7 +45,7 @@ def choose_jobs(options: argparse.Namespace, isolated: bool) -> list[Job]:
         tiers, excluded_tags = ["fast", "slow", "alone"], ["slow & peer"]
     jobs = [*plan.static_jobs(bool(tiers)), *plan.junit_jobs(excluded_tags, isolated), *plan.suite_jobs(tiers, isolated)]
     if options.all and not options.without_peers and not options.missing:
-        jobs += [*plan.model_jobs(), *plan.install_jobs()]
+        jobs += [*plan.model_jobs(), *plan.install_jobs(), *(plan.redis_py_jobs() if isolated else [])]
 
     def is_named(job: Job, word: str) -> bool:
         return word in (job.kind, job.name, *job.name.split())

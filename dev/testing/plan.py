@@ -76,6 +76,12 @@ def model_jobs() -> Iterator[Job]:
     yield Job("simulator", "model", ["tests/sim/model/check"], COMPUTES)
 
 
+def redis_py_jobs() -> Iterator[Job]:
+    """redis-py's tests of search and vector sets. The script needs a network namespace, which it makes itself."""
+    variables = ["PYTHON=/usr/bin/python3", "FILES=search vsets asyncio/test_search asyncio/test_vsets"]
+    yield Job("clients", "redis-py", ["env", *variables, "dev/redis-py-tests", ".build/packages/python-redis"], MANY_SERVERS)
+
+
 def install_jobs() -> Iterator[Job]:
     """One job per way to install. They share target/dist and a Debian root, which the first of them builds."""
     for module in sorted(Path("packaging/tests").glob("test_*.py")):
