@@ -5,15 +5,12 @@ import static io.vigil.core.spec.ArgumentSpec.arg;
 import static io.vigil.core.spec.CommandFlag.READONLY;
 
 import io.vigil.core.command.data.DataInvocation;
-import io.vigil.core.resp.ReplyWriter;
-import io.vigil.core.search.aggregate.Cursors;
 import io.vigil.core.search.index.SearchIndex;
 import io.vigil.core.search.query.AggregateJob;
 import io.vigil.core.search.query.IndexJob;
 import io.vigil.core.search.query.SearchJob;
 import io.vigil.core.search.query.TagValuesJob;
 import io.vigil.core.search.schema.Schema;
-import io.vigil.core.search.schema.SchemaInfo;
 import io.vigil.core.spec.ArgumentSpec;
 import io.vigil.core.spec.ArgumentSpec.Type;
 import io.vigil.core.spec.CommandSpec;
@@ -22,8 +19,6 @@ import java.util.List;
 
 /** The commands that read indexes. */
 final class QueryCommands {
-  private static final double MEGABYTE = 1 << 20;
-
   private final Search search;
 
   QueryCommands(Search search) {
@@ -83,35 +78,6 @@ final class QueryCommands {
   }
 
   private void info(DataInvocation call) {
-    SearchIndex index = search.find(call, 1);
-    ReplyWriter out = call.reply();
-    out.map(SchemaInfo.pairs(index.schema()) + 12L);
-    SchemaInfo.write(out, index.schema());
-    named(out, "num_docs").integer(index.documents.size());
-    named(out, "max_doc_id").integer(index.documents.end());
-    named(out, "num_terms").integer(index.terms.size());
-    named(out, "num_records").integer(index.terms.postingCount());
-    named(out, "inverted_sz_mb").doubleValue((index.blockBytes() - index.vectorBytes()) / MEGABYTE);
-    named(out, "vector_index_sz_mb").doubleValue(index.vectorBytes() / MEGABYTE);
-    named(out, "total_index_memory_sz_mb").doubleValue(index.blockBytes() / MEGABYTE);
-    named(out, "hash_indexing_failures").integer(index.documents.failures());
-    named(out, "indexing").integer(index.build.isComplete() ? 0 : 1);
-    named(out, "percent_indexed").doubleValue(index.build.progress());
-    named(out, "cursor_stats").map(4);
-    named(out, "global_idle").integer(search.cursors.count());
-    named(out, "global_total").integer(search.cursors.count());
-    named(out, "index_capacity").integer(Cursors.MAX_PER_INDEX);
-    named(out, "index_total").integer(search.cursors.count(index.schema().name()));
-    named(out, "Index Errors").map(4);
-    named(out, "indexing failures").integer(index.documents.failures());
-    named(out, "last indexing error").bulk(index.lastFailure());
-    named(out, "last indexing error key").bulk(index.lastFailedKey());
-    named(out, "background indexing status")
-        .simple(index.build.lacksMemory() ? "OOM failure" : "OK");
-  }
-
-  private static ReplyWriter named(ReplyWriter out, String name) {
-    out.simple(name);
-    return out;
+    new IndexInfo(call.reply(), search.find(call, 1), search.cursors).write();
   }
 }

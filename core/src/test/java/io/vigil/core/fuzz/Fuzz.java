@@ -21,6 +21,8 @@ public final class Fuzz {
       case "config" -> new ConfigTarget();
       case "json" -> new JsonTarget();
       case "lua" -> new LuaTarget();
+      case "query" -> SearchTarget.queries();
+      case "aggregate" -> SearchTarget.aggregations();
       default -> throw new IllegalArgumentException("Unknown fuzz target: " + name);
     };
   }

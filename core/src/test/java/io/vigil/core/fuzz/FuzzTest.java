@@ -18,7 +18,8 @@ class FuzzTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"resp", "rdb", "aof", "bus", "config", "json", "lua"})
+  @ValueSource(
+      strings = {"resp", "rdb", "aof", "bus", "config", "json", "lua", "query", "aggregate"})
   void seedsPass(String name) {
     FuzzTarget target = Fuzz.target(name);
     assertThat(target.seeds()).isNotEmpty().allSatisfy(seed -> assertPasses(target, seed));

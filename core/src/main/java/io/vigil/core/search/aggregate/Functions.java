@@ -1,5 +1,6 @@
 package io.vigil.core.search.aggregate;
 
+import io.vigil.core.base.Earth;
 import io.vigil.core.search.schema.SearchErrors;
 import io.vigil.core.search.text.Tokenizer;
 import io.vigil.core.spec.CommandError;
@@ -15,7 +16,6 @@ import java.util.function.UnaryOperator;
 /** The functions of expressions. */
 final class Functions {
   private static final int MAX_STRING_BYTES = 1 << 20;
-  private static final double EARTH_RADIUS_M = 6372797.560856;
 
   private final String name;
   private final List<Expression> arguments;
@@ -283,13 +283,8 @@ final class Functions {
     if (degrees.size() != 4 || degrees.contains(null)) {
       return Double.NaN;
     }
-    double from = StrictMath.toRadians(degrees.get(1));
-    double to = StrictMath.toRadians(degrees.get(3));
-    double north = StrictMath.sin((to - from) / 2);
-    double east = StrictMath.sin(StrictMath.toRadians(degrees.get(2) - degrees.get(0)) / 2);
-    double haversine = north * north + StrictMath.cos(from) * StrictMath.cos(to) * east * east;
     return Math.rint(
-            200 * EARTH_RADIUS_M * StrictMath.asin(StrictMath.sqrt(Math.min(1, haversine))))
+            100 * Earth.distance(degrees.get(0), degrees.get(1), degrees.get(2), degrees.get(3)))
         / 100;
   }
 }

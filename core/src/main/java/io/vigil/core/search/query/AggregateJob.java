@@ -41,6 +41,9 @@ public final class AggregateJob extends QueryJob implements Meter {
         option(request, request.option());
       }
     }
+    if (!addsScores) {
+      request.scoring = Scoring.DOCSCORE; // The cheapest. redis-py always asks for TFIDF.
+    }
     select(request);
     selection.sort(
         selection.knn() != null

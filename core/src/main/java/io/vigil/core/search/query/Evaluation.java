@@ -1,5 +1,7 @@
 package io.vigil.core.search.query;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.vigil.core.base.Earth;
 import io.vigil.core.command.data.SlicedReads.Slice;
 import io.vigil.core.search.index.Documents;
@@ -29,6 +31,7 @@ final class Evaluation {
 
   final SearchIndex index;
   final Documents documents;
+  final Scoring scoring;
 
   /** The vector clauses whose distances have names. */
   final Map<String, VectorSearch> distances = new LinkedHashMap<>();
@@ -60,7 +63,8 @@ final class Evaluation {
     }
   }
 
-  Evaluation(SearchIndex index, Slice slice) {
+  Evaluation(SearchIndex index, Scoring scoring, Slice slice) {
+    this.scoring = scoring;
     this.index = index;
     this.slice = slice;
     documents = index.documents;
@@ -89,8 +93,15 @@ final class Evaluation {
     spend(3 + entry.bytes() / 512);
     limitUnits = units + MAX_DOCUMENT_UNITS;
     double score = clause.score(document, entry);
+    score = score < 0 ? score : scoring.normalize(score, entry, this);
     limitUnits = Long.MAX_VALUE;
     return score;
+  }
+
+  int fieldOf(Entry entry, int occurrence) {
+    int field = entry.fieldAt(entry.position(occurrence));
+    spend(1 + field / 32);
+    return field;
   }
 
   Source allDocuments() {
@@ -100,7 +111,9 @@ final class Evaluation {
   Clause compile(Query query) {
     slice.hold(512);
     return switch (query) {
-      case Query.All all -> scanning((document, entry) -> 0);
+      case Query.All all -> scanning((document, entry) -> 1);
+      case Query.Keys keys ->
+          scanning((document, entry) -> isAmong(document, keys) ? 0 : Clause.NO_MATCH);
       case Query.None none -> or(List.of());
       case Query.And and -> and(compile(and.parts()));
       case Query.Or or -> or(compile(or.parts()));
@@ -164,6 +177,12 @@ final class Evaluation {
 
   private Clause scanning(Scorer scorer) {
     return new Composed(documentCount, this::allDocuments, scorer);
+  }
+
+  private boolean isAmong(int document, Query.Keys keys) {
+    byte[] key = documents.key(document);
+    spend(4 + key.length / 64);
+    return keys.names().contains(new String(key, ISO_8859_1));
   }
 
   private Clause and(List<Clause> parts) {

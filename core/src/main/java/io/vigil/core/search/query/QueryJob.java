@@ -39,7 +39,7 @@ abstract class QueryJob implements SlicedReads.Job {
   final void select(Request request) {
     slice.timeout(request.timeoutMs);
     slice.hold(3 * request.words.totalBytes());
-    selection = new Selection(index, request.query(), slice);
+    selection = new Selection(index, request.query(), request.scoring, slice);
   }
 
   /** Whether {@link #read} needs another match. */

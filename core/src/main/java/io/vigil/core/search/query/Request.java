@@ -18,18 +18,22 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Reads the arguments of FT.SEARCH and FT.AGGREGATE, and the options that both have. */
 final class Request {
   private static final int MAX_LIST = 2 * QueryParser.MAX_TERMS;
+  private static final int MAX_FILTERS = 128;
 
   final Arguments words;
   int at = 3;
 
   long timeoutMs;
+  Scoring scoring = Scoring.BM25STD;
 
   private final Schema schema;
   private final Map<String, String> parameters = new TreeMap<>();
+  private final List<Query> filters = new ArrayList<>();
   private int dialect = 1;
   private boolean verbatim;
   private boolean keepsStopwords;
@@ -101,19 +105,11 @@ final class Request {
           textFields.set(i, named.contains(schema.fields().get(i).name()));
         }
       }
-      case "SCORER" -> requireValue(option, "BM25STD");
+      case "SCORER" -> scoring = Scoring.named(text(option));
       case "LANGUAGE" -> requireValue(option, "ENGLISH");
       case "FORMAT" -> requireValue(option, "STRING");
       case "WITHCOUNT", "WITHOUTCOUNT" -> {} // The count is always exact.
-      case "HIGHLIGHT",
-          "SUMMARIZE",
-          "EXPANDER",
-          "EXPLAINSCORE",
-          "PAYLOAD",
-          "WITHPAYLOADS",
-          "FILTER",
-          "GEOFILTER",
-          "INKEYS" ->
+      case "HIGHLIGHT", "SUMMARIZE", "EXPANDER", "EXPLAINSCORE", "PAYLOAD" ->
           throw unsupported(option);
       default ->
           throw arguments(
@@ -139,11 +135,38 @@ final class Request {
     }
   }
 
+  /** INKEYS, FILTER or GEOFILTER. */
+  void filter(String option) {
+    if (filters.size() == MAX_FILTERS) {
+      throw SearchErrors.limit("filter options", MAX_FILTERS);
+    }
+    if (option.equals("INKEYS")) {
+      filters.add(new Query.Keys(new TreeSet<>(list(option))));
+      return;
+    }
+    String field = text(option);
+    String bounds = text(option) + " " + text(option);
+    bounds += option.equals("GEOFILTER") ? " " + text(option) + " " + text(option) : "";
+    filters.add(QueryParser.filter(field, bounds, schema));
+  }
+
   /** After the options. */
   Query query() {
-    return QueryParser.parse(
-        words.text(2),
-        schema,
-        new QueryOptions(dialect, parameters, verbatim, keepsStopwords, slop, inOrder, textFields));
+    QueryOptions options =
+        new QueryOptions(dialect, parameters, verbatim, keepsStopwords, slop, inOrder, textFields);
+    Query query = QueryParser.parse(words.text(2), schema, options);
+    return query instanceof Query.Nearest knn
+        ? new Query.Nearest(
+            filtered(knn.filter()),
+            knn.field(),
+            knn.vector(),
+            knn.k(),
+            knn.ef(),
+            knn.distanceName())
+        : filtered(query);
+  }
+
+  private Query filtered(Query query) {
+    return filters.isEmpty() ? query : new Query.And(List.of(new Query.And(filters), query));
   }
 }

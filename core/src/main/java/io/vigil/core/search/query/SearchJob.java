@@ -29,6 +29,7 @@ public final class SearchJob extends QueryJob {
   private List<String> returned;
   private boolean hasContent = true;
   private boolean hasScores;
+  private boolean hasPayloads;
   private boolean hasSortKeys;
   private String sortName;
   private boolean isDescending;
@@ -54,6 +55,8 @@ public final class SearchJob extends QueryJob {
       case "NOCONTENT" -> hasContent = false;
       case "WITHSCORES" -> hasScores = true;
       case "WITHSORTKEYS" -> hasSortKeys = true;
+      case "WITHPAYLOADS" -> hasPayloads = true;
+      case "INKEYS", "FILTER", "GEOFILTER" -> request.filter(option);
       case "RETURN" -> {
         returned = returned == null ? new ArrayList<>() : returned;
         returned.addAll(request.list(option));
@@ -64,7 +67,9 @@ public final class SearchJob extends QueryJob {
         limit = request.integer(option, 0, Long.MAX_VALUE / 2);
       }
       case "SORTBY" -> {
-        sortName = request.text(option);
+        String name = request.text(option);
+        sortName =
+            name.startsWith("@") && index.schema().indexOf(name) < 0 ? name.substring(1) : name;
         isDescending = !request.accept("ASC") && request.accept("DESC");
       }
       default -> request.commonOption(option);
@@ -167,7 +172,11 @@ public final class SearchJob extends QueryJob {
   }
 
   private int partsPerRow() {
-    return 1 + (hasScores ? 1 : 0) + (hasSortKeys ? 1 : 0) + (hasContent ? 1 : 0);
+    return 1
+        + (hasScores ? 1 : 0)
+        + (hasPayloads ? 1 : 0)
+        + (hasSortKeys ? 1 : 0)
+        + (hasContent ? 1 : 0);
   }
 
   @Override
@@ -185,6 +194,9 @@ public final class SearchJob extends QueryJob {
     label("id").bulk(index.documents.key(document));
     if (hasScores) {
       label("score").doubleValue(score(document));
+    }
+    if (hasPayloads) {
+      label("payload").nil(); // No index has a PAYLOAD_FIELD.
     }
     if (hasSortKeys) {
       switch (sortKey.of(document, record(document))) {

@@ -68,9 +68,9 @@ final class Selection implements Documents.Watcher {
     }
   }
 
-  Selection(SearchIndex index, Query query, Slice slice) {
+  Selection(SearchIndex index, Query query, Scoring scoring, Slice slice) {
     this.slice = slice;
-    evaluation = new Evaluation(index, slice);
+    evaluation = new Evaluation(index, scoring, slice);
     nearest = query instanceof Query.Nearest knn ? knn : null;
     vectors =
         nearest == null

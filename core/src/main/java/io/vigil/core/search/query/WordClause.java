@@ -8,11 +8,8 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntConsumer;
 
-/** A word in some text fields, scored by BM25. */
+/** A word in some text fields. */
 final class WordClause extends TermClause {
-  private static final double K1 = 1.2;
-  private static final double B = 0.75;
-
   /** Scores are multiples of this, so that their sum is the same in any order of the terms. */
   private static final double GRAIN = 0x1p-36;
 
@@ -43,32 +40,23 @@ final class WordClause extends TermClause {
   private void addScore(Entry entry, int slot) {
     double count = NO_MATCH;
     for (int i = entry.firstOccurrence(slot); i < entry.firstOccurrence(slot + 1); i++) {
-      int field = fieldOf(entry, i);
+      int field = evaluation.fieldOf(entry, i);
       if (fields.get(field)) {
         count = Math.max(0, count) + evaluation.index.schema().fields().get(field).weight();
       }
     }
     if (count >= 0) {
-      double saturation = K1 * (1 - B + B * entry.length() / evaluation.averageLength);
       double score =
-          rarity(terms.frequency(entry.term(slot))) * count * (K1 + 1) / (count + saturation);
+          rarity(terms.frequency(entry.term(slot)))
+              * evaluation.scoring.weight(count, entry.length(), evaluation.averageLength);
       sum = Math.max(0, sum) + Math.rint(score / GRAIN) * GRAIN;
     }
   }
 
-  private int fieldOf(Entry entry, int occurrence) {
-    int field = entry.fieldAt(entry.position(occurrence));
-    evaluation.spend(1 + field / 32);
-    return field;
-  }
-
-  /** The inverse document frequency. */
   private double rarity(int frequency) {
     if (frequency != lastFrequency) {
       lastFrequency = frequency;
-      lastRarity =
-          StrictMath.log(
-              1 + (Math.max(0, evaluation.documentCount - frequency) + 0.5) / (frequency + 0.5));
+      lastRarity = evaluation.scoring.rarity(frequency, evaluation.documentCount);
     }
     return lastRarity;
   }
@@ -78,7 +66,7 @@ final class WordClause extends TermClause {
         entry,
         slot -> {
           for (int i = entry.firstOccurrence(slot); i < entry.firstOccurrence(slot + 1); i++) {
-            if (fields.get(fieldOf(entry, i))) {
+            if (fields.get(evaluation.fieldOf(entry, i))) {
               positions.accept(entry.position(i));
             }
           }

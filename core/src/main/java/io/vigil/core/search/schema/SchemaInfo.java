@@ -9,7 +9,7 @@ import java.util.List;
 public final class SchemaInfo {
   private SchemaInfo() {}
 
-  /** How many pairs {@link #write} writes. */
+  /** How many pairs {@link #write} and {@link #writeStopwords} write. */
   public static int pairs(Schema schema) {
     return schema.customStopwords() == null ? 4 : 5;
   }
@@ -30,6 +30,9 @@ public final class SchemaInfo {
     for (Field field : schema.fields()) {
       field(out, field);
     }
+  }
+
+  public static void writeStopwords(ReplyWriter out, Schema schema) {
     if (schema.customStopwords() != null) {
       list(out, "stopwords_list", schema.customStopwords());
     }

@@ -196,7 +196,10 @@ final class Lexer {
         return term;
       }
       if (c == '@' && wordEnd(start + 1) > start + 1) {
-        at = wordEnd(start + 1);
+        // Unlike in Redis, a name may have unescaped dots, as those of LangChain.js do.
+        do {
+          at = wordEnd(at + 1);
+        } while (charAt(at) == '.');
         return new Token(Kind.FIELD, query.substring(start + 1, at), Pattern.Kind.EXACT, start);
       }
       String symbol = symbol(c, afterField);

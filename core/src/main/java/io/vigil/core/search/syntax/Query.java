@@ -2,6 +2,7 @@ package io.vigil.core.search.syntax;
 
 import java.util.BitSet;
 import java.util.List;
+import java.util.SortedSet;
 
 /**
  * A parsed query. Parameters are substituted, fields are positions in the schema, and words and
@@ -41,6 +42,9 @@ public sealed interface Query {
   record Range(int field, double min, double max) implements Query {}
 
   record Circle(int field, double longitude, double latitude, double meters) implements Query {}
+
+  /** INKEYS. */
+  record Keys(SortedSet<String> names) implements Query {}
 
   record Missing(int field) implements Query {}
 

@@ -6,6 +6,7 @@ import static io.vigil.core.search.schema.SearchErrors.limit;
 import static io.vigil.core.search.schema.SearchErrors.unsupported;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.vigil.core.base.Earth;
 import io.vigil.core.search.schema.Field;
 import io.vigil.core.search.schema.Field.Option;
 import io.vigil.core.search.schema.Field.Type;
@@ -35,7 +36,6 @@ public final class QueryParser {
 
   private static final int ANY_SLOP = 1 << 30;
   private static final int MAX_FUZZY_DISTANCE = 3;
-  private static final double MAX_LATITUDE = 85.05112878;
   private static final Query NONE = new Query.None();
 
   /**
@@ -96,6 +96,15 @@ public final class QueryParser {
       throw unsupported("DIALECT " + options.dialect() + " on a JSON index");
     }
     return new QueryParser(text, schema, options).root();
+  }
+
+  /** The same as {@code @field:[bounds]}, for the options FILTER and GEOFILTER. */
+  public static Query filter(String field, String bounds, Schema schema) {
+    QueryOptions strict = new QueryOptions(2, Map.of(), false, false, -1, false, null);
+    QueryParser parser = new QueryParser(bounds, schema, strict);
+    Query filter = parser.bracketed(new Token(Kind.FIELD, field, Pattern.Kind.EXACT, 0));
+    parser.lexer.expect(Kind.END);
+    return filter;
   }
 
   private Query root() {
@@ -479,7 +488,7 @@ public final class QueryParser {
           case "ft" -> 0.3048;
           default -> throw Lexer.error("Invalid GeoFilter unit", unit);
         };
-    if (Math.abs(longitude) > 180 || Math.abs(latitude) > MAX_LATITUDE) {
+    if (Math.abs(longitude) > 180 || Math.abs(latitude) > Earth.MAX_LATITUDE) {
       throw Lexer.error("Invalid GeoFilter lat/lon", name);
     }
     if (radius <= 0) {
