@@ -177,14 +177,20 @@ public final class Graph {
         probe,
         ef,
         acceptsLabel == null ? null : node -> acceptsLabel.test(label(node)),
-        maxDistances);
+        maxDistances,
+        Long.MAX_VALUE);
   }
 
-  /** As {@link #search}, for an owner that keeps its data by node number. */
-  public Neighbors searchNodes(Probe probe, int ef, IntPredicate acceptsNode, long maxDistances) {
+  /**
+   * As {@link #search}, for an owner that keeps its data by node number. It returns what it has
+   * found once it has followed the links of {@code maxExpansions} nodes.
+   */
+  public Neighbors searchNodes(
+      Probe probe, int ef, IntPredicate acceptsNode, long maxDistances, long maxExpansions) {
     return count() == 0 || ef <= 0
         ? new Neighbors(new long[0])
-        : new Search(vectors, layers, visited, probe, maxDistances).nearest(ef, acceptsNode);
+        : new Search(vectors, layers, visited, probe, maxDistances)
+            .nearest(ef, acceptsNode, maxExpansions);
   }
 
   /** How many distances have been computed. */
@@ -249,12 +255,21 @@ public final class Graph {
       return Arrays.copyOf(out.array(), out.position());
     }
 
-    /** Only after {@link Graph#freezeWithVectors}. Earlier nodes cannot be read afterwards. */
-    public Probe takeVector(int node) {
-      layers.rows().getFirst().releaseBefore(node);
-      vectors.rows().forEach(rows -> rows.releaseBefore(node));
+    /** Only after {@link Graph#freezeWithVectors}. */
+    public Probe vector(int node) {
       return vectors.get(node);
     }
+
+    /** Only after {@link Graph#freezeWithVectors}. Earlier nodes cannot be read afterwards. */
+    public void releaseBefore(int node) {
+      layers.rows().getFirst().releaseBefore(node);
+      vectors.rows().forEach(rows -> rows.releaseBefore(node));
+    }
+  }
+
+  /** The graph with its vectors, until the next change. */
+  public View current() {
+    return new View(layers, vectors);
   }
 
   /** Keeps the present links and labels readable until {@link #thaw}; one view at a time. */
@@ -303,7 +318,7 @@ public final class Graph {
     return node;
   }
 
-  /** Appends a node for {@link #linkSaved}. */
+  /** Appends a node for {@link #linkImported}. */
   public int addUnlinked(int label, int level, Probe vector) {
     vectors.addZero();
     vectors.set(count(), vector);
@@ -311,7 +326,7 @@ public final class Graph {
   }
 
   /** Links the last node to an earlier one on one of its levels. False if that is impossible. */
-  public boolean linkSaved(int earlier, int level) {
+  boolean linkSaved(int earlier, int level) {
     int node = count() - 1;
     boolean possible =
         earlier >= 0
@@ -324,6 +339,19 @@ public final class Graph {
       layers.link(node, earlier, level);
     }
     return possible;
+  }
+
+  /**
+   * As {@link #linkSaved}, for a graph that allowed more links than this one. A link that does not
+   * fit is dropped, unless one of its ends has no other.
+   */
+  public void linkImported(int earlier, int level) {
+    int node = count() - 1;
+    if (!linkSaved(earlier, level)
+        && Math.min(layers.degree(node, level), layers.degree(earlier, level)) == 0) {
+      linker(level, 1).makeRoom(layers.hasRoom(node, level) ? earlier : node);
+      linkSaved(earlier, level);
+    }
   }
 
   /** False if the saved entry is not that of the loaded nodes. */

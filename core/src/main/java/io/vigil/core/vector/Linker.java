@@ -31,7 +31,10 @@ final class Linker {
     int count = 0;
     for (int i = 0; i < candidates.size() && count < chosen.length && work > 0; i++) {
       int candidate = candidates.node(i);
-      if (!isShadowed(candidate, candidates.distance(i), chosen, count) && makeRoom(candidate)) {
+      float distance = candidates.distance(i);
+      // The first few links may displace shorter ones, or outliers would get none.
+      if (!isShadowed(candidate, distance, chosen, count)
+          && (3 * count <= chosen.length ? makeRoom(candidate) : makeRoom(candidate, distance))) {
         layers.link(node, candidate, level);
         chosen[count++] = candidate;
       }
@@ -88,42 +91,49 @@ final class Linker {
     return false;
   }
 
-  /** If the node is full, drops the link with the most detours. False if none has any. */
-  private boolean makeRoom(int node) {
+  boolean makeRoom(int node) {
+    return makeRoom(node, Float.NEGATIVE_INFINITY);
+  }
+
+  /**
+   * If the node is full, drops its longest spare link. False if none is as long as {@code least}.
+   */
+  private boolean makeRoom(int node, float least) {
     if (layers.hasRoom(node, level)) {
       return true;
     }
+    if (work < layers.capacity(level)) {
+      return false;
+    }
     int[] links = layers.links(node, level);
-    mark(links);
-    int victim = Layers.NONE;
-    long most = 0;
-    for (int i = 0; i < links.length && (work-- > 0); i++) {
-      int degree = layers.read(links[i], level, scratch);
-      long score = (long) marked(degree) * degree;
-      if (score > most) {
-        most = score;
-        victim = links[i];
+    work -= links.length;
+    vectors.prefetch(links, links.length);
+    marks.reset(layers.count());
+    LongHeap longest = new LongHeap(links.length);
+    for (int link : links) {
+      marks.add(link);
+      longest.push(Neighbors.pair(vectors.distance(node, link), link));
+    }
+    while (longest.size() > 0 && Neighbors.distanceOf(longest.top()) >= least) {
+      int link = (int) longest.pop();
+      if (isSpare(link)) {
+        layers.unlink(node, link, level);
+        return true;
       }
     }
-    if (victim != Layers.NONE) {
-      layers.unlink(node, victim, level);
-    }
-    return victim != Layers.NONE;
+    return false;
   }
 
-  private void mark(int[] nodes) {
-    marks.reset(layers.count());
-    for (int node : nodes) {
-      marks.add(node);
+  /** True if a neighbor has links enough, one of them to another marked neighbor. */
+  private boolean isSpare(int neighbor) {
+    int degree = layers.read(neighbor, level, scratch);
+    work -= 1 + degree / 64;
+    for (int i = 0; i < degree; i++) {
+      if (marks.contains(scratch[i])) {
+        return degree > layers.m() / 2;
+      }
     }
-  }
-
-  private int marked(int scratchCount) {
-    int count = 0;
-    for (int i = 0; i < scratchCount; i++) {
-      count += marks.contains(scratch[i]) ? 1 : 0;
-    }
-    return count;
+    return false;
   }
 
   /** Takes a node's links away, and links its neighbors to each other instead. */

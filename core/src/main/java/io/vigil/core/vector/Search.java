@@ -10,6 +10,7 @@ final class Search {
   private final Probe probe;
   private final int[] links;
   private long distancesLeft;
+  private long expansionsLeft = Long.MAX_VALUE;
 
   /** The nearest node so far, as a pair. The next level starts there. */
   private long start;
@@ -31,14 +32,15 @@ final class Search {
   }
 
   /** The answer to a query, or null if it needs too many distances. */
-  Neighbors nearest(int count, IntPredicate filter) {
+  Neighbors nearest(int count, IntPredicate filter, long maxExpansions) {
+    expansionsLeft = maxExpansions;
     descendTo(0);
     accepts = filter;
     explore(0, count, false);
     // Without links, or with too few reachable matches, the other nodes complete the answer.
     for (int node = 0; node < layers.count() && (best.size() < ef || layers.m() == 0); node++) {
       if (visited.add(node) == 1) {
-        if (--distancesLeft < 0) {
+        if (expansionsLeft <= 0 || --distancesLeft < 0) {
           break;
         }
         offer(vectors.distance(probe, node), node);
@@ -88,7 +90,7 @@ final class Search {
   }
 
   private void expand(int level, boolean skipsTwins) {
-    while (frontier.size() > 0 && distancesLeft >= 0) {
+    while (frontier.size() > 0 && distancesLeft >= 0 && expansionsLeft-- > 0) {
       long current = ~frontier.pop();
       if (best.size() == ef && current > best.top()) {
         return;
