@@ -419,6 +419,7 @@
               <release>25</release>
               <compilerArgs combine.self="override">
                 <arg>-Xlint:-options</arg>
+                <arg>--add-modules=jdk.incubator.vector</arg>
               </compilerArgs>
             </configuration>
           </plugin>
@@ -440,6 +441,7 @@
               <release>25</release>
               <compilerArgs combine.self="override">
                 <arg>-Xlint:-options</arg>
+                <arg>--add-modules=jdk.incubator.vector</arg>
               </compilerArgs>
             </configuration>
           </plugin>
@@ -473,6 +475,10 @@
                   <compileSourceRoots>
                     <root>${project.basedir}/src/main/java25</root>
                   </compileSourceRoots>
+                  <compilerArgs combine.children="append">
+                    <arg>--add-modules=jdk.incubator.vector</arg>
+                    <arg>-Xlint:-incubating</arg>
+                  </compilerArgs>
                 </configuration>
               </execution>
             </executions>

@@ -1,6 +1,7 @@
 package io.vigil.transport;
 
 import io.vigil.core.env.Host;
+import io.vigil.core.env.Kernels;
 import java.io.IOException;
 import java.util.function.IntConsumer;
 
@@ -43,6 +44,11 @@ public final class GuestHost implements Host {
     long most = process.dataLimitBytes();
     long wanted = maxMemoryBytes / 4 * 5 + 16 * MIB;
     return maxMemoryBytes == 0 ? most : Math.min(most, wanted);
+  }
+
+  @Override
+  public Kernels kernels() {
+    return process.kernels();
   }
 
   @Override

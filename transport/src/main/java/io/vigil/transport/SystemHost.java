@@ -1,6 +1,7 @@
 package io.vigil.transport;
 
 import io.vigil.core.env.Host;
+import io.vigil.core.env.Kernels;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,6 +34,7 @@ public final class SystemHost implements Host {
   private final HeapWatch heap =
       Boolean.getBoolean(COLLECTS_BESIDE) ? HeapWatch.ofThisProcess() : null;
   private final SpareArray spare = new SpareArray();
+  private final Kernels kernels = new AdaptiveKernels();
   private volatile long physicalMemoryBytes;
   private volatile String workingDirectory = Platform.corePath(System.getProperty("user.dir"));
 
@@ -49,6 +51,11 @@ public final class SystemHost implements Host {
   @Override
   public boolean ownsProcess() {
     return true;
+  }
+
+  @Override
+  public Kernels kernels() {
+    return kernels;
   }
 
   @Override
