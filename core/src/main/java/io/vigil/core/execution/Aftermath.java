@@ -63,16 +63,17 @@ public final class Aftermath implements AfterCommand {
     saves.changes += invocation.dirtyCount();
     changes += invocation.dirtyCount();
     gate.executed(invocation);
+    if (durationNanos > COSTLY_NANOS
+        && (keyspace.hasIndexes() || invocation.spec().module() == BundledModule.VECTORSET)) {
+      invocation.services().sessions().costlyNanos += durationNanos;
+      saves.indexingNanos += invocation.dirtyCount() > 0 ? durationNanos : 0;
+    }
     if (invocation.origin() == Origin.LOADING) {
       return;
     }
     if (keyspace.preImages() != preImagesSeen) {
       preImagesSeen = keyspace.preImages();
       times.add(StepTimes.Kind.PRE_IMAGE, durationNanos);
-    }
-    if (durationNanos > COSTLY_NANOS
-        && (keyspace.hasIndexes() || invocation.spec().module() == BundledModule.VECTORSET)) {
-      invocation.services().sessions().costlyNanos += durationNanos;
     }
     long flags = invocation.spec().flags();
     if (!monitors.isEmpty()

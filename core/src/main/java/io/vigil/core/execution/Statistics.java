@@ -68,10 +68,14 @@ public final class Statistics implements AfterCommand {
       return;
     }
     Invocation invocation = (Invocation) context;
-    long micros = durationNanos / 1000;
+    Session session = invocation.session();
+    long totalNanos = durationNanos + session.slicedNanos;
+    session.slicedNanos = 0;
+    long micros = totalNanos / 1000;
     // One that waits has not been answered yet: its time is told when it is served.
-    boolean waits = invocation.session().isBlocked();
-    if (waits && invocation.session().blockedReason() == BlockedReason.POSTPONED) {
+    boolean waits = session.isBlocked();
+    if (waits && session.blockedReason() == BlockedReason.POSTPONED) {
+      session.slicedNanos = totalNanos;
       observed.stats.commandNanos += durationNanos;
       return; // It counts when it runs again.
     }
@@ -89,8 +93,9 @@ public final class Statistics implements AfterCommand {
     if (waits) {
       return;
     }
-    logStriking(invocation, durationNanos);
-    addLatency(invocation.spec().has(CommandFlag.FAST) ? "fast-command" : "command", micros);
+    logStriking(invocation, totalNanos);
+    addLatency(
+        invocation.spec().has(CommandFlag.FAST) ? "fast-command" : "command", durationNanos / 1000);
   }
 
   private void logStriking(Invocation invocation, long nanos) {

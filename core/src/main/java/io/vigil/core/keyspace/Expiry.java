@@ -11,6 +11,9 @@ public final class Expiry {
 
   private static final int TTL_SAMPLES = 64;
 
+  /** Each may have to be unlinked from a graph. */
+  private static final int INDEXED_KEYS_PER_STEP = 32;
+
   private final Database database;
   private final AccessClock clock;
   private final KeyspaceStats stats;
@@ -142,6 +145,7 @@ public final class Expiry {
     int candidates = database.table().takeDueSegment();
     // Those that stay are noted before anything is deleted: a deletion may merge segments.
     int due = 0;
+    int most = database.keyspace().hasIndexes() ? INDEXED_KEYS_PER_STEP : candidates;
     long[] dueRecords = new long[candidates];
     for (int i = 0; i < candidates; i++) {
       long record = database.table().dueElement(i);
@@ -149,13 +153,13 @@ public final class Expiry {
       if (!database.slotKeys().isServed(record)) {
         earliestMs = Math.max(earliestMs, clock.wallMs() + UNSERVED_LOOK_MS);
       }
-      if (earliestMs < clock.wallMs()) {
+      if (earliestMs < clock.wallMs() && due < most) {
         dueRecords[due++] = record;
       } else {
         database.table().noteDeadline(record, earliestMs);
       }
     }
-    long work = 1 + candidates + 4L * due;
+    long work = 1 + (due == most ? due : candidates) + 4L * due;
     for (int i = 0; i < due; i++) {
       if (database.isExpired(dueRecords[i])) {
         expire(dueRecords[i]);

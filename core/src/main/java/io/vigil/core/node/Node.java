@@ -316,6 +316,7 @@ public final class Node {
             new PersistenceSection(env.clock(), sessions, keyspace, loading, persistence, aof),
             stats,
             new ReplicationInfo(replication));
+    observed.info.section("search", search::writeInfo);
     observed.onReset(keyspace.stats()::reset);
     observed.onReset(io::reset);
     observed.onReset(defragTime::reset);

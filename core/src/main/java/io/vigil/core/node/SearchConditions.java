@@ -33,7 +33,8 @@ record SearchConditions(Node node) implements Search.Conditions {
   }
 
   @Override
-  public void changed() {
+  public void changed(long nanos) {
+    node.persistence.state().indexingNanos += nanos;
     node.persistence.state().changes++;
   }
 }

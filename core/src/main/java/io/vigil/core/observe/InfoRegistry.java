@@ -29,14 +29,15 @@ public final class InfoRegistry {
           "Latencystats",
           "Cluster",
           "Keyspace",
-          "Keysizes");
+          "Keysizes",
+          "Search");
 
   /**
    * Shown only when asked for. Redis 8 shows keysizes to everybody; clients that we tell to be
    * Redis 7.2 take every line that begins with db for one of the section keyspace.
    */
   private static final List<String> NOT_BY_DEFAULT =
-      List.of("commandstats", "latencystats", "keysizes");
+      List.of("commandstats", "latencystats", "keysizes", "search");
 
   private final Map<String, Section> sections = new LinkedHashMap<>();
 

@@ -3,7 +3,6 @@ package io.vigil.core.search;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.IndexRecord;
 import io.vigil.core.base.PlantedBug;
-import io.vigil.core.base.Quote;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.env.Env;
 import io.vigil.core.propagation.Propagation;
@@ -23,6 +22,8 @@ final class Builder {
 
   /** Clients' writes commit behind these steps, which the replicas must repeat. */
   private static final int MAX_UNCOMMITTED_STEPS = 8;
+
+  private static final long RETRY_NANOS = 50_000_000;
 
   private final Search search;
   private final Env env;
@@ -78,6 +79,10 @@ final class Builder {
     return search.all().stream()
         .filter(index -> !index.build.isComplete() && !index.build.isRestoring())
         .filter(index -> propagation.isPrimary() || !index.build.followsPrimary())
+        .filter(
+            index ->
+                !index.build.lacksMemory()
+                    || env.clock().monotonicNanos() >= index.build.retryAtNanos)
         .toList();
   }
 
@@ -99,30 +104,26 @@ final class Builder {
       env.timers().schedule(1, this::step);
       return;
     }
-    boolean lackedMemory = build.lacksMemory();
+    long startNanos = env.clock().monotonicNanos();
     List<byte[]> keys = List.of();
     if (build.isThrough()) {
       build.finish();
     } else {
       build.lacksMemory(node.lacksMemory());
-      keys = work(index, env.clock().monotonicNanos() + STEP_NANOS);
+      keys = work(index, startNanos + STEP_NANOS);
     }
+    long tookNanos = env.clock().monotonicNanos() - startNanos;
     if (guides(index) && (!keys.isEmpty() || build.isComplete())) {
       propagation.also(0, Arguments.of(IndexRecord.command(build.report(keys))));
       propagation.flushOutsideUnit();
       uncommitted.add(node.offset());
-      node.changed();
+      node.changed(tookNanos);
     }
-    if (build.lacksMemory() && !lackedMemory) {
-      env.log()
-          .warning(
-              "The search index "
-                  + Quote.of(index.schema().name())
-                  + " lacks memory. Its queries fail until it is complete.");
+    if (build.lacksMemory()) {
+      // A large key can take long to turn out too large again.
+      build.retryAtNanos = startNanos + Math.max(RETRY_NANOS, 50 * tookNanos);
     }
-    if (!pending.stream().allMatch(each -> each.build.lacksMemory())) {
-      wake();
-    }
+    wake();
   }
 
   private List<byte[]> work(SearchIndex index, long endNanos) {

@@ -7,6 +7,7 @@ import io.vigil.core.env.Env;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.KeyIndexes;
 import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.observe.InfoText;
 import io.vigil.core.propagation.Propagation;
 import io.vigil.core.search.aggregate.Cursors;
 import io.vigil.core.search.index.Catalog;
@@ -51,8 +52,8 @@ public final class Search implements KeyIndexes.Factory {
     /** True outside strong mode. */
     boolean isCommitted(long offset);
 
-    /** There is something new to save. */
-    void changed();
+    /** There is something new to save, which took so long to compute. */
+    void changed(long nanos);
   }
 
   public Search(
@@ -119,9 +120,21 @@ public final class Search implements KeyIndexes.Factory {
   /** A periodic task. */
   public void tick() {
     if (keyspace.usesIndexes) {
-      all().forEach(SearchIndex::maintain);
+      all().forEach(index -> index.maintain(env.log()));
       builder.wake();
     }
+  }
+
+  public void writeInfo(InfoText out) {
+    List<SearchIndex> all = all();
+    out.field("search_number_of_indexes", all.size());
+    out.field(
+        "search_number_of_active_indexes_indexing",
+        all.stream().filter(index -> !index.build.isComplete()).count());
+    out.field("search_used_memory_indexes", all.stream().mapToLong(SearchIndex::blockBytes).sum());
+    out.field(
+        "search_errors_indexing_failures",
+        all.stream().mapToLong(index -> index.documents.failures()).sum());
   }
 
   public void stop() {

@@ -51,6 +51,9 @@ public final class Session extends ClientState implements ConnectionEvents {
   private boolean closeAfterReply;
   private String failure;
 
+  /** The time that its command has taken in earlier slices. */
+  public long slicedNanos;
+
   Session(Sessions sessions, long id, Connection connection, long nowMs) {
     super(sessions, id, nowMs);
     this.connection = connection;

@@ -205,6 +205,17 @@ class ModuleTypesTest {
   }
 
   @Test
+  void aReplicaWithoutSearchIsRefusedWhileThereIsAnIndex() {
+    node.run("FT.CREATE", "i", "SCHEMA", "t", "TAG");
+    assertThat(fullSync(OLD_VIGIL + " capa vigil-types=ReJSON-RL"))
+        .contains("search indexes", "Upgrade the replica");
+    assertThat(fullSync(STOCK)).startsWith("-NOMASTERLINK");
+    node.configure("vigil-always-sync-module-types", "yes");
+    assertThat(fullSync(STOCK)).startsWith("+FULLRESYNC");
+    assertThat(node.world().logged()).anyMatch(line -> line.contains("without the search indexes"));
+  }
+
+  @Test
   void anOnlineReplicaIsDroppedBeforeTheFirstValueAndReturnsAfterTheLast() {
     TestClient replica = replica(STOCK, "PSYNC", "?", "-1");
     replica.send("REPLCONF", "ACK", "0").pump();

@@ -149,4 +149,20 @@ class IndexFilesTest {
                 + "\\x00\\x15\" \"M\\x01i\\x01a\\x01b\" \"N\\x01i\\x00\\x01a\\x03\\x00\\x00\\x00"
                 + "\\x01b\\t\\x01\\x00\\x01\\x00\\x00\\x00\\x00\\x00\\x00\" \"P\\x01i\\x00\\x01\"");
   }
+
+  @Test
+  void anAofThatWouldTakeLongToReplayIsRewritten() {
+    Corpus corpus = new Corpus(new CommandTester("appendonly yes")).fill(0, 500);
+    corpus.tester.world().advanceMs(1000);
+    assertThat(corpus.run("INFO persistence")).contains("aof_rewrites:0");
+    corpus.tester.world().eachLookTakes(5_000_000);
+    corpus.create("");
+    corpus.tester.world().eachLookTakes(0);
+    corpus.tester.world().advanceMs(1000);
+    String rewrites =
+        corpus.run("INFO persistence").replaceAll("(?s).*(aof_rewrites:\\d+).*", "$1");
+    assertThat(rewrites).isNotEqualTo("aof_rewrites:0");
+    corpus.tester.world().advanceMs(5000);
+    assertThat(corpus.run("INFO persistence")).contains(rewrites + "\r");
+  }
 }

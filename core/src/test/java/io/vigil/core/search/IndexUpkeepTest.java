@@ -81,6 +81,9 @@ class IndexUpkeepTest {
     assertThat(corpus.run("FT.INFO i"))
         .contains("hash_indexing_failures\r\n:1", "Invalid vector blob size in field v", "d0");
     assertThat(corpus.count("running")).isEqualTo(1);
+    tester.world().advanceMs(500);
+    assertThat(tester.world().logged()).filteredOn(line -> line.contains("leaves out")).hasSize(1);
+    assertThat(corpus.run("INFO search")).contains("search_errors_indexing_failures:1");
     assertThat(corpus.fill(0, 1).count("running")).isEqualTo(2);
   }
 
@@ -166,5 +169,15 @@ class IndexUpkeepTest {
       assertThat(user.raw("_FT._DROPINDEXIFX", "i")).contains("only a primary");
     }
     assertThat(corpus.run("PING vigil-index:E")).isEqualTo("$13\r\nvigil-index:E\r\n");
+  }
+
+  @Test
+  void overlappingPrefixesReachEachOfTheirIndexes() {
+    corpus.run("FT.CREATE i PREFIX 3 d1 d d SCHEMA t TAG");
+    corpus.run("FT.CREATE j PREFIX 2 d d10000 SCHEMA t TAG");
+    corpus.run("FT.CREATE k SCHEMA t TAG");
+    corpus.fill(0, 12).run("FT.DROPINDEX j");
+    assertThat(corpus.fill(12, 30).count("*")).isEqualTo(30);
+    corpus.verify();
   }
 }

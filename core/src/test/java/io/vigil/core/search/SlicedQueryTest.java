@@ -151,4 +151,14 @@ class SlicedQueryTest {
     reader.pump();
     assertThat(first + reader.takeText()).hasLineCount(50);
   }
+
+  @Test
+  void theSlowLogHasTheTimeOfAllSlices() {
+    create();
+    tester.world().runTurns();
+    tester.world().eachLookTakes(1_000_000);
+    corpus.run("FT.AGGREGATE i * GROUPBY 1 @w");
+    tester.world().eachLookTakes(0);
+    assertThat(corpus.run("SLOWLOG GET")).containsOnlyOnce("FT.AGGREGATE");
+  }
 }

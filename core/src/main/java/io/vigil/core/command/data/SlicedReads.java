@@ -151,6 +151,7 @@ public final class SlicedReads {
           if (resumed != null) {
             resumed = null;
             slice.end();
+            session.slicedNanos = 0;
           }
         };
     if (slice.awaited == null) {

@@ -360,13 +360,18 @@ public final class AppendOnlyFile {
   private boolean hasGrown() {
     long percent = settings.autoAofRewritePercentage.get();
     return percent > 0
-        && currentBytes() > settings.autoAofRewriteMinBytes.get()
+        && replayBytes() > settings.autoAofRewriteMinBytes.get()
         && growthPercent() >= percent;
   }
 
   private long growthPercent() {
     long before = Math.max(1, bytesAfterRewrite);
-    return currentBytes() * 100 / before - 100;
+    return replayBytes() * 100 / before - 100;
+  }
+
+  /** A replay repeats the indexing that a base saves, so 50 ns of it count as a byte. */
+  private long replayBytes() {
+    return currentBytes() + persistence.state().indexingNanos / 50;
   }
 
   private long nowSeconds() {
@@ -446,6 +451,7 @@ public final class AppendOnlyFile {
 
   /** Effects go to a new increment from now on. */
   private void openIncrement() throws IOException {
+    persistence.state().indexingNanos = 0;
     if (state == State.WAITING) {
       writer.open(disk().create(temporaryIncrement()), -1);
       propagation.appendOnlyFile(writer);

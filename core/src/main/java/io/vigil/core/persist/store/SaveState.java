@@ -26,5 +26,8 @@ public final class SaveState {
   /** {@code rdb_last_load_keys_expired}. */
   public long keysExpiredWhileLoading;
 
+  /** The time that writes have spent on indexes and graphs since the last AOF rewrite began. */
+  public long indexingNanos;
+
   long lastTrySeconds;
 }

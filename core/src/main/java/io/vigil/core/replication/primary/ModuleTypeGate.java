@@ -121,6 +121,13 @@ final class ModuleTypeGate {
         .anyMatch(use -> !use.isCurrent() && offset <= use.endOffset && lacks(replica, use));
   }
 
+  /** True for a server that would ignore the saved indexes in a full sync. */
+  boolean skipsIndexes(Replica replica) {
+    return replica.listeningPort != 0
+        && !replica.formats.isVigil()
+        && persistence.keyspace().hasIndexes();
+  }
+
   private boolean lacks(Replica replica, Use use) {
     if (replica.listeningPort == 0 || replica.onlyDataFile || replica.wantsNoKeys) {
       return false; // A tool, not a server.

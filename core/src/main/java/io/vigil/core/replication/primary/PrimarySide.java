@@ -323,6 +323,14 @@ public final class PrimarySide {
     boolean resumes = isOurHistory(id, offset) && stream.covers(offset);
     String refusal = moduleTypes.refusal(replica, resumes ? offset - 1 : -1);
     if (refusal == null) {
+      if (!resumes && moduleTypes.skipsIndexes(replica)) {
+        log()
+            .warning(
+                "Replica "
+                    + replica.name()
+                    + " gets the keys without the search indexes. Create them there after its"
+                    + " promotion.");
+      }
       return;
     }
     if (refusalLog.mayTry(nowMs())) {

@@ -26,6 +26,9 @@ public final class Build {
   /** Whether the saved index was complete, so that its primary will send no progress. */
   boolean wasComplete;
 
+  /** When to try again while it lacks memory. */
+  public long retryAtNanos = Long.MIN_VALUE;
+
   private final SearchIndex index;
   private final ArrayDeque<byte[]> queue = new ArrayDeque<>();
   private int nextDocument;

@@ -1,5 +1,7 @@
 package io.vigil.core.search.index;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.vigil.core.base.Quote;
 import io.vigil.core.env.Env;
 import io.vigil.core.keyspace.Contents;
@@ -12,6 +14,8 @@ import io.vigil.core.type.DataType;
 import io.vigil.core.type.DataTypes;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,6 +33,10 @@ public final class Catalog implements KeyIndexes {
   private List<SearchIndex> retired;
 
   private long workUnits;
+
+  // A write looks up its key once for each length, however many indexes there are.
+  private final Map<String, List<SearchIndex>> byPrefix = new HashMap<>();
+  private final BitSet prefixLengths = new BitSet();
 
   public Catalog(Database database, DataTypes types, Env env) {
     this.contents = database.contents();
@@ -76,6 +84,10 @@ public final class Catalog implements KeyIndexes {
     if (replaced != null) {
       retire(replaced);
     }
+    for (String prefix : schema.prefixes()) {
+      byPrefix.computeIfAbsent(prefix, any -> new ArrayList<>()).add(index);
+      prefixLengths.set(prefix.length());
+    }
     contents.keyspace.storedTypes |= 1 << TYPE_CODE;
     return index;
   }
@@ -88,6 +100,13 @@ public final class Catalog implements KeyIndexes {
 
   private void retire(SearchIndex index) {
     index.drop();
+    for (String prefix : index.schema().prefixes()) {
+      byPrefix.get(prefix).remove(index);
+      byPrefix.remove(prefix, List.of());
+    }
+    if (indexes.isEmpty()) {
+      prefixLengths.clear();
+    }
     if (retired == null) {
       index.release();
     } else {
@@ -114,8 +133,11 @@ public final class Catalog implements KeyIndexes {
 
   @Override
   public void changed(byte[] key, int offset, int length) {
-    for (SearchIndex index : indexes.values()) {
-      if (index.covers(key, offset, length)) {
+    for (int n = prefixLengths.previousSetBit(length);
+        n >= 0;
+        n = prefixLengths.previousSetBit(n - 1)) {
+      for (SearchIndex index :
+          byPrefix.getOrDefault(new String(key, offset, n, ISO_8859_1), List.of())) {
         workUnits -= index.workUnits();
         index.update(Arrays.copyOfRange(key, offset, offset + length));
         workUnits += index.workUnits();

@@ -30,7 +30,7 @@ import java.util.function.ToIntFunction;
  * The terms, numbers and vectors of one key. They depend on nothing but its value and the schema.
  */
 final class Extraction implements DocumentType.Sink {
-  private static final CommandError NO_ROOM = new CommandError(MemoryBudget.OOM);
+  private static final CommandError NO_ROOM = new CommandError("No memory for the value");
 
   /** Keeps a phrase from spanning two elements of an array. */
   private static final int ELEMENT_GAP = 100;

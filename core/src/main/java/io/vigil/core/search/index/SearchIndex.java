@@ -3,7 +3,9 @@ package io.vigil.core.search.index;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.vigil.core.base.Invariant;
+import io.vigil.core.base.Quote;
 import io.vigil.core.env.Kernels;
+import io.vigil.core.env.Log;
 import io.vigil.core.keyspace.Contents;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.ItemStream;
@@ -44,6 +46,7 @@ public final class SearchIndex extends Structure {
   private boolean isDropped;
   private long workUnits;
   private long heapBytes;
+  private String loggedProblem;
   private String lastFailure = "N/A";
   private String lastFailedKey = "N/A";
 
@@ -197,16 +200,17 @@ public final class SearchIndex extends Structure {
     int document = documents.keys.find(key);
     Extraction found = document < 0 && build.admitsOnlySaved() ? null : extract(key);
     workUnits += 20 + (found == null ? 0 : found.workUnits());
+    if (found != null && found.failure != null) {
+      lastFailure = found.failure;
+      lastFailedKey = new String(key, 0, Math.min(key.length, 1024), ISO_8859_1);
+    }
     if (found == null ? document < 0 : found.lacksRoom) {
       return found == null;
     }
     document = document < 0 ? documents.keys.add(key) : document;
     boolean isValid = found != null && found.failure == null;
     int state = isValid ? Documents.INDEXED : found == null ? 0 : Documents.FAILED;
-    if (state == Documents.FAILED) {
-      lastFailure = found.failure;
-      lastFailedKey = new String(key, 0, Math.min(key.length, 1024), ISO_8859_1);
-    }
+
     setEntry(document, isValid ? found.encode(terms::intern) : new byte[Entry.HEADER_BYTES]);
     for (VectorField each : vectors) {
       float[] vector = found == null ? null : found.vectors[each.field];
@@ -272,7 +276,15 @@ public final class SearchIndex extends Structure {
   // ---- Memory
 
   /** A periodic task. Also charges the directories of its blocks, which are on the heap. */
-  public void maintain() {
+  public void maintain(Log log) {
+    String problem =
+        build.lacksMemory()
+            ? "lacks memory, so its queries fail"
+            : documents.failures() > 0 ? "leaves out keys that have an invalid field" : null;
+    if (problem != null && !problem.equals(loggedProblem)) {
+      loggedProblem = problem;
+      log.warning("The search index " + Quote.of(schema.name()) + " " + problem + ". See FT.INFO.");
+    }
     documents.releaseSome();
     long bytes = (storage.bytes() - vectorBytes()) / 64 + vectorBytes() / 512;
     chargeObjects(bytes - heapBytes);

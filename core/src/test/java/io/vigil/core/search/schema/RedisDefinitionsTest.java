@@ -13,11 +13,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class RedisDefinitionsTest {
+public class RedisDefinitionsTest {
   private static final byte LENGTH_64 = (byte) 0x81;
 
   /** Encodes integers, doubles and strings. In a string, {@code !} stands for NUL. */
-  private static byte[] record(int version, String values) {
+  public static byte[] record(int version, String values) {
     ByteBuffer out =
         ByteBuffer.allocate(4096).put(LENGTH_64).putLong(ModuleId.of("ft_index0", version));
     for (String value : ("1 " + values).split(" +")) {
