@@ -2,6 +2,7 @@ package io.vigil.core.keyspace;
 
 import io.vigil.core.config.Settings;
 import io.vigil.core.config.TimeSeriesDefaults;
+import io.vigil.core.env.Kernels;
 
 /** What the keyspace derives from the directives, so that no command has to parse them. */
 public final class KeyspaceSettings {
@@ -37,6 +38,9 @@ public final class KeyspaceSettings {
 
   /** The {@code ts-*} directives. */
   public TimeSeriesDefaults timeSeries;
+
+  /** For the distances in vector sets. */
+  public Kernels kernels = Kernels.SCALAR;
 
   final Settings config;
 

@@ -150,6 +150,7 @@ public final class Node {
     propagation = new Propagation(stream);
     keyspace = new Keyspace(settings, types.valueTypes(), keyspaceOptions());
     keyspace.memory().setSource(env.host()::newArray);
+    keyspace.settings().kernels = env.host().kernels();
     conditions = new NodeConditions(sessions.exclusive(), loading);
     String secret = env.entropy().nextId();
     services = newServices(clock, tracking, secret);

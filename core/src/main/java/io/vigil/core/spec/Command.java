@@ -4,6 +4,7 @@ import io.vigil.core.base.Arguments;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * A command as it stands in one node's table: its declaration, and its number there, by which
@@ -39,6 +40,13 @@ public final class Command {
   /** Number in this table, from 0 on without gaps. */
   public int id() {
     return id;
+  }
+
+  /** The error for a wrong number of arguments. Redis names vector set commands in upper case. */
+  public String arityError() {
+    String shown =
+        spec.module() == BundledModule.VECTORSET ? fullName.toUpperCase(Locale.ROOT) : fullName;
+    return "ERR wrong number of arguments for '" + shown + "' command";
   }
 
   /** Name in lower case, of a subcommand as {@code config|get}. */

@@ -220,6 +220,6 @@ public final class Dispatcher {
   }
 
   private static Refusal wrongCount(Command command) {
-    return Refusal.error("ERR wrong number of arguments for '" + command.fullName() + "' command");
+    return Refusal.error(command.arityError());
   }
 }

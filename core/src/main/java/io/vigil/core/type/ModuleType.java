@@ -26,7 +26,7 @@ import java.util.List;
  * ImageBuffer)}, {@code CollectionValues.tell} and {@code Structure.read}; the id precedes it.
  *
  * <p>Type codes: 8 JSON, 9 Bloom, 10 Cuckoo, 11 count-min sketch, 12 Top-K, 13 t-digest, 14 time
- * series.
+ * series, 15 vector set.
  */
 public abstract class ModuleType implements DataType {
   private final BundledModule module;

@@ -56,6 +56,7 @@ final class RdbTarget implements FuzzTarget {
           "zset", "ZRANGE k 0 -1 REV WITHSCORES;ZCOUNT k 1 3;ZADD k 2 a;ZREM k b;ZPOPMAX k",
           "ReJSON-RL", "JSON.GET k $..*;JSON.NUMINCRBY k $..* 1;JSON.ARRPOP k $..*;JSON.DEL k $.a",
           "array", "ARSCAN k 0 200000;ARLASTITEMS k 3;ARINSERT k x;ARDELRANGE k 1 100000",
+          "vectorset", "VSIM k ELE a FILTER .n;VLINKS k b;VADD k VALUES 2 1 1 d;VREM k a;VEMB k b",
           "TSDB-TYPE",
               "TS.INFO k DEBUG;TS.REVRANGE k - + AGGREGATION twa,avg 7;TS.ADD k 3 1 ON_DUPLICATE"
                   + " SUM;TS.INCRBY k 1;TS.MGET LATEST FILTER a=b;TS.DEL k 2 50",

@@ -34,6 +34,9 @@ final class Samples {
               + " 2;TS.MRANGE - 200 LATEST AGGREGATION last 9 EMPTY FILTER a=(b,c) GROUPBY a REDUCE"
               + " max",
           "TS.ADD k 1 1 UNCOMPRESSED CHUNK_SIZE 48 RETENTION 90;TS.INCRBY k 2 TIMESTAMP 50",
+          "VADD k VALUES 2 1 2 a SETATTR '{\"n\":[1]}';VADD k VALUES 2 3 -1 b;VADD k FP32 abcdefgh"
+              + " c;VSIM k ELE a WITHSCORES FILTER !(2**3in.n)||.n==null",
+          "VADD k REDUCE 2 VALUES 3 1 2 3 a BIN M 4;VADD k REDUCE 2 VALUES 3 1 -9 3 b BIN M 4",
           "XADD k 1-1 a 1;XADD k 2-1 a 2;XADD k 3-1 b 3 c 4;XDEL k 2-1",
           "XADD k 1-1 a 1;XADD k 2-1 a 2;XADD k 3-1 a 3;XGROUP CREATE k g 0;XGROUP CREATE k h"
               + " $;XREADGROUP GROUP g c COUNT 1 STREAMS k >;XREADGROUP GROUP g d COUNT 1 STREAMS k"

@@ -77,7 +77,8 @@ class RecordLayoutTest {
             "11 CMSk-TYPE",
             "12 TopK-TYPE",
             "13 TDIS-TYPE",
-            "14 TSDB-TYPE");
+            "14 TSDB-TYPE",
+            "15 vectorset");
     for (Encoding encoding : Encoding.values()) {
       assertThat(Encoding.of(encoding.code())).isEqualTo(encoding);
     }

@@ -48,6 +48,8 @@ class DataTypeContractTest {
           module("TopK-TYPE", "TOPK.RESERVE @ 200 8 3 0.9", "TOPK.INCRBY @ element-number-# #"),
           module("TDIS-TYPE", "TDIGEST.CREATE @ COMPRESSION 105", "TDIGEST.ADD @ #.5"),
           module("TSDB-TYPE", null, "TS.ADD @ ### #.#7 ON_DUPLICATE SUM CHUNK_SIZE 48 LABELS a b"),
+          module(
+              "vectorset", null, "VADD @ REDUCE 3 VALUES 4 # 0.# -50 #.# e# M 4 EF 9 SETATTR {}"),
           sample("bag", "BAG.ADD @ element-number-# 1"));
 
   private static final Map<String, String> READS =
@@ -65,11 +67,12 @@ class DataTypeContractTest {
           Map.entry("TopK-TYPE", "TOPK.LIST @"),
           Map.entry("TDIS-TYPE", "TDIGEST.QUANTILE @ 0.5"),
           Map.entry("TSDB-TYPE", "TS.GET @"),
+          Map.entry("vectorset", "VSIM @ VALUES 3 1 2 3"),
           Map.entry("bag", "TYPE @"));
 
-  /** As in Redis, the probabilistic commands send no events of their own. */
+  /** As in Redis, the probabilistic and vector set commands send no events of their own. */
   private static final List<String> SILENT =
-      List.of("MBbloom--", "MBbloomCF", "CMSk-TYPE", "TopK-TYPE", "TDIS-TYPE", "bag");
+      List.of("MBbloom--", "MBbloomCF", "CMSk-TYPE", "TopK-TYPE", "TDIS-TYPE", "vectorset", "bag");
 
   private static final String SMALL = "{b}small";
   private static final String BIG = "{b}big";

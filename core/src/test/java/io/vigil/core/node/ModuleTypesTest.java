@@ -57,8 +57,8 @@ class ModuleTypesTest {
         .isEqualTo(payload("Note-TYPE", 2, ModuleTypesTest::note));
     assertThat(node.text("RESTORE", "b", "0", payload("Note-TYPE", 3, ModuleTypesTest::note)))
         .contains("'b' has encoding version 3 of 'Note-TYPE'");
-    assertThat(node.text("RESTORE", "b", "0", payload("vectorset", 0, ModuleTypesTest::note)))
-        .contains("'b' needs the module 'vectorset'");
+    assertThat(node.text("RESTORE", "b", "0", payload("graphdata", 0, ModuleTypesTest::note)))
+        .contains("'b' needs the module 'graphdata'");
     List<Consumer<ModuleWriter>> damaged =
         List.of(ModuleWriter::end, out -> out.integer(-7), out -> out.beginString(1 << 30));
     for (Consumer<ModuleWriter> fields : damaged) {

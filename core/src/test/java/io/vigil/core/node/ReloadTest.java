@@ -218,6 +218,7 @@ class ReloadTest {
     "BF.ADD k/50 #",
     "CF.ADD k/500 #",
     "TS.ADD k/3000 # @1000 LABELS a b",
+    "VADD k/100 VALUES 2 # 1 element# M 4 EF 4",
     "ARSET k # value#"
   })
   void loadedDataTakeNoMoreThanTheOriginal(String template) throws RdbException {

@@ -47,6 +47,11 @@ record Operation(Type type, String tag, long id) {
             + "redis.pcall('TS.CREATERULE',KEYS[1],KEYS[2],'AGGREGATION','twa',50)"
             + "redis.pcall('TS.INCRBY',KEYS[3],1) 3 @series @compaction @counter #",
         "EVAL_RO return(redis.pcall('TS.RANGE',KEYS[1],ARGV[1],ARGV[1])[1]and(1)) 1 @series #"),
+    /** Also moves one element about, which removes it from the graph. */
+    VECTORSET(
+        "VADD @vectors VALUES 3 0.# 1 -1 moving M 4 EF 8;VADD @vectors VALUES 3 # 0.# 99 # M 4 EF"
+            + " 8",
+        "VISMEMBER @vectors #"),
     BITMAP("SETBIT @bits # 1", "GETBIT @bits #"),
     HYPERLOGLOG("PFADD @hll:# #", "EXISTS @hll:#"),
     GEO("GEOADD @geo 13.4 52.5 #", "ZSCORE @geo #"),

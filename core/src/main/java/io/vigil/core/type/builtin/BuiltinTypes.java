@@ -13,6 +13,7 @@ import io.vigil.core.type.probabilistic.TopKType;
 import io.vigil.core.type.set.SetType;
 import io.vigil.core.type.stream.StreamType;
 import io.vigil.core.type.timeseries.TimeSeriesType;
+import io.vigil.core.type.vectorset.VectorSetType;
 import io.vigil.core.type.zset.ZsetType;
 import java.util.List;
 
@@ -33,7 +34,8 @@ public final class BuiltinTypes {
               new CountMinType(),
               new TopKType(),
               new TDigestType(),
-              new TimeSeriesType()));
+              new TimeSeriesType(),
+              new VectorSetType()));
 
   private BuiltinTypes() {}
 }

@@ -34,7 +34,7 @@ import java.util.List;
 /** A multiset that exists only in the tests. Decoded as each member followed by its count. */
 public final class BagType implements DataType {
   private static final int RDB_TYPE = 100;
-  private static final ValueType TYPE = ValueType.collection(15, "bag", "bags_items", 2, Bags::new);
+  private static final ValueType TYPE = ValueType.collection(5, "bag", "bags_items", 2, Bags::new);
 
   @Override
   public ValueType valueType() {
