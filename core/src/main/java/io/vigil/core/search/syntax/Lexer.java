@@ -18,6 +18,9 @@ final class Lexer {
   private static final List<String> COMPARISONS = List.of("==", "!=", ">=", "<=", ">", "<");
   private static final int LONGEST_NUMBER = 400;
 
+  /** Parsing cannot be interrupted, so this bounds how long other clients wait. */
+  static final int MAX_TOKENS = 4 * QueryParser.MAX_TERMS;
+
   enum Kind {
     /** Also a number. */
     WORD,
@@ -55,6 +58,7 @@ final class Lexer {
   private int at;
   private Token next;
   private long bytes;
+  private int tokens;
 
   Lexer(String query, QueryOptions options) {
     this.query = query;
@@ -68,6 +72,9 @@ final class Lexer {
   }
 
   Token take() {
+    if (++tokens > MAX_TOKENS) {
+      throw SearchErrors.limit("tokens in a query", MAX_TOKENS);
+    }
     Token token = next;
     next = scan(token.kind == Kind.FIELD);
     return token;

@@ -153,4 +153,10 @@ class QueryParserTest {
         .map(term -> pattern.matches(term, 1, term.length - 1))
         .containsExactly(true, false);
   }
+
+  @Test
+  void limitsTokensThatAreNoTerms() {
+    refuses(2, "x" + "=>{}".repeat(Lexer.MAX_TOKENS), "too many tokens");
+    refuses(2, "@g:{" + "x ".repeat(Lexer.MAX_TOKENS) + "}", "too many tokens");
+  }
 }
