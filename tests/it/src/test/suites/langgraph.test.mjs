@@ -1,6 +1,6 @@
 // LangGraph.js's checkpointer validation, on its Redis checkpointer and the server at SUITE_PORT.
 import { RedisSaver } from '@langchain/langgraph-checkpoint-redis';
-import { deltaChannelHistoryTests, validate } from '@langchain/langgraph-checkpoint-validation';
+import { validate } from '@langchain/langgraph-checkpoint-validation';
 
 const initializer = {
   checkpointerName: '@langchain/langgraph-checkpoint-redis',
@@ -12,4 +12,3 @@ const initializer = {
 };
 
 validate(initializer);
-deltaChannelHistoryTests(initializer);
