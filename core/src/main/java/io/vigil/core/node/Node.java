@@ -126,6 +126,7 @@ public final class Node {
   final RoleEffects roleEffects;
   final Housekeeper housekeeper;
   private final Lifecycle lifecycle;
+  MemoryReclaim reclaim;
   ShutdownSequence shutdown;
 
   /** A node with the initial value of every setting. */
@@ -383,8 +384,7 @@ public final class Node {
   }
 
   private void bindMemory() {
-    MemoryReclaim reclaim =
-        new MemoryReclaim(services, keyspace, memory, eviction, primary(), aof, persistence);
+    reclaim = new MemoryReclaim(services, keyspace, memory, eviction, primary(), aof, persistence);
     conditions.bind(
         this, new MemoryAdmission(services, keyspace, propagation, memory, eviction, reclaim));
     sessions.backpressure().supply(reclaim);

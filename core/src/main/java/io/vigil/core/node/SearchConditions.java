@@ -1,10 +1,25 @@
 package io.vigil.core.node;
 
-import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.eviction.MemoryReclaim;
 import io.vigil.core.search.Search;
+import io.vigil.core.session.MemoryDemand;
+import io.vigil.core.session.MemorySupply;
 
 /** Tells index builds the state of the node. */
-record SearchConditions(Node node) implements Search.Conditions {
+final class SearchConditions implements Search.Conditions {
+  private static final long STEP_BYTES = 256 * 1024;
+
+  private final Node node;
+
+  /** Null unless a build waits for memory. */
+  private MemoryDemand demand;
+
+  private long waitsSinceMs;
+
+  SearchConditions(Node node) {
+    this.node = node;
+  }
+
   @Override
   public boolean mayBuild() {
     return !node.loading.isLoading()
@@ -15,11 +30,27 @@ record SearchConditions(Node node) implements Search.Conditions {
 
   /** A primary stops where it would refuse a write, so that its replicas can still follow. */
   @Override
-  public boolean lacksMemory() {
-    return node.eviction.lacksMemory()
-        || (node.propagation.isPrimary()
-            && !node.eviction.isEnabled()
-            && !node.keyspace.canTake(node.keyspace.database(0), MemoryBudget.SMALL_BYTES));
+  public Search.Room makeRoom() {
+    if (node.eviction.lacksMemory()) {
+      return Search.Room.NONE;
+    }
+    long nowMs = node.env.clock().monotonicMs();
+    if (demand == null) {
+      demand = new MemoryDemand(0, STEP_BYTES);
+      waitsSinceMs = nowMs;
+    }
+    MemoryReclaim reclaim = node.reclaim;
+    boolean fits = !node.propagation.isPrimary() || reclaim.shortfall(demand) <= 0;
+    // Memory is reclaimed for one demand at a time.
+    boolean clientsWait = node.sessions.backpressure().waitingClients() > 0;
+    if (!fits
+        && reclaim.isFeasible(demand)
+        && (clientsWait
+            || reclaim.reclaim(demand, nowMs - waitsSinceMs) != MemorySupply.Progress.EXHAUSTED)) {
+      return Search.Room.PENDING;
+    }
+    demand = null;
+    return fits ? Search.Room.FREE : Search.Room.NONE;
   }
 
   @Override

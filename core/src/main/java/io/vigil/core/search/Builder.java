@@ -97,8 +97,10 @@ final class Builder {
     Build build = index.build;
     uncommitted.removeIf(
         offset -> !propagation.isPrimary() || offset > node.offset() || node.isCommitted(offset));
+    Search.Room room = build.isThrough() ? Search.Room.FREE : node.makeRoom();
     // No query may see a graph that the next primary could still build differently.
-    if (uncommitted.size() >= (build.isThrough() ? 1 : MAX_UNCOMMITTED_STEPS)) {
+    if (room == Search.Room.PENDING
+        || uncommitted.size() >= (build.isThrough() ? 1 : MAX_UNCOMMITTED_STEPS)) {
       turn--;
       isScheduled = true;
       env.timers().schedule(1, this::step);
@@ -109,7 +111,7 @@ final class Builder {
     if (build.isThrough()) {
       build.finish();
     } else {
-      build.lacksMemory(node.lacksMemory());
+      build.lacksMemory(room == Search.Room.NONE);
       keys = work(index, startNanos + STEP_NANOS);
     }
     long tookNanos = env.clock().monotonicNanos() - startNanos;

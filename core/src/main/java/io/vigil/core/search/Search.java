@@ -39,13 +39,19 @@ public final class Search implements KeyIndexes.Factory {
   private final Keyspace keyspace;
   private final DataTypes types;
 
+  public enum Room {
+    FREE,
+    PENDING,
+    NONE
+  }
+
   /** What builds ask of the node. */
   public interface Conditions {
     /** False while the data load, a script runs, or the stream must not move. */
     boolean mayBuild();
 
-    /** Evicts keys if it may; true if the data are still above {@code maxmemory}. */
-    boolean lacksMemory();
+    /** Evicts and compacts for one step, as for a write. */
+    Room makeRoom();
 
     long offset();
 

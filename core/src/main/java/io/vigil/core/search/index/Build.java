@@ -3,6 +3,7 @@ package io.vigil.core.search.index;
 import io.vigil.core.base.IndexRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -86,8 +87,15 @@ public final class Build {
     scannedKeys = 0;
   }
 
-  void repair() {
+  /** If this key was too large, it no longer is. */
+  void updated(byte[] key) {
+    lacksMemory = lacksMemory && !Arrays.equals(key, queue.peek());
+  }
+
+  void repair(byte[] key) {
     begin();
+    queue.clear();
+    queue.add(key);
     repairs = true;
     lacksMemory = true;
   }

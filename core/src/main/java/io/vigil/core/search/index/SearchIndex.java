@@ -191,7 +191,9 @@ public final class SearchIndex extends Structure {
   /** As {@link #tryUpdate}; without memory, queries fail until a build has caught up. */
   public void update(byte[] key) {
     if (!tryUpdate(key)) {
-      build.repair();
+      build.repair(key);
+    } else {
+      build.updated(key);
     }
   }
 

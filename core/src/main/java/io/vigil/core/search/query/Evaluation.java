@@ -45,6 +45,7 @@ final class Evaluation {
 
   final Slice slice;
   private long units;
+  private int occurrences;
   private long limitUnits = Long.MAX_VALUE;
 
   private interface Scorer {
@@ -100,7 +101,7 @@ final class Evaluation {
 
   int fieldOf(Entry entry, int occurrence) {
     int field = entry.fieldAt(entry.position(occurrence));
-    spend(1 + field / 32);
+    spend(occurrences++ % 8 == 0 ? 1 + field / 4 : 0);
     return field;
   }
 
