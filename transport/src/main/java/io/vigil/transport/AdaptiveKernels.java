@@ -22,6 +22,14 @@ final class AdaptiveKernels implements Kernels {
   private final Choice dot = new Choice((k, a, bytes) -> k.dot(a, 0, a, 64, bytes));
   private final Choice squares = new Choice((k, a, bytes) -> k.squaredDistance(a, 0, a, 64, bytes));
   private final Choice dotBytes = new Choice((k, a, bytes) -> k.dotBytes(a, 0, a, 64, bytes));
+  private final Choice dotBatch = new Choice((k, a, bytes) -> sampleBatch(k, false, a, bytes));
+  private final Choice squaresBatch = new Choice((k, a, bytes) -> sampleBatch(k, true, a, bytes));
+
+  private static float sampleBatch(Kernels kernels, boolean squared, byte[] a, int bytes) {
+    float[] sums = new float[BATCH * LANES];
+    kernels.batch(squared, a, 0, new byte[][] {a, a, a, a}, new int[BATCH], bytes, sums);
+    return sums[0];
+  }
 
   private interface Sample {
     double run(Kernels kernels, byte[] array, int bytes);
@@ -112,6 +120,15 @@ final class AdaptiveKernels implements Kernels {
     return simd != null
         ? simd.squaredDistance(a, aAt, b, bAt, bytes)
         : squares.scalar(bytes).squaredDistance(a, aAt, b, bAt, bytes);
+  }
+
+  @Override
+  public void batch(
+      boolean squared, byte[] a, int aAt, byte[][] b, int[] bAt, int bytes, float[] sums) {
+    Choice choice = squared ? squaresBatch : dotBatch;
+    Kernels simd = choice.faster;
+    (simd != null ? simd : choice.scalar(BATCH * bytes))
+        .batch(squared, a, aAt, b, bAt, bytes, sums);
   }
 
   @Override

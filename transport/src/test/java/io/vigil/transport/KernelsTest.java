@@ -65,7 +65,21 @@ class KernelsTest {
     }
 
     private static List<Number> results(Kernels kernels, byte[] data, int a, int b, int bytes) {
+      float[] sums = new float[Kernels.BATCH * Kernels.LANES];
+      int[] offsets = {b, b + 4, b + 40, a};
+      kernels.batch(
+          bytes % 2 == 0,
+          data,
+          a,
+          new byte[][] {data, data, data, data},
+          offsets,
+          bytes & -4,
+          sums);
       return List.of(
+          sums[0],
+          sums[1],
+          sums[2],
+          sums[3],
           kernels.dot(data, a, data, b, bytes & -4),
           kernels.squaredDistance(data, a, data, b, bytes & -4),
           kernels.dotBytes(data, a, data, b, bytes));

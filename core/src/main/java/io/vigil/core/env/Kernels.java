@@ -9,11 +9,28 @@ public interface Kernels {
   Kernels SCALAR = new ScalarKernels();
 
   /** Floats are summed in lanes over whole strides. The sum of the rest is added last. */
-  int STRIDE_BYTES = 128;
+  int LANES = 8;
+
+  int STRIDE_BYTES = LANES * Float.BYTES;
+  int BATCH = 4;
 
   float dot(byte[] a, int aAt, byte[] b, int bAt, int bytes);
 
   float squaredDistance(byte[] a, int aAt, byte[] b, int bAt, int bytes);
+
+  /**
+   * The dot products or squared distances between one vector and {@link #BATCH} others. Memory
+   * delivers several vectors side by side faster than one after the other.
+   *
+   * @param sums {@code BATCH * LANES} floats of working space, which begin with the results
+   */
+  default void batch(
+      boolean squared, byte[] a, int aAt, byte[][] b, int[] bAt, int bytes, float[] sums) {
+    for (int i = 0; i < BATCH; i++) {
+      sums[i] =
+          squared ? squaredDistance(a, aAt, b[i], bAt[i], bytes) : dot(a, aAt, b[i], bAt[i], bytes);
+    }
+  }
 
   /** The dot product of signed bytes. */
   int dotBytes(byte[] a, int aAt, byte[] b, int bAt, int bytes);

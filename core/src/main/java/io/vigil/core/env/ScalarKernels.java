@@ -5,8 +5,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Defines the order of summation: four accumulators of eight lanes, added pairwise. There is no
- * fused multiply-add, which some CPUs lack.
+ * Defines the order of summation: eight lanes, added pairwise. There is no fused multiply-add,
+ * which some CPUs lack.
  */
 final class ScalarKernels implements Kernels {
   private static final VarHandle FLOAT =
@@ -28,28 +28,21 @@ final class ScalarKernels implements Kernels {
     for (int i = whole; i < bytes; i += Float.BYTES) {
       rest += term(l2, a, aAt + i, b, bAt + i);
     }
-    return whole == 0
-        ? rest
-        : fourLanes(l2, a, aAt, b, bAt, whole)
-            + fourLanes(l2, a, aAt + 16, b, bAt + 16, whole)
-            + rest;
+    return fourLanes(l2, a, aAt, b, bAt, whole)
+        + fourLanes(l2, a, aAt + 16, b, bAt + 16, whole)
+        + rest;
   }
 
   private static float fourLanes(boolean l2, byte[] a, int aAt, byte[] b, int bAt, int bytes) {
-    return (lane(l2, a, aAt, b, bAt, bytes) + lane(l2, a, aAt + 4, b, bAt + 4, bytes))
-        + (lane(l2, a, aAt + 8, b, bAt + 8, bytes) + lane(l2, a, aAt + 12, b, bAt + 12, bytes));
-  }
-
-  private static float lane(boolean l2, byte[] a, int aAt, byte[] b, int bAt, int bytes) {
     float s0 = 0;
     float s1 = 0;
     float s2 = 0;
     float s3 = 0;
     for (int i = 0; i < bytes; i += STRIDE_BYTES) {
       s0 += term(l2, a, aAt + i, b, bAt + i);
-      s1 += term(l2, a, aAt + i + 32, b, bAt + i + 32);
-      s2 += term(l2, a, aAt + i + 64, b, bAt + i + 64);
-      s3 += term(l2, a, aAt + i + 96, b, bAt + i + 96);
+      s1 += term(l2, a, aAt + i + 4, b, bAt + i + 4);
+      s2 += term(l2, a, aAt + i + 8, b, bAt + i + 8);
+      s3 += term(l2, a, aAt + i + 12, b, bAt + i + 12);
     }
     return (s0 + s1) + (s2 + s3);
   }

@@ -31,6 +31,9 @@ final class Layers {
   private int top;
   private int entry = NONE;
 
+  /** Keeps the compiler from removing the reads that prefetch. */
+  int prefetched;
+
   Layers(Allocator allocator, int m) {
     this.allocator = allocator;
     this.pages = allocator.pages();
@@ -97,6 +100,15 @@ final class Layers {
 
   private long address(int node, int level) {
     return levels[level].address(row(node, level)) + LINKS;
+  }
+
+  void prefetch(int node, int level) {
+    long address = address(node, level);
+    int bytes = 4 * capacity(level);
+    prefetched =
+        pages.getByte(address)
+            + pages.getByte(address + bytes / 2)
+            + pages.getByte(address + bytes - 1);
   }
 
   /** Copies a node's links and returns how many there are. */

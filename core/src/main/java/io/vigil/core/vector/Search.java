@@ -9,6 +9,8 @@ final class Search {
   private final Visited visited;
   private final Probe probe;
   private final int[] links;
+  private final float[] distances;
+  private final Vectors.Batch batch = new Vectors.Batch();
   private long distancesLeft;
   private long expansionsLeft = Long.MAX_VALUE;
 
@@ -27,6 +29,7 @@ final class Search {
     this.visited = visited;
     this.probe = probe;
     this.links = new int[layers.capacity(0)];
+    this.distances = new float[links.length];
     this.distancesLeft = maxDistances - 1;
     this.start = Neighbors.pair(vectors.distance(probe, layers.entry()), layers.entry());
   }
@@ -73,7 +76,7 @@ final class Search {
       long before = start;
       int count = readUnvisited((int) start, level);
       for (int i = 0; i < count; i++) {
-        start = Math.min(start, Neighbors.pair(vectors.distance(probe, links[i]), links[i]));
+        start = Math.min(start, Neighbors.pair(distances[i], links[i]));
       }
       level -= start == before ? 1 : 0;
     }
@@ -95,9 +98,12 @@ final class Search {
       if (best.size() == ef && current > best.top()) {
         return;
       }
+      if (frontier.size() > 0) {
+        layers.prefetch((int) ~frontier.top(), level);
+      }
       int count = readUnvisited((int) current, level);
       for (int i = 0; i < count; i++) {
-        float distance = vectors.distance(probe, links[i]);
+        float distance = distances[i];
         if (!skipsTwins
             || distance != Neighbors.distanceOf(current)
             || layers.degree(links[i], level) > 2
@@ -108,7 +114,7 @@ final class Search {
     }
   }
 
-  /** Leaves the new neighbors in {@link #links} and counts them; none if they cost too much. */
+  /** Leaves the new neighbors in {@link #links} and {@link #distances}; none if over the limit. */
   private int readUnvisited(int node, int level) {
     int degree = layers.read(node, level, links);
     int count = 0;
@@ -118,8 +124,11 @@ final class Search {
       count += visited.add(link);
     }
     distancesLeft -= count;
-    vectors.prefetch(links, count);
-    return distancesLeft < 0 ? 0 : count;
+    if (distancesLeft < 0) {
+      return 0;
+    }
+    vectors.measure(probe, links, count, distances, batch);
+    return count;
   }
 
   private void offer(float distance, int node) {

@@ -16,6 +16,9 @@ final class Vectors {
   /** Long vectors are cut into segments of a size for which the allocator wastes nothing. */
   private static final int SEGMENT_BYTES = 3072;
 
+  private static final int PREFETCH_BYTES = 800;
+  private static final int CACHE_LINE_BYTES = 64;
+
   private static final VarHandle FLOAT =
       MethodHandles.byteArrayViewVarHandle(float[].class, ByteOrder.LITTLE_ENDIAN);
   private static final VarHandle LONG =
@@ -130,18 +133,75 @@ final class Vectors {
     return 100 + componentBytes / 3;
   }
 
-  /** Reads the start of each vector, so that the cache misses overlap. */
+  /**
+   * Reads each vector's cache lines, so that the misses overlap. For a long one the first line is
+   * enough: the CPU fetches the others faster by itself.
+   */
   void prefetch(int[] nodes, int count) {
+    int last = rowBytes(0) <= PREFETCH_BYTES ? rowBytes(0) - 1 : 0;
     int sum = 0;
     for (int i = 0; i < count; i++) {
-      sum += pages.getByte(segments[0].address(nodes[i]));
+      long address = segments[0].address(nodes[i]);
+      byte[] page = pages.array(address);
+      for (int offset = 0; offset < last; offset += CACHE_LINE_BYTES) {
+        sum += page[Pages.index(address) + offset];
+      }
+      sum += page[Pages.index(address) + last];
     }
     prefetched = sum;
   }
 
+  /** Without a branch on any result in between, the CPU overlaps one distance with the next. */
+  void measure(Probe probe, int[] nodes, int count, float[] into, Batch batch) {
+    prefetch(nodes, count);
+    int i = 0;
+    if (encoding == Encoding.FLOAT32 && componentBytes >= CACHE_LINE_BYTES) {
+      for (; i < count - 1; i += Kernels.BATCH) {
+        measureBatch(probe, nodes, i, Math.min(Kernels.BATCH, count - i), into, batch);
+      }
+    }
+    for (; i < count; i++) {
+      into[i] = distance(probe, nodes[i]);
+    }
+  }
+
+  /** Working space for {@link #measure}. It refers to pages, so it must not outlive a search. */
+  static final class Batch {
+    private final byte[][] arrays = new byte[Kernels.BATCH][];
+    private final int[] offsets = new int[Kernels.BATCH];
+    private final float[] partials = new float[Kernels.BATCH * Kernels.LANES];
+    private final double[] sums = new double[Kernels.BATCH];
+  }
+
+  /** A short batch repeats its last node. */
+  private void measureBatch(
+      Probe probe, int[] nodes, int from, int count, float[] into, Batch batch) {
+    for (int segment = 0; segment < segments.length; segment++) {
+      for (int i = 0; i < Kernels.BATCH; i++) {
+        long address = segments[segment].address(nodes[from + Math.min(i, count - 1)]);
+        batch.arrays[i] = pages.array(address);
+        batch.offsets[i] = Pages.index(address);
+      }
+      kernels.batch(
+          metric == Metric.L2,
+          probe.bytes(),
+          segment * SEGMENT_BYTES,
+          batch.arrays,
+          batch.offsets,
+          rowBytes(segment),
+          batch.partials);
+      for (int i = 0; i < Kernels.BATCH; i++) {
+        batch.sums[i] = (segment == 0 ? 0 : batch.sums[i]) + batch.partials[i];
+      }
+    }
+    for (int i = 0; i < count; i++) {
+      into[from + i] = finish(batch.sums[i], 0, nodes[from + i]);
+    }
+  }
+
   float distance(Probe probe, int node) {
-    double sum = 0;
-    for (int i = 0; i < segments.length; i++) {
+    double sum = partial(probe.bytes(), 0, 0, node);
+    for (int i = 1; i < segments.length; i++) {
       sum += partial(probe.bytes(), i * SEGMENT_BYTES, i, node);
     }
     return finish(
@@ -159,9 +219,11 @@ final class Vectors {
 
   private double partial(byte[] a, int aAt, int segment, int node) {
     long address = segments[segment].address(node);
-    byte[] b = pages.array(address);
-    int bAt = Pages.index(address);
     int bytes = Math.min(SEGMENT_BYTES, componentBytes - segment * SEGMENT_BYTES);
+    return kernel(a, aAt, pages.array(address), Pages.index(address), bytes);
+  }
+
+  private double kernel(byte[] a, int aAt, byte[] b, int bAt, int bytes) {
     if (encoding == Encoding.FLOAT32) {
       return metric == Metric.L2
           ? kernels.squaredDistance(a, aAt, b, bAt, bytes)
@@ -184,7 +246,8 @@ final class Vectors {
     distances++;
     float distance = (float) sum;
     if (encoding == Encoding.Q8) {
-      distance = 1 - Math.clamp(distance * (otherRange / 127 * (range(node) / 127)), -1f, 1f);
+      float cosine = distance * (otherRange / 127 * (range(node) / 127));
+      distance = cosine > 1 ? 0 : cosine < -1 ? 2 : 1 - cosine;
     } else if (encoding == Encoding.BINARY) {
       distance = distance * 2 / dimension;
     } else if (metric != Metric.L2) {

@@ -206,6 +206,13 @@ class GraphTest {
     assertThat(graph.holds(0, a)).isTrue();
     a[dimension - 1]++;
     assertThat(graph.holds(0, a)).isFalse();
+    for (int i = 0; i < 20; i++) {
+      add(random(dimension), graph);
+    }
+    Neighbors found = graph.search(graph.probe(b), 20, null, 1000);
+    for (int i = 0; i < 20; i++) {
+      assertThat(found.distance(i)).isEqualTo(graph.distance(graph.probe(b), found.node(i)));
+    }
   }
 
   @ParameterizedTest
